@@ -14,7 +14,9 @@
 
 #include "blocking/calling_thread.h"
 #include "integration/five_masters.h"
+#include "integration/thrown_by.h"
 #include "redlock/lock_manager.h"
+#include "redlock/mutex.h"
 
 namespace redlock::test {
 namespace {
@@ -168,7 +170,8 @@ TEST_F(LentLoopTest, NobodyDependsOnAThreadThatWaits) {
   std::signal(SIGUSR1, SIG_DFL);
 }
 
-std::atomic<bool> handling{false};
+std::atomic<int> handlers_begun{0};
+std::atomic<int> handlers_ended{0};
 std::atomic<bool> served{false};
 
 // A handler may call exit(), which waits for the loop. Here it waits for a lock of another thread, which needs the loop
@@ -177,10 +180,11 @@ TEST_F(LentLoopTest, SignalHandlersRunOnlyWhileTheThreadDoesNotRunTheLoop) {
   auto locks = manager();
   ASSERT_TRUE(takes_over(locks));
   std::signal(SIGUSR1, [](int) {
-    handling = true;
+    ++handlers_begun;
     for (int i = 0; i < 300 && !served; ++i) ::usleep(1000);
-    handling = false;
+    ++handlers_ended;
   });
+  handlers_begun = handlers_ended = 0;
   constexpr int kSignals = 20;
   int in_vain = 0;
   std::atomic<bool> over{false};
@@ -191,11 +195,11 @@ TEST_F(LentLoopTest, SignalHandlersRunOnlyWhileTheThreadDoesNotRunTheLoop) {
     std::this_thread::sleep_for(10ms);  // it runs the loop again
     served = false;
     ::pthread_kill(calls.native_handle(), SIGUSR1);
-    while (!handling) std::this_thread::yield();
+    EXPECT_TRUE(eventually([i] { return handlers_begun > i; }));
     EXPECT_TRUE(locks.acquire("b"));
-    in_vain += handling ? 0 : 1;
+    in_vain += handlers_ended > i ? 1 : 0;
     served = true;
-    while (handling) std::this_thread::yield();
+    EXPECT_TRUE(eventually([i] { return handlers_ended > i; }));
   }
   over = true;
   calls.join();
@@ -225,12 +229,11 @@ TEST_F(LentLoopTest, TheManagerEndsWhileAThreadWaits) {
   for (int round = 0; round < 20; ++round) {
     std::optional<LockManager> locks(manager());
     ASSERT_TRUE(takes_over(*locks));
+    Mutex mutex(*locks, "a");  // unlike the manager, it still exists if the thread calls late
     std::atomic<bool> calls{false};
     std::jthread waits([&] {
       calls = true;
-      const auto refused = locks->acquire("a");
-      ASSERT_FALSE(refused);
-      EXPECT_EQ(refused.error().code, ErrorCode::closed) << refused.error().message();
+      EXPECT_EQ(thrown_by([&] { mutex.lock(); }), ErrorCode::closed);
     });
     while (!calls) std::this_thread::yield();
     std::this_thread::sleep_for(round * 1ms);

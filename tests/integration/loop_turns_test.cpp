@@ -63,6 +63,17 @@ class Loop {
     EXPECT_TRUE(mailbox_.push(job));
     turns_.recall_if_idle();
   }
+  // Returns once the calling thread has the loop. A thread that stalls misses the time for which the loop is lent, and
+  // only another command makes the loop thread lend it again.
+  [[nodiscard]] bool borrow() {
+    return test::eventually([this] {
+      if (turns_.try_take()) return true;
+      Job job;
+      push(job);
+      while (!job.done) std::this_thread::yield();
+      return false;
+    });
+  }
   LoopTurns& turns() { return turns_; }
   std::thread::id thread() const { return thread_.get_id(); }
 
@@ -86,7 +97,8 @@ class Loop {
   std::thread thread_;
 };
 
-TEST(LoopTurns, EachCommandIsExecutedOnce) {
+// Returns whether both the loop thread and callers have run the loop. That depends on the scheduler.
+bool executes_each_command_once() {
   constexpr int kThreads = 4;
   constexpr int kEach = 5000;
   std::atomic<int> by_callers{0};
@@ -109,19 +121,20 @@ TEST(LoopTurns, EachCommandIsExecutedOnce) {
     executed = loop.executed;
   }
   EXPECT_EQ(executed, kThreads * kEach + 1);
-  EXPECT_GT(by_callers, 0);
-  EXPECT_LT(by_callers, kThreads * kEach);
+  return by_callers > 0 && by_callers < kThreads * kEach;
+}
+
+TEST(LoopTurns, EachCommandIsExecutedOnce) {
+  EXPECT_TRUE(test::in_some_round(executes_each_command_once));
 }
 
 // Callers come all the time, but none of them runs the timer. If the machine stalls, they come too seldom, and the loop
 // thread returns before it is due.
 TEST(LoopTurns, TheLoopThreadComesWhenATimerIsDue) {
   using Clock = std::chrono::steady_clock;
-  EXPECT_TRUE(test::in_some_round([] {
+  EXPECT_TRUE(test::eventually([] {
     Loop loop;
-    Job first;
-    loop.push(first);
-    while (!loop.turns().try_take()) std::this_thread::yield();
+    if (!loop.borrow()) return false;
     const int returns = loop.returns;
     const auto due = Clock::now() + std::chrono::milliseconds(50);
     loop.turns().give_back(false, std::chrono::milliseconds(50));
@@ -134,11 +147,19 @@ TEST(LoopTurns, TheLoopThreadComesWhenATimerIsDue) {
   }));
 }
 
+TEST(LoopTurns, ALoopThatNobodyUsesGoesBackUntilTheNextCommand) {
+  Loop loop;
+  ASSERT_TRUE(loop.borrow());
+  const int returns = loop.returns;
+  loop.turns().give_back(false, kNoTimer);
+  ASSERT_TRUE(test::eventually([&] { return loop.returns > returns && !loop.turns().is_free(); }));
+  ASSERT_TRUE(loop.borrow());
+  loop.turns().give_back(false, kNoTimer);
+}
+
 TEST(LoopTurns, ErrandsRunOnTheLoopsThread) {
   Loop loop;
-  Job first;
-  loop.push(first);
-  while (!loop.turns().try_take()) std::this_thread::yield();
+  ASSERT_TRUE(loop.borrow());
   std::vector<int> order;  // only the loop thread writes to it
   for (int i = 0; i < 100; ++i) {
     const auto note = [&, i] { order.push_back(std::this_thread::get_id() == loop.thread() ? i : -1); };
