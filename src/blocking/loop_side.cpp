@@ -315,7 +315,7 @@ void LoopSide::answer(Call& call) {
   unlink(waiting_, call);
   const std::uint64_t now = uv_now(engine_->loop());
   const bool quick = waiting_ == nullptr && now - last_answer_ < LoopTurns::kPause.count();
-  quick_calls_ = quick ? quick_calls_ + 1 : 0;
+  quick_calls_ = quick ? std::min(quick_calls_ + 1, kQuickCalls) : 0;
   last_answer_ = now;
   if (&call == here_) {
     here_ = nullptr;

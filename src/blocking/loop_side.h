@@ -72,7 +72,7 @@ class LoopSide {
   bool closing_ = false;
   Call* waiting_ = nullptr;        // calls that are not answered yet
   LeaseState* leases_ = nullptr;   // granted leases that are not yet released, detached or lost
-  int quick_calls_ = 0;            // how many calls in a row came alone, each soon after the one before
+  int quick_calls_ = 0;            // calls in a row that came alone and soon, counted up to kQuickCalls
   std::uint64_t last_answer_ = 0;  // by the loop's clock
 
   // ---- set while a caller runs the loop
