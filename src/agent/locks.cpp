@@ -175,12 +175,12 @@ Millis Locks::ttl_of(Millis life) const {
   return (life + margin_) * 100 / 99 + Millis{1};
 }
 
-// Returns whether it makes sense to try again, since the nodes answered too late for the former margin.
-bool Locks::widen_margin(Clock::time_point since) {
-  const Millis needed = 2 * std::chrono::ceil<Millis>(Clock::now() - since);
-  if (needed <= margin_ || margin_ == kMostMargin) return false;
-  margin_ = std::min(needed, kMostMargin);
-  return true;
+// Returns whether it makes sense to repeat an attempt that the nodes answered too late. It does if the margin is wider
+// now, even if another attempt has widened it.
+bool Locks::widen_margin(const Attempt& late) {
+  const Millis needed = 2 * std::chrono::ceil<Millis>(Clock::now() - late.began);
+  margin_ = std::clamp(needed, margin_, kMostMargin);
+  return client_ && margin_ > late.margin;
 }
 
 void Locks::make(const Change& change, Made done) {
@@ -191,6 +191,10 @@ void Locks::make(const Change& change, Made done) {
     return done(
         unexpected<std::string>("ERR another agent has given '" + printable(change.name) +
                                 "' to its holder, and only that one can change the value of the lock"));
+  ask_nodes(change, has_taken(change.name), std::move(done));
+}
+
+void Locks::ask_nodes(const Change& change, bool taken_here, Made done) {
   AcquireOptions options;
   options.ttl = ttl_of(change.life);
   options.min_validity = change.life;
@@ -205,7 +209,7 @@ void Locks::make(const Change& change, Made done) {
     options.min_hold = options.ttl;
   }
   change.kind == Change::Kind::take ? take(change, options, std::move(done))
-                                    : extend(change, options, has_taken(change.name), std::move(done));
+                                    : extend(change, options, taken_here, std::move(done));
 }
 
 bool Locks::has_taken(const std::string& name) const {
@@ -233,18 +237,18 @@ void Locks::take(const Change& change, const AcquireOptions& options, Made done)
     return extend(ours, options, true, std::move(done));
   }
   const auto shared = std::make_shared<Made>(std::move(done));
-  const auto call = client_->acquire(
-      change.name, options, [=, this, began = Clock::now()](expected<AsyncLease, Error> lease) {
-        if (lease) {
-          waits_.forget(change.name);
-          keep(change, std::move(*lease), true);
-          return (*shared)(Result::made);
-        }
-        if (lease.error().code == ErrorCode::contended) return (*shared)(Result::refused);
-        if (lease.error().code == ErrorCode::too_slow && client_ && widen_margin(began))
-          return make(change, std::move(*shared));
-        (*shared)(unexpected<std::string>(error_text(lease.error())));
-      });
+  const Attempt attempt{Clock::now(), margin_};
+  const auto call = client_->acquire(change.name, options, [=, this](expected<AsyncLease, Error> lease) {
+    if (lease) {
+      waits_.forget(change.name);
+      keep(change, std::move(*lease), true);
+      return (*shared)(Result::made);
+    }
+    if (lease.error().code == ErrorCode::contended) return (*shared)(Result::refused);
+    if (lease.error().code == ErrorCode::too_slow && widen_margin(attempt))
+      return make(change, std::move(*shared));
+    (*shared)(unexpected<std::string>(error_text(lease.error())));
+  });
   if (!call) (*shared)(unexpected<std::string>(error_text(call.error())));
 }
 
@@ -254,15 +258,18 @@ void Locks::take(const Change& change, const AcquireOptions& options, Made done)
 void Locks::extend(const Change& change, const AcquireOptions& options, bool taken_here, Made done) {
   held_.erase(change.name);
   const auto shared = std::make_shared<Made>(std::move(done));
-  const auto call = client_->adopt(
-      change.name, change.token, options, [=, this, began = Clock::now()](expected<AsyncLease, Error> lease) {
+  const Attempt attempt{Clock::now(), margin_};
+  const auto call =
+      client_->adopt(change.name, change.token, options, [=, this](expected<AsyncLease, Error> lease) {
         if (!lease && lease.error().code == ErrorCode::lost) return (*shared)(Result::refused);
+        if (!lease && lease.error().code == ErrorCode::too_slow && widen_margin(attempt))
+          return ask_nodes(change, taken_here, std::move(*shared));
         if (!lease) return (*shared)(unexpected<std::string>(error_text(lease.error())));
         const bool is_enough = lease->valid_for() >= options.min_validity;
         if (options.min_hold > Millis{0}) return set_end(change, std::move(*lease), taken_here, shared);
         keep(change, std::move(*lease), taken_here);
         if (is_enough) return (*shared)(Result::made);
-        if (client_ && widen_margin(began)) return make(change, std::move(*shared));
+        if (widen_margin(attempt)) return make(change, std::move(*shared));
         (*shared)(unexpected<std::string>("NOQUORUM the nodes answered too late to extend the lock"));
       });
   if (!call) (*shared)(unexpected<std::string>(error_text(call.error())));

@@ -79,11 +79,16 @@ class Locks {
     KeyState state;
     Clock::time_point at;
   };
+  struct Attempt {
+    Clock::time_point began;
+    Millis margin;  // that its ttl included
+  };
   struct Look;
 
   Locks(uv_loop_t* loop, ClientOptions options, AsyncClient client, bool long_locks);
 
   void begin(std::unique_ptr<Look> look);
+  void ask_nodes(const Change& change, bool taken_here, Made done);
   void take(const Change& change, const AcquireOptions& options, Made done);
   void extend(const Change& change, const AcquireOptions& options, bool taken_here, Made done);
   void set_end(const Change& change, AsyncLease lease, bool taken_here, const std::shared_ptr<Made>& done);
@@ -94,7 +99,7 @@ class Locks {
   void clean_up();
   // How long the nodes must keep a lock that a client relies on for `life`.
   [[nodiscard]] Millis ttl_of(Millis life) const;
-  bool widen_margin(Clock::time_point since);
+  bool widen_margin(const Attempt& late);
   [[nodiscard]] std::optional<std::string> too_long(const Change& change, Millis ttl) const;
 
   uv_loop_t* loop_;

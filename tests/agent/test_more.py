@@ -120,14 +120,32 @@ class MoreTest(AgentTest):
             self.expect(self.redlock("run", "--try", name, "--", "true"), 75)
             self.expect(self.redlock("run", "--wait", "15s", name, "--", "true"), 0)
 
-    def test_far_nodes(self) -> None:
-        """The agent asks for more than a client wants. How much more depends on the time that the nodes take."""
+    def far_agent(self) -> int:
+        """Starts an agent that does not know yet how long its nodes take. Returns its port."""
         proxies = [SlowNetwork(self, node.port, 0.07) for node in self.cluster.nodes]
         _, port = self.agent("--nodes", ",".join(f"redis://127.0.0.1:{proxy.port}" for proxy in proxies))
-        client = self.connect(port)
+        return port
+
+    def test_far_nodes(self) -> None:
+        """The agent asks for more than a client wants. How much more depends on the time that the nodes take."""
+        client = self.connect(self.far_agent())
         self.assertEqual(client.ask("SET", "far", "me", "NX", "PX", "5000"), "OK")
         self.assertEqual(client.ask("PEXPIRE", "far", "6000"), 1)
         self.assertEqual(client.ask("DEL", "far"), 1)
+
+    def test_far_nodes_and_many_commands_at_once(self) -> None:
+        """All answers come too late. The first one tells the agent how much more to ask for."""
+        port = self.far_agent()
+        clients = [self.connect(port) for _ in range(20)]
+        for number, client in enumerate(clients):
+            client.send("SET", f"far-{number}", "me", "NX", "PX", "5000")
+        self.assertEqual([client.read() for client in clients], ["OK"] * len(clients))
+
+    def test_far_nodes_and_an_extension_as_the_first_command(self) -> None:
+        near, far = self.connect(self.agent()[1]), self.connect(self.far_agent())
+        self.assertEqual(near.ask("SET", "farther", "me", "NX", "PX", "15000"), "OK")
+        self.assertEqual(far.ask("PEXPIRE", "farther", "20000"), 1)
+        self.assertEqual(far.ask("DEL", "farther"), 1)
 
     def test_version_3_of_the_protocol(self) -> None:
         """Messages have a type of their own there."""
