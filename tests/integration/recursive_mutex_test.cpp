@@ -90,7 +90,7 @@ TEST_F(RecursiveMutexTest, OthersGetItAfterAsManyUnlocksAsLocks) {
   EXPECT_FALSE(in_another_thread([&] { return mutex.try_lock(); }));
   EXPECT_FALSE(in_another_thread([&] { return mutex.try_lock_for(50ms); }));
   EXPECT_FALSE(same_name.try_lock());
-  EXPECT_FALSE(elsewhere.try_lock_for(50ms));
+  EXPECT_FALSE(elsewhere.try_lock_for(1s));  // the nodes must refuse within this time
 
   std::atomic<int> depth_when_locked = -1;
   std::atomic<bool> waits = false;

@@ -214,7 +214,7 @@ TEST_F(SharedLocks, ASemaphoreCountsWhatItHolds) {
   here.acquire();
   EXPECT_TRUE(here.try_acquire());
   EXPECT_EQ(here.held(), 2U);
-  EXPECT_FALSE(there.try_acquire_for(10ms));
+  EXPECT_FALSE(there.try_acquire_for(1s));  // the nodes must refuse within this time
   std::jthread([&] { here.release(); }).join();
   EXPECT_EQ(here.held(), 1U);
   EXPECT_FALSE(fewer.try_acquire()) << "one is held, and it knows of one only";

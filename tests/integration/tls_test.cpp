@@ -256,11 +256,11 @@ TEST_F(TlsTest, AServerWithTooManyClientsIsReportedAsSuch) {
   EXPECT_SAYS(text, "it has too many clients (maxclients)");
   EXPECT_EQ(text.find("redis://"), std::string::npos) << text;
   // Some servers report that they have too many clients in clear text, before any handshake. The text may
-  // arrive in pieces.
+  // arrive in pieces. Then the server does not close: its kernel would drop the pieces that it has not sent yet.
   for (const bool byte_by_byte : {false, true}) {
     FakeServer full({.greeting = {.bytes = "-ERR max number of clients reached\r\n",
                                   .byte_by_byte = byte_by_byte,
-                                  .close = true},
+                                  .close = !byte_by_byte},
                      .on_unix_socket = false,
                      .reads = false},
                     [](int, const Words&) { return Act{}; });
