@@ -78,8 +78,8 @@ def dotnet(run):
         return {}
     project = Path(__file__).resolve().parents[1] / "peers/dotnet/Peer.csproj"
     place = run.programs["bench_redlock"].parents[1] / "bench-dotnet"
-    output(["dotnet", "build", project, "-c", "Release", "--nologo", "-p:RestoreLockedMode=true", "--artifacts-path", place],
-           timeout=300)
+    output(["dotnet", "build", project, "-c", "Release", "--nologo", "-p:RestoreLockedMode=true", "--artifacts-path", place,
+            "--disable-build-servers"], timeout=300)
     return {"redlocknet": Peer("redlocknet", "NuGet: RedLock.net", ["dotnet", place / "bin/Peer/release/Peer.dll"])}
 
 

@@ -65,7 +65,7 @@ def install() -> None:
         install_npm()
     if not left_out("dotnet-stackexchange"):
         # The restored packages must be those of packages.lock.json.
-        options = ["-c", "Release", "-v", "quiet", "--nologo", "-p:RestoreLockedMode=true"]
+        options = ["-c", "Release", "-v", "quiet", "--nologo", "--disable-build-servers", "-p:RestoreLockedMode=true"]
         project, place = HERE / "clients/dotnet/clients.csproj", PACKAGES / "dotnet"
         subprocess.run(
             ["dotnet", "build", str(project), *options, "--artifacts-path", str(place)], check=True, stdin=subprocess.DEVNULL

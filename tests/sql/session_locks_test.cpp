@@ -123,11 +123,11 @@ class SessionLocks : public testing::TestWithParam<Kind> {
     if (!made) throw std::runtime_error(made.error().message());
     return std::move(*made);
   }
-  // Runs a command that has the lock until it ends. Returns when it has it.
+  // Runs a command that ends with its `redlock run`, even if that is killed. Returns when it has the lock.
   static std::unique_ptr<Program> holder(const std::string& lock, const std::string& ttl) {
-    auto program = std::make_unique<Program>(
-        std::vector<std::string>{REDLOCK_PROGRAM, "--nodes", database().url(), "--max-ttl", "300s", "run",
-                                 "--ttl", ttl, lock, "--", "sh", "-c", "echo begun; exec sleep 600"});
+    auto program = std::make_unique<Program>(std::vector<std::string>{
+        REDLOCK_PROGRAM, "--nodes", database().url(), "--max-ttl", "300s", "run", "--ttl", ttl, lock, "--",
+        "sh", "-c", "echo begun; exec tail --pid=$PPID -f /dev/null"});
     EXPECT_TRUE(eventually([&] { return program->output().find("begun") != std::string::npos; }))
         << program->output();
     return program;

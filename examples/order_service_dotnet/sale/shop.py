@@ -45,6 +45,7 @@ def build(folder: Path) -> list[str | Path]:
         "-c",
         "Release",
         "--nologo",
+        "--disable-build-servers",
         "-p:RestoreLockedMode=true",
     ]
     output([*words, "--artifacts-path", folder / "build"])
