@@ -234,7 +234,11 @@ void Locks::take(const Change& change, const AcquireOptions& options, Made done)
     ours.kind = Change::Kind::extend;
     ours.token = kept.token();
     kept.detach();
-    return extend(ours, options, true, std::move(done));
+    return extend(ours, options, true, [this, ours, done = std::move(done)](auto result) {
+      // After an error, no client has the lock. So none would release it.
+      if (!result && client_) release(ours, [](const auto&) {});
+      done(std::move(result));
+    });
   }
   const auto shared = std::make_shared<Made>(std::move(done));
   const Attempt attempt{Clock::now(), margin_};

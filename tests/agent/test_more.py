@@ -1,5 +1,6 @@
 """What `redlock agent` has beyond the commands of Redis: its own commands, long locks, and locks without nodes."""
 
+import itertools
 import subprocess
 import sys
 import time
@@ -146,6 +147,31 @@ class MoreTest(AgentTest):
         self.assertEqual(near.ask("SET", "farther", "me", "NX", "PX", "15000"), "OK")
         self.assertEqual(far.ask("PEXPIRE", "farther", "20000"), 1)
         self.assertEqual(far.ask("DEL", "farther"), 1)
+
+    def test_lock_that_the_client_did_not_get_is_released(self) -> None:
+        """The agent has waited for the lock, but the nodes hang when the client comes for it."""
+        client = self.connect(self.agent("--node-timeout", "300ms")[1])
+        names = (f"{self.name}-{number}" for number in itertools.count())
+
+        def refused_name() -> str:
+            name = next(names)
+            words = ("SET", name, "me", "NX", "PX", "25000")
+            token = self.take(name)
+            for _ in range(3):
+                self.assertIsNone(client.ask(*words))
+            self.expect(self.redlock("release", name, token), 0)
+            support.eventually(lambda: not {None, token} & set(self.cluster.owners(name)), "the agent has the lock", limit=5)
+            time.sleep(0.2)  # until the agent knows that, too
+            for node in self.cluster.nodes[:3]:
+                node.pause()
+            answer = client.ask(*words)
+            for node in self.cluster.nodes[:3]:
+                node.resume()
+            self.assertIn("NOQUORUM", str(answer))
+            return name
+
+        name = support.in_some_round(refused_name)
+        support.eventually(lambda: not any(self.cluster.owners(name)), "free long before it expires", limit=15)
 
     def test_version_3_of_the_protocol(self) -> None:
         """Messages have a type of their own there."""
