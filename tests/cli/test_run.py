@@ -464,7 +464,7 @@ class AnotherUsersCommand(ProgramTest):
 
     def expect_kept(self, process: "subprocess.Popen[str]", code: int) -> None:
         self.assertIn("runs as another user", process.stderr.readline())
-        self.assertNotIn(None, self.cluster.owners(self.name))
+        eventually(lambda: None not in self.cluster.owners(self.name), "the slowest node has the key, too")
         self.expect(self.redlock("run", "--try", self.name, "--", "true"), 75)
         process.stdin.close()
         self.assertEqual(process.wait(LIMIT), code, process.stderr.read())

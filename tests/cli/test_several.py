@@ -31,7 +31,7 @@ class Several(ProgramTest):
         result = self.expect(self.redlock("run", "--try", *self.names, "--", "true"), 75, f"'{self.names[1]}': held by")
         self.assertIn("--wait", result.stderr)
         self.assert_free(self.names[0])
-        self.expect_json_error(self.redlock(*PATIENT, "--json", "run", "--wait", "300ms", "--ttl", "30s", *self.names, "--", "true"), 75, "contended")
+        self.expect_json_error(self.redlock(*PATIENT, "--json", "run", "--wait", "2s", "--ttl", "30s", *self.names, "--", "true"), 75, "contended")
 
     def test_names_in_other_orders_do_not_deadlock(self):
         one, two, three = self.names

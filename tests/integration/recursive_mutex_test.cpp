@@ -228,7 +228,7 @@ TEST_F(RecursiveMutexTest, WorksWithTheStandardGuards) {
     const std::scoped_lock again(two, one);
     std::unique_lock third(one, 0s);
     EXPECT_TRUE(third.owns_lock());
-    EXPECT_FALSE(std::unique_lock(theirs, 50ms).owns_lock());
+    EXPECT_FALSE(std::unique_lock(theirs, 1s).owns_lock());
     third.unlock();
     EXPECT_GT(one.valid_for(), 0ms);
     EXPECT_GT(two.valid_for(), 0ms);
