@@ -2,6 +2,7 @@
 #include "client/request_sender.h"
 
 #include "core/fencing.h"
+#include "core/validity.h"
 
 namespace redlock::client {
 
@@ -13,7 +14,7 @@ void RequestSender::send(const core::Action& action, const std::string& key, Req
   // early release, until min_hold is over. That may be only a few ms, too short to wait for a reply. So the
   // limit is then a quarter of max_ttl.
   const bool keeps = std::holds_alternative<core::KeepRequest>(request);
-  const core::Micros timeout_cap = core::Micros{keeps ? max_ttl_ : action.ttl} / 4;
+  const core::Micros timeout_cap = core::longest_node_timeout(keeps ? max_ttl_ : action.ttl);
   auto* enter = std::get_if<core::EnterRequest>(&request);
   if (enter != nullptr) {
     enter->waiter = waiter;

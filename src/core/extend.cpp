@@ -40,6 +40,16 @@ void Extend::on_wake(Instant now) {
   }
 }
 
+std::optional<Instant> Extend::give_up_at() const {
+  const Tally& tally = votes_.tally();
+  if (outcome_ != Outcome::pending || (tally.unknown() | tally.refused()).empty()) return std::nullopt;
+  return votes_.t0() + longest_node_timeout(ttl_);
+}
+
+void Extend::give_up_if_due(Instant now) {
+  if (const auto at = give_up_at(); at && passed(*at, now)) outcome_ = Outcome::unknown;
+}
+
 // True if other tokens have the key on so many nodes that ours can no longer get a majority. Counts `more`
 // additional nodes as if another token had the key there.
 bool Extend::taken(int more) const {

@@ -38,9 +38,15 @@ class Extend {
   // Sets the outcome `unknown` once the votes of this round, or the lease itself, have expired. HeldLease
   // notices by itself that the lease is over.
   void on_wake(Instant now);
+  // Sets the outcome `unknown` if the time of give_up_at() has come.
+  void give_up_if_due(Instant now);
 
   [[nodiscard]] Outcome outcome() const { return outcome_; }
   [[nodiscard]] Instant deadline(Instant now) const;
+  // When a holder should stop waiting for this round, so that it can ask the nodes again that failed in it. Requests
+  // to a node that is being connected for the first time have no node timeout, and may be pending until the lease is
+  // over. None if no node has failed, since another round would wait for the same nodes.
+  [[nodiscard]] std::optional<Instant> give_up_at() const;
   [[nodiscard]] Instant valid_until() const { return valid_until_; }  // only if extended
   [[nodiscard]] ErrorCode reason() const;                             // only if unknown or lost
   // The share of the lock that the token has. Only if extended.

@@ -80,6 +80,7 @@ void HeldLease::on_reply(const Event& event, Instant now, Actions& out) {
 void HeldLease::on_wake(Instant now, Actions& out) {
   if (is_extending()) {
     extension_.on_wake(now);
+    extension_.give_up_if_due(now);
     after_extension(now, out);
   }
   if (state_ == State::holding && watches() && passed(term_.extend_at, now))
@@ -171,7 +172,7 @@ Micros HeldLease::suspended(Instant now) const {
 std::optional<Instant> HeldLease::deadline(Instant now) const {
   if (state_ == State::ended) return std::nullopt;
   const Instant end = term_.valid_until - kSignalMargin;
-  if (is_extending()) return sooner(end, extension_.deadline(now), now);
+  if (is_extending()) return sooner(end, extension_.give_up_at().value_or(extension_.deadline(now)), now);
   return watches() ? sooner(end, term_.extend_at, now) : end;
 }
 

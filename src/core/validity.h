@@ -21,6 +21,11 @@ constexpr Micros drift(Millis ttl) {
 // validity ends (L4). The time covers the precision of timers, about 1 ms, and the callback.
 inline constexpr Micros kSignalMargin{2000};
 
+// The limit of the node timeout, for a request with this ttl.
+constexpr Micros longest_node_timeout(Millis ttl) {
+  return Micros{ttl} / 4;
+}
+
 // When a vote expires. `t0` was read before the request for the vote was sent, so the node's key expires
 // later than the vote.
 constexpr Instant vote_end(Instant t0, Millis ttl) {
