@@ -24,6 +24,7 @@ constexpr std::uint16_t kMostConnections = 1000;
 constexpr std::size_t kMaxSocketBytes = 107;  // sun_path less its terminating zero
 // SQLite takes 512 bytes, with the names of the files that it keeps beside the database.
 constexpr std::size_t kMaxFileBytes = 500;
+constexpr std::size_t kMaxNameBytes = 256;  // PostgreSQL takes 63 bytes, MariaDB 64 characters
 constexpr std::string_view kFileForm = "sqlite:/var/lib/app/locks.db";
 
 Fault take_socket(std::string path, NodeUrl& url) {
@@ -147,6 +148,7 @@ Fault parse_server_url(std::string_view text, NodeUrl& url) {
            "%23)";
   if (auto fault = decode(name.substr(1), "the database", url.database_name)) return fault;
   if (url.database_name.find('\0') != std::string::npos) return "the database's name has a zero byte";
+  if (url.database_name.size() > kMaxNameBytes) return "the database's name is longer than 256 bytes";
   if (rest.find('#') != std::string_view::npos) return "a # in a parameter (write it as %23)";
   if (query < rest.size())
     if (auto fault = parse_parameters(rest.substr(query + 1), url)) return fault;

@@ -14,6 +14,7 @@ namespace redlock {
 namespace {
 
 constexpr auto kBlanks = " \t\r\n";
+constexpr std::string_view kQuotes = "\"'";
 
 std::string_view without_blanks(std::string_view text) {
   text.remove_prefix(std::min(text.find_first_not_of(kBlanks), text.size()));
@@ -66,10 +67,15 @@ bool is_url(std::string_view text) {
 // Removes quotes from either end of a URL. They need not match: if somebody quoted the whole list, only the
 // first URL begins with a quote, and only the last one ends with one.
 std::string_view without_quotes(std::string_view text) {
-  constexpr std::string_view kQuotes = "\"'";
   while (!text.empty() && kQuotes.find(text.front()) != std::string_view::npos) text.remove_prefix(1);
   while (!text.empty() && kQuotes.find(text.back()) != std::string_view::npos) text.remove_suffix(1);
   return without_blanks(text);
+}
+
+// Whether one pair of quotes encloses the whole list.
+bool is_quoted(std::string_view list) {
+  list = without_blanks(list);
+  return list.find_first_of(kQuotes) == 0 && list.find(list.front(), 1) == list.size() - 1;
 }
 
 // Splits a part of the list whose URLs are separated by semicolons, blanks or line ends. Returns nothing if
@@ -92,16 +98,29 @@ std::vector<std::string> split_at_others(std::string_view part) {
   return urls;
 }
 
+// Writes commas as %2C if the text before them is a URL, too. Otherwise `url` would be split there in the next list.
+std::string unambiguous(std::string url) {
+  const auto end = end_of_first(url);
+  if (!is_url(std::string_view(url).substr(0, end))) return url;
+  for (auto at = url.find(',', end); at != std::string::npos; at = url.find(',', at))
+    url.replace(at, 1, "%2C");
+  return url;
+}
+
 // If a password contains commas, its URL was split into several parts. Joins the parts from parts[first] on
 // into `url`, and returns their number. Returns 0 if they do not form a valid URL.
 std::size_t joined(const std::vector<std::string>& parts, std::size_t first, std::string& url) {
+  if (scheme_of(without_quotes(parts[first])).empty()) return 0;
   url = parts[first];
   for (auto i = first + 1; i < parts.size() && scheme_of(without_quotes(parts[i])).empty(); ++i) {
     url += ',' + parts[i];
-    if (is_url(without_quotes(url))) {
-      url = without_quotes(url);
-      return i + 1 - first;
-    }
+    const auto read = parse_node_url(without_quotes(url));
+    if (!read) continue;
+    // A comma behind a path separates URLs. As part of the path it would name another file, with other locks.
+    const auto& path = read->path.empty() ? read->database_name : read->path;
+    if (path.find(',') != std::string::npos && is_url(without_quotes(parts[first]))) return 0;
+    url = unambiguous(std::string(without_quotes(url)));
+    return i + 1 - first;
   }
   return 0;
 }
@@ -109,7 +128,9 @@ std::size_t joined(const std::vector<std::string>& parts, std::size_t first, std
 }  // namespace
 
 std::vector<std::string> split_node_urls(std::string_view list) {
-  const auto parts = split_at_commas(list);
+  auto parts = split_at_commas(list);
+  // The last URL may be valid with the closing quote, which would then become part of its host or path.
+  if (parts.size() > 1 && is_quoted(list)) parts.back() = std::string(without_quotes(parts.back()));
   std::vector<std::string> urls;
   for (std::size_t i = 0; i < parts.size(); ++i) {
     std::string url;

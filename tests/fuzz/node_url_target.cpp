@@ -108,7 +108,8 @@ void node_url(const std::uint8_t* data, std::size_t size) {
     // Writing and parsing must not change the URL. For example, a password without a user must stay one.
     const auto again = parse_node_url(written(*url));
     FUZZ_CHECK(again && *again == *url);
-    FUZZ_CHECK(is_clean_line(url->label(), 1200));
+    // The path of a database may have 500 bytes, and a label needs up to four characters for each.
+    FUZZ_CHECK(is_clean_line(url->label(), url->is_database() ? 2000 : 1200));
     FUZZ_CHECK(is_whole(*url));
   } else {
     FUZZ_CHECK(is_clean_line(url.error()));

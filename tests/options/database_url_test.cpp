@@ -113,6 +113,7 @@ TEST(DatabaseUrl, RefusesBadUrlsWithTheReasonAndWithoutThePassword) {
       {"mariadb://h/d#secret", "behind the database"},
       {"mariadb://h/d?a=secret#x", "a # in a parameter"},
       {"mariadb://h/d%00", "zero byte"},
+      {"mariadb://h/" + std::string(257, 'd'), "longer than 256 bytes"},
       {"postgresql://u:secret%00@h/d", "zero byte"},
       {"postgresql://u:secret@a,b/d", "a comma in the host; name one server"},
       {"postgresql://::1/d", "brackets"},

@@ -332,5 +332,38 @@ TEST(NodeUrlList, OtherSeparatorsAndQuotesAreAccepted) {
     EXPECT_EQ(split_node_urls(list), Urls{list}) << list;
 }
 
+// A path may contain quotes and commas, so a wrong split still gives valid URLs. They name other sockets or files.
+TEST(NodeUrlList, QuotesDoNotChangeThePaths) {
+  for (const std::string list :
+       {"unix:///a.sock,unix:///b.sock", "unix:///a.sock,b:7002", "sqlite:/a.db,sqlite:/b.db",
+        "sqlite:/a.db,", "postgresql://h/shop,", "redis://a,redis://b"}) {
+    const auto urls = split_node_urls(list);
+    ASSERT_EQ(urls.size(), 2U) << list;
+    EXPECT_EQ(split_node_urls('"' + list + '"'), urls);
+    EXPECT_EQ(split_node_urls(" '" + list + "'\r\n"), urls);
+  }
+  using Urls = std::vector<std::string>;
+  EXPECT_EQ(split_node_urls("'sqlite:/a.db','sqlite:/b.db'"), (Urls{"sqlite:/a.db", "sqlite:/b.db"}));
+  EXPECT_EQ(split_node_urls("'redis://a',mariadb://h/d?password=p'"),
+            (Urls{"redis://a", "mariadb://h/d?password=p'"}));
+}
+
+// Somebody may pass the wrong file. Trying every run of its words as a URL would take hours.
+TEST(NodeUrlList, ManyWordsAreNotTriedAsPasswords) {
+  std::string list = "word";
+  for (int i = 1; i < 20'000; ++i) list += ",word";
+  EXPECT_EQ(split_node_urls(list).size(), 20'000U);
+}
+
+// The text before the comma is a URL, too. The result must mean the same without its quotes.
+TEST(NodeUrlList, QuotedPasswordKeepsItsComma) {
+  for (const char* list : {"'redis://user:12,34@h'", "'mariadb://h/d?password=12,34'"}) {
+    const auto urls = split_node_urls(list);
+    ASSERT_EQ(urls.size(), 1U) << list;
+    EXPECT_EQ(parse_node_url(urls[0]).value().password, "12,34");
+    EXPECT_EQ(split_node_urls(urls[0]), urls);
+  }
+}
+
 }  // namespace
 }  // namespace redlock
