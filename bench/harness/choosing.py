@@ -69,7 +69,8 @@ def compare(run, name, peers, ports=()):
 
 
 def library(run, name, **options):
-    return Peer(name, name, [run.programs["bench_redlock"]], peer="redlock-async", guard=1, ttl=GUARDED_TTL_MS, **options)
+    return Peer(name, name, [run.programs["bench_redlock"]], peer="redlock-async", guard=1, ttl=GUARDED_TTL_MS,
+                timeout=run.timeout_ms, **options)
 
 
 def redis(run, name, count):

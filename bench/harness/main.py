@@ -28,7 +28,8 @@ class Run:
     def __init__(self, args, programs, npm, progress):
         self.programs, self.npm = programs, npm
         # The node timeout is long in a brief run, which must succeed even if the machine stalls for a second.
-        self.peers = loop_peers(programs["bench_redlock"], timeout_ms=2000 if args.brief else 0)
+        self.timeout_ms = 2000 if args.brief else 0
+        self.peers = loop_peers(programs["bench_redlock"], timeout_ms=self.timeout_ms)
         self.quick = args.set == "quick" or args.brief
         self.brief = args.brief
         self.scale = 0.02 if args.brief else 1  # factor for the amount of work

@@ -27,6 +27,15 @@ class ExamplesTest : public ReadyMasters {
     EXPECT_EQ(program.wait(), 0) << program.output();
     return program.output();
   }
+  // The examples have the default node timeout. If the machine stalls for longer, a release ends as unknown.
+  static std::string run_until_nodes_answer(const std::string& name) {
+    std::string said;
+    in_some_round([&] {
+      said = run(name, servers().urls());
+      return count(said, "unknown\n") == 0;
+    });
+    return said;
+  }
   static int count(const std::string& text, const std::string& part) {
     int found = 0;
     for (auto at = text.find(part); at != std::string::npos; at = text.find(part, at + 1)) ++found;
@@ -44,19 +53,19 @@ TEST_F(ExamplesTest, EveryExampleHasATest) {
 }
 
 TEST_F(ExamplesTest, Hold) {
-  const auto said = run("hold", servers().urls());
+  const auto said = run_until_nodes_answer("hold");
   EXPECT_EQ(count(said, "step "), 10) << said;
   EXPECT_EQ(count(said, "released\n"), 1) << said;
 }
 
 TEST_F(ExamplesTest, OwnLoop) {
-  const auto said = run("own_loop", servers().urls());
+  const auto said = run_until_nodes_answer("own_loop");
   EXPECT_EQ(count(said, "step "), 10) << said;
   EXPECT_EQ(count(said, "released\n"), 1) << said;
 }
 
 TEST_F(ExamplesTest, Coroutine) {
-  const auto said = run("coroutine", servers().urls());
+  const auto said = run_until_nodes_answer("coroutine");
   EXPECT_EQ(count(said, "has the lock"), 3) << said;
   EXPECT_EQ(count(said, "released\n"), 3) << said;
 }

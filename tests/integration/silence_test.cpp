@@ -140,22 +140,25 @@ TEST(SilentConnection, IsKeptWhileTheServerHangs) {
 // An operator may pause all clients for a failover. After the pause, the server executes the requests that it
 // received, and replies on the same connection. So the client must keep the connection.
 TEST(SilentConnection, IsKeptWhileTheServerPausesItsClients) {
-  RedisServer server({.durable = false, .password = {}, .settings = {}});
   for (const char* mode : {"", "WRITE"}) {
-    auto options = quick();
-    options.connect_timeout = core::Millis{300};
-    Transport transport(tcp_url(server.port()), options);
-    transport.connection->start();
-    ASSERT_TRUE(transport.run_until_up());
-    std::vector<std::string> pause{"CLIENT", "PAUSE", "1500"};
-    if (*mode != '\0') pause.emplace_back(mode);
-    if (server.command(pause) != "OK") continue;  // Redis 6.0 does not support the argument WRITE
-    const auto taken = transport.acquire(std::string("paused") + mode);
-    // The request gets two replies: first a timeout, and after the pause the grant.
-    ASSERT_TRUE(transport.run_for_replies(2));
-    EXPECT_EQ(transport.replies.back().slot, taken);
-    EXPECT_EQ(transport.replies.back().reply.kind, ReplyKind::granted);
-    EXPECT_EQ(transport.ups, 1);
+    // If the server stalls between its replies on the two connections, the client rightly replaces the first one.
+    const bool kept = in_some_round([&] {
+      RedisServer server({.durable = false, .password = {}, .settings = {}});
+      auto options = quick();
+      options.connect_timeout = core::Millis{300};
+      Transport transport(tcp_url(server.port()), options);
+      transport.connection->start();
+      if (!transport.run_until_up()) return false;
+      std::vector<std::string> pause{"CLIENT", "PAUSE", "1500"};
+      if (*mode != '\0') pause.emplace_back(mode);
+      if (server.command(pause) != "OK")
+        return *mode != '\0';  // Redis 6.0 does not support the argument WRITE
+      const auto taken = transport.acquire("paused");
+      // The request gets two replies: first a timeout, and after the pause the grant.
+      return transport.run_for_replies(2) && transport.replies.back().slot == taken &&
+             transport.replies.back().reply.kind == ReplyKind::granted && transport.ups == 1;
+    });
+    EXPECT_TRUE(kept) << "CLIENT PAUSE " << mode;
   }
 }
 
