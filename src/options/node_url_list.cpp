@@ -72,10 +72,10 @@ std::string_view without_quotes(std::string_view text) {
   return without_blanks(text);
 }
 
-// Whether one pair of quotes encloses the whole list.
-bool is_quoted(std::string_view list) {
-  list = without_blanks(list);
-  return list.find_first_of(kQuotes) == 0 && list.find(list.front(), 1) == list.size() - 1;
+// Whether one pair of quotes encloses the whole text.
+bool is_quoted(std::string_view text) {
+  text = without_blanks(text);
+  return text.find_first_of(kQuotes) == 0 && text.find(text.front(), 1) == text.size() - 1;
 }
 
 // Splits a part of the list whose URLs are separated by semicolons, blanks or line ends. Returns nothing if
@@ -98,7 +98,7 @@ std::vector<std::string> split_at_others(std::string_view part) {
   return urls;
 }
 
-// Writes commas as %2C if the text before them is a URL, too. Otherwise `url` would be split there in the next list.
+// Writes commas as %2C if the text before them is a URL, too. So `url` stays one URL without its quotes.
 std::string unambiguous(std::string url) {
   const auto end = end_of_first(url);
   if (!is_url(std::string_view(url).substr(0, end))) return url;
@@ -107,18 +107,21 @@ std::string unambiguous(std::string url) {
   return url;
 }
 
-// If a password contains commas, its URL was split into several parts. Joins the parts from parts[first] on
-// into `url`, and returns their number. Returns 0 if they do not form a valid URL.
+// If a password or a quoted path contains commas, its URL was split into several parts. Joins the parts from
+// parts[first] on into `url`, and returns their number. Returns 0 if they do not form a valid URL.
 std::size_t joined(const std::vector<std::string>& parts, std::size_t first, std::string& url) {
-  if (scheme_of(without_quotes(parts[first])).empty()) return 0;
+  const auto start = without_quotes(parts[first]);
+  const bool may_go_on = is_url(start) ? !is_quoted(parts[first]) : !scheme_of(start).empty();
+  if (!may_go_on) return 0;
   url = parts[first];
   for (auto i = first + 1; i < parts.size() && scheme_of(without_quotes(parts[i])).empty(); ++i) {
     url += ',' + parts[i];
     const auto read = parse_node_url(without_quotes(url));
     if (!read) continue;
-    // A comma behind a path separates URLs. As part of the path it would name another file, with other locks.
+    // An empty entry or another URL must not become part of a path. That would name another file, with other locks.
+    const auto last = without_quotes(parts[i]);
     const auto& path = read->path.empty() ? read->database_name : read->path;
-    if (path.find(',') != std::string::npos && is_url(without_quotes(parts[first]))) return 0;
+    if (path.find(',') != std::string::npos && (last.empty() || is_url(last))) return 0;
     url = unambiguous(std::string(without_quotes(url)));
     return i + 1 - first;
   }

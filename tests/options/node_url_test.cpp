@@ -334,9 +334,8 @@ TEST(NodeUrlList, OtherSeparatorsAndQuotesAreAccepted) {
 
 // A path may contain quotes and commas, so a wrong split still gives valid URLs. They name other sockets or files.
 TEST(NodeUrlList, QuotesDoNotChangeThePaths) {
-  for (const std::string list :
-       {"unix:///a.sock,unix:///b.sock", "unix:///a.sock,b:7002", "sqlite:/a.db,sqlite:/b.db",
-        "sqlite:/a.db,", "postgresql://h/shop,", "redis://a,redis://b"}) {
+  for (const std::string list : {"unix:///a.sock,unix:///b.sock", "sqlite:/a.db,sqlite:/b.db",
+                                 "sqlite:/a.db,", "postgresql://h/shop,", "redis://a,redis://b"}) {
     const auto urls = split_node_urls(list);
     ASSERT_EQ(urls.size(), 2U) << list;
     EXPECT_EQ(split_node_urls('"' + list + '"'), urls);
@@ -348,7 +347,14 @@ TEST(NodeUrlList, QuotesDoNotChangeThePaths) {
             (Urls{"redis://a", "mariadb://h/d?password=p'"}));
 }
 
-// Somebody may pass the wrong file. Trying every run of its words as a URL would take hours.
+TEST(NodeUrlList, CommaInsideAQuotedPathBelongsToIt) {
+  using Urls = std::vector<std::string>;
+  EXPECT_EQ(split_node_urls("'sqlite:/a,b.db'"), Urls{"sqlite:/a%2Cb.db"});
+  EXPECT_EQ(split_node_urls("'unix:///a,b.sock'"), Urls{"unix:///a%2Cb.sock"});
+  EXPECT_EQ(split_node_urls("'unix:///a.sock',b:7002"), (Urls{"unix:///a.sock", "b:7002"}));
+}
+
+// Somebody may pass the wrong file. If every run of its words were tried as a URL, this test would time out.
 TEST(NodeUrlList, ManyWordsAreNotTriedAsPasswords) {
   std::string list = "word";
   for (int i = 1; i < 20'000; ++i) list += ",word";
