@@ -141,7 +141,8 @@ TEST(SilentConnection, IsKeptWhileTheServerHangs) {
 // received, and replies on the same connection. So the client must keep the connection.
 TEST(SilentConnection, IsKeptWhileTheServerPausesItsClients) {
   for (const char* mode : {"", "WRITE"}) {
-    // If the server stalls between its replies on the two connections, the client rightly replaces the first one.
+    // The client tests the server with a second connection. If the server answers there and then stalls, the client
+    // rightly replaces the first one.
     const bool kept = in_some_round([&] {
       RedisServer server({.durable = false, .password = {}, .settings = {}});
       auto options = quick();

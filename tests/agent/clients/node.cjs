@@ -113,7 +113,7 @@ const makers = {
     return {
       key: (name) => `mutex:${name}`,
       lock: async (name, ttl, wait) => {
-        // It looks at the clock before its first attempt, so with a short timeout it may make none.
+        // redis-semaphore looks at the clock before its first attempt, so with a short timeout it may make none.
         const limit = wait > 0 ? { acquireTimeout: wait } : { acquireTimeout: Infinity, acquireAttemptsLimit: 1 };
         const mutex = new Mutex(client, name, { ...options, ...limit, lockTimeout: ttl });
         return (await mutex.tryAcquire()) || (wait > 0 && (await orNull(mutex.acquire().then(() => true)))) ? mutex : null;
