@@ -15,15 +15,16 @@ from support import LIMIT, PATIENT, PROGRAM, ProgramTest, eventually, in_some_ro
 FORWARDED = [signal.SIGTERM, signal.SIGINT, signal.SIGHUP, signal.SIGQUIT, signal.SIGUSR1, signal.SIGUSR2,
              signal.SIGALRM, signal.SIGWINCH, signal.SIGRTMIN + 3]
 
-# A program that prints "on" when its signal handlers are set, and then the number of each signal.
+# A program that prints "on" when its signal handlers are set, and then the number of each signal. It wakes
+# regularly: if a signal comes just before a sleep, Python calls the handler only after it.
 LISTENER = """
-import signal, sys
+import signal, sys, time
 def heard(number, frame):
     print(number, flush=True)
     sys.exit(10)
 for number in [%s]: signal.signal(number, heard)
 print("on", flush=True)
-while True: signal.pause()
+while True: time.sleep(0.1)
 """ % ", ".join(str(int(number)) for number in FORWARDED)
 
 

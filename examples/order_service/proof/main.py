@@ -5,6 +5,7 @@ import json
 import signal
 import sys
 import tempfile
+import time
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
@@ -55,7 +56,8 @@ def measure(found: Programs, settings: Settings, _: argparse.Namespace, folder: 
 def stay_open(found: Programs, settings: Settings, _: argparse.Namespace, folder: Path) -> Iterator[Part]:
     with Shop(found, settings, folder / "open") as shop:
         yield Part(f"The shop is open at http://127.0.0.1:{shop.balancer.port}/ until Ctrl-C.")
-        signal.pause()
+        while True:
+            time.sleep(1)  # signal.pause() would miss a signal that comes just before it
 
 
 COMMANDS = {"sale": sale, "safeguards": explain, "speed": measure, "open": stay_open}
