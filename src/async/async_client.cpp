@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "async/async_core.h"
-#include "core/detach.h"
 
 namespace redlock {
 namespace {
@@ -131,7 +130,7 @@ AsyncWait<Released> AsyncLease::release_now() {
 
 Detached AsyncLease::detach() {
   if (!state_) return {};
-  Detached given{name(), token(), core::validity_when_detached(valid_for()), fencing_token()};
+  Detached given{name(), token(), state_->keys.detach(valid_for()), fencing_token()};
   const auto state = std::exchange(state_, nullptr);
   if (!state->core->closing()) state->core->detach(*state);
   return given;

@@ -105,6 +105,7 @@ std::optional<Error> AsyncCore::refusal(const AcquireOptions& options) const {
 
 client::LeaseEvents AsyncCore::events_of(const std::shared_ptr<AsyncLeaseState>& lease) {
   client::LeaseEvents events;
+  events.keys = {lease, &lease->keys};
   events.extended = [lease](core::Instant until) { lease->valid_until = until; };
   events.lost = [this, lease](const Error&) {
     // The holder may have released the lease earlier in this loop iteration. Then do not report the loss.

@@ -38,6 +38,7 @@ struct AsyncLeaseState {
   core::Instant valid_until;
   client::CallId call;
   std::stop_source lost;
+  client::KeyFate keys;
   bool over = false;
   // Set by release_now(), which frees the lock at once. After a normal release, the nodes keep the lock until
   // `min_hold` is over.

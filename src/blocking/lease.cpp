@@ -9,7 +9,6 @@
 
 #include "blocking/lease_state.h"
 #include "blocking/manager_core.h"
-#include "core/detach.h"
 #include "redlock/options.h"
 #include "uv/uv_host.h"
 
@@ -114,7 +113,7 @@ Released Lease::release_now() {
 
 Detached Lease::detach() {
   if (!state_) return {};
-  Detached given{name(), token(), core::validity_when_detached(valid_for()), fencing_token()};
+  Detached given{name(), token(), state_->keys.detach(valid_for()), fencing_token()};
   end_lease(state_, Command::Kind::detach);
   return given;
 }

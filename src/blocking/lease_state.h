@@ -38,6 +38,7 @@ struct LeaseState {
 
   // ---- used by any thread
   std::stop_source lost;
+  client::KeyFate keys;
 
   [[nodiscard]] core::Micros left(core::Instant now) const {
     const std::lock_guard lock(mutex_);

@@ -204,6 +204,7 @@ void LoopSide::execute_one(Command& command) {
 
 void LoopSide::acquire(Call& call, const std::shared_ptr<LeaseState>& lease) {
   client::LeaseEvents events;
+  events.keys = {lease, &lease->keys};
   events.extended = [lease](core::Instant until) { lease->set_valid_until(until); };
   events.lost = [this, lease](const Error&) {
     let_go(*lease);

@@ -76,7 +76,7 @@ int leave_locked(const RunArguments& arguments, const Supervisor::Outcome& outco
   if (!longer)
     output.note(fmt::format("'{}' may be free in less than {}: {}", arguments.lock.title(),
                             format_duration(arguments.lock.options.ttl), longer.error().message()));
-  lease.detach();
+  if (lease.detach().front().validity == milliseconds{0}) return output.fail(gone(arguments.lock.title()));
   return outcome.change.exit_code;
 }
 

@@ -28,8 +28,12 @@ int acquire(const ClientOptions& client, const AcquireArguments& arguments, Sign
     lease->release();
     return number(Exit::internal);
   }
-  lease->detach();
-  return number(Exit::ok);
+  if (lease->detach().front().validity.count() > 0) return number(Exit::ok);
+  output.leave_stdout();
+  return output.fail({number(Exit::lost),
+                      std::string(to_string(ErrorCode::lost)),
+                      fmt::format("'{}' was lost while its token was printed; acquire it again", name),
+                      {}});
 }
 
 int extend(const ClientOptions& client, const ExtendArguments& arguments, Output& output) {

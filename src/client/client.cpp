@@ -183,9 +183,10 @@ void Client::detach(CallId lease) {
 }
 
 void Client::Impl::detach(CallId lease) {
+  sessions.leave_keys(lease);
   scheduler.begin_later([this, lease] {
     const SessionSlot* held = sessions.held(lease);
-    if (held == nullptr) return;
+    if (held == nullptr) return stay_in_use(config.max_ttl);  // it may just have ended, and left its keys
     const core::Session& session = held->session;
     stay_in_use(session.setup().ttl);
     // After a hand-over, the keys live for only a few seconds until the watchdog extends them. The watchdog

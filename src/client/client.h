@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "client/host.h"
+#include "client/key_fate.h"
 #include "client/reports.h"
 #include "core/guard.h"
 #include "core/request.h"
@@ -83,6 +84,7 @@ struct LeaseEvents {
   std::function<void(Error)> lost;              // called at most once
   // For the user's observer: called for each extension by the watchdog. It must not call the client.
   std::function<void(const WatchdogExtension&)> watchdog{};
+  std::shared_ptr<KeyFate> keys{};  // set if the holder may decide to detach before the client hears of it
 };
 
 struct ClientConfig {
@@ -137,7 +139,7 @@ class Client {
   // is not over yet, the lock stays taken until it is. With `at_once`, the lock becomes free now.
   void release(CallId lease, ReleaseCallback done, bool at_once = false);
   // Forgets the lease but leaves its keys on the nodes, so that another process can adopt it. If the lease
-  // has a watchdog, the keys are first extended to a full ttl.
+  // has a watchdog, the keys are first extended to a full ttl. From this call on, no loss removes them.
   void detach(CallId lease);
   // Extends a lock once, for a caller that knows only the token. Does not restore keys that nodes have lost,
   // and does not create a lease. Errors: lost, denied, too_slow, no_quorum.

@@ -93,7 +93,7 @@ void MultiCalls::grant(CallEntry& entry) {
   granted.fencing = call.fencing;
   granted.nodes = std::move(call.nodes);
   each_part(call, [&](PartEntry& part) {
-    part.value.valid_until = sessions_.join(part.value.session, common);
+    part.value.valid_until = sessions_.join(part.value.session, common, call.events.keys);
     granted.tokens.push_back(part.value.token);
   });
   find_end(call);

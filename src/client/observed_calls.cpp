@@ -162,8 +162,9 @@ void ObservedCalls::let_go(Record& record, State state) {
 }
 
 LeaseEvents ObservedCalls::watch(RecordId id, LeaseEvents events) {
-  find(id)->value.events = std::move(events);
   LeaseEvents watched;
+  watched.keys = std::move(events.keys);
+  find(id)->value.events = std::move(events);
   watched.extended = [this, id](core::Instant until) {
     Entry* entry = find(id);
     if (entry == nullptr) return;

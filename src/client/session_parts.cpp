@@ -90,9 +90,10 @@ void Sessions::hand_on(Entry& entry) {
   });
 }
 
-core::Instant Sessions::join(CallId lease, const core::CommonLease& common) {
+core::Instant Sessions::join(CallId lease, const core::CommonLease& common, std::shared_ptr<KeyFate> keys) {
   Entry& entry = *find(lease);
   const core::Instant now = scheduler_.now();
+  entry.value.events.keys = std::move(keys);
   entry.value.session.join(common, now);
   scheduler_.set_timer({Machine::session, entry.slot}, entry.value.session.deadline(now));
   return entry.value.session.valid_until();

@@ -32,6 +32,7 @@ struct SessionSlot {
   bool nodes_failed = false;       // for a `patient` call (client.h): nodes were missing at its last deadline
   std::uint64_t order = 0;         // calls that began earlier have smaller numbers
   bool hands_on = false;           // the release may hand the lock to another call of this client
+  bool detached = false;           // the holder has called detach(), which runs at the end of the iteration
   PartId part;                     // set if this is one of several locks that a call takes together
   std::string note;                // AcquireOptions::note
   std::string value;               // AcquireOptions::value
@@ -39,6 +40,11 @@ struct SessionSlot {
   core::Micros noted_at{0};        // when holder_notes.h last stored the note about the holder; 0: never
   core::NodeSet noted_on{};        // the nodes that were connected then
   core::Round failed_extension{};  // the latest extension whose failure was reported
+
+  // Call this when a lease ends. Returns false if its holder has detached it, and so relies on the keys.
+  [[nodiscard]] bool begin_removal() const {
+    return !detached && (!events.keys || events.keys->begin_removal());
+  }
 
   // Resets the slot for the next call, which sets `session` and `key` again. Keeps the memory that the texts have
   // allocated.
@@ -51,6 +57,7 @@ struct SessionSlot {
     awaits_hand_over = false;
     nodes_failed = false;
     hands_on = false;
+    detached = false;
     part = {};
     note.clear();
     value.clear();

@@ -96,12 +96,12 @@ void Sessions::run(Entry& entry, const core::Action& action, core::Instant now) 
         });
       break;
     case ActionKind::lost:
-      if (slot.events.lost)
+      if (slot.begin_removal() && slot.events.lost)
         scheduler_.call_back([lost = std::move(slot.events.lost),
                               why = reporter_.loss(slot.session, slot.messages, now)] { lost(why); });
       break;
     case ActionKind::clean:
-      remove_keys(entry, action);
+      if (slot.session.phase() != Phase::ended || slot.begin_removal()) remove_keys(entry, action);
       break;
     case ActionKind::want_attempt:
     case ActionKind::released:

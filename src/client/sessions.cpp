@@ -188,6 +188,10 @@ const SessionSlot* Sessions::held(CallId lease) {
   return entry && entry->value.session.phase() == Phase::held ? &entry->value : nullptr;
 }
 
+void Sessions::leave_keys(CallId lease) {
+  if (held(lease) != nullptr) find(lease)->value.detached = true;
+}
+
 void Sessions::forget(CallId lease) {
   Entry* entry = find(lease);
   if (entry == nullptr) return;

@@ -9,6 +9,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -79,7 +80,7 @@ class Sessions {
   void give_up(CallId call);
   // Makes the lease a part of a common lease of several locks. Returns the end of the lease, which may be
   // earlier than before because of the common max_hold.
-  core::Instant join(CallId lease, const core::CommonLease& common);
+  core::Instant join(CallId lease, const core::CommonLease& common, std::shared_ptr<KeyFate> keys);
   // True if another call of this client waits for the lock of this lease, and began before the lease's own
   // call.
   [[nodiscard]] bool earlier_waits(CallId lease);
@@ -89,6 +90,8 @@ class Sessions {
 
   // Returns the lease, or null if it is lost, released or was never granted.
   [[nodiscard]] const SessionSlot* held(CallId lease);
+  // From now on, the keys of this lease stay on the nodes even if it is lost. Call forget() later.
+  void leave_keys(CallId lease);
   // Forgets a lease that is held, but leaves its keys on the nodes, with a note about the holder.
   void forget(CallId lease);
 

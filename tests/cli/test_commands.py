@@ -1,5 +1,6 @@
 """acquire, extend, release and inspect: exit codes, output, and JSON."""
 
+import fcntl
 import json
 import os
 import signal
@@ -115,6 +116,18 @@ class Commands(ProgramTest):
                                     stderr=subprocess.PIPE, text=True, env=self.env(), timeout=LIMIT, check=False)
         self.expect(result, 70, "cannot write to standard output")
         self.assert_free(self.name)
+
+    def test_a_lock_that_ends_while_its_token_is_printed_is_no_success(self) -> None:
+        reading, writing = os.pipe()
+        os.write(writing, bytes(fcntl.fcntl(writing, fcntl.F_GETPIPE_SZ)))  # the next write must wait
+        with open(reading, "rb") as pipe:
+            process = self.start(*PATIENT, "acquire", "--ttl", "4s", self.name, stdout=writing)
+            os.close(writing)
+            eventually(lambda: all(self.cluster.owners(self.name)), "the lock is taken")
+            self.expect(self.redlock(*PATIENT, "run", "--wait", "60s", self.name, "--", "true"), 0)
+            pipe.read()
+        self.assertIn("was lost while its token was printed", process.communicate(timeout=LIMIT)[1])
+        self.assertEqual(process.returncode, 76)
 
     def test_closed_standard_output_is_noticed(self):
         result = subprocess.run([PROGRAM, "acquire", self.name], stdin=subprocess.DEVNULL, stderr=subprocess.PIPE,

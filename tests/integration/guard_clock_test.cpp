@@ -1,5 +1,9 @@
 // Tests the guard on real servers whose clocks are set forward or back while they run. Rules S1 and S7 of
 // docs/protocol.md say what must hold.
+#include <atomic>
+#include <cstdint>
+#include <stop_token>
+
 #include "integration/guarded.h"
 
 namespace redlock::test {
@@ -63,6 +67,24 @@ TEST_F(GuardClockTest, AllClocksSteppedAlikeEndOurLeases) {
   EXPECT_TRUE(eventually([&] { return held->lost().stop_requested(); }));
   auto again = locks.acquire("stock", {.ttl = 1000ms, .wait = 60s});
   EXPECT_TRUE(again) << again.error().message();
+}
+
+// Both leases are lost at once, and their keys are removed. The first callback runs before the other holder is told.
+// If the client looks while only some clocks are set, the leases end one by one. Then the test tries again.
+TEST_F(GuardClockTest, ALeaseThatIsJustBeingLostIsDetachedWithoutValidity) {  // S1
+  auto ahead = 0h;
+  EXPECT_TRUE(in_some_round([&] {
+    auto locks = manager(options());
+    wait_until_ready(locks);
+    auto one = locks.acquire("one", {.ttl = kMaxTtl, .wait = 30s});
+    auto other = locks.acquire("other", {.ttl = kMaxTtl, .wait = 30s});
+    if (!one || !other) return false;
+    std::atomic<std::int64_t> validity = -1;
+    const std::stop_callback on_lost(one->lost(), [&] { validity = other->detach().validity.count(); });
+    ++ahead;
+    for (const auto& server : servers) server->step_clock(ahead);
+    return eventually([&] { return validity >= 0; }) && validity == 0;
+  }));
 }
 
 }  // namespace
