@@ -107,6 +107,20 @@ TEST(Simulation, ComesToRestIfProcessesArePausedAtTheEnd) {
   }
 }
 
+// A process whose clocks stood still may get a lock, detach it and notice the stop, all in one loop iteration.
+TEST(Simulation, DetachedLeasesStayValidIfClocksStop) {  // S1
+  for (std::uint64_t seed = 1; seed <= from_environment("REDLOCK_SIM_SEEDS", 5000) / 5; ++seed) {
+    Swarm swarm = Swarm::draw(190223245869928);  // one node, with the guard, and callers that do not wait
+    swarm.detach_per_million = 500000;
+    swarm.freeze_every = core::Micros{30000};
+    swarm.outage_most = core::Micros{100000};
+    swarm.faults_stop = core::Micros{200000};
+    if (seed % 4 == 0) swarm.use_several_names(seed);
+    const auto outcome = run(seed, swarm, false);
+    ASSERT_TRUE(outcome.faults.empty()) << "seed " << seed << ": " << outcome.faults.front();
+  }
+}
+
 TEST(Simulation, ASeedAlwaysGivesTheSameHistory) {
   for (std::uint64_t seed = 1; seed <= 60; ++seed) {
     const auto once = run(seed, Swarm::draw(seed), false);
