@@ -11,6 +11,7 @@ orders from standard input, one JSON object a line, and answers each with a line
 import json
 import os
 import re
+import select
 import subprocess
 import sys
 import time
@@ -45,6 +46,8 @@ class Client:
 
     def answer(self) -> Any:
         assert self._process.stdout is not None
+        if not select.select([self._process.stdout], [], [], 2 * LONG / 1000)[0]:
+            raise TimeoutError("the client does not answer")
         reply = json.loads(self._process.stdout.readline())
         if "error" in reply:
             raise AssertionError(reply["error"])
