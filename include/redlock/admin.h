@@ -2,8 +2,8 @@
 // know. The program `redlock` uses these calls and shows the same results.
 //
 // Each call connects, asks all nodes in parallel, and returns. That takes at most about twice the connect
-// timeout. Only break_lock() may block longer: it waits until the holder can no longer rely on the lock. In
-// the comments below, q is the quorum: a majority of all configured nodes.
+// timeout, or longer for hundreds of locks. break_lock() also waits until the holder can no longer rely on the
+// lock. In the comments below, q is the quorum: a majority of all configured nodes.
 //
 // Errors: any of these calls can also return `overloaded`, if the process has no file descriptor left.
 //
@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <span>
 #include <stop_token>
 #include <string>
 #include <string_view>
@@ -109,6 +110,15 @@ struct Inspection {
 // them. Error: invalid.
 REDLOCK_API expected<std::vector<Inspection>, Error> inspect(const ClientOptions& options,
                                                              const std::vector<LockName>& names);
+
+// Like inspect(), for more locks than you want to keep in memory. Calls `take` on the caller's thread with a few
+// hundred inspections at a time, in the order of `names`. The call ends early if `take` returns false.
+//
+// The nodes serve other clients between two steps. If a node is silent, later steps go on without it until it
+// answers again. Error: invalid.
+REDLOCK_API expected<void, Error> inspect_in_steps(const ClientOptions& options,
+                                                   std::span<const LockName> names,
+                                                   const std::function<bool(std::vector<Inspection>)>& take);
 
 // Which locks find_locks() looks for.
 struct FindOptions {

@@ -125,7 +125,7 @@ Error Breaker::not_enough() const {
 // Finds the owners whose keys will be taken over. Returns an error if the lock cannot be broken. Leaves
 // `result_.result` at `nothing` if nobody holds the lock.
 std::optional<Error> Breaker::probe_first() {
-  Inspection seen = std::move(probe_keys(shot_, options_, {name_}).front());
+  Inspection seen = std::move(probe_keys(shot_, options_, {&name_, 1}).front());
   std::size_t free = 0;
   bool any = false;
   bool expected = true;

@@ -1,6 +1,8 @@
 // Reads the keys of locks on every node. `redlock inspect` and `redlock break` begin with this.
 #pragma once
 
+#include <optional>
+#include <span>
 #include <vector>
 
 #include "admin/one_shot.h"
@@ -8,8 +10,11 @@
 
 namespace redlock::admin {
 
+// For each node: what to report instead of asking it. If that is not set, or the list is empty, the node is asked.
+using LeftOut = std::vector<std::optional<NodeKey>>;
+
 std::vector<Inspection> probe_keys(OneShot& shot, const ClientOptions& options,
-                                   const std::vector<LockName>& names);
+                                   std::span<const LockName> names, const LeftOut& left_out = {});
 
 // Returns the state to show for a key if the node did not answer. `cause` is the reason why it did not.
 KeyState state_without_answer(Cause cause);
