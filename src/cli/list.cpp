@@ -18,11 +18,6 @@ namespace redlock::cli {
 
 namespace {
 
-std::string search_text(std::size_t read, std::size_t keys) {
-  if (keys == 0) return fmt::format("searching for locks ({} keys read)", read);
-  return fmt::format("searching for locks ({} % of {} keys read)", read * 100 / keys, keys);
-}
-
 // Returns what the user must know about locks that are missing in the list.
 std::optional<Failure> failure_of(const admin::FoundLocks& found, const HeldLocks& seen) {
   if (auto failure = incomplete_search(found)) return failure;
@@ -43,8 +38,9 @@ int list(const ClientOptions& client, const ListArguments& arguments, Output& ou
                  progress->show(search_text(read, keys));
                }});
   if (!found) return output.fail(failure(found.error()));
-  if (!found->names.empty()) progress->show(fmt::format("asking who holds {} locks", found->names.size()));
-  auto seen = look_at_locks(client, found->names);
+  const auto asking = [&](int percent) { progress->show(asking_text(found->names.size(), percent)); };
+  if (!found->names.empty()) asking(0);
+  auto seen = look_at_locks(client, found->names, asking);
   progress.reset();
   if (!seen) return output.fail(failure(seen.error()));
   const std::size_t held = seen->locks.size();

@@ -4,8 +4,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <atomic>
 #include <mutex>
+#include <span>
 #include <thread>
 #include <tuple>
 #include <utility>
@@ -19,10 +19,9 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::system_clock;
 
-// How many locks are asked for at once. A node gets a few commands for each, so a request stays below 100 KB.
-constexpr std::size_t kBatch = 250;
-// How many batches are on their way at the same time. A silent node delays each of them by a second.
-constexpr std::size_t kAtOnce = 4;
+// Each thread has connections of its own, and waits for the nodes most of the time. Few locks need only one.
+constexpr std::size_t kMostThreads = 4;
+constexpr std::size_t kLocksPerThread = 250;
 // A lock that is just being handed over looks like one with split votes. So look at it again after this time.
 constexpr milliseconds kHandOver{200};
 
@@ -44,36 +43,38 @@ void add(const admin::Inspection& seen, system_clock::time_point now, HeldLocks&
 }
 
 // Inspects all names. Those whose votes are split go into `split` instead of the result.
-expected<HeldLocks, Error> look_once(const ClientOptions& client, const std::vector<LockName>& names,
-                                     std::vector<LockName>* split) {
-  HeldLocks result;
-  std::optional<Error> error;
-  std::mutex mutex;  // for `result`, `error` and `split`
-  std::atomic<std::size_t> next = 0;
-  const auto work = [&] {
-    for (std::size_t at = next.fetch_add(kBatch); at < names.size(); at = next.fetch_add(kBatch)) {
-      const auto begin = names.begin() + static_cast<std::ptrdiff_t>(at);
-      const auto size = static_cast<std::ptrdiff_t>(std::min(kBatch, names.size() - at));
-      const auto seen = admin::inspect(client, std::vector<LockName>(begin, begin + size));
+expected<void, Error> look_once(const ClientOptions& client, std::span<const LockName> names,
+                                const TakeLocks& take, const std::stop_token& stop,
+                                std::vector<LockName>* split) {
+  expected<void, Error> result;
+  std::size_t done = 0;
+  std::mutex mutex;  // for `result`, `done`, `take` and `split`
+  const std::size_t threads = std::min((names.size() + kLocksPerThread - 1) / kLocksPerThread, kMostThreads);
+  const auto work = [&](std::size_t thread) {
+    std::size_t next = names.size() * thread / threads;
+    const auto part = names.subspan(next, names.size() * (thread + 1) / threads - next);
+    auto ended = admin::inspect_in_steps(client, part, [&](const std::vector<admin::Inspection>& step) {
+      HeldLocks some;
       const std::lock_guard lock(mutex);
-      if (!seen) {
-        error = seen.error();
-        return;
-      }
-      for (std::size_t i = 0; i < seen->size(); ++i) {
-        if (split != nullptr && (*seen)[i].verdict == admin::Verdict::split)
-          split->push_back(names[at + i]);
+      for (const admin::Inspection& seen : step) {
+        if (split != nullptr && seen.verdict == admin::Verdict::split)
+          split->push_back(names[next]);
         else
-          add((*seen)[i], system_clock::now(), result);
+          add(seen, system_clock::now(), some);
+        ++next;
       }
-    }
+      done += step.size();
+      take(std::move(some), static_cast<int>(done * 100 / names.size()));
+      return result && !stop.stop_requested();
+    });
+    const std::lock_guard lock(mutex);
+    if (!ended) result = std::move(ended);
   };
   {
     std::vector<std::jthread> others;
-    for (std::size_t i = 1; i < kAtOnce && i * kBatch < names.size(); ++i) others.emplace_back(work);
-    work();
+    for (std::size_t thread = 1; thread < threads; ++thread) others.emplace_back(work, thread);
+    if (threads > 0) work(0);
   }
-  if (error) return unexpected<Error>(std::move(*error));
   return result;
 }
 
@@ -115,18 +116,32 @@ std::optional<HeldLock> held_lock(const admin::Inspection& seen, system_clock::t
   return lock;
 }
 
-expected<HeldLocks, Error> look_at_locks(const ClientOptions& client, const std::vector<LockName>& names) {
+expected<void, Error> read_locks_in_steps(const ClientOptions& client, const std::vector<LockName>& names,
+                                          const TakeLocks& take, const std::stop_token& stop) {
   std::vector<LockName> split;
-  auto result = look_once(client, names, &split);
-  if (!result || split.empty()) return result;
+  auto result = look_once(client, names, take, stop, &split);
+  if (!result || split.empty() || stop.stop_requested()) return result;
   std::this_thread::sleep_for(kHandOver);
-  auto again = look_once(client, split, nullptr);
-  if (!again) return again;
-  append(result->locks, again->locks);
-  append(result->faulty, again->faulty);
-  append(result->unclear, again->unclear);
-  if (result->refusal.empty()) result->refusal = std::move(again->refusal);
-  return result;
+  return look_once(
+      client, split, [&](HeldLocks some, int) { take(std::move(some), 100); }, stop, nullptr);
+}
+
+expected<HeldLocks, Error> look_at_locks(const ClientOptions& client, const std::vector<LockName>& names,
+                                         const std::function<void(int percent)>& progress,
+                                         const std::stop_token& stop) {
+  HeldLocks all;
+  all.locks.reserve(names.size());
+  int reported = -1;
+  const auto take = [&](HeldLocks some, int percent) {
+    append(all.locks, some.locks);
+    append(all.faulty, some.faulty);
+    append(all.unclear, some.unclear);
+    if (all.refusal.empty()) all.refusal = std::move(some.refusal);
+    if (progress && std::exchange(reported, percent) != percent) progress(percent);
+  };
+  if (auto done = read_locks_in_steps(client, names, take, stop); !done)
+    return unexpected<Error>(std::move(done.error()));
+  return all;
 }
 
 void arrange(std::vector<HeldLock>& locks, const ListArguments& wanted) {

@@ -3,8 +3,11 @@
 
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <optional>
+#include <stop_token>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "cli/arguments.h"
@@ -23,6 +26,8 @@ struct HeldLock {
   std::optional<std::chrono::milliseconds> age{};  // empty if `holder` is
   std::optional<std::chrono::milliseconds> left{};
   std::optional<std::size_t> waiting{};  // empty: unknown
+  std::string_view
+      state{};  // for `top`: if the lock is no longer known to be held, a word to show instead of the holder
 };
 
 // What is known about locks that were searched for.
@@ -36,8 +41,27 @@ struct HeldLocks {
 // Returns what `seen` says about a lock; empty if nobody holds it. `now` is the time for its age.
 std::optional<HeldLock> held_lock(const admin::Inspection& seen, std::chrono::system_clock::time_point now);
 
-// Asks the nodes who holds these locks. With silent nodes, that takes about a second for each 1000 locks.
-expected<HeldLocks, Error> look_at_locks(const ClientOptions& client, const std::vector<LockName>& names);
+// `top` and the exporter read up to this many locks as often as they are asked to.
+inline constexpr std::size_t kFewLocks = 2000;
+
+// Returns how long to rest after reading more locks, or after a search: ten times as long as that `took`. If most
+// answers were missing, the time was spent waiting, and the result must be corrected soon.
+inline std::chrono::steady_clock::duration rest_after(std::chrono::steady_clock::duration took,
+                                                      bool answered) {
+  return answered ? 10 * took : took;
+}
+
+// Gets some of the locks, and how many percent of the names are done. Different threads call it, one at a time.
+using TakeLocks = std::function<void(HeldLocks some, int percent)>;
+
+// Asks the nodes who holds these locks, and passes the results to `take`. After `stop`, the rest is left out.
+expected<void, Error> read_locks_in_steps(const ClientOptions& client, const std::vector<LockName>& names,
+                                          const TakeLocks& take, const std::stop_token& stop = {});
+
+// The same with all results at once. `progress` gets each new percentage.
+expected<HeldLocks, Error> look_at_locks(const ClientOptions& client, const std::vector<LockName>& names,
+                                         const std::function<void(int percent)>& progress = {},
+                                         const std::stop_token& stop = {});
 
 // Removes the locks that the user does not want to see, and sorts the others.
 void arrange(std::vector<HeldLock>& locks, const ListArguments& wanted);

@@ -18,6 +18,7 @@ namespace {
 
 // Shorter than the text that `inspect` shows, since the table has little room.
 std::string who(const HeldLock& lock) {
+  if (!lock.state.empty()) return std::string(lock.state);
   std::string text = lock.holder ? fmt::format("{} {}[{}]", visible(lock.holder->host),
                                                visible(lock.holder->program), lock.holder->process_id)
                                  : fmt::format("token {}", visible(lock.token.substr(0, 8)));
@@ -92,6 +93,15 @@ std::string doubts_text(const HeldLocks& seen, std::size_t width) {
   if (!seen.unclear.empty())
     add(fmt::format("too few nodes answered to say who holds: {}", some_of(seen.unclear)));
   return text;
+}
+
+std::string search_text(std::size_t read, std::size_t keys) {
+  if (keys == 0) return fmt::format("searching for locks ({} keys read)", read);
+  return fmt::format("searching for locks ({} % of {} keys read)", read * 100 / keys, keys);
+}
+
+std::string asking_text(std::size_t locks, int percent) {
+  return fmt::format("asking who holds {} {} ({} %)", locks, locks == 1 ? "lock" : "locks", percent);
 }
 
 std::string_view to_string(ListOrder order) {

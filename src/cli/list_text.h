@@ -22,6 +22,10 @@ std::string locks_summary(const std::vector<HeldLock>& shown, std::size_t held, 
 // there are none.
 std::string doubts_text(const HeldLocks& seen, std::size_t width);
 
+// Return the lines that show the progress of admin::find_locks() and look_at_locks().
+std::string search_text(std::size_t read, std::size_t keys);
+std::string asking_text(std::size_t locks, int percent);
+
 // Returns the word for --sort.
 std::string_view to_string(ListOrder order);
 

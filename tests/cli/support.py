@@ -120,6 +120,11 @@ class Node:
     def url(self, user=""):
         return f"redis://{user}127.0.0.1:{self.port}"
 
+    def calls(self, command: str) -> int:
+        """How often the server has executed the command."""
+        found = re.search(rf"cmdstat_{command}:calls=([0-9]+)", self.command("INFO", "commandstats"))
+        return int(found[1]) if found else 0
+
     def pause(self):
         self.process.send_signal(signal.SIGSTOP)
 
@@ -308,6 +313,13 @@ class ProgramTest(unittest.TestCase):
     def take(self, name, ttl="30s"):
         """Takes the lock as another client; returns the token."""
         return self.expect(self.redlock(*PATIENT, "acquire", "--try", "--ttl", ttl, name), 0).stdout.strip()
+
+    def store_locks(self, count: int) -> None:
+        """Stores the locks many:1, many:2 and so on, until the test ends."""
+        script = "for i = 1, ARGV[1] do redis.call(ARGV[2], 'lock:many:' .. i, unpack(ARGV, 3)) end"
+        for node in self.cluster.nodes:
+            node.command("EVAL", script, 0, count, "SET", "x", "EX", 3600)
+            self.addCleanup(node.command, "EVAL", script, 0, count, "DEL")
 
     def assert_free(self, name):
         """Waits until no node has a key of the lock: the library may remove keys after it returned a result."""

@@ -113,6 +113,31 @@ class Exporter(ProgramTest):
         self.assertLess(connections() - before, 16 * for_one_look)
         self.assertEqual({answer.value(PREFIX + "quorum") for answer in answers}, {2})
 
+    def test_many_locks_are_read_less_often_than_the_state_of_the_nodes(self) -> None:
+        self.store_locks(3000)
+        silent, other = self.cluster.nodes[:2]
+        silent.pause()  # so the first reading takes 5 s, and the next one is due after 50 s
+        self.addCleanup(silent.resume)
+        _, url = self.serve("--connect-timeout", "5s")
+        self.eventually(url, lambda m: m.value(PREFIX + "locks_held", kind="many") == 3000, "all locks are counted")
+        before = other.calls("type")
+        silent.resume()
+        metrics = self.eventually(url, lambda m: self.states(m, silent) == ["ready"], "the node is back")
+        self.assertEqual(metrics.value(PREFIX + "locks_held", kind="many"), 3000)
+        self.assertEqual(other.calls("type"), before)
+        self.assertGreater(metrics.value(PREFIX + "scan_age_seconds"), 3)  # the nodes are asked every 4 s at most
+
+    def test_a_count_without_answers_is_soon_repeated(self) -> None:
+        self.store_locks(3000)
+        for node in self.cluster.nodes[:2]:
+            node.pause()
+        _, url = self.serve("--connect-timeout", "2s")
+        # That count takes 10 s. Ten times as long is more than the test waits.
+        self.eventually(url, lambda m: (m.value(PREFIX + "scan_seconds") or 0) > 0, "the first count has ended")
+        for node in self.cluster.nodes:
+            node.resume()
+        self.eventually(url, lambda m: m.value(PREFIX + "locks_held", kind="many") == 3000, "all locks are counted")
+
     def test_signals_end_it(self) -> None:
         for number in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP):
             with self.subTest(signal=number):

@@ -59,6 +59,15 @@ class List(Listed):
         names = [lock["name"] for lock in self.listed("order:*", "--sort", "name")["locks"]]
         self.assertEqual(names, ["order:a", "order:b"])
 
+    def test_many_locks_need_few_connections(self) -> None:
+        def connections() -> int:
+            return int(re.findall(r"total_connections_received:([0-9]+)", self.cluster.nodes[0].command("INFO", "stats"))[0])
+        self.store_locks(10001)
+        before = connections()
+        listed = json.loads(self.expect(self.redlock(*PATIENT, "--json", "list", "many:*"), 0).stdout)
+        self.assertLess(connections() - before, 10)
+        self.assertEqual([lock["name"] for lock in listed["locks"]], sorted(f"many:{i + 1}" for i in range(10001)))
+
     def test_nothing_is_held(self) -> None:
         result = self.expect(self.redlock("list", "nothing*"), 0)
         self.assertEqual(result.stdout, "  no lock whose name fits 'nothing*' is held\n")
@@ -123,6 +132,24 @@ class Top(Listed):
         self.assertEqual(termios.tcgetattr(program.fd), before)
         for frame in program.seen.split("\033[H")[1:]:
             self.assertLessEqual(frame.count("\r\n"), 29)
+
+    def test_of_many_locks_only_the_rows_shown_are_read_each_time(self) -> None:
+        self.store_locks(3000)
+        silent, other = self.cluster.nodes[:2]
+        silent.pause()  # so the first reading takes 5 s, and the next one is due after 50 s
+        self.addCleanup(silent.resume)
+        program = self.typed("--connect-timeout", "5s", "top", "many:*", "--every", "500ms", columns=80)
+        program.expect("3000 locks whose name fits")
+        program.expect(r"list of \d\d:\d\d:\d\d; only the rows on the screen are read again")
+        program.expect("many:1 ")
+        silent.resume()
+        before = other.calls("type")
+        for node in self.cluster.nodes:
+            node.command("DEL", "lock:many:1")
+        program.expect(r"many:1 +\S*free now")
+        self.assertLess(other.calls("type") - before, 2000)
+        program.type("q")
+        self.assertEqual(program.wait(), 0)
 
     def test_a_silent_node_does_not_delay_keys(self) -> None:
         self.cluster.nodes[0].pause()

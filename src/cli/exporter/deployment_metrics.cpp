@@ -83,9 +83,13 @@ std::vector<MetricFamily> deployment_metrics(const Survey& survey) {
   std::vector<MetricFamily> families;
   if (survey.status) add_nodes(*survey.status, families);
   add_kinds(survey.kinds, families);
-  Gauge(families, "redlock_deployment_scan_complete", "1 if the latest look at the nodes found every lock.")
+  Gauge(families, "redlock_deployment_scan_complete", "1 if the latest count of locks found every lock.")
       .set(survey.complete ? 1 : 0);
-  Gauge(families, "redlock_deployment_scan_seconds", "How long the latest look took.").set(survey.took);
+  Gauge(families, "redlock_deployment_scan_seconds", "How long the latest count of locks took.")
+      .set(survey.took);
+  if (survey.counted)
+    Gauge(families, "redlock_deployment_scan_age_seconds", "How long ago the latest count of locks ended.")
+        .set(std::chrono::duration<double>(std::chrono::steady_clock::now() - *survey.counted));
   return families;
 }
 

@@ -19,8 +19,6 @@ using std::chrono::steady_clock;
 constexpr std::chrono::seconds kPause{4};
 // Prometheus gives up after 10 s.
 constexpr std::chrono::seconds kLongestScrape{6};
-// How many locks are looked at before the exporter checks whether it must stop.
-constexpr std::size_t kLocksAtOnce = 1000;
 
 KindSurvey& kind_of_lock(const std::string& name, std::map<std::string, KindSurvey>& kinds) {
   static const std::size_t kMostKinds = prometheus::Options{}.max_kinds;
@@ -72,7 +70,6 @@ void Surveyor::run(const std::stop_token& stop) {
     lock.lock();
     looking_ = false;
     next_ = steady_clock::now() + kPause;
-    survey_.took = steady_clock::now() - began_;
     changed_.notify_all();
   }
 }
@@ -84,6 +81,11 @@ void Surveyor::look(const std::stop_token& stop) {
     const std::lock_guard lock(mutex_);
     survey_.status = status ? std::optional(std::move(*status)) : std::nullopt;
   });
+  if (steady_clock::now() >= locks_due_) count_locks(stop);
+}
+
+void Surveyor::count_locks(const std::stop_token& stop) {
+  const auto began = steady_clock::now();
   std::map<std::string, KindSurvey> kinds;
   {
     const std::lock_guard lock(mutex_);
@@ -92,16 +94,19 @@ void Surveyor::look(const std::stop_token& stop) {
   admin::FindOptions call;
   call.stop = stop;
   const auto found = admin::find_locks(client_, call);
-  bool complete = found && found->complete;
-  for (std::size_t i = 0; found && i < found->names.size() && !stop.stop_requested(); i += kLocksAtOnce) {
-    const auto begin = found->names.begin() + static_cast<std::ptrdiff_t>(i);
-    const auto size = static_cast<std::ptrdiff_t>(std::min(kLocksAtOnce, found->names.size() - i));
-    const auto seen = look_at_locks(client_, {begin, begin + size});
-    complete = complete && seen && seen->unclear.empty();
-    if (seen) add(*seen, kinds);
-  }
+  std::size_t unclear = 0;
+  const auto take = [&](const HeldLocks& some, int) {
+    unclear += some.unclear.size();
+    add(some, kinds);
+  };
+  const bool searched = found && read_locks_in_steps(client_, found->names, take, stop) && found->complete;
+  const auto end = steady_clock::now();
+  if (found && found->names.size() > kFewLocks)
+    locks_due_ = end + rest_after(end - began, searched && 2 * unclear <= found->names.size());
   const std::lock_guard lock(mutex_);
-  survey_.complete = complete;
+  survey_.complete = searched && unclear == 0;
+  survey_.took = end - began;
+  survey_.counted = end;
   survey_.kinds = std::move(kinds);
 }
 

@@ -30,8 +30,9 @@ struct KindSurvey {
 struct Survey {
   std::optional<admin::Status> status;      // empty before the first look, and if it failed
   std::map<std::string, KindSurvey> kinds;  // also kinds of former looks, which may have no locks now
-  bool complete = false;                    // the latest look saw every lock
+  bool complete = false;                    // the latest count saw every lock
   std::chrono::duration<double> took{0};
+  std::optional<std::chrono::steady_clock::time_point> counted;  // the end of the latest count
 };
 
 class Surveyor {
@@ -43,7 +44,7 @@ class Surveyor {
   ~Surveyor();
 
   // Returns a survey that is a few seconds old at most. Waits for it for 6 s at most: after that, the result
-  // is what is known until then. Any thread may call this.
+  // is what is known until then. The numbers of many locks are older (rest_after()). Any thread may call this.
   Survey latest();
   // Makes latest() return at once from now on.
   void stop();
@@ -51,8 +52,11 @@ class Surveyor {
  private:
   void run(const std::stop_token& stop);
   void look(const std::stop_token& stop);
+  void count_locks(const std::stop_token& stop);
 
   const ClientOptions client_;
+  std::chrono::steady_clock::time_point
+      locks_due_{};   // until then, a look asks only for the state of the nodes
   std::mutex mutex_;  // protects the members below
   std::condition_variable_any changed_;
   Survey survey_;
