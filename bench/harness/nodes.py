@@ -86,7 +86,7 @@ class Nodes:
         for i in range(len(self.ports)):
             self._ask(i, "CLIENT KILL TYPE normal")
 
-    def slowest_answer(self, until):
+    def slowest_answer(self, until, pause=0.002):
         """Asks the nodes again and again until the event `until`, and returns the longest time to an answer, in ms."""
         slowest = 0.0
         while not until.is_set():
@@ -94,7 +94,7 @@ class Nodes:
                 began = time.monotonic()
                 self._ask(i, "PING")
                 slowest = max(slowest, (time.monotonic() - began) * 1000)
-            time.sleep(0.002)
+            time.sleep(pause)
         return slowest
 
     def _ask(self, i, command):
@@ -109,6 +109,14 @@ class Nodes:
         wait until the key expires."""
         for i in range(len(self.ports)):
             self._ask(i, f"DEL {key}")
+
+    def fill(self, locks: int) -> None:
+        """Stores so many locks on each node, which last for an hour."""
+        script = ("for i = ARGV[1], ARGV[2] do redis.call('SET', 'lock:order:' .. i, redis.sha1hex(i):sub(9), 'EX', 3600) end "
+                  "return 1")
+        for i in range(len(self.ports)):
+            for done in range(0, locks, 100_000):
+                self._ask(i, f'EVAL "{script}" 0 {done + 1} {min(locks, done + 100_000)}')
 
     def _info(self, i, section):
         lines = (line.partition(":") for line in self._ask(i, f"INFO {section}").splitlines())

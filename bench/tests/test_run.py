@@ -78,6 +78,8 @@ class Run(unittest.TestCase):
         held = sets["holding"]["cases"][0]
         self.assertEqual((held["leases"], held["lost"]), (100, 0))
         self.assertGreater(held["extensions"], 100)
+        self.assertGreater(sets["names"]["node_bytes_per_lock"], 32)  # a token alone has so many
+        self.assertEqual(len(sets["names"]["commands"]), 7)
         waiting = sets["waiting"]["cases"][0]
         self.assertEqual(waiting["waiters"], 20, waiting)  # all calls are still waiting at the end
         self.assertGreater(waiting["requests_per_s"], 0, waiting)
