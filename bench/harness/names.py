@@ -51,7 +51,7 @@ def finish(process: subprocess.Popen[bytes], command: str, codes: tuple[int, ...
     end(process)
     if process.returncode not in codes:
         raise Failed(f"redlock {command} ended with {process.returncode}")
-    return usage.ru_maxrss * 1024
+    return int(usage.ru_maxrss) * 1024
 
 
 def once(program: list[str], nodes: Nodes, command: str) -> Figures:
