@@ -44,11 +44,12 @@ std::optional<HeldLock> held_lock(const admin::Inspection& seen, std::chrono::sy
 // `top` and the exporter read up to this many locks as often as they are asked to.
 inline constexpr std::size_t kFewLocks = 2000;
 
-// Returns how long to rest after reading more locks, or after a search: ten times as long as that `took`. If most
-// answers were missing, the time was spent waiting, and the result must be corrected soon.
+// Returns how long to rest after a search, and after reading more locks: ten times as long as that `took`. `unclear`
+// is the number of names for which too few nodes answered. If most answers were missing, the time was spent waiting,
+// and the result must be corrected soon.
 inline std::chrono::steady_clock::duration rest_after(std::chrono::steady_clock::duration took,
-                                                      bool answered) {
-  return answered ? 10 * took : took;
+                                                      const admin::FoundLocks& found, std::size_t unclear) {
+  return found.complete && 2 * unclear <= found.names.size() ? 10 * took : took;
 }
 
 // Gets some of the locks, and how many percent of the names are done. Different threads call it, one at a time.

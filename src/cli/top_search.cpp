@@ -8,15 +8,6 @@
 
 namespace redlock::cli {
 
-namespace {
-
-bool is_answered(const Searched& searched) {
-  return searched.found.complete &&
-         (!searched.locks || searched.locks->unclear.size() <= searched.locks->locks.size());
-}
-
-}  // namespace
-
 std::optional<expected<Searched, Error>> LockSearch::next(std::chrono::milliseconds patience) {
   if (!running_.valid()) {
     if (Clock::now() < due_) return std::nullopt;
@@ -24,7 +15,10 @@ std::optional<expected<Searched, Error>> LockSearch::next(std::chrono::milliseco
       const auto begun = Clock::now();
       auto searched = search();
       const auto end = Clock::now();
-      due_ = end + rest_after(end - begun, searched && is_answered(*searched));
+      if (!searched) return searched;
+      due_ = end +
+             rest_after(end - begun, searched->found, searched->locks ? searched->locks->unclear.size() : 0);
+      if (searched->locks) std::vector<LockName>().swap(searched->found.names);
       return searched;
     });
   }
@@ -40,7 +34,7 @@ expected<Searched, Error> LockSearch::search() {
       admin::find_locks(client_, {.pattern = pattern_, .progress = searching, .stop = stop_.get_token()});
   if (!found) return unexpected<Error>(std::move(found.error()));
   if (found->names.size() <= kFewLocks || stop_.stop_requested()) return Searched{std::move(*found)};
-  const std::vector<LockName> names = std::exchange(found->names, {});
+  const std::vector<LockName>& names = found->names;
   const auto asking = [&](int percent) { set_progress(asking_text(names.size(), percent)); };
   auto locks = look_at_locks(client_, names, asking, stop_.get_token());
   if (!locks) return unexpected<Error>(std::move(locks.error()));

@@ -118,6 +118,14 @@ TEST(List, ControlCharactersOfOtherClientsAreNotPrinted) {
   EXPECT_EQ(std::count(table.begin(), table.end(), '\n'), 2);
 }
 
+TEST(List, TheRestIsShortOnlyIfMostAnswersWereMissing) {
+  admin::FoundLocks found{.names = std::vector(10, *LockName::make("a")), .complete = true, .nodes = {}};
+  EXPECT_EQ(rest_after(1s, found, 5), 10s);
+  EXPECT_EQ(rest_after(1s, found, 6), 1s);
+  found.complete = false;
+  EXPECT_EQ(rest_after(1s, found, 0), 1s);
+}
+
 TEST(List, AnIncompleteSearchNamesTheMissingRight) {
   admin::FoundLocks found;
   found.nodes.resize(2);

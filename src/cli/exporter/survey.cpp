@@ -101,8 +101,7 @@ void Surveyor::count_locks(const std::stop_token& stop) {
   };
   const bool searched = found && read_locks_in_steps(client_, found->names, take, stop) && found->complete;
   const auto end = steady_clock::now();
-  if (found && found->names.size() > kFewLocks)
-    locks_due_ = end + rest_after(end - began, searched && 2 * unclear <= found->names.size());
+  if (found && found->names.size() > kFewLocks) locks_due_ = end + rest_after(end - began, *found, unclear);
   const std::lock_guard lock(mutex_);
   survey_.complete = searched && unclear == 0;
   survey_.took = end - began;
