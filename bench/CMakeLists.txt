@@ -22,19 +22,11 @@ else()
   message(STATUS "bench_core is left out: Google Benchmark is missing (scripts/setup bench)")
 endif()
 
-# Runs bench/run and tests its page with very little work, to check that everything runs. Selenium is a Debian package
-# for Debian's own Python, which may not be the first one in PATH.
-if(REDLOCK_BUILD_TESTS AND benchmark_FOUND)
-  find_package(Python3 3.9 COMPONENTS Interpreter REQUIRED)
-  find_program(REDLOCK_DEBIAN_PYTHON python3 PATHS /usr/bin NO_DEFAULT_PATH)
-  mark_as_advanced(REDLOCK_DEBIAN_PYTHON)
-  if(NOT REDLOCK_DEBIAN_PYTHON)
-    set(REDLOCK_DEBIAN_PYTHON "${Python3_EXECUTABLE}")
-  endif()
+# Runs bench/run and tests its page with very little work, to check that everything runs. Sanitizers change the times.
+if(REDLOCK_BUILD_TESTS AND benchmark_FOUND AND NOT REDLOCK_SANITIZE)
   foreach(part tests/test_figures tests/test_processes tests/test_run report/tests/test_make report/tests/test_browser)
     string(REGEX REPLACE ".*test_" "bench_" name "${part}")
-    add_test(NAME ${name} COMMAND "${REDLOCK_DEBIAN_PYTHON}" "${CMAKE_CURRENT_SOURCE_DIR}/${part}.py")
-    set_tests_properties(${name} PROPERTIES TIMEOUT 300 LABELS bench
-      ENVIRONMENT "BENCH_BUILD=${PROJECT_BINARY_DIR};PYTHONDONTWRITEBYTECODE=1")
+    redlock_python_test(${name} GROUP tools DEBIAN FILE ${part}.py NEEDS bench_redlock bench_delay_proxy bench_core redlock_program
+      ENVIRONMENT "BENCH_BUILD=${PROJECT_BINARY_DIR}")
   endforeach()
 endif()

@@ -18,13 +18,18 @@ target_compile_options(redlock_flags INTERFACE -Wall -Wextra -Wpedantic $<$<BOOL
 # g++ 12 with -O3 warns of overlaps in "text" + std::string that do not exist (GCC bug 105651).
 target_compile_options(redlock_flags INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>)
 
+# Most of the time for a small source goes into the standard headers and their templates. So a target is one translation
+# unit, and its files must not define the same name twice. The preset `separate` finds missing includes.
+if(REDLOCK_UNITY)
+  set(CMAKE_UNITY_BUILD ON)
+  set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
+  add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>) # it takes an included source for a header
+endif()
+
 set(REDLOCK_SANITIZE "" CACHE STRING "Sanitizers for the whole build, e.g. address,undefined")
 if(REDLOCK_SANITIZE)
   add_compile_options(-fsanitize=${REDLOCK_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${REDLOCK_SANITIZE})
-  # A unity build takes less than half the time. Other builds do without, so that a source with a missing include fails.
-  set(CMAKE_UNITY_BUILD ON)
-  add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>) # it takes an included source for a header
 endif()
 
 # redlock_layer(name [LINK target...]) adds the static library of one folder of src. It contains all .cpp files of the

@@ -38,6 +38,3 @@ foreach(name readme readme_here)
 endforeach()
 
 add_subdirectory(order_service)
-if(TARGET order_service)
-  set_target_properties(order_service PROPERTIES UNITY_BUILD OFF) # its files use the same names
-endif()

@@ -10,7 +10,7 @@
 #include <iterator>
 #include <utility>
 
-#include "verify/validity.h"
+#include "support/verify/validity.h"
 
 namespace redlock::chaos {
 namespace {

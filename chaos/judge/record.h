@@ -17,8 +17,8 @@
 
 #include "event.h"
 #include "redlock/result.h"
-#include "verify/history.h"
-#include "verify/spans.h"
+#include "support/verify/history.h"
+#include "support/verify/spans.h"
 
 namespace redlock::chaos {
 

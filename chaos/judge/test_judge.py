@@ -1,7 +1,7 @@
 """Tests chaos_judge with short histories written by hand: what each rule detects, what it accepts, and the exit codes.
 A section is one call for a lock, and the work under it. A register is a value that the lock protects.
 
-tests/verify tests the checkers themselves. These tests cover how events become the input of the checkers.
+tests/support/verify tests the checkers themselves. These tests cover how events become the input of the checkers.
 """
 
 import json

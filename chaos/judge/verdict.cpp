@@ -1,5 +1,5 @@
 // Runs all checks on the record of a chaos test. A section is one call for a lock, and the work under it. The
-// checkers themselves are in tests/verify.
+// checkers themselves are in tests/support/verify.
 #include "verdict.h"
 
 #include <algorithm>
@@ -7,8 +7,8 @@
 #include <map>
 #include <utility>
 
-#include "verify/registers.h"
-#include "verify/validity.h"
+#include "support/verify/registers.h"
+#include "support/verify/validity.h"
 
 namespace redlock::chaos {
 namespace {

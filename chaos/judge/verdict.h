@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "record.h"
-#include "verify/fencing_order.h"
-#include "verify/mutual_exclusion.h"
-#include "verify/stalls.h"
+#include "support/verify/fencing_order.h"
+#include "support/verify/mutual_exclusion.h"
+#include "support/verify/stalls.h"
 #include "waits.h"
 
 namespace redlock::chaos {

@@ -6,7 +6,7 @@
 #include <map>
 #include <string_view>
 
-#include "verify/validity.h"
+#include "support/verify/validity.h"
 
 namespace redlock::chaos {
 namespace {

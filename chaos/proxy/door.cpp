@@ -14,10 +14,6 @@ void require(int status, const char* what) {
   if (status != 0) throw std::runtime_error(std::string(what) + ": " + uv_strerror(status));
 }
 
-uv_stream_t* stream(uv_tcp_t& tcp) {
-  return reinterpret_cast<uv_stream_t*>(&tcp);
-}
-
 }  // namespace
 
 Door::Door(uv_loop_t* loop, const sockaddr_in& at, const sockaddr_in& server, Counters& counters,

@@ -20,9 +20,6 @@ uv_handle_t* handle(uv_tcp_t& tcp) {
 uv_handle_t* handle(uv_timer_t& timer) {
   return reinterpret_cast<uv_handle_t*>(&timer);
 }
-uv_stream_t* stream(uv_tcp_t& tcp) {
-  return reinterpret_cast<uv_stream_t*>(&tcp);
-}
 
 // libuv reads from one connection at a time, so all connections share one buffer.
 void lend_buffer(uv_handle_t* /*unused*/, std::size_t /*unused*/, uv_buf_t* out) {

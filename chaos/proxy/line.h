@@ -90,4 +90,8 @@ class Line {
   bool closing_ = false;
 };
 
+inline uv_stream_t* stream(uv_tcp_t& tcp) {
+  return reinterpret_cast<uv_stream_t*>(&tcp);
+}
+
 }  // namespace redlock::chaos

@@ -1,13 +1,29 @@
-# Tests of the harness and of the proxy.
-find_package(Python3 3.9 COMPONENTS Interpreter REQUIRED)
-
-# With a sanitizer, only the proxy is tested; the rest is Python.
-set(names proxy)
-if(NOT REDLOCK_SANITIZE)
-  list(APPEND names harness child cleanup side_by_side)
+# Tests of the programs and the harness that a chaos run consists of. With a sanitizer, only the programs are tested;
+# the rest is Python.
+set(build ENVIRONMENT "CHAOS_BUILD=${PROJECT_BINARY_DIR}")
+redlock_python_test(chaos_proxy GROUP tools FILE test_proxy.py NEEDS chaos_proxy ${build})
+redlock_python_test(chaos_judge GROUP tools FILE ../judge/test_judge.py NEEDS chaos_judge
+  ENVIRONMENT "CHAOS_JUDGE=$<TARGET_FILE:chaos_judge>")
+if(NOT TARGET redlock_program)
+  return()
 endif()
-foreach(name ${names})
-  add_test(NAME chaos_${name} COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py")
-  set_tests_properties(chaos_${name} PROPERTIES TIMEOUT 300 LABELS chaos
-    ENVIRONMENT "CHAOS_BUILD=${PROJECT_BINARY_DIR}")
-endforeach()
+
+# What chaos/run starts.
+add_custom_target(chaos_programs DEPENDS redlock_program chaos_proxy chaos_worker chaos_judge clock_shim)
+set(mutants no)
+if(TARGET chaos_worker_no_drift)
+  set(mutants yes)
+  add_dependencies(chaos_programs chaos_worker_no_drift chaos_worker_q_minus_1)
+endif()
+
+redlock_python_test(chaos_worker GROUP tools LABELS threads FILE ../worker/test_worker.py NEEDS chaos_programs
+  ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>" "CHAOS_WORKER=$<TARGET_FILE:chaos_worker>"
+  "CHAOS_JUDGE=$<TARGET_FILE:chaos_judge>" CHAOS_MUTANTS=${mutants})
+if(NOT REDLOCK_SANITIZE)
+  foreach(name harness child cleanup side_by_side)
+    redlock_python_test(chaos_${name} GROUP tools FILE test_${name}.py NEEDS chaos_programs ${build})
+  endforeach()
+  foreach(name make browser)
+    redlock_python_test(chaos_report_${name} GROUP tools DEBIAN FILE ../report/tests/test_${name}.py)
+  endforeach()
+endif()

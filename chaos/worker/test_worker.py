@@ -15,7 +15,7 @@ import time
 import unittest
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-sys.path.insert(0, os.path.join(ROOT, "tests", "cli"))
+sys.path.insert(0, os.path.join(ROOT, "tests", "program", "cli"))
 from support import LIMIT, Cluster, Node, environment, eventually, free_port  # noqa: E402  pylint: disable=C0413
 
 WORKER = os.environ["CHAOS_WORKER"]

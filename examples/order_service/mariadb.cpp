@@ -11,11 +11,11 @@ namespace shop {
 namespace {
 
 // By default, MariaDB takes "R1" and "r1" for the same text. So ids need a collation of their own.
-constexpr Dialect kDialect{.begin = "START TRANSACTION",
-                           .serial_key = "BIGINT AUTO_INCREMENT PRIMARY KEY",
-                           .id = "VARCHAR(64) CHARACTER SET ascii COLLATE ascii_bin",
-                           .insert = "INSERT IGNORE",
-                           .unless_there = ""};
+constexpr Dialect kMariadbDialect{.begin = "START TRANSACTION",
+                                  .serial_key = "BIGINT AUTO_INCREMENT PRIMARY KEY",
+                                  .id = "VARCHAR(64) CHARACTER SET ascii COLLATE ascii_bin",
+                                  .insert = "INSERT IGNORE",
+                                  .unless_there = ""};
 
 // The rows that a transaction changed stay locked until it ends. If its process was stopped, the server ends
 // it after 3 s.
@@ -25,7 +25,7 @@ constexpr const char* kSession =
     "'READ-COMMITTED', "
     "sql_mode = CONCAT(@@sql_mode, ',ANSI_QUOTES')";
 
-struct Close {
+struct CloseMariadb {
   void operator()(MYSQL* connection) const { mysql_close(connection); }
   void operator()(MYSQL_STMT* statement) const { mysql_stmt_close(statement); }
   void operator()(MYSQL_RES* columns) const { mysql_free_result(columns); }
@@ -48,10 +48,10 @@ class Mariadb final : public Database {
       throw Interrupted(mysql_error(connection_.get()));
   }
 
-  [[nodiscard]] const Dialect& dialect() const override { return kDialect; }
+  [[nodiscard]] const Dialect& dialect() const override { return kMariadbDialect; }
 
   Result run(std::string_view sql, const std::vector<Value>& values) override {
-    const std::unique_ptr<MYSQL_STMT, Close> owner(mysql_stmt_init(connection_.get()));
+    const std::unique_ptr<MYSQL_STMT, CloseMariadb> owner(mysql_stmt_init(connection_.get()));
     MYSQL_STMT* statement = owner.get();
     std::vector<MYSQL_BIND> parameters;
     for (const Value& value : values) parameters.push_back(bound(value));
@@ -85,7 +85,7 @@ class Mariadb final : public Database {
   static std::vector<Row> rows(MYSQL_STMT* statement) {
     if (mysql_stmt_store_result(statement) != 0)
       fail(mysql_stmt_sqlstate(statement), mysql_stmt_error(statement));
-    const std::unique_ptr<MYSQL_RES, Close> columns(mysql_stmt_result_metadata(statement));
+    const std::unique_ptr<MYSQL_RES, CloseMariadb> columns(mysql_stmt_result_metadata(statement));
     const unsigned count = mysql_num_fields(columns.get());
     std::vector<std::string> buffers(count);
     std::vector<unsigned long> lengths(count);
@@ -106,7 +106,7 @@ class Mariadb final : public Database {
     return all;
   }
 
-  std::unique_ptr<MYSQL, Close> connection_;
+  std::unique_ptr<MYSQL, CloseMariadb> connection_;
 };
 
 }  // namespace

@@ -6,11 +6,11 @@
 namespace shop {
 namespace {
 
-constexpr Dialect kDialect{.begin = "BEGIN",
-                           .serial_key = "BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY",
-                           .id = "VARCHAR(64)",
-                           .insert = "INSERT",
-                           .unless_there = "ON CONFLICT DO NOTHING"};
+constexpr Dialect kPostgresqlDialect{.begin = "BEGIN",
+                                     .serial_key = "BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY",
+                                     .id = "VARCHAR(64)",
+                                     .insert = "INSERT",
+                                     .unless_there = "ON CONFLICT DO NOTHING"};
 
 // The rows that a transaction changed stay locked until it ends. If its process was stopped, the server ends
 // it after 3 s.
@@ -18,7 +18,7 @@ constexpr const char* kLimits =
     "-c client_min_messages=warning -c lock_timeout=1s -c statement_timeout=2s -c "
     "idle_in_transaction_session_timeout=3s";
 
-struct Close {
+struct ClosePostgresql {
   void operator()(PGconn* connection) const { PQfinish(connection); }
   void operator()(PGresult* result) const { PQclear(result); }
 };
@@ -47,7 +47,7 @@ class Postgresql final : public Database {
     if (PQstatus(connection_.get()) != CONNECTION_OK) throw Interrupted(PQerrorMessage(connection_.get()));
   }
 
-  [[nodiscard]] const Dialect& dialect() const override { return kDialect; }
+  [[nodiscard]] const Dialect& dialect() const override { return kPostgresqlDialect; }
 
   Result run(std::string_view sql, const std::vector<Value>& values) override {
     std::vector<std::string> texts;
@@ -57,9 +57,9 @@ class Postgresql final : public Database {
     }
     std::vector<const char*> pointers;
     for (const std::string& text : texts) pointers.push_back(text.c_str());
-    const std::unique_ptr<PGresult, Close> answer(PQexecParams(connection_.get(), numbered(sql).c_str(),
-                                                               static_cast<int>(pointers.size()), nullptr,
-                                                               pointers.data(), nullptr, nullptr, 0));
+    const std::unique_ptr<PGresult, ClosePostgresql> answer(
+        PQexecParams(connection_.get(), numbered(sql).c_str(), static_cast<int>(pointers.size()), nullptr,
+                     pointers.data(), nullptr, nullptr, 0));
     const auto status = PQresultStatus(answer.get());
     if (status != PGRES_TUPLES_OK && status != PGRES_COMMAND_OK) {
       const char* state = PQresultErrorField(answer.get(), PG_DIAG_SQLSTATE);  // none if the connection broke
@@ -76,7 +76,7 @@ class Postgresql final : public Database {
   }
 
  private:
-  std::unique_ptr<PGconn, Close> connection_;
+  std::unique_ptr<PGconn, ClosePostgresql> connection_;
 };
 
 }  // namespace

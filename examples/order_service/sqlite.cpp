@@ -11,13 +11,13 @@ constexpr int kPagesPerCheckpoint = 1000;
 
 // SQLite has one writer at a time. IMMEDIATE makes a transaction wait for its turn at the start. Otherwise it
 // could fail at its first change.
-constexpr Dialect kDialect{.begin = "BEGIN IMMEDIATE",
-                           .serial_key = "INTEGER PRIMARY KEY",
-                           .id = "TEXT",
-                           .insert = "INSERT",
-                           .unless_there = "ON CONFLICT DO NOTHING"};
+constexpr Dialect kSqliteDialect{.begin = "BEGIN IMMEDIATE",
+                                 .serial_key = "INTEGER PRIMARY KEY",
+                                 .id = "TEXT",
+                                 .insert = "INSERT",
+                                 .unless_there = "ON CONFLICT DO NOTHING"};
 
-struct Close {
+struct CloseSqlite {
   void operator()(sqlite3* file) const { sqlite3_close(file); }
   void operator()(sqlite3_stmt* statement) const { sqlite3_finalize(statement); }
 };
@@ -43,12 +43,12 @@ class Sqlite final : public Database {
         nullptr);
   }
 
-  [[nodiscard]] const Dialect& dialect() const override { return kDialect; }
+  [[nodiscard]] const Dialect& dialect() const override { return kSqliteDialect; }
 
   Result run(std::string_view sql, const std::vector<Value>& values) override {
     sqlite3_stmt* prepared = nullptr;
     check(sqlite3_prepare_v2(file_.get(), sql.data(), static_cast<int>(sql.size()), &prepared, nullptr));
-    const std::unique_ptr<sqlite3_stmt, Close> statement(prepared);
+    const std::unique_ptr<sqlite3_stmt, CloseSqlite> statement(prepared);
     for (int i = 0; i < static_cast<int>(values.size()); ++i) bind(prepared, i + 1, values[i]);
 
     Result result;
@@ -83,7 +83,7 @@ class Sqlite final : public Database {
     throw Interrupted(message);  // busy, disk full, ...
   }
 
-  std::unique_ptr<sqlite3, Close> file_;
+  std::unique_ptr<sqlite3, CloseSqlite> file_;
 };
 
 }  // namespace

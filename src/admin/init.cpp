@@ -24,10 +24,6 @@ namespace {
 // The deployment's name in the marks while nodes are reconfigured. init() refuses it as a real name.
 constexpr std::string_view kBeingReconfigured = "being-reconfigured";
 
-unexpected<Error> invalid(std::string why) {
-  return unexpected<Error>(Error{ErrorCode::invalid, std::move(why), {}, {}});
-}
-
 // Returns for each node whether `names` lists it. If `names` is empty, that means all nodes. It is an error
 // if a name is not one of the nodes.
 expected<std::vector<bool>, Error> named(const std::vector<std::string>& names,
@@ -47,9 +43,9 @@ expected<std::vector<bool>, Error> named(const std::vector<std::string>& names,
   return meant;
 }
 
-class Call {
+class InitCall {
  public:
-  Call(const ClientOptions& options, const InitOptions& call, std::vector<bool> meant)
+  InitCall(const ClientOptions& options, const InitOptions& call, std::vector<bool> meant)
       : options_(options), call_(call), meant_(std::move(meant)) {}
 
   Init run(OneShot& shot) {
@@ -95,7 +91,7 @@ class Call {
 
 // Returns why node `i` is not fit for this call, or an empty text if it is. If one node is not fit, init
 // writes to none.
-std::string Call::objection(std::size_t i) const {
+std::string InitCall::objection(std::size_t i) const {
   const NodeProbe& probe = probes_[i];
   if (!probe.known()) {
     if (!meant_[i]) return {};
@@ -121,7 +117,7 @@ std::string Call::objection(std::size_t i) const {
   return call_.reconfigure ? std::string() : objection_to_mark(probe);
 }
 
-std::string Call::objection_to_mark(const NodeProbe& probe) const {
+std::string InitCall::objection_to_mark(const NodeProbe& probe) const {
   const core::DeploymentSettings ours = settings_of(options_);
   switch (probe.state) {
     case GuardState::mismatched:
@@ -140,7 +136,7 @@ std::string Call::objection_to_mark(const NodeProbe& probe) const {
   }
 }
 
-MarkOrder Call::order(std::size_t i) const {
+MarkOrder InitCall::order(std::size_t i) const {
   const NodeProbe& probe = probes_[i];
   const core::Reading& reading = probe.found.reading;
   MarkOrder order;
@@ -154,14 +150,14 @@ MarkOrder Call::order(std::size_t i) const {
 }
 
 // The copy of the list of nodes that this node gets (core/voter_list.h).
-std::string Call::list_for(std::size_t i) const {
+std::string InitCall::list_for(std::size_t i) const {
   return core::format_voters(
       {probes_[i].found.server, i, core::Deployment(options_.guard.deployment), list_});
 }
 
 // Stores the list of the nodes of a new deployment, so that nobody takes one of them for another deployment. Clients may
 // do the same at this moment. So this keeps to their order (Voters::first_write), and stops if one was faster.
-void Call::store_lists(OneShot& shot) {
+void InitCall::store_lists(OneShot& shot) {
   const auto is_new = [](const NodeProbe& probe) { return probe.known() && probe.found.voters == ""; };
   if (probes_.size() < 2 || !std::all_of(probes_.begin(), probes_.end(), is_new)) return;
   std::vector<std::size_t> order(probes_.size());
@@ -180,7 +176,7 @@ void Call::store_lists(OneShot& shot) {
 // The first step of reconfigure: gives all nodes a mark that fits no client. Returns whether all have it.
 // Without this step, a call that stops half-way would leave old marks. A client that was idle for hours could
 // find a majority of them, and another client a majority of the new ones.
-bool Call::close(OneShot& shot) {
+bool InitCall::close(OneShot& shot) {
   for (const NodeProbe& probe : probes_) settling_.push_back(settling_of(probe, options_));
   const auto answers = shot.ask_all<MarkAnswer>([&](std::size_t i, auto done) {
     MarkOrder closed = order(i);
@@ -208,7 +204,7 @@ bool Call::close(OneShot& shot) {
   return false;
 }
 
-void Call::write(OneShot& shot) {
+void InitCall::write(OneShot& shot) {
   if (call_.reconfigure && !close(shot)) return;
   const auto answers = shot.ask_all<MarkAnswer>([&](std::size_t i, auto done) {
     if (!meant_[i]) return done({});
@@ -237,7 +233,7 @@ void Call::write(OneShot& shot) {
   }
 }
 
-void Call::read(std::size_t i, const MarkAnswer& answer) {
+void InitCall::read(std::size_t i, const MarkAnswer& answer) {
   NodeInit& node = result_.nodes[i];
   if (answer.result == core::MendResult::done) {
     node.outcome = InitOutcome::marked;
@@ -272,7 +268,7 @@ expected<Init, Error> init(const ClientOptions& options, const InitOptions& call
   const bool all = call.force || call.force_nodes.empty();
   auto meant = named(all ? std::vector<std::string>{} : call.force_nodes, shot->engine().labels());
   if (!meant) return unexpected<Error>(std::move(meant.error()));
-  return Call(options, call, std::move(*meant)).run(*shot);
+  return InitCall(options, call, std::move(*meant)).run(*shot);
 }
 
 std::string_view to_string(InitOutcome outcome) {

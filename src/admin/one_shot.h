@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -21,6 +22,10 @@ class NodeAdmin;
 // Returns the options with the guard off. With the guard on, a client makes each node settle that may have
 // forgotten locks. Calls that only read, clean up or mark nodes themselves must not do that.
 ClientOptions without_guard(const ClientOptions& options);
+
+inline unexpected<Error> invalid(std::string why) {
+  return unexpected<Error>(Error{ErrorCode::invalid, std::move(why), {}, {}});
+}
 
 class OneShot {
  public:

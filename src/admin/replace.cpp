@@ -24,14 +24,10 @@ constexpr Millis kPause{200};
 // A node that refuses to write is asked again after so many pauses.
 constexpr int kAskAgain = 10;
 
-unexpected<Error> invalid(std::string why) {
-  return unexpected<Error>(Error{ErrorCode::invalid, std::move(why), {}, {}});
-}
-
-class Call {
+class ReplaceCall {
  public:
-  Call(OneShot& shot, const ClientOptions& options, const ReplaceOptions& call, std::size_t old_node,
-       std::size_t new_node)
+  ReplaceCall(OneShot& shot, const ClientOptions& options, const ReplaceOptions& call, std::size_t old_node,
+              std::size_t new_node)
       : shot_(shot), options_(options), call_(call), old_(old_node), new_(new_node) {}
 
   expected<Replaced, Error> run() {
@@ -261,7 +257,7 @@ expected<Replaced, Error> replace(const ClientOptions& options, const ReplaceOpt
     return invalid("OLD or NEW has to be one of the nodes in the settings, and the other one must not");
   auto shot = OneShot::open(all);
   if (!shot) return unexpected<Error>(std::move(shot.error()));
-  return Call(*shot, options, call, old_node, new_node).run();
+  return ReplaceCall(*shot, options, call, old_node, new_node).run();
 }
 
 }  // namespace redlock::admin

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/grammar.h"
+#include "cli/parsed_options.h"
 #include "cli/settings.h"
 
 namespace redlock::cli {

@@ -12,14 +12,6 @@
 
 namespace redlock::cli {
 
-// The words of a command line, split into options and arguments. Their values are not checked yet.
-struct Raw {
-  std::string command;
-  ParsedOptions options;
-  std::string name, token, shell, old_node, new_node;
-  std::vector<std::string> names;
-};
-
 // Use one object for one command line only: a CLI::App keeps what it has parsed.
 class Grammar {
  public:

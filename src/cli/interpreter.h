@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "cli/arguments.h"
-#include "cli/grammar.h"
+#include "cli/parsed_options.h"
 #include "cli/settings.h"
 #include "cli/values.h"
 #include "redlock/options.h"

@@ -43,4 +43,12 @@ class ParsedOptions {
   std::map<std::string_view, Value> values_;
 };
 
+// The words of a command line, split into options and arguments. Their values are not checked yet.
+struct Raw {
+  std::string command;
+  ParsedOptions options;
+  std::string name, token, shell, old_node, new_node;
+  std::vector<std::string> names;
+};
+
 }  // namespace redlock::cli

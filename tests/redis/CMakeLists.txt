@@ -1,13 +1,17 @@
-# redis_test needs no server. redis_server_test starts real servers, with the fixture of the integration tests.
-# redis_memory_test replaces operator new to count allocations, so it must be a program of its own.
-file(GLOB sources CONFIGURE_DEPENDS "*_test.cpp")
-list(FILTER sources EXCLUDE REGEX "/(server|memory|model)_")
-file(GLOB server_sources CONFIGURE_DEPENDS "server_*_test.cpp")
+# Tests against real and scripted Redis servers.
+redlock_test(redis_test GROUP main LABELS redis threads FOLDERS api transport guard admin NEEDS static_end clock_shim
+  LINK redlock_fixtures redlock_verify)
+target_compile_definitions(redis_test PRIVATE REDLOCK_DOCS="${PROJECT_SOURCE_DIR}/docs"
+  REDLOCK_STATIC_END="$<TARGET_FILE:static_end>" REDLOCK_CLOCK_SHIM="$<TARGET_FILE:clock_shim>")
 
-redlock_test(redis_test SOURCES ${sources} LINK redlock_redis PkgConfig::hiredis LABELS redis)
-redlock_test(redis_memory_test SOURCES memory_test.cpp LINK redlock_redis LABELS redis)
-redlock_test(redis_server_test SOURCES ${server_sources} wire.cpp ../integration/redis_server.cpp LINK redlock_redis
-  LABELS redis integration)
-# Compares the simulator's model of Redis with a real server.
-redlock_test(redis_model_test SOURCES model_test.cpp wire.cpp ../integration/redis_server.cpp
-  LINK redlock_sim_world redlock_redis LABELS redis integration)
+# The scripts on the nodes, and the simulator's model of them beside a real server.
+redlock_test(scripts_test GROUP main LABELS redis FOLDERS scripts LINK redlock_fixtures redlock_sim_world)
+
+# The headers of examples/ that drive a client's loop from another one. ThreadSanitizer does not support Asio's fences.
+if(NOT REDLOCK_SANITIZE STREQUAL "thread")
+  pkg_check_modules(glib REQUIRED IMPORTED_TARGET glib-2.0)
+  find_path(asio_include asio.hpp REQUIRED)
+  redlock_test(other_loops_test GROUP main LABELS redis FOLDERS other_loops LINK redlock_fixtures PkgConfig::glib)
+  target_include_directories(other_loops_test SYSTEM PRIVATE "${asio_include}")
+  target_include_directories(other_loops_test PRIVATE "${PROJECT_SOURCE_DIR}")
+endif()

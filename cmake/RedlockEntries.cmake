@@ -1,0 +1,42 @@
+# Makes the entries of ctest while ctest starts. RedlockTests.cmake writes the calls, and sets `labels`, `environment`
+# and `seconds` before each.
+#
+# A suite or class whose name ends in Timed depends on a real deadline. It gets the label `timed`, and runs alone.
+include_guard(GLOBAL)
+
+# A test exits with 77 if the machine lacks what it needs, and says what.
+function(redlock_entry name)
+  add_test("${name}" ${ARGN})
+  set(alone FALSE)
+  if(name MATCHES "Timed$")
+    set(alone TRUE)
+    list(APPEND labels timed)
+  endif()
+  set_tests_properties("${name}" PROPERTIES LABELS "${labels}" ENVIRONMENT "${environment}" RUN_SERIAL ${alone}
+    TIMEOUT 1800 SKIP_RETURN_CODE 77)
+  if(seconds AND NOT alone)
+    set_tests_properties("${name}" PROPERTIES COST ${seconds})
+  endif()
+endfunction()
+
+function(redlock_python_entries name python file)
+  file(STRINGS "${file}" timed REGEX "^class [A-Za-z]*Timed\\(")
+  if(timed)
+    redlock_entry(${name}.Timed "${python}" "${file}" ${ARGN} -k Timed.)
+    list(APPEND environment REDLOCK_TEST_SKIP_TIMED=1)
+  endif()
+  redlock_entry(${name} "${python}" "${file}" ${ARGN})
+endfunction()
+
+function(redlock_suite_entries name program)
+  execute_process(COMMAND "${program}" --gtest_list_tests OUTPUT_VARIABLE listed RESULT_VARIABLE status ERROR_QUIET)
+  string(REGEX MATCHALL "\n[A-Za-z0-9_/]+\\." suites "\n${listed}")
+  if(NOT status EQUAL 0 OR NOT suites) # not built, or broken: this entry then fails, and shows why
+    redlock_entry(${name} "${program}")
+    return()
+  endif()
+  foreach(suite IN LISTS suites)
+    string(REGEX REPLACE "[\n.]" "" suite "${suite}")
+    redlock_entry(${name}.${suite} "${program}" "--gtest_filter=${suite}.*")
+  endforeach()
+endfunction()

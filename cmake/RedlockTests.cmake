@@ -1,0 +1,111 @@
+# The functions that add tests. Each test is in exactly one group, which is its label in ctest and decides when
+# scripts/test runs it. The target tests_GROUP builds what the tests of a group need, and nothing else.
+#
+# All functions take:
+#   GROUP name            see docs/contributing.md
+#   NEEDS target...       further programs that the test starts
+#   LABELS label...       `redis`: scripts/servers also runs it with other servers; `threads`: ThreadSanitizer runs it
+#   ENVIRONMENT x=y...
+#   SECONDS n             about how long it takes, if that is long: ctest starts the longest tests first
+find_package(GTest REQUIRED)
+find_package(Python3 3.9 COMPONENTS Interpreter REQUIRED)
+# Debian's packages for Python, such as Selenium, are for Debian's own Python, which may not be the first one in PATH.
+find_program(REDLOCK_DEBIAN_PYTHON python3 HINTS /usr/bin)
+mark_as_advanced(REDLOCK_DEBIAN_PYTHON)
+
+foreach(group quick main search mutants fuzz outside tools packages)
+  add_custom_target(tests_${group})
+endforeach()
+
+# Parsing these headers takes longer than compiling a small test. An empty program owns the precompiled header. Its users
+# need the same flags, and those that link hiredis get this macro from there.
+set(redlock_test_flags -O0 -D_FILE_OFFSET_BITS=64)
+file(CONFIGURE OUTPUT "${PROJECT_BINARY_DIR}/tests/precompiled.cpp" CONTENT "int main() {}\n")
+add_executable(redlock_precompiled "${PROJECT_BINARY_DIR}/tests/precompiled.cpp")
+target_compile_options(redlock_precompiled PRIVATE ${redlock_test_flags})
+target_link_libraries(redlock_precompiled PRIVATE GTest::gtest redlock_flags)
+target_precompile_headers(redlock_precompiled PRIVATE <gtest/gtest.h> <chrono> <filesystem> <fstream> <random> <thread>)
+set_target_properties(redlock_precompiled PROPERTIES EXCLUDE_FROM_ALL ON)
+
+macro(_redlock_parse_test flags single several)
+  cmake_parse_arguments(PARSE_ARGV 1 ARG "${flags}" "GROUP;SECONDS;${single}" "NEEDS;LABELS;ENVIRONMENT;${several}")
+  if(NOT TARGET tests_${ARG_GROUP})
+    message(FATAL_ERROR "the test ${name} needs a GROUP; cmake/RedlockTests.cmake lists them")
+  endif()
+  if(ARG_NEEDS)
+    add_dependencies(tests_${ARG_GROUP} ${ARG_NEEDS})
+  endif()
+  list(PREPEND ARG_LABELS ${ARG_GROUP})
+  if(NOT ARG_SECONDS)
+    set(ARG_SECONDS 0)
+  endif()
+endmacro()
+
+# Lets ctest call `function` of RedlockEntries.cmake. So the entries follow from the tests as they are when ctest runs.
+macro(_redlock_entries function)
+  set(entries "${CMAKE_CURRENT_BINARY_DIR}/${name}.entries.cmake")
+  string(JOIN "]] [[" arguments ${ARGN})
+  file(GENERATE OUTPUT "${entries}" CONTENT "include([[${PROJECT_SOURCE_DIR}/cmake/RedlockEntries.cmake]])
+set(labels [[${ARG_LABELS}]])\nset(environment [[${ARG_ENVIRONMENT}]])\nset(seconds ${ARG_SECONDS})
+${function}(${name} [[${arguments}]])\n")
+  set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES "${entries}")
+endmacro()
+
+# redlock_command_test(name COMMAND word...) adds a test that passes if the command exits with 0.
+function(redlock_command_test name)
+  _redlock_parse_test("" "" COMMAND)
+  _redlock_entries(redlock_entry ${ARG_COMMAND})
+endfunction()
+
+# redlock_python_test(name FILE path [DEBIAN] [ARGUMENTS word...]) adds a file of tests for Python's unittest.
+function(redlock_python_test name)
+  _redlock_parse_test(DEBIAN FILE ARGUMENTS)
+  set(python "${Python3_EXECUTABLE}")
+  if(ARG_DEBIAN)
+    set(python "${REDLOCK_DEBIAN_PYTHON}")
+  endif()
+  list(APPEND ARG_ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
+  _redlock_entries(redlock_python_entries "${python}" "${CMAKE_CURRENT_SOURCE_DIR}/${ARG_FILE}" ${ARG_ARGUMENTS})
+endfunction()
+
+# redlock_test(name [FOLDERS folder...] [SOURCES file...] [WITHOUT regex] LINK target... [OPTIMISED]) adds a GoogleTest
+# program of these files and all *.cpp in these folders. Each suite is an entry in ctest.
+#
+# Tests are compiled without optimisation, unless they compute for long. Files of a folder are compiled together, so
+# they must not define the same name twice.
+function(redlock_test name)
+  _redlock_parse_test(OPTIMISED WITHOUT "FOLDERS;SOURCES;LINK")
+  add_executable(${name} ${ARG_SOURCES})
+  if(ARG_SOURCES)
+    set_source_files_properties(${ARG_SOURCES} PROPERTIES UNITY_GROUP sources)
+  endif()
+  foreach(folder IN LISTS ARG_FOLDERS)
+    file(GLOB sources CONFIGURE_DEPENDS "${folder}/*.cpp")
+    if(ARG_WITHOUT)
+      list(FILTER sources EXCLUDE REGEX "${ARG_WITHOUT}")
+    endif()
+    target_sources(${name} PRIVATE ${sources})
+    # Units of equal size. Twelve files take about 15 s, which is the wait after a change to one of them.
+    list(LENGTH sources count)
+    math(EXPR units "(${count} + 11) / 12")
+    string(MAKE_C_IDENTIFIER "${folder}" prefix)
+    set(index 0)
+    foreach(source IN LISTS sources)
+      math(EXPR unit "${index} * ${units} / ${count}")
+      math(EXPR index "${index} + 1")
+      set_source_files_properties("${source}" PROPERTIES UNITY_GROUP ${prefix}_${unit})
+    endforeach()
+  endforeach()
+  set_target_properties(${name} PROPERTIES UNITY_BUILD_MODE GROUP)
+  target_link_libraries(${name} PRIVATE ${ARG_LINK} GTest::gtest GTest::gtest_main redlock_flags)
+  target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}/tests")
+  if(NOT ARG_OPTIMISED)
+    target_compile_options(${name} PRIVATE ${redlock_test_flags})
+    target_precompile_headers(${name} REUSE_FROM redlock_precompiled)
+  endif()
+  add_dependencies(tests_${ARG_GROUP} ${name})
+  if(ARG_NEEDS)
+    add_dependencies(${name} ${ARG_NEEDS})
+  endif()
+  _redlock_entries(redlock_suite_entries "$<TARGET_FILE:${name}>")
+endfunction()

@@ -1,0 +1,292 @@
+// What users may rely on, whatever kind of node keeps their locks. Only the URL differs between the backends.
+#include <gtest/gtest.h>
+
+#include <atomic>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "databases/contract/backend.h"
+#include "redlock/admin.h"
+#include "redlock/lock_manager.h"
+#include "support/five_masters.h"
+
+namespace redlock::test {
+namespace {
+
+class Contract : public ::testing::TestWithParam<BackendKind> {
+ protected:
+  // The server lives as long as the tests of its kind. It settles first, since it is new.
+  static void SetUpTestSuite() { backends().clear(); }
+  static void TearDownTestSuite() { backends().clear(); }
+
+  void SetUp() override {
+    const auto lacking = GetParam().lacks.find(name().substr(0, name().find('/')));
+    if (lacking != GetParam().lacks.end()) GTEST_SKIP() << lacking->second;
+    auto& backend = backends()[GetParam().name];
+    if (backend) return;
+    backend = GetParam().start();
+    auto probe = manager().acquire("probe", {.wait = 60s});
+    ASSERT_TRUE(probe) << probe.error().message();
+  }
+
+  static ClientOptions options() {
+    ClientOptions options;
+    options.nodes = {backends().at(GetParam().name)->url()};
+    options.max_ttl = 10s;
+    options.min_node_timeout = 5s;
+    options.connect_timeout = 20s;
+    options.guard.grace = 0ms;
+    return options;
+  }
+  static LockManager manager(const ClientOptions& with = options()) {
+    auto made = LockManager::create(with);
+    if (!made) throw std::runtime_error(made.error().message());
+    return std::move(*made);
+  }
+  // A name that no other test uses.
+  static std::string name(const std::string& suffix = {}) {
+    return ::testing::UnitTest::GetInstance()->current_test_info()->name() + suffix;
+  }
+  static std::size_t waiting(const std::string& lock) {
+    const auto seen = admin::inspect(options(), {LockName::make(lock).value()});
+    return seen ? seen->front().waiting.value_or(0) : 0;
+  }
+
+ private:
+  static std::map<std::string, std::unique_ptr<Backend>>& backends() {
+    static std::map<std::string, std::unique_ptr<Backend>> all;
+    return all;
+  }
+};
+
+TEST_P(Contract, OneClientHasTheLockUntilItReleasesIt) {
+  auto one = manager();
+  auto two = manager();
+  auto held = one.acquire(name());
+  ASSERT_TRUE(held) << held.error().message();
+  EXPECT_GT(held->valid_for(), 0ms);
+  const auto refused = two.try_acquire(name());
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, ErrorCode::contended) << refused.error().message();
+  EXPECT_EQ(held->release(), Released::released);
+  EXPECT_TRUE(two.try_acquire(name()));
+}
+
+TEST_P(Contract, ARefusalSaysHowLongTheLockIsTaken) {
+  auto locks = manager();
+  auto held = locks.acquire(name());
+  ASSERT_TRUE(held) << held.error().message();
+  const auto refused = manager().try_acquire(name(), {.want_time_left = true});
+  ASSERT_FALSE(refused);
+  ASSERT_TRUE(refused.error().time_left) << refused.error().message();
+  EXPECT_LE(*refused.error().time_left, 10s);
+}
+
+TEST_P(Contract, NamesAreAnyBytes) {
+  auto locks = manager();
+  for (const std::string& lock : {std::string("\0 '\"\\\xff\n%_{x}", 12), std::string(1024, '\xfe')}) {
+    auto held = locks.try_acquire(lock);
+    ASSERT_TRUE(held) << held.error().message();
+    EXPECT_FALSE(manager().try_acquire(lock));
+  }
+  auto lower = locks.try_acquire("order");
+  EXPECT_TRUE(manager().try_acquire("ORDER")) << "upper and lower case differ";
+  EXPECT_TRUE(manager().try_acquire("order ")) << "a blank at the end counts";
+}
+
+TEST_P(Contract, TheWatchdogKeepsALongJobsLock) {
+  auto locks = manager();
+  auto others = manager();
+  auto held = locks.acquire(name(), {.ttl = 2s});
+  ASSERT_TRUE(held) << held.error().message();
+  const auto until = Clock::now() + 5s;
+  while (Clock::now() < until && !held->lost().stop_requested())
+    EXPECT_FALSE(others.acquire(name(), {.wait = 200ms}) && held->valid_for() > 0ms);
+  if (held->lost().stop_requested()) GTEST_LOG_(INFO) << "the machine stalled for longer than the ttl";
+}
+
+TEST_P(Contract, AnAbandonedLockExpires) {
+  auto holder = manager();
+  auto held = holder.acquire(name(), {.ttl = 1s, .watchdog = false});
+  ASSERT_TRUE(held) << held.error().message();
+  auto next = manager().acquire(name(), {.wait = 60s});
+  ASSERT_TRUE(next) << next.error().message();
+  EXPECT_EQ(held->valid_for(), 0ms);
+  EXPECT_EQ(held->release(), Released::already_gone);
+}
+
+TEST_P(Contract, WaitersAreServedInTheOrderOfTheirArrival) {
+  auto holder = manager();
+  auto held = holder.acquire(name());
+  ASSERT_TRUE(held) << held.error().message();
+  std::vector<std::thread> threads;
+  std::vector<int> served;  // protected by the lock
+  for (int i = 0; i < 4; ++i) {
+    threads.emplace_back([&, i] {
+      auto mine = manager();
+      auto lease = mine.acquire(name(), {.wait = 60s});
+      ASSERT_TRUE(lease) << lease.error().message();
+      served.push_back(i);
+    });
+    EXPECT_TRUE(eventually([&] { return waiting(name()) == static_cast<std::size_t>(i) + 1; })) << i;
+  }
+  held->release();
+  for (auto& thread : threads) thread.join();
+  EXPECT_EQ(served, (std::vector{0, 1, 2, 3}));
+}
+
+TEST_P(Contract, NoUpdateIsLost) {
+  int counter = 0;  // not atomic: only the lock protects it
+  std::atomic<int> late = 0;
+  std::vector<std::thread> threads;
+  for (int i = 0; i < 4; ++i)
+    threads.emplace_back([&] {
+      auto mine = manager();
+      for (int n = 0; n < 25; ++n) {
+        auto lease = mine.acquire(name(), {.wait = 120s});
+        ASSERT_TRUE(lease) << lease.error().message();
+        const int read = counter;
+        std::this_thread::yield();
+        counter = read + 1;
+        if (lease->valid_for() == 0ms) ++late;
+      }
+    });
+  for (auto& thread : threads) thread.join();
+  if (late == 0) {
+    EXPECT_EQ(counter, 100);
+  }
+}
+
+TEST_P(Contract, FencingTokensGrow) {
+  std::uint64_t last = 0;
+  for (int i = 0; i < 5; ++i) {
+    auto mine = manager();
+    auto lease = mine.acquire(name(), {.wait = 60s, .fencing = true});
+    ASSERT_TRUE(lease) << lease.error().message();
+    ASSERT_TRUE(lease->fencing_token());
+    EXPECT_GT(*lease->fencing_token(), last);
+    last = *lease->fencing_token();
+  }
+}
+
+TEST_P(Contract, ReadersShareTheLockAndWritersDoNot) {
+  auto locks = manager();
+  auto others = manager();
+  auto one = locks.acquire_shared(name());
+  ASSERT_TRUE(one) << one.error().message();
+  auto two = others.acquire_shared(name());
+  ASSERT_TRUE(two) << two.error().message();
+  EXPECT_FALSE(others.try_acquire(name()));
+  one->release();
+  two->release();
+  auto alone = others.acquire(name(), {.wait = 60s});
+  ASSERT_TRUE(alone) << alone.error().message();
+  EXPECT_FALSE(locks.acquire_shared(name(), {.wait = 0ms}));
+}
+
+TEST_P(Contract, AsManyClientsAsPermits) {
+  std::vector<LockManager> managers;
+  for (int i = 0; i < 3; ++i) managers.push_back(manager());
+  auto one = managers[0].acquire_permit(name(), 2);
+  auto two = managers[1].acquire_permit(name(), 2);
+  ASSERT_TRUE(one && two);
+  EXPECT_FALSE(managers[2].acquire_permit(name(), 2, {.wait = 0ms}));
+  one->release();
+  EXPECT_TRUE(managers[2].acquire_permit(name(), 2, {.wait = 60s}));
+}
+
+TEST_P(Contract, SeveralLocksAreTakenTogether) {
+  auto locks = manager();
+  auto others = manager();
+  auto held = others.acquire(name("b"));
+  ASSERT_TRUE(held) << held.error().message();
+  EXPECT_FALSE(locks.acquire_all({name("a"), name("b")}, {.wait = 0ms}));
+  EXPECT_TRUE(eventually([&] { return others.try_acquire(name("a")).has_value(); })) << "nothing stays";
+  held->release();
+  auto both = locks.acquire_all({name("a"), name("b")}, {.wait = 60s});
+  ASSERT_TRUE(both) << both.error().message();
+  EXPECT_FALSE(others.try_acquire(name("a")));
+  EXPECT_FALSE(others.try_acquire(name("b")));
+}
+
+TEST_P(Contract, AnotherProcessCanTakeTheLeaseOver) {
+  std::optional<Detached> detached;
+  {
+    auto first = manager();
+    auto held = first.acquire(name(), {.fencing = true});
+    ASSERT_TRUE(held) << held.error().message();
+    detached = held->detach();
+  }
+  auto second = manager();
+  EXPECT_FALSE(second.try_acquire(name()));
+  auto adopted = second.adopt(*detached);
+  ASSERT_TRUE(adopted) << adopted.error().message();
+  EXPECT_EQ(adopted->token(), detached->token);
+  EXPECT_EQ(adopted->release(), Released::released);
+}
+
+TEST_P(Contract, AMinimumHoldOutlastsTheRelease) {
+  auto locks = manager();
+  auto others = manager();
+  const auto began = Clock::now();
+  auto held = locks.acquire(name(), {.min_hold = 2s});
+  ASSERT_TRUE(held) << held.error().message();
+  held->release();
+  auto next = others.acquire(name(), {.wait = 60s});
+  ASSERT_TRUE(next) << next.error().message();
+  EXPECT_GE(Clock::now() - began, 2s);
+}
+
+TEST_P(Contract, ABrokenLockIsLost) {
+  auto locks = manager();
+  auto held = locks.acquire(name());
+  ASSERT_TRUE(held) << held.error().message();
+  const auto broken = admin::break_lock(options(), LockName::make(name()).value(), {});
+  ASSERT_TRUE(broken) << broken.error().message();
+  EXPECT_EQ(broken->result, admin::BreakResult::broken);
+  EXPECT_TRUE(eventually([&] { return held->lost().stop_requested(); }));
+  EXPECT_TRUE(manager().acquire(name(), {.wait = 60s}));
+}
+
+TEST_P(Contract, PeopleSeeWhoHasTheLock) {
+  auto options = Contract::options();
+  options.holder = {.host = "till-3", .program = "shop", .process_id = 42};
+  auto locks = manager(options);
+  auto held = locks.acquire(name(), {.ttl = 1s, .wait = 60s, .note = "order 4711"});
+  ASSERT_TRUE(held) << held.error().message();
+  const auto inspected = [&] {
+    return admin::inspect(options, {LockName::make(name()).value()}).value().front();
+  };
+  EXPECT_TRUE(eventually([&] { return inspected().info.has_value(); }));
+  const auto seen = inspected();
+  ASSERT_TRUE(seen.info);
+  EXPECT_EQ(seen.owner, held->token().to_string());
+  EXPECT_EQ(seen.info->host, "till-3");
+  EXPECT_EQ(seen.info->note, "order 4711");
+  const auto found = admin::find_locks(options, {.pattern = "PeopleSee*"});
+  ASSERT_TRUE(found) << found.error().message();
+  ASSERT_EQ(found->names.size(), 1U);
+  EXPECT_EQ(found->names.front().str(), name());
+}
+
+TEST_P(Contract, AClientWithOtherSettingsIsRefused) {
+  auto options = Contract::options();
+  options.max_ttl = 20s;
+  auto other = manager(options);
+  const auto refused = other.acquire(name(), {.wait = 10s});
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, ErrorCode::invalid) << refused.error().message();
+  EXPECT_NE(refused.error().message().find("max_ttl"), std::string::npos) << refused.error().message();
+  EXPECT_TRUE(manager().acquire(name(), {.wait = 60s})) << "the others are not disturbed";
+}
+
+INSTANTIATE_TEST_SUITE_P(Nodes, Contract, ::testing::ValuesIn(backend_kinds()),
+                         [](const auto& info) { return std::string(info.param.name); });
+
+}  // namespace
+}  // namespace redlock::test

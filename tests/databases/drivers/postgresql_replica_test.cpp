@@ -1,0 +1,58 @@
+// Tests what the facts say about a replica before and after its promotion, and that a commit which did not reach
+// a synchronous replica is not reported as done.
+#include <gtest/gtest.h>
+
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "databases/drivers/postgresql_client.h"
+
+namespace redlock::test {
+namespace {
+
+TEST(PostgresqlReplica, PromotionChangesTheHistory) {
+  const Postgres primary;
+  SqlClient old(url_of(primary));
+  ASSERT_TRUE(old.connect());
+  for (const auto& statement : d.create) old.rows(statement);
+  const Postgres replica(Postgres::ReplicaOf{primary});
+  SqlClient client(url_of(replica));
+  ASSERT_TRUE(client.connect());
+
+  const auto before = client.rows(d.facts).at(0);
+  const auto primary_before = old.rows(d.facts).at(0);
+  EXPECT_EQ(before.at(3), "0");
+  EXPECT_EQ(before.at(2), primary_before.at(2));
+  const sql::Parameters row = {sql::Bytes{"a"}, "t", std::int64_t{0}, std::int64_t{0}, nullptr, nullptr};
+  EXPECT_EQ(client.run(d.insert, row).cause, Cause::read_only);
+
+  ASSERT_EQ(replica.run("SELECT pg_promote()"), "t\n");
+  const auto after = client.rows(d.facts).at(0);  // on the connection from before
+  EXPECT_EQ(after.at(3), "1");
+  EXPECT_NE(after.at(2), before.at(2));
+  EXPECT_EQ(client.changed(d.insert, row), 1);
+  EXPECT_EQ(old.rows(d.facts).at(0).at(2), primary_before.at(2)) << "the old primary lives on";
+}
+
+TEST(PostgresqlReplica, CancelledWaitForTheReplicaIsUnknown) {
+  const Postgres server;
+  SqlClient client(url_of(server));
+  ASSERT_TRUE(client.connect());
+  for (const auto& statement : d.create) client.rows(statement);
+  (void)server.run(
+      "ALTER SYSTEM SET synchronous_standby_names = 'nobody'; SELECT pg_reload_conf(), pg_sleep(0.5)");
+  std::optional<sql::Outcome> result;
+  client.connection().execute(d.insert,
+                              {sql::Bytes{"a"}, "t", std::int64_t{0}, std::int64_t{0}, nullptr, nullptr},
+                              [&](sql::Outcome outcome) { result = std::move(outcome); });
+  while (server.run("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'") !=
+         "t\n")
+    uv_run(client.loop(), UV_RUN_NOWAIT);
+  ASSERT_TRUE(client.loop().run_until([&] { return result.has_value(); }));
+  EXPECT_EQ(result->end, End::unknown) << result->text;
+  EXPECT_FALSE(client.ended());
+}
+
+}  // namespace
+}  // namespace redlock::test

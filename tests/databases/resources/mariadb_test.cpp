@@ -1,0 +1,72 @@
+// Tests that MariaDB refuses the late write of a former lock holder, with the SQL statements of docs/fencing.md.
+#include "support/mariadb.h"
+
+#include <gtest/gtest.h>
+
+#include <memory>
+#include <string>
+#include <thread>
+
+#include "databases/resources/statements.h"
+#include "support/five_masters.h"
+
+namespace redlock::test {
+namespace {
+
+class MariadbResource : public testing::Test {
+ protected:
+  static void SetUpTestSuite() { server_ = std::make_unique<Mariadb>(); }
+  static void TearDownTestSuite() { server_.reset(); }
+
+  void SetUp() override {
+    run("DROP TABLE IF EXISTS redlock_fence; DROP TABLE IF EXISTS stock;"
+        "CREATE TABLE stock (item BIGINT PRIMARY KEY, amount BIGINT NOT NULL)");
+    run(documented_.table);
+  }
+  static std::string run(const std::string& sql) { return server_->run(sql); }
+  // The two statements that check this token. They print the largest token so far.
+  [[nodiscard]] std::string check(const std::string& resource, const std::string& token) const {
+    return "SET @resource = '" + resource + "', @token = " + token + "; EXECUTE IMMEDIATE '" +
+           documented_.check + "' USING @resource, @token; EXECUTE IMMEDIATE '" + documented_.read +
+           "' USING @resource";
+  }
+
+  const Statements documented_ = statements("MariaDB");
+  static inline std::unique_ptr<Mariadb> server_;
+};
+
+TEST_F(MariadbResource, TransactionSeesALargerTokenThanItsOwn) {
+  EXPECT_EQ(run(check("stock", "1790000000000000")), "1790000000000000\n");
+  EXPECT_EQ(run(check("stock", "1790000000000001")), "1790000000000001\n");
+  EXPECT_EQ(run(check("stock", "1790000000000000")), "1790000000000001\n");
+  EXPECT_EQ(run(check("Stock", "5")), "5\n") << "names of locks differ in upper and lower case";
+  EXPECT_EQ(run(check("stock", "9007199254740991")), "9007199254740991\n");
+  EXPECT_EQ(run(check("stock", "9007199254740990")), "9007199254740991\n");
+}
+
+TEST_F(MariadbResource, TokenMayBeAColumnOfTheResource) {
+  run(documented_.add_column);
+  run("INSERT INTO stock (item, amount) VALUES (42, 8)");
+  const auto update = [&](const std::string& amount, const std::string& token) {
+    return run("SET @amount = " + amount + ", @token = " + token + ", @item = 42; EXECUTE IMMEDIATE '" +
+               documented_.update + "' USING @amount, @token, @item, @token; SELECT ROW_COUNT()");
+  };
+  EXPECT_EQ(update("7", "10"), "1\n");
+  EXPECT_EQ(update("6", "11"), "1\n");
+  EXPECT_EQ(update("5", "10"), "0\n");
+  EXPECT_EQ(run("SELECT amount, fence FROM stock"), "6\t11\n");
+}
+
+// A former holder checks its token while the next holder's transaction is open. It waits for the locked row, and
+// then sees the newer token, although its own transaction began earlier.
+TEST_F(MariadbResource, FormerHolderThatWaitedForTheRowSeesTheNewerToken) {
+  ASSERT_EQ(run(check("stock", "10")), "10\n");
+  std::jthread next_holder([this] { run("BEGIN; " + check("stock", "11") + "; DO SLEEP(1); COMMIT"); });
+  ASSERT_TRUE(eventually([] {
+    return run("SELECT COUNT(*) FROM information_schema.processlist WHERE state = 'User sleep'") == "1\n";
+  }));
+  EXPECT_EQ(run("BEGIN; " + check("stock", "10") + "; ROLLBACK"), "11\n");
+}
+
+}  // namespace
+}  // namespace redlock::test

@@ -1,0 +1,75 @@
+// Reads any bytes as commands of a client of the agent, and executes them. The first byte of the input chooses the size of
+// the pieces in which the rest arrives.
+#include <algorithm>
+#include <chrono>
+#include <string>
+#include <vector>
+
+#include "agent/request_parser.h"
+#include "agent/transaction.h"
+#include "model/fuzz/check.h"
+#include "model/fuzz/targets.h"
+
+namespace redlock::fuzz {
+namespace {
+
+struct Commands {
+  std::vector<agent::Words> read;
+  std::string error;
+};
+
+Commands read(std::string_view bytes, std::size_t piece) {
+  agent::RequestParser parser;
+  Commands commands;
+  while (!bytes.empty()) {
+    parser.add(bytes.substr(0, piece));
+    bytes.remove_prefix(std::min(piece, bytes.size()));
+    for (;;) {
+      auto words = parser.next();
+      if (!words) {
+        commands.error = words.error();
+        return commands;
+      }
+      if (!*words) break;
+      commands.read.push_back(std::move(**words));
+    }
+  }
+  return commands;
+}
+
+void execute(const std::vector<agent::Words>& commands, const agent::States& states) {
+  agent::Transaction transaction(states, 0, std::chrono::system_clock::time_point());
+  std::string answers;
+  for (const auto& words : commands) {
+    if (words.empty()) continue;
+    (void)agent::keys_of(words);
+    const agent::Reply reply = transaction.execute(words);
+    append(answers, reply, 2);
+    append(answers, reply, 3);
+  }
+  for (const agent::Change& change : transaction.changes()) {
+    const auto state = states.find(change.name);
+    const bool held = state != states.end() && state->second.kind == agent::KeyState::Kind::held;
+    FUZZ_CHECK(held == (change.kind != agent::Change::Kind::take));
+    FUZZ_CHECK(!held || state->second.value);  // locks of other programs never change
+    FUZZ_CHECK(change.kind == agent::Change::Kind::release || change.life > agent::Millis{0});
+  }
+}
+
+}  // namespace
+
+void agent_requests(const std::uint8_t* data, std::size_t size) {
+  if (size == 0) return;
+  const std::string_view bytes = text_of(data + 1, size - 1);
+  const Commands whole = read(bytes, std::max<std::size_t>(bytes.size(), 1));
+  const Commands cut = read(bytes, std::size_t{data[0]} + 1);
+  FUZZ_CHECK(whole.read == cut.read);
+  FUZZ_CHECK(whole.error.empty() == cut.error.empty());
+  const agent::States states{{"a", {agent::KeyState::Kind::held, {1, 2}, "me", agent::Millis{5000}}},
+                             {"b", {agent::KeyState::Kind::held, {3, 4}, std::nullopt, agent::Millis{5000}}},
+                             {"c", {agent::KeyState::Kind::taken}},
+                             {"d", {agent::KeyState::Kind::missing}}};
+  execute(whole.read, states);
+}
+
+}  // namespace redlock::fuzz

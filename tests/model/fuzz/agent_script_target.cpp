@@ -1,0 +1,24 @@
+// Compiles any text as a script of a client of the agent, and runs it on a lock in each state.
+#include <string>
+
+#include "agent/script.h"
+#include "model/fuzz/check.h"
+#include "model/fuzz/targets.h"
+
+namespace redlock::fuzz {
+
+void agent_script(const std::uint8_t* data, std::size_t size) {
+  using Kind = agent::KeyState::Kind;
+  const auto script = agent::Script::compile(std::string(text_of(data, size)));
+  if (!script) return;
+  for (const Kind kind : {Kind::assumed, Kind::missing, Kind::taken, Kind::held}) {
+    const agent::States states{{"k", {kind, {1, 2}, "me", agent::Millis{5000}}}};
+    agent::Transaction transaction(states, 0, std::chrono::system_clock::time_point());
+    std::string answer;
+    append(answer, (*script)->run(transaction, {"k"}, {"me", "5000"}), 2);
+    FUZZ_CHECK(answer.size() >= 3);
+    FUZZ_CHECK(kind != Kind::taken || transaction.changes().empty() || transaction.wanted().empty());
+  }
+}
+
+}  // namespace redlock::fuzz

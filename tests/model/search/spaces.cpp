@@ -1,0 +1,104 @@
+// See spaces.h. The comment of each space says what happens in it. Unless it says otherwise, there are three
+// nodes and the clients A and B, each of which calls once for the same lock.
+#include "model/search/spaces.h"
+
+namespace redlock::search {
+
+namespace {
+
+std::vector<Space> without_queue() {
+  return {
+      // This is the smallest space. Nothing fails.
+      {"short", true, "--ticks 3", 64503, 16},
+      // A connection breaks.
+      {"break", false, "--ticks 3 --breaks 1", 348019, 17},
+      // A vote times out.
+      {"timeout", true, "--ticks 3 --timeouts 1", 285129, 17},
+      // Nothing fails, but the search lasts five ticks instead of three.
+      {"calls", false, "--ticks 5", 626537, 21},
+      // A lease is extended.
+      {"extension", false, "--watchdogs 1 --ticks 4", 692665, 31},
+      // The replies to an extension come after the client has stopped waiting for them.
+      {"late-extension", false, "--watchdogs 1 --timeouts 2 --ticks 3", 1482685, 24},
+      // A releases the lock and takes it a second time.
+      {"again", false, "--calls 2,1 --ticks 3", 731017, 26},
+      // One node loses its data.
+      {"loss", false, "--guard --prompt --ticks 6 --losses 1", 864063, 21},
+      // All nodes lose their data at once.
+      {"outage", false, "--guard --prompt --ticks 5 --outages 1", 823277, 19},
+      // Several nodes lose their data one after the other. Each begins to settle at once.
+      {"losses", false, "--guard --prompt --ticks 5 --losses 3 --loss-kinds resync --mended-at-once", 1684807,
+       20},
+      // A node loses its data and settles. A third party, a client outside the search, tells it to settle
+      // again.
+      {"alarm", false, "--guard --prompt --ticks 5 --losses 1 --loss-kinds flush --alarms 1", 1975186, 19},
+      // A node's clock jumps.
+      {"clock", false, "--guard --prompt --ticks 5 --jumps 1", 181659, 18},
+      // A node loses its data, and answers come late.
+      {"late-answers", false, "--guard --ticks 4 --losses 1 --loss-kinds resync", 1294727, 21},
+      // A node loses its data, and a broken connection delivers requests late.
+      {"late-requests", true, "--guard --prompt --ticks 4 --breaks 1 --losses 1 --loss-kinds resync,flush",
+       641894, 18},
+      // A node loses its data while a lease is extended.
+      {"healing", false, "--guard --prompt --watchdogs 1 --ticks 5 --losses 1 --loss-kinds resync", 1248555,
+       26},
+      // A node loses its data. Only the clients A and B make it settle, and no third party.
+      {"watched", false, "--guard --prompt --alone --ticks 5 --losses 1 --looks 1", 3746522, 22},
+      // A node's clock jumps. Only the clients A and B make the node settle, and no third party.
+      {"clock-mended", false, "--guard --prompt --alone --ticks 5 --jumps 1 --looks 1", 2833714, 20},
+      // A and B were idle for an hour. A node loses its data.
+      {"silent", false, "--guard --prompt --silent 3 --ticks 5 --losses 1", 469726, 18},
+      // A and B were idle for an hour. A node's clock jumps.
+      {"silent-clock", false, "--guard --prompt --silent 3 --ticks 5 --jumps 1", 426733, 18},
+      // A node loses its data between a vote and the check that follows it.
+      {"apart", false,
+       "--guard --prompt --apart --keep --ticks 4 --losses 1 --loss-kinds flush --mended-at-once", 4961209,
+       22},
+      // A node loses its data. There are three clients.
+      {"three", false,
+       "--guard --prompt --keep --calls 1,1,1 --ticks 4 --losses 1 --loss-kinds resync --mended-at-once",
+       4819466, 19},
+  };
+}
+
+std::vector<Space> with_queue_or_readers() {
+  return {
+      // A and B use the wait queue, on two nodes.
+      {"line-two", false, "--line --prompt --nodes 2 --ticks 4", 1782544, 28},
+      // A and B use the wait queue, on three nodes.
+      {"line-three", false, "--line --prompt --ticks 2", 101430, 14},
+      // A and B use the wait queue, on four nodes.
+      {"line-four", true, "--line --prompt --nodes 4 --ticks 1", 30144, 16},
+      // Hand-over messages are lost or arrive twice.
+      {"line-notices", true, "--line --held --prompt --nodes 2 --ticks 3 --hushes 1 --echoes 1", 88525, 24},
+      // The holder or the first waiter dies.
+      {"line-death", false, "--line --held --prompt --nodes 2 --ticks 4 --deaths 1", 734512, 25},
+      // A node loses its data. The holder's extension sets the key again while another client waits.
+      {"line-healing", false,
+       "--line --held --guard --prompt --watchdogs 1 --ticks 4 --losses 1 --loss-kinds resync "
+       "--mended-at-once",
+       2320099, 34},
+      // Two readers and a writer.
+      {"readers", false, "--calls 1,1,1 --readers 3 --ticks 3", 2113159, 20},
+      // Two readers wait in the queue. A writer also tries to take the lock, but does not enter the queue.
+      {"readers-line", true, "--calls 1,1,1 --readers 3 --line --prompt --nodes 2 --ticks 3", 453891, 29},
+      // A node loses its data. The extension sets a reader's share again.
+      {"readers-healing", false,
+       "--readers 1 --guard --prompt --watchdogs 1 --ticks 5 --losses 1 --loss-kinds resync", 1248555, 26},
+      // A client stops waiting, and the request that removes its queue entry arrives late.
+      {"line-leave", true, "--line --prompt --nodes 2 --ticks 3 --cancels 1", 195826, 27},
+  };
+}
+
+}  // namespace
+
+const std::vector<Space>& spaces() {
+  static const std::vector<Space> all = [] {
+    auto spaces = without_queue();
+    for (const Space& space : with_queue_or_readers()) spaces.push_back(space);
+    return spaces;
+  }();
+  return all;
+}
+
+}  // namespace redlock::search

@@ -1,0 +1,216 @@
+// See simulation.h. Runs a seed: first with injected faults, then without, until all work has ended.
+#include "model/sim/simulation.h"
+
+#include <algorithm>
+#include <functional>
+#include <memory>
+
+#include "model/sim/faults.h"
+#include "model/sim/multi_workload.h"
+#include "model/sim/node_changes.h"
+#include "model/sim/observer.h"
+#include "model/sim/process.h"
+#include "model/sim/server.h"
+#include "model/sim/workload.h"
+#include "model/sim/world.h"
+
+namespace redlock::sim {
+
+using namespace std::chrono_literals;
+using core::Micros;
+
+namespace {
+
+// How long all work may take to end after the faults have stopped. The limit is high for three reasons. A
+// dead process's key lives up to 10 s. Clients repeat removals. Waiting clients take a lock one after the
+// other.
+constexpr Micros kRest{120000000};
+
+class Simulation {
+ public:
+  Simulation(std::uint64_t seed, const Swarm& swarm, bool keep_trace)
+      : world_(seed, swarm, keep_trace), dice_(world_.dice_for(World::Luck::nodes, 0)), observer_(world_) {}
+
+  Outcome run() {
+    for (int i = 0; i < world_.swarm.nodes + world_.swarm.spares; ++i) add_server(i);
+    const bool at_once = world_.swarm.idle_first == Micros{0};
+    for (int i = 0; i < world_.swarm.processes; ++i) add_process(at_once);
+    if (!at_once) end_idle_time();
+    faults_.plan();
+    changes_.plan();
+    world_.queue.run_until(world_.swarm.faults_stop);
+    end_changes();
+    for (auto& workload : workloads_) workload->wind_down();
+    for (auto& workload : multi_workloads_) workload->wind_down();
+    rest("calls", [this] { return idle(); });
+    crowd();
+    probe();
+    for (auto& workload : multi_workloads_) workload->close();
+    for (auto& workload : workloads_) workload->close();
+    // A client remembers a node that is switched off for ten minutes.
+    rest(
+        "clean-up", [this] { return quiet(); }, world_.swarm.replace_every > 0us ? kRest + 10min : kRest);
+    world_.queue.run_until(world_.queue.now() + world_.swarm.delay_most * 2);
+    observer_.check_leftovers(servers_);
+    observer_.check_history();
+    return outcome();
+  }
+
+ private:
+  void add_server(int i) {
+    const Micros apart = world_.swarm.most_apart();
+    const SkewedClock clock{world_.swarm.nodes_in_step
+                                ? Micros{1800000000} + Micros{dice_.between(0, apart.count())}
+                                : Micros{dice_.between(0, 3600000000)},
+                            dice_.between(world_.swarm.node_ppm_low, world_.swarm.node_ppm_high)};
+    servers_.push_back(std::make_unique<Server>(world_, i, clock));
+  }
+  void add_process(bool calls = true) {
+    const int id = static_cast<int>(processes_.size());
+    const bool old = Process::is_old(world_, id);
+    processes_.push_back(std::make_unique<Process>(world_, observer_, servers_, changes_.draw_list(old), id));
+    workloads_.push_back(std::make_unique<Workload>(world_, observer_, *processes_.back()));
+    processes_.back()->start(changes_.draw_names(processes_.back()->list()));
+    if (calls) workloads_.back()->start();
+    if (!calls || world_.swarm.several == 0) return;
+    multi_workloads_.push_back(std::make_unique<MultiWorkload>(world_, observer_, *processes_.back()));
+    multi_workloads_.back()->start();
+  }
+
+  // A process whose list has too few nodes in common with the others can get no lock. That is right, but its calls would
+  // never end.
+  void end_changes() {
+    if (world_.swarm.spares == 0) return;
+    changes_.finish([this](Micros until) { world_.queue.run_until(until); });
+    // A node may have restarted before its list had the names of all living processes. Then another process must tell
+    // it which node it is, and one of an older version cannot.
+    for (bool old = true; old;) {
+      old = Process::is_old(world_, static_cast<int>(processes_.size()));
+      add_process(false);
+      workloads_.back()->wind_down();
+    }
+    world_.queue.run_until(world_.queue.now() +
+                           core::Guard::kVerifyEvery * 3);  // until all clients know the list
+    for (const auto& process : processes_)
+      if (process->alive() && !changes_.enough_in(process->list())) process->die();
+  }
+
+  // One process begins to make calls now, and the others at any time until the faults stop. So a fault may happen while a
+  // process still knows only what it knew when it was idle.
+  void end_idle_time() {
+    world_.queue.run_until(world_.swarm.idle_first);
+    const Micros left = world_.swarm.faults_stop - world_.swarm.idle_first;
+    for (std::size_t i = 0; i < workloads_.size(); ++i)
+      world_.queue.after(i == 0 ? Micros{0} : dice_.between(Micros{0}, left), [this, i] {
+        if (processes_[i]->alive() && !world_.calm()) workloads_[i]->start();
+      });
+  }
+
+  void each_living(const std::function<void(Process&, Workload&)>& fn) {
+    for (std::size_t i = 0; i < processes_.size(); ++i)
+      if (processes_[i]->alive()) fn(*processes_[i], *workloads_[i]);
+  }
+
+  bool idle() {
+    bool all = true;
+    each_living([&](Process&, Workload& w) { all = all && w.idle(); });
+    for (const auto& workload : multi_workloads_) all = all && workload->idle();
+    return all;
+  }
+  bool quiet() {
+    bool all = true;
+    each_living([&](Process& p, Workload& w) { all = all && w.closed() && p.client().quiet(); });
+    return all && idle();
+  }
+
+  void rest(const std::string& what, const std::function<bool()>& at_rest, Micros most = kRest) {
+    const auto limit = world_.queue.now() + most;
+    while (!at_rest()) {
+      if (world_.queue.now() > limit || !world_.queue.run_one()) {
+        return observer_.progress().stuck(what);
+      }
+    }
+  }
+
+  // Starts many processes that wait for one lock, and take it one after the other. First, each process takes
+  // every lock once. The new processes begin to wait only when the votes of all nodes count. Before that, a
+  // client could get keys on a majority of the nodes, but no lock. These keys would block all others for a
+  // while.
+  void crowd() {
+    if (world_.swarm.crowd == 0 || servers_.size() > 5) return;
+    // If a node's clock was stepped, keys may have expired too early. Only processes that read the clock
+    // before the step can detect that. So start the new processes after one of them has, or after the time
+    // for which keys can live.
+    const auto seen_by = world_.queue.now() + kRest;
+    for (const auto& server : servers_)
+      while (server->stepped_unseen()) {
+        if (world_.queue.now() > seen_by)
+          return observer_.progress().stuck("the detection of a stepped clock");
+        world_.queue.run_until(world_.queue.now() + Micros{100000});
+      }
+    const auto first = workloads_.size();
+    for (int i = 0; i < world_.swarm.crowd; ++i) {
+      add_process(false);
+      workloads_.back()->wind_down();
+    }
+    probe();
+    const auto limit = world_.queue.now() + kRest;
+    const auto all_vote = [this] {
+      return std::all_of(servers_.begin(), servers_.end(), [](const auto& s) { return s->may_vote(); });
+    };
+    while (!all_vote() && world_.queue.now() < limit)
+      world_.queue.run_until(world_.queue.now() + Micros{100000});
+    for (auto i = first; i < workloads_.size(); ++i) workloads_[i]->queue(world_.swarm.crowd_sections);
+    rest("the crowd", [&] {
+      return std::none_of(workloads_.begin(), workloads_.end(), [](const auto& w) { return w->queues(); });
+    });
+  }
+
+  void probe() {
+    each_living([&](Process&, Workload& w) { w.probe(); });
+    rest("probes", [&] { return observer_.progress().done() && idle(); });
+  }
+
+  Outcome outcome() {
+    Outcome out;
+    out.faults = observer_.faults();
+    out.two_holders = observer_.two_holders();
+    out.trace_hash = world_.trace.hash();
+    out.calls = observer_.calls().count();
+    out.grants = observer_.grants();
+    out.events = world_.queue.done();
+    out.most_overtaken = observer_.crossings().most_overtaken();
+    out.happened = faults_.happened();
+    out.trace = world_.trace.lines();
+    return out;
+  }
+
+  World world_;
+  Dice dice_;
+  Observer observer_;
+  std::vector<std::unique_ptr<Server>> servers_;
+  NodeChanges changes_{world_, servers_};
+  std::vector<std::unique_ptr<Process>> processes_;
+  std::vector<std::unique_ptr<Workload>> workloads_;
+  std::vector<std::unique_ptr<MultiWorkload>> multi_workloads_;
+  Faults faults_{world_, servers_, processes_, [this] { add_process(); }};
+};
+
+}  // namespace
+
+Outcome run(std::uint64_t seed, const Swarm& swarm, bool keep_trace) {
+  return std::make_unique<Simulation>(seed, swarm, keep_trace)->run();
+}
+
+std::string report(std::uint64_t seed, const Swarm& swarm, std::size_t last_lines,
+                   const std::string& replay) {
+  const auto outcome = run(seed, swarm, true);
+  std::string out =
+      "seed " + std::to_string(seed) + "\nreplay: " + replay + "\nswarm: " + swarm.describe() + "\n";
+  const auto from = outcome.trace.size() > last_lines ? outcome.trace.size() - last_lines : 0;
+  for (auto i = from; i < outcome.trace.size(); ++i) out += outcome.trace[i] + "\n";
+  for (const auto& fault : outcome.faults) out += "FAULT " + fault + "\n";
+  return out;
+}
+
+}  // namespace redlock::sim

@@ -1,0 +1,68 @@
+# Tests with software of others: clients of Redis from npm and NuGet, a browser, nginx and Prometheus. And the examples,
+# which run as processes.
+if(REDLOCK_BUILD_EXAMPLES)
+  find_package(nlohmann_json REQUIRED)
+  set(examples example_coroutine example_cron_job example_hold example_leader example_own_loop example_sell
+    example_timed_lockable example_trace example_readme example_readme_here)
+  if(redlock_with_prometheus)
+    list(APPEND examples example_metrics)
+  else()
+    set(without WITHOUT /metrics_test.cpp)
+  endif()
+  redlock_test(examples_test GROUP main LABELS redis threads FOLDERS examples ${without} NEEDS ${examples}
+    LINK redlock_fixtures redlock_verify nlohmann_json::nlohmann_json)
+  target_include_directories(examples_test PRIVATE "${PROJECT_SOURCE_DIR}")
+  target_compile_definitions(examples_test PRIVATE REDLOCK_EXAMPLES="${PROJECT_BINARY_DIR}/examples"
+    REDLOCK_EXAMPLES_SOURCE="${PROJECT_SOURCE_DIR}/examples")
+
+  # The order service with real lock nodes, and with each database. The tests read the database with the service's own
+  # classes.
+  foreach(module cpp-httplib sqlite3 libpq libmariadb)
+    pkg_check_modules(${module} REQUIRED IMPORTED_TARGET ${module})
+  endforeach()
+  set(service "${PROJECT_SOURCE_DIR}/examples/order_service")
+  redlock_test(order_service_test GROUP outside SECONDS 30 LABELS redis FOLDERS order_service NEEDS order_service
+    LINK redlock_fixtures PkgConfig::cpp-httplib PkgConfig::sqlite3 PkgConfig::libpq PkgConfig::libmariadb)
+  target_sources(order_service_test PRIVATE "${service}/database.cpp" "${service}/sqlite.cpp" "${service}/postgresql.cpp"
+    "${service}/mariadb.cpp")
+  target_include_directories(order_service_test PRIVATE "${service}")
+  target_compile_definitions(order_service_test PRIVATE ORDER_SERVICE_POSTGRESQL ORDER_SERVICE_MARIADB
+    ORDER_SERVICE_HAS_METRICS=$<BOOL:${redlock_with_prometheus}>
+    ORDER_SERVICE="${PROJECT_BINARY_DIR}/examples/order_service/order_service")
+endif()
+
+if(NOT TARGET redlock_program)
+  return()
+endif()
+set(program "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
+
+if(REDLOCK_BUILD_EXAMPLES)
+  # A small sale with the balancer, faults, and missing safeguards; and the page in a browser.
+  set(sale GROUP outside SECONDS 60 LABELS redis NEEDS redlock_program order_service ENVIRONMENT "REDLOCK_BUILD=${PROJECT_BINARY_DIR}")
+  redlock_python_test(order_service_run FILE order_service/test_run.py ${sale})
+  redlock_python_test(order_service_page FILE order_service/test_page.py DEBIAN ${sale})
+endif()
+
+# The rest is the same for each build, or has nothing for a sanitizer to check.
+if(REDLOCK_SANITIZE)
+  return()
+endif()
+
+if(redlock_with_agent)
+  redlock_python_test(agent_clients GROUP outside SECONDS 120 FILE clients/test_clients.py NEEDS redlock_program
+    ENVIRONMENT "${program}" "REDLOCK_CLIENTS_DIR=${CMAKE_CURRENT_BINARY_DIR}/packages")
+  redlock_python_test(agent_order_service GROUP outside SECONDS 60 FILE clients/test_order_service.py NEEDS redlock_program
+    ENVIRONMENT "${program}")
+endif()
+
+# The alerts and the dashboard of docs/monitoring, on a real Prometheus that reads from real programs.
+if(redlock_with_prometheus)
+  add_executable(monitoring_workload monitoring/workload.cpp)
+  set_target_properties(monitoring_workload PROPERTIES RUNTIME_OUTPUT_DIRECTORY monitoring)
+  target_link_libraries(monitoring_workload PRIVATE redlock::prometheus redlock::redlock PkgConfig::prometheus_pull
+    redlock_flags)
+  foreach(part rules dashboard)
+    redlock_python_test(monitoring_${part} GROUP outside FILE monitoring/test_${part}.py NEEDS redlock_program monitoring_workload
+      ENVIRONMENT "${program}" "REDLOCK_WORKLOAD=$<TARGET_FILE:monitoring_workload>" "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/program/cli")
+  endforeach()
+endif()

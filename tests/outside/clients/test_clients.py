@@ -1,0 +1,186 @@
+"""Clients of Redis in several languages, unchanged, lock through `redlock agent`. Each is a program (clients/) that reads
+orders from standard input, one JSON object a line, and answers each with a line:
+
+    {"do": "lock", "name": N, "ttl": MS, "wait": MS}    tries until it has the lock; result: true, or false
+    {"do": "extend", "name": N, "ttl": MS}              result: whether it still had the lock; null: it has no such call
+    {"do": "release", "name": N}                        result: whether it still had the lock
+    {"do": "release_other", "name": N}                  releases somebody else's lock, which must fail
+    {"do": "count", "name": N, "file": F, "times": T, "ttl": MS}     adds 1 to the number in the file, T times
+    {"do": "key", "name": N}                            result: the name of the lock in Redis
+"""
+import json
+import os
+import re
+import select
+import subprocess
+import sys
+import time
+import unittest
+from pathlib import Path
+from typing import Any
+
+HERE = Path(__file__).resolve().parent
+sys.path[:0] = [str(HERE.parents[1] / "program" / "cli")]
+
+import support  # noqa: E402
+from installed import CLIENTS, environment, install, left_out  # noqa: E402
+
+TTL = 10_000
+LONG = 60_000  # until a wait is a failure
+
+
+class Client:
+    """One process that locks."""
+
+    def __init__(self, test: "ClientsTest", kind: str, port: int) -> None:
+        env = support.environment(**environment())
+        self._process = subprocess.Popen(
+            [*CLIENTS[kind], str(port)], env=env, text=True, stdin=subprocess.PIPE, stdout=subprocess.PIPE
+        )
+        test.addCleanup(self.end)
+
+    def tell(self, what: str, name: str, **values: object) -> None:
+        assert self._process.stdin is not None
+        self._process.stdin.write(json.dumps({"do": what, "name": name, **values}) + "\n")
+        self._process.stdin.flush()
+
+    def answer(self) -> Any:
+        assert self._process.stdout is not None
+        if not select.select([self._process.stdout], [], [], 2 * LONG / 1000)[0]:
+            raise TimeoutError("the client does not answer")
+        reply = json.loads(self._process.stdout.readline())
+        if "error" in reply:
+            raise AssertionError(reply["error"])
+        return reply["result"]
+
+    def ask(self, what: str, name: str, **values: object) -> Any:
+        self.tell(what, name, **values)
+        return self.answer()
+
+    def lock(self, name: str, ttl: int = TTL, wait: int = 0) -> bool:
+        return bool(self.ask("lock", name, ttl=ttl, wait=wait))
+
+    def end(self) -> None:
+        assert self._process.stdin is not None and self._process.stdout is not None
+        self._process.kill()
+        self._process.wait()
+        self._process.stdin.close()
+        self._process.stdout.close()
+
+
+class ClientsTest(support.ProgramTest):
+    @classmethod
+    def setUpClass(cls) -> None:
+        super().setUpClass()
+        install()
+
+    def agent(self, port: int = 0) -> tuple[subprocess.Popen[str], int]:
+        """Starts an agent; returns it and its port."""
+        process = self.start(*support.PATIENT, "agent", "--listen", f"127.0.0.1:{port}")
+        line = process.stderr.readline()
+        self.assertIn("clients of Redis can connect to", line)
+        return process, int(line.rsplit(":", 1)[1])
+
+    def each(self) -> list[str]:
+        """The clients that run here. REDLOCK_CLIENT chooses one."""
+        chosen = [kind for kind in CLIENTS if os.environ.get("REDLOCK_CLIENT", kind) == kind]
+        for kind in filter(left_out, chosen):
+            print(f"{kind} is left out: {left_out(kind)}", file=sys.stderr)
+        return [kind for kind in chosen if not left_out(kind)]
+
+    def test_page_names_the_clients(self) -> None:
+        """docs/agent.md promises what the tests here check."""
+        page = (HERE.parents[2] / "docs/agent.md").read_text(encoding="utf-8")
+        versions = json.loads((HERE / "clients/package.json").read_text(encoding="utf-8"))["dependencies"]
+        project = (HERE / "clients/dotnet/clients.csproj").read_text(encoding="utf-8")
+        versions |= dict(re.findall(r'Include="(\S+)" Version="(\S+)"', project))
+        rows = [line for line in page.splitlines() if line.endswith("| yes | yes | yes | yes |")]
+        self.assertEqual(len(rows), len(CLIENTS))
+        for version in versions.values():
+            self.assertTrue(any(f" {version.split('@')[-1]}" in row for row in rows), version)
+
+    def test_one_after_the_other(self) -> None:
+        """Lock, wait, extend, release what is ours and what is not, and expiry."""
+        _, port = self.agent()
+        for kind in self.each():
+            with self.subTest(client=kind):
+                name = f"{self.name}-{kind}"
+                one, other = Client(self, kind, port), Client(self, kind, port)
+                self.assertTrue(one.lock(name))
+                self.assertFalse(other.lock(name))
+                extends = one.ask("extend", name, ttl=TTL)
+                self.assertIn(extends, (True, None))
+                self.assertFalse(other.ask("release_other", name))
+                other.tell("lock", name, ttl=TTL, wait=LONG)
+                self.assertTrue(one.ask("release", name))
+                self.assertTrue(other.answer())
+                self.assertTrue(other.ask("release", name))
+                self.assertTrue(one.lock(name, ttl=1000))
+                if extends is None:
+                    one.end()  # it may extend by itself
+                self.assertTrue(other.lock(name, wait=LONG), "the first lock has expired")
+                if extends is not None:
+                    self.assertFalse(one.ask("extend", name, ttl=TTL))
+
+    def test_exact_counter(self) -> None:
+        """Two processes with an agent each, while a node is killed and another one restarts empty."""
+        ports = [self.agent()[1] for _ in range(2)]
+        for kind in self.each():
+            with self.subTest(client=kind):
+                name = f"{self.name}-{kind}"
+                file = Path(self.path(kind))
+                file.write_text("0", encoding="utf-8")
+                clients = [Client(self, kind, port) for port in ports]
+                for client in clients:
+                    client.tell("count", name, file=str(file), times=15, ttl=TTL)
+                for node in self.cluster.nodes[:1]:
+                    node.kill()
+                    node.start()
+                for client in clients:
+                    self.assertTrue(client.answer())
+                self.assertEqual(file.read_text(encoding="utf-8"), "30")
+
+    def test_killed_agent(self) -> None:
+        """Another agent, or the same one started again, knows whose lock it is."""
+        for kind in self.each():
+            with self.subTest(client=kind):
+                name = f"{self.name}-{kind}"
+                agent, port = self.agent()
+                other_port = self.agent()[1]
+                one, other = Client(self, kind, port), Client(self, kind, other_port)
+                self.assertTrue(one.lock(name))
+                agent.kill()
+                agent.wait()
+                self.assertFalse(other.lock(name))
+                self.agent(port)
+                support.eventually(lambda one=one, name=name: self.can_lock(one, name + "-other"), "it connects again")
+                self.assertTrue(one.ask("release", name))
+                self.assertTrue(other.lock(name, wait=1000))
+
+    @staticmethod
+    def can_lock(client: Client, name: str) -> bool:
+        try:
+            return client.lock(name)
+        except AssertionError:
+            return False
+
+    def test_beside_redlock_run(self) -> None:
+        _, port = self.agent()
+        for kind in self.each():
+            with self.subTest(client=kind):
+                name = f"{self.name}-{kind}"
+                client = Client(self, kind, port)
+                key = client.ask("key", name)
+                self.assertTrue(client.lock(name))
+                self.expect(self.redlock("run", "--try", key, "--", "true"), 75)
+                self.assertTrue(client.ask("release", name))
+                token = self.take(key)
+                self.assertFalse(client.lock(name))
+                client.tell("lock", name, ttl=TTL, wait=LONG)
+                time.sleep(0.1)
+                self.expect(self.redlock("release", key, token), 0)
+                self.assertTrue(client.answer())
+
+
+if __name__ == "__main__":
+    unittest.main(argv=[sys.argv[0], "-v", *sys.argv[1:]])

@@ -1,0 +1,21 @@
+"""The order service in C# sells each item once, with its locks at the agent."""
+
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+RUN = Path(__file__).resolve().parents[3] / "examples/order_service_dotnet/run"
+
+
+def main() -> int:
+    if shutil.which("dotnet") is None:
+        print("skipped: dotnet is not installed")
+        return 77
+    done = subprocess.run([RUN, "agent"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+    print(done.stdout)
+    return 0 if done.returncode == 0 and "agent with five masters: 100 of 100" in done.stdout else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,119 @@
+// Runs the examples that have no test of their own, to their end, against real servers. The program of the
+// README runs with the addresses of the test's nodes.
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <fstream>
+#include <set>
+#include <sstream>
+#include <string>
+#include <vector>
+
+#include "outside/examples/ready_masters.h"
+#include "support/certificates.h"
+#include "support/program.h"
+
+namespace redlock::test {
+namespace {
+
+class ExamplesTest : public ReadyMasters {
+ protected:
+  // Returns the output. The program must exit with 0.
+  static std::string run(const std::string& name, const std::vector<std::string>& words,
+                         const std::vector<std::string>& environment = {}) {
+    std::vector<std::string> all{std::string(REDLOCK_EXAMPLES "/") + name};
+    all.insert(all.end(), words.begin(), words.end());
+    Program program(all, environment);
+    EXPECT_EQ(program.wait(), 0) << program.output();
+    return program.output();
+  }
+  // The examples have the default node timeout. If the machine stalls for longer, a release ends as unknown.
+  static std::string run_until_nodes_answer(const std::string& name) {
+    std::string said;
+    in_some_round([&] {
+      said = run(name, servers().urls());
+      return count(said, "unknown\n") == 0;
+    });
+    return said;
+  }
+  static int count(const std::string& text, const std::string& part) {
+    int found = 0;
+    for (auto at = text.find(part); at != std::string::npos; at = text.find(part, at + 1)) ++found;
+    return found;
+  }
+};
+
+TEST_F(ExamplesTest, EveryExampleHasATest) {
+  std::set<std::string> sources;
+  for (const auto& file : std::filesystem::directory_iterator(REDLOCK_EXAMPLES_SOURCE))
+    if (file.path().extension() == ".cpp") sources.insert(file.path().stem());
+  const std::set<std::string> run_by_tests{"coroutine", "cron_job", "hold",           "leader", "metrics",
+                                           "own_loop",  "sell",     "timed_lockable", "trace"};
+  EXPECT_EQ(sources, run_by_tests) << "a new example needs a test that runs it, here or beside this one";
+}
+
+TEST_F(ExamplesTest, Hold) {
+  const auto said = run_until_nodes_answer("hold");
+  EXPECT_EQ(count(said, "step "), 10) << said;
+  EXPECT_EQ(count(said, "released\n"), 1) << said;
+}
+
+TEST_F(ExamplesTest, OwnLoop) {
+  const auto said = run_until_nodes_answer("own_loop");
+  EXPECT_EQ(count(said, "step "), 10) << said;
+  EXPECT_EQ(count(said, "released\n"), 1) << said;
+}
+
+TEST_F(ExamplesTest, Coroutine) {
+  const auto said = run_until_nodes_answer("coroutine");
+  EXPECT_EQ(count(said, "has the lock"), 3) << said;
+  EXPECT_EQ(count(said, "released\n"), 3) << said;
+}
+
+TEST_F(ExamplesTest, TimedLockable) {
+  EXPECT_EQ(run("timed_lockable", servers().urls()), "moved 10 from 1 to 2\naccount 1 is ours\n");
+}
+
+TEST_F(ExamplesTest, Readme) {
+  std::vector<std::string> addresses;
+  for (const auto& url : servers().urls())
+    addresses.push_back("NODE_" + std::to_string(addresses.size() + 1) + "=" + url);
+  const auto said = run("readme_here", {}, addresses);
+  EXPECT_EQ(count(said, "working, safe for "), 3) << said;
+}
+
+// Runs the example of a sale on healthy nodes, and checks that no item is sold twice. scripts/demo runs the
+// same program while nodes fail.
+TEST_F(ExamplesTest, Sell) {
+  const TempDirectory place;
+  const std::string stock = place / "stock";
+  std::ofstream(stock) << "30\n";
+  std::string nodes = "REDLOCK_NODES=";
+  for (const auto& url : servers().urls()) nodes += url + ",";
+  const std::vector<std::string> words{REDLOCK_EXAMPLES "/sell", stock, "20"};
+  Program one(words, {nodes});
+  Program two(words, {nodes});
+  int sold = 0;
+  for (auto* seller : {&one, &two}) {
+    EXPECT_EQ(seller->wait(), 0) << seller->output();
+    std::istringstream numbers(seller->output());
+    int its = 0, asked = 0, failed = -1;
+    numbers >> its >> asked >> failed;
+    EXPECT_EQ(failed, 0) << seller->output();
+    sold += its;
+  }
+  EXPECT_EQ(sold, 30);
+}
+
+// New users often forget the URLs of the nodes. The examples must answer with exit code 64 and one line.
+TEST_F(ExamplesTest, ExitWithUsageErrorWithoutNodes) {
+  for (const char* name :
+       {"hold", "own_loop", "coroutine", "timed_lockable", "leader", "cron_job", "trace"}) {
+    Program program({std::string(REDLOCK_EXAMPLES "/") + name});
+    EXPECT_EQ(program.wait(), 64) << name << ": " << program.output();
+    EXPECT_EQ(program.lines().size(), 1U) << name << ": " << program.output();
+  }
+}
+
+}  // namespace
+}  // namespace redlock::test

@@ -1,0 +1,119 @@
+"""Runs a small sale of examples/order_service/run, with faults and without safeguards, as a user would."""
+import json
+import os
+import re
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+import urllib.request
+from pathlib import Path
+from typing import Any
+from unittest import mock
+
+RUN = Path(__file__).resolve().parents[3] / "examples" / "order_service" / "run"
+sys.path.insert(0, str(RUN.parent))
+from proof import arguments, main, safeguards  # noqa: E402  pylint: disable=C0413
+from proof.settings import DATABASES  # noqa: E402  pylint: disable=C0413
+
+PAGE = (RUN.parents[2] / "docs" / "order-service.md").read_text(encoding="utf-8")
+LIMIT = 60  # seconds until a wait is a failure
+
+
+def processes_of(folder: str) -> list[str]:
+    """Returns the command lines that name the folder. All programs of a run have their files there."""
+    found = []
+    for path in Path("/proc").glob("[0-9]*/cmdline"):
+        try:
+            words = path.read_bytes().replace(b"\0", b" ").decode(errors="replace")
+        except OSError:  # it ended meanwhile
+            continue
+        if folder in words:
+            found.append(words)
+    return found
+
+
+class RunTest(unittest.TestCase):
+    def setUp(self) -> None:
+        place = tempfile.TemporaryDirectory(prefix="redlock-shop-")
+        self.addCleanup(place.cleanup)
+        self.folder = place.name
+        Path(self.folder).chmod(0o755)  # PostgreSQL may run as another user
+        self.env = {**os.environ, "TMPDIR": self.folder}
+        self.env.pop("REDLOCK_NODES", None)
+
+    def start(self, *words: str) -> subprocess.Popen[str]:
+        return subprocess.Popen([RUN, "--build", os.environ["REDLOCK_BUILD"], *words], env=self.env,
+                                stdout=subprocess.PIPE, text=True)
+
+    def sale(self, code: int, *words: str) -> dict[str, Any]:
+        """Returns the result of one sale."""
+        with self.start("--json", "--customers", "150", "--items", "80", *words) as run:
+            out = run.communicate()[0]
+        self.assertEqual(run.returncode, code, out)
+        self.assertEqual(processes_of(self.folder), [])
+        return json.loads(out)[0]
+
+    def test_sells_each_item_once_although_everything_fails(self) -> None:
+        result = self.sale(0, "--faults")
+        self.assertEqual(len(result["faults"]), 6, result["faults"])
+        self.assertEqual((result["findings"]["sold"], result["findings"]["left"]), (80, 0))
+
+    def test_sells_each_item_once_with_the_locks_in_its_own_database(self) -> None:
+        for database in DATABASES:
+            with self.subTest(database=database):
+                result = self.sale(0, "--locks", "database", "--database", database, "--without", "condition",
+                                   "--pause", "5")
+                self.assertEqual((result["findings"]["sold"], result["findings"]["left"]), (80, 0))
+
+    def test_finds_the_damage_where_safeguards_are_missing(self) -> None:
+        for database, missing in (("sqlite", "lock"), ("postgresql", "commit-before-release")):
+            with self.subTest(database=database, missing=missing):
+                result = self.sale(1, "--database", database, "--without", f"{missing},condition")
+                self.assertGreater(result["findings"]["damage"]["oversold"], 0)
+
+    def test_shows_each_safeguard_on_each_database(self) -> None:
+        args = arguments.read(["safeguards", "--database", "postgresql,mariadb"])
+        with mock.patch.object(safeguards, "show", return_value=()) as show:
+            parts = list(main.explain(mock.Mock(), arguments.settings(args), args, Path(self.folder)))
+        self.assertEqual([part.text.split()[0] for part in parts], ["postgresql", "mariadb"])
+        self.assertEqual([(call.args[1].database, call.args[2]) for call in show.call_args_list],
+                         [(database, case) for database in args.database for case in safeguards.CASES])
+
+    def test_the_page_has_the_sets_of_safeguards_that_were_tried(self) -> None:
+        explained = PAGE[PAGE.index("## What each safeguard is for"):PAGE.index("## Why a lock")]
+        rows = [line.split("|")[1] for line in explained.splitlines() if line.startswith("| `")]
+        self.assertEqual([tuple(re.findall(r"`(.+?)`", row)) for row in rows],
+                         [case.without for case in safeguards.CASES])
+
+    def test_leaves_no_process_behind_when_it_is_killed(self) -> None:
+        with self.start("open") as run:
+            url = next(word for word in run.stdout.readline().split() if word.startswith("http"))
+            with urllib.request.urlopen(f"{url}api/stock", timeout=LIMIT) as answer:
+                self.assertEqual(json.load(answer), [{"product": "teapot", "quantity": 100, "sold": 0}])
+            run.send_signal(signal.SIGKILL)
+        until = time.monotonic() + LIMIT
+        while processes_of(self.folder) and time.monotonic() < until:
+            time.sleep(0.05)
+        self.assertEqual(processes_of(self.folder), [])
+
+    def test_the_page_quotes_the_service(self) -> None:
+        sources = "".join(path.read_text(encoding="utf-8") for path in RUN.parent.glob("*.cpp"))
+        explained = PAGE[PAGE.index("## The lines that prevent it"):]
+        quotes = [line.strip() for block in re.findall(r"```cpp\n(.*?)```", explained, re.DOTALL)
+                  for line in block.strip().splitlines()]
+        self.assertTrue(quotes)
+        for line in quotes:
+            self.assertIn(line, sources)
+
+    def test_refuses_what_it_does_not_know(self) -> None:
+        for words in (["--without", "luck"], ["--database", "oracle"], ["--items", "-1"], ["speed", "--faults"]):
+            with self.start(*words) as run:
+                run.communicate()
+            self.assertEqual(run.returncode, 64, words)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,32 @@
+# Python tests run the program against real servers, like a shell.
+if(NOT TARGET redlock_program)
+  return()
+endif()
+
+add_executable(as_root cli/as_root.cpp)
+target_link_libraries(as_root PRIVATE redlock_flags)
+
+file(GLOB files CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" cli/test_*.py)
+if(NOT redlock_with_prometheus)
+  list(REMOVE_ITEM files cli/test_exporter.py cli/test_story.py)
+endif()
+foreach(file IN LISTS files)
+  string(REGEX REPLACE "/test(.*)\\.py" "\\1" name ${file})
+  set(group main)
+  if(name STREQUAL "cli_shared") # the one test with five nodes before a commit: it takes, waits, shares and releases
+    set(group quick)
+  endif()
+  redlock_python_test(${name} GROUP ${group} LABELS redis threads FILE ${file} NEEDS redlock_program redlock_pages as_root clock_shim
+    ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>" "REDLOCK_PAGES=$<TARGET_FILE:redlock_pages>"
+    "REDLOCK_TEST_AS_ROOT=$<TARGET_FILE:as_root>" "REDLOCK_TEST_CLOCK_SHIM=$<TARGET_FILE:clock_shim>")
+endforeach()
+
+# The agent's many processes take long with sanitizers.
+if(redlock_with_agent AND NOT REDLOCK_SANITIZE)
+  file(GLOB files CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" agent/test_*.py)
+  foreach(file IN LISTS files)
+    string(REGEX REPLACE "/test(.*)\\.py" "\\1" name ${file})
+    redlock_python_test(${name} GROUP main SECONDS 30 FILE ${file} NEEDS redlock_program
+      ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
+  endforeach()
+endif()

@@ -1,0 +1,341 @@
+"""Real Redis servers on free ports, the program, and small helpers, for the tests of the program.
+
+No helper waits for a fixed time. Each polls a condition until it is true, with a limit that only a failure reaches.
+"""
+
+import ctypes
+import fcntl
+import json
+import os
+import pty
+import re
+import select
+import shutil
+import signal
+import socket
+import struct
+import subprocess
+import sys
+import tempfile
+import termios
+import time
+import unittest
+from collections.abc import Sequence
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[3] / "scripts"))  # the folder of the module `shared`
+from shared.ports import free_port  # noqa: E402
+
+PROGRAM = os.environ["REDLOCK_PROGRAM"]
+LIMIT = 60  # seconds until a wait is a failure
+# Long timeouts, for tests in which the first attempt must succeed even if the machine stalls.
+PATIENT = ("--node-timeout", "5s", "--connect-timeout", "20s")
+
+
+def eventually(condition, what, limit=LIMIT):
+    end = time.monotonic() + limit
+    while True:
+        value = condition()
+        if value:
+            return value
+        if time.monotonic() > end:
+            raise AssertionError(f"never happened: {what}")
+        time.sleep(0.01)
+
+
+def in_some_round(body):
+    """Repeats a test up to five times, because a machine that stalls can spoil it: a lease may expire before it can be
+    extended. A real fault fails each time, and the last round shows it."""
+    for _ in range(4):
+        try:
+            return body()
+        except (AssertionError, OSError, ValueError):
+            pass
+    return body()
+
+
+def end_with_us():
+    """Call this in a child before exec. The kernel kills the child when this process ends, even by a test runner's timeout."""
+    ctypes.CDLL(None).prctl(1, signal.SIGKILL)  # PR_SET_PDEATHSIG
+
+
+class Node:
+    """One redis-server without persistence."""
+
+    def __init__(self, folder, *options):
+        self.folder = folder
+        self.options = options
+        self.process = None
+        for _ in range(20):  # another process may take the port before the server does
+            self.port = free_port()
+            if self.start():
+                return
+        raise AssertionError("no redis-server could be started")
+
+    def server_line(self):
+        log = os.path.join(self.folder, f"{self.port}.log")
+        return ["redis-server", "--port", str(self.port), "--bind", "127.0.0.1", "--save", "", "--appendonly", "no",
+                "--dir", self.folder, "--logfile", log, *self.options]
+
+    def start(self):
+        self.process = subprocess.Popen(
+            self.server_line(), stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
+            preexec_fn=end_with_us)
+        end = time.monotonic() + LIMIT
+        while time.monotonic() < end and self.process.poll() is None:
+            try:
+                self.command("PING")
+                return True
+            except OSError:
+                time.sleep(0.01)
+        self.kill()
+        return False
+
+    def command(self, *words):
+        """Sends one command on a new connection. An error comes back as text that begins with '-'."""
+        with socket.create_connection(("127.0.0.1", self.port), timeout=LIMIT) as connection:
+            stream = connection.makefile("rwb")
+            password = [self.options[i + 1] for i, o in enumerate(self.options) if o == "--requirepass"]
+            if password:
+                self.send(stream, "AUTH", password[0])
+            return self.send(stream, *words)
+
+    @staticmethod
+    def send(stream, *words):
+        encoded = [w if isinstance(w, bytes) else str(w).encode() for w in words]
+        stream.write(b"*%d\r\n" % len(encoded) + b"".join(b"$%d\r\n%s\r\n" % (len(w), w) for w in encoded))
+        stream.flush()
+        line = stream.readline().rstrip(b"\r\n")
+        if not line:
+            raise OSError("connection closed")
+        if line[:1] == b"$":
+            size = int(line[1:])
+            return None if size < 0 else stream.read(size + 2)[:-2].decode()
+        return int(line[1:]) if line[:1] == b":" else line.decode()
+
+    def versions(self) -> list[str]:
+        """The server's own version; for other products than Redis also the compatible version of Redis."""
+        return re.findall(r"^(?:redis|valkey|redict)_version:(\S+)", self.command("INFO", "server"), re.MULTILINE)
+
+    def url(self, user=""):
+        return f"redis://{user}127.0.0.1:{self.port}"
+
+    def calls(self, command: str) -> int:
+        """How often the server has executed the command."""
+        found = re.search(rf"cmdstat_{command}:calls=([0-9]+)", self.command("INFO", "commandstats"))
+        return int(found[1]) if found else 0
+
+    def pause(self):
+        self.process.send_signal(signal.SIGSTOP)
+
+    def resume(self):
+        self.process.send_signal(signal.SIGCONT)
+
+    def kill(self):
+        if self.process is not None and self.process.poll() is None:
+            self.process.kill()
+        if self.process is not None:
+            self.process.wait()
+
+
+class Cluster:
+    def __init__(self, count=5, *options):
+        self.folder = tempfile.mkdtemp(prefix="redlock-cli-")
+        self.options = options
+        self.nodes = [Node(self.folder, *options) for _ in range(count)]
+
+    def urls(self, user=""):
+        return ",".join(node.url(user) for node in self.nodes)
+
+    def init(self):
+        """Marks the nodes ready, so that none settles. Call it once, before the first lock."""
+        password = [self.options[i + 1] for i, o in enumerate(self.options) if o == "--requirepass"]
+        urls = self.urls(f":{password[0]}@" if password else "")
+        made = subprocess.run([PROGRAM, "init"], env=environment(REDLOCK_NODES=urls), stdin=subprocess.DEVNULL,
+                              capture_output=True, text=True, timeout=LIMIT, check=False)
+        if made.returncode != 0:
+            raise AssertionError(f"init: exit {made.returncode}\n{made.stdout}\n{made.stderr}")
+
+    def owners(self, name):
+        return [node.command("GET", "lock:" + name) for node in self.nodes]
+
+    def close(self):
+        for node in self.nodes:
+            node.kill()
+        shutil.rmtree(self.folder)
+
+
+def environment(**changes):
+    """The environment without variables that the program reads, so that the caller's shell cannot change a test."""
+    env = {key: value for key, value in os.environ.items() if not key.startswith("REDLOCK_") and key != "NO_COLOR"}
+    env.update(TERM="xterm", LC_ALL="C.UTF-8", XDG_CONFIG_HOME="/nonexistent")
+    env.update(changes)
+    return env
+
+
+class TerminalProgram:
+    """A program on a terminal of its own."""
+
+    def __init__(self, argv: Sequence[str], env: dict[str, str], rows: int = 0, columns: int = 0) -> None:
+        self.pid, self.fd = pty.fork()
+        if self.pid == 0:
+            fcntl.ioctl(0, termios.TIOCSWINSZ, struct.pack("HHHH", rows, columns, 0, 0))
+            os.execvpe(argv[0], argv, env)
+        self.seen = ""  # all output so far
+        self.taken = 0  # the length of the text that expect() has consumed
+
+    def read(self, seconds: float = 0.1) -> bool:
+        """Reads output for at most `seconds`. Returns False if the terminal is closed."""
+        if not select.select([self.fd], [], [], seconds)[0]:
+            return True
+        try:
+            data = os.read(self.fd, 65536)
+        except OSError:
+            return False
+        self.seen += data.decode(errors="replace")
+        return bool(data)
+
+    def expect(self, pattern: str) -> re.Match[str]:
+        """Waits for the pattern behind the last match; returns the match."""
+        end = time.monotonic() + LIMIT
+        while True:
+            match = re.search(pattern, self.seen[self.taken:])
+            if match:
+                self.taken += match.end()
+                return match
+            if time.monotonic() > end or not self.read():
+                raise AssertionError(f"not seen: {pattern!r} in {self.seen[self.taken:]!r} after {self.seen!r}")
+
+    def type(self, text: str) -> None:
+        os.write(self.fd, text.encode())
+
+    def resize(self, rows: int, columns: int) -> None:
+        fcntl.ioctl(self.fd, termios.TIOCSWINSZ, struct.pack("HHHH", rows, columns, 0, 0))
+
+
+class Typed(TerminalProgram):
+    """redlock on a terminal, without a shell."""
+
+    def __init__(self, words: Sequence[str], env: dict[str, str], rows: int = 24, columns: int = 100) -> None:
+        super().__init__([PROGRAM, *words], env, rows, columns)
+        self.code: int | None = None
+
+    def wait(self) -> int:
+        while self.read():
+            pass
+        self.code = os.waitstatus_to_exitcode(os.waitpid(self.pid, 0)[1])
+        return self.code
+
+    def close(self) -> None:
+        if self.code is None:
+            os.kill(self.pid, signal.SIGKILL)
+            os.waitpid(self.pid, 0)
+        os.close(self.fd)
+
+
+class ProgramTest(unittest.TestCase):
+    """Gives each test class five masters, and each test a lock name and a folder of its own."""
+
+    count = 5
+    options = ()
+
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = Cluster(cls.count, *cls.options)
+        cls.cluster.init()
+
+    @classmethod
+    def tearDownClass(cls):
+        cls.cluster.close()
+
+    def setUp(self):
+        self.name = self.id().rsplit(".", 1)[1].replace("test_", "")
+        self.folder = tempfile.mkdtemp(prefix="redlock-cli-")
+        self.addCleanup(shutil.rmtree, self.folder)
+
+    def path(self, name):
+        return os.path.join(self.folder, name)
+
+    def env(self, **changes):
+        return environment(**{"REDLOCK_NODES": self.cluster.urls(), **changes})
+
+    def redlock(self, *words, **options):
+        """Runs the program to its end."""
+        options.setdefault("env", self.env())
+        options.setdefault("stdin", subprocess.DEVNULL)
+        return subprocess.run([PROGRAM, *words], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
+                              timeout=LIMIT, check=False, **options)
+
+    def start(self, *words, **options):
+        """Starts the program and returns at once. The end of the test ends the program."""
+        options.setdefault("env", self.env())
+        options.setdefault("stdin", subprocess.DEVNULL)
+        options.setdefault("stdout", subprocess.PIPE)
+        options.setdefault("stderr", subprocess.PIPE)
+        process = subprocess.Popen([PROGRAM, *words], text=True, **options)
+        self.addCleanup(self.end, process)
+        return process
+
+    @staticmethod
+    def end(process):
+        if process.poll() is None:
+            process.send_signal(signal.SIGCONT)
+            process.terminate()
+            try:
+                process.wait(LIMIT)
+            except subprocess.TimeoutExpired:
+                process.kill()
+                process.wait()
+        for stream in (process.stdout, process.stderr):
+            if stream is not None:
+                stream.close()
+
+    def expect(self, result, code, error=""):
+        """Checks the exit code. With `error`, standard error must be one line that contains it."""
+        shown = f"exit {result.returncode}\nstdout: {result.stdout}\nstderr: {result.stderr}"
+        self.assertEqual(result.returncode, code, shown)
+        if error:
+            self.assertEqual(len(result.stderr.splitlines()), 1, shown)
+            self.assertTrue(result.stderr.startswith("redlock: "), shown)
+            self.assertIn(error, result.stderr, shown)
+        return result
+
+    def expect_json_error(self, result, code, error_code):
+        self.expect(result, code)
+        error = json.loads(result.stdout)["error"]
+        self.assertEqual(set(error), {"code", "message", "nodes"})
+        self.assertEqual(error["code"], error_code)
+        self.assertEqual(result.stderr, f"redlock: {error['message']}\n")
+        for node in error["nodes"]:
+            self.assertEqual(set(node), {"node", "vote", "ms", "error"})
+        return error
+
+    def take(self, name, ttl="30s"):
+        """Takes the lock as another client; returns the token."""
+        return self.expect(self.redlock(*PATIENT, "acquire", "--try", "--ttl", ttl, name), 0).stdout.strip()
+
+    def store_locks(self, count: int) -> None:
+        """Stores the locks many:1, many:2 and so on, until the test ends."""
+        script = "for i = 1, ARGV[1] do redis.call(ARGV[2], 'lock:many:' .. i, unpack(ARGV, 3)) end"
+        for node in self.cluster.nodes:
+            node.command("EVAL", script, 0, count, "SET", "x", "EX", 3600)
+            self.addCleanup(node.command, "EVAL", script, 0, count, "DEL")
+
+    def assert_free(self, name):
+        """Waits until no node has a key of the lock: the library may remove keys after it returned a result."""
+        eventually(lambda: self.cluster.owners(name) == [None] * self.count, f"{name} is free on every node")
+
+    def content(self, path):
+        """Waits until a command has written the file up to a newline; returns the text."""
+        def whole():
+            try:
+                with open(path, encoding="utf-8") as file:
+                    text = file.read()
+                return text if text.endswith("\n") else None
+            except FileNotFoundError:
+                return None
+        return eventually(whole, f"{path} was written")
+
+
+def main():
+    unittest.main(argv=[sys.argv[0], "-v", *sys.argv[1:]])

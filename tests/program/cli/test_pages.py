@@ -1,0 +1,64 @@
+"""The pages under docs/ show every option, with the defaults that the library has."""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+import unittest
+from pathlib import Path
+
+from support import LIMIT, main
+
+ROOT = Path(__file__).resolve().parents[3]
+PAGES = os.environ["REDLOCK_PAGES"]
+MILLISECONDS = {"ms": 1, "s": 1000, "m": 60_000, "h": 3_600_000}
+STRUCT = re.compile(r"^struct (\w+) \{\n(.*?)^\};", re.MULTILINE | re.DOTALL)
+MEMBER = re.compile(r"^  [^\s/][^=;{}]*? (\w+)(?:\{\s*([^}]*)\}| = ([^;]*));", re.MULTILINE)
+
+
+def members() -> dict[str, str]:
+    """Returns the default of each field of the library's options, by names such as "ClientOptions::tls.verify"."""
+    text = "".join((ROOT / "include/redlock" / name).read_text(encoding="utf-8") for name in ("options.h", "guard_admin.h"))
+    structs = {name: {member: (braces or value).strip() for member, braces, value in MEMBER.findall(body)}
+               for name, body in STRUCT.findall(text)}
+    found = {f"{struct}::{name}": value for struct, fields in structs.items() for name, value in fields.items()}
+    for inner, struct in (("tls", "TlsOptions"), ("guard", "GuardOptions")):
+        found.update({f"ClientOptions::{inner}.{name}": value for name, value in structs[struct].items()})
+    return found
+
+
+class Pages(unittest.TestCase):
+    def test_pages_are_up_to_date(self) -> None:
+        result = subprocess.run([PAGES, "--check", str(ROOT / "docs")], stderr=subprocess.PIPE, text=True, timeout=LIMIT,
+                                check=False)
+        self.assertEqual((result.returncode, result.stderr), (0, ""))
+
+    def test_fields_exist_and_have_the_same_defaults(self) -> None:
+        known = members()
+        compared = 0
+        page = (ROOT / "docs/settings.md").read_text(encoding="utf-8")
+        for line in page.partition("<!-- options: begin -->")[2].splitlines():
+            if "`--" not in line:
+                continue
+            cells = [cell.strip() for cell in line.strip("|").split("|")]
+            default, field = cells[2 if cells[0].startswith("`") else 3], cells[-1]
+            name, _, value = field.strip("`").replace("admin::", "").partition(" = ")
+            if not name:
+                continue
+            with self.subTest(field=name):
+                name = name if "::" in name else "ClientOptions::" + name
+                self.assertIn(name, known)
+                duration = re.match(r"`?(\d+)(ms|s|m|h)\b", default)
+                if duration:
+                    self.assertEqual(int(known[name]), int(duration[1]) * MILLISECONDS[duration[2]])
+                elif value == "false":  # a flag that switches off what is on by default
+                    self.assertEqual(known[name], "true")
+                elif default.startswith("`"):
+                    self.assertEqual(known[name], f'"{default.strip("`")}"')
+                compared += 1
+        self.assertGreater(compared, 20)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,68 @@
+"""The units for systemd are valid, and a stop sends a command one signal. systemd does not run here; the test sends the signals that
+systemd.kill(5) describes for the unit's KillMode."""
+
+import os
+import pathlib
+import shutil
+import signal
+import subprocess
+import unittest
+
+from support import LIMIT, PATIENT, PROGRAM, ProgramTest, eventually, main
+
+UNITS = pathlib.Path(__file__).resolve().parents[3] / "src/cli/units"
+
+
+def settings(name: str) -> dict[str, str]:
+    """Returns the settings of a unit by name. If a name occurs twice, the last line counts."""
+    lines = (UNITS / name).read_text(encoding="utf-8").splitlines()
+    return dict(line.split("=", 1) for line in lines if "=" in line and not line.startswith("#"))
+
+
+class Units(ProgramTest):
+    @unittest.skipUnless(shutil.which("systemd-analyze"), "systemd-analyze is not installed")
+    def test_systemd_takes_them(self) -> None:
+        for name in ("redlock-run@.service", "redlock-job@.service", "redlock-job@.timer", "redlock-exporter.service",
+                     "redlock-agent.service"):
+            text = (UNITS / name).read_text(encoding="utf-8").replace("/usr/bin/redlock", PROGRAM)
+            pathlib.Path(self.path(name)).write_text(text, encoding="utf-8")
+        for name in ("redlock-run@shop.service", "redlock-job@report.service", "redlock-job@report.timer",
+                     "redlock-exporter.service", "redlock-agent.service"):
+            with self.subTest(name=name):
+                found = subprocess.run(["systemd-analyze", "verify", "--man=no", self.path(name)], stdin=subprocess.DEVNULL,
+                                       stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=LIMIT, check=False)
+                self.assertEqual([line for line in found.stdout.splitlines() if "redlock" in line], [])
+
+    def test_a_stop_sends_the_command_one_signal(self) -> None:
+        for name in ("redlock-run@.service", "redlock-job@.service"):
+            with self.subTest(name=name):
+                unit = settings(name)
+                heard = self.path(name + ".heard")
+                script = self.path(name + ".sh")
+                pathlib.Path(script).write_text(f"#!/bin/sh\ntrap 'echo TERM >>{heard}' TERM\necho on >>{heard}\n"
+                                                "while [ ! -e $0.end ]; do sleep 0.05; done\n", encoding="utf-8")
+                os.chmod(script, 0o755)
+                words = unit["ExecStart"].replace("%i", "unit").split()
+                self.assertEqual(words[0], "/usr/bin/redlock")
+                words = [script if word.startswith("/etc/redlock/") else word for word in words[1:]]
+                process = self.start(*PATIENT, *words)
+                eventually(lambda file=heard: os.path.exists(file), "the command runs")
+                self.stop(process, unit["KillMode"], script)
+                eventually(lambda file=heard: "TERM" in pathlib.Path(file).read_text(encoding="utf-8"), "it was told to end")
+                pathlib.Path(script + ".end").touch()
+                process.wait(LIMIT)
+                self.assertEqual(pathlib.Path(heard).read_text(encoding="utf-8"), "on\nTERM\n")
+
+    @staticmethod
+    def stop(process: "subprocess.Popen[str]", kill_mode: str, script: str) -> None:
+        process.send_signal(signal.SIGTERM)
+        if kill_mode == "mixed":
+            return
+        children = subprocess.run(["pgrep", "-f", script], stdout=subprocess.PIPE, text=True, check=False).stdout.split()
+        for pid in children:
+            if int(pid) != process.pid:
+                os.kill(int(pid), signal.SIGTERM)
+
+
+if __name__ == "__main__":
+    main()

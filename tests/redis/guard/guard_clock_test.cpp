@@ -1,0 +1,91 @@
+// Tests the guard on real servers whose clocks are set forward or back while they run. Rules S1 and S7 of
+// docs/protocol.md say what must hold.
+#include <atomic>
+#include <cstdint>
+#include <stop_token>
+
+#include "support/guarded.h"
+
+namespace redlock::test {
+namespace {
+
+class GuardClockTest : public Guarded {
+ protected:
+  GuardClockTest() : Guarded(REDLOCK_CLOCK_SHIM) {}
+};
+
+TEST_F(GuardClockTest, AMajoritysClocksSteppedForwardGiveNoLockTwice) {
+  const auto step = [&](std::chrono::microseconds by) {
+    for (std::size_t i = 0; i < 3; ++i) {
+      servers[i]->step_clock(by);
+      ASSERT_TRUE(eventually([&] { return servers[i]->command({"EXISTS", "lock:stock"}) == "0"; }));
+    }
+  };
+  EXPECT_FALSE(outcome(true, [&] { step(1h); }).twice);
+  EXPECT_TRUE(outcome(false, [&] { step(2h); }).twice);
+}
+
+TEST_F(GuardClockTest, ClocksSteppedBackDoNotKeepALockForAnHour) {
+  const auto outcome = this->outcome(true, [&] {
+    for (const auto& server : servers) server->step_clock(-1h);
+  });
+  EXPECT_FALSE(outcome.twice);
+}
+
+// The clocks are set back, so the keys live far too long. Their holder is gone, so a waiter must shorten
+// their life. If the machine stalls, the keys may expire before the clocks are set. Then the test tries
+// again.
+TEST_F(GuardClockTest, AWaiterCutsTheKeysOfAnAbandonedLock) {
+  auto locks = manager(options());
+  wait_until_ready(locks);
+  const auto endless = [&] {
+    return std::all_of(servers.begin(), servers.end(), [](const auto& server) {
+      return server->command({"PTTL", "lock:stock"}).size() > 6;
+    });
+  };
+  bool abandoned = false;
+  for (int round = 1; round <= 10 && !abandoned; ++round) {
+    auto held = held_everywhere(locks, kMaxTtl);
+    ASSERT_TRUE(held);
+    held.detach();
+    for (const auto& server : servers) server->step_clock(-1h * round);
+    abandoned = eventually([&] { return endless() || !everywhere(); }) && endless();
+  }
+  ASSERT_TRUE(abandoned);
+  auto next = locks.acquire("stock", {.ttl = 1000ms, .wait = 60s});
+  EXPECT_TRUE(next) << next.error().message();
+}
+
+// The clocks of all nodes jump forward together. To the client, this looks as if its own machine had been
+// suspended. So it must treat its leases as lost.
+TEST_F(GuardClockTest, AllClocksSteppedAlikeEndOurLeases) {
+  auto locks = manager(options());
+  wait_until_ready(locks);
+  auto held = locks.acquire("stock", {.ttl = kMaxTtl, .wait = 30s});
+  ASSERT_TRUE(held);
+  for (const auto& server : servers) server->step_clock(1h);
+  EXPECT_TRUE(eventually([&] { return held->lost().stop_requested(); }));
+  auto again = locks.acquire("stock", {.ttl = 1000ms, .wait = 60s});
+  EXPECT_TRUE(again) << again.error().message();
+}
+
+// Both leases are lost at once, and their keys are removed. The first callback runs before the other holder is told.
+// If the client looks while only some clocks are set, the leases end one by one. Then the test tries again.
+TEST_F(GuardClockTest, ALeaseThatIsJustBeingLostIsDetachedWithoutValidity) {  // S1
+  auto ahead = 0h;
+  EXPECT_TRUE(in_some_round([&] {
+    auto locks = manager(options());
+    wait_until_ready(locks);
+    auto one = locks.acquire("one", {.ttl = kMaxTtl, .wait = 30s});
+    auto other = locks.acquire("other", {.ttl = kMaxTtl, .wait = 30s});
+    if (!one || !other) return false;
+    std::atomic<std::int64_t> validity = -1;
+    const std::stop_callback on_lost(one->lost(), [&] { validity = other->detach().validity.count(); });
+    ++ahead;
+    for (const auto& server : servers) server->step_clock(ahead);
+    return eventually([&] { return validity >= 0; }) && validity == 0;
+  }));
+}
+
+}  // namespace
+}  // namespace redlock::test

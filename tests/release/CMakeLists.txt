@@ -1,0 +1,14 @@
+# Tests of what is released: its files, what it costs, and how it gets on with earlier versions. Sanitizers change all
+# of these.
+if(REDLOCK_SANITIZE)
+  return()
+endif()
+add_subdirectory(cost)
+add_subdirectory(package)
+
+# Tests that scripts/old-and-new can fail. The comparison itself needs builds of the released versions, and only that
+# script runs it.
+if(TARGET redlock_program)
+  redlock_python_test(old_and_new GROUP tools FILE old_and_new/test_old_and_new.py NEEDS redlock_program
+    ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
+endif()

@@ -1,0 +1,204 @@
+"""Runs command lines with the released program and with today's, on masters in the same state, and compares exit codes
+and JSON.
+
+The command lines come from the scenes beside this file, from the released README and manual page, and from the wrong
+usage that the released tests contain. Each scene runs with both programs at the same time. A difference counts only
+if it appears in three rounds, because a busy machine may cause others.
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import os
+import re
+import shlex
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+from collections import Counter
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, contextmanager, suppress
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from compare import Call, Comparison, call_of
+from differences import Difference, existing, report, unintended
+from mistakes import asks_strangers
+
+HERE = Path(__file__).resolve().parent
+SHARED = 'source "$COMMON"\n'
+PATIENT = "node-timeout = 5s\nconnect-timeout = 20s\n"
+ROUNDS = 3
+LIMIT = 300  # seconds for a scene; only one that hangs takes that long
+
+# support.py from tests/program/cli starts the masters. It requires this variable, but nothing in this file uses its value.
+os.environ.setdefault("REDLOCK_PROGRAM", "redlock")
+sys.path.insert(0, str(HERE.parents[1] / "program" / "cli"))
+from support import Cluster, environment  # noqa: E402  # pylint: disable=wrong-import-position
+
+
+@dataclass(frozen=True)
+class Scene:
+    name: str
+    script: str
+    servers: int = 5
+    options: tuple[str, ...] = ()
+
+
+def written_scenes() -> Iterator[Scene]:
+    for path in sorted((HERE / "scenes").glob("*.sh")):
+        if path.name == "common.sh":
+            continue
+        text = path.read_text(encoding="utf-8")
+        servers = re.match(r"# servers: (\d+)(.*)", text)
+        count, options = (int(servers[1]), tuple(servers[2].split())) if servers else (5, ())
+        yield Scene(path.stem, text, count, options)
+
+
+def documented(name: str, blocks: list[str]) -> Scene:
+    """Creates a scene, a script that calls the program, from the command lines of a page. It uses the test's masters,
+    and dummies for the commands that run under a lock."""
+    lines = [line for block in blocks for line in block.splitlines() if not re.match(r"export REDLOCK_NODES=", line)]
+    commands = SHARED + "printf '#!/bin/sh\\necho report\\n' >report.sh; cp report.sh job.sh; cp report.sh import.sh; chmod +x ./*.sh\n"
+    commands += "make() { :; }; prepare() { :; }; deploy() { :; }; export -f make\nquietly redlock init\n"
+    text = commands + "\n".join(lines) + "\n"
+    if not lines or "10.0.0" in text:
+        sys.exit(f"the command lines of the released {name} are not found, or would ask strange nodes")
+    return Scene(name, text.replace("redlock init  ", "redlock --json status  "))
+
+
+def scenes(released: Path) -> list[Scene]:
+    readme = re.findall(r"```sh\n(.*?)```", (released / "README.md").read_text(encoding="utf-8"), re.DOTALL)
+    page = (released / "docs/man/redlock.1").read_text(encoding="utf-8").split(".Sh EXAMPLES")[1]
+    examples = [text.replace("\\e\n", "\\\n") for text in re.findall(r"\.Bd -literal.*?\n(.*?)\.Ed", page, re.DOTALL)]
+    # The released test_usage.py needs the released support.py, but this process has imported today's. So another
+    # process reads the list of wrong command lines. os.fsdecode() keeps words that are invalid UTF-8.
+    read = "import json, os, test_usage; print(json.dumps([list(map(os.fsdecode, words)) for words, _ in test_usage.MISTAKES]))"
+    mistakes = json.loads(subprocess.run([sys.executable, "-c", read], cwd=released / "tests/cli", check=True, text=True,
+                                         env={**os.environ, "PYTHONDONTWRITEBYTECODE": "1"}, stdout=subprocess.PIPE).stdout)
+    usage = ["redlock " + shlex.join([*json_wanted, *words]) for words in mistakes if not asks_strangers(words)
+             for json_wanted in ([], ["--json"])]
+    commands = ["", "run", "acquire", "extend", "release", "inspect", "break", "status", "doctor", "init", "config", "completion"]
+    usage += [f"redlock {command} --help" for command in commands] + ["redlock --version"]
+    usage += [f"redlock completion {shell}" for shell in ("bash", "zsh", "fish")]
+    return [Scene("usage", f'{SHARED}export REDLOCK_NODES="$DEAD" OLD_AND_NEW_LIMIT=10\n' + "\n".join(usage) + "\n", 1),
+            documented("README", readme), documented("manual page", examples), *written_scenes()]
+
+
+@contextmanager
+def dead_ports(count: int) -> Iterator[list[int]]:
+    """Reserves ports on which nothing listens, and which no other program can use meanwhile."""
+    with ExitStack() as stack:
+        sockets = [stack.enter_context(socket.socket()) for _ in range(count)]
+        for each in sockets:
+            each.bind(("127.0.0.1", 0))
+        yield [each.getsockname()[1] for each in sockets]
+
+
+def calls(scene: Scene, program: Path, released: Path) -> dict[str, Call]:
+    """Runs the scene on its own masters. Returns the calls that it made, by command line."""
+    place = Path(tempfile.mkdtemp(prefix="redlock-scene-"))
+    cluster = Cluster(scene.servers, *scene.options)
+    try:
+        for folder in ("bin", "records", "work"):
+            (place / folder).mkdir()
+        shim = place / "bin/redlock"
+        shim.write_text(f'#!/bin/sh\nexec {shlex.quote(sys.executable)} -IS {shlex.quote(str(HERE / "record.py"))} "$@"\n')
+        shim.chmod(0o755)
+        (place / "patient.conf").write_text(PATIENT)
+        (place / "scene.sh").write_bytes(os.fsencode(scene.script))
+        usual = {"REDLOCK_NODES": cluster.urls(), "REDLOCK_CONFIG": str(place / "patient.conf")}
+        with dead_ports(3) as dead:
+            env = environment(
+                **usual, PATH=f"{place}/bin:{os.environ['PATH']}", RELEASED=str(released), COMMON=str(HERE / "scenes/common.sh"), HOME=str(place),
+                DEAD=",".join(f"redis://127.0.0.1:{port}" for port in dead),
+                PIDS=" ".join(str(node.process.pid) for node in cluster.nodes),
+                OLD_AND_NEW_PROGRAM=str(program), OLD_AND_NEW_RECORDS=str(place / "records"))
+            with subprocess.Popen(["bash", place / "scene.sh"], cwd=place / "work", env=env, stdin=subprocess.DEVNULL,
+                                  stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, start_new_session=True) as process:
+                try:
+                    process.wait(LIMIT)
+                except subprocess.TimeoutExpired as late:
+                    raise TimeoutError(f"the scene {scene.name} with {program} did not end within {LIMIT} s") from late
+                finally:
+                    with suppress(ProcessLookupError):
+                        os.killpg(process.pid, signal.SIGKILL)
+        names = {f"127.0.0.1:{node.port}": f"node{i}" for i, node in enumerate(cluster.nodes, 1)}
+        names |= {f"127.0.0.1:{port}": f"dead{i}" for i, port in enumerate(dead, 1)}
+        names |= {str(place): "/scene", str(released): "/released"}
+        seen: Counter[str] = Counter()
+        found = {}
+        for record in sorted((place / "records").iterdir()):
+            if not (record / "code").exists():  # the call did not finish
+                continue
+            call = call_of(record, names, usual)
+            seen[call.line] += 1
+            found[call.line + (f" (time {seen[call.line]})" if seen[call.line] > 1 else "")] = call
+        return found
+    finally:
+        cluster.close()
+        shutil.rmtree(place)
+
+
+def shown(call: Call) -> str:
+    return f"exit code {call.code}\n{call.out[:1500]}{call.err[:500]}".rstrip()
+
+
+def a_round(scene: Scene, options: argparse.Namespace, comparison: Comparison) -> tuple[int, dict[str, Difference]]:
+    """Runs both programs at the same time. Returns the number of compared calls, and the differences by type."""
+    with ThreadPoolExecutor(2) as both:
+        sides = [both.submit(calls, scene, program, options.released) for program in (options.old, options.new)]
+        old, new = (side.result() for side in sides)
+    if options.verbose:
+        print(*(f"{scene.name}: {line}\n{shown(call)}" for line, call in new.items()), sep="\n", flush=True)
+    found = {}
+    for line in dict.fromkeys([*old, *new]):
+        if line in old and line in new:
+            whats = comparison.differences(old[line], new[line])
+            detail = f"then: {shown(old[line])}\nnow:  {shown(new[line])}"
+        else:  # the scene took another course because of an earlier difference
+            whats, detail = [f"run with the {'old' if line in old else 'new'} program only"], ""
+        for what in whats:
+            what = f"{scene.name}: {line}: {what}".encode(errors="backslashreplace").decode().replace("\n", "\\n")
+            found[what] = Difference(what, detail)
+    return len(old), found
+
+
+def compared(scene: Scene, options: argparse.Namespace, comparison: Comparison, rounds: int = ROUNDS) -> list[Difference]:
+    count, found = a_round(scene, options, comparison)
+    for _ in range(rounds - 1):
+        if not unintended("commands", list(found.values())):
+            break
+        again = a_round(scene, options, comparison)[1]
+        found = {what: difference for what, difference in found.items() if what in again}
+    print(f"{scene.name}: {count} calls, {len(found)} differences", flush=True)
+    return list(found.values())
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--released", type=existing, required=True, help="the released source tree")
+    parser.add_argument("--old", type=existing, required=True, help="the released program")
+    parser.add_argument("--new", type=existing, required=True, help="today's program")
+    parser.add_argument("--verbose", action="store_true", help="print every call and what came of it")
+    parser.add_argument("scene", nargs="*", help="names of scenes (default: all)")
+    options = parser.parse_args()
+
+    schema: dict[str, Any] = json.loads((options.released / "docs/redlock.schema.json").read_text(encoding="utf-8"))
+    comparison = Comparison(schema)
+    chosen = [scene for scene in scenes(options.released) if not options.scene or scene.name in options.scene]
+    if not chosen:
+        parser.error(f"no such scene: {' '.join(options.scene)}")
+    with ThreadPoolExecutor(4) as several:
+        results = list(several.map(lambda scene: compared(scene, options, comparison), chosen))
+    return report("commands", [each for found in results for each in found], whole=not options.scene)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

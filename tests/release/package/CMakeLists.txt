@@ -1,0 +1,21 @@
+# Tests the released files: their symbols, and installation, packages and use.
+if(NOT TARGET redlock_shared)
+  return()
+endif()
+
+redlock_python_test(package_symbols GROUP main FILE test_symbols.py NEEDS redlock_shared redlock_static
+  ARGUMENTS $<TARGET_FILE:redlock_shared> $<TARGET_FILE:redlock_static> "${PROJECT_SOURCE_DIR}/include" libredlock.so.${redlock_abi})
+redlock_python_test(package_versions GROUP packages FILE test_versions.py ARGUMENTS "${PROJECT_SOURCE_DIR}/cmake")
+redlock_python_test(package_added GROUP packages FILE test_added.py ARGUMENTS "${PROJECT_SOURCE_DIR}")
+
+if(TARGET redlock_program)
+  set(parts Package.test_moved)
+  # With another prefix, the folders are not those of a Debian package.
+  if(CMAKE_INSTALL_PREFIX STREQUAL "/usr")
+    list(APPEND parts Package.test_packages)
+  endif()
+  list(TRANSFORM redlock_parts REPLACE ".+" "redlock_\\0_shipped" OUTPUT_VARIABLE shipped)
+  redlock_python_test(package_installed GROUP packages SECONDS 100 FILE test_package.py ARGUMENTS ${parts}
+    NEEDS redlock_shared redlock_static ${shipped} redlock_program redlock_man_page redlock_completions
+    ENVIRONMENT "REDLOCK_SOURCE=${PROJECT_SOURCE_DIR}" "REDLOCK_BUILD=${PROJECT_BINARY_DIR}")
+endif()

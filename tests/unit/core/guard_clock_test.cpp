@@ -1,0 +1,149 @@
+// How the guard finds out whose clock jumped (guard_clock.cpp): that of one node, of several nodes, or the
+// client's own. If the client's own clock stood still, the clocks of all nodes seem to jump ahead.
+#include "unit/core/guard_driver.h"
+
+namespace redlock::core::test {
+namespace {
+
+using GuardClockTest = GuardTest;
+
+TEST_F(GuardClockTest, OneNodesClockSteppedMakesItSettle) {
+  for (const Micros step : {Micros{1h}, Micros{-1h}, Micros{1s}}) {
+    guard = Guard({true, kSettings, 12s});
+    all_ready();
+    nodes[2].clock += step;
+    EXPECT_EQ(check(2).cause, Cause::settling) << "the vote that it came with does not count";
+    obey();
+    EXPECT_TRUE(nodes[2].settling) << step.count();
+    EXPECT_EQ(stops, 0);
+    for (const int other : {0, 1, 3, 4}) EXPECT_EQ(check(other), kCounts) << other;
+    nodes[2].settling = false;
+    EXPECT_EQ(check(2), kCounts);
+  }
+}
+
+// A hand-over message contains a check of the node. If the node settles before the message arrives, this
+// check is outdated. Then the vote must not count.
+TEST_F(GuardClockTest, ACheckFromBeforeTheSettlingDoesNotCount) {
+  all_ready();
+  nodes[2].clock += 1s;
+  check(2);
+  const Reading before = reading(2);
+  obey();
+  ASSERT_TRUE(nodes[2].settling);
+  EXPECT_EQ(guard.checked(node_at(2), before, now, commands).cause, Cause::unverified);
+  nodes[2].settling = false;
+  EXPECT_EQ(check(2), kCounts);
+}
+
+TEST_F(GuardClockTest, OneNodeInStepShowsThatTheOthersJumped) {
+  all_ready();
+  for (const int i : {0, 1, 2, 3}) nodes[static_cast<std::size_t>(i)].clock += 1h;
+  pass(3s);
+  EXPECT_EQ(stops, 0);
+  for (const int i : {0, 1, 2, 3}) EXPECT_TRUE(nodes[static_cast<std::size_t>(i)].settling) << i;
+  EXPECT_FALSE(nodes[4].settling);
+  EXPECT_EQ(check(4), kCounts);
+}
+
+TEST_F(GuardClockTest, IfOurOwnClockStoodStillOnlyOurLeasesAreLost) {
+  all_ready();
+  for (auto& node : nodes) node.clock += 40s;
+  EXPECT_NE(check(0), kCounts);
+  pass(3s);
+  EXPECT_EQ(stops, 1);
+  for (const auto& node : nodes) EXPECT_FALSE(node.settling);
+  const auto verdict = check(0);
+  EXPECT_EQ(verdict.cause, Cause::own_clock);
+  EXPECT_LE(verdict.time_left, settle_time(kMaxTtl, 0ms));
+  EXPECT_GT(verdict.time_left, settle_time(kMaxTtl, 0ms) - 4s);
+  pass(settle_time(kMaxTtl, 0ms));
+  EXPECT_EQ(check(0), kCounts);
+}
+
+// The clocks of both connected nodes seem to have jumped. No other node can show whether it was the client's
+// own clock. So the client assumes both: its leases may be over, and the nodes must settle.
+TEST_F(GuardClockTest, WithTooFewNodesBothClocksMayHaveJumped) {
+  all_ready();
+  for (const int i : {2, 3, 4}) guard.disconnected(node_at(i), now);
+  for (const int i : {0, 1}) nodes[static_cast<std::size_t>(i)].clock += 40s;
+  check(0);
+  pass(3s);
+  EXPECT_EQ(stops, 1);
+  EXPECT_TRUE(nodes[0].settling);
+  EXPECT_TRUE(nodes[1].settling);
+}
+
+TEST_F(GuardClockTest, StepsOfDifferentSizesAreThoseOfTheNodes) {
+  all_ready();
+  for (std::size_t i = 0; i < 5; ++i) nodes[i].clock += static_cast<int>(i + 1) * 100s;
+  pass(3s);
+  for (const auto& node : nodes) EXPECT_TRUE(node.settling);
+}
+
+// The clocks of all nodes were set back by the same amount. The client's own clock cannot be the cause: if it
+// had stood still, the others would seem to jump ahead.
+TEST_F(GuardClockTest, StepsBackAreNeverThoseOfOurOwnClock) {
+  all_ready();
+  for (auto& node : nodes) node.clock -= 1h;
+  pass(3s);
+  for (const auto& node : nodes) EXPECT_TRUE(node.settling);
+  EXPECT_EQ(stops, 0);
+}
+
+TEST_F(GuardClockTest, ASecondStepWhileTheNodeSettlesMakesItSettleAgain) {
+  all_ready();
+  nodes[0].clock += 1h;
+  check(0);
+  // A node settles until a certain key on it expires. Here the node's clock jumps again while the guard's
+  // order to settle is on its way. So this key expires too early, and the guard must order the node to settle
+  // again. The loop runs until the guard gives its first order.
+  const auto ordered = [&] {
+    return std::any_of(commands.begin(), commands.end(),
+                       [](const auto& c) { return c.kind == GuardCommand::Kind::mend; });
+  };
+  for (int turns = 0; turns < 10 && !ordered(); ++turns) {
+    now = now + 2ms;
+    const auto given = std::move(commands);
+    commands.clear();
+    for (const auto& command : given) verify(index(command.node));
+  }
+  ASSERT_TRUE(ordered());
+  std::erase_if(commands, [](const auto& c) { return c.kind == GuardCommand::Kind::mend; });
+  nodes[0].clock += 1h;
+  check(0);
+  now = now + 2ms;
+  for (int i = 1; i < 5; ++i) verify(i);
+  guard.mended(node_at(0), MendResult::done, now, commands);
+  EXPECT_EQ(check(0).cause, Cause::settling) << "nothing settles by its key";
+  pass(2s);
+  EXPECT_TRUE(nodes[0].settling);
+}
+
+// The client reads node 1's clock before the jump, but gets the answer only afterwards. Such an answer does
+// not prove that the client's own clock is right.
+TEST_F(GuardClockTest, ASampleFromBeforeTheJumpDoesNotClearOurClock) {
+  all_ready();
+  Reading before = reading(1);
+  now = now + 10ms;
+  for (auto& node : nodes) node.clock += 40s;
+  check(0);
+  EXPECT_EQ(guard.checked(node_at(1), before, now, commands).cause, Cause::unverified);
+  pass(3s);
+  EXPECT_EQ(stops, 1);
+  EXPECT_FALSE(nodes[0].settling);
+}
+
+TEST_F(GuardClockTest, TheClientDecidesAfterASecondIfNoNodeAnswers) {
+  all_ready();
+  for (auto& node : nodes) node.clock += 40s;
+  check(0);
+  commands.clear();  // no node answers
+  now = now + Guard::kVerifyEvery;
+  guard.on_wake(now, in_use, commands);
+  EXPECT_TRUE(std::any_of(commands.begin(), commands.end(),
+                          [](const auto& c) { return c.kind == GuardCommand::Kind::clock_stopped; }));
+}
+
+}  // namespace
+}  // namespace redlock::core::test
