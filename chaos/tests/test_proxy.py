@@ -3,6 +3,7 @@ it."""
 import asyncio
 import json
 import os
+import random
 import socket
 import subprocess
 import sys
@@ -11,8 +12,10 @@ import unittest
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+sys.path.append(str(Path(__file__).resolve().parents[2] / "scripts"))
 
 from harness.proxy import Proxy  # noqa: E402
+from shared.ports import free_port  # noqa: E402
 
 PROGRAM = Path(os.environ["CHAOS_BUILD"]) / "chaos" / "chaos_proxy"
 SILENT_S = 0.3  # if nothing arrives within this time, nothing will, unless the machine hangs
@@ -21,8 +24,8 @@ SILENT_S = 0.3  # if nothing arrives within this time, nothing will, unless the 
 class ProxyTest(unittest.IsolatedAsyncioTestCase):
     async def asyncSetUp(self):
         self.received = bytearray()
-        self.server = await asyncio.start_server(self.echo, "127.0.0.1", 0)
-        self.port = self.server.sockets[0].getsockname()[1]
+        self.port = free_port()  # stays ours when a test closes the server
+        self.server = await asyncio.start_server(self.echo, "127.0.0.1", self.port)
         self.proxy = Proxy(str(PROGRAM), f"127.0.0.1:{self.port}", 2, 1)
         await self.proxy.start()
 
@@ -84,7 +87,7 @@ class ProxyTest(unittest.IsolatedAsyncioTestCase):
             return b""
 
     async def test_passes_bytes_on(self):
-        data = os.urandom(3_000_000)
+        data = random.Random(1).randbytes(3_000_000)
         line = await self.connect()
         self.assertEqual(await self.through(line, data), data)
         counters = await self.proxy.tell("counters")
@@ -217,7 +220,7 @@ class ProxyTest(unittest.IsolatedAsyncioTestCase):
                 except OSError:
                     continue
                 try:
-                    writer.write(os.urandom(300))
+                    writer.write(random.Random(number).randbytes(300))
                     await asyncio.wait_for(reader.read(100), 0.02)
                 except (OSError, asyncio.TimeoutError):
                     pass

@@ -169,24 +169,30 @@ class Sound(Worker):
         self.assertEqual(self.events("w1")[-1]["e"], "died")
         self.judge("clean")
 
+    def stop_before_its_write(self, process, w) -> bool:
+        """Stops a worker with long sections. Lets it go on, and returns False, unless it is between a grant and its write."""
+        process.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+        events = self.events(w)
+        # A long section lasts at least a third of the ttl of 1 s, and writes at its end.
+        if events and events[-1]["e"] == "grant" and time.monotonic_ns() // 1000 - events[-1]["t"] < 333_000:
+            return True
+        process.send_signal(signal.SIGCONT)
+        return False
+
     def test_stopped_holder_that_still_writes(self):
         sleepy = ["--threads", "1", "--names", "x", "--own-percent", "0", "--careless-percent", "100"]
         stopped = self.start("w1", *sleepy, "--long-percent", "100")
+        eventually(lambda: self.stop_before_its_write(stopped, "w1"), "w1 is stopped while it holds the lock")
+        self.note("stopped", w="w1")
+        released = len(self.events("w1", "released"))
         other = self.start("w2", *sleepy, "--long-percent", "0")
-        refused = False
-        for _ in range(20):  # repeated, because on a slow machine the worker may be stopped a moment too late
-            self.wait_for("w1", "grant", len(self.events("w1", "grant")) + 1)
-            stopped.send_signal(signal.SIGSTOP)
-            self.note("stopped", w="w1")
-            self.wait_for("w2", "write", len(self.events("w2", "write")) + 4)
-            stopped.send_signal(signal.SIGCONT)
-            self.note("continued", w="w1")
-            self.wait_for("w1", "released", len(self.events("w1", "released")) + 1)
-            refused = any(not write["ok"] for write in self.events("w1", "write"))
-            if refused:
-                break
+        self.wait_for("w2", "write", 4)
+        stopped.send_signal(signal.SIGCONT)
+        self.note("continued", w="w1")
+        self.wait_for("w1", "released", released + 1)
         self.finish(other, stopped)
-        self.assertTrue(refused)
+        self.assertTrue(any(not write["ok"] for write in self.events("w1", "write")))
         writes = self.judge("clean")["stale_writes"]
         self.assertGreater(writes["plain"], 0)
         self.assertGreater(writes["fenced_refused"], 0)

@@ -3,11 +3,17 @@
 import os
 import shutil
 import subprocess
+import sys
 from pathlib import Path
 
+from client_process import DEBIAN_PYTHON, PYTHON_CLIENT
+
 HERE = Path(__file__).resolve().parent
+sys.path.append(str(HERE.parents[2] / "scripts"))
+
+from shared import registry  # noqa: E402
+
 PACKAGES = Path(os.environ["REDLOCK_CLIENTS_DIR"])  # what npm and dotnet install and build
-DEBIAN_PYTHON = "/usr/bin/python3"  # has Debian's python3-redis
 
 CLIENTS = {
     **{
@@ -18,12 +24,10 @@ CLIENTS = {
         f"dotnet-{name}": ["dotnet", str(PACKAGES / "dotnet/bin/clients/release/clients.dll"), name]
         for name in ("stackexchange", "redlocknet", "distributedlock")
     },
-    "python": [DEBIAN_PYTHON, str(HERE / "python.py")],
+    "python": PYTHON_CLIENT,
     "ruby": ["ruby", str(HERE / "ruby.rb")],
     "php": ["php", str(HERE / "php.php")],
-    **{
-        f"replayed-{name}": [DEBIAN_PYTHON, str(HERE / "replayed.py"), name] for name in ("spring", "shedlock", "laravel")
-    },
+    **{f"replayed-{name}": [DEBIAN_PYTHON, str(HERE / "replayed.py"), name] for name in ("spring", "shedlock", "laravel")},
 }
 # The oldest version of a program with which its clients work.
 OLDEST = {"node": 18, "dotnet": 10}
@@ -56,7 +60,7 @@ def install_npm() -> None:
     for name in ("package.json", "package-lock.json"):
         shutil.copy(HERE / name, place)
     options = ["--ignore-scripts", "--no-audit", "--no-fund", "--no-update-notifier"]
-    subprocess.run(["npm", "ci", *options], cwd=place, check=True, stdin=subprocess.DEVNULL)
+    registry.install("npm", ["npm", "ci", *options], cwd=place)
     (place / "installed").write_bytes(wanted)
 
 
@@ -67,6 +71,4 @@ def install() -> None:
         # The restored packages must be those of packages.lock.json.
         options = ["-c", "Release", "-v", "quiet", "--nologo", "--disable-build-servers", "-p:RestoreLockedMode=true"]
         project, place = HERE / "dotnet/clients.csproj", PACKAGES / "dotnet"
-        subprocess.run(
-            ["dotnet", "build", str(project), *options, "--artifacts-path", str(place)], check=True, stdin=subprocess.DEVNULL
-        )
+        registry.install("NuGet", ["dotnet", "build", project, *options, "--artifacts-path", place])

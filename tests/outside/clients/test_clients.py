@@ -1,4 +1,4 @@
-"""Clients of Redis in several languages, unchanged, lock through `redlock agent`. Each is a program (clients/) that reads
+"""Clients of Redis in several languages, unchanged, lock through `redlock agent`. Each is a program in this folder that reads
 orders from standard input, one JSON object a line, and answers each with a line:
 
     {"do": "lock", "name": N, "ttl": MS, "wait": MS}    tries until it has the lock; result: true, or false
@@ -11,68 +11,27 @@ orders from standard input, one JSON object a line, and answers each with a line
 import json
 import os
 import re
-import select
 import subprocess
 import sys
 import time
 import unittest
 from pathlib import Path
-from typing import Any
 
 HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE.parents[1] / "program" / "cli")]
 
 import support  # noqa: E402
+from client_process import LONG, TTL, Client  # noqa: E402
 from installed import CLIENTS, environment, install, left_out  # noqa: E402
 
-TTL = 10_000
-LONG = 60_000  # until a wait is a failure
 
-
-class Client:
-    """One process that locks."""
-
-    def __init__(self, test: "ClientsTest", kind: str, port: int) -> None:
-        env = support.environment(**environment())
-        self._process = subprocess.Popen(
-            [*CLIENTS[kind], str(port)], env=env, text=True, stdin=subprocess.PIPE, stdout=subprocess.PIPE
-        )
-        test.addCleanup(self.end)
-
-    def tell(self, what: str, name: str, **values: object) -> None:
-        assert self._process.stdin is not None
-        self._process.stdin.write(json.dumps({"do": what, "name": name, **values}) + "\n")
-        self._process.stdin.flush()
-
-    def answer(self) -> Any:
-        assert self._process.stdout is not None
-        if not select.select([self._process.stdout], [], [], 2 * LONG / 1000)[0]:
-            raise TimeoutError("the client does not answer")
-        reply = json.loads(self._process.stdout.readline())
-        if "error" in reply:
-            raise AssertionError(reply["error"])
-        return reply["result"]
-
-    def ask(self, what: str, name: str, **values: object) -> Any:
-        self.tell(what, name, **values)
-        return self.answer()
-
-    def lock(self, name: str, ttl: int = TTL, wait: int = 0) -> bool:
-        return bool(self.ask("lock", name, ttl=ttl, wait=wait))
-
-    def end(self) -> None:
-        assert self._process.stdin is not None and self._process.stdout is not None
-        self._process.kill()
-        self._process.wait()
-        self._process.stdin.close()
-        self._process.stdout.close()
+def setUpModule() -> None:
+    install()
 
 
 class ClientsTest(support.ProgramTest):
-    @classmethod
-    def setUpClass(cls) -> None:
-        super().setUpClass()
-        install()
+    def client(self, kind: str, port: int) -> Client:
+        return Client(self, CLIENTS[kind], port, support.environment(**environment()))
 
     def agent(self, port: int = 0) -> tuple[subprocess.Popen[str], int]:
         """Starts an agent; returns it and its port."""
@@ -91,8 +50,8 @@ class ClientsTest(support.ProgramTest):
     def test_page_names_the_clients(self) -> None:
         """docs/agent.md promises what the tests here check."""
         page = (HERE.parents[2] / "docs/agent.md").read_text(encoding="utf-8")
-        versions = json.loads((HERE / "clients/package.json").read_text(encoding="utf-8"))["dependencies"]
-        project = (HERE / "clients/dotnet/clients.csproj").read_text(encoding="utf-8")
+        versions = json.loads((HERE / "package.json").read_text(encoding="utf-8"))["dependencies"]
+        project = (HERE / "dotnet/clients.csproj").read_text(encoding="utf-8")
         versions |= dict(re.findall(r'Include="(\S+)" Version="(\S+)"', project))
         rows = [line for line in page.splitlines() if line.endswith("| yes | yes | yes | yes |")]
         self.assertEqual(len(rows), len(CLIENTS))
@@ -105,7 +64,7 @@ class ClientsTest(support.ProgramTest):
         for kind in self.each():
             with self.subTest(client=kind):
                 name = f"{self.name}-{kind}"
-                one, other = Client(self, kind, port), Client(self, kind, port)
+                one, other = self.client(kind, port), self.client(kind, port)
                 self.assertTrue(one.lock(name))
                 self.assertFalse(other.lock(name))
                 extends = one.ask("extend", name, ttl=TTL)
@@ -130,7 +89,7 @@ class ClientsTest(support.ProgramTest):
                 name = f"{self.name}-{kind}"
                 file = Path(self.path(kind))
                 file.write_text("0", encoding="utf-8")
-                clients = [Client(self, kind, port) for port in ports]
+                clients = [self.client(kind, port) for port in ports]
                 for client in clients:
                     client.tell("count", name, file=str(file), times=15, ttl=TTL)
                 for node in self.cluster.nodes[:1]:
@@ -145,9 +104,9 @@ class ClientsTest(support.ProgramTest):
         for kind in self.each():
             with self.subTest(client=kind):
                 name = f"{self.name}-{kind}"
-                agent, port = self.agent()
+                agent, port = self.agent(support.free_port())
                 other_port = self.agent()[1]
-                one, other = Client(self, kind, port), Client(self, kind, other_port)
+                one, other = self.client(kind, port), self.client(kind, other_port)
                 self.assertTrue(one.lock(name))
                 agent.kill()
                 agent.wait()
@@ -169,7 +128,7 @@ class ClientsTest(support.ProgramTest):
         for kind in self.each():
             with self.subTest(client=kind):
                 name = f"{self.name}-{kind}"
-                client = Client(self, kind, port)
+                client = self.client(kind, port)
                 key = client.ask("key", name)
                 self.assertTrue(client.lock(name))
                 self.expect(self.redlock("run", "--try", key, "--", "true"), 75)

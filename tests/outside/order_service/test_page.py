@@ -1,6 +1,9 @@
 """Tests the order service's page in Chromium. It reaches two instances through the balancer, as a visitor does."""
+from __future__ import annotations
+
 import contextlib
 import os
+import re
 import sqlite3
 import sys
 import tempfile
@@ -36,6 +39,7 @@ class PageTest(unittest.TestCase):
 
     demo = True
     shop: Shop
+    logs: Path
     driver: Any
 
     @classmethod
@@ -44,7 +48,8 @@ class PageTest(unittest.TestCase):
         folder = Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="redlock-page-")))
         settings = Settings(items=ITEMS, pause_ms=OPEN_PAUSE_MS, demo=cls.demo)
         found = programs.find(Path(os.environ["REDLOCK_BUILD"]))
-        cls.shop = cls.enterClassContext(Shop(found, settings, folder / "shop"))
+        cls.logs = folder / "shop"
+        cls.shop = cls.enterClassContext(Shop(found, settings, cls.logs))
 
     def setUp(self) -> None:
         self.driver.get(f"http://localhost:{self.shop.balancer.port}/")
@@ -70,9 +75,11 @@ class PageTest(unittest.TestCase):
     def until_text(self, selector: str, text: str) -> None:
         self.until(lambda: text in self.text(selector), f"'{text}' in {selector}")
 
+    def database(self) -> contextlib.closing[sqlite3.Connection]:
+        return contextlib.closing(sqlite3.connect(self.shop.database.url.removeprefix("sqlite:"), timeout=LIMIT))
+
     def write(self, sql: str, *values: object) -> None:
-        file = self.shop.database.url.removeprefix("sqlite:")
-        with contextlib.closing(sqlite3.connect(file, timeout=LIMIT)) as database, database:
+        with self.database() as database, database:
             database.execute(sql, values)
 
 
@@ -93,9 +100,13 @@ class Demo(PageTest):
             # The page shows what the service says, once that has answered.
             self.until(lambda: not box.get_attribute("data-changing") and box.is_selected() == wanted, f"{name} changed")
 
-    def let_crowd_in(self) -> str:
+    def served(self) -> set[str]:
+        """Returns the customers for whom an instance has found enough in stock."""
+        logs = "".join(path.read_text(encoding="utf-8") for path in self.logs.rglob("instance-*.log"))
+        return set(re.findall(r"selling to (.*) \(request", logs))
+
+    def verdict_of_crowd(self) -> str:
         """Returns what the page says when all customers have an answer."""
-        self.find(".crowd").click()
         self.until_text(".answer", "All customers have an answer")
         self.until(lambda: self.text(".tally").startswith(f"{self.text('.verdict').split()[0]} bought"), "it adds up")
         return self.text(".verdict")
@@ -114,20 +125,24 @@ class Demo(PageTest):
 
     def test_crowd_gets_more_than_there_is_only_without_lock_and_condition(self) -> None:
         self.switch("lock", "condition")
-        verdict = self.let_crowd_in()
-        for _ in range(4):  # a machine that stalls may let the customers in one by one
-            if "too many" in verdict:
-                break
-            self.refill()
-            verdict = self.let_crowd_in()
+        self.write("UPDATE stock SET quantity = 1")
+        self.until_text(".verdict", "0 sold of 1")
+        before = self.served()
+        with self.database() as database, database:
+            database.execute("BEGIN IMMEDIATE")  # no sale can write until two customers have seen the last item
+            self.find(".crowd").click()
+            self.until(lambda: len(self.served() - before) >= 2, "two customers are served at once")
+        verdict = self.verdict_of_crowd()
         sold = int(verdict.split()[0])
-        self.assertGreater(sold, ITEMS)
-        self.assertEqual(verdict, f"{sold} sold of {ITEMS}: {sold - ITEMS} too many")
-        self.assertEqual(len(self.driver.find_elements(By.CSS_SELECTOR, ".missing i")), sold - ITEMS)
+        self.assertGreater(sold, 1)
+        self.assertEqual(verdict, f"{sold} sold of 1: {sold - 1} too many")
+        self.assertEqual(len(self.driver.find_elements(By.CSS_SELECTOR, ".missing i")), sold - 1)
 
         self.switch("lock", "condition")
+        self.write("UPDATE stock SET quantity = quantity + ?", ITEMS - 1)
         self.refill()
-        self.assertEqual(self.let_crowd_in(), f"{ITEMS} sold of {ITEMS}")
+        self.find(".crowd").click()
+        self.assertEqual(self.verdict_of_crowd(), f"{ITEMS} sold of {ITEMS}")
         self.assertEqual(self.shop.left(), 0)
 
     def test_names_stay_text(self) -> None:

@@ -36,15 +36,17 @@ class Holders:
 
     def take(self, name: str, asked: float) -> None:
         with self._lock:
-            if time.monotonic() < self._ends[name]:
+            end = asked + TTL_MS / 1000
+            if time.monotonic() < min(end, self._ends[name]):  # a client that reads its grant too late holds nothing
                 self.twice.append(name)
-            self._ends[name] = asked + TTL_MS / 1000
+            self._ends[name] = max(end, self._ends[name])
             self.taken += 1
 
-    def release(self, name: str) -> None:
+    def release(self, name: str, asked: float) -> None:
         """Call this before the lock is released: afterwards, somebody else may have it at once."""
         with self._lock:
-            self._ends[name] = 0.0
+            if self._ends[name] == asked + TTL_MS / 1000:  # otherwise it has expired, and has a new holder
+                self._ends[name] = 0.0
 
 
 class KillsTest(AgentTest):
@@ -91,7 +93,7 @@ class KillsTest(AgentTest):
                         if answer == "OK":
                             holders.take(name, asked)
                             time.sleep(chance.uniform(0, 0.02))
-                            holders.release(name)
+                            holders.release(name, asked)
                             client.ask("EVAL", release, "1", name, value)
                         elif isinstance(answer, Refusal):
                             time.sleep(0.05)

@@ -1,6 +1,5 @@
 """What `redlock agent` has beyond the commands of Redis: its own commands, long locks, and locks without nodes."""
 
-import itertools
 import subprocess
 import sys
 import time
@@ -12,6 +11,7 @@ sys.path[:0] = [str(HERE.parent / "cli")]
 
 import support  # noqa: E402
 from agent_client import AgentTest  # noqa: E402
+from shared.timed import on_time, with_margin  # noqa: E402
 from slow_network import SlowNetwork  # noqa: E402
 
 
@@ -19,9 +19,9 @@ class MoreTest(AgentTest):
     def test_client_that_moves_to_another_agent(self) -> None:
         (_, first), (_, second) = self.agent(), self.agent()
         one, other = self.connect(first), self.connect(second)
-        self.assertEqual(one.ask("SET", "moves", "me", "NX", "PX", "1500"), "OK")
+        self.assertEqual(one.ask("SET", "moves", "me", "NX", "PX", "3000"), "OK")
         self.assertEqual(other.ask("PEXPIRE", "moves", "20000"), 1)
-        time.sleep(2)  # until the first agent believes that the lock is over
+        time.sleep(3.5)  # until the first agent believes that the lock is over
         for client in (one, other):
             self.assertIsNone(client.ask("SET", "moves", "you", "NX", "PX", "1500"))
             self.assertEqual(client.ask("GET", "moves"), "me")
@@ -34,13 +34,13 @@ class MoreTest(AgentTest):
     def test_own_commands(self) -> None:
         _, port = self.agent()
         one, other = self.connect(port), self.connect(port)
-        token, fence = one.ask("REDLOCK.ACQUIRE", "job", "2000", "FENCE", "NOTE", "nightly report")
+        token, fence = one.ask("REDLOCK.ACQUIRE", "job", "4000", "FENCE", "NOTE", "nightly report")
         self.assertGreater(fence, 0)
         self.assertIsNone(other.ask("REDLOCK.ACQUIRE", "job", "2000"))
         facts = other.ask("REDLOCK.INSPECT", "job")
         self.assertEqual(facts[:2], ["token", token])
         other.send("REDLOCK.ACQUIRE", "job", "2000", "WAIT", "60000")
-        time.sleep(3)  # longer than the ttl, since the agent extends the lock
+        time.sleep(5)  # longer than the ttl, since the agent extends the lock
         self.assertEqual(one.ask("REDLOCK.INSPECT", "job")[1], token)
         self.assertIn("nightly report", one.ask("REDLOCK.INSPECT", "job"))
         self.assertEqual(one.ask("REDLOCK.RELEASE", "job", token), 1)
@@ -54,7 +54,7 @@ class MoreTest(AgentTest):
         _, port = self.agent()
         one, other = self.connect(port), self.connect(port)
         self.assertEqual(other.ask("SUBSCRIBE", "redlock:lost"), ["subscribe", "redlock:lost", 1])
-        token = one.ask("REDLOCK.ACQUIRE", "broken", "1000")
+        token = one.ask("REDLOCK.ACQUIRE", "broken", "4000")
         self.expect(self.redlock("break", "--yes", "broken"), 0)
         self.assertEqual(other.read(), ["message", "redlock:lost", f"broken {token}"])
 
@@ -148,31 +148,6 @@ class MoreTest(AgentTest):
         self.assertEqual(far.ask("PEXPIRE", "farther", "20000"), 1)
         self.assertEqual(far.ask("DEL", "farther"), 1)
 
-    def test_lock_that_the_client_did_not_get_is_released(self) -> None:
-        """The agent has waited for the lock, but the nodes hang when the client comes for it."""
-        client = self.connect(self.agent("--node-timeout", "300ms")[1])
-        names = (f"{self.name}-{number}" for number in itertools.count())
-
-        def refused_name() -> str:
-            name = next(names)
-            words = ("SET", name, "me", "NX", "PX", "25000")
-            token = self.take(name)
-            for _ in range(3):
-                self.assertIsNone(client.ask(*words))
-            self.expect(self.redlock("release", name, token), 0)
-            support.eventually(lambda: not {None, token} & set(self.cluster.owners(name)), "the agent has the lock", limit=5)
-            time.sleep(0.2)  # until the agent knows that, too
-            for node in self.cluster.nodes[:3]:
-                node.pause()
-            answer = client.ask(*words)
-            for node in self.cluster.nodes[:3]:
-                node.resume()
-            self.assertIn("NOQUORUM", str(answer))
-            return name
-
-        name = support.in_some_round(refused_name)
-        support.eventually(lambda: not any(self.cluster.owners(name)), "free long before it expires", limit=15)
-
     def test_version_3_of_the_protocol(self) -> None:
         """Messages have a type of their own there."""
         _, port = self.agent()
@@ -218,6 +193,33 @@ class MoreTest(AgentTest):
         client = self.connect(other_port)
         self.assertEqual(client.ask("EVAL", release, "1", "value", value + "y"), 0)
         self.assertEqual(client.ask("EVAL", release, "1", "value", value), 1)
+
+
+class MoreTimed(support.TimedProgramTest, AgentTest):
+    @with_margin(0.29)  # the node timeout, and the time that the agent gets to read its grant
+    def test_lock_that_the_client_did_not_get_is_released(self) -> None:
+        """The agent has waited for the lock, but the nodes hang when the client comes for it."""
+        client = self.connect(self.agent("--node-timeout", "300ms")[1])
+        words = ("SET", self.name, "me", "NX", "PX", "25000")
+        token = self.take(self.name)
+        for _ in range(3):
+            answer = client.ask(*words)
+            on_time("NOQUORUM" not in str(answer), "the nodes did not refuse in time")
+            self.assertIsNone(answer)
+        self.expect(self.redlock(*support.PATIENT, "release", self.name, token), 0)
+        end = time.monotonic() + 3  # then the agent stops waiting for a client that does not ask
+        while self.cluster.holder(self.name) in (None, token):
+            on_time(time.monotonic() < end, "the agent did not get the lock", margin=1.2)
+            time.sleep(0.01)
+        time.sleep(0.3)  # nothing shows when the agent has read the grant; it keeps the lock for 1.2 s
+        for node in self.cluster.nodes[:3]:
+            node.pause()
+        answer = client.ask(*words)
+        for node in self.cluster.nodes[:3]:
+            node.resume()
+        on_time(answer is not None, "the agent still waited for the lock")
+        self.assertIn("NOQUORUM", str(answer))
+        support.eventually(lambda: not any(self.cluster.owners(self.name)), "free long before it expires", limit=15)
 
 
 if __name__ == "__main__":

@@ -5,11 +5,12 @@ import unittest
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parent / "cli")]
+sys.path[:0] = [str(HERE.parent / "cli"), str(HERE.parents[1] / "outside" / "clients")]
 
 import support  # noqa: E402
 from agent_client import AgentTest, Client  # noqa: E402
-from test_clients import Client as Library  # noqa: E402
+from client_process import PYTHON_CLIENT  # noqa: E402
+from client_process import Client as Library  # noqa: E402
 
 RELEASE = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end"
 
@@ -87,14 +88,15 @@ class MovingTest(AgentTest):
             ports.append(port)
         file = Path(self.path("number"))
         file.write_text("0", encoding="utf-8")
-        clients = [Library(self, "python", port) for port in ports]
+        clients = [Library(self, PYTHON_CLIENT, port, support.environment()) for port in ports]
         for client in clients:
             client.tell("count", "number", file=str(file), times=25, ttl=10_000)
         self.assertEqual([client.answer() for client in clients], [True] * 4)
         self.assertEqual(file.read_text(encoding="utf-8"), "100")
 
     def test_mistakes(self) -> None:
-        for url in ("sqlite:/tmp/locks.db", "redis://127.0.0.1:1,redis://127.0.0.1:2", "nonsense://a", "redis://user@127.0.0.1"):
+        file = "sqlite:" + self.path("locks.db")
+        for url in (file, "redis://127.0.0.1:1,redis://127.0.0.1:2", "nonsense://a", "redis://user@127.0.0.1"):
             self.expect(self.redlock("agent", "--also", url), 64, "--also")
         _, port = self.agent()
         _, wrong = self.agent("--also", f"redis://127.0.0.1:{port}")

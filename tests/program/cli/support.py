@@ -25,11 +25,17 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "scripts"))  # the folder of the module `shared`
 from shared.ports import free_port  # noqa: E402
+from shared.timed import TimedTest  # noqa: E402
 
 PROGRAM = os.environ["REDLOCK_PROGRAM"]
 LIMIT = 60  # seconds until a wait is a failure
 # Long timeouts, for tests in which the first attempt must succeed even if the machine stalls.
 PATIENT = ("--node-timeout", "5s", "--connect-timeout", "20s")
+
+# A shell's `&` and nohup start this process with ignored signals. The programs under test would inherit that, but not a handler.
+for ignored in (signal.SIGINT, signal.SIGQUIT, signal.SIGHUP):
+    if signal.getsignal(ignored) == signal.SIG_IGN:
+        signal.signal(ignored, lambda number, frame: None)
 
 
 def eventually(condition, what, limit=LIMIT):
@@ -41,17 +47,6 @@ def eventually(condition, what, limit=LIMIT):
         if time.monotonic() > end:
             raise AssertionError(f"never happened: {what}")
         time.sleep(0.01)
-
-
-def in_some_round(body):
-    """Repeats a test up to five times, because a machine that stalls can spoil it: a lease may expire before it can be
-    extended. A real fault fails each time, and the last round shows it."""
-    for _ in range(4):
-        try:
-            return body()
-        except (AssertionError, OSError, ValueError):
-            pass
-    return body()
 
 
 def end_with_us():
@@ -66,11 +61,8 @@ class Node:
         self.folder = folder
         self.options = options
         self.process = None
-        for _ in range(20):  # another process may take the port before the server does
-            self.port = free_port()
-            if self.start():
-                return
-        raise AssertionError("no redis-server could be started")
+        self.port = free_port()
+        self.start()
 
     def server_line(self):
         log = os.path.join(self.folder, f"{self.port}.log")
@@ -78,18 +70,20 @@ class Node:
                 "--dir", self.folder, "--logfile", log, *self.options]
 
     def start(self):
+        """Starts the server, and waits until it answers. The answer of any other process on the port does not count."""
         self.process = subprocess.Popen(
             self.server_line(), stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
             preexec_fn=end_with_us)
         end = time.monotonic() + LIMIT
         while time.monotonic() < end and self.process.poll() is None:
             try:
-                self.command("PING")
-                return True
+                if f"\nprocess_id:{self.process.pid}\r" in self.command("INFO", "server"):
+                    return
             except OSError:
-                time.sleep(0.01)
+                pass
+            time.sleep(0.01)
         self.kill()
-        return False
+        raise AssertionError(f"redis-server does not start on port {self.port}: {self.server_line()}")
 
     def command(self, *words):
         """Sends one command on a new connection. An error comes back as text that begins with '-'."""
@@ -105,9 +99,15 @@ class Node:
         encoded = [w if isinstance(w, bytes) else str(w).encode() for w in words]
         stream.write(b"*%d\r\n" % len(encoded) + b"".join(b"$%d\r\n%s\r\n" % (len(w), w) for w in encoded))
         stream.flush()
+        return Node.reply(stream)
+
+    @staticmethod
+    def reply(stream):
         line = stream.readline().rstrip(b"\r\n")
         if not line:
             raise OSError("connection closed")
+        if line[:1] == b"*":
+            return [Node.reply(stream) for _ in range(int(line[1:]))]
         if line[:1] == b"$":
             size = int(line[1:])
             return None if size < 0 else stream.read(size + 2)[:-2].decode()
@@ -157,7 +157,21 @@ class Cluster:
             raise AssertionError(f"init: exit {made.returncode}\n{made.stdout}\n{made.stderr}")
 
     def owners(self, name):
+        """Reads each node's key. A call returns once a majority has answered, so the others may lag. After a grant or a
+        release, use holder(), held_everywhere() or ProgramTest.assert_free()."""
         return [node.command("GET", "lock:" + name) for node in self.nodes]
+
+    def holder(self, name: str) -> str | None:
+        """Returns the token that a majority of the nodes stores now."""
+        owners = self.owners(name)
+        return next((owner for owner in owners if 2 * owners.count(owner) > len(owners)), None)
+
+    def held_everywhere(self, name: str) -> str:
+        """Waits until all nodes store the same token; returns it."""
+        def token() -> str | None:
+            first, *others = self.owners(name)
+            return first if all(other == first for other in others) else None
+        return eventually(token, f"{name} is held on every node")
 
     def close(self):
         for node in self.nodes:
@@ -238,6 +252,9 @@ class ProgramTest(unittest.TestCase):
 
     count = 5
     options = ()
+    # With the default node timeout of 50 ms, a short stall turns a grant or a refusal into "no quorum". Classes that test
+    # the defaults, or nodes that hang, switch this off.
+    patient = True
 
     @classmethod
     def setUpClass(cls):
@@ -257,7 +274,8 @@ class ProgramTest(unittest.TestCase):
         return os.path.join(self.folder, name)
 
     def env(self, **changes):
-        return environment(**{"REDLOCK_NODES": self.cluster.urls(), **changes})
+        patience = {"REDLOCK_NODE_TIMEOUT": "5s"} if self.patient else {}
+        return environment(**{"REDLOCK_NODES": self.cluster.urls(), **patience, **changes})
 
     def redlock(self, *words, **options):
         """Runs the program to its end."""
@@ -321,6 +339,10 @@ class ProgramTest(unittest.TestCase):
             node.command("EVAL", script, 0, count, "SET", "x", "EX", 3600)
             self.addCleanup(node.command, "EVAL", script, 0, count, "DEL")
 
+    def assert_held(self, name: str, token: str) -> None:
+        """Checks that a majority of the nodes stores the token now."""
+        self.assertEqual(self.cluster.holder(name), token, self.cluster.owners(name))
+
     def assert_free(self, name):
         """Waits until no node has a key of the lock: the library may remove keys after it returned a result."""
         eventually(lambda: self.cluster.owners(name) == [None] * self.count, f"{name} is free on every node")
@@ -335,6 +357,26 @@ class ProgramTest(unittest.TestCase):
             except FileNotFoundError:
                 return None
         return eventually(whole, f"{path} was written")
+
+
+class TimedProgramTest(TimedTest, ProgramTest):
+    """For tests with a real deadline; see shared/timed.py. Each run of a test has its own masters."""
+
+    patient = False
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        pass
+
+    @classmethod
+    def tearDownClass(cls) -> None:
+        pass
+
+    def setUp(self) -> None:
+        self.cluster = Cluster(self.count, *self.options)
+        self.addCleanup(self.cluster.close)
+        self.cluster.init()
+        super().setUp()
 
 
 def main():

@@ -110,7 +110,7 @@ class Break(ProgramTest):
     def test_without_a_terminal_it_needs_yes(self):
         token = self.take(self.name)
         self.expect(self.redlock("break", self.name), 64, "there is no terminal to ask on; write --yes")
-        self.assertIn(token, self.cluster.owners(self.name))
+        self.assert_held(self.name, token)
         self.expect_json_error(self.redlock("--json", "break", self.name), 64, "invalid")
 
     def test_the_answer_no_leaves_the_lock(self):
@@ -129,7 +129,7 @@ class Break(ProgramTest):
         talk.type("\x03")
         self.assertEqual(talk.end(), 130)
         self.assertIn("nothing is broken", talk.seen)
-        self.assertGreaterEqual(self.cluster.owners(self.name).count(token), 3)
+        self.assert_held(self.name, token)
 
     def test_the_answer_yes_breaks_the_lock(self):
         self.take(self.name, "4s")
@@ -158,11 +158,12 @@ class Break(ProgramTest):
         talk.type("y\n")
         self.assertEqual(talk.end(), 75)
         self.assertIn("changed hands", talk.seen)
-        self.assertGreaterEqual(self.cluster.owners(self.name).count(second), 3)
+        self.assert_held(self.name, second)
 
     def test_after_an_interrupt_the_keys_expire(self):
-        token = self.take(self.name)
+        self.take(self.name)
         for number in (signal.SIGINT, signal.SIGTERM):
+            token = self.cluster.held_everywhere(self.name)
             breaker = self.start("break", "--yes", self.name)
             eventually(lambda: token not in self.cluster.owners(self.name), "taken over")
             breaker.send_signal(number)
@@ -170,7 +171,6 @@ class Break(ProgramTest):
             self.assertEqual((breaker.returncode, out), (128 + number, ""), err)
             self.assertIn("is taken from its holder", err)
             self.assertIn("expire by themselves", err)
-            token = self.cluster.owners(self.name)[0]
         for node in self.cluster.nodes:
             self.assertTrue(0 < node.command("PTTL", "lock:" + self.name) < 60000)
         self.expect(self.redlock("break", "--yes", "--now", self.name), 0)
@@ -186,15 +186,16 @@ class Break(ProgramTest):
         self.assertEqual(self.cluster.nodes[1].command("LLEN", "lock:" + self.name), 1)
 
     def test_minority_and_majority_down(self):
-        token = self.take(self.name)
+        self.take(self.name)
         urls = [node.url() for node in self.cluster.nodes]
         dead = [f"redis://127.0.0.1:{free_port()}" for _ in range(3)]
         env = self.env(REDLOCK_NODES=",".join(urls[:2] + dead))
-        eventually(lambda: self.cluster.owners(self.name)[0] == token, "everywhere")
+        self.cluster.held_everywhere(self.name)
         self.expect(self.redlock("break", "--yes", self.name, env=env), 69, "no majority of the nodes")
         error = self.expect_json_error(self.redlock("--json", "break", "--yes", self.name, env=env), 69, "no_quorum")
         self.assertEqual(len(error["nodes"]), 5)
         self.take(self.name + "2")
+        self.cluster.held_everywhere(self.name + "2")
         env = self.env(REDLOCK_NODES=",".join(urls[:3] + dead[:2]))
         result = self.expect(self.redlock("break", "--yes", "--now", self.name + "2", env=env), 0)
         self.assertIn("broken on 3 of 5 nodes", result.stdout)

@@ -17,8 +17,7 @@ class Commands(ProgramTest):
         result = self.expect(self.redlock("acquire", self.name), 0)
         self.assertRegex(result.stdout, r"^[0-9a-f]{32}\n$")
         self.assertEqual(result.stderr, "")
-        owners = self.cluster.owners(self.name)
-        self.assertGreaterEqual(owners.count(result.stdout.strip()), 3)
+        self.assert_held(self.name, result.stdout.strip())
 
     def test_a_fencing_token_stands_behind_the_token(self):
         tokens = []
@@ -55,7 +54,7 @@ class Commands(ProgramTest):
         token = self.take(self.name)
         self.expect(self.redlock("extend", self.name, STRANGER), 76, self.name)
         self.expect(self.redlock("release", self.name, STRANGER), 1)
-        self.assertGreaterEqual(self.cluster.owners(self.name).count(token), 3)
+        self.assert_held(self.name, token)
 
     def test_extend_never_shortens(self):
         token = self.take(self.name, "30s")
@@ -123,7 +122,7 @@ class Commands(ProgramTest):
         with open(reading, "rb") as pipe:
             process = self.start(*PATIENT, "acquire", "--ttl", "4s", self.name, stdout=writing)
             os.close(writing)
-            eventually(lambda: all(self.cluster.owners(self.name)), "the lock is taken")
+            self.cluster.held_everywhere(self.name)
             self.expect(self.redlock(*PATIENT, "run", "--wait", "60s", self.name, "--", "true"), 0)
             pipe.read()
         self.assertIn("was lost while its token was printed", process.communicate(timeout=LIMIT)[1])
@@ -333,6 +332,7 @@ class NoQuorum(ProgramTest):
         for node in self.cluster.nodes[:3]:
             node.pause()
             self.addCleanup(node.resume)
+        self.patient = False
         self.expect(self.redlock("acquire", "--try", self.name), 69, self.name)
         self.expect(self.redlock("run", "--try", self.name, "--", "true"), 69, self.name)
         self.expect(self.redlock("inspect", self.name), 69)

@@ -12,6 +12,7 @@ PASSWORD = "pa55word"
 
 
 class Config(ProgramTest):
+    patient = False  # the variable would override the files
     count = 3
 
     def write(self, text, name="redlock.conf", mode=0o600):

@@ -2,7 +2,7 @@
 
 import resource
 
-from support import PATIENT, PROGRAM, ProgramTest, free_port, in_some_round, main
+from support import PATIENT, PROGRAM, ProgramTest, free_port, main
 
 STRANGER = "0" * 31 + "1"
 
@@ -62,13 +62,9 @@ class Errors(ProgramTest):
                     self.assertIn("; allow more open files (ulimit -n)", result.stderr)
 
     def test_a_lease_that_ended(self):
-        def ends_as_planned():
-            run = self.start("run", "--max-hold", "500ms", self.name, "--", "sleep", "1000")
-            _, err = run.communicate(timeout=60)
-            self.assertEqual(run.returncode, 76)
-            self.assertRegex(err, r"^redlock: .*: --max-hold 500ms is over; .*; give it more time with --max-hold\n$")
-        in_some_round(ends_as_planned)
-        run = self.start("run", "--ttl", "2s", self.name, "--", "sh", "-c", "echo on; exec sleep 1000")
+        result = self.expect(self.redlock("run", "--max-hold", "500ms", self.name, "--", "sleep", "1000"), 76)
+        self.assertRegex(result.stderr, r"^redlock: .*: --max-hold 500ms is over; .*; give it more time with --max-hold\n$")
+        run = self.start("run", "--ttl", "6s", self.name, "--", "sh", "-c", "echo on; exec sleep 1000")
         self.assertEqual(run.stdout.readline(), "on\n")
         self.expect(self.redlock("break", "--yes", "--now", self.name), 0)
         for node in self.cluster.nodes:

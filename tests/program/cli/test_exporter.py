@@ -67,8 +67,8 @@ class Exporter(ProgramTest):
         self.assertEqual((metrics.value(PREFIX + "nodes_voting"), metrics.value(PREFIX + "quorum")), (3, 2))
 
     def test_age_and_waiting_clients(self) -> None:
-        holder = self.start("run", "--ttl", "1s", "import:17", "--", "sleep", "600")
-        eventually(lambda: any(self.cluster.owners("import:17")), "the lock is held")
+        holder = self.start("run", "--ttl", "6s", "import:17", "--", "sleep", "600")
+        eventually(lambda: self.cluster.holder("import:17"), "the lock is held")
         waiter = self.start("run", "import:17", "--", "true")
         _, url = self.serve()
         self.eventually(url, lambda m: m.value(PREFIX + "clients_waiting", kind="import") == 1

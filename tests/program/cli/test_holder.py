@@ -20,7 +20,7 @@ class Holder(ProgramTest):
 
     def hold(self, *options: str) -> subprocess.Popen[str]:
         """Starts a `run` whose lock was extended once. That stores who holds it."""
-        holder = self.start(*PATIENT, "run", "--ttl", "900ms", *options, self.name, "--", "sh", "-c", "echo in; read line",
+        holder = self.start(*PATIENT, "run", "--ttl", "6s", *options, self.name, "--", "sh", "-c", "echo in; read line",
                             stdin=subprocess.PIPE)
         assert holder.stdout is not None
         self.assertEqual(holder.stdout.readline(), "in\n")
@@ -38,11 +38,11 @@ class Holder(ProgramTest):
         self.assertIn("import für Kunde 4711\n", table)
 
     def test_arguments_stay_secret(self) -> None:
-        self.start(*PATIENT, "run", "--ttl", "900ms", self.name, "--", "sh", "-c", "sleep 30 # s3cret")
+        self.start(*PATIENT, "run", "--ttl", "6s", self.name, "--", "sh", "-c", "sleep 30 # s3cret")
         eventually(lambda: self.inspect()["holder"] is not None, "a note about the holder")
-        for node in self.cluster.nodes:
-            for key in node.command("KEYS", "redlock:holder:*") or []:
-                self.assertNotIn("s3cret", str(node.command("GET", key)))
+        notes = [node.command("GET", key) for node in self.cluster.nodes for key in node.command("KEYS", "redlock:holder:*")]
+        self.assertTrue(any(notes))
+        self.assertNotIn("s3cret", str(notes))
 
     def test_the_clients_that_wait_are_counted(self) -> None:
         holder = self.hold()
@@ -52,7 +52,7 @@ class Holder(ProgramTest):
         holder.communicate("\n")
         for waiter in waiters:
             self.assertEqual(waiter.wait(60), 0)
-        self.assertEqual(self.inspect()["waiting"], 0)
+        eventually(lambda: self.inspect()["waiting"] == 0, "the slowest node has an empty queue, too", limit=5)
 
     def test_acquire_names_the_program_that_called_it(self) -> None:
         self.expect(self.redlock("acquire", "--note", "by hand", "--ttl", "30s", self.name), 0)

@@ -1,13 +1,16 @@
 """When the lease is lost, the command's whole process group ends before another client can have the lock."""
 
-import json
 import os
+import select
 import signal
 import struct
+import subprocess
 import sys
 import time
 
-from support import LIMIT, ProgramTest, eventually, in_some_round, main
+from support import LIMIT, PATIENT, ProgramTest, TimedProgramTest, eventually, main
+
+from shared.timed import on_time, with_margin
 
 # A program that appends the time to a file every 2 ms. Its second argument chooses what SIGTERM does.
 HEART = """
@@ -23,18 +26,23 @@ while True:
 """
 
 
-def now():
-    return time.clock_gettime_ns(time.CLOCK_MONOTONIC)
+# Commands that use no processor while they wait, by what SIGTERM does to them. It interrupts one `read`.
+IDLE = {
+    "obey": "trap 'echo TERM; exit 0' TERM; echo on; read line",
+    "note": "trap 'echo TERM' TERM; echo on; read line; read line",
+    "ignore": "trap '' TERM; echo on; read line",
+}
+# With a ttl of 1 s, the extension is due after 333 ms and SIGTERM after 838 ms. Some of that time is for the round trip.
+EXTENSION_MARGIN = 0.45
 
 
-class Lost(ProgramTest):
+class LostTest(ProgramTest):
     def setUp(self):
         super().setUp()
         self.heart = self.path("heart.py")
         with open(self.heart, "w", encoding="utf-8") as file:
             file.write(HEART)
         self.addCleanup(self.pause, False)
-        self.rounds = 0
 
     def pause(self, pause_them=True):
         for node in self.cluster.nodes[:3]:
@@ -44,16 +52,8 @@ class Lost(ProgramTest):
         """Starts a command that runs under the lock and writes the time to the file `beats`."""
         process = self.start("run", *options, self.name, "--", *before, sys.executable, self.heart, beats, on_term)
         eventually(lambda: process.poll() is not None or os.path.exists(beats) and os.path.getsize(beats), "it beats")
-        self.assertIsNone(process.poll(), "the lease was over before")
+        on_time(process.poll() is None, "the lease was over before the command ran")
         return process
-
-    def rounds_of(self, body):
-        """Calls `body` with a new file and running nodes. Repeats this a few times, until it succeeds once."""
-        def a_round():
-            self.pause(False)
-            self.rounds += 1
-            body(self.path(f"beats{self.rounds}"))
-        in_some_round(a_round)
 
     @staticmethod
     def beats(path):
@@ -61,33 +61,21 @@ class Lost(ProgramTest):
             lines = file.read().splitlines()
         return [int(line) for line in lines if line.isdigit()], lines.count("TERM")
 
-    def finished(self, process, code, part):
+    def finished(self, process, code, part, margin=None):
+        """Checks how the program ended. `part` of its last line says why, which depends on deadlines."""
         out, err = process.communicate(timeout=LIMIT)
         self.assertEqual((process.returncode, out), (code, ""), err)
         *before, last = err.splitlines()
-        self.assertIn(part, last)
+        on_time(part in last, f"{part!r} is not in {last!r}", margin)
         # Before the lease is lost, the program may warn once that nodes do not answer.
         self.assertLessEqual(len(before), 1, err)
         if before:
             self.assertRegex(before[0], " cannot be extended, and ends in .*no answer in time")
         return err
 
-    def test_no_process_runs_after_the_end_of_validity(self):
-        """Stops a majority of the nodes while a command holds the lock with a ttl of 1 s. The nodes confirm no extension
-        after the stop, so the validity ends less than one ttl later. The program kills the command 50 ms before that end. A
-        busy machine can be late by more than that, so the test has several rounds. A program that always kills too late
-        fails all of them."""
-        def ends_in_time(on_term, beats):
-            process = self.beating(beats, on_term, "--ttl", "1s")
-            self.pause()
-            stopped = now()
-            self.finished(process, 76, "the lease was lost")
-            times, terms = self.beats(beats)
-            self.assertEqual(terms, 0 if on_term == "ignore" else 1)
-            self.assertLessEqual((times[-1] - stopped) / 1e9, 1)
-        for on_term in ("obey", "ignore", "note"):
-            with self.subTest(on_term=on_term):
-                self.rounds_of(lambda beats, on_term=on_term: ends_in_time(on_term, beats))
+
+class Lost(LostTest):
+    patient = False
 
     def test_grandchildren_are_gone_too(self):
         inner, outer = self.path("inner"), self.path("outer")
@@ -100,38 +88,6 @@ class Lost(ProgramTest):
         count = len(self.beats(inner)[0])
         time.sleep(0.2)
         self.assertEqual(len(self.beats(inner)[0]), count)
-
-    def test_the_grace_is_the_commands(self):
-        def has_it(beats):
-            process = self.beating(beats, "note", "--ttl", "2s", "--grace", "800ms")
-            self.pause()
-            self.finished(process, 76, "was killed")
-            with open(beats, encoding="utf-8") as file:
-                before, _, after = file.read().partition("TERM\n")
-            after = [int(line) for line in after.splitlines()]
-            # After SIGTERM, the command may run on for the grace of 800 ms. The test accepts 400 ms, because the
-            # machine may stall.
-            self.assertGreater(len(after), 1, before)
-            self.assertGreater(after[-1] - after[0], 0.4e9)
-        self.rounds_of(has_it)
-
-    def test_a_command_that_ends_in_its_grace_is_not_killed(self):
-        def is_ended(beats):
-            process = self.beating(beats, "obey", "--ttl", "2s", "--grace", "900ms")
-            self.pause()
-            self.finished(process, 76, "the command was ended")
-            self.assertEqual(self.beats(beats)[1], 1)
-        self.rounds_of(is_ended)
-
-    def test_a_stopped_command_is_continued_to_hear_it(self):
-        def is_ended(beats):
-            process = self.beating(beats, "obey", "--ttl", "2s", "--grace", "900ms",
-                                   before=("sh", "-c", f'echo $$ > {beats}.pid; exec "$@"', "sh"))
-            os.kill(int(self.content(beats + ".pid")), signal.SIGSTOP)
-            self.pause()
-            self.finished(process, 76, "the command was ended")
-            self.assertEqual(self.beats(beats)[1], 1)
-        self.rounds_of(is_ended)
 
     def test_taken_by_another(self):
         beats = self.path("beats")
@@ -158,46 +114,6 @@ class Lost(ProgramTest):
         self.assertRegex(err, r"this machine was suspended for 1[12]m \d+s, and the lock ran out meanwhile; the command was")
         self.assertNotIn("slow nodes", err)
 
-    def test_max_hold(self):
-        def is_over(on_term, beats):
-            process = self.beating(beats, on_term, "--ttl", "1s", "--max-hold", "3s")
-            self.finished(process, 76, "--max-hold 3s is over")
-            times, _ = self.beats(beats)
-            self.assertLessEqual(times[-1] - times[0], 3e9)
-            self.assertGreater(times[-1] - times[0], 1e9)  # longer than the ttl, so it was extended
-        for on_term in ("obey", "ignore"):
-            with self.subTest(on_term=on_term):
-                self.rounds_of(lambda beats, on_term=on_term: is_over(on_term, beats))
-        self.assert_free(self.name)
-
-    def test_max_hold_shorter_than_ttl(self):
-        def is_over(beats):
-            process = self.beating(beats, "ignore", "--ttl", "20s", "--max-hold", "3s")
-            self.finished(process, 76, "--max-hold 3s is over")
-            times, _ = self.beats(beats)
-            self.assertLessEqual(times[-1] - times[0], 3e9)
-        self.rounds_of(is_over)
-
-    def test_extended_for_as_long_as_it_takes(self):
-        def is_held():
-            process = self.start("run", "--ttl", "1s", self.name, "--", "sleep", "3")
-            out, err = process.communicate(timeout=LIMIT)
-            self.assertEqual((process.returncode, out, err), (0, "", ""))
-        in_some_round(is_held)
-
-    def test_minority_stopped_is_no_loss(self):
-        def is_held():
-            self.pause(False)
-            # An earlier test, or a machine that stalls, may have made a node settle.
-            eventually(lambda: json.loads(self.redlock("--json", "status").stdout)["voting"] == 5, "five nodes that vote")
-            process = self.start("run", "--ttl", "1s", self.name, "--", "sh", "-c", "echo on; sleep 2.5")
-            self.assertEqual(process.stdout.readline(), "on\n")
-            for node in self.cluster.nodes[:2]:
-                node.pause()
-            error = process.communicate(timeout=LIMIT)[1]
-            self.assertEqual(process.returncode, 0, error)
-        in_some_round(is_held)
-
     def test_stopped_itself_until_the_lease_was_over(self):
         """While the program is stopped, the command goes on. After SIGCONT the program must see at once that the lease ended, and end the command."""
         beats = self.path("beats")
@@ -209,6 +125,156 @@ class Lost(ProgramTest):
         count = len(self.beats(beats)[0])
         time.sleep(0.2)
         self.assertEqual(len(self.beats(beats)[0]), count)
+
+
+class LostTimed(TimedProgramTest, LostTest):
+    def start_idle(self, name: str, on_term: str) -> tuple[subprocess.Popen[str], int]:
+        """Starts a command with a ttl of 2 s. Also returns a pipe that hangs up when its last process has ended."""
+        os.mkfifo(self.path(name))
+        alive = os.open(self.path(name), os.O_RDONLY | os.O_NONBLOCK)
+        self.addCleanup(os.close, alive)
+        process = self.start("run", "--ttl", "2s", name, "--", "sh", "-c", f'exec 3>"$0"; {IDLE[on_term]}', self.path(name),
+                             stdin=subprocess.PIPE)
+        self.addCleanup(process.stdin.close)
+        on_time(process.stdout.readline() == "on\n", "the lease was over before the command ran", margin=1)
+        return process, alive
+
+    def stop_majority(self, names: list[str]) -> dict[str, float]:
+        """Stops three nodes. Returns for each lock the time at which its validity ends at the latest.
+
+        Each majority includes a stopped node. So a lease is valid until the last of their keys expires, less the drift."""
+        drift, rounding = 2 / 100 + 0.002, 0.001
+        majority = self.cluster.nodes[:3]
+        for node in majority:
+            self.assertEqual(node.command("CLIENT", "PAUSE", LIMIT * 1000, "WRITE"), "+OK")  # no extension after the reading
+
+        def expiry(node, name: str) -> float:
+            return node.command("PTTL", "lock:" + name) / 1000 + time.monotonic() + rounding
+        ends = {name: max(expiry(node, name) for node in majority) - drift for name in names}
+        self.pause()
+        return ends
+
+    @staticmethod
+    def hang_ups(pipes: list[int]) -> dict[int, float]:
+        """Waits until each pipe has hung up; returns when."""
+        times: dict[int, float] = {}
+        while waiting := [pipe for pipe in pipes if pipe not in times]:
+            ended = select.select(waiting, [], [], LIMIT)[0]
+            if not ended:
+                raise AssertionError(f"{len(waiting)} commands do not end")
+            times.update(dict.fromkeys(ended, time.monotonic()))
+        return times
+
+    @with_margin(0.09)  # SIGKILL is due 100 ms before the end; ending all commands takes some of that time
+    def test_no_process_runs_after_the_end_of_validity(self) -> None:
+        """Sixteen of the commands need SIGKILL. A program that sends it too late in one run of two passes once in 65536 times."""
+        kinds = {f"{on_term}{i}": on_term for i, on_term in enumerate(["note", "ignore"] * 8 + ["obey"] * 4)}
+        runs = {name: self.start_idle(name, on_term) for name, on_term in kinds.items()}
+        valid_until = self.stop_majority(list(runs))
+        ended = self.hang_ups([alive for _, alive in runs.values()])
+        late = {name: round((ended[alive] - valid_until[name]) * 1000, 1) for name, (_, alive) in runs.items()}
+        on_time(max(late.values()) <= 0, f"commands ended after the end of validity; in ms: {late}")
+        for name, (process, _) in runs.items():
+            heard = process.stdout.read()
+            self.assertIn(heard, ("",) if kinds[name] == "ignore" else ("", "TERM\n"))
+            on_time(heard or kinds[name] == "ignore", f"{name} was killed before it handled SIGTERM", margin=0.19)
+            self.finished(process, 76, "the lease was lost")
+
+    @with_margin(0.39)
+    def test_the_grace_is_the_commands(self):
+        """After SIGTERM, the command may run on for the grace of 800 ms. The test requires half of that."""
+        beats = self.path("beats")
+        process = self.beating(beats, "note", "--ttl", "2s", "--grace", "800ms")
+        self.pause()
+        self.finished(process, 76, "was killed")
+        with open(beats, encoding="utf-8") as file:
+            after = [int(line) for line in file.read().partition("TERM\n")[2].splitlines()]
+        on_time(after and after[-1] - after[0] > 0.4e9, f"the command ran for {len(after)} beats after SIGTERM")
+
+    @with_margin(0.3)  # SIGTERM is due 311 ms after the first extension, and must not come before the command runs
+    def test_a_command_that_ends_in_its_grace_is_not_killed(self):
+        beats = self.path("beats")
+        process = self.beating(beats, "obey", "--ttl", "2s", "--grace", "900ms")
+        self.pause()
+        self.finished(process, 76, "the command was ended", margin=0.85)
+        self.assertEqual(self.beats(beats)[1], 1)
+
+    @with_margin(0.3)  # as above
+    def test_a_stopped_command_is_continued_to_hear_it(self):
+        beats = self.path("beats")
+        process = self.beating(beats, "obey", "--ttl", "2s", "--grace", "900ms",
+                               before=("sh", "-c", f'echo $$ > {beats}.pid; exec "$@"', "sh"))
+        self.stop(int(self.content(beats + ".pid")))
+        self.pause()
+        self.finished(process, 76, "the command was ended", margin=0.85)
+        self.assertEqual(self.beats(beats)[1], 1)
+
+    @staticmethod
+    def stop(pid: int) -> None:
+        try:
+            os.kill(pid, signal.SIGSTOP)
+        except ProcessLookupError:
+            on_time(False, "the lease was over before the command could be stopped")
+
+    def held_for(self, on_term: str, ttl: str) -> float:
+        """Runs a command with --max-hold 2s; returns for how many seconds it ran."""
+        beats = self.path("beats")
+        process = self.beating(beats, on_term, "--ttl", ttl, "--max-hold", "2s")
+        self.finished(process, 76, "--max-hold 2s is over", margin=EXTENSION_MARGIN)
+        self.assert_free(self.name)
+        times, _ = self.beats(beats)
+        seconds = (times[-1] - times[0]) / 1e9
+        on_time(seconds <= 2, f"the command ran for {seconds} s")
+        return seconds
+
+    @with_margin(0.15)  # SIGTERM is due so long before the end
+    def test_max_hold_ends_a_command(self):
+        on_time(self.held_for("obey", "1s") > 1, "the command ran for less than the ttl", margin=0.75)
+
+    @with_margin(0.05)  # SIGKILL is due so long before the end
+    def test_max_hold_kills_a_command(self):
+        on_time(self.held_for("ignore", "1s") > 1, "the command ran for less than the ttl", margin=0.85)
+
+    @with_margin(0.1)  # SIGKILL is due so long before the end
+    def test_max_hold_shorter_than_ttl(self):
+        self.held_for("ignore", "20s")
+
+    @staticmethod
+    def kept_its_lease(process: subprocess.Popen[str], answer: str | None = None) -> tuple[int, str, str]:
+        """Waits for the end of a program with a ttl of 1 s; returns its exit code and its output."""
+        out, err = process.communicate(answer, timeout=LIMIT)
+        on_time(process.returncode != 76, err, margin=EXTENSION_MARGIN)
+        return process.returncode, out, err
+
+    @with_margin(0.25)  # the node timeout, after which the program may warn
+    def test_extended_for_as_long_as_it_takes(self):
+        code, out, err = self.kept_its_lease(self.start(*PATIENT, "run", "--ttl", "1s", self.name, "--", "sleep", "3"))
+        on_time("no answer in time" not in err, err)
+        self.assertEqual((code, out, err), (0, "", ""))
+
+    @with_margin(EXTENSION_MARGIN)
+    def test_minority_stopped_is_no_loss(self):
+        process = self.start("run", "--ttl", "1s", self.name, "--", "sh", "-c", "echo on; sleep 2.5")
+        on_time(process.stdout.readline() == "on\n", "the lease was over before the command ran")
+        eventually(lambda: process.poll() is not None or all(self.cluster.owners(self.name)), "all nodes have voted")
+        for node in self.cluster.nodes[:2]:
+            node.pause()
+        code, _, err = self.kept_its_lease(process)
+        self.assertEqual(code, 0, err)
+
+    @with_margin(EXTENSION_MARGIN)
+    def test_a_command_that_is_stopped_alone_keeps_its_lease(self):
+        process = self.start("run", "--ttl", "1s", self.name, "--", "sh", "-c", "echo $$ $REDLOCK_TOKEN; read x; exit 4",
+                             stdin=subprocess.PIPE)
+        line = process.stdout.readline()
+        on_time(line, "the lease was over before the command ran")
+        pid, token = line.split()
+        self.stop(int(pid))
+        time.sleep(2.2)  # longer than the ttl
+        on_time(self.cluster.holder(self.name) == token and process.poll() is None, "the lease was not kept")
+        os.kill(int(pid), signal.SIGCONT)
+        code, _, err = self.kept_its_lease(process, "go\n")
+        self.assertEqual(code, 4, err)
 
 
 if __name__ == "__main__":

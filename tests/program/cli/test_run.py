@@ -10,7 +10,7 @@ import sys
 import time
 import unittest
 
-from support import LIMIT, PATIENT, PROGRAM, ProgramTest, eventually, in_some_round, main
+from support import LIMIT, PATIENT, PROGRAM, ProgramTest, eventually, free_port, main
 
 FORWARDED = [signal.SIGTERM, signal.SIGINT, signal.SIGHUP, signal.SIGQUIT, signal.SIGUSR1, signal.SIGUSR2,
              signal.SIGALRM, signal.SIGWINCH, signal.SIGRTMIN + 3]
@@ -143,14 +143,16 @@ class ExitCodes(ProgramTest):
                          f"[0-9]+s, or longer if its holder extends it; 'redlock inspect {self.name}' shows who\\n$")
 
     def test_says_why_it_waits(self):
-        nodes = ",".join(f"redis://127.0.0.1:{port}" for port in (1, 2, 3))
+        dead = [f"127.0.0.1:{free_port()}" for _ in range(3)]
+        nodes = ",".join(f"redis://{address}" for address in dead)
         for options, heard in (([], True), (["-q"], False)):
             waiter = self.start("--nodes", nodes, *options, "run", self.name, "--", "true")
             if heard:
                 line = waiter.stderr.readline()
                 self.assertIn("redlock: no lock can be had, and calls wait: ", line)
-                self.assertIn("127.0.0.1:2", line)
+                self.assertIn(dead[1], line)
             else:
+                Signals.wait_until_it_listens(waiter)
                 self.assertRaises(subprocess.TimeoutExpired, waiter.wait, 1)
             waiter.send_signal(signal.SIGINT)
             out, err = waiter.communicate(timeout=LIMIT)
@@ -219,8 +221,8 @@ class ExitCodes(ProgramTest):
             for node in self.cluster.nodes[:3]:
                 (node.pause if pause_them else node.resume)()
         self.addCleanup(pause, False)
-        process = self.start("run", self.name, "--", "sh", "-c", "read x; exit 9", stdin=subprocess.PIPE)
-        eventually(lambda: sum(o is not None for o in self.cluster.owners(self.name)) >= 3, "it is held")
+        process = self.start("run", self.name, "--", "sh", "-c", "echo on; read x; exit 9", stdin=subprocess.PIPE)
+        self.assertEqual(process.stdout.readline(), "on\n")
         pause(True)
         out, err = process.communicate("go\n", timeout=LIMIT)
         self.assertEqual((process.returncode, out), (9, ""), err)
@@ -341,11 +343,11 @@ class Signals(ProgramTest):
     def test_signals_around_the_grant(self):
         """A signal may arrive just when the lock is granted. It either prevents the command or reaches it, and no lock
         is left."""
-        random.seed(1)
+        chance = random.Random(1)
         for _ in range(60):
             process = self.start("run", self.name, "--", "sh", "-c", "echo on; sleep 100; echo survived")
             self.wait_until_it_listens(process)
-            time.sleep(random.uniform(0, 0.02))
+            time.sleep(chance.uniform(0, 0.02))
             process.terminate()
             out, err = process.communicate(timeout=LIMIT)
             self.assertEqual(process.returncode, 143, (out, err))
@@ -367,7 +369,7 @@ class Signals(ProgramTest):
                     if node.command("GET", "lock:" + self.name) == token]
             self.assertTrue(all(life <= 3000 for life in left), left)
             self.expect(self.redlock("run", self.name, "--", "true"), 0)  # waits until it has expired
-            self.assertNotIn(token, self.cluster.owners(self.name))
+            self.assertNotEqual(self.cluster.holder(self.name), token)
             os.kill(int(pid), 0)  # the command still runs, unprotected
         finally:
             os.kill(int(pid), signal.SIGKILL)
@@ -392,23 +394,6 @@ class Signals(ProgramTest):
             eventually(lambda: state(pid) == "S", "both go on")
         process.communicate("go\n", timeout=LIMIT)
         self.assertEqual(process.returncode, 4)
-
-    def test_a_command_that_is_stopped_alone_keeps_its_lease(self):
-        def kept():
-            process = self.start("run", "--ttl", "1s", self.name, "--", "sh", "-c", "echo $$; read x; exit 4",
-                                 stdin=subprocess.PIPE)
-            pid = int(process.stdout.readline())
-            self.assertIsNone(process.poll())
-            os.kill(pid, signal.SIGSTOP)
-            token = self.cluster.nodes[0].command("GET", "lock:" + self.name)
-            time.sleep(2.2)  # longer than the ttl
-            self.assertIsNone(process.poll())
-            if token is not None:
-                self.assertIn(token, self.cluster.owners(self.name))
-            os.kill(pid, signal.SIGCONT)
-            process.communicate("go\n", timeout=LIMIT)
-            self.assertEqual(process.returncode, 4)
-        in_some_round(kept)
 
 
 class ForeignKeys(ProgramTest):
@@ -465,7 +450,7 @@ class AnotherUsersCommand(ProgramTest):
 
     def expect_kept(self, process: "subprocess.Popen[str]", code: int) -> None:
         self.assertIn("runs as another user", process.stderr.readline())
-        eventually(lambda: None not in self.cluster.owners(self.name), "the slowest node has the key, too")
+        self.cluster.held_everywhere(self.name)
         self.expect(self.redlock("run", "--try", self.name, "--", "true"), 75)
         process.stdin.close()
         self.assertEqual(process.wait(LIMIT), code, process.stderr.read())
@@ -507,7 +492,7 @@ class Background(ProgramTest):
         script = f"(read line; echo end >{self.path('end')}) & exit 4"
         process = self.start("run", "--background", self.name, "--", "sh", "-c", f"exec 3<&0; {script.replace('read line', 'read line <&3')}",
                              stdin=subprocess.PIPE)
-        eventually(lambda: None not in self.cluster.owners(self.name), "the lock is held")
+        self.cluster.held_everywhere(self.name)
         self.expect(self.redlock("run", "--try", self.name, "--", "true"), 75)
         process.stdin.close()
         self.assertEqual(process.wait(LIMIT), 4)

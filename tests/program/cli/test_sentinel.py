@@ -4,7 +4,7 @@ import json
 import os
 import subprocess
 
-from support import LIMIT, PATIENT, Cluster, Node, ProgramTest, eventually, free_port, main
+from support import LIMIT, PATIENT, Cluster, Node, ProgramTest, free_port, main
 
 
 class Sentinel(Node):
@@ -55,7 +55,7 @@ class BehindSentinel(ProgramTest):
         result = self.expect(self.redlock("run", self.name, "--", "echo", "in", env=env), 0)
         self.assertEqual((result.stdout, result.stderr), ("in\n", ""))
         token = self.expect(self.redlock("acquire", self.name, env=env), 0).stdout.strip()
-        eventually(lambda: self.cluster.owners(self.name) == [token] * 3, "all three masters have it")
+        self.assertEqual(self.cluster.held_everywhere(self.name), token)
         shown = self.expect(self.redlock("inspect", self.name, env=env), 0).stdout
         self.assertIn("m0" + label, shown)
         self.expect(self.redlock("release", self.name, token, env=env), 0)

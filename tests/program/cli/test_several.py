@@ -16,9 +16,9 @@ class Several(ProgramTest):
         process = self.start("run", "--fence", *self.names, self.names[0], "--", "sh", "-c", script, stdin=subprocess.PIPE)
         name, token, fence = process.stdout.readline().split()
         others = process.stdout.readline().split()
-        self.assertEqual((name, token), (self.names[0], self.cluster.owners(name)[0]))
+        self.assertEqual((name, token), (self.names[0], self.cluster.holder(name)))
         self.assertGreater(int(fence), 0)
-        self.assertEqual(others, [f"{self.cluster.owners(each)[0]}:{each.replace(':', '%3a')}" for each in self.names[1:]])
+        self.assertEqual(others, [f"{self.cluster.holder(each)}:{each.replace(':', '%3a')}" for each in self.names[1:]])
         for each in self.names:
             self.expect(self.redlock("run", "--try", each, "--", "true"), 75)
         process.stdin.close()

@@ -25,15 +25,19 @@ class Shared(ProgramTest):
         self.assertEqual(self.attempt("--shared"), 0)
         self.assertEqual(self.attempt(), 75)
         self.let_go(first)
-        eventually(lambda: self.attempt() == 0, "a writer after the readers")
+        self.assert_free(self.name)
+        self.assertEqual(self.attempt(), 0)
         self.hold()
         self.assertEqual(self.attempt("--shared"), 75)
 
     def test_as_many_as_there_are_permits(self) -> None:
-        holders = [self.hold("--permits", "2") for _ in range(2)]
+        token = self.expect(self.redlock("acquire", "--permits", "2", "--ttl", "30s", self.name), 0).stdout.strip()
+        self.hold("--permits", "2")
         self.assertEqual(self.attempt("--permits", "2"), 75)
-        self.let_go(holders[0])
-        eventually(lambda: self.attempt("--permits", "2") == 0, "a permit that was returned")
+        self.assertGreaterEqual(sum(token in str(owner) for owner in self.cluster.owners(self.name)), 3)
+        self.expect(self.redlock("release", self.name, token), 0)
+        eventually(lambda: not any(token in str(owner) for owner in self.cluster.owners(self.name)), "the permit is returned")
+        self.assertEqual(self.attempt("--permits", "2"), 0)
         self.assertEqual(self.attempt("--permits", "1"), 75)
 
     def test_inspect_lists_the_holders(self) -> None:
@@ -56,11 +60,12 @@ class Shared(ProgramTest):
         self.expect(self.redlock("release", *PATIENT, self.name, tokens[0]), 0)
         self.assertEqual(self.attempt(), 75)
         self.expect(self.redlock("release", *PATIENT, self.name, tokens[1]), 0)
+        self.assert_free(self.name)
         self.assertEqual(self.attempt(), 0)
 
     def test_break_ends_all_holders(self) -> None:
         for _ in range(2):
-            self.expect(self.redlock("acquire", "--shared", "--ttl", "1s", *PATIENT, self.name), 0)
+            self.expect(self.redlock("acquire", "--shared", "--ttl", "4s", *PATIENT, self.name), 0)
         self.expect(self.redlock("break", "--yes", self.name), 0)
         self.assertEqual(self.attempt(), 0)
 

@@ -17,7 +17,7 @@ WAITERS = 10
 
 class Story(ProgramTest):
     def hold(self, name: str) -> subprocess.Popen[str]:
-        holder = self.start("-vv", "--log-format", "json", *PATIENT, "run", "--ttl", "3s", "--note", f"work on {name}", name,
+        holder = self.start("-vv", "--log-format", "json", *PATIENT, "run", "--ttl", "6s", "--note", f"work on {name}", name,
                             "--", "sh", "-c", "echo on; read line", stdin=subprocess.PIPE)
         assert holder.stdout is not None
         self.assertEqual(holder.stdout.readline(), "on\n")
@@ -34,6 +34,8 @@ class Story(ProgramTest):
         waiters = [self.start(*PATIENT, "run", busy, "--", "true") for _ in range(WAITERS)]
         down = self.cluster.nodes[4]
         eventually(lambda: self.locks("inspect", busy)[busy]["waiting"] == WAITERS, "all clients wait")
+        for name in holders:
+            self.cluster.held_everywhere(name)
         down.kill()
         self.addCleanup(down.start)
         eventually(lambda: all(lock["holder"] for lock in self.locks("inspect", busy, idle).values()), "both are described")

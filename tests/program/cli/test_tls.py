@@ -98,16 +98,19 @@ class Tls(ProgramTest):
         try:
             process = self.start("--password-file", password, "run", "--ttl", "6s", self.name, "--", "cat",
                                  stdin=subprocess.PIPE)
-            eventually(lambda: any(self.cluster.owners(self.name)), "the lock is held")
+            self.cluster.held_everywhere(self.name)
             with open(password, "w", encoding="utf-8") as file:
                 file.write("second\n")
             for node in self.cluster.nodes:
                 node.command("CONFIG", "SET", "requirepass", "second")
                 node.options = (*node.options[:-1], "second")
                 node.command("CLIENT", "KILL", "TYPE", "normal")
-            before = self.cluster.nodes[0].command("PTTL", "lock:" + self.name)
-            eventually(lambda: self.cluster.nodes[0].command("PTTL", "lock:" + self.name) > before,
-                       "it is extended under the new password")
+            lives = [self.cluster.nodes[0].command("PTTL", "lock:" + self.name)]
+
+            def extended() -> bool:
+                lives.append(self.cluster.nodes[0].command("PTTL", "lock:" + self.name))
+                return lives[-1] > lives[-2]
+            eventually(extended, "it is extended under the new password")
             _, err = process.communicate("", timeout=LIMIT)
             self.assertEqual((process.returncode, err), (0, ""))
         finally:

@@ -8,44 +8,74 @@ Exit code 77 if valgrind is not installed.
 
 from __future__ import annotations
 
+import os
 import re
 import shutil
+import signal
+import statistics
 import subprocess
 import sys
 import tempfile
+import time
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "program" / "cli"))
-from support import Node  # noqa: E402
+from support import Node, end_with_us  # noqa: E402
 
 LIMIT = 1.03
-# The difference between a long and a short run leaves out the start. Replies may arrive in more or fewer iterations of the
-# event loop, which adds some instructions. So the smallest of several runs counts.
-FEW, MANY, RUNS = 50, 350, 3
-ROUNDS = 4
+TIMES = 100
 
 
-def instructions(program: str, kind: str, times: int, urls: list[str]) -> int:
-    with tempfile.NamedTemporaryFile() as profile:
-        done = subprocess.run(["valgrind", "--tool=callgrind", f"--callgrind-out-file={profile.name}", program, kind, str(times),
-                               *urls], check=True, capture_output=True, text=True)
-    seen = int(done.stdout)
-    if seen != (times if kind == "observed" else 0):
-        sys.exit(f"the observer of a run of kind {kind} saw {seen} of {times} locks")
-    found = re.search(r"Collected : (\d+)", done.stderr)
-    assert found is not None
-    return int(found[1])
+def state(pid: int) -> str:
+    return Path(f"/proc/{pid}/stat").read_text(encoding="utf-8").rpartition(")")[2].split()[0]
 
 
-def measure(program: str, urls: list[str]) -> float:
+def run_until_idle(pids: list[int]) -> None:
+    """Lets the processes run until each waits for input or has ended, and stops them again."""
+    for pid in pids:
+        os.kill(pid, signal.SIGCONT)
+    for pid in pids:
+        while state(pid) not in "SZ":
+            time.sleep(0.0005)
+        os.kill(pid, signal.SIGSTOP)
+        os.waitid(os.P_PID, pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+
+
+def run_in_turns(words: list[str], nodes: list[Node]) -> str:
+    """Client and nodes run in turns. So all five replies arrive in one iteration of the client's loop, on any machine."""
+    client = subprocess.Popen(words, stdout=subprocess.PIPE, text=True, preexec_fn=end_with_us)
+    while client.poll() is None:
+        run_until_idle([node.process.pid for node in nodes])
+        run_until_idle([client.pid])
+    if client.returncode != 0:
+        raise subprocess.CalledProcessError(client.returncode, words)
+    return client.communicate()[0]
+
+
+def instructions(program: str, kind: str, nodes: list[Node]) -> float:
+    """Counts each lock separately. The median leaves out the start, and the client's periodic checks of the nodes."""
+    with tempfile.TemporaryDirectory() as folder:
+        options = [
+            "--quiet",
+            "--tool=callgrind",
+            f"--callgrind-out-file={folder}/lock",
+            "--dump-before=redlock::AsyncClient::acquire(*",
+        ]
+        seen = int(run_in_turns(["valgrind", *options, program, kind, str(TIMES), *(node.url() for node in nodes)], nodes))
+        profiles = "".join(path.read_text(encoding="utf-8") for path in Path(folder).glob("lock.*"))
+    if seen != (TIMES if kind == "observed" else 0):
+        sys.exit(f"the observer of a run of kind {kind} saw {seen} of {TIMES} locks")
+    counts = [int(count) for count in re.findall(r"^summary: (\d+)", profiles, re.MULTILINE)]
+    if len(counts) != TIMES:
+        sys.exit(f"valgrind counted {len(counts)} of {TIMES} locks")
+    return statistics.median(counts)
+
+
+def measure(program: str, nodes: list[Node]) -> float:
     """Returns the cost of a lock with an observer, as a multiple of the cost without one."""
-    cost = {}
-    for kind in ("plain", "observed"):
-        few, many = (min(instructions(program, kind, times, urls) for _ in range(RUNS)) for times in (FEW, MANY))
-        cost[kind] = (many - few) / (MANY - FEW)
-    ratio = cost["observed"] / cost["plain"]
-    print(f"one lock: {cost['plain']:.0f} instructions, with an observer {cost['observed']:.0f}: {100 * (ratio - 1):+.1f} %")
-    return ratio
+    plain, observed = (instructions(program, kind, nodes) for kind in ("plain", "observed"))
+    print(f"one lock: {plain:.0f} instructions, with an observer {observed:.0f}: {100 * (observed / plain - 1):+.1f} %")
+    return observed / plain
 
 
 def main() -> int:
@@ -56,10 +86,7 @@ def main() -> int:
         nodes = [Node(folder) for _ in range(5)]
         urls = [node.url() for node in nodes]
         subprocess.run([sys.argv[2], "--nodes", ",".join(urls), "init"], check=True, stdout=subprocess.DEVNULL)
-        # The client also asks each node for its state once a second. So a slow machine can spoil a measurement, but not all.
-        ratio = measure(sys.argv[1], urls)
-        for _ in range(ROUNDS - 1):
-            ratio = ratio if ratio <= LIMIT else measure(sys.argv[1], urls)
+        ratio = measure(sys.argv[1], nodes)
         for node in nodes:
             node.kill()
     return 0 if ratio <= LIMIT else 1
