@@ -1,0 +1,68 @@
+"""Makes a copy of a built program with a patch applied. It compiles only the units that the patch changes, with the
+commands of an existing build, and links them in front of that build's libraries. The build itself is not changed."""
+
+from __future__ import annotations
+
+import re
+import shutil
+import subprocess
+from pathlib import Path
+
+FOLDERS = ("src", "include")
+
+
+class Failed(Exception):
+    pass
+
+
+def output(command: str | list[str], cwd: Path) -> str:
+    done = subprocess.run(command, shell=isinstance(command, str), cwd=cwd, capture_output=True, text=True, check=False)
+    if done.returncode != 0:
+        raise Failed(f"{command}\n{done.stdout}{done.stderr}"[-3000:])
+    return done.stdout
+
+
+def uses(compiler: str, source: Path, files: list[Path], build: Path) -> bool:
+    """Whether a unit contains one of the files. A unity file names its sources; only the preprocessor knows the headers."""
+    if all(file.suffix == ".cpp" for file in files):
+        named = f"{source}\n{source.read_text(encoding='utf-8')}"
+    else:
+        named = output(f"{compiler} -MM {source}", build)
+    return any(str(file) in named for file in files)
+
+
+def patched_program(root: Path, build: Path, target: str, patch: Path, work: Path) -> tuple[Path, Path]:
+    """Returns the path of the target's program in `build`, and that of the patched copy in `work`."""
+
+    def in_work(text: str) -> str:
+        return re.sub(rf"{re.escape(str(root))}/({'|'.join(FOLDERS)})\b", lambda found: str(work / found[1]), text)
+
+    shutil.rmtree(work, ignore_errors=True)
+    for folder in FOLDERS:
+        shutil.copytree(root / folder, work / folder)
+    output(["git", "apply", "-p1", str(patch)], work)
+    changed = [root / name for name in re.findall(r"^\+\+\+ b/(\S+)", patch.read_text(encoding="utf-8"), re.MULTILINE)]
+
+    *steps, link = output(["ninja", "-t", "commands", target], build).splitlines()
+    objects: list[str] = []
+    for step in steps:
+        found = re.fullmatch(r"(.*) -MD -MT \S+ -MF \S+ -o (\S+\.o) -c (\S+)", step)
+        if not found or not uses(found[1], build / found[3], changed, build):
+            continue
+        source = Path(in_work(str(build / found[3])))
+        if not source.is_relative_to(work):
+            text = in_work(source.read_text(encoding="utf-8"))
+            source, beside = work / f"unit{len(objects)}.cpp", source.parent
+            source.write_text(text, encoding="utf-8")
+        else:
+            beside = source.parent
+        objects.append(str(work / f"unit{len(objects)}.o"))
+        output(f"{in_work(found[1])} -iquote {beside} -o {objects[-1]} -c {source}", build)
+        link = link.replace(f" {found[2]} ", " ")
+    if not objects:
+        raise Failed(f"no unit of {target} contains a file that {patch.name} changes")
+
+    before, name, libraries = re.split(r" -o (\S+) ", re.sub(r" -Wl,--dependency-file=\S+", "", link), maxsplit=1)
+    copy = work / Path(name).name
+    output(f"{before} {' '.join(objects)} -o {copy} {libraries}", build)
+    return build / name, copy
