@@ -14,6 +14,7 @@ ctest runs classes whose name ends in Timed alone. It runs the rest of their fil
 
 from __future__ import annotations
 
+import ctypes
 import functools
 import mmap
 import os
@@ -48,7 +49,7 @@ class Sleeper:
     WOKE, LONGEST = 0, 1
 
     def __init__(self, processor: int) -> None:
-        self._record = memoryview(mmap.mmap(-1, 16)).cast("d")
+        self._record = (ctypes.c_double * 2).from_buffer(mmap.mmap(-1, 16))
         self._record[self.WOKE] = time.monotonic()
         parent = os.getpid()
         self.pid = os.fork()
@@ -72,7 +73,7 @@ class Sleeper:
             raise RuntimeError("a process that measures stalls has ended")  # its silence would look like a stall
         now = time.monotonic()  # read first, so that a delay of this process is not taken for a stall
         going_on = now - self._record[self.WOKE] - SLEEP
-        return max(going_on, self._record[self.LONGEST])
+        return float(max(going_on, self._record[self.LONGEST]))
 
     def close(self) -> None:
         os.kill(self.pid, signal.SIGKILL)
