@@ -30,7 +30,7 @@ class Series:
     near: bool = False       # no network delay except that of the loopback interface
     sentinels: bool = False  # clients know only the Sentinels, not the masters
     old: bool = False        # every second client process runs the version that --old names
-    new_options: list = field(default_factory=list)  # for workers of today's version only
+    new_options: list = field(default_factory=list)  # workers of the old version get them only if they know them
     alike: bool = True       # both versions must get locks as often and as soon
     # For each client process: its number of threads, and how often a thread uses its own lock, in percent. Empty: the
     # values of settings.py.
@@ -54,7 +54,7 @@ ALL = [
            ["two-down", "restart-empty-two", "flushall", "stop-long", "client-killed"], old=True, workers=[(5, 20)] * 4,
            # With this long limit, a client that others keep overtaking shows up as a long wait, not as a failed call.
            worker_options=["--wait-max", "60s"]),
-    Series("shared", "readers and permits, beside a version that knows neither", "clean",
+    Series("shared", "readers and permits, beside a version that may know neither", "clean",
            ["two-down", "restart-empty-two", "flushall", "stop-long", "client-killed"], old=True, alike=False,
            workers=[(8, 10)] * 4, worker_options=["--wait-max", "60s"], new_options=["--share-percent", "70"]),
 ]

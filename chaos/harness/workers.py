@@ -4,7 +4,7 @@ import asyncio
 import os
 import signal
 
-from .child import Broken, spawn, wait_state
+from .child import Broken, output, spawn, wait_state
 
 
 class Worker:
@@ -69,10 +69,16 @@ class Workers:
         self._plan, self._folder, self._count, self.running = series, folder, 0, []
         self._events = events
         self._sizes = series.workers or self._settings.workers
+        self._old_options = await self._known_to_old(series.new_options) if series.old else []
         for door in range(len(self._sizes)):
             await self._start(door)
         await asyncio.sleep(0.2)
         self.look()
+
+    async def _known_to_old(self, options: list[str]) -> list[str]:
+        """Returns the options if the worker of the old version knows them all, and otherwise none."""
+        known = (await output([self._programs["chaos_worker_old"], "--help"])).split()
+        return options if all(word in known for word in options if word.startswith("--")) else []
 
     async def _start(self, door):
         self._count += 1
@@ -84,7 +90,8 @@ class Workers:
                 "--max-ttl", f"{round(s.max_ttl_s * 1000)}ms", "--seed", f"{s.seed * 1000 + self._count}",
                 "--register", f"redis://{self._registers.address}", "--own-percent", own_percent,
                 "--deployment", "chaos", "--grace", f"{round(s.grace_s * 1000)}ms",
-                *plan.worker_options, *([] if old else plan.new_options), *(["--adapter", self.adapters[plan.adapter]] if plan.adapter else [])]
+                *plan.worker_options, *(self._old_options if old else plan.new_options),
+                *(["--adapter", self.adapters[plan.adapter]] if plan.adapter else [])]
         worker = Worker(self._count, door, list(map(str, argv)), self._folder)
         if plan.old:
             self._events.write("version", w=worker.id, version="old" if old else "new")
