@@ -1,6 +1,8 @@
-# The CMakeLists.txt of a tree that has programs of the released version, but not its headers. Its examples and tests
-# are compiled against today's installed library, like a user's programs. tests/release/old_and_new/programs.py creates the tree
-# and copies this file there.
+# The CMakeLists.txt of a tree that has programs of a released version, but not its headers. Its examples and tests are
+# compiled against today's installed library, like a user's programs. programs.py creates the tree and copies this file
+# there. It sets RELEASED to the number of the version, and PROGRAM to today's program `redlock`.
+#
+# The result is programs.txt, with a line for each program: `run` or `compile`, the target, and the file.
 cmake_minimum_required(VERSION 3.25)
 project(released_programs LANGUAGES CXX)
 
@@ -9,17 +11,95 @@ enable_testing()
 find_package(PkgConfig REQUIRED)
 find_package(OpenSSL REQUIRED)
 find_package(Threads REQUIRED)
+find_package(GTest REQUIRED)
 pkg_check_modules(hiredis REQUIRED IMPORTED_TARGET hiredis)
-find_package(redlock 0.1 CONFIG REQUIRED COMPONENTS async testing)
+set(redlock_drivers postgresql mariadb sqlite)
+find_package(redlock ${RELEASED} CONFIG REQUIRED COMPONENTS async testing prometheus ${redlock_drivers})
 
-# The released CMake files expect this target.
+# The released CMake files expect these variables and targets.
+set(REDLOCK_BUILD_EXAMPLES ON)
+set(redlock_with_prometheus ON)
+pkg_check_modules(prometheus_pull REQUIRED IMPORTED_TARGET prometheus-cpp-pull)
 add_library(redlock_flags INTERFACE)
 target_compile_features(redlock_flags INTERFACE cxx_std_20)
-set(REDLOCK_BUILD_EXAMPLES ON)
+add_executable(redlock_program IMPORTED)
+set_target_properties(redlock_program PROPERTIES IMPORTED_LOCATION "${PROGRAM}")
+foreach(component testing prometheus ${redlock_drivers})
+  add_library(redlock_${component} ALIAS redlock::${component})
+endforeach()
 link_libraries(redlock::async)
 
-add_executable(consumer tests/package/consumer/main.cpp)
-target_link_libraries(consumer PRIVATE redlock::testing)
-add_test(NAME consumer COMMAND consumer)
+file(GLOB consumer tests/package/consumer/main.cpp tests/*/package/consumer/main.cpp)
+add_executable(consumer ${consumer})
+target_link_libraries(consumer PRIVATE redlock::testing redlock::prometheus)
+include(cmake/RedlockTests.cmake OPTIONAL)
 add_subdirectory(tests)
 add_subdirectory(examples)
+
+# Parsing these headers takes longer than compiling most tests. Examples do without, so they still show whether the
+# public headers include what they did.
+file(CONFIGURE OUTPUT precompiled.cpp CONTENT "int main() {}\n")
+add_executable(precompiled "${PROJECT_BINARY_DIR}/precompiled.cpp")
+target_link_libraries(precompiled PRIVATE GTest::gtest PkgConfig::hiredis redlock_flags)
+target_precompile_headers(precompiled PRIVATE <gtest/gtest.h> <tl/expected.hpp> <algorithm> <chrono> <condition_variable>
+  <filesystem> <fstream> <future> <random> <ranges> <regex> <stop_token> <thread>)
+
+# Removes emptied files from a target, and the inner layers that it links. Returns whether it still has a file of tests.
+function(keep_public target has_tests)
+  get_target_property(folder ${target} SOURCE_DIR)
+  get_target_property(sources ${target} SOURCES)
+  set(kept "")
+  foreach(source IN LISTS sources)
+    cmake_path(ABSOLUTE_PATH source BASE_DIRECTORY "${folder}")
+    set(emptied "")
+    if(EXISTS "${source}")
+      file(STRINGS "${source}" emptied LIMIT_COUNT 1 REGEX "^// Emptied: ")
+    endif()
+    if(NOT emptied)
+      list(APPEND kept "${source}")
+    endif()
+  endforeach()
+  if(kept)
+    set_property(TARGET ${target} PROPERTY SOURCES ${kept})
+  endif()
+  get_target_property(libraries ${target} LINK_LIBRARIES)
+  foreach(library IN LISTS libraries)
+    if(library MATCHES "^redlock(_[a-z]+)?$" AND NOT TARGET ${library})
+      add_library(${library} INTERFACE)
+    endif()
+  endforeach()
+  list(FILTER kept INCLUDE REGEX "_test\\.cpp$")
+  set(${has_tests} "${kept}" PARENT_SCOPE)
+endfunction()
+
+# Adds the programs of a folder and of those below it to the variable `programs`.
+function(find_programs folder)
+  get_directory_property(targets DIRECTORY "${folder}" BUILDSYSTEM_TARGETS)
+  foreach(target IN LISTS targets)
+    get_target_property(type ${target} TYPE)
+    if(folder MATCHES "^examples" AND type STREQUAL EXECUTABLE)
+      string(APPEND programs "compile ${target} $<TARGET_FILE:${target}>\n")
+    elseif(type MATCHES "EXECUTABLE|STATIC_LIBRARY")
+      keep_public(${target} has_tests)
+      get_target_property(has_header ${target} PRECOMPILE_HEADERS_REUSE_FROM)
+      if(has_tests)
+        string(APPEND programs "run ${target} $<TARGET_FILE:${target}>\n")
+      endif()
+      if(has_tests AND NOT has_header)
+        target_link_libraries(${target} PRIVATE PkgConfig::hiredis) # for the same macros
+        target_precompile_headers(${target} REUSE_FROM precompiled)
+      endif()
+    endif()
+  endforeach()
+  get_directory_property(below DIRECTORY "${folder}" SUBDIRECTORIES)
+  foreach(inner IN LISTS below)
+    cmake_path(RELATIVE_PATH inner BASE_DIRECTORY "${PROJECT_SOURCE_DIR}")
+    find_programs("${inner}")
+  endforeach()
+  set(programs "${programs}" PARENT_SCOPE)
+endfunction()
+
+set(programs "run consumer $<TARGET_FILE:consumer>\n")
+find_programs(tests)
+find_programs(examples)
+file(GENERATE OUTPUT programs.txt CONTENT "${programs}")

@@ -1,22 +1,21 @@
-"""A program that was compiled for the released version loads every shared library with the same SONAME. So while
-today's library has that SONAME, it must have the functions that such a program calls, and the public types must have
-the same layout.
+"""A program that was compiled for a released version loads every shared library with the same SONAME. So while today's
+library has that SONAME, it must export all that the released one did, and the public types must have the same layout.
 
 Prints the differences. With another SONAME, everything may differ.
 """
 
 from __future__ import annotations
 
-import argparse
 import re
 import subprocess
 import sys
 import tempfile
 from pathlib import Path
 
-from differences import existing
+from differences import Difference, report
+from versions import existing, intended_list, parser_for
 
-SONAME = "libredlock.so.0.1"
+DEFINITION = re.compile(r"\b(?:struct|class) (?:REDLOCK_API |\[\[\w+\]\] )*(\w+)(?: final)? [{:]")
 
 
 def output(*words: str | Path) -> str:
@@ -26,49 +25,69 @@ def output(*words: str | Path) -> str:
     return done.stdout
 
 
-def layouts(include: Path, program: Path) -> dict[str, str]:
-    """Returns size, members and offsets of each public type that the program uses."""
-    text = output("clang++", "-std=c++20", "-fsyntax-only", "-Xclang", "-fdump-record-layouts", "-I", include, program)
+def soname(library: Path) -> str:
+    return "".join(re.findall(r"SONAME\).*\[(.*)\]", output("readelf", "-d", library)))
+
+
+def layouts(include: Path) -> dict[str, str]:
+    """Returns size, members and offsets of each type in the public headers."""
+    headers = sorted((include / "redlock").glob("*.h"))
+    types = {name for header in headers for name in DEFINITION.findall(header.read_text(encoding="utf-8"))}
+    clang = ["clang++", "-std=c++20", "-fsyntax-only", "-fno-access-control", "-ferror-limit=0", "-I", str(include)]
+    with tempfile.NamedTemporaryFile("w", suffix=".cpp", prefix="redlock-abi-", encoding="utf-8") as program:
+        print(*(f"#include <redlock/{header.name}>" for header in headers), sep="\n", file=program, flush=True)
+        names = set(re.findall(r"^redlock::[\w:]+$", output(*clang, "-Xclang", "-ast-list", program.name), re.MULTILINE))
+        # clang++ prints only the layouts that the program needs. Some of the names are templates or constructors; the
+        # errors about them do no harm.
+        sizes = [f"static_assert(sizeof({name}) > 0);" for name in sorted(names) if name.rpartition(":")[2] in types]
+        print(*sizes, sep="\n", file=program, flush=True)
+        text = subprocess.run([*clang, "-Xclang", "-fdump-record-layouts", program.name], stdin=subprocess.DEVNULL,
+                              capture_output=True, text=True, check=False).stdout
     found = {}
-    for block in text.split("*** Dumping AST Record Layout\n"):
+    for block in text.replace(str(include), "").split("*** Dumping AST Record Layout\n"):
         name = re.match(r" *0 \| (?:struct|class) (redlock::[\w:]+)(?: \(empty\))?\n", block)
-        if name and not re.search(r"::(detail|testing)::", name[1]):
-            found[name[1]] = block
+        if name and not re.search(r"::(detail|testing)::", name[1]):  # redlock::testing is always a static library
+            found[name[1]] = re.sub(r"\.h:\d+:\d+", ".h", block).strip()  # a type without a name shows its line
     return found
 
 
-def missing_functions(include: Path, program: Path, library: Path) -> list[str]:
-    with tempfile.TemporaryDirectory(prefix="redlock-abi-") as place:
-        compiled = Path(place) / "program.o"
-        output("clang++", "-std=c++20", "-O1", "-c", "-I", include, program, "-o", compiled)
-        needed = set(re.findall(r" U (_ZNK?7redlock\S+)", output("nm", "-u", compiled)))
-    exported = set(re.findall(r" [A-Z] (_ZNK?7redlock[^\s@]+)", output("nm", "-D", "--defined-only", library)))
-    names = output("c++filt", *sorted(needed - exported)).splitlines() if needed - exported else []
-    return [name for name in names if not name.startswith("redlock::testing::")]  # it is always a static library
+def exported(library: Path) -> set[str]:
+    """Returns the symbols with their versions. Weak ones are left out: a program has its own copies of them."""
+    return set(re.findall(r" [TDBR] (\S+)", output("nm", "-D", "--defined-only", library)))
+
+
+def layout_differences(old: dict[str, str], new: dict[str, str]) -> list[Difference]:
+    return [Difference(f"another layout: {name}", f"then:\n{layout}\nnow:\n{new.get(name, 'no such type')}")
+            for name, layout in old.items() if new.get(name) != layout]
+
+
+def missing_symbols(old: Path, new: Path) -> list[Difference]:
+    missing = sorted(exported(old) - exported(new))
+    names = output("c++filt", *(symbol.partition("@")[0] for symbol in missing)).splitlines()
+    return [Difference(f"no longer exported: {name}") for name in names]
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--released", type=existing, required=True, help="the released source tree")
+    parser = parser_for(__doc__)
+    parser.add_argument("--old", type=existing, required=True, help="the released libredlock.so")
+    parser.add_argument("--new", type=existing, required=True, help="today's libredlock.so")
     parser.add_argument("--headers", type=existing, required=True, help="today's folder of headers")
-    parser.add_argument("--library", dest="today", type=existing, required=True, help="today's libredlock.so")
     options = parser.parse_args()
 
-    soname = re.findall(r"SONAME\).*\[(.*)\]", output("readelf", "-d", options.today))
-    if soname != [SONAME]:
-        print(f"SONAME {soname[0] if soname else 'none'}: nothing to compare")
+    name = soname(options.old)
+    if soname(options.new) != name:
+        print(f"another SONAME than {name}")
         return 0
-    program = options.released / "tests/package/consumer/main.cpp"
-    old, new = layouts(options.released / "include", program), layouts(options.headers, program)
-    faults = [f"another layout: {name}" for name, layout in old.items() if new.get(name) != layout]
-    faults += [f"no longer exported: {name}" for name in missing_functions(options.released / "include", program, options.today)]
-    print(*faults, sep="\n", end="\n" if faults else "")
-    if faults:
-        print(f"The ABI differs from the released one and the SONAME is still {SONAME}:\n"
-              "raise REDLOCK_VERSION_MINOR in include/redlock/version.h")
+    types, symbols = layouts(options.released / "include"), exported(options.old)
+    if not types or not symbols:
+        sys.exit("the released version seems to have no public types, or no symbols")
+    print(f"{len(types)} types and {len(symbols)} symbols of {name}")
+    found = layout_differences(types, layouts(options.headers)) + missing_symbols(options.old, options.new)
+    if report("abi", found, intended_list(options.version)):
+        print(f"The ABI differs from the released one and the SONAME is still {name}:\n"
+              "restore it, or raise REDLOCK_VERSION_MINOR in include/redlock/version.h")
         return 1
-    print(f"{len(old)} types as released")
-    return 0 if old else 1
+    return 0
 
 
 if __name__ == "__main__":

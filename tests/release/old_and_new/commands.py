@@ -2,13 +2,13 @@
 and JSON.
 
 The command lines come from the scenes beside this file, from the released README and manual page, and from the wrong
-usage that the released tests contain. Each scene runs with both programs at the same time. A difference counts only
-if it appears in three rounds, because a busy machine may cause others.
+usage that the released tests contain. Each scene runs with both programs at the same time.
 """
 
 from __future__ import annotations
 
 import argparse
+import functools
 import json
 import os
 import re
@@ -20,7 +20,7 @@ import subprocess
 import sys
 import tempfile
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
@@ -28,13 +28,14 @@ from pathlib import Path
 from typing import Any
 
 from compare import Call, Comparison, call_of
-from differences import Difference, existing, report, unintended
+from differences import Difference, report
 from mistakes import asks_strangers
+from stalls import run_all
+from versions import among_tests, existing, intended_list, is_at_least, parser_for
 
 HERE = Path(__file__).resolve().parent
 SHARED = 'source "$COMMON"\n'
 PATIENT = "node-timeout = 5s\nconnect-timeout = 20s\n"
-ROUNDS = 3
 LIMIT = 300  # seconds for a scene; only one that hangs takes that long
 
 # support.py from tests/program/cli starts the masters. It requires this variable, but nothing in this file uses its value.
@@ -51,12 +52,15 @@ class Scene:
     options: tuple[str, ...] = ()
 
 
-def written_scenes() -> Iterator[Scene]:
+def written_scenes(version: str) -> Iterator[Scene]:
     for path in sorted((HERE / "scenes").glob("*.sh")):
         if path.name == "common.sh":
             continue
         text = path.read_text(encoding="utf-8")
-        servers = re.match(r"# servers: (\d+)(.*)", text)
+        since = re.search(r"^# since: (\w+)$", text, re.MULTILINE)
+        if since and not is_at_least(version, since[1]):
+            continue
+        servers = re.search(r"^# servers: (\d+)(.*)", text, re.MULTILINE)
         count, options = (int(servers[1]), tuple(servers[2].split())) if servers else (5, ())
         yield Scene(path.stem, text, count, options)
 
@@ -65,7 +69,7 @@ def documented(name: str, blocks: list[str]) -> Scene:
     """Creates a scene, a script that calls the program, from the command lines of a page. It uses the test's masters,
     and dummies for the commands that run under a lock."""
     lines = [line for block in blocks for line in block.splitlines() if not re.match(r"export REDLOCK_NODES=", line)]
-    commands = SHARED + "printf '#!/bin/sh\\necho report\\n' >report.sh; cp report.sh job.sh; cp report.sh import.sh; chmod +x ./*.sh\n"
+    commands = SHARED + "for f in report job import move; do printf '#!/bin/sh\\necho report\\n' >$f.sh; chmod +x $f.sh; done\n"
     commands += "make() { :; }; prepare() { :; }; deploy() { :; }; export -f make\nquietly redlock init\n"
     text = commands + "\n".join(lines) + "\n"
     if not lines or "10.0.0" in text:
@@ -73,22 +77,23 @@ def documented(name: str, blocks: list[str]) -> Scene:
     return Scene(name, text.replace("redlock init  ", "redlock --json status  "))
 
 
-def scenes(released: Path) -> list[Scene]:
+def scenes(released: Path, version: str) -> list[Scene]:
     readme = re.findall(r"```sh\n(.*?)```", (released / "README.md").read_text(encoding="utf-8"), re.DOTALL)
     page = (released / "docs/man/redlock.1").read_text(encoding="utf-8").split(".Sh EXAMPLES")[1]
     examples = [text.replace("\\e\n", "\\\n") for text in re.findall(r"\.Bd -literal.*?\n(.*?)\.Ed", page, re.DOTALL)]
     # The released test_usage.py needs the released support.py, but this process has imported today's. So another
     # process reads the list of wrong command lines. os.fsdecode() keeps words that are invalid UTF-8.
     read = "import json, os, test_usage; print(json.dumps([list(map(os.fsdecode, words)) for words, _ in test_usage.MISTAKES]))"
-    mistakes = json.loads(subprocess.run([sys.executable, "-c", read], cwd=released / "tests/cli", check=True, text=True,
-                                         env={**os.environ, "PYTHONDONTWRITEBYTECODE": "1"}, stdout=subprocess.PIPE).stdout)
+    folder = among_tests(released, "test_usage.py").parent
+    mistakes = json.loads(subprocess.run([sys.executable, "-B", "-c", read], cwd=folder, check=True, text=True,
+                                         stdout=subprocess.PIPE).stdout)
     usage = ["redlock " + shlex.join([*json_wanted, *words]) for words in mistakes if not asks_strangers(words)
              for json_wanted in ([], ["--json"])]
     commands = ["", "run", "acquire", "extend", "release", "inspect", "break", "status", "doctor", "init", "config", "completion"]
     usage += [f"redlock {command} --help" for command in commands] + ["redlock --version"]
     usage += [f"redlock completion {shell}" for shell in ("bash", "zsh", "fish")]
     return [Scene("usage", f'{SHARED}export REDLOCK_NODES="$DEAD" OLD_AND_NEW_LIMIT=10\n' + "\n".join(usage) + "\n", 1),
-            documented("README", readme), documented("manual page", examples), *written_scenes()]
+            documented("README", readme), documented("manual page", examples), *written_scenes(version)]
 
 
 @contextmanager
@@ -116,7 +121,8 @@ def calls(scene: Scene, program: Path, released: Path) -> dict[str, Call]:
         usual = {"REDLOCK_NODES": cluster.urls(), "REDLOCK_CONFIG": str(place / "patient.conf")}
         with dead_ports(3) as dead:
             env = environment(
-                **usual, PATH=f"{place}/bin:{os.environ['PATH']}", RELEASED=str(released), COMMON=str(HERE / "scenes/common.sh"), HOME=str(place),
+                **usual, PATH=f"{place}/bin:{os.environ['PATH']}", RELEASED=str(released), HOME=str(place),
+                COMMON=str(HERE / "scenes/common.sh"),
                 DEAD=",".join(f"redis://127.0.0.1:{port}" for port in dead),
                 PIDS=" ".join(str(node.process.pid) for node in cluster.nodes),
                 OLD_AND_NEW_PROGRAM=str(program), OLD_AND_NEW_RECORDS=str(place / "records"))
@@ -150,8 +156,8 @@ def shown(call: Call) -> str:
     return f"exit code {call.code}\n{call.out[:1500]}{call.err[:500]}".rstrip()
 
 
-def a_round(scene: Scene, options: argparse.Namespace, comparison: Comparison) -> tuple[int, dict[str, Difference]]:
-    """Runs both programs at the same time. Returns the number of compared calls, and the differences by type."""
+def compared(scene: Scene, options: argparse.Namespace, comparison: Comparison, _: Sequence[str] = ()) -> list[Difference]:
+    """Runs the whole scene with both programs at the same time, and returns the differences."""
     with ThreadPoolExecutor(2) as both:
         sides = [both.submit(calls, scene, program, options.released) for program in (options.old, options.new)]
         old, new = (side.result() for side in sides)
@@ -167,37 +173,27 @@ def a_round(scene: Scene, options: argparse.Namespace, comparison: Comparison) -
         for what in whats:
             what = f"{scene.name}: {line}: {what}".encode(errors="backslashreplace").decode().replace("\n", "\\n")
             found[what] = Difference(what, detail)
-    return len(old), found
-
-
-def compared(scene: Scene, options: argparse.Namespace, comparison: Comparison, rounds: int = ROUNDS) -> list[Difference]:
-    count, found = a_round(scene, options, comparison)
-    for _ in range(rounds - 1):
-        if not unintended("commands", list(found.values())):
-            break
-        again = a_round(scene, options, comparison)[1]
-        found = {what: difference for what, difference in found.items() if what in again}
-    print(f"{scene.name}: {count} calls, {len(found)} differences", flush=True)
-    return list(found.values())
+    print(f"{scene.name}: {len(old)} calls, {len(found)} differences", flush=True)
+    return list(found.values()) if old else [Difference(f"{scene.name}: the scene made no call")]
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--released", type=existing, required=True, help="the released source tree")
+    parser = parser_for(__doc__)
     parser.add_argument("--old", type=existing, required=True, help="the released program")
     parser.add_argument("--new", type=existing, required=True, help="today's program")
-    parser.add_argument("--verbose", action="store_true", help="print every call and what came of it")
+    parser.add_argument("--verbose", action="store_true", help="print every call and its result")
     parser.add_argument("scene", nargs="*", help="names of scenes (default: all)")
     options = parser.parse_args()
 
     schema: dict[str, Any] = json.loads((options.released / "docs/redlock.schema.json").read_text(encoding="utf-8"))
     comparison = Comparison(schema)
-    chosen = [scene for scene in scenes(options.released) if not options.scene or scene.name in options.scene]
-    if not chosen:
-        parser.error(f"no such scene: {' '.join(options.scene)}")
-    with ThreadPoolExecutor(4) as several:
-        results = list(several.map(lambda scene: compared(scene, options, comparison), chosen))
-    return report("commands", [each for found in results for each in found], whole=not options.scene)
+    jobs = {scene.name: functools.partial(compared, scene, options, comparison)
+            for scene in scenes(options.released, options.version)}
+    if unknown := set(options.scene) - set(jobs):
+        parser.error(f"no such scene: {', '.join(sorted(unknown))}")
+    listed = intended_list(options.version)
+    found = run_all("commands", {name: jobs[name] for name in options.scene or jobs}, listed)
+    return report("commands", found, listed, whole=not options.scene)
 
 
 if __name__ == "__main__":

@@ -19,14 +19,14 @@ import jsonschema
 
 # JSON keys whose values change with each call, and keys with sentences for people. Only the type of these values is
 # compared.
-MEASURED = re.compile(r"(^|_)(ms|s)$|^(fencing_token|run_id|version|locks)$")
+MEASURED = re.compile(r"(^|_)(ms|s)$|^(fencing_token|run_id|version|locks|pid|since|permit)$")
 SENTENCES = {"message", "what", "remedy", "faults", "notes", "error"}
 # JSON lists that may grow. For each, the keys by which an element is found again in the output of the other version.
 GROWING = {"settings": ("name",), "findings": ("id", "nodes")}
 # A node with such a vote had not answered yet, which depends on timing. So the values in its report are not compared.
 OPEN = {"pending", "unknown"}
 # Scripts read the text output of these commands. The tables of other commands are for people.
-READ_BY_SCRIPTS = {"acquire", "extend", "release", "run", "--version"}
+READ_BY_SCRIPTS = {"acquire", "extend", "release", "run", "--version", "redis-cli"}
 
 GIVEN_BY_RUN = {"REDLOCK_NAME", "REDLOCK_TOKEN", "REDLOCK_FENCE"}
 
@@ -50,6 +50,14 @@ def neutral(text: str, names: Mapping[str, str]) -> str:
     return re.sub(r"^redlock \d+\.\d+\.\d+$", "redlock VERSION", text, flags=re.MULTILINE)
 
 
+def neutral_reply(text: str) -> str:
+    """Reduces what redis-cli prints to what clients rely on: an error to its code, and times, process ids and fencing
+    tokens to a name. Smaller numbers are results."""
+    text = re.sub(r"(\(error\) \S+).*", r"\1", text)
+    text = re.sub(r'("(?:pid|since|\w+_ms)"\n *\d+\) ).*', r"\1MEASURED", text)
+    return re.sub(r"\(integer\) \d{3,}", "(integer) MEASURED", text)
+
+
 def call_of(record: Path, names: Mapping[str, str], usual: Mapping[str, str]) -> Call:
     """Returns the call from a record of record.py. Settings other than the usual ones are put before the command, as in
     a shell."""
@@ -64,8 +72,9 @@ def call_of(record: Path, names: Mapping[str, str], usual: Mapping[str, str]) ->
     words = text("words").split("\0") if text("words") else []
     line = " ".join([*(f"-u {name}" for name in usual if name not in settings),
                      *(f"{name}={shlex.quote(value)}" for name, value in sorted(shown.items())),
-                     "redlock", *map(shlex.quote, words)])
-    return Call(neutral(line, names), int(text("code")), neutral(text("out"), names), neutral(text("err"), names))
+                     text("client") or "redlock", *map(shlex.quote, words)])
+    out = neutral(neutral_reply(text("out")) if text("client") else text("out"), names)
+    return Call(neutral(line, names), int(text("code")), out, neutral(text("err"), names))
 
 
 def parsed(text: str) -> list[Any] | None:
@@ -91,6 +100,8 @@ def objects(path: str, old: Mapping[str, Any], new: Mapping[str, Any]) -> Iterat
         inner = f"{path}.{key}".lstrip(".")
         if key not in new:
             yield f"JSON: {inner} is missing"
+        elif key == "nodes" and "complete" in old:
+            pass  # `list` names only the nodes that answered first; the schema checks their form
         elif waited_for:
             yield from values(inner, key, value, new[key])
 

@@ -1,31 +1,22 @@
-"""The intended differences between the released version and today's, and the report of all others.
+"""The intended differences between a released version and today's, and the report of all others.
 
-intended.txt has one entry for each. Its first line is the part of scripts/old-and-new that finds the difference, and
-the difference as it is reported; * stands for any text. Below it, indented, is the reason. An entry that matches no
-difference any more is an error too.
+intended/COMMIT.txt has one entry for each. Its first line is the part of scripts/old-and-new that finds the difference,
+and the difference as it is reported; * stands for any text. Below it, indented, is the reason. An entry that matches no
+difference any more is an error too. A version without such a file has no intended differences.
 """
 
 from __future__ import annotations
 
-import argparse
 import re
 from dataclasses import dataclass
 from pathlib import Path
-
-LIST = Path(__file__).resolve().parent / "intended.txt"
-
-
-def existing(path: str) -> Path:
-    """A type for command lines: an existing file or folder, as an absolute path."""
-    if not Path(path).exists():
-        raise argparse.ArgumentTypeError(f"there is no {path}")
-    return Path(path).resolve()
 
 
 @dataclass(frozen=True)
 class Difference:
     what: str
     detail: str = ""  # only for the log
+    test: str = ""  # the name that runs the failed test alone, if there is one
 
 
 @dataclass
@@ -39,13 +30,14 @@ class Entry:
 
 
 class BadList(Exception):
-    """intended.txt has a wrong format."""
+    """A list of intended differences has a wrong format."""
 
 
-def intended(part: str, path: Path = LIST) -> list[Entry]:
+def intended(part: str, path: Path) -> list[Entry]:
     """Returns the entries of one part, without its name."""
     entries: list[Entry] = []
-    for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), 1):
+    lines = path.read_text(encoding="utf-8").splitlines() if path.exists() else []
+    for number, line in enumerate(lines, 1):
         if not line.strip() or line.startswith("#"):
             continue
         if line[0] != " ":
@@ -62,13 +54,13 @@ def intended(part: str, path: Path = LIST) -> list[Entry]:
     return [Entry(e.line, e.pattern.split(": ", 1)[1], e.reason) for e in entries if e.pattern.startswith(part + ": ")]
 
 
-def unintended(part: str, differences: list[Difference], path: Path = LIST) -> list[Difference]:
+def unintended(part: str, differences: list[Difference], path: Path) -> list[Difference]:
     """Returns the differences that no entry of the list explains."""
     entries = intended(part, path)
     return [each for each in differences if not any(entry.matches(each.what) for entry in entries)]
 
 
-def report(part: str, differences: list[Difference], whole: bool = True, path: Path = LIST) -> int:
+def report(part: str, differences: list[Difference], path: Path, whole: bool = True) -> int:
     """Prints one line for each error and returns the exit code. `whole`: the run covered everything that the list may
     name."""
     faults = 0

@@ -1,4 +1,4 @@
-"""Wrong usage in the released tests that today's program accepts.
+"""Wrong usage in the tests of 4ac4e93 that today's program accepts.
 
 The program would then contact the named nodes, which the tests did not start: the default port of this machine, or
 whatever host the network calls "a". So these tests are left out.
@@ -10,7 +10,8 @@ import sys
 from pathlib import Path
 from types import ModuleType
 
-# In the released tests, each line that contains one of these texts is left out. Such a line expects an error for usage
+VERSION = "4ac4e93"
+# In its tests, each line that contains one of these texts is left out. Such a line expects an error for usage
 # that today's program accepts.
 NODES = ("redis://a,,redis://b", '"redis://a,"', '"127.0.0.1:6379"')
 DURATIONS = ('"1.5s"', '"10 s"')
@@ -23,11 +24,12 @@ def asks_strangers(words: list[str]) -> bool:
     return any(part.strip('"') in words for part in NODES)
 
 
-def released_module(file: Path) -> ModuleType:
+def released_module(file: Path, version: str) -> ModuleType:
     """Loads one file of the released tests without the wrong usage that today's program accepts. Each such case has its
     own line."""
     lines = file.read_text(encoding="utf-8").split("\n")
-    kept = ["" if any(part in line for part in NODES + DURATIONS + SEVERAL_LOCKS) else line for line in lines]
+    accepted = NODES + DURATIONS + SEVERAL_LOCKS if version == VERSION else ()
+    kept = ["" if any(part in line for part in accepted) else line for line in lines]
     module = ModuleType(file.stem)
     module.__file__ = str(file)
     sys.modules[file.stem] = module

@@ -1,31 +1,36 @@
-"""Compiles programs of the released version against today's installed library, and runs them.
+"""Compiles programs of a released version against today's installed library, and runs them.
 
-The programs are the examples with their tests, the tests of redlock::testing, and the integration tests that use only
-public headers. A program that uses other source files, even through a helper, is left out. The tree has neither the
-released headers nor any source of the library.
+The programs are the examples, and the GoogleTest programs as far as they use only public headers. A file that uses other
+sources, even through a helper, is left out. The tree has neither the released headers nor any source of the library.
 """
 
 from __future__ import annotations
 
-import argparse
+import functools
 import json
 import os
 import re
-import shutil
 import subprocess
 import sys
+import tempfile
+from collections.abc import Sequence
 from pathlib import Path
-from xml.etree import ElementTree
 
-from differences import Difference, existing, report
+from differences import Difference, report
+from stalls import run_all
+from versions import existing, intended_list, parser_for
 
 HERE = Path(__file__).resolve().parent
 INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
-# What to copy from the released source. Its tests/CMakeLists.txt skips test folders that are not copied.
-SHORT = ("README.md", "examples", "tests/CMakeLists.txt", "tests/testing", "tests/package/consumer")
-FULL = (*SHORT, "docs", "tests/docs", "tests/examples", "tests/integration", "tests/verify")
-FAILED = "== failed"
+PARTS = ("README.md", "cmake", "docs", "examples", "tests")  # what to copy from the released source
+# Folders of tests/ that test inner layers, the program or the packages.
+INNER = {"agent", "cli", "client", "core", "cost", "fuzz", "model", "monitoring", "old_and_new", "package", "program", "record",
+         "release", "scenarios", "sim"}
+SHORT = re.compile(r"consumer|example_.*|(testing|prometheus)_test")  # the programs that need no server, and the examples
+LIMIT = 900  # seconds for one program
 EMPTIED = "// Emptied: this file uses more of the source than the public headers, or no public header.\n"
+# Released tests repeat some checks until they pass. They get one round here.
+ROUNDS = re.compile(r"(bool in_some_round\(.*\n *for \(int round = 0; round < )\d+")
 
 
 def sources_used(file: Path, tests: Path, known: dict[Path, set[str]]) -> set[str]:
@@ -38,7 +43,7 @@ def sources_used(file: Path, tests: Path, known: dict[Path, set[str]]) -> set[st
         return known[file]
     used = known[file] = set()
     for name in INCLUDE.findall(file.read_text(encoding="utf-8")):
-        included = next((place / name for place in (tests, file.parent) if (place / name).is_file()), None)
+        included = next((place / name for place in (tests, file.parent, tests.parent) if (place / name).is_file()), None)
         if name.startswith("redlock/"):
             used.add("public")
         elif included is None:
@@ -51,89 +56,117 @@ def sources_used(file: Path, tests: Path, known: dict[Path, set[str]]) -> set[st
     return used
 
 
-def make_tree(released: Path, tree: Path, parts: tuple[str, ...]) -> tuple[int, int]:
-    """Copies `parts`. Returns how many test programs remain, and how many were emptied.
+def synchronise(tree: Path, files: dict[Path, bytes]) -> None:
+    """Makes `files` the content of `tree`. Writes only those that differ, so that the build skips the others."""
+    for file in tree.rglob("*"):
+        if file.is_file() and file.relative_to(tree) not in files:
+            file.unlink()
+    for name, content in files.items():
+        file = tree / name
+        if not file.is_file() or file.read_bytes() != content:
+            file.parent.mkdir(parents=True, exist_ok=True)
+            file.write_bytes(content)
 
-    A program remains if it uses only public headers. The others are emptied instead of deleted, because the released
-    CMake files name them.
+
+def make_tree(released: Path, tree: Path) -> tuple[int, int]:
+    """Copies the released programs. Returns how many files of tests remain, and how many were emptied.
+
+    A file remains if it uses only public headers. The others are emptied instead of deleted, because the released CMake
+    files name them.
     """
-    shutil.rmtree(tree, ignore_errors=True)
-    for part in parts:
-        (tree / part).parent.mkdir(parents=True, exist_ok=True)
-        copy = shutil.copytree if (released / part).is_dir() else shutil.copy2
-        copy(released / part, tree / part)
-    shutil.copy2(HERE / "ReleasedPrograms.cmake", tree / "CMakeLists.txt")
+    files = {Path("CMakeLists.txt"): (HERE / "ReleasedPrograms.cmake").read_bytes()}
+    for part in PARTS:
+        for file in [released / part, *(released / part).rglob("*")]:
+            if file.is_file() and "__pycache__" not in file.parts:
+                files[file.relative_to(released)] = file.read_bytes()
     known: dict[Path, set[str]] = {}
     kept = emptied = 0
-    for file in sorted((tree / "tests").rglob("*.cpp")):
-        used = sources_used(file, tree / "tests", known)
-        is_program = file.name.endswith("_test.cpp")
-        if "inner" in used or is_program and "public" not in used:
-            file.write_text(EMPTIED, encoding="utf-8")
-            emptied += is_program
-        else:
-            kept += is_program
+    for name in sorted(name for name in files if name.parts[0] == "tests"):
+        if name.parts[1] in INNER:
+            if name.name == "CMakeLists.txt":
+                files[name] = b""
+        elif name.suffix == ".h":
+            files[name] = ROUNDS.sub(r"\g<1>1", files[name].decode()).encode()
+        elif name.suffix == ".cpp":
+            used = sources_used(released / name, released / "tests", known)
+            is_test = name.name.endswith("_test.cpp")
+            if "inner" in used or is_test and "public" not in used:
+                files[name] = EMPTIED.encode()
+                emptied += is_test
+            else:
+                kept += is_test
+    synchronise(tree, files)
     return kept, emptied
 
 
-def run(what: str, words: list[str | Path], **environment: str) -> str:
-    """Runs a command. Prints its output, which is a log, and returns it."""
-    print(f"== {what}: {' '.join(map(str, words))}", flush=True)
+def run(what: str, words: Sequence[str | Path]) -> tuple[bool, str]:
+    """Runs a step of the build. Prints its output, which is a log. Returns whether it succeeded, and the output."""
+    print(f"== {what}", flush=True)
     lines: list[str] = []
-    with subprocess.Popen([str(word) for word in words], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True,
-                          stderr=subprocess.STDOUT, env={**os.environ, **environment}, errors="replace") as process:
+    with subprocess.Popen(words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True, stderr=subprocess.STDOUT,
+                          errors="replace") as process:
         assert process.stdout is not None
         for line in process.stdout:
             print(line, end="", flush=True)
             lines.append(line)
-    if process.returncode != 0:
-        lines.append(FAILED + "\n")
-    return "".join(lines)
+    return process.returncode == 0, "".join(lines)
 
 
-def failed_programs(results: Path, report_of_ctest: Path) -> tuple[int, list[Difference]]:
-    """Returns the number of tests that ran, and the failures: single tests if GoogleTest reported them, otherwise whole
-    programs."""
-    count, differences, told = 0, [], set()
-    for file in sorted(results.glob("*.json")):
-        for suite in json.loads(file.read_text(encoding="utf-8"))["testsuites"]:
-            for test in suite["testsuite"]:
-                count += test["status"] == "RUN"
-                if test.get("failures"):
-                    told.add(file.stem)
-                    differences.append(Difference(f"{file.stem}: {test['classname']}.{test['name']} fails",
-                                                  test["failures"][0]["failure"]))
-    for case in ElementTree.parse(report_of_ctest).getroot().iter("testcase"):
-        if case.get("status") != "run" and case.get("name") not in told:
-            differences.append(Difference(f"{case.get('name')}: was not built, crashed, or did not end"))
-    return count, differences
+def failures(name: str, program: Path, only: Sequence[str]) -> list[Difference]:
+    """Runs a program, or only some of its tests. Returns single tests if GoogleTest reported them as failed, otherwise the
+    whole program if it failed."""
+    with tempfile.TemporaryDirectory(prefix="redlock-released-") as place:
+        results, log = Path(place) / "results.json", Path(place) / "log"
+        env = {**os.environ, "GTEST_OUTPUT": f"json:{results}", "GTEST_FILTER": ":".join(only) or "*"}
+        with open(log, "wb") as out:  # not a pipe, which a server that outlives the program would keep open
+            try:
+                code = subprocess.run([program], cwd=program.parent, env=env, stdin=subprocess.DEVNULL, stdout=out, stderr=out,
+                                      timeout=LIMIT, check=False).returncode
+            except subprocess.TimeoutExpired:
+                code = None
+        said = log.read_text(encoding="utf-8", errors="replace")
+        suites = json.loads(results.read_text(encoding="utf-8", errors="replace"))["testsuites"] if results.exists() else []
+    tests = {f"{suite['name']}.{test['name']}": test for suite in suites for test in suite["testsuite"] if test["name"]}
+    found = [Difference(f"{name}: {title} fails", test["failures"][0]["failure"], title)
+             for title, test in tests.items() if test.get("failures")]
+    if code != 0 and not found:
+        found = [Difference(f"{name}: {'did not end' if code is None else f'exit code {code}'}", said[-1000:])]
+    print(f"{said if found else ''}{name}: {len(tests)} tests, {len(found)} failures", flush=True)
+    return found
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--released", type=existing, required=True, help="the released source tree")
+    parser = parser_for(__doc__)
     parser.add_argument("--installed", type=existing, required=True, help="the prefix where today's library is installed")
+    parser.add_argument("--new", type=existing, required=True, help="today's program, which some tests start")
     parser.add_argument("--work", type=Path, required=True, help="the folder to build in")
-    parser.add_argument("--short", action="store_true", help="without the integration tests")
-    parser.add_argument("--jobs", type=int, default=os.cpu_count() or 2)
+    parser.add_argument("--short", action="store_true", help="only compile the examples, and run what needs no server")
+    parser.add_argument("--only", metavar="REGEX", default=".*", help="only the programs with such a name")
     options = parser.parse_args()
 
-    tree, build, results = (options.work / name for name in ("source", "build", "results"))
-    kept, emptied = make_tree(options.released, tree, SHORT if options.short else FULL)
+    listed = intended_list(options.version)
+    tree, build = options.work.resolve() / "source", options.work.resolve() / "build"
+    kept, emptied = make_tree(options.released, tree)
     print(f"{kept} files of tests use public headers only, {emptied} others are left out", flush=True)
-    configured = run("configure", ["cmake", "-S", tree, "-B", build, "-G", "Ninja", "-D", f"CMAKE_PREFIX_PATH={options.installed}"])
-    if FAILED in configured:
-        return report("programs", [Difference("find_package(redlock 0.1) fails", configured[-2000:])], whole=False)
-    # With -k 0, the build goes on after an error, so it reports all programs that cannot be compiled.
-    compiled = run("compile", ["cmake", "--build", build, "-j", str(options.jobs), "--", "-k", "0"])
-    differences = [Difference(f"{file}: cannot be compiled") for file in re.findall(r"^FAILED: (\S+)", compiled, re.MULTILINE)]
-    shutil.rmtree(results, ignore_errors=True)
-    junit = options.work / "ctest.xml"
-    run("run", ["ctest", "--test-dir", build, "-j", str(options.jobs + 2), "--output-on-failure", "--no-tests=error",
-                "--output-junit", junit], GTEST_OUTPUT=f"json:{results}/")
-    count, failed = failed_programs(results, junit)
-    print(f"{count} tests of the released version ran")
-    return report("programs", differences + failed, whole=not options.short)
+    header = (options.released / "include/redlock/version.h").read_text(encoding="utf-8")
+    number = re.findall(r'define REDLOCK_VERSION "(\d+\.\d+)', header)[0]
+    configured, said = run("configure", ["cmake", "-S", tree, "-B", build, "-G", "Ninja", f"-DRELEASED={number}",
+                                         f"-DCMAKE_PREFIX_PATH={options.installed}", f"-DPROGRAM={options.new}"])
+    if not configured:
+        return report("programs", [Difference("cannot be configured", said[-2000:])], listed, whole=False)
+    rows = [line.split(" ", 2) for line in (build / "programs.txt").read_text(encoding="utf-8").splitlines()]
+    rows = [row for row in rows if re.fullmatch(options.only, row[1]) and (not options.short or SHORT.fullmatch(row[1]))]
+    if not rows:
+        parser.error(f"--only: no program is called {options.only}")
+    jobs = os.environ.get("CMAKE_BUILD_PARALLEL_LEVEL") or str(os.cpu_count() or 2)
+    # With -k 0, the build goes on after an error, so it reports all files that cannot be compiled.
+    compiled, said = run("compile", ["ninja", "-C", build, "-j", jobs, "-k", "0", *(name for _, name, _ in rows)])
+    if not compiled:  # an earlier build may have left programs, which must not count
+        files = re.findall(r"^FAILED: (\S+)", said, re.MULTILINE) or ["the tree"]
+        print(*(f"programs: {file}: cannot be compiled or linked" for file in files), sep="\n")
+        return 1
+    chosen = {name: functools.partial(failures, name, Path(path)) for kind, name, path in rows if kind == "run"}
+    return report("programs", run_all("programs", chosen, listed), listed, whole=not options.short and options.only == ".*")
 
 
 if __name__ == "__main__":

@@ -3,6 +3,7 @@ records the result.
 
 OLD_AND_NEW_PROGRAM is the program, OLD_AND_NEW_RECORDS the folder for the records. Each call gets a folder there, with
 the files that compare.py reads. With SEND=TERM, the program receives that signal as soon as it handles signals.
+OLD_AND_NEW_CLIENT names a client of the agent, which then runs in place of the program.
 
 This file imports very little, because the scripts call it hundreds of times.
 """
@@ -33,13 +34,14 @@ def send_when_handled(pid: int, number: int) -> None:
 
 
 def main() -> int:
-    program = os.environ["OLD_AND_NEW_PROGRAM"]
+    client = os.environ.get("OLD_AND_NEW_CLIENT", "")
+    program = client or os.environ["OLD_AND_NEW_PROGRAM"]
     place = os.path.join(os.environ["OLD_AND_NEW_RECORDS"], f"{time.time_ns()}-{os.getpid()}")
     send = os.environ.pop("SEND", "")
     settings = [f"{name}={value}" for name, value in os.environ.items() if name.startswith("REDLOCK_") or name == "NO_COLOR"]
     os.mkdir(place)
     flags = os.O_WRONLY | os.O_CREAT
-    pid = os.posix_spawn(program, [program, *sys.argv[1:]], os.environ, setsigdef=IGNORED, file_actions=[
+    pid = os.posix_spawnp(program, [program, *sys.argv[1:]], os.environ, setsigdef=IGNORED, file_actions=[
         (os.POSIX_SPAWN_OPEN, 1, f"{place}/out", flags, 0o600), (os.POSIX_SPAWN_OPEN, 2, f"{place}/err", flags, 0o600)])
     signal.signal(signal.SIGALRM, lambda *_: os.kill(pid, signal.SIGKILL))
     signal.alarm(int(os.environ.get("OLD_AND_NEW_LIMIT", LIMIT)))
@@ -49,7 +51,8 @@ def main() -> int:
     for name, descriptor in (("out", 1), ("err", 2)):
         with open(f"{place}/{name}", "rb") as file:
             os.write(descriptor, file.read())
-    for name, words in (("words", sys.argv[1:]), ("settings", settings), ("send", [send]), ("code", [str(code)])):
+    facts = {"client": [client], "words": sys.argv[1:], "settings": settings, "send": [send], "code": [str(code)]}
+    for name, words in facts.items():
         with open(f"{place}/{name}", "wb") as file:
             file.write(os.fsencode("\0".join(words)))
     return code if code >= 0 else 128 - code

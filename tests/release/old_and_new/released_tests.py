@@ -1,34 +1,40 @@
-"""Runs the released tests of the program, unchanged, with today's program.
+"""Runs the released tests of the program and of the agent with today's program.
 
 They also check what the project does not promise: the text of messages, and that JSON has no new keys. So a missing
-text is only noted, not a failure. JSON is read as a program of that time reads it, which ignores unknown keys.
+text is only noted, not a failure. JSON is read as a program of that time reads it, which ignores unknown keys. Their
+helper that repeats a test until it passes gets one round only.
 """
 
 from __future__ import annotations
 
 import argparse
 import functools
+import importlib
 import json
 import os
 import subprocess
 import sys
+import tempfile
 import unittest
-from collections.abc import Callable, Iterator
-from concurrent.futures import ThreadPoolExecutor
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
-from differences import Difference, existing, report
+from differences import Difference, report
 from mistakes import released_module
+from versions import among_tests, existing, intended_list, parser_for
 
-HERE = Path(__file__).resolve().parent
+# test_pages checks documents, not the program. test_clients installs packages from registries, and today's copy of it
+# runs the same clients.
+LEFT_OUT = ("test_pages", "test_clients")
+LIMIT = 900  # seconds for a file of tests
 
 
 def known_objects(schema: Any) -> Iterator[tuple[set[str], set[str]]]:
     """Returns for each object in the schema: its required keys, and all allowed keys."""
     if isinstance(schema, dict):
         if "properties" in schema:
-            yield set(schema["required"]), set(schema["properties"])
+            yield set(schema.get("required", ())), set(schema["properties"])
         for value in schema.values():
             yield from known_objects(value)
     elif isinstance(schema, list):
@@ -59,66 +65,71 @@ def lenient(check: Callable[..., None]) -> Callable[..., None]:
     return noted
 
 
-def run_module(name: str, tests: Path) -> int:
+def run_module(file: Path, options: argparse.Namespace) -> int:
     """Runs one file of tests in this process. Its last line of output names the failed tests."""
-    sys.path.insert(0, str(tests / "cli"))
-    known = list(known_objects(json.loads((tests.parent / "docs/redlock.schema.json").read_text(encoding="utf-8"))))
+    sys.path[:0] = [str(file.parent), str(among_tests(options.released, "cli/support.py").parent)]
+    setattr(importlib.import_module("support"), "in_some_round", lambda body: body())
+    known = list(known_objects(json.loads((options.released / "docs/redlock.schema.json").read_text(encoding="utf-8"))))
     read = json.loads
     schema_keys = {"$defs", "$schema"}
 
-    def loads(text: str | bytes, **options: Any) -> Any:
-        value = read(text, **options)
+    def loads(text: str | bytes, **more: Any) -> Any:
+        value = read(text, **more)
         return value if isinstance(value, dict) and schema_keys & set(value) else without_new_keys(value, known)
     json.loads = loads
     for assertion in ("assertIn", "assertRegex"):
         setattr(unittest.TestCase, assertion, lenient(getattr(unittest.TestCase, assertion)))
-    module = released_module(tests / "cli" / f"{name}.py")
-
-    def run(suite: unittest.TestSuite) -> tuple[int, dict[str, str]]:
-        result = unittest.TextTestRunner(verbosity=2).run(suite)
-        failed = {}
-        for test, trace in [*result.failures, *result.errors]:
-            test = getattr(test, "test_case", test)  # for a subtest, the test that contains it
-            failed[test.id()] = trace
-        return result.testsRun, failed
-
+    module = released_module(file, options.version)
     loader = unittest.defaultTestLoader
-    count, failed = run(loader.loadTestsFromModule(module))
-    if failed:  # try again: a busy machine may cause failures
-        whole = [name for name in failed if name.startswith("setUpClass")]
-        again = loader.loadTestsFromModule(module) if whole else loader.loadTestsFromNames(list(failed))
-        failed = run(again)[1]
-    print(json.dumps({"count": count, "failed": failed}))
+    suite = loader.loadTestsFromNames(options.names) if options.names else loader.loadTestsFromModule(module)
+    result = unittest.TextTestRunner(verbosity=2).run(suite)
+    # A subtest counts as the test that contains it.
+    failed = {getattr(test, "test_case", test).id(): trace for test, trace in [*result.failures, *result.errors]}
+    print(json.dumps({"count": result.testsRun, "failed": failed}))
     return 0
 
 
+def failures(file: Path, options: argparse.Namespace, only: Sequence[str]) -> list[Difference]:
+    """Runs one file of tests, or only some of its tests, in another process."""
+    words = [sys.executable, "-B", __file__, "--version", options.version, "--released", options.released,
+             "--new", options.new, "--module", file, *only]
+    with tempfile.TemporaryDirectory(prefix="redlock-clients-") as unused:
+        env = {**os.environ, "REDLOCK_PROGRAM": str(options.new / "src/cli/redlock"), "REDLOCK_CLIENTS_DIR": unused,
+               "REDLOCK_TEST_AS_ROOT": str(options.new / "tests/program/as_root"),
+               "REDLOCK_TEST_CLOCK_SHIM": str(options.new / "tests/support/libclock_shim.so")}
+        try:
+            done = subprocess.run(words, env=env, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace",
+                                  timeout=LIMIT, check=False)
+        except subprocess.TimeoutExpired:
+            return [Difference(f"{file.stem} did not end within {LIMIT} s")]
+    print(f"== {file.stem}\n{done.stderr}", flush=True)
+    if done.returncode != 0 or not done.stdout:
+        return [Difference(f"{file.stem} cannot be run", done.stderr[-1000:])]
+    result = json.loads(done.stdout.splitlines()[-1])
+    if not result["count"] and not result["failed"]:
+        return [Difference(f"{file.stem} has no tests")]
+    # A failed fixture has a name like "setUpClass (test_run.Run)", which cannot be run.
+    return [Difference(f"{test} fails", trace[-1000:], "" if " " in test else test) for test, trace in result["failed"].items()]
+
+
 def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--released", type=existing, required=True, help="the released source tree")
-    parser.add_argument("--new", type=existing, required=True, help="today's program")
-    parser.add_argument("--module", help="run this file of tests only, in this process")
+    parser = parser_for(__doc__)
+    parser.add_argument("--new", type=existing, required=True, help="today's build folder")
+    parser.add_argument("--module", type=existing, help="run this file in this process; names are then those of its tests")
+    parser.add_argument("names", nargs="*", help="names of files, such as test_run (default: all)")
     options = parser.parse_args()
-    tests = options.released / "tests"
     if options.module:
-        return run_module(options.module, tests)
+        return run_module(options.module, options)
 
-    def run(name: str) -> tuple[int, list[Difference]]:
-        words = [sys.executable, str(HERE / "released_tests.py"), "--released", str(options.released),
-                 "--new", str(options.new), "--module", name]
-        done = subprocess.run(words, env={**os.environ, "REDLOCK_PROGRAM": str(options.new), "PYTHONDONTWRITEBYTECODE": "1"},
-                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
-                              errors="replace", check=False)
-        print(f"== {name}\n{done.stderr}", flush=True)
-        if done.returncode != 0 or not done.stdout:
-            return 0, [Difference(f"{name} cannot be run", done.stderr[-1000:])]
-        result = json.loads(done.stdout.splitlines()[-1])
-        return result["count"], [Difference(f"{test} fails", trace[-1000:]) for test, trace in result["failed"].items()]
-
-    names = sorted(file.stem for file in (tests / "cli").glob("test_*.py"))
-    with ThreadPoolExecutor((os.cpu_count() or 2) + 1) as several:
-        results = list(several.map(run, names))
-    print(f"{sum(count for count, _ in results)} released tests of the program ran")
-    return report("tests", [each for _, found in results for each in found])
+    # Imported late: the released tests must find their own package `shared`, not today's.
+    from stalls import run_all  # pylint: disable=import-outside-toplevel
+    files = [file for folder in ("cli", "agent") for file in sorted((options.released / "tests").rglob(f"{folder}/test_*.py"))]
+    jobs = {file.stem: functools.partial(failures, file, options) for file in files if file.stem not in LEFT_OUT}
+    if unknown := set(options.names) - set(jobs):
+        parser.error(f"no such file of tests: {', '.join(sorted(unknown))}")
+    listed = intended_list(options.version)
+    found = run_all("tests", {name: jobs[name] for name in options.names or jobs}, listed)
+    return report("tests", found, listed, whole=not options.names)
 
 
 if __name__ == "__main__":

@@ -4,22 +4,29 @@ with slightly changed copies."""
 from __future__ import annotations
 
 import argparse
+import contextlib
+import io
 import json
 import os
 import shlex
 import shutil
+import subprocess
 import tempfile
 import unittest
+from collections.abc import Sequence
 from pathlib import Path
+from unittest import mock
 
 import abi
-from commands import SHARED, Scene, compared
-from compare import Call, Comparison
+import stalls
+from commands import SHARED, Scene, compared, written_scenes
+from compare import Call, Comparison, neutral_reply
+from crowd import history_of
 from differences import BadList, Difference, intended, unintended
-from programs import make_tree
+from programs import EMPTIED, failures, make_tree
 from released_tests import known_objects, without_new_keys
+from versions import ROOT, released_versions
 
-ROOT = Path(__file__).resolve().parents[3]
 PROGRAM = Path(os.environ["REDLOCK_PROGRAM"])
 SCENE = Scene("some", SHARED + """redlock init
 token=$(redlock acquire a)
@@ -52,7 +59,7 @@ exit $code
 """, encoding="utf-8")
         other.chmod(0o755)
         options = argparse.Namespace(old=PROGRAM, new=other, released=ROOT, verbose=False)
-        return [each.what for each in compared(SCENE, options, Comparison(self.schema), rounds=1)]
+        return [each.what for each in compared(SCENE, options, Comparison(self.schema))]
 
     def seen(self, found: list[str], line: str, what: str) -> None:
         self.assertIn(f"some: redlock {line}: {what}", found)
@@ -63,16 +70,70 @@ exit $code
         self.seen(found, "--json extend a TOKEN", "JSON: validity_ms is missing")
         self.seen(found, "--json release a TOKEN", 'JSON: result is "done", was "released"')
         self.seen(found, "--json acquire --try a", 'JSON: error.code is "held", was "contended"')
-        self.seen(self.changed(out='s/"validity_ms":[0-9]+/&.5/'), "--json extend a TOKEN", "JSON: does not fit the released schema")
+        found = self.changed(out='s/"validity_ms":[0-9]+/&.5/')
+        self.seen(found, "--json extend a TOKEN", "JSON: does not fit the released schema")
         self.seen(self.changed(out="s/^([0-9a-f]{32})$/token \\1/"), "acquire a", "standard output is another text")
 
     def test_new_keys_and_other_messages_are_allowed(self) -> None:
-        self.assertEqual(self.changed(out='s/^\\{/{"new":{"key":1},/; s/"message":"[^"]*"/"message":"other words"/', err="s/held/taken/"), [])
+        out = 's/^\\{/{"new":{"key":1},/; s/"message":"[^"]*"/"message":"other words"/'
+        self.assertEqual(self.changed(out=out, err="s/held/taken/"), [])
 
     def test_new_output_on_standard_error_is_found(self) -> None:
         comparison = Comparison(self.schema)
         silent, spoken = (Call("redlock run a -- true", 0, "", err) for err in ("", "note\n"))
         self.assertEqual(comparison.differences(silent, spoken), ["standard error is no longer empty"])
+
+    def test_replies_of_the_agent_may_differ_only_in_words_and_times(self) -> None:
+        def differences(*replies: str) -> list[str]:
+            return Comparison(self.schema).differences(*(Call("redis-cli X", 0, neutral_reply(each), "") for each in replies))
+        self.assertEqual(differences("(error) ERR some words", "(error) ERR other words"), [])
+        self.assertEqual(differences("(integer) 19950", "(integer) 19872"), [])
+        for pair in (("(error) NOQUORUM x", "(error) ERR x"), ("(integer) 1", "(integer) 0"), ("(nil)", "OK")):
+            self.assertEqual(differences(*pair), ["standard output is another text"])
+
+    def test_a_version_gets_only_the_scenes_that_it_can_play(self) -> None:
+        first, last = ({scene.name for scene in written_scenes(released_versions()[i])} for i in (0, -1))
+        self.assertLess(first, last)
+        self.assertIn("agent", last - first)
+
+
+class Sections(unittest.TestCase):
+    def test_two_holders_are_found(self) -> None:
+        for ends in ("out a\nout b\n", "out b\nout a\n"):
+            self.assertEqual(history_of("in a old 1\nin b new 2\n" + ends).faults(), ["two holders at once, in 1 of 2 sections"])
+
+    def test_a_token_that_does_not_grow_is_found(self) -> None:
+        for fence in (6, 7):
+            found = history_of(f"in a old 7\nout a\nin b new {fence}\nout b\n").faults()
+            self.assertEqual(found, ["a fencing token did not grow, in 1 of 2 sections"])
+
+    def test_a_command_that_was_ended_is_no_fault(self) -> None:
+        history = history_of("in a old 1\nin b new 2\nout b\nin c old 3\nou")
+        self.assertEqual((history.faults(), history.hand_overs()), ([], 1))
+
+
+class Repetition(Place):
+    def outcome(self, stall: float, *runs: list[Difference]) -> tuple[list[Difference], list[Sequence[str]], str]:
+        """Returns the result of a job with these runs, the tests that it was asked for each time, and the output."""
+        asked: list[Sequence[str]] = []
+
+        def job(only: Sequence[str]) -> list[Difference]:
+            asked.append(only)
+            return runs[len(asked) - 1]
+        with mock.patch.object(stalls, "Meter") as meter, contextlib.redirect_stdout(io.StringIO()) as out:
+            meter.return_value.__enter__.return_value.longest_stall.return_value = stall
+            return stalls.run_all("tests", {"job": job}, self.place / "none.txt"), asked, out.getvalue()
+
+    def test_a_failure_without_a_stall_is_final(self) -> None:
+        failed = [Difference("a fails", test="a")]
+        self.assertEqual(self.outcome(stalls.MARGIN, failed, []), (failed, [()], ""))
+
+    def test_after_a_stall_the_failed_test_runs_once_more(self) -> None:
+        failed = [Difference("a fails", test="a")]
+        for again in ([], failed):
+            found, asked, said = self.outcome(1, failed, again)
+            self.assertEqual((found, asked), (again, [(), ["a"]]))
+            self.assertTrue(said.startswith("REPEATED: tests: job: the machine stalled for 1000 ms"), said)
 
 
 class Listed(Place):
@@ -94,23 +155,44 @@ class Listed(Place):
 
 
 class Programs(Place):
+    def write(self, files: dict[str, str]) -> None:
+        for path, text in files.items():
+            (self.place / path).parent.mkdir(parents=True, exist_ok=True)
+            (self.place / path).write_text(text, encoding="utf-8")
+
     def test_only_programs_with_public_headers_remain(self) -> None:
-        for path, text in (("tests/CMakeLists.txt", ""), ("tests/a/help.h", '#include "redlock/lease.h"\n'),
-                           ("tests/a/help.cpp", '#include "a/help.h"\n#include "core/inner.h"\n'),
-                           ("tests/a/one_test.cpp", '#include "redlock/lease.h"\n'), ("tests/a/two_test.cpp", '#include "a/help.h"\n')):
-            (self.place / "source" / path).parent.mkdir(parents=True, exist_ok=True)
-            (self.place / "source" / path).write_text(text, encoding="utf-8")
-        self.assertEqual(make_tree(self.place / "source", self.place / "tree", ("tests",)), (1, 1))
+        self.write({"source/tests/a/help.h": '#include "redlock/lease.h"\n',
+                    "source/tests/a/help.cpp": '#include "a/help.h"\n#include "core/inner.h"\n',
+                    "source/tests/a/one_test.cpp": '#include "redlock/lease.h"\n',
+                    "source/tests/a/two_test.cpp": '#include "a/help.h"\n'})
+        self.assertEqual(make_tree(self.place / "source", self.place / "tree"), (1, 1))
+        self.assertEqual((self.place / "tree/tests/a/two_test.cpp").read_text(encoding="utf-8"), EMPTIED)
+
+    def test_unchanged_files_keep_their_times(self) -> None:
+        self.write({"source/examples/same.cpp": "a", "tree/examples/same.cpp": "a", "tree/examples/gone.cpp": "b"})
+        same = self.place / "tree/examples/same.cpp"
+        os.utime(same, (1, 1))
+        make_tree(self.place / "source", self.place / "tree")
+        self.assertEqual((list(same.parent.iterdir()), same.stat().st_mtime), ([same], 1))
+
+    def test_a_program_that_fails_without_a_report_is_found(self) -> None:
+        self.assertEqual([each.what for each in failures("some", Path("/bin/false"), ())], ["some: exit code 1"])
 
     def test_changed_layout_is_found(self) -> None:
         shutil.copytree(ROOT / "include", self.place / "include")
         options = self.place / "include/redlock/options.h"
         text = options.read_text(encoding="utf-8")
         options.write_text(text.replace("struct AcquireOptions {", "struct AcquireOptions {\n  long more = 0;"), encoding="utf-8")
-        program = ROOT / "tests/release/package/consumer/main.cpp"
-        old, new = (abi.layouts(place / "include", program) for place in (ROOT, self.place))
-        self.assertEqual({name for name in old if old[name] != new[name]} & {"redlock::AcquireOptions", "redlock::Token"},
-                         {"redlock::AcquireOptions"})
+        found = {each.what for each in abi.layout_differences(*(abi.layouts(place / "include") for place in (ROOT, self.place)))}
+        self.assertIn("another layout: redlock::AcquireOptions", found)
+        self.assertNotIn("another layout: redlock::Token", found)
+
+    def test_missing_function_is_found(self) -> None:
+        self.write({"old.cpp": "void kept() {}\nvoid changed(int) {}\n", "new.cpp": "void kept() {}\nvoid changed(long) {}\n"})
+        for name in ("old", "new"):
+            subprocess.run(["clang++", "-shared", "-fPIC", f"{name}.cpp", "-o", f"{name}.so"], cwd=self.place, check=True)
+        found = abi.missing_symbols(self.place / "old.so", self.place / "new.so")
+        self.assertEqual([each.what for each in found], ["no longer exported: changed(int)"])
 
     def test_new_json_keys_are_ignored(self) -> None:
         known = list(known_objects(self.schema))

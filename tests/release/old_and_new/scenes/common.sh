@@ -3,7 +3,8 @@
 # are not yet marked ready. scripts/old-and-new runs it with the released program and with today's, and compares each
 # call.
 #
-# A first line `# servers: ...` sets the number of masters (5 by default) and options for redis-server. A scene can use:
+# A line `# servers: ...` sets the number of masters (5 by default) and options for redis-server. With a line
+# `# since: COMMIT`, the scene is only for that released version and later ones. A scene can use:
 #   $REDLOCK_NODES, $nodes   the masters' URLs, as a setting and as an array
 #   $DEAD, $dead             URLs of three ports on which nothing listens, in the same forms
 #   SEND=TERM redlock ...    sends that signal as soon as the program handles signals
@@ -20,6 +21,11 @@
 
 on() { redis-cli -u "${nodes[$1 - 1]}" --no-auth-warning "${@:2}"; } # NUMBER COMMAND...
 quietly() { "$@" >/dev/null 2>&1; }
+
+# Runs the program without a record, for calls whose number or result depends on timing.
+unrecorded() { "$OLD_AND_NEW_PROGRAM" "$@"; }
+# until_shown NAME TEXT: waits until the JSON of `inspect` contains the text.
+until_shown() { until unrecorded --json inspect "$1" | grep -qF -- "$2"; do sleep 0.02; done; }
 
 # Waits until every master has a key of this name, or none has.
 count() { for ((i = 1; i <= ${#nodes[@]}; ++i)); do on "$i" EXISTS "${prefix-lock:}$1"; done | grep -c 1; }

@@ -1,0 +1,83 @@
+"""Runs the program of one version as a client of a store."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from stores import environment
+
+LIMIT = 60  # seconds until a wait is a failure
+PATIENT = ("--node-timeout", "5s", "--connect-timeout", "20s")
+
+
+class Broken(Exception):
+    """The two versions do not work together as they must."""
+
+
+def require(holds: object, what: str) -> None:
+    if not holds:
+        raise Broken(what)
+
+
+def wait_until(condition: Callable[[], object], what: str) -> None:
+    end = time.monotonic() + LIMIT
+    while not condition():
+        require(time.monotonic() < end, f"not within {LIMIT} s: {what}")
+        time.sleep(0.05)
+
+
+@dataclass(frozen=True)
+class Client:
+    version: str  # "old" or "new"
+    program: Path
+    nodes: str
+    options: tuple[str, ...] = ()
+
+    @contextmanager
+    def started(self, *words: str) -> Iterator[subprocess.Popen[str]]:
+        """Runs the program during the block. If it has not ended by then, ends it."""
+        pipe = subprocess.PIPE
+        argv = [str(self.program), *PATIENT, *self.options, *words]
+        env = environment(REDLOCK_NODES=self.nodes)
+        with subprocess.Popen(argv, env=env, stdin=pipe, stdout=pipe, stderr=pipe, text=True) as process:
+            try:
+                yield process
+            finally:
+                process.terminate()  # `run` passes the signal on to its command
+                try:
+                    process.wait(LIMIT)
+                except subprocess.TimeoutExpired:
+                    process.kill()
+
+    def finished(self, process: subprocess.Popen[str], *codes: int) -> str:
+        """Closes the input of the program and waits for its end, with one of these exit codes. Returns its output."""
+        what = f"{self.version} version, `{' '.join(list(process.args)[1 + len(PATIENT):])}`"  # type: ignore[arg-type]
+        try:
+            out, err = process.communicate(timeout=LIMIT)
+        except subprocess.TimeoutExpired:
+            raise Broken(f"{what}: no end within {LIMIT} s") from None
+        require(process.returncode in codes, f"{what}: exit code {process.returncode}, not {codes[0]}; {err.strip()}")
+        return out
+
+    def call(self, *words: str, code: int = 0) -> str:
+        with self.started(*words) as process:
+            return self.finished(process, code)
+
+    def json(self, *words: str) -> Any:
+        return json.loads(self.call("--json", *words))
+
+    def take(self, name: str, *options: str) -> Any:
+        return self.json("acquire", "--wait", "20s", "--ttl", "29s", *options, name)
+
+    def is_refused(self, name: str, *options: str) -> None:
+        self.call("run", "--try", *options, name, "--", "true", code=75)
+
+    def inspect(self, name: str) -> Any:
+        return self.json("inspect", name)["locks"][0]

@@ -1,0 +1,47 @@
+"""Runs scenes or test programs, and repeats a failed one only if a measured stall of the machine may explain the failure."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from differences import Difference, unintended
+from versions import ROOT
+
+sys.path.append(str(ROOT / "scripts"))
+from shared.timed import Meter  # noqa: E402
+
+MARGIN = 0.05  # seconds; the default timeout for a node, which is the shortest deadline that released tests rely on
+AT_A_TIME = 2  # jobs wait most of the time
+# A job gets the names of the tests that it must run. Without names it runs all.
+Job = Callable[[Sequence[str]], list[Difference]]
+
+
+def measured(job: Job) -> tuple[list[Difference], float]:
+    """Returns the differences, and the longest stall while the job ran."""
+    with Meter() as meter:
+        return job(()), meter.longest_stall()
+
+
+def run_all(part: str, jobs: Mapping[str, Job], listed: Path) -> list[Difference]:
+    """Returns the differences of all jobs. A repetition runs alone, at the end, and its result is final."""
+    with ThreadPoolExecutor(AT_A_TIME) as several:
+        results = dict(zip(jobs, several.map(measured, jobs.values())))
+    found = []
+    for name, (differences, stall) in results.items():
+        faults = unintended(part, differences, listed)
+        if faults and stall > MARGIN:
+            print(
+                f"REPEATED: {part}: {name}: the machine stalled for {stall * 1000:.0f} ms, the margin is {MARGIN * 1000:.0f} ms",
+                *(f"    {fault.what}" for fault in faults),
+                sep="\n",
+                flush=True,
+            )
+            if all(fault.test for fault in faults):
+                differences = [each for each in differences if each not in faults] + jobs[name]([each.test for each in faults])
+            else:
+                differences = jobs[name](())
+        found += differences
+    return found

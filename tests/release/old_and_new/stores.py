@@ -1,0 +1,130 @@
+"""The places in which two versions keep their locks side by side. The proof of the order service starts the databases."""
+
+from __future__ import annotations
+
+import os
+import sys
+from pathlib import Path
+
+from versions import ROOT
+
+# support.py from tests/program/cli starts the masters. It requires this variable, but nothing here uses its value.
+os.environ.setdefault("REDLOCK_PROGRAM", "redlock")
+sys.path += [str(ROOT / "examples/order_service"), str(ROOT / "tests/program/cli")]
+from proof.lock_table import LockTable  # noqa: E402
+from proof.mariadb import MariaDB  # noqa: E402
+from proof.postgresql import PostgreSQL  # noqa: E402
+from proof.processes import Missing  # noqa: E402
+from support import Cluster, environment  # noqa: E402
+
+__all__ = ["STORES", "Missing", "Store", "environment"]
+
+
+class Store:
+    """A place for locks. Its files are in a folder that the caller deletes."""
+
+    has_server = False  # a database server: it can be restarted, and has session locks
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder
+
+    def start(self) -> None:
+        pass
+
+    def nodes(self) -> str:
+        """Returns the value for REDLOCK_NODES."""
+        raise NotImplementedError
+
+    def empty(self) -> None:
+        """Removes all that clients have made, tables included."""
+        raise NotImplementedError
+
+    def restart(self) -> None:
+        pass
+
+    def session_waiters(self) -> int:
+        """Returns how many connections wait for a session lock."""
+        raise NotImplementedError
+
+    def end(self) -> None:
+        pass
+
+
+class Server(Store):
+    has_server = True
+    kind: type[PostgreSQL] | type[MariaDB]
+    count_waiters: str  # SQL
+
+    def __init__(self, folder: Path) -> None:
+        super().__init__(folder)
+        folder.chmod(0o755)  # PostgreSQL may run as another user
+        self.database = self.kind(folder, folder)
+
+    def start(self) -> None:
+        self.database.start()
+
+    def nodes(self) -> str:
+        return LockTable(self.database).urls
+
+    def empty(self) -> None:
+        for [table] in self.database.query("SELECT table_name FROM information_schema.tables WHERE table_name LIKE 'redlock%'"):
+            self.database.query(f"DROP TABLE {table}")
+
+    def restart(self) -> None:
+        # pylint: disable=protected-access
+        self.database.end()
+        self.database._server.start()
+        self.database._server.wait_ready(self.database._answers)
+
+    def session_waiters(self) -> int:
+        return int(self.database.query(self.count_waiters)[0][0])
+
+    def end(self) -> None:
+        self.database.end()
+
+
+class PostgreSQLStore(Server):
+    kind = PostgreSQL
+    count_waiters = "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND NOT granted"
+
+
+class MariaDBStore(Server):
+    kind = MariaDB
+    count_waiters = "SELECT count(*) FROM information_schema.processlist WHERE state = 'User lock'"
+
+
+class SQLiteStore(Store):
+    def nodes(self) -> str:
+        return f"sqlite:{self.folder}/locks.db"
+
+    def empty(self) -> None:
+        for file in self.folder.glob("locks.db*"):
+            file.unlink()
+
+
+class RedisStore(Store):
+    cluster: Cluster | None = None
+
+    def start(self) -> None:
+        self.cluster = Cluster(3)
+
+    def nodes(self) -> str:
+        assert self.cluster is not None
+        return str(self.cluster.urls())
+
+    def empty(self) -> None:
+        self.end()
+        self.start()
+
+    def end(self) -> None:
+        if self.cluster is not None:
+            self.cluster.close()
+        self.cluster = None
+
+
+STORES: dict[str, type[Store]] = {
+    "postgresql": PostgreSQLStore,
+    "mariadb": MariaDBStore,
+    "sqlite": SQLiteStore,
+    "redis": RedisStore,
+}
