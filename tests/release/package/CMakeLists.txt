@@ -3,8 +3,11 @@ if(NOT TARGET redlock_shared)
   return()
 endif()
 
-redlock_python_test(package_symbols GROUP main FILE test_symbols.py NEEDS redlock_shared redlock_static
-  ARGUMENTS $<TARGET_FILE:redlock_shared> $<TARGET_FILE:redlock_static> "${PROJECT_SOURCE_DIR}/include" libredlock.so.${redlock_abi})
+list(TRANSFORM redlock_parts REPLACE ".+" "redlock_\\0_shipped" OUTPUT_VARIABLE shipped)
+list(TRANSFORM shipped REPLACE ".+" "$<TARGET_FILE:\\0>" OUTPUT_VARIABLE components)
+redlock_python_test(package_symbols GROUP main FILE test_symbols.py NEEDS redlock_shared redlock_static ${shipped}
+  ARGUMENTS $<TARGET_FILE:redlock_shared> $<TARGET_FILE:redlock_static> "${PROJECT_SOURCE_DIR}/include" libredlock.so.${redlock_abi}
+  ${components})
 redlock_python_test(package_versions GROUP packages FILE test_versions.py ARGUMENTS "${PROJECT_SOURCE_DIR}/cmake")
 redlock_python_test(package_added GROUP packages FILE test_added.py ARGUMENTS "${PROJECT_SOURCE_DIR}")
 
@@ -14,7 +17,6 @@ if(TARGET redlock_program)
   if(CMAKE_INSTALL_PREFIX STREQUAL "/usr")
     list(APPEND parts Package.test_packages)
   endif()
-  list(TRANSFORM redlock_parts REPLACE ".+" "redlock_\\0_shipped" OUTPUT_VARIABLE shipped)
   redlock_python_test(package_installed GROUP packages SECONDS 100 FILE test_package.py ARGUMENTS ${parts}
     NEEDS redlock_shared redlock_static ${shipped} redlock_program redlock_man_page redlock_completions
     ENVIRONMENT "REDLOCK_SOURCE=${PROJECT_SOURCE_DIR}" "REDLOCK_BUILD=${PROJECT_BINARY_DIR}")

@@ -1,12 +1,13 @@
 """The shared library exports everything that the public headers promise, and nothing else.
 
-usage: test_symbols.py libredlock.so libredlock.a INCLUDE-FOLDER SONAME
+usage: test_symbols.py libredlock.so libredlock.a INCLUDE-FOLDER SONAME COMPONENT.a...
 """
 
 import pathlib
 import re
 import subprocess
 import sys
+from collections.abc import Iterator
 
 INNER = re.compile(r"\bredlock::(\w+::)*(core|client|record|redis|uv|sql|detail)::")
 # Not for users: the components for databases call it.
@@ -67,6 +68,15 @@ def foreign(static):
             yield f"in the static library, and not ours: {found[2]}"
 
 
+def unresolved(shared: str, component: str) -> Iterator[str]:
+    """What a component needs of the library, and does not get from the shared one."""
+    known = {symbol.split("@@")[0] for _, symbol in exported(shared)}
+    known |= {line[19:] for line in lines("nm", "-C", "--defined-only", component)}
+    for line in lines("nm", "-C", "--undefined-only", component):
+        if subject(line[19:]).startswith("redlock::") and line[19:] not in known:
+            yield f"{pathlib.Path(component).name} needs what is not exported: {line[19:]}"
+
+
 def dynamic(shared, soname):
     text = "\n".join(lines("readelf", "-dW", shared))
     found = re.findall(r"SONAME\).*\[(.*)\]", text)
@@ -80,9 +90,10 @@ def dynamic(shared, soname):
 
 
 def main():
-    shared, static, include, soname = sys.argv[1:]
+    shared, static, include, soname, *components = sys.argv[1:]
     headers = "".join(path.read_text() for path in pathlib.Path(include).rglob("*.h"))
     faults = [*exports(shared, soname), *hidden(static, headers), *foreign(static), *dynamic(shared, soname)]
+    faults += [fault for component in components for fault in unresolved(shared, component)]
     print(*faults, sep="\n", end="\n" if faults else "")
     sys.exit(1 if faults else 0)
 
