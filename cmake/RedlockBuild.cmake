@@ -18,8 +18,9 @@ target_compile_options(redlock_flags INTERFACE -Wall -Wextra -Wpedantic $<$<BOOL
 # g++ 12 with -O3 warns of overlaps in "text" + std::string that do not exist (GCC bug 105651).
 target_compile_options(redlock_flags INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>)
 
-# Most of the time for a small source goes into the standard headers and their templates. So a target is one translation
-# unit, and its files must not define the same name twice. The preset `separate` finds missing includes.
+# Most of the time for a small source goes into the standard headers and their templates. So in the builds for tests, a
+# target is one translation unit, and its files must not define the same name twice. What is installed is compiled file by
+# file: g++ inlines less in a large unit, which costs a lock 4 % more instructions.
 if(REDLOCK_UNITY)
   set(CMAKE_UNITY_BUILD ON)
   set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)

@@ -1,5 +1,5 @@
 # The functions that add tests. Each test is in exactly one group, which is its label in ctest and decides when
-# scripts/test runs it. The target tests_GROUP builds what the tests of a group need, and nothing else.
+# scripts/test runs it. The target tests_LABEL builds what the tests with a label need, and nothing else.
 #
 # All functions take:
 #   GROUP name            see docs/contributing.md
@@ -13,7 +13,7 @@ find_package(Python3 3.9 COMPONENTS Interpreter REQUIRED)
 find_program(REDLOCK_DEBIAN_PYTHON python3 HINTS /usr/bin)
 mark_as_advanced(REDLOCK_DEBIAN_PYTHON)
 
-foreach(group quick main search mutants fuzz outside tools packages)
+foreach(group quick main search mutants fuzz outside tools packages redis threads)
   add_custom_target(tests_${group})
 endforeach()
 
@@ -32,9 +32,6 @@ macro(_redlock_parse_test flags single several)
   if(NOT TARGET tests_${ARG_GROUP})
     message(FATAL_ERROR "the test ${name} needs a GROUP; cmake/RedlockTests.cmake lists them")
   endif()
-  if(ARG_NEEDS)
-    add_dependencies(tests_${ARG_GROUP} ${ARG_NEEDS})
-  endif()
   list(PREPEND ARG_LABELS ${ARG_GROUP})
   if(NOT ARG_SECONDS)
     set(ARG_SECONDS 0)
@@ -43,6 +40,11 @@ endmacro()
 
 # Lets ctest call `function` of RedlockEntries.cmake. So the entries follow from the tests as they are when ctest runs.
 macro(_redlock_entries function)
+  foreach(label IN LISTS ARG_LABELS)
+    foreach(needed IN LISTS ARG_NEEDS)
+      add_dependencies(tests_${label} ${needed})
+    endforeach()
+  endforeach()
   set(entries "${CMAKE_CURRENT_BINARY_DIR}/${name}.entries.cmake")
   string(JOIN "]] [[" arguments ${ARGN})
   file(GENERATE OUTPUT "${entries}" CONTENT "include([[${PROJECT_SOURCE_DIR}/cmake/RedlockEntries.cmake]])
@@ -99,13 +101,15 @@ function(redlock_test name)
   set_target_properties(${name} PROPERTIES UNITY_BUILD_MODE GROUP)
   target_link_libraries(${name} PRIVATE ${ARG_LINK} GTest::gtest GTest::gtest_main redlock_flags)
   target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}/tests")
-  if(NOT ARG_OPTIMISED)
+  if(ARG_OPTIMISED)
+    target_compile_options(${name} PRIVATE -O1)
+  else()
     target_compile_options(${name} PRIVATE ${redlock_test_flags})
     target_precompile_headers(${name} REUSE_FROM redlock_precompiled)
   endif()
-  add_dependencies(tests_${ARG_GROUP} ${name})
   if(ARG_NEEDS)
     add_dependencies(${name} ${ARG_NEEDS})
   endif()
+  set(ARG_NEEDS ${name})
   _redlock_entries(redlock_suite_entries "$<TARGET_FILE:${name}>")
 endfunction()

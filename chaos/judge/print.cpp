@@ -8,27 +8,27 @@
 namespace redlock::chaos {
 namespace {
 
-using json = nlohmann::ordered_json;
+using nlohmann::ordered_json;
 
-json section_json(const Section& section, const verify::Hold& hold) {
-  json out{
+ordered_json section_json(const Section& section, const verify::Hold& hold) {
+  ordered_json out{
       {"w", section.who}, {"id", section.id}, {"granted", hold.granted.count()}, {"end", hold.end().count()}};
   if (section.fence != 0) out["fence"] = section.fence;
   return out;
 }
 
-json optional_us(const std::optional<Us>& time) {
-  return time ? json(time->count()) : json(nullptr);
+ordered_json optional_us(const std::optional<Us>& time) {
+  return time ? ordered_json(time->count()) : ordered_json(nullptr);
 }
 
-json window_json(const Window& window) {
+ordered_json window_json(const Window& window) {
   return {{"per_s", window.per_second},
           {"wait_p50_us", optional_us(window.wait_p50)},
           {"wait_p99_us", optional_us(window.wait_p99)}};
 }
 
-json phases_json(const Verdict& verdict) {
-  json out = json::array();
+ordered_json phases_json(const Verdict& verdict) {
+  ordered_json out = ordered_json::array();
   for (const auto& phase : verdict.phases) {
     out.push_back({{"scenario", phase.scenario},
                    {"fault", phase.fault},
@@ -40,17 +40,18 @@ json phases_json(const Verdict& verdict) {
   return out;
 }
 
-json violations_json(const Verdict& verdict, json out) {
-  out["overlaps"] = json::array();
+ordered_json violations_json(const Verdict& verdict, ordered_json out) {
+  out["overlaps"] = ordered_json::array();
   for (const auto& found : verdict.overlaps) {
-    out["overlaps"].push_back({{"name", found.first->name},
-                               {"from", found.overlap.from().count()},
-                               {"to", found.overlap.to().count()},
-                               {"first", section_json(*found.first, found.overlap.first)},
-                               {"second", section_json(*found.second, found.overlap.second)},
-                               {"fault", found.fault != nullptr ? json(found.fault->id) : json(nullptr)}});
+    out["overlaps"].push_back(
+        {{"name", found.first->name},
+         {"from", found.overlap.from().count()},
+         {"to", found.overlap.to().count()},
+         {"first", section_json(*found.first, found.overlap.first)},
+         {"second", section_json(*found.second, found.overlap.second)},
+         {"fault", found.fault != nullptr ? ordered_json(found.fault->id) : ordered_json(nullptr)}});
   }
-  out["inversions"] = json::array();
+  out["inversions"] = ordered_json::array();
   for (const auto& found : verdict.inversions) {
     out["inversions"].push_back({{"name", found.first->name},
                                  {"first", section_json(*found.first, found.disorder.first)},
@@ -65,7 +66,7 @@ json violations_json(const Verdict& verdict, json out) {
 }  // namespace
 
 std::string to_json(const Verdict& verdict, const Record& record) {
-  json out;
+  ordered_json out;
   out["expect"] = to_string(verdict.expect);
   out["as_expected"] = verdict.as_expected;
   out["sections"] = verdict.sections;
@@ -74,24 +75,24 @@ std::string to_json(const Verdict& verdict, const Record& record) {
   out["workers"] = record.processes.size();
   out = violations_json(verdict, std::move(out));
   out["leftovers"] = record.leftovers;
-  out["validity"] = json::array();
+  out["validity"] = ordered_json::array();
   for (const auto* section : verdict.promised_too_much)
     out["validity"].push_back(
         {{"what", "claimed beyond T0 + ttl - drift"}, {"w", section->who}, {"id", section->id}});
-  out["stalls"] = json::array();
+  out["stalls"] = ordered_json::array();
   for (const auto& stall : verdict.stalls)
     out["stalls"].push_back({{"name", stall.name}, {"from", stall.from.count()}, {"to", stall.to.count()}});
   out["longest_stall_us"] = verdict.longest_stall.count();
   out["phases"] = phases_json(verdict);
   out["healthy_median_us"] = optional_us(verdict.free_locks.healthy_median);
-  out["availability"] = json::array();
+  out["availability"] = ordered_json::array();
   for (const auto& entry : verdict.free_locks.faults) {
     out["availability"].push_back({{"fault", entry.fault},
                                    {"nodes_down", entry.nodes_down},
                                    {"tried", entry.tried},
                                    {"granted_within_3x_median", entry.granted_soon}});
   }
-  out["faults"] = json::array();
+  out["faults"] = ordered_json::array();
   for (const auto& fault : record.faults) {
     out["faults"].push_back({{"id", fault.id},
                              {"kind", fault.kind},
@@ -100,7 +101,7 @@ std::string to_json(const Verdict& verdict, const Record& record) {
   }
   out["problems"] = verdict.problems;
   // Text from other processes may be invalid UTF-8; `replace` keeps dump() from throwing.
-  return out.dump(1, ' ', false, json::error_handler_t::replace) + "\n";
+  return out.dump(1, ' ', false, ordered_json::error_handler_t::replace) + "\n";
 }
 
 std::string to_table(const Verdict& verdict, const Record& record) {

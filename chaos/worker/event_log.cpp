@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::chrono::milliseconds kFlushEvery{50};
 
-std::string quoted(std::string_view text) {
+std::string json_string(std::string_view text) {
   std::string out = "\"";
   for (const char c : text) {
     if (c == '"' || c == '\\') {
@@ -71,7 +71,7 @@ void EventLog::append(std::string_view event, std::string_view thread, std::stri
   fmt::format_to(std::back_inserter(lines_),
                  R"({{"t":{},"e":"{}","w":{}{}}})"
                  "\n",
-                 monotonic_us(), event, quoted(thread), rest);
+                 monotonic_us(), event, json_string(thread), rest);
 }
 
 void EventLog::flush() {
@@ -103,19 +103,20 @@ void EventLog::flush_regularly() {
 void EventLog::introduce(const Introduction& self) {
   append("worker", worker_,
          fmt::format(R"(,"pid":{},"client":{},"guard":{},"fencing":{},"threads":{},"nodes":{},"ttl_us":{})",
-                     getpid(), quoted(self.client), self.guard, self.fencing, self.threads, self.nodes,
+                     getpid(), json_string(self.client), self.guard, self.fencing, self.threads, self.nodes,
                      self.ttl));
   flush();
 }
 
 void EventLog::waiting(const Who& who, Us ttl) {
-  append("wait", who.thread, fmt::format(R"(,"id":{},"name":{},"ttl_us":{})", who.id, quoted(who.name), ttl));
+  append("wait", who.thread,
+         fmt::format(R"(,"id":{},"name":{},"ttl_us":{})", who.id, json_string(who.name), ttl));
 }
 
 void EventLog::granted(const Who& who, std::string_view token, Us until, std::optional<std::uint64_t> fence,
                        Sharing sharing) {
-  auto rest = fmt::format(R"(,"id":{},"name":{},"token":{},"until":{})", who.id, quoted(who.name),
-                          quoted(token), until);
+  auto rest = fmt::format(R"(,"id":{},"name":{},"token":{},"until":{})", who.id, json_string(who.name),
+                          json_string(token), until);
   if (fence) rest += fmt::format(R"(,"fence":{})", *fence);
   if (sharing == Sharing::reader) rest += R"(,"share":"reader")";
   if (sharing == Sharing::permit) rest += fmt::format(R"(,"share":"permit","permits":{})", kPermits);
@@ -125,7 +126,7 @@ void EventLog::granted(const Who& who, std::string_view token, Us until, std::op
 
 void EventLog::failed(const Who& who, std::string_view error) {
   append("fail", who.thread,
-         fmt::format(R"(,"id":{},"name":{},"error":{})", who.id, quoted(who.name), quoted(error)));
+         fmt::format(R"(,"id":{},"name":{},"error":{})", who.id, json_string(who.name), json_string(error)));
 }
 
 void EventLog::extended(const Who& who, Us until) {
@@ -138,7 +139,7 @@ void EventLog::releasing(const Who& who) {
 }
 
 void EventLog::released(const Who& who, std::string_view result) {
-  append("released", who.thread, fmt::format(R"(,"id":{},"result":{})", who.id, quoted(result)));
+  append("released", who.thread, fmt::format(R"(,"id":{},"result":{})", who.id, json_string(result)));
 }
 
 void EventLog::lost(const Who& who) {
@@ -148,9 +149,9 @@ void EventLog::lost(const Who& who) {
 
 void EventLog::wrote(const Who& who, std::string_view to, bool ok, std::string_view seen,
                      std::string_view read) {
-  auto rest = fmt::format(R"(,"id":{},"name":{},"to":"{}","ok":{})", who.id, quoted(who.name), to, ok);
-  if (!seen.empty()) rest += fmt::format(R"(,"seen":{})", quoted(seen));
-  rest += fmt::format(R"(,"read":{})", quoted(read));
+  auto rest = fmt::format(R"(,"id":{},"name":{},"to":"{}","ok":{})", who.id, json_string(who.name), to, ok);
+  if (!seen.empty()) rest += fmt::format(R"(,"seen":{})", json_string(seen));
+  rest += fmt::format(R"(,"read":{})", json_string(read));
   append("write", who.thread, rest);
 }
 

@@ -18,10 +18,10 @@ endforeach()
 if(REDLOCK_SANITIZE)
   set(without WITHOUT "/(lock_server|crowd_test|full_disk_test|(postgresql_)?outage_test).cpp")
 endif()
-redlock_test(databases_test GROUP main FOLDERS locks ${without} NEEDS redlock_program clock_shim disk_shim
+redlock_test(databases_test GROUP main SECONDS 100 FOLDERS locks ${without} NEEDS redlock_program clock_shim disk_shim
   LINK redlock_fixtures redlock_sqlite redlock_mariadb redlock_postgresql)
 target_compile_definitions(databases_test PRIVATE REDLOCK_PROGRAM="$<TARGET_FILE:redlock_program>"
   REDLOCK_CLOCK_SHIM="$<TARGET_FILE:clock_shim>" REDLOCK_DISK_SHIM="$<TARGET_FILE:disk_shim>")
-redlock_test(contract_test GROUP main LABELS redis FOLDERS contract resources
+redlock_test(contract_test GROUP main SECONDS 120 LABELS redis FOLDERS contract resources
   LINK redlock_fixtures redlock_sqlite redlock_mariadb redlock_postgresql)
 target_compile_definitions(contract_test PRIVATE REDLOCK_DOCS="${PROJECT_SOURCE_DIR}/docs")

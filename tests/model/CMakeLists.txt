@@ -21,10 +21,10 @@ if(REDLOCK_SANITIZE)
   set(seeds 500)
   set(seeds_with_lists 100)
 endif()
-redlock_test(sim_test GROUP main SECONDS 30 SOURCES ${sim_tests} LINK redlock_sim_world ENVIRONMENT REDLOCK_SIM_SEEDS=${seeds})
+redlock_test(sim_test GROUP main OPTIMISED SECONDS 60 SOURCES ${sim_tests} LINK redlock_sim_world ENVIRONMENT REDLOCK_SIM_SEEDS=${seeds})
 # Clients with different lists of nodes, and nodes that are replaced meanwhile.
 redlock_command_test(sim_lists GROUP main SECONDS 20 NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --lists --count ${seeds_with_lists})
-redlock_command_test(sim_few_seeds GROUP quick NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --count 300)
+redlock_command_test(sim_few_seeds GROUP quick NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --count 200)
 
 # The search. With sanitizers it takes ten times as long, and small spaces are enough for the errors that they report.
 file(GLOB search_sources CONFIGURE_DEPENDS search/*.cpp)

@@ -1,11 +1,12 @@
 # Tests against real and scripted Redis servers.
-redlock_test(redis_test GROUP main LABELS redis threads FOLDERS api transport guard admin NEEDS static_end clock_shim
+redlock_test(redis_test GROUP main SECONDS 10 LABELS redis threads FOLDERS api transport guard admin NEEDS static_end clock_shim
   LINK redlock_fixtures redlock_verify)
 target_compile_definitions(redis_test PRIVATE REDLOCK_DOCS="${PROJECT_SOURCE_DIR}/docs"
   REDLOCK_STATIC_END="$<TARGET_FILE:static_end>" REDLOCK_CLOCK_SHIM="$<TARGET_FILE:clock_shim>")
+target_link_options(redis_test PRIVATE LINKER:--wrap=uv_run) # api/lent_loop_test.cpp counts who runs the loop
 
 # The scripts on the nodes, and the simulator's model of them beside a real server.
-redlock_test(scripts_test GROUP main LABELS redis FOLDERS scripts LINK redlock_fixtures redlock_sim_world)
+redlock_test(scripts_test GROUP main SECONDS 40 LABELS redis FOLDERS scripts LINK redlock_fixtures redlock_sim_world)
 
 # The headers of examples/ that drive a client's loop from another one. ThreadSanitizer does not support Asio's fences.
 if(NOT REDLOCK_SANITIZE STREQUAL "thread")

@@ -6,6 +6,12 @@ endif()
 add_subdirectory(cost)
 add_subdirectory(package)
 
+# Tests of scripts/test. The first needs the whole project, as the preset dev configures it.
+if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/dev")
+  redlock_python_test(tiers GROUP main FILE test_tiers.py ARGUMENTS "${PROJECT_BINARY_DIR}")
+endif()
+redlock_python_test(steps GROUP quick FILE test_steps.py)
+
 # Tests that scripts/old-and-new can fail. The comparison itself needs builds of the released versions, and only that
 # script runs it.
 if(TARGET redlock_program)

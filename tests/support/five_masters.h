@@ -18,22 +18,22 @@ namespace redlock::test {
 using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
 
+inline thread_local int conditions_awaited = 0;  // above 0 inside eventually()
+
 // Waits until the condition holds. The limit is long enough for a slow machine.
 inline bool eventually(const std::function<bool()>& condition, std::chrono::milliseconds limit = 30s) {
+  const auto holds = [&] {
+    ++conditions_awaited;
+    const bool result = condition();
+    --conditions_awaited;
+    return result;
+  };
   const auto until = Clock::now() + limit;
-  while (!condition()) {
+  while (!holds()) {
     if (Clock::now() > until) return false;
     std::this_thread::sleep_for(2ms);
   }
   return true;
-}
-
-// Repeats a test that a stalling machine can spoil, for example because a lease expired before it could be
-// extended. One success in ten rounds suffices: a real fault fails every time.
-inline bool in_some_round(const std::function<bool()>& body) {
-  for (int round = 0; round < 10; ++round)
-    if (body()) return true;
-  return false;
 }
 
 class FiveMasters : public ::testing::Test {
@@ -74,8 +74,15 @@ class FiveMasters : public ::testing::Test {
     if (!made) throw std::runtime_error(made.error().message());
     return std::move(*made);
   }
-  // The number of nodes that have a key for this lock.
+  // The number of nodes that have a key for this lock. A call returns when three nodes have answered, and the
+  // others follow at some later time. So a test may only wait for this number, and not compare it at once.
   static int copies(const std::string& name) {
+    EXPECT_GT(conditions_awaited, 0) << "call copies() inside eventually(), or ask on_majority()";
+    return copies_after_all_answered(name);
+  }
+  static bool on_majority(const std::string& name) { return copies_after_all_answered(name) >= 3; }
+  // Only for moments at which no request is under way.
+  static int copies_after_all_answered(const std::string& name) {
     int found = 0;
     for (int i = 0; i < 5; ++i)
       if (servers()[i].running()) found += servers()[i].command({"EXISTS", "lock:" + name}) == "1" ? 1 : 0;

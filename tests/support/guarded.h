@@ -70,19 +70,13 @@ class Guarded : public ::testing::Test {
     });
   }
   // Returns a lease whose key is on all nodes, not only on a majority: otherwise a request that is still
-  // under way could set the key after the fault. On a machine that stalls, the lease may expire first. Then
-  // the lock is acquired again.
+  // under way could set the key after the fault.
   Lease held_everywhere(LockManager& locks, std::chrono::milliseconds ttl) {
-    for (int round = 0; round < 10; ++round) {
-      auto held = locks.acquire("stock", {.ttl = ttl, .wait = 60s, .watchdog = false});
-      EXPECT_TRUE(held) << held.error().message();
-      if (!held) return {};
-      if (eventually([&] { return everywhere() || held->lost().stop_requested(); }) &&
-          held->valid_for() > 0ms)
-        return std::move(*held);
-    }
-    ADD_FAILURE() << "no lease lived until all nodes had it";
-    return {};
+    auto held = locks.acquire("stock", {.ttl = ttl, .wait = 60s, .watchdog = false});
+    EXPECT_TRUE(held) << held.error().message();
+    if (!held) return {};
+    EXPECT_TRUE(eventually([&] { return everywhere(); }) && held->valid_for() > 0ms);
+    return std::move(*held);
   }
 
   struct Outcome {

@@ -9,11 +9,13 @@
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
+#include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <chrono>
+#include <cstddef>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
@@ -134,6 +136,20 @@ std::string ask(redisContext* context, const std::vector<std::string>& words) {
   return text;
 }
 
+// Reserves the port among all tests on this machine, until this process ends. The reservation is the name of an
+// abstract unix socket, as in scripts/shared/ports.py.
+bool reserve(std::uint16_t port) {
+  const std::string name = "redlock-test-port-" + std::to_string(port);
+  sockaddr_un address{};
+  address.sun_family = AF_UNIX;
+  name.copy(&address.sun_path[1], name.size());
+  const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + 1 + name.size());
+  const int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+  if (bind(fd, reinterpret_cast<sockaddr*>(&address), size) == 0) return true;
+  close(fd);
+  return false;
+}
+
 }  // namespace
 
 void RedisServer::step_clock(std::chrono::microseconds offset) const {
@@ -145,12 +161,14 @@ void RedisServer::step_clock(std::chrono::microseconds offset) const {
 }
 
 // Takes a port below the range from which the kernel chooses ports for outgoing connections. So no such
-// connection takes the port of a server that restarts.
+// connection takes the port of a server that restarts. The order is random, so that tests do not get ports that
+// were just in use.
 std::uint16_t free_port() {
   std::random_device random;
   std::uniform_int_distribution<std::uint16_t> ports(12000, 31999);
   for (int attempt = 0; attempt < 1000; ++attempt) {
     const std::uint16_t port = ports(random);
+    if (!reserve(port)) continue;
     const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
     sockaddr_in address{};
     address.sin_family = AF_INET;

@@ -85,7 +85,7 @@ class RedisServers {
   std::vector<std::unique_ptr<RedisServer>> servers_;
 };
 
-// A port of 127.0.0.1 on which no program listens.
+// A port of 127.0.0.1 on which no program listens. No other test gets it while this process lives.
 std::uint16_t free_port();
 
 }  // namespace redlock::test

@@ -10,7 +10,7 @@ redlock_test(threads_test GROUP quick LABELS threads FOLDERS uv blocking testing
 redlock_test(unit_test GROUP quick FOLDERS options redis sql admin LINK redlock::redlock PkgConfig::hiredis)
 
 # It replaces operator new to count allocations.
-redlock_test(memory_test GROUP quick FOLDERS memory LINK redlock_redis)
+redlock_test(memory_test GROUP quick OPTIMISED FOLDERS memory LINK redlock_redis)
 
 if(redlock_with_agent)
   redlock_test(agent_test GROUP quick FOLDERS agent LINK redlock_agent)

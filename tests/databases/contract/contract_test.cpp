@@ -102,12 +102,12 @@ TEST_P(Contract, NamesAreAnyBytes) {
 TEST_P(Contract, TheWatchdogKeepsALongJobsLock) {
   auto locks = manager();
   auto others = manager();
-  auto held = locks.acquire(name(), {.ttl = 2s});
+  auto held = locks.acquire(name(), {.ttl = 3s});
   ASSERT_TRUE(held) << held.error().message();
   const auto until = Clock::now() + 5s;
   while (Clock::now() < until && !held->lost().stop_requested())
     EXPECT_FALSE(others.acquire(name(), {.wait = 200ms}) && held->valid_for() > 0ms);
-  if (held->lost().stop_requested()) GTEST_LOG_(INFO) << "the machine stalled for longer than the ttl";
+  EXPECT_FALSE(held->lost().stop_requested());
 }
 
 TEST_P(Contract, AnAbandonedLockExpires) {

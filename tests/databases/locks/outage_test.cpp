@@ -71,19 +71,17 @@ TEST_P(Outage, HolderKeepsItsLeaseWhileTheServerRestarts) {
   auto holders = lock_manager(options);
   auto rivals = lock_manager(options);
   wait_until_settled(holders);
-  EXPECT_TRUE(in_some_round([&] {
-    auto held = holders.acquire("kept", {.ttl = kMaxTtl, .wait = 60s});
-    EXPECT_TRUE(held) << held.error().message();
-    server().kill();
-    server().start();
-    const auto end = Clock::now() + held->valid_for();
-    const auto lost = [&] { return held->lost().stop_requested(); };
-    EXPECT_TRUE(eventually([&] { return lost() || Clock::now() + held->valid_for() > end + 1s; }));
-    if (lost()) return false;  // the machine stalled for longer than the ttl
-    const auto rival = rivals.acquire("kept", {.ttl = kMaxTtl, .wait = 100ms});
-    EXPECT_FALSE(rival && held->valid_for() > 0ms);
-    return held->release() == Released::released;
-  })) << "the lease never survived a restart";
+  auto held = holders.acquire("kept", {.ttl = kMaxTtl, .wait = 60s});
+  ASSERT_TRUE(held) << held.error().message();
+  server().kill();
+  server().start();
+  const auto end = Clock::now() + held->valid_for();
+  const auto lost = [&] { return held->lost().stop_requested(); };
+  EXPECT_TRUE(eventually([&] { return lost() || Clock::now() + held->valid_for() > end + 1s; }));
+  ASSERT_FALSE(lost());
+  const auto rival = rivals.acquire("kept", {.ttl = kMaxTtl, .wait = 100ms});
+  EXPECT_FALSE(rival && held->valid_for() > 0ms);
+  EXPECT_EQ(held->release(), Released::released);
   EXPECT_TRUE(rivals.acquire("kept", {.ttl = kMaxTtl, .wait = 60s}));
 }
 

@@ -1,15 +1,11 @@
 // Runs many seeds, each with its own mixture of faults. If a rule is broken, the test prints the command that
-// replays the seed. The first seed is derived from the commit, so that every commit tries other seeds.
+// replays the seed. The seeds are always the same; scripts/sweep tries new ones.
 #include "model/sim/simulation.h"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <array>
-#include <cstdio>
 #include <cstdlib>
-#include <iostream>
-#include <memory>
 #include <string>
 
 #include "model/sim/shrink.h"
@@ -22,15 +18,6 @@ std::uint64_t from_environment(const char* name, std::uint64_t otherwise) {
   return text != nullptr ? std::strtoull(text, nullptr, 10) : otherwise;
 }
 
-// Returns the current commit, or nothing if there is no repository, as in an unpacked archive.
-std::string commit() {
-  const std::unique_ptr<FILE, int (*)(FILE*)> git(
-      popen("git -C '" REDLOCK_SOURCE_DIR "' rev-parse HEAD 2>/dev/null", "r"), pclose);
-  std::array<char, 64> line{};
-  if (git == nullptr || std::fgets(line.data(), line.size(), git.get()) == nullptr) return {};
-  return std::string(line.data()).substr(0, 40);
-}
-
 std::string replay(std::uint64_t seed) {
   return "sim_run --shrink --seed " + std::to_string(seed);
 }
@@ -38,21 +25,15 @@ std::string replay(std::uint64_t seed) {
 // The environment variables REDLOCK_SIM_FROM and REDLOCK_SIM_SEEDS choose the first seed and the number of
 // seeds.
 TEST(Simulation, NoSeedBreaksARule) {
-  const auto head = commit();
-  const auto derived = head.empty() ? 1 : std::strtoull(head.substr(0, 8).c_str(), nullptr, 16) * 10000 + 1;
-  const auto from = from_environment("REDLOCK_SIM_FROM", derived);
+  const auto from = from_environment("REDLOCK_SIM_FROM", 1);
   const auto count = from_environment("REDLOCK_SIM_SEEDS", 5000);
-  const auto which = "seeds from " + std::to_string(from) + " on, of commit " + head +
-                     "; again: REDLOCK_SIM_FROM=" + std::to_string(from) + " sim_test";
-  std::cout << which << std::endl;
-  RecordProperty("from", std::to_string(from));
   std::uint64_t calls = 0;
   std::uint64_t grants = 0;
   for (auto seed = from; seed < from + count; ++seed) {
     const auto outcome = run(seed, Swarm::draw(seed), false);
     calls += outcome.calls;
     grants += outcome.grants;
-    ASSERT_TRUE(outcome.faults.empty()) << which << '\n' << report(seed, Swarm::draw(seed), 40, replay(seed));
+    ASSERT_TRUE(outcome.faults.empty()) << report(seed, Swarm::draw(seed), 40, replay(seed));
   }
   // If there were no calls and grants, the checks would prove nothing.
   EXPECT_GT(calls, count * 20);

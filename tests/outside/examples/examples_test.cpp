@@ -12,6 +12,7 @@
 #include "outside/examples/ready_masters.h"
 #include "support/certificates.h"
 #include "support/program.h"
+#include "support/timed.h"
 
 namespace redlock::test {
 namespace {
@@ -27,13 +28,13 @@ class ExamplesTest : public ReadyMasters {
     EXPECT_EQ(program.wait(), 0) << program.output();
     return program.output();
   }
-  // The examples have the default node timeout. If the machine stalls for longer, a release ends as unknown.
-  static std::string run_until_nodes_answer(const std::string& name) {
+  // The examples have the default node timeout of 50 ms. After a longer stall, a release ends as unknown.
+  static std::string run_without_timeouts(const std::string& name) {
     std::string said;
-    in_some_round([&] {
+    EXPECT_TRUE(in_time(40ms, [&] {
       said = run(name, servers().urls());
       return count(said, "unknown\n") == 0;
-    });
+    })) << said;
     return said;
   }
   static int count(const std::string& text, const std::string& part) {
@@ -52,20 +53,22 @@ TEST_F(ExamplesTest, EveryExampleHasATest) {
   EXPECT_EQ(sources, run_by_tests) << "a new example needs a test that runs it, here or beside this one";
 }
 
-TEST_F(ExamplesTest, Hold) {
-  const auto said = run_until_nodes_answer("hold");
+using ExamplesTimed = ExamplesTest;
+
+TEST_F(ExamplesTimed, Hold) {
+  const auto said = run_without_timeouts("hold");
   EXPECT_EQ(count(said, "step "), 10) << said;
   EXPECT_EQ(count(said, "released\n"), 1) << said;
 }
 
-TEST_F(ExamplesTest, OwnLoop) {
-  const auto said = run_until_nodes_answer("own_loop");
+TEST_F(ExamplesTimed, OwnLoop) {
+  const auto said = run_without_timeouts("own_loop");
   EXPECT_EQ(count(said, "step "), 10) << said;
   EXPECT_EQ(count(said, "released\n"), 1) << said;
 }
 
-TEST_F(ExamplesTest, Coroutine) {
-  const auto said = run_until_nodes_answer("coroutine");
+TEST_F(ExamplesTimed, Coroutine) {
+  const auto said = run_without_timeouts("coroutine");
   EXPECT_EQ(count(said, "has the lock"), 3) << said;
   EXPECT_EQ(count(said, "released\n"), 3) << said;
 }

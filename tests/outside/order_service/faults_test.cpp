@@ -7,7 +7,6 @@
 #include <thread>
 
 #include "outside/order_service/shop_test.h"
-#include "shop_test.h"
 #include "support/relay.h"
 
 namespace redlock::test {

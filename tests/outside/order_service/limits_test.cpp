@@ -5,7 +5,7 @@
 #include <thread>
 
 #include "outside/order_service/shop_test.h"
-#include "shop_test.h"
+#include "support/timed.h"
 
 namespace redlock::test {
 namespace {
@@ -108,11 +108,14 @@ TEST_P(LimitsTest, CustomerWaitsABoundedTimeForALock) {
   EXPECT_EQ(shop.insist(kDeduct, request("r1")).status, 200);
 }
 
-// More customers than the service has threads wait for a lock.
-TEST_P(LimitsTest, HealthCheckIsAnsweredWhileAllOthersWait) {
+using LimitsTimed = LimitsTest;
+INSTANTIATE_TEST_SUITE_P(With, LimitsTimed, testing::Values("sqlite"), database_name);
+
+// More customers than the service has threads wait for a lock. The health check must be answered before they give up.
+TEST_P(LimitsTimed, HealthCheckIsAnsweredWhileAllOthersWait) {
   const Instance shop = instance();
   LockManager locks = manager(guarded());
-  EXPECT_TRUE(in_some_round([&] {
+  EXPECT_TRUE(in_time(1500ms, [&] {
     const Lease product = held(locks, "order:stock:teapot");
     std::atomic<int> refused_at_once = 0, waited = 0;
     std::vector<std::jthread> customers;

@@ -96,7 +96,7 @@ TEST_F(BreakTest, WaitsForTheLongestLifeAndWithNowNotAtAll) {
   ASSERT_TRUE(at_once) << at_once.error().message();
   EXPECT_EQ(at_once->result, BreakResult::broken);
   EXPECT_LT(at_once->waited, 60s);
-  EXPECT_EQ(copies("a"), 0);
+  EXPECT_EQ(copies_after_all_answered("a"), 0);
 }
 
 TEST_F(BreakTest, BreaksKeysWithoutExpiryOrOfAWrongType) {
@@ -111,14 +111,14 @@ TEST_F(BreakTest, BreaksKeysWithoutExpiryOrOfAWrongType) {
   EXPECT_EQ(broken->nodes[1].found.type, "list");
   EXPECT_EQ(broken->nodes[2].found.state, KeyState::free);
   EXPECT_GE(broken->waited, 500ms);
-  EXPECT_EQ(copies("a"), 0);
+  EXPECT_EQ(copies_after_all_answered("a"), 0);
 }
 
 TEST_F(BreakTest, ReportsThatThereIsNothingToBreak) {
   const auto nothing = break_it();
   ASSERT_TRUE(nothing) << nothing.error().message();
   EXPECT_EQ(nothing->result, BreakResult::nothing);
-  EXPECT_EQ(copies("a"), 0);
+  EXPECT_EQ(copies_after_all_answered("a"), 0);
 }
 
 TEST_F(BreakTest, BreaksOnlyTheGivenOwners) {

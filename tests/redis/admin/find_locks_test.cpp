@@ -3,10 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <atomic>
-#include <set>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "redlock/admin.h"
@@ -148,8 +145,7 @@ TEST_F(FindLocksTest, ARequestToStopEndsTheWaitForSilentNodes) {
   EXPECT_FALSE(found->complete);
 }
 
-// The other client asks how many SCAN commands the node has executed. Each new number is a moment between two
-// of them in which the node served that client.
+// A node serves other clients between two commands, but not during a script or a transaction.
 TEST(FindLocks, ANodeWithManyKeysServesOthersDuringTheSearch) {
   constexpr int kKeys = 200000;
   const RedisServer server({.durable = false, .password = {}, .settings = {}});
@@ -161,21 +157,20 @@ TEST(FindLocks, ANodeWithManyKeysServesOthersDuringTheSearch) {
   options.guard.enabled = false;
   options.nodes = {server.url()};
   options.connect_timeout = 60s;
-  EXPECT_TRUE(in_some_round([&] {
-    server.command({"CONFIG", "RESETSTAT"});
-    std::atomic<bool> over = false;
-    std::set<int> seen;
-    std::thread other([&] {
-      while (!over) seen.insert(scans(server));
-    });
-    const auto found = admin::find_locks(options);
-    over = true;
-    other.join();
-    EXPECT_TRUE(found && found->complete);
-    EXPECT_EQ(found->names, std::vector{*LockName::make("a")});
-    EXPECT_GE(scans(server), kKeys / 1000);
-    return seen.size() > 20;
-  }));
+  server.command({"CONFIG", "RESETSTAT"});
+  const auto found = admin::find_locks(options);
+  ASSERT_TRUE(found && found->complete);
+  EXPECT_EQ(found->names, std::vector{*LockName::make("a")});
+  EXPECT_GE(scans(server), kKeys / 1000);
+  const std::string commands = server.command({"INFO", "commandstats"});
+  EXPECT_EQ(commands.find("cmdstat_keys"), std::string::npos) << commands;
+  // A script or a transaction with a SCAN inside would have its time, too.
+  const auto microseconds = [&](const std::string& command) {
+    const auto at = commands.find("cmdstat_" + command + ":");
+    return at == std::string::npos ? 0 : std::stoll(commands.substr(commands.find("usec=", at) + 5));
+  };
+  EXPECT_LT(microseconds("eval") + microseconds("evalsha") + microseconds("exec"), microseconds("scan") / 2)
+      << commands;
 }
 
 }  // namespace

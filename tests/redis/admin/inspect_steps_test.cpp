@@ -45,13 +45,14 @@ class InspectStepsTest : public FiveMasters {
     FiveMasters::TearDown();
   }
   // Inspects all locks, and calls `after` with the number of each step that has ended.
-  std::vector<Inspection> inspect(const std::function<void(int)>& after) const {
+  std::vector<Inspection> inspect(const std::function<void(int)>& after) {
     auto impatient = options();
     impatient.connect_timeout = 2s;
     std::vector<Inspection> all;
     int steps = 0;
     EXPECT_TRUE(admin::inspect_in_steps(impatient, names, [&](const std::vector<Inspection>& some) {
       all.insert(all.end(), some.begin(), some.end());
+      latest = some.back();
       after(++steps);
       return true;
     }));
@@ -64,6 +65,7 @@ class InspectStepsTest : public FiveMasters {
   static int keys_read(int node) { return counter(servers()[node], "commandstats", "cmdstat_type:calls="); }
 
   std::vector<LockName> names;
+  Inspection latest;  // the last lock of the latest step
 };
 
 TEST_F(InspectStepsTest, AllLocksAreReadInOrderOnTheSameConnections) {
@@ -94,50 +96,46 @@ TEST_F(InspectStepsTest, AWrongOptionIsAnErrorEvenWithoutNames) {
 
 // Without this rule, each of the 80 steps would wait for the timeout.
 TEST_F(InspectStepsTest, ASilentNodeIsLeftOut) {
-  EXPECT_TRUE(in_some_round([&] {
-    servers()[4].command({"CONFIG", "RESETSTAT"});
-    const auto all = inspect([](int step) {
-      if (step == 1) servers()[4].hang();
-    });
-    servers()[4].resume();
-    const admin::NodeKey& last = all.back().nodes[4];
-    EXPECT_EQ(last.state, KeyState::unreachable);
-    EXPECT_EQ(last.node, all.front().nodes[4].node);
-    // Only a node that was not asked can report the very same time in two steps.
-    return held(all) == kLocks && last.elapsed >= 1s && last.elapsed == all[kLocks / 2].nodes[4].elapsed;
-  }));
+  const auto all = inspect([](int step) {
+    if (step == 1) servers()[4].hang();
+  });
+  servers()[4].resume();
+  const admin::NodeKey& last = all.back().nodes[4];
+  EXPECT_EQ(last.state, KeyState::unreachable);
+  EXPECT_EQ(last.node, all.front().nodes[4].node);
+  EXPECT_EQ(held(all), kLocks);
+  EXPECT_GE(last.elapsed, 1s);
+  // Only a node that was not asked can report the very same time in two steps.
+  EXPECT_EQ(last.elapsed, all[kLocks / 2].nodes[4].elapsed);
 }
 
 TEST_F(InspectStepsTest, ANodeThatIsBackIsAskedAgain) {
-  EXPECT_TRUE(in_some_round([&] {
-    const auto all = inspect([](int step) {
-      if (step == 1) servers()[4].hang();
-      if (step == 3) servers()[4].resume();
-    });
-    const auto silent = [](const Inspection& lock) { return lock.nodes[4].state == KeyState::unreachable; };
-    return std::ranges::any_of(all, silent) && !silent(all.back());
-  }));
+  const auto silent = [](const Inspection& lock) { return lock.nodes[4].state == KeyState::unreachable; };
+  const auto all = inspect([&](int step) {
+    if (step == 1) servers()[4].hang();
+    if (step == 3) servers()[4].resume();
+    if (step >= 3 && silent(latest)) std::this_thread::sleep_for(100ms);  // the node needs time to answer
+  });
+  EXPECT_TRUE(std::ranges::any_of(all, silent));
+  EXPECT_FALSE(silent(all.back()));
 }
 
 TEST_F(InspectStepsTest, LostConnectionsAreReplacedForTheNextStep) {
-  EXPECT_TRUE(in_some_round([&] {
-    const auto all = inspect([](int step) {
-      for (int i = 0; i < 5 && step % 10 == 1; ++i)
-        servers()[i].command({"CLIENT", "KILL", "TYPE", "normal"});
-    });
-    return held(all) >= kLocks * 8 / 10;  // every tenth step is spoiled
-  }));
+  const auto all = inspect([](int step) {
+    for (int i = 0; i < 5 && step % 10 == 1; ++i) servers()[i].command({"CLIENT", "KILL", "TYPE", "normal"});
+  });
+  EXPECT_GE(held(all), kLocks * 8 / 10);  // every tenth step is spoiled
 }
 
 TEST_F(InspectStepsTest, NodesAreAskedAgainAfterAllWereLeftOut) {
-  EXPECT_TRUE(in_some_round([&] {
-    const auto all = inspect([](int step) {
-      for (int i = 0; i < 5 && step == 1; ++i) servers()[i].hang();
-      for (int i = 0; i < 5 && step == 10; ++i) servers()[i].resume();
-      if (step >= 10) std::this_thread::sleep_for(30ms);  // steps that ask nobody take no time
-    });
-    return held(all) < kLocks && all.back().verdict == admin::Verdict::held;
-  }));
+  const auto all = inspect([&](int step) {
+    for (int i = 0; i < 5 && step == 1; ++i) servers()[i].hang();
+    for (int i = 0; i < 5 && step == 10; ++i) servers()[i].resume();
+    // Steps that ask nobody take no time.
+    if (step >= 10 && latest.verdict != admin::Verdict::held) std::this_thread::sleep_for(100ms);
+  });
+  EXPECT_LT(held(all), kLocks);
+  EXPECT_EQ(all.back().verdict, admin::Verdict::held);
 }
 
 TEST_F(InspectStepsTest, ASilentMajorityIsNotAwaitedInEachStep) {

@@ -8,14 +8,15 @@
 #include <thread>
 
 #include "support/five_masters.h"
+#include "support/timed.h"
 
 namespace redlock::test {
 namespace {
 
 class AdoptTest : public FiveMasters {};
 
-// One manager detaches a lease, and the other one adopts and keeps it. Returns false if the machine stalled,
-// so that the lease expired before it could be extended.
+// One manager detaches a lease, and the other one adopts and keeps it. Returns false if the lease expired
+// before it was extended.
 bool extends_after_adoption(LockManager& before, LockManager& after) {
   auto lease = before.acquire("a", {.ttl = 2s});
   EXPECT_TRUE(lease) << lease.error().message();
@@ -44,10 +45,13 @@ bool extends_after_adoption(LockManager& before, LockManager& after) {
   return !refused && refused.error().code == ErrorCode::contended && adopted->release() == Released::released;
 }
 
-TEST_F(AdoptTest, AnotherManagerKeepsTheLease) {
+using AdoptTimed = AdoptTest;
+
+// The watchdog has two thirds of the ttl to extend the lease.
+TEST_F(AdoptTimed, AnotherManagerKeepsTheLease) {
   auto before = manager();
   auto after = manager();
-  EXPECT_TRUE(in_some_round([&] { return extends_after_adoption(before, after); }));
+  EXPECT_TRUE(in_time(550ms, [&] { return extends_after_adoption(before, after); }));
 }
 
 TEST_F(AdoptTest, AnotherProcessAdoptsItFromText) {
@@ -104,7 +108,7 @@ TEST_F(AdoptTest, AdoptingFailsWithoutAMajorityAndMayBeRetried) {
   for (int i = 0; i < 3; ++i) servers()[i].resume();
   ASSERT_FALSE(adopted);
   EXPECT_EQ(adopted.error().code, ErrorCode::too_slow) << adopted.error().message();
-  EXPECT_EQ(copies("a"), 5);  // a failed adoption removes no keys
+  EXPECT_EQ(copies_after_all_answered("a"), 5);  // a failed adoption removes no keys
   ASSERT_TRUE(eventually([&] {
     adopted = locks.adopt("a", given.token, {.ttl = 20s});
     return adopted.has_value();

@@ -14,6 +14,7 @@
 
 #include "support/five_masters.h"
 #include "support/own_loop.h"
+#include "support/timed.h"
 
 namespace redlock::test {
 namespace {
@@ -107,9 +108,12 @@ TEST_F(AsyncClientTest, AcquiresExtendsReleases) {
   EXPECT_EQ(releases, 1);
 }
 
-TEST_F(AsyncClientTest, TheWatchdogExtendsTheLeaseAndItsDestructorReleasesIt) {
+using AsyncClientTimed = AsyncClientTest;
+
+// The watchdog has two thirds of the ttl to extend the lease.
+TEST_F(AsyncClientTimed, TheWatchdogExtendsTheLeaseAndItsDestructorReleasesIt) {
   Answer first;
-  ASSERT_TRUE(in_some_round([&] {
+  ASSERT_TRUE(in_time(350ms, [&] {
     first = Answer{};
     hold(first, "a", {.ttl = 600ms});
     if (!first.lease) return false;

@@ -21,6 +21,7 @@
 #include "support/own_loop.h"
 #include "support/program.h"
 #include "support/thrown_by.h"
+#include "support/timed.h"
 
 namespace redlock::test {
 namespace {
@@ -182,7 +183,7 @@ TEST_F(EndsTest, AForkedChildLeavesTheParentsAsyncLeasesAlone) {
   bool extended = false;
   ASSERT_TRUE(one->extend({}, [&](const auto& left) { extended = left.has_value(); }));
   EXPECT_TRUE(loop.run_until([&] { return extended; }));
-  for (const char* name : {"a", "b", "c"}) EXPECT_EQ(copies(name), 5) << name;
+  for (const char* name : {"a", "b", "c"}) EXPECT_EQ(copies_after_all_answered(name), 5) << name;
   EXPECT_GT(three->valid_for(), 0ms);
   client.reset();
 }
@@ -191,7 +192,7 @@ TEST_F(EndsTest, AForkedChildLeavesTheParentsAsyncLeasesAlone) {
 
 // A callback blocks the loop until all leases have expired, so the loop cannot report their loss. Then the
 // callback releases or detaches them. After that, the loop must not report a loss either. Returns false if
-// the machine stalled, and the leases were lost before the callback ran.
+// the callback was not registered within the 100 ms of `blocker`, or the leases were lost before it ran.
 bool released_on_the_loop(LockManager& locks) {
   const AcquireOptions brief{.ttl = 600ms, .watchdog = false};
   auto one = locks.acquire("a", brief), two = locks.acquire("b", brief), three = locks.acquire("c", brief);
@@ -225,9 +226,11 @@ bool released_on_the_loop(LockManager& locks) {
   return true;
 }
 
-TEST_F(EndsTest, ALeaseReleasedOnTheLoopIsNotReportedLostAfterwards) {
+using EndsTimed = EndsTest;
+
+TEST_F(EndsTimed, ALeaseReleasedOnTheLoopIsNotReportedLostAfterwards) {
   auto locks = manager();
-  EXPECT_TRUE(in_some_round([&] { return released_on_the_loop(locks); }));
+  EXPECT_TRUE(in_time(90ms, [&] { return released_on_the_loop(locks); }));
 }
 
 bool detached_by_a_thread(LockManager& locks) {
@@ -257,9 +260,9 @@ bool detached_by_a_thread(LockManager& locks) {
   return true;
 }
 
-TEST_F(EndsTest, ALeaseDetachedByAThreadIsNotReportedLostAfterwards) {
+TEST_F(EndsTimed, ALeaseDetachedByAThreadIsNotReportedLostAfterwards) {
   auto locks = manager();
-  EXPECT_TRUE(in_some_round([&] { return detached_by_a_thread(locks); }));
+  EXPECT_TRUE(in_time(90ms, [&] { return detached_by_a_thread(locks); }));
 }
 
 TEST_F(EndsTest, AnAsyncLeaseReleasedOrDetachedIsNotReportedLostAfterwards) {

@@ -6,11 +6,15 @@
 #include <unistd.h>
 
 #include <atomic>
+#include <functional>
+#include <list>
 #include <optional>
 #include <stop_token>
+#include <string>
 
 #include "redlock/lock_manager.h"
 #include "support/five_masters.h"
+#include "support/timed.h"
 
 namespace redlock::test {
 namespace {
@@ -23,33 +27,50 @@ class LeaseLostTest : public FiveMasters {
   }
 };
 
-// The holder must learn of the loss before the ttl ends (rule L4 of docs/protocol.md). Only 12 ms are left
-// for that, and a machine may stall for longer. So one success in ten rounds suffices: a client that is
-// always late never succeeds.
-TEST_F(LeaseLostTest, ReportedWithinTheTtlWhenAMajorityStops) {
-  auto locks = manager();
-  bool in_time = false;
-  for (int round = 0; round < 10 && !in_time; ++round) {
-    auto lease = locks.acquire("a", {.ttl = 1s, .wait = 60s});
-    ASSERT_TRUE(lease) << lease.error().message();
-    std::atomic<Clock::rep> at{0};
-    const std::stop_callback on_lost(lease->lost(), [&] { at = Clock::now().time_since_epoch().count(); });
+using LeaseLostTimed = LeaseLostTest;
+
+// A holder with a manager of its own, which notes when it learns of the loss.
+struct ToldHolder {
+  ToldHolder(LockManager manager, const std::string& name, std::chrono::milliseconds ttl)
+      : locks(std::move(manager)), lease(locks.acquire(name, {.ttl = ttl, .wait = 60s}).value()) {}
+
+  LockManager locks;
+  Lease lease;
+  std::atomic<Clock::time_point> told{};
+  std::stop_callback<std::function<void()>> on_lost{lease.lost(), [this] { told = Clock::now(); }};
+  Clock::time_point valid_until;
+};
+
+// Rule L4 of docs/protocol.md. The simulator checks it to the microsecond. On a real clock, the holder must know
+// before the keys expire, which is at least 12 ms after the validity. All of twenty holders must, so that a client
+// fails that is late only now and then. Their leases end at different times.
+TEST_F(LeaseLostTimed, ReportedBeforeTheKeysExpireWhenAMajorityStops) {
+  constexpr auto kDrift = 12ms;
+  EXPECT_TRUE(in_time(kDrift, [&] {
+    std::list<ToldHolder> holders;
+    for (int i = 0; i < 20; ++i) holders.emplace_back(manager(), std::to_string(i), 1s + i * 20ms);
     for (int i = 0; i < 3; ++i) servers()[i].hang();
     // After this pause no extension is under way, so the end of validity no longer changes.
     std::this_thread::sleep_for(50ms);
-    const auto end = Clock::now() + lease->valid_for() + 12ms;
-    ASSERT_TRUE(eventually([&] { return lease->lost().stop_requested(); }));
-    ASSERT_TRUE(eventually([&] { return at.load() != 0; }));
-    EXPECT_EQ(lease->valid_for(), 0ms);
-    in_time = at.load() <= end.time_since_epoch().count();
+    for (auto& holder : holders) {
+      const auto left = holder.lease.valid_for();
+      holder.valid_until = Clock::now() + left;
+    }
+    int late = 0;
+    for (auto& holder : holders) {
+      EXPECT_TRUE(eventually([&] { return holder.told.load() != Clock::time_point(); }));
+      EXPECT_EQ(holder.lease.valid_for(), 0ms);
+      late += holder.told.load() > holder.valid_until + kDrift ? 1 : 0;
+    }
     for (int i = 0; i < 3; ++i) servers()[i].resume();
-  }
-  EXPECT_TRUE(in_time);
+    return late == 0;
+  }));
 }
 
-TEST_F(LeaseLostTest, AMinorityThatStopsCostsNoLease) {
+// The watchdog has two thirds of the ttl to extend the lease.
+TEST_F(LeaseLostTimed, AMinorityThatStopsCostsNoLease) {
   auto locks = manager();
-  EXPECT_TRUE(in_some_round([&] {
+  EXPECT_TRUE(in_time(600ms, [&] {
     auto lease = locks.acquire("a", {.ttl = 1s});
     if (!lease) return false;
     for (int i = 0; i < 2; ++i) servers()[i].hang();
@@ -86,9 +107,9 @@ TEST_F(LeaseLostTest, TheWatchdogFindsTheLossToo) {
   EXPECT_TRUE(eventually([&] { return lease->lost().stop_requested(); }));
 }
 
-TEST_F(LeaseLostTest, MissingKeysAreSetAgain) {
+TEST_F(LeaseLostTimed, MissingKeysAreSetAgain) {
   auto locks = manager();
-  EXPECT_TRUE(in_some_round([&] {
+  EXPECT_TRUE(in_time(550ms, [&] {
     auto lease = locks.acquire("a", {.ttl = 900ms});
     if (!lease) return false;
     const auto everywhere = [&] {

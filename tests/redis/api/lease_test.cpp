@@ -12,6 +12,7 @@
 
 #include "redlock/lock_manager.h"
 #include "support/five_masters.h"
+#include "support/timed.h"
 
 namespace redlock::test {
 namespace {
@@ -34,10 +35,13 @@ TEST_F(LeaseTest, AnEmptyLeaseAnswersWithDefaults) {
   lease.detach();
 }
 
-TEST_F(LeaseTest, TheWatchdogExtendsItForSeveralTtls) {
+using LeaseTimed = LeaseTest;
+
+// The watchdog has two thirds of the ttl to extend the lease.
+TEST_F(LeaseTimed, TheWatchdogExtendsItForSeveralTtls) {
   auto locks = manager();
   auto other = manager();
-  EXPECT_TRUE(in_some_round([&] {
+  EXPECT_TRUE(in_time(550ms, [&] {
     auto lease = locks.acquire("a", {.ttl = 900ms});
     if (!lease) return false;
     const auto begun = Clock::now();
@@ -149,7 +153,7 @@ TEST_F(LeaseTest, DetachingLeavesTheKeysUntilTheirTtlEnds) {
   ASSERT_TRUE(eventually([] { return copies("a") == 5; }));
   lease->detach();
   EXPECT_FALSE(*lease);
-  EXPECT_GE(copies("a"), 3);
+  EXPECT_TRUE(on_majority("a"));
   // No watchdog extends these locks, so their keys expire. The fixture waits for that.
 }
 
@@ -171,8 +175,7 @@ TEST_F(LeaseTest, ALeaseThatOutlivesItsManagerIsLostAndReleased) {
 }
 
 // A callback makes blocking calls on the loop thread, where they must be refused. Returns false if the
-// callback ran on the test's thread. That happens if the machine stalls, and the lease is lost before the
-// callback is registered.
+// callback ran on the test's thread. That happens if it is not registered within the 100 ms of the lease.
 bool LeaseTest::refused_on_the_loop(LockManager& locks) {
   auto kept = locks.acquire("b");
   auto lost = locks.acquire("a", {.ttl = 1s, .max_hold = 100ms});
@@ -204,9 +207,9 @@ bool LeaseTest::refused_on_the_loop(LockManager& locks) {
   return true;
 }
 
-TEST_F(LeaseTest, BlockingCallsOnTheLoopThreadAreRefused) {
+TEST_F(LeaseTimed, BlockingCallsOnTheLoopThreadAreRefused) {
   auto locks = manager();
-  EXPECT_TRUE(in_some_round([&] { return refused_on_the_loop(locks); }));
+  EXPECT_TRUE(in_time(90ms, [&] { return refused_on_the_loop(locks); }));
 }
 
 // A manager that is destroyed on its own thread cannot wait for the end of that thread. The thread must still

@@ -2,6 +2,7 @@
 // must not notice: callbacks run on the loop thread, timers fire, and nobody depends on the thread of another call.
 #include <gtest/gtest.h>
 #include <pthread.h>
+#include <uv.h>
 
 #include <atomic>
 #include <csignal>
@@ -17,6 +18,18 @@
 #include "redlock/mutex.h"
 #include "support/five_masters.h"
 #include "support/thrown_by.h"
+#include "support/timed.h"
+
+namespace {
+thread_local long loop_runs = 0;  // how often this thread has run an event loop
+}
+
+// The linker sends the library's calls of uv_run() here; see CMakeLists.txt.
+extern "C" int __real_uv_run(uv_loop_t* loop, uv_run_mode mode);
+extern "C" int __wrap_uv_run(uv_loop_t* loop, uv_run_mode mode) {
+  ++loop_runs;
+  return __real_uv_run(loop, mode);
+}
 
 namespace redlock::test {
 namespace {
@@ -48,27 +61,34 @@ class LentLoopTest : public FiveMasters {
 
   // Takes locks until this thread runs the loop. Returns false if that does not happen.
   static bool takes_over(LockManager& locks) {
-    constexpr int kCalls = 100;
+    const long before = loop_runs;
     return eventually([&] {
-      const long before = sleeps_of_loops();
-      for (int i = 0; i < kCalls / 2; ++i) {
+      for (int i = 0; i < 10; ++i) {
         auto lease = locks.acquire("warm");
         if (!lease || lease->release() != Released::released) return false;
       }
-      return sleeps_of_loops() - before < kCalls / 4;  // otherwise each call wakes the loop thread
+      return loop_runs > before;
     });
   }
 };
 
-TEST_F(LentLoopTest, OneThreadAtATimeRunsTheLoop) {
+using LentLoopTimed = LentLoopTest;
+
+// Each call would wake it otherwise. It takes the loop back after 10 ms without a call.
+TEST_F(LentLoopTimed, TheLoopThreadSleepsWhileOneThreadAtATimeCalls) {
+  constexpr int kLocks = 200;
   auto locks = manager();
-  EXPECT_TRUE(takes_over(locks));
-  // The same holds if a lease is destroyed without release().
-  EXPECT_TRUE(eventually([&] {
-    const long before = sleeps_of_loops();
-    for (int i = 0; i < 50; ++i) EXPECT_TRUE(locks.acquire("a"));
-    return sleeps_of_loops() - before < 25;
-  }));
+  for (const bool released : {true, false}) {  // if not, the destructor of the lease does it
+    EXPECT_TRUE(in_time(10ms, [&] {
+      EXPECT_TRUE(takes_over(locks));
+      const long before = sleeps_of_loops();
+      for (int i = 0; i < kLocks; ++i) {
+        auto lease = locks.acquire("a");
+        EXPECT_TRUE(lease && (!released || lease->release() == Released::released));
+      }
+      return sleeps_of_loops() - before < kLocks / 2;
+    }));
+  }
   EXPECT_TRUE(eventually([] { return copies("a") == 0; }));  // without another call
 }
 
@@ -78,11 +98,9 @@ TEST_F(LentLoopTest, TheLoopStaysOnItsThreadWhileAnotherLeaseIsHeld) {
   ASSERT_TRUE(takes_over(locks));
   auto held = locks.acquire("held");
   ASSERT_TRUE(held) << held.error().message();
-  EXPECT_TRUE(in_some_round([&] {
-    const long before = sleeps_of_loops();
-    for (int i = 0; i < 50; ++i) EXPECT_TRUE(locks.acquire("a"));
-    return sleeps_of_loops() - before > 25;
-  }));
+  const long before = loop_runs;
+  for (int i = 0; i < 200; ++i) EXPECT_TRUE(locks.acquire("a"));
+  EXPECT_EQ(loop_runs, before);
 }
 
 TEST_F(LentLoopTest, CallbacksRunOnTheLoopsThread) {
@@ -153,20 +171,18 @@ TEST_F(LentLoopTest, NobodyDependsOnAThreadThatWaits) {
   std::signal(SIGUSR1, [](int) {
     while (stuck) ::usleep(1000);
   });
-  EXPECT_TRUE(in_some_round([&] {
-    auto locks = manager();
-    EXPECT_TRUE(takes_over(locks));
-    auto held = other.acquire("a");
-    EXPECT_TRUE(held);
-    std::jthread waits([&] { EXPECT_TRUE(locks.acquire("a")); });
-    std::this_thread::sleep_for(200ms);
-    stuck = true;
-    ::pthread_kill(waits.native_handle(), SIGUSR1);
-    const bool granted = locks.acquire("b", {.wait = 5s}).has_value();
-    stuck = false;
-    held->release();
-    return granted;
-  }));
+  auto locks = manager();
+  EXPECT_TRUE(takes_over(locks));
+  auto held = other.acquire("a");
+  EXPECT_TRUE(held);
+  std::jthread waits([&] { EXPECT_TRUE(locks.acquire("a")); });
+  std::this_thread::sleep_for(200ms);
+  stuck = true;
+  ::pthread_kill(waits.native_handle(), SIGUSR1);
+  EXPECT_TRUE(locks.acquire("b", {.wait = 30s}));
+  stuck = false;
+  held->release();
+  waits.join();
   std::signal(SIGUSR1, SIG_DFL);
 }
 
@@ -176,7 +192,7 @@ std::atomic<bool> served{false};
 
 // A handler may call exit(), which waits for the loop. Here it waits for a lock of another thread, which needs the loop
 // as well.
-TEST_F(LentLoopTest, SignalHandlersRunOnlyWhileTheThreadDoesNotRunTheLoop) {
+TEST_F(LentLoopTimed, SignalHandlersRunOnlyWhileTheThreadDoesNotRunTheLoop) {
   auto locks = manager();
   ASSERT_TRUE(takes_over(locks));
   std::signal(SIGUSR1, [](int) {
@@ -204,7 +220,7 @@ TEST_F(LentLoopTest, SignalHandlersRunOnlyWhileTheThreadDoesNotRunTheLoop) {
   over = true;
   calls.join();
   std::signal(SIGUSR1, SIG_DFL);
-  EXPECT_LT(in_vain, kSignals / 4) << "a machine that stalls may spoil some";
+  EXPECT_LT(in_vain, kSignals / 4);  // a signal inside malloc() may keep the loop thread waiting, too
 }
 
 TEST_F(LentLoopTest, AReleasedLockIsHandedOver) {

@@ -7,6 +7,7 @@
 
 #include "redlock/lock_manager.h"
 #include "support/five_masters.h"
+#include "support/timed.h"
 
 namespace redlock::test {
 namespace {
@@ -91,9 +92,11 @@ TEST_F(LockManagerFaultsTest, AllNodesRestartedWhileIdle) {
   EXPECT_EQ(lease->release(), Released::released);
 }
 
-TEST_F(LockManagerFaultsTest, AHeldLockSurvivesStaggeredRestarts) {
+using LockManagerFaultsTimed = LockManagerFaultsTest;
+
+TEST_F(LockManagerFaultsTimed, AHeldLockSurvivesStaggeredRestarts) {
   auto locks = manager();
-  EXPECT_TRUE(in_some_round([&] {
+  EXPECT_TRUE(in_time(1000ms, [&] {
     auto lease = locks.acquire("a", {.ttl = 2s});
     if (!lease) return false;
     for (int i = 0; i < 5; ++i) {

@@ -122,7 +122,7 @@ TEST_F(LockManagerTest, AStopRequestEndsTheWait) {
   auto at_once = locks.acquire("b", {.stop = stop.get_token()});
   ASSERT_FALSE(at_once);
   EXPECT_EQ(at_once.error().code, ErrorCode::cancelled);
-  EXPECT_EQ(copies("b"), 0);
+  EXPECT_EQ(copies_after_all_answered("b"), 0);
   EXPECT_TRUE(*lease);
 }
 
@@ -154,11 +154,10 @@ TEST_F(LockManagerTest, ALeaseWithLessValidityThanAskedForIsRefused) {
   slow.min_node_timeout = 2500ms;
   auto locks = manager(slow);
   ASSERT_TRUE(locks.try_acquire("warm"));
-  EXPECT_TRUE(in_some_round([&] {
-    for (int i = 0; i < 3; ++i) servers()[i].command({"CLIENT", "PAUSE", "1000"});
-    auto refused = locks.try_acquire("a", {.ttl = 10s, .min_validity = 9890ms});
-    return !refused && refused.error().code == ErrorCode::too_slow;
-  }));
+  for (int i = 0; i < 3; ++i) servers()[i].command({"CLIENT", "PAUSE", "1000"});
+  auto refused = locks.try_acquire("a", {.ttl = 10s, .min_validity = 9890ms});
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, ErrorCode::too_slow) << refused.error().message();
 }
 
 TEST_F(LockManagerTest, MaxHoldEndsTheLease) {

@@ -15,7 +15,9 @@
 
 #include "redlock/lock_manager.h"
 #include "redlock/mutex.h"
+#include "redlock/observer.h"
 #include "support/five_masters.h"
+#include "support/timed.h"
 
 namespace redlock::test {
 namespace {
@@ -51,13 +53,15 @@ TEST_F(LockManagerThreadsTest, HasOneHolderAtATime) {
   EXPECT_EQ(counter.load(), kThreads * kRounds);
 }
 
+using LockManagerThreadsTimed = LockManagerThreadsTest;
+
 // The nodes need longer for so many releases than they may be silent.
-TEST_F(LockManagerThreadsTest, TheEndReleasesThousandsOfLocks) {
+TEST_F(LockManagerThreadsTimed, TheEndReleasesThousandsOfLocks) {
   constexpr int kThreads = 10;
   constexpr int kEach = 600;
   auto quick = options();
   quick.min_node_timeout = 50ms;
-  EXPECT_TRUE(in_some_round([&] {
+  EXPECT_TRUE(in_time(40ms, [&] {
     {
       auto locks = manager(quick);
       std::vector<std::vector<Lease>> held(kThreads);
@@ -114,35 +118,37 @@ TEST_F(LockManagerThreadsTest, TenThousandLocksLeaveNoKey) {
   EXPECT_TRUE(eventually([] { return servers().key_count() == 0; })) << servers().key_count();
 }
 
-// The test cannot see in which order threads reach the manager. So it starts them one after the other with a
-// pause. If the machine stalls for longer than that, the order may differ, and the test tries again. A queue
-// without order would pass one round in 5040.
+struct RequestCounter : Observer {
+  void on_lock(const LockEvent& event) override {
+    requests += event.kind == LockEventKind::requested ? 1 : 0;
+  }
+  std::atomic<int> requests = 0;
+};
+
+// Each thread starts when the call of the one before has reached the manager.
 TEST_F(LockManagerThreadsTest, WaitersAreServedInTheOrderOfArrival) {
   constexpr int kWaiters = 7;
-  auto locks = manager();
-  bool in_order = false;
-  for (int round = 0; round < 3 && !in_order; ++round) {
-    std::vector<int> order;
-    std::mutex mutex;
-    auto lease = locks.acquire("line");
-    ASSERT_TRUE(lease) << lease.error().message();
-    {
-      std::vector<std::jthread> threads;
-      for (int t = 0; t < kWaiters; ++t) {
-        threads.emplace_back([&, t] {
-          auto mine = locks.acquire("line", {.wait = 120s});
-          ASSERT_TRUE(mine) << mine.error().message();
-          const std::lock_guard lock(mutex);
-          order.push_back(t);
-        });
-        std::this_thread::sleep_for(50ms);
-      }
-      lease->release();
-    }
-    ASSERT_EQ(order.size(), static_cast<std::size_t>(kWaiters));
-    in_order = std::is_sorted(order.begin(), order.end());
+  const auto counter = std::make_shared<RequestCounter>();
+  auto observed = options();
+  observed.observer = counter;
+  auto locks = manager(observed);
+  std::vector<int> order;
+  std::mutex mutex;
+  auto lease = locks.acquire("line");
+  ASSERT_TRUE(lease) << lease.error().message();
+  std::vector<std::jthread> threads;
+  for (int t = 0; t < kWaiters; ++t) {
+    threads.emplace_back([&, t] {
+      auto mine = locks.acquire("line", {.wait = 120s});
+      ASSERT_TRUE(mine) << mine.error().message();
+      const std::lock_guard lock(mutex);
+      order.push_back(t);
+    });
+    EXPECT_TRUE(eventually([&] { return counter->requests == t + 2; }));
   }
-  EXPECT_TRUE(in_order);
+  lease->release();
+  threads.clear();
+  EXPECT_EQ(order, (std::vector{0, 1, 2, 3, 4, 5, 6}));
 }
 
 TEST_F(LockManagerThreadsTest, CallersBeyondMaxWaitersPerNameAreRefused) {

@@ -5,9 +5,11 @@
 #include <gtest/gtest.h>
 #include <poll.h>
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include "blocking/lease_state.h"
@@ -68,6 +70,7 @@ class Loop {
   [[nodiscard]] bool borrow() {
     return test::eventually([this] {
       if (turns_.try_take()) return true;
+      borrowed_after = test::Clock::now();
       Job job;
       push(job);
       while (!job.done) std::this_thread::yield();
@@ -78,7 +81,8 @@ class Loop {
   std::thread::id thread() const { return thread_.get_id(); }
 
   int executed = 0;
-  std::atomic<int> returns{0};  // how often the loop thread took the loop back
+  test::Clock::time_point borrowed_after;  // the loop was lent after this time
+  std::atomic<int> returns{0};             // how often the loop thread took the loop back
 
  private:
   void execute(Command* command) {
@@ -97,54 +101,51 @@ class Loop {
   std::thread thread_;
 };
 
-// Returns whether both the loop thread and callers have run the loop. That depends on the scheduler.
-bool executes_each_command_once() {
+// The callers go on until the loop thread has run some of their commands, and they have run others themselves.
+TEST(LoopTurns, EachCommandIsExecutedOnce) {
   constexpr int kThreads = 4;
   constexpr int kEach = 5000;
-  std::atomic<int> by_callers{0};
-  int executed = 0;
-  {
-    Loop loop;
-    std::vector<std::jthread> threads;
-    for (int t = 0; t < kThreads; ++t)
-      threads.emplace_back([&] {
-        for (int i = 0; i < kEach; ++i) {
-          Job job;
-          if (loop.run(job)) ++by_callers;
-          while (!job.done) std::this_thread::yield();
-        }
-      });
-    threads.clear();
-    Job last;  // its execution makes what the other threads have written visible here
-    loop.push(last);
-    while (!last.done) std::this_thread::yield();
-    executed = loop.executed;
-  }
-  EXPECT_EQ(executed, kThreads * kEach + 1);
-  return by_callers > 0 && by_callers < kThreads * kEach;
+  std::atomic<int> by_callers{0}, by_others{0};
+  Loop loop;
+  std::vector<std::jthread> threads;
+  for (int t = 0; t < kThreads; ++t)
+    threads.emplace_back([&] {
+      const auto limit = test::Clock::now() + std::chrono::seconds(60);
+      const auto both = [&] { return by_callers > 0 && by_others > 0; };
+      for (int i = 0; i < kEach || (!both() && test::Clock::now() < limit); ++i) {
+        Job job;
+        ++(loop.run(job) ? by_callers : by_others);
+        while (!job.done) std::this_thread::yield();
+      }
+    });
+  threads.clear();
+  Job last;  // its execution makes what the other threads have written visible here
+  loop.push(last);
+  while (!last.done) std::this_thread::yield();
+  EXPECT_EQ(loop.executed, by_callers + by_others + 1);
+  EXPECT_GT(by_callers, 0);
+  EXPECT_GT(by_others, 0);
 }
 
-TEST(LoopTurns, EachCommandIsExecutedOnce) {
-  EXPECT_TRUE(test::in_some_round(executes_each_command_once));
-}
-
-// Callers come all the time, but none of them runs the timer. If the machine stalls, they come too seldom, and the loop
-// thread returns before it is due.
+// Callers come all the time, but none of them runs the timer. The loop thread may return earlier only if they leave
+// the loop unused for kPause.
 TEST(LoopTurns, TheLoopThreadComesWhenATimerIsDue) {
   using Clock = std::chrono::steady_clock;
-  EXPECT_TRUE(test::eventually([] {
-    Loop loop;
-    if (!loop.borrow()) return false;
-    const int returns = loop.returns;
-    const auto due = Clock::now() + std::chrono::milliseconds(50);
-    loop.turns().give_back(false, std::chrono::milliseconds(50));
-    while (loop.returns == returns && Clock::now() < due + std::chrono::seconds(30)) {
-      if (loop.turns().try_take())
-        loop.turns().give_back(false, std::chrono::ceil<std::chrono::milliseconds>(due - Clock::now()));
-    }
-    EXPECT_GT(loop.returns, returns);
-    return Clock::now() >= due;
-  }));
+  Loop loop;
+  ASSERT_TRUE(loop.borrow());
+  Clock::time_point last_turn = loop.borrowed_after;
+  Clock::duration unused{};
+  const int returns = loop.returns;
+  const auto due = Clock::now() + std::chrono::milliseconds(50);
+  for (bool has_it = true; loop.returns == returns; has_it = loop.turns().try_take()) {
+    const auto now = Clock::now();
+    ASSERT_LT(now, due + std::chrono::seconds(30));
+    if (!has_it) continue;
+    loop.turns().give_back(false, std::chrono::ceil<std::chrono::milliseconds>(due - now));
+    unused = std::max(unused, Clock::now() - std::exchange(last_turn, now));
+  }
+  unused = std::max(unused, Clock::now() - last_turn);
+  EXPECT_TRUE(Clock::now() >= due || unused >= LoopTurns::kPause);
 }
 
 TEST(LoopTurns, ALoopThatNobodyUsesGoesBackUntilTheNextCommand) {

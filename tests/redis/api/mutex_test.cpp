@@ -107,7 +107,7 @@ TEST_F(MutexTest, UnlockAfterALossThrowsNothingAndKeepsTheNextHolder) {
     const std::lock_guard guard(long_one);
     has_it = true;
     while (!may_unlock) std::this_thread::sleep_for(2ms);
-    still_valid = long_one.valid_for() > 0ms && copies("a") >= 3;
+    still_valid = long_one.valid_for() > 0ms && on_majority("a");
   });
   ASSERT_TRUE(eventually([&] { return has_it.load(); }));
   EXPECT_NO_THROW(mutex.unlock());

@@ -188,7 +188,7 @@ TEST_F(RecursiveMutexTest, UnlocksAfterALossKeepTheNextHolder) {
     inside = true;
     while (!unlocked) std::this_thread::sleep_for(2ms);
     EXPECT_GT(mutex.valid_for(), 0ms);
-    EXPECT_GE(copies("a"), 3);
+    EXPECT_TRUE(on_majority("a"));
     mutex.unlock();
     EXPECT_GT(mutex.valid_for(), 0ms);
     mutex.unlock();

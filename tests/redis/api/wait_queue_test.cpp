@@ -90,6 +90,13 @@ class WaitQueueTest : public FiveMasters {
       return true;
     });
   }
+  // Waits until each node has a queue entry, so that a release hands the lock over; or until nobody will come.
+  static void await_a_waiter(const std::function<bool()>& nobody_comes) {
+    for (int i = 0; i < servers().size(); ++i)
+      EXPECT_TRUE(eventually([&] {
+        return nobody_comes() || number(i, {"STRLEN", "redlock:line:lock:a"}) > 107;
+      }));
+  }
   static std::int64_t calls(int node, const std::string& command) {
     const auto stats = servers()[node].command({"INFO", "commandstats"});
     const auto line = "cmdstat_" + command + ":calls=";
@@ -133,7 +140,6 @@ TEST_F(WaitQueueTest, AReleaseHandsTheLockToTheFirstWaiter) {
 
 // Each lock needs two scripts: one enters the queue, one releases the lock. A waiter that misses the
 // hand-over message learns only by its next heartbeat that it has the lock. This heartbeat is a third script.
-// If the machine stalls, there are more heartbeats, or one client runs alone. Then the test tries again.
 TEST_F(WaitQueueTest, TwoClientsThatAlternateNeedTwoScriptsPerLock) {
   constexpr int kTurns = 150;
   auto one = manager(), two = manager();
@@ -146,32 +152,19 @@ TEST_F(WaitQueueTest, TwoClientsThatAlternateNeedTwoScriptsPerLock) {
       ASSERT_TRUE(lease) << lease.error().message();
       EXPECT_EQ(++inside, 1);
       if (++turns == kTurns) again = false;
+      await_a_waiter([&] { return !again; });
       --inside;
       lease->release();
     }
   };
-  std::string counted;
-  EXPECT_TRUE(in_some_round([&] {
-    turns = 0;
-    again = true;
-    reset_counts();
-    std::thread first([&] { take_turns(one); });
-    std::thread second([&] { take_turns(two); });
-    first.join();
-    second.join();
-    bool few = true;
-    bool handed_over = true;
-    for (int i = 0; i < 5; ++i) {
-      const auto scripts = calls(i, "evalsha") + calls(i, "eval");
-      const auto hand_overs = calls(i, "publish");
-      counted += std::to_string(scripts) + "/" + std::to_string(hand_overs) + " ";
-      few &= scripts < kTurns * 5 / 2;  // two scripts per grant: one enters the queue, one releases the lock
-      handed_over &= hand_overs > kTurns / 4;
-    }
-    return few && handed_over;
-  })) << "scripts/hand_overs: "
-      << counted;
-  RecordProperty("counted", counted);
+  reset_counts();
+  std::thread first([&] { take_turns(one); });
+  take_turns(two);
+  first.join();
+  for (int i = 0; i < 5; ++i) {
+    EXPECT_LT(calls(i, "evalsha") + calls(i, "eval"), kTurns * 5 / 2) << i;
+    EXPECT_GT(calls(i, "publish"), kTurns / 4) << i;
+  }
 }
 
 TEST_F(WaitQueueTest, ACancelledWaiterRemovesItsQueueEntries) {
@@ -279,26 +272,26 @@ TEST_F(WaitQueueTest, WithTheGuardTokensGrowFromHolderToHolder) {
   {
     auto one = manager(guarded), two = manager(guarded), three = manager(guarded);
     std::atomic<std::uint64_t> last{0};
+    std::atomic<int> finished{0};
+    // Every second holder waits for a successor. The others release the lock wherever the others are.
     const auto take_turns = [&](LockManager& locks) {
-      for (int i = 0; i < 40; ++i) {
+      for (int i = 0; i < 80; ++i) {
         auto lease = locks.acquire("a", {.wait = 120s, .fencing = true});
         ASSERT_TRUE(lease) << lease.error().message();
         ASSERT_TRUE(lease->fencing_token());
         EXPECT_GT(*lease->fencing_token(), last.exchange(*lease->fencing_token()));
+        if (i % 2 == 0) await_a_waiter([&] { return finished == 2; });
         lease->release();
       }
+      ++finished;
     };
-    EXPECT_TRUE(in_some_round([&] {
-      reset_counts();
-      std::thread first([&] { take_turns(one); });
-      std::thread second([&] { take_turns(two); });
-      take_turns(three);
-      first.join();
-      second.join();
-      bool handed_over = true;
-      for (int i = 0; i < 5; ++i) handed_over &= calls(i, "publish") > 40;
-      return handed_over;
-    })) << "nobody waited";
+    reset_counts();
+    std::thread first([&] { take_turns(one); });
+    std::thread second([&] { take_turns(two); });
+    take_turns(three);
+    first.join();
+    second.join();
+    for (int i = 0; i < 5; ++i) EXPECT_GT(calls(i, "publish"), 40) << i;
   }
   for (int i = 0; i < 5; ++i)
     servers()[i].command({"DEL", "redlock:guard", "redlock:voters", "redlock:fence:lock:a"});
@@ -328,8 +321,7 @@ TEST_F(WaitQueueTest, WaitersLeaveAForgottenKeyToItsHolder) {
 }
 
 // Each client sends its requests to a different node first, so none gets a majority at the first attempt.
-// Exactly one of them must still get the lock. All of them may fail only if the nodes did not decide within a
-// second, which happens if the machine stalls.
+// Exactly one of them must still get the lock.
 TEST_F(WaitQueueTest, OneOfSeveralSimultaneousClientsGetsTheLock) {
   constexpr int kRounds = 200;
   std::vector<LockManager> managers;
@@ -338,11 +330,9 @@ TEST_F(WaitQueueTest, OneOfSeveralSimultaneousClientsGetsTheLock) {
     std::rotate(turned.nodes.begin(), turned.nodes.begin() + i, turned.nodes.end());
     managers.push_back(manager(turned));
   }
-  int undecided = 0;
   for (int round = 0; round < kRounds; ++round) {
     std::atomic<int> ready{0}, winners{0}, refused{0};
     std::vector<std::jthread> threads;
-    const auto start = std::chrono::steady_clock::now();
     for (auto& locks : managers)
       threads.emplace_back([&] {
         for (++ready; ready < 5;) std::this_thread::yield();
@@ -352,17 +342,11 @@ TEST_F(WaitQueueTest, OneOfSeveralSimultaneousClientsGetsTheLock) {
         while (winners + refused < 5) std::this_thread::sleep_for(1ms);
       });
     threads.clear();
-    const bool stalled = std::chrono::steady_clock::now() - start >= 1s;
     // The clients do not wait until the nodes have removed their keys and queue entries. The next round must,
     // because a key that is left can refuse all five clients.
     ASSERT_TRUE(eventually([] { return copies("a") == 0; }) && queued(0)) << round;
-    if (winners == 0 && stalled) {
-      ++undecided;
-    } else {
-      EXPECT_EQ(winners, 1) << round;
-    }
+    EXPECT_EQ(winners, 1) << round;
   }
-  EXPECT_LT(undecided, kRounds / 10);
 }
 
 }  // namespace

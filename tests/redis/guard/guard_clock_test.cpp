@@ -12,6 +12,13 @@ namespace {
 class GuardClockTest : public Guarded {
  protected:
   GuardClockTest() : Guarded(REDLOCK_CLOCK_SHIM) {}
+
+  // The servers stand still meanwhile, so that no client sees some clocks set and others not.
+  void step_all_clocks(std::chrono::microseconds offset) {
+    for (const auto& server : servers) server->hang();
+    for (const auto& server : servers) server->step_clock(offset);
+    for (const auto& server : servers) server->resume();
+  }
 };
 
 TEST_F(GuardClockTest, AMajoritysClocksSteppedForwardGiveNoLockTwice) {
@@ -33,8 +40,7 @@ TEST_F(GuardClockTest, ClocksSteppedBackDoNotKeepALockForAnHour) {
 }
 
 // The clocks are set back, so the keys live far too long. Their holder is gone, so a waiter must shorten
-// their life. If the machine stalls, the keys may expire before the clocks are set. Then the test tries
-// again.
+// their life.
 TEST_F(GuardClockTest, AWaiterCutsTheKeysOfAnAbandonedLock) {
   auto locks = manager(options());
   wait_until_ready(locks);
@@ -43,15 +49,11 @@ TEST_F(GuardClockTest, AWaiterCutsTheKeysOfAnAbandonedLock) {
       return server->command({"PTTL", "lock:stock"}).size() > 6;
     });
   };
-  bool abandoned = false;
-  for (int round = 1; round <= 10 && !abandoned; ++round) {
-    auto held = held_everywhere(locks, kMaxTtl);
-    ASSERT_TRUE(held);
-    held.detach();
-    for (const auto& server : servers) server->step_clock(-1h * round);
-    abandoned = eventually([&] { return endless() || !everywhere(); }) && endless();
-  }
-  ASSERT_TRUE(abandoned);
+  auto held = held_everywhere(locks, kMaxTtl);
+  ASSERT_TRUE(held);
+  held.detach();
+  step_all_clocks(-1h);
+  ASSERT_TRUE(eventually(endless));
   auto next = locks.acquire("stock", {.ttl = 1000ms, .wait = 60s});
   EXPECT_TRUE(next) << next.error().message();
 }
@@ -63,28 +65,24 @@ TEST_F(GuardClockTest, AllClocksSteppedAlikeEndOurLeases) {
   wait_until_ready(locks);
   auto held = locks.acquire("stock", {.ttl = kMaxTtl, .wait = 30s});
   ASSERT_TRUE(held);
-  for (const auto& server : servers) server->step_clock(1h);
+  step_all_clocks(1h);
   EXPECT_TRUE(eventually([&] { return held->lost().stop_requested(); }));
   auto again = locks.acquire("stock", {.ttl = 1000ms, .wait = 60s});
   EXPECT_TRUE(again) << again.error().message();
 }
 
 // Both leases are lost at once, and their keys are removed. The first callback runs before the other holder is told.
-// If the client looks while only some clocks are set, the leases end one by one. Then the test tries again.
 TEST_F(GuardClockTest, ALeaseThatIsJustBeingLostIsDetachedWithoutValidity) {  // S1
-  auto ahead = 0h;
-  EXPECT_TRUE(in_some_round([&] {
-    auto locks = manager(options());
-    wait_until_ready(locks);
-    auto one = locks.acquire("one", {.ttl = kMaxTtl, .wait = 30s});
-    auto other = locks.acquire("other", {.ttl = kMaxTtl, .wait = 30s});
-    if (!one || !other) return false;
-    std::atomic<std::int64_t> validity = -1;
-    const std::stop_callback on_lost(one->lost(), [&] { validity = other->detach().validity.count(); });
-    ++ahead;
-    for (const auto& server : servers) server->step_clock(ahead);
-    return eventually([&] { return validity >= 0; }) && validity == 0;
-  }));
+  auto locks = manager(options());
+  wait_until_ready(locks);
+  auto one = locks.acquire("one", {.ttl = kMaxTtl, .wait = 30s});
+  auto other = locks.acquire("other", {.ttl = kMaxTtl, .wait = 30s});
+  ASSERT_TRUE(one && other);
+  std::atomic<std::int64_t> validity = -1;
+  const std::stop_callback on_lost(one->lost(), [&] { validity = other->detach().validity.count(); });
+  step_all_clocks(1h);
+  ASSERT_TRUE(eventually([&] { return validity >= 0; }));
+  EXPECT_EQ(validity, 0);
 }
 
 }  // namespace

@@ -14,8 +14,8 @@ inline constexpr Token kOurs{0x0123456789abcdef, 0xfedcba9876543210};
 inline constexpr Token kTheirs{7, 7};
 inline constexpr core::Fencing kDay = 86400000;
 
-inline core::RemoveRequest remove(Token token = kOurs) {
-  return {.token = token, .hand_over = core::HandOver::not_queued};
+inline core::Request remove(Token token = kOurs) {
+  return core::RemoveRequest{.token = token, .hand_over = core::HandOver::not_queued};
 }
 
 }  // namespace redlock::redis

@@ -13,6 +13,7 @@
 #include "support/five_masters.h"
 #include "support/redis_server.h"
 #include "support/relay.h"
+#include "support/timed.h"
 #include "support/transport.h"
 
 namespace redlock::test {
@@ -50,7 +51,7 @@ TEST_F(SilenceTest, AHolderKeepsItsLease) {
   fall_silent();
   std::this_thread::sleep_for(12s);
   EXPECT_FALSE(lease->lost().stop_requested());
-  EXPECT_GE(copies("a"), 3);
+  EXPECT_TRUE(on_majority("a"));
   EXPECT_EQ(lease->release(), Released::released);
 }
 
@@ -139,11 +140,11 @@ TEST(SilentConnection, IsKeptWhileTheServerHangs) {
 
 // An operator may pause all clients for a failover. After the pause, the server executes the requests that it
 // received, and replies on the same connection. So the client must keep the connection.
-TEST(SilentConnection, IsKeptWhileTheServerPausesItsClients) {
+TEST(SilentConnectionTimed, IsKeptWhileTheServerPausesItsClients) {
   for (const char* mode : {"", "WRITE"}) {
     // The client tests the server with a second connection. If the server answers there and then stalls, the client
     // rightly replaces the first one.
-    const bool kept = in_some_round([&] {
+    const auto kept = in_time(250ms, [&] {
       RedisServer server({.durable = false, .password = {}, .settings = {}});
       auto options = quick();
       options.connect_timeout = core::Millis{300};

@@ -136,8 +136,9 @@ TEST(UvHost, RawCommandsToADeadNodeFailWithTheReason) {
 
 TEST(UvHost, CreatedAndDestroyedManyTimesItLeavesNoDescriptor) {
   test::RedisServers servers(2, test::volatile_server());
+  const auto dead_port = test::free_port();
   const auto round = [&](int i) {
-    HostOnALoop running({test::tcp_url(servers[0].port()), test::tcp_url(test::free_port()),
+    HostOnALoop running({test::tcp_url(servers[0].port()), test::tcp_url(dead_port),
                          test::unix_url(servers[1].directory() + "/socket")});
     if (i % 4 == 0) return;  // ends before it starts
     running.host->start();

@@ -22,6 +22,6 @@ endif()
 if(TARGET redlock_program)
   add_executable(async_pairs async_pairs.cpp)
   target_link_libraries(async_pairs PRIVATE redlock::async redlock_flags)
-  redlock_python_test(cost_observer.Timed GROUP tools FILE compare_observer.py NEEDS async_pairs redlock_program
+  redlock_python_test(cost_observer GROUP tools FILE compare_observer.py NEEDS async_pairs redlock_program
     ARGUMENTS $<TARGET_FILE:async_pairs> $<TARGET_FILE:redlock_program> ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
 endif()

@@ -1,0 +1,81 @@
+"""No test is lost between the commands of scripts/test: each file of tests is in ctest, and `all` runs each entry.
+
+usage: test_tiers.py BUILD_DIR
+"""
+
+import json
+import re
+import shlex
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+from typing import Any
+
+ROOT = Path(__file__).resolve().parents[2]
+BUILD = Path(sys.argv[1])
+
+
+def output(*words: str | Path) -> str:
+    return subprocess.run(words, cwd=ROOT, check=True, capture_output=True, text=True).stdout
+
+
+def entries(*options: str) -> dict[str, Any]:
+    """The entries that ctest runs with these options, by name."""
+    # From another folder: ctest writes a log even if it only lists, and must not touch that of the running tests.
+    view = BUILD / "tests" / "listing"
+    view.mkdir(exist_ok=True)
+    (view / "CTestTestfile.cmake").write_text(f"subdirs([[{BUILD}]])\n", encoding="utf-8")
+    listed = json.loads(output("ctest", "--test-dir", view, "--show-only=json-v1", *options))
+    return {test["name"]: test for test in listed["tests"]}
+
+
+def commands(*parts: str) -> list[list[str]]:
+    return [shlex.split(line) for line in output("scripts/test", "--dry-run", *parts).splitlines()]
+
+
+def run_by(*parts: str) -> set[str]:
+    """The entries that these parts of scripts/test run in the build without sanitizers."""
+    return {name for words in commands(*parts) if words[:2] == ["run_tests", "dev"] for name in entries(*words[2:])}
+
+
+def tracked(*patterns: str) -> list[Path]:
+    listed = output("git", "ls-files", "--cached", "--others", "--exclude-standard", *patterns).splitlines()
+    return [ROOT / name for name in listed if (ROOT / name).exists()]
+
+
+class Tiers(unittest.TestCase):
+    def test_all_runs_every_entry(self) -> None:
+        self.assertEqual(set(entries()) - run_by("all"), set())
+
+    def test_each_command_runs_more_than_the_one_before(self) -> None:
+        self.assertLess(set(), run_by("quick"))
+        self.assertLess(run_by("quick"), run_by())
+        self.assertLess(run_by(), run_by("all"))
+
+    def test_all_runs_every_group_also_those_of_other_builds(self) -> None:
+        text = "".join(file.read_text(encoding="utf-8") for file in tracked("*CMakeLists.txt"))
+        labels = [words[3] for words in commands("all") if words[0] == "run_tests" and words[2] == "-L"]
+        for group in set(re.findall(r"\sGROUP ([a-z]+)", text)):
+            self.assertTrue(any(re.search(label, group) for label in labels), group)
+
+    def test_all_runs_every_part_that_is_no_share_of_another(self) -> None:
+        parts = re.findall(r"^part_([a-z]+)\(", (ROOT / "scripts/test").read_text(encoding="utf-8"), re.MULTILINE)
+        everything = commands("all")
+        for part in set(parts) - {"quick"}:
+            for words in commands(part)[1:]:  # the first installs packages
+                self.assertIn(words, everything, part)
+
+    def test_every_python_test_is_an_entry(self) -> None:
+        started = {Path(word).resolve() for entry in entries().values() for word in entry.get("command", [])}
+        self.assertEqual(set(tracked("*/test_*.py")) - started, set())
+
+    def test_every_cpp_test_is_compiled(self) -> None:
+        units = [Path(unit["file"]) for unit in json.loads((BUILD / "compile_commands.json").read_text(encoding="utf-8"))]
+        merged = "".join(unit.read_text(encoding="utf-8") for unit in units if unit.parent.name == "Unity")
+        compiled = {*units, *map(Path, re.findall(r'#include "(.*)"', merged))}
+        self.assertEqual(set(tracked("*_test.cpp")) - compiled, set())
+
+
+if __name__ == "__main__":
+    unittest.main(argv=[sys.argv[0], "-v"])
