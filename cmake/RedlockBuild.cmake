@@ -20,7 +20,7 @@ target_compile_options(redlock_flags INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-res
 
 # Most of the time for a small source goes into the standard headers and their templates. So in the builds for tests, a
 # target is one translation unit, and its files must not define the same name twice. What is installed is compiled file by
-# file: g++ inlines less in a large unit, which costs a lock 4 % more instructions.
+# file: g++ inlines less in a large unit, which makes the library a little slower.
 if(REDLOCK_UNITY)
   set(CMAKE_UNITY_BUILD ON)
   set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)

@@ -2,7 +2,7 @@
 # scripts/test runs it. The target tests_LABEL builds what the tests with a label need, and nothing else.
 #
 # All functions take:
-#   GROUP name            see docs/contributing.md
+#   GROUP name            the part of scripts/test that runs it
 #   NEEDS target...       further programs that the test starts
 #   LABELS label...       `redis`: scripts/servers also runs it with other servers; `threads`: ThreadSanitizer runs it
 #   ENVIRONMENT x=y...
