@@ -4,7 +4,6 @@
 # A suite or class whose name ends in Timed depends on a real deadline. It gets the label `timed`, and runs alone.
 include_guard(GLOBAL)
 
-# A test exits with 77 if the machine lacks what it needs, and says what.
 function(redlock_entry name)
   add_test("${name}" ${ARGN})
   set(alone FALSE)
@@ -12,13 +11,13 @@ function(redlock_entry name)
     set(alone TRUE)
     list(APPEND labels timed)
   endif()
-  set_tests_properties("${name}" PROPERTIES LABELS "${labels}" ENVIRONMENT "${environment}" RUN_SERIAL ${alone}
-    TIMEOUT 1800 SKIP_RETURN_CODE 77)
+  set_tests_properties("${name}" PROPERTIES LABELS "${labels}" ENVIRONMENT "${environment}" RUN_SERIAL ${alone} TIMEOUT 900)
   if(seconds AND NOT alone)
     set_tests_properties("${name}" PROPERTIES COST ${seconds})
   endif()
 endfunction()
 
+# A file exits with 77 if the machine lacks what it needs, and says what. For other programs, 77 is a failure.
 function(redlock_python_entries name python file)
   file(STRINGS "${file}" timed REGEX "^class [A-Za-z]*Timed\\(")
   if(timed)
@@ -26,6 +25,7 @@ function(redlock_python_entries name python file)
     list(APPEND environment REDLOCK_TEST_SKIP_TIMED=1)
   endif()
   redlock_entry(${name} "${python}" "${file}" ${ARGN})
+  set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77)
 endfunction()
 
 function(redlock_suite_entries name program)

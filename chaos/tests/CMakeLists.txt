@@ -1,8 +1,8 @@
 # Tests of the programs and the harness that a chaos run consists of. With a sanitizer, only the programs are tested;
 # the rest is Python.
 set(build ENVIRONMENT "CHAOS_BUILD=${PROJECT_BINARY_DIR}")
-redlock_python_test(chaos_proxy GROUP tools FILE test_proxy.py NEEDS chaos_proxy ${build})
-redlock_python_test(chaos_judge GROUP tools FILE ../judge/test_judge.py NEEDS chaos_judge
+redlock_python_test(chaos_proxy GROUP tools LABELS threads FILE test_proxy.py NEEDS chaos_proxy ${build})
+redlock_python_test(chaos_judge GROUP tools LABELS threads FILE ../judge/test_judge.py NEEDS chaos_judge
   ENVIRONMENT "CHAOS_JUDGE=$<TARGET_FILE:chaos_judge>")
 if(NOT TARGET redlock_program)
   return()

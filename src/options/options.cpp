@@ -14,6 +14,7 @@
 #include "core/request.h"
 #include "core/validity.h"
 #include "options/password_file.h"
+#include "options/url_parts.h"
 #include "redlock/duration.h"
 #include "redlock/name.h"
 #include "redlock/node_url.h"
@@ -42,14 +43,8 @@ void check_length(std::string_view what, milliseconds value, milliseconds least,
   if (value > kLongest) faults.push_back(std::string(what) + " is longer than 10000h");
 }
 
-std::string lower(std::string text) {
-  std::transform(text.begin(), text.end(), text.begin(),
-                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
-  return text;
-}
-
 std::string endpoint(const NodeUrl::Endpoint& endpoint) {
-  auto host = lower(endpoint.host);
+  auto host = options::lower(endpoint.host);
   in6_addr address{};
   if (inet_pton(AF_INET6, host.c_str(), &address) == 1) {
     std::array<char, INET6_ADDRSTRLEN> text{};

@@ -1,5 +1,5 @@
-# Tests with PostgreSQL, MariaDB and SQLite. ThreadSanitizer runs none of them: the client libraries are not built for
-# it, so it takes a file descriptor that they close, and that another thread gets anew, for a race.
+# Tests with PostgreSQL, MariaDB and SQLite. ThreadSanitizer runs none with our drivers: the client libraries are not
+# built for it, so it takes a file descriptor that they close, and that another thread gets anew, for a race.
 if(NOT TARGET redlock_sqlite OR NOT TARGET redlock_mariadb OR NOT TARGET redlock_postgresql OR NOT TARGET redlock_program)
   message(STATUS "redlock: the tests of databases are left out: they need all three drivers, and the program")
   return()
@@ -13,7 +13,6 @@ foreach(database sqlite mariadb postgresql)
 endforeach()
 
 # locks/ and contract/ test through the public classes; contract/ has what every kind of node must do, Redis too.
-# resources/ tests how protected resources check fencing tokens.
 # Many processes and restarted servers take minutes with sanitizers, and the other tests run the same code there.
 if(REDLOCK_SANITIZE)
   set(without WITHOUT "/(lock_server|crowd_test|full_disk_test|(postgresql_)?outage_test).cpp")
@@ -22,6 +21,9 @@ redlock_test(databases_test GROUP main SECONDS 100 FOLDERS locks ${without} NEED
   LINK redlock_fixtures redlock_sqlite redlock_mariadb redlock_postgresql)
 target_compile_definitions(databases_test PRIVATE REDLOCK_PROGRAM="$<TARGET_FILE:redlock_program>"
   REDLOCK_CLOCK_SHIM="$<TARGET_FILE:clock_shim>" REDLOCK_DISK_SHIM="$<TARGET_FILE:disk_shim>")
-redlock_test(contract_test GROUP main SECONDS 120 LABELS redis FOLDERS contract resources
+redlock_test(contract_test GROUP main SECONDS 120 LABELS redis FOLDERS contract
   LINK redlock_fixtures redlock_sqlite redlock_mariadb redlock_postgresql)
-target_compile_definitions(contract_test PRIVATE REDLOCK_DOCS="${PROJECT_SOURCE_DIR}/docs")
+
+# How protected resources check fencing tokens.
+redlock_test(resources_test GROUP main LABELS redis threads FOLDERS resources LINK redlock_fixtures PkgConfig::sqlite3)
+target_compile_definitions(resources_test PRIVATE REDLOCK_DOCS="${PROJECT_SOURCE_DIR}/docs")

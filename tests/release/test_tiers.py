@@ -66,6 +66,12 @@ class Tiers(unittest.TestCase):
             for words in commands(part)[1:]:  # the first installs packages
                 self.assertIn(words, everything, part)
 
+    def test_only_python_tests_can_skip_by_their_exit_code(self) -> None:
+        """A fuzzer that finds a fault exits with the same code."""
+        for name, entry in entries().items():
+            if any(each["name"] == "SKIP_RETURN_CODE" for each in entry["properties"]):
+                self.assertTrue(entry["command"][1].endswith(".py"), name)
+
     def test_every_python_test_is_an_entry(self) -> None:
         started = {Path(word).resolve() for entry in entries().values() for word in entry.get("command", [])}
         self.assertEqual(set(tracked("*/test_*.py")) - started, set())

@@ -256,6 +256,7 @@ TEST(SessionLocksBehindAPooler, AreRefusedWithTheRemedy) {
   std::string message;
   EXPECT_TRUE(eventually([&] {  // the pooler needs a moment to start
     const auto refused = locks->try_acquire("pooled");
+    EXPECT_FALSE(refused);
     message = refused ? "granted" : refused.error().message();
     return message.find("pgbouncer") != std::string::npos;
   })) << message;

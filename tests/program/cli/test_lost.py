@@ -173,7 +173,8 @@ class LostTimed(TimedProgramTest, LostTest):
         valid_until = self.stop_majority(list(runs))
         ended = self.hang_ups([alive for _, alive in runs.values()])
         late = {name: round((ended[alive] - valid_until[name]) * 1000, 1) for name, (_, alive) in runs.items()}
-        on_time(max(late.values()) <= 0, f"commands ended after the end of validity; in ms: {late}")
+        worst = max(late.values()) / 1000  # only a stall that is longer explains it
+        on_time(worst <= 0, f"commands ended after the end of validity; in ms: {late}", margin=worst)
         for name, (process, _) in runs.items():
             heard = process.stdout.read()
             self.assertIn(heard, ("",) if kinds[name] == "ignore" else ("", "TERM\n"))

@@ -5,6 +5,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <atomic>
 #include <functional>
 #include <list>
@@ -34,11 +35,17 @@ struct ToldHolder {
   ToldHolder(LockManager manager, const std::string& name, std::chrono::milliseconds ttl)
       : locks(std::move(manager)), lease(locks.acquire(name, {.ttl = ttl, .wait = 60s}).value()) {}
 
+  // Also notes the end of validity, which an extension that is still under way may move.
+  bool knows() {
+    if (const auto left = lease.valid_for(); left > 0ms) valid_until = Clock::now() + left;
+    return told.load() != Clock::time_point();
+  }
+
   LockManager locks;
   Lease lease;
   std::atomic<Clock::time_point> told{};
   std::stop_callback<std::function<void()>> on_lost{lease.lost(), [this] { told = Clock::now(); }};
-  Clock::time_point valid_until;
+  Clock::time_point valid_until = Clock::now() + lease.valid_for();
 };
 
 // Rule L4 of docs/protocol.md. The simulator checks it to the microsecond. On a real clock, the holder must know
@@ -47,23 +54,20 @@ struct ToldHolder {
 TEST_F(LeaseLostTimed, ReportedBeforeTheKeysExpireWhenAMajorityStops) {
   constexpr auto kDrift = 12ms;
   EXPECT_TRUE(in_time(kDrift, [&] {
+    const StallMeter meter;
     std::list<ToldHolder> holders;
     for (int i = 0; i < 20; ++i) holders.emplace_back(manager(), std::to_string(i), 1s + i * 20ms);
     for (int i = 0; i < 3; ++i) servers()[i].hang();
-    // After this pause no extension is under way, so the end of validity no longer changes.
-    std::this_thread::sleep_for(50ms);
+    EXPECT_TRUE(eventually([&] { return std::ranges::count_if(holders, &ToldHolder::knows) == 20; }));
+    Clock::duration late{};
     for (auto& holder : holders) {
-      const auto left = holder.lease.valid_for();
-      holder.valid_until = Clock::now() + left;
-    }
-    int late = 0;
-    for (auto& holder : holders) {
-      EXPECT_TRUE(eventually([&] { return holder.told.load() != Clock::time_point(); }));
       EXPECT_EQ(holder.lease.valid_for(), 0ms);
-      late += holder.told.load() > holder.valid_until + kDrift ? 1 : 0;
+      late = std::max(late, holder.told.load() - holder.valid_until);
     }
+    // A short stall explains no long delay. Two of them may add up.
+    EXPECT_LE(late, kDrift + 2 * meter.longest());
     for (int i = 0; i < 3; ++i) servers()[i].resume();
-    return late == 0;
+    return late <= kDrift;
   }));
 }
 

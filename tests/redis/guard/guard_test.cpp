@@ -114,7 +114,8 @@ TEST_F(GuardTest, NodesWhosePolicyMayEvictKeysDoNotVote) {
   ASSERT_TRUE(eventually([&] {
     auto lease = locks.try_acquire("stock", {.ttl = 1000ms});
     if (!lease) error = lease.error();
-    // If the machine stalls, the call may fail for other reasons. So try until the error names the eviction.
+    // The client learns of the policy at its next verification. Until then a grant is safe, since the check
+    // behind each vote shows that no key was evicted.
     return !lease && error->message().find("evict") != std::string::npos;
   })) << (error ? error->message() : "it was granted");
   for (std::size_t i = 0; i < 3; ++i)

@@ -16,7 +16,7 @@ from pathlib import Path
 class Difference:
     what: str
     detail: str = ""  # only for the log
-    test: str = ""  # the name that runs the failed test alone, if there is one
+    late_test: str = ""  # the name of the test, if it only missed a deadline
 
 
 @dataclass

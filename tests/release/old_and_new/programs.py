@@ -127,7 +127,8 @@ def failures(name: str, program: Path, only: Sequence[str]) -> list[Difference]:
         said = log.read_text(encoding="utf-8", errors="replace")
         suites = json.loads(results.read_text(encoding="utf-8", errors="replace"))["testsuites"] if results.exists() else []
     tests = {f"{suite['name']}.{test['name']}": test for suite in suites for test in suite["testsuite"] if test["name"]}
-    found = [Difference(f"{name}: {title} fails", test["failures"][0]["failure"], title)
+    found = [Difference(f"{name}: {title} fails", test["failures"][0]["failure"],
+                        title if all("in_some_round" in each["failure"] for each in test["failures"]) else "")
              for title, test in tests.items() if test.get("failures")]
     if code != 0 and not found:
         found = [Difference(f"{name}: {'did not end' if code is None else f'exit code {code}'}", said[-1000:])]

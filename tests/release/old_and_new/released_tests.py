@@ -65,10 +65,15 @@ def lenient(check: Callable[..., None]) -> Callable[..., None]:
     return noted
 
 
+def in_some_round(body: Callable[[], Any]) -> Any:
+    """Replaces the released function, with one round. Its name in the trace of a failure tells a missed deadline."""
+    return body()
+
+
 def run_module(file: Path, options: argparse.Namespace) -> int:
     """Runs one file of tests in this process. Its last line of output names the failed tests."""
     sys.path[:0] = [str(file.parent), str(among_tests(options.released, "cli/support.py").parent)]
-    setattr(importlib.import_module("support"), "in_some_round", lambda body: body())
+    setattr(importlib.import_module("support"), "in_some_round", in_some_round)
     known = list(known_objects(json.loads((options.released / "docs/redlock.schema.json").read_text(encoding="utf-8"))))
     read = json.loads
     schema_keys = {"$defs", "$schema"}
@@ -109,7 +114,8 @@ def failures(file: Path, options: argparse.Namespace, only: Sequence[str]) -> li
     if not result["count"] and not result["failed"]:
         return [Difference(f"{file.stem} has no tests")]
     # A failed fixture has a name like "setUpClass (test_run.Run)", which cannot be run.
-    return [Difference(f"{test} fails", trace[-1000:], "" if " " in test else test) for test, trace in result["failed"].items()]
+    return [Difference(f"{test} fails", trace[-1000:], test if "in_some_round" in trace else "")
+            for test, trace in result["failed"].items()]
 
 
 def main() -> int:

@@ -1,4 +1,7 @@
-"""Runs scenes or test programs, and repeats a failed one only if a measured stall of the machine may explain the failure."""
+"""Runs scenes or test programs, and repeats a test only if it missed a deadline while the machine stalled.
+
+Released tests have their deadlines in a function in_some_round(), which gets one round here. Any other failure is final.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +34,7 @@ def run_all(part: str, jobs: Mapping[str, Job], listed: Path) -> list[Difference
         results = dict(zip(jobs, several.map(measured, jobs.values())))
     found = []
     for name, (differences, stall) in results.items():
-        faults = unintended(part, differences, listed)
+        faults = [fault for fault in unintended(part, differences, listed) if fault.late_test]
         if faults and stall > MARGIN:
             print(
                 f"REPEATED: {part}: {name}: the machine stalled for {stall * 1000:.0f} ms, the margin is {MARGIN * 1000:.0f} ms",
@@ -39,9 +42,6 @@ def run_all(part: str, jobs: Mapping[str, Job], listed: Path) -> list[Difference
                 sep="\n",
                 flush=True,
             )
-            if all(fault.test for fault in faults):
-                differences = [each for each in differences if each not in faults] + jobs[name]([each.test for each in faults])
-            else:
-                differences = jobs[name](())
+            differences = [each for each in differences if each not in faults] + jobs[name]([each.late_test for each in faults])
         found += differences
     return found

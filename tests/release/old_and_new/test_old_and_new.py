@@ -125,11 +125,15 @@ class Repetition(Place):
             return stalls.run_all("tests", {"job": job}, self.place / "none.txt"), asked, out.getvalue()
 
     def test_a_failure_without_a_stall_is_final(self) -> None:
-        failed = [Difference("a fails", test="a")]
+        failed = [Difference("a fails", late_test="a")]
         self.assertEqual(self.outcome(stalls.MARGIN, failed, []), (failed, [()], ""))
 
-    def test_after_a_stall_the_failed_test_runs_once_more(self) -> None:
-        failed = [Difference("a fails", test="a")]
+    def test_a_stall_excuses_nothing_but_a_missed_deadline(self) -> None:
+        failed = [Difference("two holders")]
+        self.assertEqual(self.outcome(1, failed, []), (failed, [()], ""))
+
+    def test_after_a_stall_the_late_test_runs_once_more(self) -> None:
+        failed = [Difference("a fails", late_test="a")]
         for again in ([], failed):
             found, asked, said = self.outcome(1, failed, again)
             self.assertEqual((found, asked), (again, [(), ["a"]]))
