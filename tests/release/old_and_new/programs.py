@@ -16,6 +16,7 @@ import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 
+from adaptations import adapt
 from differences import Difference, report
 from stalls import run_all
 from versions import existing, intended_list, parser_for
@@ -68,7 +69,7 @@ def synchronise(tree: Path, files: dict[Path, bytes]) -> None:
             file.write_bytes(content)
 
 
-def make_tree(released: Path, tree: Path) -> tuple[int, int]:
+def make_tree(released: Path, tree: Path, version: str = "") -> tuple[int, int]:
     """Copies the released programs. Returns how many files of tests remain, and how many were emptied.
 
     A file remains if it uses only public headers. The others are emptied instead of deleted, because the released CMake
@@ -95,6 +96,7 @@ def make_tree(released: Path, tree: Path) -> tuple[int, int]:
                 emptied += is_test
             else:
                 kept += is_test
+    adapt(version, files)
     synchronise(tree, files)
     return kept, emptied
 
@@ -147,7 +149,7 @@ def main() -> int:
 
     listed = intended_list(options.version)
     tree, build = options.work.resolve() / "source", options.work.resolve() / "build"
-    kept, emptied = make_tree(options.released, tree)
+    kept, emptied = make_tree(options.released, tree, options.version)
     print(f"{kept} files of tests use public headers only, {emptied} others are left out", flush=True)
     header = (options.released / "include/redlock/version.h").read_text(encoding="utf-8")
     number = re.findall(r'define REDLOCK_VERSION "(\d+\.\d+)', header)[0]
