@@ -13,6 +13,7 @@ foreach(driver IN LISTS redlock_drivers)
   list(APPEND redlock_parts ${driver})
   set(redlock_${driver}_needs PkgConfig::${redlock_${driver}_client} PkgConfig::libuv)
 endforeach()
+list(APPEND redlock_mariadb_needs OpenSSL::Crypto)
 
 function(redlock_library kind) # shared, static
   set(shipped "")

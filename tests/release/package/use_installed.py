@@ -79,6 +79,9 @@ def with_pkg_config(prefix, libraries, compiler, version, work):
     run(compiler, "-std=c++20", "-Wl,--as-needed", HERE / "consumer/database.cpp", "-o", work / f"{compiler}-database",
         *libraries_of_database, f"-Wl,-rpath,{libraries}")
     has_a_driver(work / f"{compiler}-database")
+    for driver in ("mariadb", "sqlite"):  # each must bring the libraries that it needs
+        run(compiler, "-std=c++20", HERE / "consumer/database.cpp", "-o", work / f"{compiler}-{driver}",
+            *shlex.split(run("pkg-config", "--cflags", "--libs", f"redlock-{driver}", env=environment)))
 
 
 def refusals(libraries, work):
