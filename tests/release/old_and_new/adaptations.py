@@ -2,6 +2,12 @@
 
 from pathlib import Path
 
+# A lock is free once its keys have expired on a majority. The other keys may live a moment longer.
+EXPIRED = (
+    "tests/cli/test_run.py",
+    "self.assertNotIn(token, self.cluster.owners(self.name))",
+    "self.assertLess(self.cluster.owners(self.name).count(token), 3)",
+)
 # For each released version: the file, a text in it, and what replaces that text.
 ADAPTATIONS = {
     "4ac4e93": [
@@ -15,12 +21,17 @@ ADAPTATIONS = {
         ),
         # The scripts are longer now. Connections that are cut as early as then would hardly carry a lock.
         ("tests/integration/cut_line_test.cpp", "random() % 15000", "random() % 25000"),
+        EXPIRED,
     ],
+    "1bb6698": [EXPIRED],
 }
 
 
-def adapt(version: str, files: dict[Path, bytes]) -> None:
+def adapted(version: str, file: Path, text: str) -> str:
+    """Returns the text of a released file with its changes."""
     for name, old, new in ADAPTATIONS.get(version, []):
-        if old.encode() not in files[Path(name)]:
-            raise ValueError(f"{name} of {version} does not contain {old!r}")
-        files[Path(name)] = files[Path(name)].replace(old.encode(), new.encode())
+        if file.match(name):
+            if old not in text:
+                raise ValueError(f"{name} of {version} does not contain {old!r}")
+            text = text.replace(old, new)
+    return text

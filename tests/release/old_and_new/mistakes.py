@@ -10,6 +10,8 @@ import sys
 from pathlib import Path
 from types import ModuleType
 
+from adaptations import adapted
+
 VERSION = "4ac4e93"
 # In its tests, each line that contains one of these texts is left out. Such a line expects an error for usage
 # that today's program accepts.
@@ -27,7 +29,7 @@ def asks_strangers(words: list[str]) -> bool:
 def released_module(file: Path, version: str) -> ModuleType:
     """Loads one file of the released tests without the wrong usage that today's program accepts. Each such case has its
     own line."""
-    lines = file.read_text(encoding="utf-8").split("\n")
+    lines = adapted(version, file, file.read_text(encoding="utf-8")).split("\n")
     accepted = NODES + DURATIONS + SEVERAL_LOCKS if version == VERSION else ()
     kept = ["" if any(part in line for part in accepted) else line for line in lines]
     module = ModuleType(file.stem)

@@ -16,7 +16,7 @@ import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 
-from adaptations import adapt
+from adaptations import adapted
 from differences import Difference, report
 from stalls import run_all
 from versions import existing, intended_list, parser_for
@@ -95,8 +95,8 @@ def make_tree(released: Path, tree: Path, version: str = "") -> tuple[int, int]:
                 files[name] = EMPTIED.encode()
                 emptied += is_test
             else:
+                files[name] = adapted(version, name, files[name].decode()).encode()
                 kept += is_test
-    adapt(version, files)
     synchronise(tree, files)
     return kept, emptied
 

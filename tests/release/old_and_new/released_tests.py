@@ -45,7 +45,7 @@ def known_objects(schema: Any) -> Iterator[tuple[set[str], set[str]]]:
 def without_new_keys(value: Any, known: list[tuple[set[str], set[str]]]) -> Any:
     if isinstance(value, list):
         return [without_new_keys(element, known) for element in value]
-    if not isinstance(value, dict):
+    if not isinstance(value, dict) or "level" in value and "time" in value:  # the schema does not describe the log
         return value
     fitting = [each for each in known if each[0] <= set(value)]
     keys = max(fitting, key=lambda each: len(each[0]))[1] if fitting else set(value)
