@@ -18,8 +18,8 @@ else()
   set(agent agent/left_out.cpp)
 endif()
 add_library(redlock_cli STATIC ${sources} ${exporter} ${agent})
-# Several units, so that a change compiles only a part. The sources with CLI11 or JSON share theirs: these headers take
-# as long as twenty sources.
+# Several units, so that a change compiles only a part. The sources with CLI11 or JSON share theirs: these headers are
+# slow to compile.
 set_target_properties(redlock_cli PROPERTIES UNITY_BUILD_MODE GROUP)
 set(index 0)
 foreach(source IN LISTS sources exporter agent)
