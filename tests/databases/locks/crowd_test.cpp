@@ -94,8 +94,12 @@ pid_t start_process(const ClientOptions& options, const Log& log) {
 
 class Crowd : public ::testing::TestWithParam<LockServerKind> {
  protected:
-  void wait_for_events(std::size_t count) {
-    ASSERT_TRUE(eventually([&] { return log_.events().size() >= count; }, 120s)) << "nobody is served";
+  // Each section costs about three commits, so the disk decides how long all of them take. But they must not stop.
+  void wait_for_events(std::size_t count, const LockServer& server) {
+    for (std::size_t seen = 0; (seen = log_.events().size()) < count;)
+      ASSERT_TRUE(eventually([&] { return log_.events().size() > seen; }, 60s))
+          << "nobody is served after " << seen << " events\n"
+          << server.run("SELECT * FROM redlock_locks");
   }
 
   // Kills a process inside its critical section. A stopped process does not leave it meanwhile.
@@ -144,12 +148,12 @@ TEST_P(Crowd, IsServedOneByOneWhileServerAndHoldersAreKilled) {
   for (int i = 0; i < kProcesses; ++i) processes.push_back(start_process(options, log_));
 
   constexpr std::size_t kAll = std::size_t{2} * kProcesses * kSectionsOfEach;
-  wait_for_events(kAll / 4);
+  wait_for_events(kAll / 4, *server);
   server->kill();
   server->start();
-  wait_for_events(kAll / 2);
+  wait_for_events(kAll / 2, *server);
   kill_a_holder();
-  wait_for_events(kAll * 3 / 4);
+  wait_for_events(kAll * 3 / 4, *server);
   server->kill();
   server->start();
 
