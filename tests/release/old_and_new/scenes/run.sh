@@ -17,7 +17,7 @@ redlock run --ttl 20s a -- sh -c 'echo "$REDLOCK_NAME ${#REDLOCK_TOKEN} ${REDLOC
 redlock run --fence a -- sh -c 'test "$REDLOCK_FENCE" -gt 0 && redlock extend "$REDLOCK_NAME" "$REDLOCK_TOKEN"'
 # shellcheck disable=SC2016
 redlock run --ttl 20s a -- sh -c 'redlock release "$REDLOCK_NAME" "$REDLOCK_TOKEN"; exit 5'
-redlock run --ttl 20s a -- redlock break --yes --now a
+redlock run --ttl 20s a -- sh -c 'redlock break --yes --now a >/dev/null' # its table has times
 redlock run --ttl 2s a -- sleep 3
 redlock run --ttl 1s --max-hold 2s a -- sleep 20
 redlock run --ttl 2s --max-hold 3s --grace 300ms a -- sh -c 'trap "" TERM; sleep 20; sleep 20'
