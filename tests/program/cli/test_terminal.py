@@ -9,6 +9,7 @@ import time
 from support import PROGRAM, ProgramTest, TerminalProgram, eventually, main
 
 PROMPT = "prompt> "
+INNER_PROMPT = "inner: "
 
 
 class Shell(TerminalProgram):
@@ -20,7 +21,9 @@ class Shell(TerminalProgram):
         self.expect(re.escape(PROMPT))
 
     def line(self, text):
-        """Types a command and skips its echo."""
+        """Types a command at a prompt and skips its echo. Typed earlier, the echo would mix with the prompt."""
+        if not self.seen.endswith((PROMPT, INNER_PROMPT), 0, self.taken):
+            self.prompt()
         self.type(text + "\n")
         self.expect(re.escape(text[-30:]) + r"\r\n")
 
@@ -281,13 +284,13 @@ class Terminal(ProgramTest):
         self.assert_free(self.name)
 
     def test_an_interactive_shell_as_the_command(self):
-        self.run_line("env PS1='inner: ' bash --norc --noprofile --noediting -i")
-        self.shell.expect("inner: ")
+        self.run_line(f"env PS1='{INNER_PROMPT}' bash --norc --noprofile --noediting -i")
+        self.shell.expect(INNER_PROMPT)
         self.shell.line("cat")
         self.shell.type("x\n")
         self.shell.expect("x\r\nx\r\n")
         self.shell.type("\x03")
-        self.shell.expect("inner: ")
+        self.shell.expect(INNER_PROMPT)
         self.shell.line("exit 8")
         self.assertEqual(self.shell.code(), 8)
 

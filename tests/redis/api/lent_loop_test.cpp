@@ -74,7 +74,7 @@ class LentLoopTest : public FiveMasters {
 
 using LentLoopTimed = LentLoopTest;
 
-// Each call would wake it otherwise. It takes the loop back after 10 ms without a call.
+// Each call would wake it otherwise. It looks every 10 ms, and takes the loop back if there was no call.
 TEST_F(LentLoopTimed, TheLoopThreadSleepsWhileOneThreadAtATimeCalls) {
   constexpr int kLocks = 200;
   auto locks = manager();
@@ -82,11 +82,13 @@ TEST_F(LentLoopTimed, TheLoopThreadSleepsWhileOneThreadAtATimeCalls) {
     EXPECT_TRUE(in_time(10ms, [&] {
       EXPECT_TRUE(takes_over(locks));
       const long before = sleeps_of_loops();
+      const auto began = std::chrono::steady_clock::now();
       for (int i = 0; i < kLocks; ++i) {
         auto lease = locks.acquire("a");
         EXPECT_TRUE(lease && (!released || lease->release() == Released::released));
       }
-      return sleeps_of_loops() - before < kLocks / 2;
+      const auto looks = (std::chrono::steady_clock::now() - began) / 10ms;
+      return sleeps_of_loops() - before - looks < kLocks / 2;
     }));
   }
   EXPECT_TRUE(eventually([] { return copies("a") == 0; }));  // without another call

@@ -283,7 +283,7 @@ TEST(ConnectionFaults, WaitsForAServerThatReadsSlowly) {
   for (std::size_t i = 0; i < count; ++i) {
     transport.acquire(long_name, i + 1);
     transport.release(long_name, i + 1);
-    if (i % 64 == 0) transport.spin(2);
+    if (i % 64 == 0 && i + 512 >= count) transport.spin(2);  // late, since TCP gives up after 10 s
   }
   // Some acquires fail at once, because the client limits the number of unanswered requests.
   EXPECT_TRUE(transport.replies.size() <= count);
