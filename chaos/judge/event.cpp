@@ -29,7 +29,8 @@ constexpr Field<std::string> kTexts[] = {{"e", &Event::e},
                                          {"proof", &Event::proof},
                                          {"client", &Event::client},
                                          {"scenario", &Event::scenario},
-                                         {"share", &Event::share}};
+                                         {"share", &Event::share},
+                                         {"value", &Event::value}};
 
 class Handler final : public nlohmann::json_sax<json> {
  public:

@@ -42,6 +42,7 @@ struct Event {
   std::string scenario;
   std::string kind;
   std::string share;
+  std::string value;
   std::string what;
   std::string proof;
   bool ok = false;

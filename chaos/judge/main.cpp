@@ -15,7 +15,9 @@
 #include <fstream>
 #include <optional>
 #include <string>
+#include <utility>
 
+#include "commands.h"
 #include "print.h"
 #include "record.h"
 #include "verdict.h"
@@ -68,8 +70,14 @@ int main(int argc, char** argv) {
         64,
         *wrong + "\nusage: chaos_judge SERIES_DIR --expect clean|overlaps|broken|shown [--so-far] [--json]");
   }
-  const auto record = read_record(arguments.series + "/events");
+  auto record = read_record(arguments.series + "/events");
   if (!record) return fail(65, record.error());
+  // While the clients run, one file may have the effect of a command that another file does not have yet.
+  if (!arguments.so_far) {
+    auto commands = read_commands(arguments.series + "/commands");
+    if (!commands) return fail(65, commands.error());
+    record->commands = std::move(*commands);
+  }
   const Verdict verdict = judge(*record, *arguments.expect, arguments.so_far);
   const std::string json = to_json(verdict, *record);
   const std::string path = arguments.series + "/verdict.json";

@@ -57,6 +57,7 @@ ordered_json violations_json(const Verdict& verdict, ordered_json out) {
                                  {"first", section_json(*found.first, found.disorder.first)},
                                  {"second", section_json(*found.second, found.disorder.second)}});
   }
+  out["breaches"] = verdict.breaches;
   out["stale_writes"] = {{"plain", verdict.stale_writes.plain},
                          {"fenced_refused", verdict.stale_writes.fenced_refused},
                          {"fenced_accepted", verdict.stale_writes.fenced_accepted}};
@@ -71,6 +72,7 @@ std::string to_json(const Verdict& verdict, const Record& record) {
   out["as_expected"] = verdict.as_expected;
   out["sections"] = verdict.sections;
   out["grants"] = verdict.grants;
+  out["commands"] = record.commands.size();
   out["fails"] = record.fails;
   out["workers"] = record.processes.size();
   out = violations_json(verdict, std::move(out));
@@ -115,6 +117,7 @@ std::string to_table(const Verdict& verdict, const Record& record) {
   row("faults", record.faults.size());
   row("overlaps", verdict.overlaps.size());
   row("fencing inversions", verdict.inversions.size());
+  if (!record.commands.empty()) row("not as one Redis", verdict.breaches.size());
   row("validity too long", verdict.promised_too_much.size());
   row("keys left", record.leftovers.size());
   row("stale writes, plain", verdict.stale_writes.plain);
@@ -130,6 +133,7 @@ std::string to_table(const Verdict& verdict, const Record& record) {
   }
   for (std::size_t i = 0; i < verdict.inversions.size() && i < kShown; ++i)
     out += verify::describe(verdict.inversions[i].disorder);
+  for (std::size_t i = 0; i < verdict.breaches.size() && i < kShown; ++i) out += verdict.breaches[i] + "\n";
   for (const auto& problem : verdict.problems) out += "problem: " + problem + "\n";
   out += fmt::format("expected: {}; {}\n", to_string(verdict.expect),
                      verdict.as_expected ? "so it is" : "NOT so");

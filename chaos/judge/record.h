@@ -18,6 +18,7 @@
 #include "event.h"
 #include "redlock/result.h"
 #include "support/verify/history.h"
+#include "support/verify/one_redis.h"
 #include "support/verify/spans.h"
 
 namespace redlock::chaos {
@@ -82,6 +83,7 @@ struct Record {
   std::vector<Section> sections;
   std::vector<Writing> writings;
   std::vector<Fault> faults;
+  std::vector<verify::Command> commands;  // of the clients of agents; see commands.h
   std::map<std::string, std::uint64_t> fails;
   std::map<Us, std::int64_t> ready;  // time -> number of nodes that can vote from then on
   std::int64_t nodes = 0;

@@ -326,6 +326,50 @@ class Problems(Judge):
             self.assertIn("usage: chaos_judge", result.stderr)
 
 
+class Commands(Judge):
+    def breaches(self, *commands):
+        """Judges commands for one lock: (kind, value, sent, answered, result). Returns the rules that they break."""
+        self.two_in_order()
+        os.makedirs(os.path.join(self.series, "commands"), exist_ok=True)
+        lines = []
+        for id_, (kind, value, sent, answered, result) in enumerate(commands):
+            ttl_us = SECOND if kind in ("take", "extend") else 0
+            lines.append(event(sent, "sent", id=id_, kind=kind, name="x", value="" if kind == "get" else value, ttl_us=ttl_us))
+            if result:
+                lines.append(event(answered, "answered", id=id_, result=result, value=value))
+        self.file("../commands/w1", lines, tail='{"t": 9')
+        verdict = self.judge()
+        self.assertEqual((verdict["commands"], verdict["as_expected"]), (len(commands), not verdict["breaches"]))
+        return [text[:2] for text in verdict["breaches"]]
+
+    def test_a_lock_is_given_again_only_if_it_may_have_ended(self):
+        first, second = ("take", "a", 1, 1.1, "yes"), ("take", "b", 1.5, 1.6, "yes")
+        self.assertEqual(self.breaches(first, second), ["A1"])
+        self.judge("broken", 0)
+        for result in ("yes", "unknown", None):
+            self.assertEqual(self.breaches(first, ("release", "a", 1.2, 1.3, result), second), [])
+        late = ("take", "b", 2.2, 2.3, "yes")
+        self.assertEqual(self.breaches(first, late), [])
+        self.assertEqual(self.breaches(first, ("extend", "a", 1.8, 1.9, "yes"), late), ["A1"])
+
+    def test_get_shows_the_holder(self):
+        for value, result, broken in (("a", "yes", []), ("b", "yes", ["A2"]), ("", "no", ["A2"])):
+            self.assertEqual(self.breaches(("take", "a", 1, 1.1, "yes"), ("get", value, 1.2, 1.3, result)), broken)
+
+    def test_a_free_lock_is_refused_only_beside_another_take(self):
+        refused = ("take", "a", 1, 1.1, "no")
+        self.assertEqual(self.breaches(refused), ["A2"])
+        self.assertEqual(self.breaches(refused, ("take", "b", 1.05, 1.2, "no")), [])
+        self.assertEqual(self.breaches(refused, ("take", "b", 1.15, 1.2, "yes")), ["A2"])
+
+    def test_an_answer_needs_its_command(self):
+        self.breaches()
+        self.file("../commands/w1", event(1, "answered", id=1, result="yes"))
+        result = self.run_judge(self.series, "--expect", "clean")
+        self.assertEqual(result.returncode, 65)
+        self.assertIn("w1.jsonl:1", result.stderr)
+
+
 class Size(Judge):
     def test_a_hundred_thousand_sections(self):
         """Checks a history as long as those of real runs, and prints how long that takes. Only a hang reaches the time

@@ -192,6 +192,7 @@ Verdict judge(const Record& record, Expect expect, bool so_far) {
     found.second = section_of(record, found.disorder.second);
     verdict.inversions.push_back(std::move(found));
   }
+  verdict.breaches = verify::breaches(record.commands);
   verdict.stale_writes = stale_writes(record);
   for (const auto& section : record.sections)
     if (section.promised_too_much) verdict.promised_too_much.push_back(&section);

@@ -49,6 +49,7 @@ struct Verdict {
   std::uint64_t grants = 0;
   std::vector<FoundOverlap> overlaps;
   std::vector<FoundInversion> inversions;
+  std::vector<std::string> breaches;  // answers of agents that one Redis could not have given
   StaleWrites stale_writes;
   std::vector<const Section*> promised_too_much;
   std::vector<verify::Stall> stalls;  // the longest first; waits of a second or more for a free lock
@@ -58,7 +59,8 @@ struct Verdict {
   std::vector<std::string> problems;
 
   [[nodiscard]] std::uint64_t broken_rules() const {
-    return overlaps.size() + inversions.size() + promised_too_much.size() + stale_writes.fenced_accepted;
+    return overlaps.size() + inversions.size() + breaches.size() + promised_too_much.size() +
+           stale_writes.fenced_accepted;
   }
 };
 
