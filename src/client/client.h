@@ -14,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "client/guest.h"
 #include "client/host.h"
 #include "client/key_fate.h"
 #include "client/reports.h"
@@ -152,6 +153,19 @@ class Client {
   // How often a node has confirmed that it removed a key of this client, or has none.
   [[nodiscard]] std::uint64_t confirmed_removals() const;
 
+  // ---- for a guest (guest.h) ----
+  // There is one guest at most. It must exist as long as the host passes events.
+  Hosting admit(Guest& guest);
+  // A lock stays on the nodes for this long without a lease of this client. Until then, the guard does not rest.
+  void stay_in_use(core::Millis time);
+  // Call this right after acquire(): the call waits for a client that polls, and marks its tokens (core/value.h).
+  void mark_for_poller(CallId call);
+  // Forgets a lease at once, and leaves its keys to the guest. Call this only from inside an event.
+  // Returns false if the lease is lost.
+  [[nodiscard]] bool abandon(CallId lease);
+  // Shortens the life of a key if this reply shows that it is longer than any client asks for.
+  void trim(core::Node node, const std::string& key, const core::Reply& reply);
+
   // ---- events, from the host ----
   void on_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text);
   void on_identified(core::Node node, core::ServerId server);
@@ -183,6 +197,7 @@ class Client {
   void on_iteration_end();
 
  private:
+  void on_guest_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text);
   void deliver_early_votes(bool counted);
 
   struct Impl;

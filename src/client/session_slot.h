@@ -33,6 +33,7 @@ struct SessionSlot {
   std::uint64_t order = 0;         // calls that began earlier have smaller numbers
   bool hands_on = false;           // the release may hand the lock to another call of this client
   bool detached = false;           // the holder has called detach(), which runs at the end of the iteration
+  bool for_poller = false;         // its tokens are marked; see core/value.h
   PartId part;                     // set if this is one of several locks that a call takes together
   std::string note;                // AcquireOptions::note
   std::string value;               // AcquireOptions::value
@@ -58,6 +59,7 @@ struct SessionSlot {
     nodes_failed = false;
     hands_on = false;
     detached = false;
+    for_poller = false;
     part = {};
     note.clear();
     value.clear();

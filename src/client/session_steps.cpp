@@ -24,7 +24,7 @@ void Sessions::attempt(Entry& entry) {
   const Random random = host_.random();
   core::Event event;
   event.kind = core::EventKind::attempt;
-  event.token = random.token;
+  event.token = entry.value.for_poller ? core::for_poller(random.token) : random.token;
   event.jitter = random.jitter;
   if (entry.value.session.setup().fenced) event.wall = host_.wall();
   event.nodes = subscriptions_.nodes();

@@ -55,6 +55,9 @@ class Sessions {
   expected<void, Error> extend(CallId lease, std::optional<core::Millis> ttl, ExtendCallback done);
   void release(CallId lease, ReleaseCallback done, bool at_once);
   void close();
+  void mark_for_poller(CallId call) {
+    if (Entry* entry = find(call)) entry->value.for_poller = true;
+  }
 
   // Returns the error if a call for this name cannot begin now, otherwise nothing.
   [[nodiscard]] std::optional<Error> refusal(const LockName& name) const;

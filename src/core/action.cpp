@@ -102,47 +102,48 @@ std::ostream& operator<<(std::ostream& out, const Request& request) {
     if (value != kNoFencing) out << " fencing=" << value;
   };
   const auto name = [&](const char* kind) { out << kind << " token=" << token_of(request).low; };
-  std::visit(Overloaded{[&](const AcquireRequest& r) {
-                          name("acquire");
-                          out << " ttl=" << r.ttl.count() << "ms";
-                          if (r.want_time_left) out << " time_left";
-                          fencing(r.proposal);
-                        },
-                        [&](const JoinRequest& r) {
-                          name("join");
-                          out << " ttl=" << r.ttl.count() << "ms sharing=" << name_of(r.sharing);
-                          fencing(r.proposal);
-                        },
-                        [&](const CountRequest& r) {
-                          name("count");
-                          fencing(r.proposal);
-                        },
-                        [&](const ExtendRequest& r) {
-                          name("extend");
-                          out << " ttl=" << r.ttl.count() << "ms";
-                          if (r.heal) out << " heal";
-                          if (r.share != Share::whole) out << " share=" << name_of(r.share);
-                          fencing(r.fencing);
-                        },
-                        [&](const RaiseRequest& r) {
-                          name("raise");
-                          fencing(r.fencing);
-                        },
-                        [&](const EnterRequest& r) {
-                          name("enter");
-                          out << " ttl=" << r.ttl.count()
-                              << "ms heartbeat=" << static_cast<std::uint32_t>(r.heartbeat);
-                          if (r.arrival != kNoArrival) out << " arrival=" << r.arrival;
-                          if (r.sharing != Sharing::exclusive) out << " sharing=" << name_of(r.sharing);
-                          fencing(r.proposal);
-                        },
-                        [&](const RemoveRequest& r) { name(name_of(r.hand_over)); },
-                        [&](const KeepRequest& r) {
-                          name("keep");
-                          out << " ttl=" << r.life.count() << "ms";
-                        },
-                        [&](const LookRequest&) { name("look"); }},
-             request);
+  std::visit(
+      Overloaded{[&](const AcquireRequest& r) {
+                   name("acquire");
+                   out << " ttl=" << r.ttl.count() << "ms";
+                   if (r.want_time_left) out << " time_left";
+                   fencing(r.proposal);
+                 },
+                 [&](const JoinRequest& r) {
+                   name("join");
+                   out << " ttl=" << r.ttl.count() << "ms sharing=" << name_of(r.sharing);
+                   fencing(r.proposal);
+                 },
+                 [&](const CountRequest& r) {
+                   name("count");
+                   fencing(r.proposal);
+                 },
+                 [&](const ExtendRequest& r) {
+                   name("extend");
+                   out << " ttl=" << r.ttl.count() << "ms";
+                   if (r.heal) out << " heal";
+                   if (r.share != Share::whole) out << " share=" << name_of(r.share);
+                   fencing(r.fencing);
+                 },
+                 [&](const RaiseRequest& r) {
+                   name("raise");
+                   fencing(r.fencing);
+                 },
+                 [&](const EnterRequest& r) {
+                   name("enter");
+                   out << " ttl=" << r.ttl.count()
+                       << "ms heartbeat=" << static_cast<std::uint32_t>(r.heartbeat);
+                   if (r.arrival != kNoArrival) out << " arrival=" << r.arrival;
+                   if (r.sharing != Sharing::exclusive) out << " sharing=" << name_of(r.sharing);
+                   fencing(r.proposal);
+                 },
+                 [&](const RemoveRequest& r) { name(name_of(r.hand_over)); },
+                 [&](const KeepRequest& r) {
+                   name("keep");
+                   out << " ttl=" << r.life.count() << "ms";
+                 },
+                 [&](const LookRequest&) { name("look"); }, [&](const ValueRequest&) { name("value"); }},
+      request);
   return out;
 }
 

@@ -32,6 +32,9 @@ constexpr Millis holder_note_life(Millis ttl) {
   return std::max(kHolderNoteLife, 2 * ttl);
 }
 
+// The note of a lock that an agent renews until somebody releases it.
+inline constexpr std::string_view kWithoutEnd = "has no end";
+
 // The first part of the text, which is the same for all locks of a client.
 std::string holder_identity(std::string_view host, std::string_view program, std::int64_t process_id);
 // The text of a note. `since` is when the holder got the lock, as the time since 1970.

@@ -10,11 +10,13 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <variant>
 
 #include "core/node.h"
 #include "core/reply.h"
 #include "core/time.h"
+#include "core/value.h"
 #include "redlock/token.h"
 
 namespace redlock::core {
@@ -156,8 +158,47 @@ struct LookRequest {
   friend constexpr bool operator==(const LookRequest&, const LookRequest&) = default;
 };
 
+// The texts of a ValueRequest. They exist until each node has given its final reply.
+struct ValueTexts {
+  std::string body{};  // of the record
+  std::string note{};  // the holder's note; empty: the stored one stays
+};
+
+// Reads or changes a lock together with the agent's record for it (value.h). Beside the reply comes a text, `Found`.
+// The reply is `granted` only for a write that the node has now, and for a release that has deleted the key.
+struct ValueRequest {
+  enum class Step : std::uint8_t {
+    read,     // with the token {}: the record of whoever has the lock
+    promise,  // reads, and refuses smaller epochs than that of `version` from now on
+    write,    // stores the record and sets the key's life, unless the record refuses `version`
+    release,  // deletes the key, unless the record refuses `version`
+    overdue  // is about no lock. The text has the keys of long locks that need a renewal: in hexadecimal, a line each
+  };
+  enum class Listing : std::uint8_t {
+    none,
+    add,
+    remove
+  };  // what becomes of the lock in the list of long locks
+
+  Token token{};
+  Step step = Step::read;
+  Listing listing = Listing::none;
+  HandOver hand_over = HandOver::ours;  // release: this or `nobody`
+  bool shortens = false;                // write: the key's life may become shorter
+  bool sets_key = false;                // write: a missing key is set
+  bool tombstone = false;               // release: the record stays, and refuses earlier writes
+  Version version{};
+  Millis ttl{0};
+  Millis sets_until{0};           // write: no key is set after this time of the node's clock; 0: no limit
+  Fencing proposal = kNoFencing;  // release: as in RemoveRequest
+  Millis max_ttl{0};
+  const ValueTexts* texts = nullptr;  // for write and release
+
+  friend constexpr bool operator==(const ValueRequest&, const ValueRequest&) = default;
+};
+
 using Request = std::variant<AcquireRequest, CountRequest, ExtendRequest, RaiseRequest, EnterRequest,
-                             RemoveRequest, KeepRequest, JoinRequest, LookRequest>;
+                             RemoveRequest, KeepRequest, JoinRequest, LookRequest, ValueRequest>;
 
 // Combines several lambdas into one visitor for `Request`.
 template <class... Fns>
@@ -178,12 +219,15 @@ constexpr bool is_cleanup(const Request& request) {
                  [](const ExtendRequest&) { return false; }, [](const RaiseRequest&) { return false; },
                  [](const EnterRequest&) { return false; }, [](const RemoveRequest&) { return true; },
                  [](const KeepRequest&) { return true; }, [](const JoinRequest&) { return false; },
-                 [](const LookRequest&) { return false; }},
+                 [](const LookRequest&) { return false; },
+                 [](const ValueRequest& one) { return one.step == ValueRequest::Step::release; }},
       request);
 }
 // True for requests that ask for a vote. The client sends the guard's check of the node behind them, which
 // decides whether the vote counts.
 constexpr bool is_vote(const Request& request) {
+  if (const auto* value = std::get_if<ValueRequest>(&request))
+    return value->step != ValueRequest::Step::overdue;
   return !is_cleanup(request) && !std::holds_alternative<LookRequest>(request);
 }
 

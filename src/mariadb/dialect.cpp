@@ -167,6 +167,30 @@ void add_guard_and_notes(sql::Dialect& d) {
       text("SELECT more FROM redlock_locks WHERE name = CONCAT('redlock:note:', $1) AND expires >= {now}")};
 }
 
+void add_values(sql::Dialect& d) {
+  d.read_value = {
+      text("SELECT {facts}, l.version, l.owner, l.expires, l.fence, l.more, r.more, o.version, h.more FROM "
+           "{one guard}"
+           " LEFT JOIN redlock_locks l ON l.name = $1 LEFT JOIN redlock_locks r"
+           " ON r.name = BINARY CONCAT('redlock:note:value1:', IFNULL($2, l.owner)) AND r.expires >= {now}"
+           " LEFT JOIN redlock_locks o ON o.name = BINARY CONCAT('redlock:note:value1:', l.owner) AND "
+           "o.expires >= {now}"
+           " LEFT JOIN redlock_locks h ON h.name = BINARY CONCAT('redlock:note:', l.owner) AND h.expires >= "
+           "{now}")};
+  // The inner SELECT locks the lock's row, and makes two rows of it.
+  d.write_value = {text(
+      "{insert} IF(two.note, BINARY CONCAT('redlock:note:', $7), l.name), l.version + 1, IF(two.note, NULL, "
+      "$3),"
+      " IF(two.note, {now} + $9, IF($3 IS NULL AND $6 IS NULL, 0, IFNULL($4, 0))), IF(two.note, 0, $5),"
+      " IF(two.note, $8, $6), {now} FROM redlock_locks l JOIN (SELECT 0 AS note UNION ALL SELECT 1) two"
+      " WHERE l.name = $1 AND l.version = $2 AND {writable} FOR UPDATE"
+      " ON DUPLICATE KEY UPDATE version = VALUES(version), owner = VALUES(owner), expires = VALUES(expires),"
+      " fence = VALUES(fence), more = VALUES(more), used = VALUES(used) RETURNING 1 AS applied")};
+  d.overdue = {
+      text("SELECT more FROM redlock_locks WHERE name > 'redlock:note:long' AND name < 'redlock:note:lonh'"
+           " AND expires BETWEEN {now} AND {now} + $1 LIMIT 1000")};
+}
+
 void add_administration(sql::Dialect& d) {
   d.clean = {
       text("DELETE FROM redlock_locks WHERE used < {a day ago} AND expires < {a day ago}"
@@ -186,6 +210,7 @@ const sql::Dialect& dialect() {
     add_records(d);
     add_simple_case(d);
     add_guard_and_notes(d);
+    add_values(d);
     add_administration(d);
     return d;
   }());

@@ -146,6 +146,27 @@ void add_guard_and_notes(sql::Dialect& d) {
   d.notes = make("SELECT note FROM redlock_notes WHERE token = $1::text AND expires >= {ms}");
 }
 
+void add_values(sql::Dialect& d) {
+  d.read_value = make(
+      "SELECT {facts}, l.version, l.owner, l.expires, l.fence, l.more,"
+      " (SELECT note FROM redlock_notes WHERE token = 'value1:' || coalesce($2::text, l.owner) AND expires "
+      ">= {ms}),"
+      " (SELECT 1 FROM redlock_notes WHERE token = 'value1:' || l.owner AND expires >= {ms}),"
+      " (SELECT note FROM redlock_notes WHERE token = l.owner AND expires >= {ms}) "
+      "FROM (SELECT) one LEFT JOIN redlock_locks l ON l.name = $1::bytea");
+  d.write_value = make(
+      "WITH changed AS (UPDATE redlock_locks SET version = version + 1, owner = $3::text,"
+      " expires = coalesce($4::bigint, 0), fence = $5::bigint, more = $6::text, used = {ms}"
+      " WHERE name = $1::bytea AND version = $2::bigint RETURNING 1) "
+      "INSERT INTO redlock_notes (token, note, expires) SELECT $7::text, $8::text, {ms} + $9::bigint FROM "
+      "changed "
+      "ON CONFLICT (token) DO UPDATE SET note = excluded.note, expires = excluded.expires RETURNING {notify}",
+      "$10");
+  d.overdue = make(
+      "SELECT note FROM redlock_notes WHERE token > 'long' AND token < 'lonh'"
+      " AND expires BETWEEN {ms} AND {ms} + $1::bigint LIMIT 1000");
+}
+
 void add_administration(sql::Dialect& d) {
   // A row must not go while somebody holds or waits for the lock. SKIP LOCKED: such a row is in use.
   d.clean = make(
@@ -209,6 +230,7 @@ const sql::Dialect& dialect() {
     add_any_request(made);
     add_simple_case(made);
     add_guard_and_notes(made);
+    add_values(made);
     add_administration(made);
     return made;
   }());

@@ -33,6 +33,10 @@ class Execution {
   core::Reply answer(const core::KeepRequest& request);
   core::Reply answer(const core::JoinRequest& request);
   core::Reply answer(const core::LookRequest& request);
+  // Such a request needs more than the lock's record; see values.h.
+  static core::Reply answer(const core::ValueRequest& /*request*/) {
+    return {core::ReplyKind::failed, Cause::other};
+  }
 
  private:
   Entry* find_key();

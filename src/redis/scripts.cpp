@@ -81,5 +81,17 @@ const Script& enter_script() {
 const Script& look_script() {
   return script_of_text<lua::kLook>();
 }
+const Script& value_read_script() {
+  return script_of_text<lua::kValueRead>();
+}
+const Script& value_write_script() {
+  return script_of_text<lua::kValueWrite>();
+}
+const Script& value_release_script() {
+  return script_of_text<lua::kValueRelease>();
+}
+const Script& value_overdue_script() {
+  return script_of_text<lua::kValueOverdue>();
+}
 
 }  // namespace redlock::redis

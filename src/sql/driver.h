@@ -159,6 +159,16 @@ struct Dialect {
   // waits for.
   Statement list;
   Statement about;  // returns the product, such as PostgreSQL, and its version
+
+  // ---- for the agent, which keeps its records among the notes. Older drivers end before these members; only the
+  // program uses them, and it has its own drivers.
+  // $1 key, $2 token, or NULL for the owner's. Returns what `read` does, and three more columns: the notes value1:TOKEN,
+  // value1:OWNER (any text instead) and OWNER. Each is NULL if it is missing or has expired.
+  Statement read_value;
+  // $1 to $6 as for `write`, $7 name of a note, $8 its text, $9 its life in ms, $10 messages. Changes both rows, or none.
+  Statement write_value;
+  Statement
+      overdue;  // $1 time in ms. Returns the texts of up to 1000 notes long1:... that expire within this time
 };
 
 // The statements for locks that belong to a connection (`?lock=session`). The server frees them when the

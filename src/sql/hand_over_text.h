@@ -21,4 +21,18 @@ std::string channel_of(core::Waiter waiter);
 std::string hand_over_text(std::string_view key, const core::HandOverMessage& message);
 std::optional<HeardHandOver> read_hand_over_text(std::string_view text);
 
+// Hand-over messages that are sent together with the change of the row.
+class HandOverList {
+ public:
+  void add(core::Waiter waiter, std::string_view key, const core::HandOverMessage& message) {
+    json_ += json_.empty() ? "[" : ",";
+    json_ += "[\"" + channel_of(waiter) + "\",\"" + hand_over_text(key, message) + "\"]";
+  }
+  [[nodiscard]] bool empty() const { return json_.empty(); }
+  [[nodiscard]] std::string json() const { return json_.empty() ? "[]" : json_ + "]"; }
+
+ private:
+  std::string json_;
+};
+
 }  // namespace redlock::sql

@@ -11,6 +11,7 @@
 #include "sql/facts.h"
 #include "sql/hand_over_text.h"
 #include "sql/row.h"
+#include "sql/value_call.h"
 #include "uv/clocks.h"
 
 namespace redlock::sql {
@@ -21,20 +22,9 @@ using End = Outcome::End;
 
 // How often one request may meet a conflict with other transactions. Each time, another one made progress.
 constexpr int kMostTries = 200;
-
-// Hand-over messages that are sent together with the change of the row.
-class Messages {
- public:
-  void add(core::Waiter waiter, std::string_view key, const core::HandOverMessage& message) {
-    json_ += json_.empty() ? "[" : ",";
-    json_ += "[\"" + channel_of(waiter) + "\",\"" + hand_over_text(key, message) + "\"]";
-  }
-  [[nodiscard]] bool empty() const { return json_.empty(); }
-  [[nodiscard]] std::string json() const { return json_.empty() ? "[]" : json_ + "]"; }
-
- private:
-  std::string json_;
-};
+// A request that only waits for the lock is not repeated after this time. If the server is slow, all waiting clients
+// would otherwise compete for the row without a pause, and the holder could neither confirm nor release its lock.
+constexpr core::Millis kWaiterYields{100};
 
 // A client that may get no message asks several times a second whether it has the lock (inquiries.h). Storing
 // each of these requests would cost a commit each time. Returns whether the stored queue entry is good for
@@ -127,7 +117,7 @@ class Call : public std::enable_shared_from_this<Call> {
     auto row = read_row(outcome.rows.front(), now);
     if (!row) return done_(wrong_row());
     const record::LockRecord before = row->record;
-    Messages messages;
+    HandOverList messages;
     answer.reply =
         record::execute(row->record, request_, clock,
                         [&](core::Waiter waiter, const core::HandOverMessage& message, bool /*with_check*/) {
@@ -138,6 +128,8 @@ class Call : public std::enable_shared_from_this<Call> {
     record::remove_expired(row->record, clock);
     answer_ = std::move(answer);
     if (row->record == before || only_renews(request_, before, row->record, now)) return done_(answer_);
+    only_waits_ = std::holds_alternative<core::EnterRequest>(request_) &&
+                  answer_.reply.kind == ReplyKind::held && row->record.key == before.key;
     write(*row, messages.json());
   }
 
@@ -151,6 +143,8 @@ class Call : public std::enable_shared_from_this<Call> {
 
   void on_written(const Outcome& outcome) {
     if (outcome.changed == 1) return done_(answer_);
+    // The queue entry is as good as lost. The next heartbeat stores it, at the same position.
+    if (only_waits_ && core::elapsed(began_, uv::read_clocks()) > kWaiterYields) return done_(answer_);
     if (++tries_ < kMostTries) return read();
     done_({{ReplyKind::failed, Cause::other}, "too many clients change this lock at the same time"});
   }
@@ -169,7 +163,9 @@ class Call : public std::enable_shared_from_this<Call> {
   const std::string key_;
   const LockTable::Done done_;
   core::Instant sent_;  // when the latest statement was sent
+  const core::Instant began_ = uv::read_clocks();
   int tries_ = 0;
+  bool only_waits_ = false;
   Answer answer_;  // valid once the row is written
 };
 
@@ -191,6 +187,8 @@ Answer failure(const Outcome& outcome) {
 
 void LockTable::execute(Connection& connection, const core::Request& request, const std::string& key,
                         Done done) {
+  if (const auto* value = std::get_if<core::ValueRequest>(&request))
+    return execute_value(connection, dialect_, *value, key, std::move(done));
   std::make_shared<Call>(connection, dialect_, request, key, std::move(done))->begin();
 }
 

@@ -173,7 +173,8 @@ sql::Outcome Database::execute(const sql::Statement& statement, const sql::Param
     outcome.end = End::done;
     outcome.changed = sqlite3_total_changes64(database_) - before;
     patient_ = true;
-    const bool may_send = &statement == &dialect().write || &statement == &dialect().insert;
+    const bool may_send = &statement == &dialect().write || &statement == &dialect().insert ||
+                          &statement == &dialect().write_value;
     if (may_send && outcome.changed != 0)
       if (const auto* messages = std::get_if<std::string>(&parameters.back()))
         send_messages(identity(), *messages);

@@ -93,6 +93,23 @@ void add_guard_and_notes(sql::Dialect& d) {
   d.notes = text("SELECT text FROM redlock_notes WHERE token = $1 AND expires >= {now}");
 }
 
+void add_values(sql::Dialect& d) {
+  d.read_value = text(
+      "SELECT {facts}, l.version, l.owner, l.expires, l.fence, l.more,"
+      " (SELECT text FROM redlock_notes WHERE token = 'value1:' || ifnull($2, l.owner) AND expires >= {now}),"
+      " (SELECT 1 FROM redlock_notes WHERE token = 'value1:' || l.owner AND expires >= {now}),"
+      " (SELECT text FROM redlock_notes WHERE token = l.owner AND expires >= {now})"
+      " FROM redlock_node n LEFT JOIN redlock_locks l ON l.name = $1 WHERE n.id = 1");
+  d.write_value = text(
+      "INSERT INTO redlock_notes (token, text, expires)"
+      " SELECT $7, $8, {now} + $9 FROM redlock_locks WHERE name = $1 AND version = $2"
+      " ON CONFLICT (token) DO UPDATE SET text = excluded.text, expires = excluded.expires; " +
+      d.write.text);
+  d.overdue = text(
+      "SELECT text FROM redlock_notes WHERE token > 'long' AND token < 'lonh'"
+      " AND expires BETWEEN {now} AND {now} + $1 LIMIT 1000");
+}
+
 void add_administration(sql::Dialect& d) {
   d.clean = text(
       "DELETE FROM redlock_locks WHERE name IN (SELECT name FROM redlock_locks"
@@ -114,6 +131,7 @@ const sql::Dialect& dialect() {
     add_records(d);
     add_simple_case(d);
     add_guard_and_notes(d);
+    add_values(d);
     add_administration(d);
     return d;
   }();

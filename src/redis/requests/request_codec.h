@@ -47,6 +47,7 @@ const Script* script_of(const core::RemoveRequest& request);
 const Script* script_of(const core::KeepRequest& request);
 const Script* script_of(const core::LookRequest& request);
 const Script* script_of(const core::JoinRequest& request);
+const Script* script_of(const core::ValueRequest& request);
 
 void append(const core::AcquireRequest& request, const Target& to);
 void append(const core::CountRequest& request, const Target& to);
@@ -57,6 +58,7 @@ void append(const core::RemoveRequest& request, const Target& to);
 void append(const core::KeepRequest& request, const Target& to);
 void append(const core::LookRequest& request, const Target& to);
 void append(const core::JoinRequest& request, const Target& to);
+void append(const core::ValueRequest& request, const Target& to);
 
 Interpreted read(const core::AcquireRequest& request, const Value* values);
 Interpreted read(const core::CountRequest& request, const Value* values);
@@ -67,5 +69,6 @@ Interpreted read(const core::RemoveRequest& request, const Value* values);
 Interpreted read(const core::KeepRequest& request, const Value* values);
 Interpreted read(const core::LookRequest& request, const Value* values);
 Interpreted read(const core::JoinRequest& request, const Value* values);
+Interpreted read(const core::ValueRequest& request, const Value* values);
 
 }  // namespace redlock::redis

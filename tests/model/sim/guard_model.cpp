@@ -88,6 +88,11 @@ RedisModel::Data RedisModel::translated(const RedisModel& other, core::Micros tr
     for (auto* entries : {&queue.entries, &queue.later})
       for (auto& [waiter, queued] : *entries) queued.expires += apart;
   }
+  for (auto& [token, value] : copy.values) {
+    value.expires += apart;
+    value.record.key_end += apart;
+  }
+  for (auto& [token, lock] : copy.long_locks) lock.overdue += apart;
   if (copy.settles_until) *copy.settles_until += apart;
   return copy;
 }

@@ -6,6 +6,8 @@
 #include <chrono>
 #include <functional>
 
+#include "core/hex.h"
+
 namespace redlock::sim {
 namespace {
 
@@ -81,6 +83,43 @@ core::Reply RedisModel::execute(core::Micros truth, const core::Request& request
   const auto reply = record::execute(record, request, clock.read(truth), std::cref(publish_here), scripts);
   put(key, std::move(record));
   return reply;
+}
+
+std::string RedisModel::overdue(Millis at, Millis stay) const {
+  std::string list;
+  for (const auto& [token, lock] : data.long_locks)
+    if (lock.overdue <= at && lock.overdue > at - stay) list += core::hex(lock.key) + '\n';
+  return list;
+}
+
+record::ValueResult RedisModel::execute_value(core::Micros truth, const core::ValueRequest& request,
+                                              std::string_view key, const Publish& publish,
+                                              record::Scripts scripts) {
+  using Listing = core::ValueRequest::Listing;
+  const Millis at = now(truth);
+  const Millis stay = core::longest_life(request.max_ttl);
+  if (request.step == core::ValueRequest::Step::overdue)
+    return {{core::ReplyKind::granted}, overdue(at, stay)};
+  std::erase_if(data.values, [at](const auto& value) { return at > value.second.expires; });
+  record::LockRecord lock = take(key);
+  const Token owner = lock.key ? lock.key->owner : Token{};
+  record::Beside beside{{}, data.values.contains(owner)};
+  if (const auto found = data.values.find(request.token == Token{} ? owner : request.token);
+      found != data.values.end())
+    beside.record = found->second.record;
+  const auto tell = [&](core::Waiter waiter, const core::HandOverMessage& hand_over, bool with_check) {
+    Message message{std::string(key), hand_over, {}};
+    if (with_check) message.reading = verify(truth).reading;
+    return publish && publish(waiter, message);
+  };
+  record::ValueResult result = record::execute(lock, beside, request, clock.read(truth), tell, scripts);
+  put(key, std::move(lock));
+  if (result.stores) data.values.erase(request.token);
+  if (result.stores && beside.record) data.values[request.token] = {std::move(*beside.record), at + stay};
+  if (result.applied && request.listing == Listing::remove) data.long_locks.erase(request.token);
+  if (result.applied && request.listing == Listing::add)
+    data.long_locks[request.token] = {std::string(key), at + core::renewal_overdue(request.max_ttl)};
+  return result;
 }
 
 void RedisModel::trim(core::Micros truth, std::string_view key, Millis longest) {

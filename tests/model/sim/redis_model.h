@@ -19,6 +19,7 @@
 #include "core/voters.h"
 #include "model/sim/clock.h"
 #include "record/lock_record.h"
+#include "record/values.h"
 
 namespace redlock::sim {
 
@@ -30,6 +31,15 @@ class RedisModel {
   using Keys = std::map<std::string, Entry, std::less<>>;
   using Counter = record::Counter;
   using WaitQueue = record::WaitQueue;
+  // The agent's record for a token, and the line of a long lock in their list.
+  struct Value {
+    core::ValueRecord record;
+    core::Millis expires{0};
+  };
+  struct LongLock {
+    std::string key;
+    core::Millis overdue{0};
+  };
   // The data that are saved in a snapshot and copied to a replica.
   struct Data {
     Keys keys;
@@ -38,6 +48,8 @@ class RedisModel {
     std::optional<core::Mark> mark;
     std::optional<core::Millis> settles_until;
     std::string voters{};  // the list of the nodes that vote
+    std::map<Token, Value> values{};
+    std::map<Token, LongLock> long_locks{};
     // Ignores when counters and wait queues expire. No run takes as long as a counter lives, and the entries
     // of a queue expire before the queue.
     friend bool operator==(const Data& a, const Data& b);
@@ -67,6 +79,10 @@ class RedisModel {
   // Executes a request by these scripts.
   core::Reply execute(core::Micros truth, const core::Request& request, std::string_view key,
                       const Publish& publish = {}, record::Scripts scripts = {});
+  // The same for a request of an agent. Holders' notes are left out.
+  record::ValueResult execute_value(core::Micros truth, const core::ValueRequest& request,
+                                    std::string_view key, const Publish& publish = {},
+                                    record::Scripts scripts = {});
   // Removes expired keys and returns the others.
   const Keys& keys(core::Micros truth);
   // Returns lock and token of each holder whose key or share has not expired.
@@ -114,6 +130,7 @@ class RedisModel {
   // Takes the record of one lock out of the data, or stores it there.
   record::LockRecord take(std::string_view key);
   void put(std::string_view key, record::LockRecord record);
+  [[nodiscard]] std::string overdue(core::Millis at, core::Millis stay) const;
   [[nodiscard]] core::Millis now(core::Micros truth) const;
 };
 

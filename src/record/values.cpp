@@ -1,0 +1,112 @@
+#include "record/values.h"
+
+#include <algorithm>
+#include <chrono>
+
+namespace redlock::record {
+namespace {
+
+using core::Millis;
+using core::ReplyKind;
+using Step = core::ValueRequest::Step;
+
+struct ValueExecution {
+  LockRecord& lock;
+  Beside& beside;
+  const core::ValueRequest& request;
+  Millis now;
+
+  [[nodiscard]] bool is_refused() const { return beside.record && beside.record->refuses(request.version); }
+
+  [[nodiscard]] ValueResult reply(ReplyKind kind) const {
+    ValueResult result{{kind}};
+    if (kind != ReplyKind::granted) result.reply.cause = lock.key ? Cause::held : Cause::missing;
+    if (lock.key) result.reply.time_left = lock.key->expires - now;
+    result.reply.node_time = now;
+    return result;
+  }
+
+  [[nodiscard]] ValueResult found() const {
+    core::Found found;
+    if (lock.key) {
+      found.owner = lock.key->shared() ? core::kOtherOwner : lock.key->owner;
+      found.contested = !beside.owner_has_record && !core::is_for_poller(found.owner);
+    }
+    if (lock.queue)
+      for (const auto& [waiter, entry] : lock.queue->entries) {
+        if (entry.expires <= now) continue;
+        ++found.waiting;
+        found.contested = found.contested || !core::is_for_poller(entry.token);
+      }
+    found.record = beside.record;
+    if (request.step == Step::read || request.step == Step::promise) {
+      if (lock.key) found.note = beside.note;
+    } else if (found.record) {
+      found.record->body.clear();
+    }
+    ValueResult result = reply(lock.key ? ReplyKind::held : ReplyKind::missing);
+    result.text = core::found_text(found);
+    return result;
+  }
+
+  ValueResult promise() {
+    const bool promises = !beside.record || beside.record->promised < request.version.epoch;
+    if (promises) {
+      if (!beside.record) beside.record.emplace();
+      beside.record->promised = request.version.epoch;
+      if (lock.key && lock.key->owner == request.token) beside.owner_has_record = true;
+    }
+    ValueResult result = found();
+    result.stores = promises;
+    return result;
+  }
+
+  [[nodiscard]] bool may_set_key() const {
+    const bool in_time = request.sets_until == Millis{0} || now <= request.sets_until;
+    return request.sets_key && in_time && !(beside.record && beside.record->outlasts_key(now));
+  }
+
+  ValueResult write() {
+    if (is_refused() || (lock.key ? lock.key->owner != request.token : !may_set_key())) return found();
+    if (lock.key && beside.record && beside.record->version == request.version)
+      return reply(ReplyKind::granted);
+    const Millis end = now + request.ttl;
+    lock.key = Entry{request.token, lock.key && !request.shortens ? std::max(lock.key->expires, end) : end};
+    store(lock.key->expires);
+    ValueResult result = reply(ReplyKind::granted);
+    result.stores = result.applied = true;
+    return result;
+  }
+
+  ValueResult release(core::Micros clock, const Publish& publish, Scripts scripts) {
+    if (is_refused()) return found();
+    ValueResult result = lock.key && lock.key->owner == request.token ? reply(ReplyKind::granted) : found();
+    const core::RemoveRequest remove{request.token, request.hand_over, core::kNobody, request.proposal,
+                                     request.max_ttl};
+    record::execute(lock, remove, clock, publish, scripts);
+    result.stores = request.tombstone || beside.record;
+    result.applied = true;
+    request.tombstone ? store(Millis{0}) : beside.record.reset();
+    return result;
+  }
+
+  void store(Millis key_end) {
+    beside.record = {request.version.epoch, key_end, request.version, request.texts->body};
+  }
+};
+
+}  // namespace
+
+ValueResult execute(LockRecord& lock, Beside& beside, const core::ValueRequest& request, core::Micros now,
+                    const Publish& publish, Scripts scripts) {
+  ValueExecution execution{lock, beside, request, std::chrono::floor<Millis>(now)};
+  if (lock.key && execution.now > lock.key->expires) {
+    lock.key.reset();
+    if (request.token == Token{}) beside.record.reset();
+  }
+  if (request.step == Step::promise) return execution.promise();
+  if (request.step == Step::write) return execution.write();
+  return request.step == Step::release ? execution.release(now, publish, scripts) : execution.found();
+}
+
+}  // namespace redlock::record

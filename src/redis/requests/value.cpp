@@ -1,0 +1,80 @@
+// Sends the scripts value_*.lua, with which the agent reads and changes its locks, and reads their replies.
+#include <string>
+
+#include "core/guard_facts.h"
+#include "core/hex.h"
+#include "redis/requests/reading.h"
+#include "redis/requests/request_codec.h"
+
+namespace redlock::redis {
+namespace {
+
+using ValueStep = core::ValueRequest::Step;
+using Listing = core::ValueRequest::Listing;
+
+// The string that lists this lock if it is a long one.
+std::string list_of(const core::ValueRequest& request) {
+  constexpr std::uint64_t kLists = 64;
+  return request.listing == Listing::none ? ""
+                                          : "redlock:long1:" + std::to_string(request.token.low % kLists);
+}
+
+}  // namespace
+
+const Script* script_of(const core::ValueRequest& request) {
+  if (request.step == ValueStep::write) return &value_write_script();
+  if (request.step == ValueStep::release) return &value_release_script();
+  return request.step == ValueStep::overdue ? &value_overdue_script() : &value_read_script();
+}
+
+void append(const core::ValueRequest& request, const Target& to) {
+  using Text = std::string_view;
+  const Script& script = *script_of(request);
+  const TokenDigits token(request.token);
+  const std::string version = core::version_text(request.version);
+  const Digits stay(core::longest_life(request.max_ttl));
+  switch (request.step) {
+    case ValueStep::read:
+      return append_script(to, script, request.token == Token{} ? Text() : Text(token), Text(), stay);
+    case ValueStep::promise:
+      return append_script(to, script, token, Text(version).substr(0, 30), stay);
+    case ValueStep::write:
+      return append_script(to, script, token, version, Digits(request.ttl), flag(request.shortens),
+                           request.sets_key ? Text(Digits(request.sets_until)) : Text(), stay,
+                           request.texts->body, request.texts->note, list_of(request),
+                           request.listing == Listing::add ? core::hex(to.key) : "",
+                           Digits(core::renewal_overdue(request.max_ttl)));
+    case ValueStep::release:
+      return append_script(to, script, token, WaiterDigits(core::kNobody), Digits(request.proposal),
+                           Digits(request.max_ttl),
+                           Text(request.hand_over == core::HandOver::ours ? "2" : "0"), version,
+                           request.tombstone ? Text(request.texts->body) : Text(), stay, list_of(request));
+    case ValueStep::overdue:
+      return append_script(to, script, stay);
+  }
+}
+
+// Reads {kDone, kMissing or kHeldNoExpiry; PTTL; the node's clock in ms; perhaps a text}.
+Interpreted read(const core::ValueRequest& /*request*/, const Value* values) {
+  const Value& value = values[0];
+  if (value.type == Value::Type::error) return refused(value, true);
+  const auto& items = value.items;
+  if (value.type != Value::Type::array || items.size() < 3 || items.size() > 4) return protocol_error(value);
+  constexpr std::int64_t kMostMillis = 9'999'999'999'999;
+  for (std::size_t i = 0; i < 3; ++i)
+    if (items[i].type != Value::Type::integer || items[i].integer < -2 || items[i].integer > kMostMillis)
+      return protocol_error(value);
+  const std::int64_t code = items[0].integer;
+  const bool has_text = items.size() == 4 && items[3].type == Value::Type::bulk;
+  if (code != kDone && (!has_text || (code != kMissing && code != kHeldNoExpiry)))
+    return protocol_error(value);
+  Interpreted result = code == kDone      ? plain(core::ReplyKind::granted)
+                       : code == kMissing ? plain(core::ReplyKind::missing, Cause::missing)
+                                          : plain(core::ReplyKind::held, Cause::held);
+  result.reply.time_left = core::Millis{items[1].integer};
+  result.reply.node_time = core::Millis{items[2].integer};
+  if (has_text) result.text = items[3].text;
+  return result;
+}
+
+}  // namespace redlock::redis

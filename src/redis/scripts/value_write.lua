@@ -1,0 +1,44 @@
+-- Takes a lock for a client of the agent, or changes its value or life. Leaves nothing to clean up.
+--
+-- KEYS[1]  the lock
+-- ARGV[1]  token
+-- ARGV[2]  version
+-- ARGV[3]  ttl in ms
+-- ARGV[4]  "1": the key's life may become shorter
+-- ARGV[5]  empty: a missing key is not set. Otherwise until when it is set, in ms of the node's clock; 0: no limit
+-- ARGV[6]  how long a record stays, in ms
+-- ARGV[7]  the record's body
+-- ARGV[8]  the holder's note; empty: the stored one stays
+-- ARGV[9], ARGV[10], ARGV[11]  list, entry and wait of value_list.lua
+--
+-- Returns {1, PTTL, clock} if the key has our token and the record this version; otherwise found() of
+-- value_functions.lua, and nothing has changed.
+--
+-- A key that somebody has deleted before its time is not set again. Clients that know no records release a lock so.
+
+--include value_functions
+
+if refuses(ARGV[2]) or holder and holder ~= ARGV[1] then return found() end
+local left = tonumber(ARGV[3])
+if not holder then
+  local late = ARGV[5] == '' or ARGV[5] ~= '0' and clock > tonumber(ARGV[5])
+  if late or record and clock + 2 < tonumber(string.sub(record, 31, 43)) then return found() end
+  redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[3])
+else
+  local had = redis.call('PTTL', KEYS[1])
+  if record and string.sub(record, 44, 83) == ARGV[2] then return {1, had, clock} end
+  if ARGV[4] == '0' and had > left then left = had end
+  redis.call('PEXPIRE', KEYS[1], left)
+end
+local head = string.sub(ARGV[2], 1, 30) .. string.format('%013.0f', clock + left)
+redis.call('SET', name, head .. ARGV[2] .. ARGV[7], 'PX', ARGV[6])
+if ARGV[8] == '' then
+  redis.call('PEXPIRE', 'redlock:holder:' .. ARGV[1], ARGV[6])
+else
+  redis.call('SET', 'redlock:holder:' .. ARGV[1], ARGV[8], 'PX', ARGV[6])
+end
+local list, entry, wait, stay = ARGV[9], ARGV[10], ARGV[11], ARGV[6]
+
+--include value_list
+
+return {1, left, clock}

@@ -1,0 +1,17 @@
+// Executes a core::ValueRequest on a database. The agent's record is a row among the notes. It changes only together with
+// the lock's row, in one statement, and only if that row has not changed since both were read.
+#pragma once
+
+#include <string>
+
+#include "core/request.h"
+#include "sql/driver.h"
+#include "sql/locks.h"
+
+namespace redlock::sql {
+
+// Calls `done` exactly once, never from inside the call. The connection must last until then.
+void execute_value(Connection& connection, const Dialect& dialect, const core::ValueRequest& request,
+                   const std::string& key, Answered done);
+
+}  // namespace redlock::sql

@@ -1,0 +1,126 @@
+// The scripts value_*.lua on a real server must do what src/record does, which the simulator and the databases use.
+#include <array>
+#include <map>
+#include <random>
+
+#include "core/hex.h"
+#include "record/values.h"
+#include "redis/scripts/queue_fixture.h"
+
+namespace redlock::redis {
+namespace {
+
+class ServerValues : public QueueFixture {
+ protected:
+  using Ask = core::ValueRequest;
+
+  Ask draw() {
+    constexpr std::array kSteps{Ask::Step::read, Ask::Step::promise, Ask::Step::write, Ask::Step::write,
+                                Ask::Step::release};
+    const auto below = [this](unsigned limit) { return static_cast<unsigned>(dice_() % limit); };
+    Ask request{.token = {1 + below(2), 9}, .step = kSteps.at(below(kSteps.size()))};
+    if (request.step == Ask::Step::read) request.token = {};
+    request.shortens = below(2) == 0;
+    request.sets_key = below(3) != 0;
+    request.tombstone = below(2) == 0;
+    request.version = {{below(3), 4'000'000'000U, below(2)}, 1 + below(3)};
+    request.ttl = kLongLife * (1 + below(3));
+    request.sets_until = core::Millis{below(6) == 0 ? 1 : 0};
+    request.max_ttl = kQueueMaxTtl;
+    texts_ = {std::string("body\n\0", 6) + std::to_string(below(100)), "note"};
+    request.texts = &texts_;
+    return request;
+  }
+
+  record::ValueResult in_model(const Ask& request) {
+    const Token owner = lock_.key ? lock_.key->owner : Token{};
+    record::Beside beside{records_[request.token == Token{} ? owner : request.token],
+                          records_[owner].has_value(), "note"};
+    auto result = record::execute(lock_, beside, request, core::Micros{clock()});
+    if (result.stores) records_[request.token] = beside.record;
+    return result;
+  }
+
+  // Without the times, which differ by the moments between the two.
+  static std::optional<core::Found> timeless(const std::string& text) {
+    auto found = core::read_found(text);
+    if (found && found->record && found->record->key_end != core::Millis{0}) found->record->key_end = 1ms;
+    return found;
+  }
+
+  std::mt19937 dice_{1};
+  core::ValueTexts texts_;
+  record::LockRecord lock_;
+  std::map<Token, std::optional<core::ValueRecord>> records_;
+};
+
+TEST_F(ServerValues, AnswerAsTheModelDoes) {
+  for (int step = 0; step < 3000; ++step) {
+    if (step % 12 == 0) {
+      wire_.command({"FLUSHALL"});
+      lock_ = {};
+      records_.clear();
+    } else if (dice_() % 10 == 0) {  // as a client releases that knows no records
+      wire_.command({"DEL", key_});
+      lock_ = {};
+    }
+    const Ask request = draw();
+    const record::ValueResult expected = in_model(request);
+    const Interpreted got = wire_.ask(request, key_);
+    ASSERT_EQ(got.reply.kind, expected.reply.kind) << step << ": " << got.text;
+    ASSERT_EQ(timeless(got.text), timeless(expected.text)) << step << "\n"
+                                                           << got.text << "\n"
+                                                           << expected.text;
+    ASSERT_EQ(owner(), lock_.key ? lock_.key->owner.to_string() : "") << step;
+    if (lock_.key) expect_life_near(lock_.key->expires - core::Millis{clock() / 1000} + 50s);
+  }
+}
+
+TEST_F(ServerValues, LongLockIsListedOnceItIsOverdue) {
+  const auto overdue = [this] {
+    return wire_.ask(Ask{.step = Ask::Step::overdue, .max_ttl = kQueueMaxTtl}, "").text;
+  };
+  Ask write{.token = kHolder,
+            .step = Ask::Step::write,
+            .listing = Ask::Listing::add,
+            .sets_key = true,
+            .version = {{}, 1},
+            .ttl = kLongLife,
+            .max_ttl = kQueueMaxTtl,
+            .texts = &texts_};
+  ask(write);
+  EXPECT_EQ(overdue(), "");
+  const std::string list = "redlock:long1:7";
+  const std::string line = wire_.command({"GET", list}).text;
+  wire_.command({"SET", list, std::to_string(clock() / 1000 - 1) + line.substr(13)});
+  EXPECT_EQ(overdue(), core::hex(key_) + "\n");
+  ++write.version.write;
+  ask(write);
+  EXPECT_EQ(overdue(), "");
+  EXPECT_EQ(wire_.command({"GET", list}).text.size(), line.size());
+  write.step = Ask::Step::release;
+  write.listing = Ask::Listing::remove;
+  ask(write);
+  EXPECT_EQ(wire_.command({"DBSIZE"}).integer, 0);
+}
+
+TEST_F(ServerValues, OnlyWaitersOfTheLibraryContestALock) {
+  ask(Ask{.token = kHolder,
+          .step = Ask::Step::write,
+          .sets_key = true,
+          .version = {{}, 1},
+          .ttl = kLongLife,
+          .max_ttl = kQueueMaxTtl,
+          .texts = &texts_});
+  const auto found = [this] { return core::read_found(wire_.ask(Ask{}, key_).text).value_or(core::Found{}); };
+  core::EnterRequest poller = enter(kA);
+  poller.token = core::for_poller(poller.token);
+  ask(poller);
+  EXPECT_FALSE(found().contested);
+  ask(enter(kB));
+  EXPECT_TRUE(found().contested);
+  EXPECT_EQ(found().waiting, 2U);
+}
+
+}  // namespace
+}  // namespace redlock::redis
