@@ -113,9 +113,10 @@ void check_unknown(const NodeFacts& node, Findings& out) {
 // ---- keys ------------------------------------------------------------------------------------------------
 
 void check_keys(const NodeFacts& node, Findings& out) {
-  std::vector<std::string> endless, lasting;
+  std::vector<std::string> endless, lasting, forgotten;
   const Millis longest = core::longest_life(out.options.max_ttl);
-  for (const auto& [key, left] : node.lives) {
+  for (const auto& [key, left, owner, renewed_for] : node.lives) {
+    if (renewed_for > std::chrono::hours(1)) forgotten.push_back(key);
     if (!left)
       endless.push_back(key);
     else if (*left > longest)
@@ -126,6 +127,10 @@ void check_keys(const NodeFacts& node, Findings& out) {
         Severity::error, "endless-keys", node,
         "keys under the prefix never expire, and nobody gets this node's vote for them: " + some(endless),
         "redlock inspect NAME shows such a key; delete it if it is not in use, or take a prefix of your own");
+  if (!forgotten.empty())
+    out.add(Severity::warning, "old-locks", node,
+            "agents have renewed locks without an end for more than an hour: " + some(forgotten),
+            "if the holder has died, end the lock with redlock break NAME");
   if (!lasting.empty())
     out.add(Severity::warning, "lasting-keys", node,
             "keys under the prefix live longer than max_ttl allows (" + core::duration_text(longest) +

@@ -19,6 +19,8 @@ namespace redlock::admin {
 struct KeyLife {
   std::string key;
   std::optional<core::Millis> left;  // empty if the key never expires
+  Token owner{};
+  std::optional<core::Millis> renewed_for{};  // the age of an agent's lock without an end
 };
 
 struct NodeFacts {

@@ -11,7 +11,9 @@
 
 #include "admin/acl_rules.h"
 #include "admin/ask.h"
+#include "core/holder_note.h"
 #include "redis/codec.h"
+#include "redis/holder_note.h"
 #include "redis/info.h"
 #include "redlock/name.h"
 #include "redlock/node_url.h"
@@ -103,6 +105,8 @@ class Gathering {
 
   void run(const std::string& lock_user) {
     ask_lives();
+    ask_owners();
+    ask_notes();
     ask_config();
     ask_connections();
     ask_rights(lock_user);
@@ -138,6 +142,33 @@ class Gathering {
             node.lives.push_back({node.scan.keys[k], life.integer < 0
                                                          ? std::nullopt
                                                          : std::optional(core::Millis{life.integer})});
+          }
+        });
+  }
+
+  void ask_owners() {
+    each(
+        [](NodeFacts& node, Question& question) {
+          for (const KeyLife& life : node.lives) question.add({"GET", life.key});
+        },
+        [](NodeFacts& node, const Answer& answer) {
+          for (std::size_t k = 0; answer.whole() && k < node.lives.size(); ++k)
+            node.lives[k].owner = Token::parse(answer.raw.values[k].text).value_or(Token{});
+        });
+  }
+
+  void ask_notes() {
+    each(
+        [](NodeFacts& node, Question& question) {
+          for (const KeyLife& life : node.lives)
+            question.add({"GET", redis::holder_note_key(life.owner.to_string())});
+        },
+        [](NodeFacts& node, const Answer& answer) {
+          for (std::size_t k = 0; answer.whole() && k < node.lives.size(); ++k) {
+            const auto holder = core::read_holder_text(answer.raw.values[k].text);
+            if (holder && holder->note == core::kWithoutEnd)
+              node.lives[k].renewed_for =
+                  std::chrono::floor<core::Millis>(std::chrono::system_clock::now() - holder->since);
           }
         });
   }

@@ -13,14 +13,24 @@ struct Connection::Writing {
 };
 
 Connection::Connection(Server& server, Shared& shared, bool is_local)
-    : server_(server), session_(shared, [this](Reply message) { push(std::move(message)); }) {
+    : server_(server),
+      journal_(shared.journal),
+      session_(std::make_shared<Session>(shared, [this](Reply message) { push(std::move(message)); })) {
   if (is_local) {
     uv_pipe_init(server.loop_, &handle_.pipe, 0);
   } else {
     uv_tcp_init(server.loop_, &handle_.tcp);
   }
   stream()->data = this;
-  input_.resize(16 * 1024);
+}
+
+Connection::~Connection() {
+  server_.buffered_ -= counted_;
+}
+
+void Connection::count() {
+  const std::size_t bytes = parser_.held() + (session_ ? session_->held() : 0) + pending_ + unread_;
+  server_.buffered_ += bytes - std::exchange(counted_, bytes);
 }
 
 void Connection::start() {
@@ -29,7 +39,8 @@ void Connection::start() {
 }
 
 bool Connection::is_full() const {
-  return answers_.size() >= kMostUnanswered || unread_ + output_.size() >= kMostUnread;
+  if (server_.is_short() && pending_ + unread_ >= kSureBytes) return true;
+  return answers_.size() >= kMostUnanswered || pending_ >= kMostBytes || unread_ >= kMostUnread;
 }
 
 // A client that does not read its answers is not read either. So it needs a bounded amount of memory.
@@ -44,8 +55,10 @@ void Connection::pause_or_go_on() {
   uv_read_start(
       stream(),
       [](uv_handle_t* handle, std::size_t, uv_buf_t* buffer) {
-        std::string& input = static_cast<Connection*>(handle->data)->input_;
-        *buffer = uv_buf_init(input.data(), static_cast<unsigned>(input.size()));
+        Server& server = static_cast<Connection*>(handle->data)->server_;
+        *buffer =
+            uv_buf_init(server.input_.data(),
+                        static_cast<unsigned>(server.is_short() ? kSureBytes / 4 : server.input_.size()));
       },
       [](uv_stream_t* stream, ssize_t size, const uv_buf_t* buffer) {
         static_cast<Connection*>(stream->data)->on_read(buffer->base, size);
@@ -60,41 +73,74 @@ void Connection::on_read(const char* bytes, ssize_t size) {
 }
 
 void Connection::execute_all() {
-  if (executing_) return;
+  if (executing_ || closed_) return;
   executing_ = true;
   const auto self = shared_from_this();
   while (!closed_ && !over_ && !is_full()) {
     auto words = parser_.next();
     if (words && !*words) break;
-    const std::uint64_t number = first_ + answers_.size();
-    answers_.emplace_back();
-    if (!words) {
-      over_ = true;
-      answer(number, Reply::error(std::move(words.error())));
-    } else {
-      session_.execute(**words, [weak = weak_from_this(), number](Reply reply) {
-        if (const auto connection = weak.lock()) connection->answer(number, std::move(reply));
-      });
-      over_ = over_ || session_.is_over();
-    }
+    words ? execute(std::move(**words)) : refuse(std::move(words.error()));
   }
+  count();
+  if (!over_ && server_.is_short() && (is_full() ? 0 : parser_.held()) + session_->held() > kSureBytes)
+    refuse("ERR other clients have sent so much that the agent takes no large request now");
   executing_ = false;
   write_later();
   pause_or_go_on();
 }
 
-void Connection::answer(std::uint64_t number, Reply reply) {
+void Connection::execute(Words words) {
+  const std::uint64_t number = first_ + answers_.size();
+  const std::string name = upper(words.front().substr(0, 16));
+  Pending& pending = answers_.emplace_back(Pending{cost_of(words) + (name == "EXEC" ? session_->held() : 0)});
+  pending.is_quiet = name == "AUTH" || name == "HELLO" || name == "CLIENT" || name == "CONFIG" ||
+                     name == "CLUSTER" || name == "SENTINEL";
+  if (!OwnCommands::waits(words)) pending.began = Journal::Clock::now();
+  pending_ += pending.cost;
+  count();
+  // The connection's memory stays counted until its last command has ended, even if the client goes before.
+  session_->execute(std::move(words), [self = shared_from_this(), number](Reply reply, auto good_until) {
+    self->answer(number, std::move(reply), good_until);
+  });
+  over_ = over_ || session_->is_over();
+}
+
+// Ends the connection behind this error.
+void Connection::refuse(std::string error) {
+  journal_.on_turned_away(error, Journal::Clock::now());
+  over_ = true;
+  parser_ = {};
+  answers_.push_back({.is_quiet = true});
+  answer(first_ + answers_.size() - 1, Reply::error(std::move(error)), {});
+  session_->turn_away();
+}
+
+void Connection::answer(std::uint64_t number, Reply reply, std::optional<core::Instant> good_until) {
   if (closed_) return;
-  std::string& text = answers_[static_cast<std::size_t>(number - first_)].emplace();
-  append(text, reply, session_.protocol());
+  Pending& pending = answers_[static_cast<std::size_t>(number - first_)];
+  if (!executing_ && pending.began != Journal::Clock::time_point{})
+    journal_.statistics().add_latency(
+        std::chrono::floor<core::Micros>(Journal::Clock::now() - pending.began));
+  if (server_.is_short() && unread_ + size_of(reply) > kSureBytes && size_of(reply) > kSureBytes / 16)
+    reply = Reply::error("ERR other clients have sent so much that the agent sends no large answer now");
+  pending_ -= pending.cost;
+  unread_ += pending.cost = size_of(reply);
+  pending.reply = std::move(reply);
+  pending.good_until = good_until;
+  pending.protocol = session_->protocol();
+  count();
   write_later();
 }
 
 // A message takes its place behind the answers.
 void Connection::push(Reply message) {
   if (closed_) return;
+  if (unread_ >= 8 * kMostUnread) {  // as Redis does with a subscriber that reads nothing
+    close();
+    return session_->turn_away();
+  }
   answers_.emplace_back();
-  answer(first_ + answers_.size() - 1, std::move(message));
+  answer(first_ + answers_.size() - 1, std::move(message), {});
 }
 
 void Connection::write_later() {
@@ -104,15 +150,19 @@ void Connection::write_later() {
 void Connection::write() {
   will_write_ = false;
   if (closed_) return;
-  const bool was_full = is_full();
-  while (!answers_.empty() && answers_.front()) {
-    output_ += *answers_.front();
-    answers_.pop_front();
-    ++first_;
+  for (; !answers_.empty() && answers_.front().reply; answers_.pop_front(), ++first_) {
+    Pending& pending = answers_.front();
+    if (pending.good_until && core::passed(*pending.good_until, server_.now()))
+      pending.reply = Reply::error("NOQUORUM the lock was over before this answer could be sent");
+    if (pending.reply->kind != Reply::Kind::push)
+      journal_.on_answer(*pending.reply, pending.is_quiet, Journal::Clock::now());
+    append(output_, *pending.reply, pending.protocol);
+    unread_ -= pending.cost;
   }
   if (!output_.empty() && !send()) return close();
+  count();
   if (over_ && answers_.empty() && unread_ == 0) return close();
-  if (was_full && !executing_ && !is_full()) execute_all();
+  if (!reading_ && !over_ && !executing_ && !is_full()) execute_all();
 }
 
 // Most answers fit into the socket's buffer. The others wait for the client to read.
@@ -149,6 +199,9 @@ void Connection::close() {
   if (std::exchange(closed_, true)) return;
   uv_close(reinterpret_cast<uv_handle_t*>(stream()), [](uv_handle_t* handle) {
     auto& connection = *static_cast<Connection*>(handle->data);
+    connection.session_.reset();
+    connection.parser_ = {};
+    connection.count();
     connection.server_.forget(connection);
   });
 }

@@ -21,11 +21,15 @@ class Connection : public std::enable_shared_from_this<Connection> {
  public:
   // A client that sends more commands than this without reading the answers has to wait.
   static constexpr std::size_t kMostUnanswered = 1000;
-  static constexpr std::size_t kMostUnread = 1024 * 1024;  // bytes
+  static constexpr std::size_t kMostBytes = 32U << 20U;  // of its commands, by cost_of()
+  static constexpr std::size_t kMostUnread = 1U << 20U;  // bytes of answers
+  // What a connection may hold while the agent's memory is short. It is plenty for commands on locks.
+  static constexpr std::size_t kSureBytes = 12U << 10U;
 
   Connection(Server& server, Shared& shared, bool is_local);
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
+  ~Connection();
 
   uv_stream_t* stream() { return reinterpret_cast<uv_stream_t*>(&handle_); }
   void start();
@@ -39,10 +43,22 @@ class Connection : public std::enable_shared_from_this<Connection> {
     uv_pipe_t pipe;
   };
   struct Writing;
+  struct Pending {
+    std::size_t cost = 0;                // of the command
+    Journal::Clock::time_point began{};  // not set for commands that wait for a lock
+    bool is_quiet = false;               // see Journal::on_answer()
+    std::optional<Reply> reply{};
+    std::optional<core::Instant> good_until{};  // see Operations::Done
+    int protocol = 2;
+  };
 
   void on_read(const char* bytes, ssize_t size);
   void execute_all();
-  void answer(std::uint64_t number, Reply reply);
+  void execute(Words words);
+  void answer(std::uint64_t number, Reply reply, std::optional<core::Instant> good_until);
+  void refuse(std::string error);
+  // Tells the server how much memory the connection holds.
+  void count();
   void push(Reply message);
   void write_later();
   // Sends `output_`. Returns false if the client has gone.
@@ -51,15 +67,16 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void pause_or_go_on();
 
   Server& server_;
-  Session session_;
+  Journal& journal_;
+  std::shared_ptr<Session> session_;
   RequestParser parser_;
   Handle handle_{};
-  std::string input_;
-  std::deque<std::optional<std::string>>
-      answers_;              // in the order of the commands; empty while one is missing
-  std::uint64_t first_ = 0;  // the number of the first of them
+  std::deque<Pending> answers_;  // in the order of the commands
+  std::uint64_t first_ = 0;      // the number of the first of them
   std::string output_;
-  std::size_t unread_ = 0;  // bytes that the client has not taken
+  std::size_t pending_ = 0;  // bytes of commands without an answer
+  std::size_t unread_ = 0;   // bytes of answers that the client has not taken
+  std::size_t counted_ = 0;  // all bytes, as the server knows them
   bool executing_ = false;
   bool will_write_ = false;
   bool reading_ = false;

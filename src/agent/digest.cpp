@@ -24,12 +24,15 @@ std::string digest(const std::string& text, const EVP_MD* method) {
   return hex;
 }
 
-std::string stored_value(const std::string& value) {
+std::string noted_value(const std::string& value) {
   return value.size() <= ShortText::kLongest ? value : kMark + digest(value, EVP_sha256());
 }
 
-bool is_digest(const std::string& stored) {
-  return stored.rfind(kMark, 0) == 0;
+std::string value_among(const std::vector<std::string>& words, const std::string& noted) {
+  if (!noted.starts_with(kMark)) return noted;
+  for (const std::string& word : words)
+    if (noted_value(word) == noted) return word;
+  return noted;
 }
 
 }  // namespace redlock::agent

@@ -4,16 +4,17 @@
 #include <openssl/evp.h>
 
 #include <string>
+#include <vector>
 
 namespace redlock::agent {
 
 // `method`: for instance EVP_sha1().
 std::string digest(const std::string& text, const EVP_MD* method);
 
-// The nodes store little with a lock. Of a longer value they get the digest. A client that knows the value can still
-// release its lock, since its command or script contains the value.
-std::string stored_value(const std::string& value);
-// Whether `stored` is what stored_value() returns for a long value.
-bool is_digest(const std::string& stored);
+// What the holder's note has of a lock's value, where agents of version 0.2 read it: a short value, or its digest.
+std::string noted_value(const std::string& value);
+
+// The reverse: returns the one of these words whose digest is `noted`, or else `noted`.
+std::string value_among(const std::vector<std::string>& words, const std::string& noted);
 
 }  // namespace redlock::agent

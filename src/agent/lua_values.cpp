@@ -10,6 +10,8 @@ namespace redlock::agent {
 namespace {
 
 constexpr int kDeepest = 20;  // tables within tables
+// A table may hold the same large text or table many times.
+constexpr std::size_t kMostBytes = 2U << 20U;
 
 void push_field(lua_State* state, const char* name, const std::string& text) {
   lua_createtable(state, 0, 1);
@@ -30,11 +32,13 @@ std::optional<std::string> field(lua_State* state, int place, const char* name) 
   return found;
 }
 
-Reply read(lua_State* state, int place, int depth) {
+Reply read(lua_State* state, int place, int depth, std::size_t& bytes) {
+  bytes += sizeof(Reply);
   switch (lua_type(state, place)) {
     case LUA_TSTRING: {
       std::size_t size = 0;
       const char* const text = lua_tolstring(state, place, &size);
+      bytes += size;
       return Reply::bulk(std::string(text, size));
     }
     case LUA_TNUMBER: {
@@ -49,15 +53,18 @@ Reply read(lua_State* state, int place, int depth) {
     default:
       return Reply::nil();
   }
-  if (auto text = field(state, place, "err")) return Reply::error(std::move(*text));
-  if (auto text = field(state, place, "ok")) return Reply::status(std::move(*text));
+  for (const bool is_error : {true, false})
+    if (auto text = field(state, place, is_error ? "err" : "ok")) {
+      bytes += text->size();
+      return is_error ? Reply::error(std::move(*text)) : Reply::status(std::move(*text));
+    }
   if (depth == kDeepest || lua_checkstack(state, 4) == 0)
     return Reply::error("ERR the script's answer is too deep");
   Reply array = Reply::array({});
   for (int i = 1;; ++i) {
     lua_rawgeti(state, place, i);
-    const bool is_end = lua_isnil(state, -1);
-    if (!is_end) array.parts.push_back(read(state, lua_gettop(state), depth + 1));
+    const bool is_end = lua_isnil(state, -1) || bytes > kMostBytes;
+    if (!is_end) array.parts.push_back(read(state, lua_gettop(state), depth + 1, bytes));
     lua_pop(state, 1);
     if (is_end) return array;
   }
@@ -92,7 +99,9 @@ void push(lua_State* state, const Reply& reply) {
 }
 
 Reply read_value(lua_State* state, int place) {
-  return read(state, place, 0);
+  std::size_t bytes = 0;
+  Reply reply = read(state, place, 0, bytes);
+  return bytes > kMostBytes ? Reply::error("ERR the script's answer is too large") : reply;
 }
 
 }  // namespace redlock::agent

@@ -3,7 +3,7 @@
 
 #include <lua.hpp>
 
-#include "agent/reply.h"
+#include "agent/names.h"
 
 namespace redlock::agent {
 

@@ -1,80 +1,76 @@
 #include "agent/moving_locks.h"
 
-#include <cstddef>
 #include <utility>
 
 namespace redlock::agent {
 
-using Result = Locks::Result;
+using keeper::Made;
+using keeper::Outcome;
 
-void MovingLocks::look(const std::vector<std::string>& names, bool fresh, Locks::Looked done) {
-  if (!old_) return nodes_.look(names, fresh, std::move(done));
-  nodes_.look(names, fresh, [this, done = std::move(done)](expected<States, std::string> found) {
-    std::vector<std::string> missing;
-    if (found)
-      for (const auto& [name, state] : *found)
-        if (state.kind == KeyState::Kind::missing) missing.push_back(name);
-    if (missing.empty()) return done(std::move(found));
-    old_->look(missing,
-               [missing, done, states = std::move(*found)](expected<std::vector<KeyState>, std::string> old) {
-                 if (!old) return done(unexpected<std::string>(std::move(old.error())));
-                 States all = states;
-                 for (std::size_t i = 0; i < missing.size(); ++i) all[missing[i]] = std::move((*old)[i]);
-                 done(std::move(all));
-               });
-  });
-}
-
-void MovingLocks::make(const Change& change, Locks::Made done) {
-  if (!old_) return nodes_.make(change, std::move(done));
-  if (change.kind != Change::Kind::take && change.token == Token{})
-    return make_on_old_server_only(change, done);
-  nodes_.make(change, [this, change, done = std::move(done)](expected<Result, std::string> result) {
-    if (!result || *result == Result::refused) return done(std::move(result));
-    follow(change, done);
-  });
-}
-
-// An instance that has not moved yet has taken this lock.
-void MovingLocks::make_on_old_server_only(const Change& change, const Locks::Made& done) {
-  const auto made = [done](expected<bool, std::string> is_ours) {
-    if (!is_ours) return done(unexpected<std::string>(std::move(is_ours.error())));
-    done(*is_ours ? Result::made : Result::refused);
+OldServer::Done MovingLocks::then(const Made& failed, std::function<void(bool)> next) {
+  return [this, failed, next = std::move(next)](const expected<bool, std::string>& is_ours) {
+    keeper_.nodes.later([=] { is_ours ? next(*is_ours) : failed(unexpected<std::string>(is_ours.error())); });
   };
-  change.kind == Change::Kind::release ? old_->release(change.name, change.before, made)
-                                       : old_->extend(change, false, made);
+}
+
+void MovingLocks::look(const std::string& name, keeper::Looked done) {
+  keeper_.locks.look(name, [this, name, done = std::move(done)](expected<KeyState, std::string> found) {
+    if (!found || found->kind != KeyState::Kind::missing) return done(std::move(found));
+    old_->look(name, [this, done](const expected<KeyState, std::string>& old) {
+      keeper_.nodes.later([=] { done(old); });
+    });
+  });
+}
+
+void MovingLocks::make(const Change& change, Made done) {
+  if (change.kind == Change::Kind::take) return take(change, done);
+  if (change.token == Token{}) return take_over(change, done);
+  keeper_.locks.make(change, [this, change, done = std::move(done)](expected<Outcome, std::string> outcome) {
+    outcome && outcome->made ? follow(change, *outcome, done) : done(std::move(outcome));
+  });
+}
+
+// The key of the old server outlives those of the nodes. So a lock that the nodes have was not free there meanwhile.
+Change MovingLocks::for_old(Change change) const {
+  if (change.life != keeper::kEndless) change.life += change.life / 50 + 2 * keeper_.nodes.margin();
+  return change;
+}
+
+// An instance that has not moved yet has taken this lock. If it goes on, the nodes must have it by the end of the move.
+void MovingLocks::take_over(const Change& change, const Made& done) {
+  if (change.kind == Change::Kind::release)
+    return old_->release(change.name, change.before,
+                         then(done, [done](bool is_ours) { done(Outcome{is_ours}); }));
+  const Change take{Change::Kind::take, change.name, change.value, change.life};
+  old_->extend(for_old(change), false, then(done, [=, this](bool is_ours) {
+                 is_ours ? keeper_.locks.make(take, done) : done(Outcome{});
+               }));
+}
+
+void MovingLocks::take(const Change& change, const Made& done) {
+  const auto on_nodes = [this, change, done](const expected<Outcome, std::string>& outcome) {
+    if (outcome && outcome->made) return done(outcome);
+    const auto given_back = [done, outcome](const auto& /*result*/) { done(outcome); };
+    old_->release(change.name, change.value, then(given_back, given_back));
+  };
+  // After an error the key stays, if the old server has set it. A holder with the same value may have it.
+  old_->take(for_old(change), then(done, [=, this](bool is_ours) {
+               is_ours ? keeper_.locks.make(change, on_nodes) : done(Outcome{});
+             }));
 }
 
 // Does on the old server what was done on the nodes.
-void MovingLocks::follow(const Change& change, const Locks::Made& done) {
+void MovingLocks::follow(const Change& change, const Outcome& outcome, const Made& done) {
+  // If it has gone there already, the lock is free all the same.
   if (change.kind == Change::Kind::release)
-    return old_->release(change.name, change.before, [done](const expected<bool, std::string>& released) {
-      // If it has gone there already, the lock is free all the same.
-      if (!released) return done(unexpected<std::string>(released.error()));
-      done(Result::made);
-    });
-  const auto followed = [this, change, done](expected<bool, std::string> is_ours) {
-    if (is_ours && *is_ours) return done(Result::made);
-    if (is_ours) return give_back(change, Result::refused, done);
-    give_back(change, unexpected<std::string>(std::move(is_ours.error())), done);
-  };
-  change.kind == Change::Kind::take ? old_->take(change.name, change.value, change.life, followed)
-                                    : old_->extend(change, true, followed);
-}
-
-// Somebody else has the lock on the old server, or it did not answer. So the nodes must not keep it either.
-void MovingLocks::give_back(const Change& change, expected<Result, std::string> result,
-                            const Locks::Made& done) {
-  if (!result) {
-    if (change.kind == Change::Kind::extend)
-      return done(std::move(result));  // the client has it until its end
-    // The old server may have got the request.
-    old_->release(change.name, change.value, [](const expected<bool, std::string>&) {});
-  }
-  const bool taken = change.kind == Change::Kind::take;
-  Change back{Change::Kind::release, change.name, taken ? nodes_.known(change.name).token : change.token};
-  nodes_.make(back,
-              [result = std::move(result), done](const expected<Result, std::string>&) { done(result); });
+    return old_->release(change.name, change.before, then(done, [done, outcome](bool) { done(outcome); }));
+  old_->extend(for_old(change), true, then(done, [=, this](bool is_ours) {
+                 if (is_ours) return done(outcome);
+                 // Somebody else has the lock on the old server. So the nodes must not keep it either.
+                 keeper_.locks.make(
+                     {.kind = Change::Kind::release, .name = change.name, .token = change.token},
+                     [done](const auto&) { done(Outcome{}); });
+               }));
 }
 
 }  // namespace redlock::agent

@@ -1,43 +1,37 @@
 // The locks on the nodes and, while a running system moves to the agent, on the server that it used before. A client has
-// a lock only if it has it on both. Without an old server, this class only passes the calls on.
+// a lock only if it has it on both.
 //
-// The nodes come first when a lock is taken, and also when it is released. So whoever takes it next may still find it on
-// the old server, and has to ask again; but nobody deletes a key there that somebody else has set since. If two clients
-// disturb each other here, one of them or both are refused, since a lock on the nodes alone counts for nothing.
+// The old server comes first when a lock is taken, and last when it is released. So a client that asks for a lock of the
+// old server never holds it on the nodes, not even for a moment, where it would hide the true holder.
 #pragma once
 
 #include <memory>
 #include <string>
-#include <vector>
 
-#include "agent/key_state.h"
-#include "agent/locks.h"
 #include "agent/old_server.h"
+#include "keeper/keeper.h"
 
 namespace redlock::agent {
 
-class MovingLocks {
+class MovingLocks final : public keeper::Store {
  public:
-  // `old` may be null.
-  MovingLocks(Locks& nodes, std::unique_ptr<OldServer> old) : nodes_(nodes), old_(std::move(old)) {}
+  MovingLocks(keeper::Keeper& keeper, std::unique_ptr<OldServer> old)
+      : keeper_(keeper), old_(std::move(old)) {}
 
-  // As in Locks.
-  KeyState known(const std::string& name) { return nodes_.known(name); }
-  void look(const std::vector<std::string>& names, bool fresh, Locks::Looked done);
-  void make(const Change& change, Locks::Made done);
-  void note_refusal(const std::string& name) { nodes_.note_refusal(name); }
-
-  [[nodiscard]] bool has_old_server() const { return old_ != nullptr; }
-  void close() {
-    if (old_) old_->close();
-  }
+  KeyState known(const std::string& name) override { return keeper_.locks.known(name); }
+  void look(const std::string& name, keeper::Looked done) override;
+  void make(const Change& change, keeper::Made done) override;
+  void close() { old_->close(); }
 
  private:
-  void make_on_old_server_only(const Change& change, const Locks::Made& done);
-  void follow(const Change& change, const Locks::Made& done);
-  void give_back(const Change& change, expected<Locks::Result, std::string> result, const Locks::Made& done);
+  [[nodiscard]] Change for_old(Change change) const;
+  void take_over(const Change& change, const keeper::Made& done);
+  void take(const Change& change, const keeper::Made& done);
+  void follow(const Change& change, const keeper::Outcome& outcome, const keeper::Made& done);
+  // Makes an answer of the old server an event of the client, from which the nodes may be asked.
+  OldServer::Done then(const keeper::Made& failed, std::function<void(bool is_ours)> next);
 
-  Locks& nodes_;
+  keeper::Keeper& keeper_;
   std::unique_ptr<OldServer> old_;
 };
 

@@ -1,9 +1,8 @@
 #include "agent/old_server.h"
 
-#include <optional>
+#include <algorithm>
 #include <utility>
 
-#include "agent/lock_place.h"
 #include "redlock/node_url.h"
 
 namespace redlock::agent {
@@ -15,13 +14,14 @@ using Answers = std::vector<Answer>;
 // A client that gets no answer at all would wait for longer.
 constexpr Millis kTimeout{1000};
 
+// The last arguments are the options of SET for the key's life.
 constexpr std::string_view kTake = R"(
-if redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', ARGV[2]) then return 1 end
+if redis.call('SET', KEYS[1], ARGV[1], 'NX', unpack(ARGV, 2)) then return 1 end
 return 0)";
 constexpr std::string_view kExtend = R"(
 local value = redis.call('GET', KEYS[1])
-if value ~= ARGV[1] and (value or ARGV[4] == '0') then return 0 end
-redis.call('SET', KEYS[1], ARGV[2], 'PX', ARGV[3])
+if value ~= ARGV[1] and (value or ARGV[3] == '0') then return 0 end
+redis.call('SET', KEYS[1], ARGV[2], unpack(ARGV, 4))
 return 1)";
 constexpr std::string_view kRelease = R"(
 if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end
@@ -29,6 +29,11 @@ return redis.call('DEL', KEYS[1]))";
 
 std::string refusal(const std::string& text) {
   return "NOQUORUM the server of --also: " + text;
+}
+
+Words with_life(Words words, Millis life) {
+  if (life != keeper::kEndless) words.insert(words.end(), {"PX", std::to_string(life.count())});
+  return words;
 }
 
 }  // namespace
@@ -68,42 +73,33 @@ void OldServer::run(std::string_view script, const std::string& name,
                });
 }
 
-void OldServer::take(const std::string& name, const std::string& value, Millis life, const Done& done) {
-  run(kTake, name, {value, std::to_string(life.count())}, done);
+void OldServer::take(const Change& change, const Done& done) {
+  run(kTake, change.name, with_life({change.value}, change.life), done);
 }
 
 void OldServer::extend(const Change& change, bool may_be_gone, const Done& done) {
-  run(kExtend, change.name,
-      {change.before, change.value, std::to_string(change.life.count()), may_be_gone ? "1" : "0"}, done);
+  run(kExtend, change.name, with_life({change.before, change.value, may_be_gone ? "1" : "0"}, change.life),
+      done);
 }
 
 void OldServer::release(const std::string& name, const std::string& before, const Done& done) {
   run(kRelease, name, {before}, done);
 }
 
-void OldServer::look(const std::vector<std::string>& names, Looked looked) {
+void OldServer::look(const std::string& name, keeper::Looked looked) {
   if (!mistake_.empty()) return looked(unexpected<std::string>(refusal(mistake_)));
-  std::vector<plain::RedisServer::Command> commands;
-  for (const std::string& name : names) {
-    const LockPlace place = LockPlace::of(name);
-    commands.push_back(select(place.database));
-    commands.push_back({"PTTL", place.key});
-    commands.push_back({"GET", place.key});
-  }
-  server_->ask(commands, kTimeout, [looked = std::move(looked)](expected<Answers, std::string> answers) {
-    if (!answers) return looked(unexpected<std::string>(refusal(answers.error())));
-    std::vector<KeyState> states;
-    for (std::size_t i = 0; i + 2 < answers->size(); i += 3) {
-      const Answer& left = (*answers)[i + 1];
-      Answer& value = (*answers)[i + 2];
-      KeyState& state = states.emplace_back();
-      state.kind = value.kind == Answer::Kind::text ? KeyState::Kind::held : KeyState::Kind::missing;
-      if (state.kind == KeyState::Kind::missing) continue;
-      state.value = std::move(value.text);
-      state.left = Millis{left.number};
-    }
-    looked(std::move(states));
-  });
+  const LockPlace place = LockPlace::of(name);
+  server_->ask({select(place.database), {"PTTL", place.key}, {"GET", place.key}}, kTimeout,
+               [looked = std::move(looked)](expected<Answers, std::string> answers) {
+                 if (!answers) return looked(unexpected<std::string>(refusal(answers.error())));
+                 const std::int64_t left = answers->at(1).number;
+                 if (answers->at(2).kind != Answer::Kind::text)
+                   return looked(KeyState{KeyState::Kind::missing});
+                 looked(KeyState{KeyState::Kind::held,
+                                 {},
+                                 std::move(answers->at(2).text),
+                                 left == -1 ? keeper::kEndless : std::max(Millis{left}, Millis{1})});
+               });
 }
 
 }  // namespace redlock::agent

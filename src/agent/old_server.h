@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/key_state.h"
+#include "agent/names.h"
 #include "plain/redis_server.h"
 #include "redlock/error.h"
 #include "redlock/options.h"
@@ -23,18 +23,17 @@ class OldServer {
  public:
   // Whether the key is as wanted. The errors are answers for a client.
   using Done = std::function<void(expected<bool, std::string>)>;
-  using Looked = std::function<void(expected<std::vector<KeyState>, std::string>)>;
 
   // `options.nodes` has the URL alone. Clients that select no database use that of the URL.
   static expected<std::unique_ptr<OldServer>, Error> connect(uv_loop_t* loop, const ClientOptions& options);
 
   // Locks are given by their names on the nodes. `before` is the value that the lock has.
-  void take(const std::string& name, const std::string& value, Millis life, const Done& done);
+  void take(const Change& change, const Done& done);
   // A lock that has gone is taken again if `may_be_gone` is set.
   void extend(const Change& change, bool may_be_gone, const Done& done);
   void release(const std::string& name, const std::string& before, const Done& done);
-  // The states are `missing`, or `held` without a token.
-  void look(const std::vector<std::string>& names, Looked looked);
+  // The state is `missing`, or `held` without a token.
+  void look(const std::string& name, keeper::Looked looked);
   void close() { server_->close(); }
 
  private:

@@ -107,6 +107,8 @@ void RequestParser::drop_read() {
   if (at_ < bytes_.size() / 2 && at_ < kLongestLine) return;
   bytes_.erase(0, at_);
   at_ = 0;
+  constexpr std::size_t kKept = 2048;  // by a connection that waits
+  if (bytes_.capacity() > kKept && bytes_.size() < bytes_.capacity() / 4) bytes_.shrink_to_fit();
 }
 
 }  // namespace redlock::agent

@@ -11,8 +11,7 @@
 
 namespace redlock::agent {
 
-// A command and its arguments.
-using Words = std::vector<std::string>;
+using Words = std::vector<std::string>;  // a command and its arguments
 
 class RequestParser {
  public:
@@ -22,6 +21,10 @@ class RequestParser {
   static constexpr std::size_t kLongestLine = 64 * 1024;
 
   void add(std::string_view bytes) { bytes_ += bytes; }
+  // The memory that the parser holds.
+  [[nodiscard]] std::size_t held() const {
+    return bytes_.capacity() + words_.capacity() * sizeof(std::string) + (words_.empty() ? 0 : size_);
+  }
   // Returns the next command, or nothing if it has not arrived completely. After an error, the rest of the input has no
   // meaning. The error is the text for the client.
   expected<std::optional<Words>, std::string> next();

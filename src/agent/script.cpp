@@ -16,12 +16,14 @@
 namespace redlock::agent {
 
 // Lua's allocator gets it. Freeing always works.
-struct Script::Memory {
+struct ScriptMemory {
   std::size_t used = 0;
+  std::size_t allocated = 0;  // in this run
 
   static void* allocate(void* self, void* block, std::size_t old_size, std::size_t size) {
-    std::size_t& used = static_cast<Memory*>(self)->used;
-    if (size > old_size && used + (size - old_size) > kMostBytes) return nullptr;
+    auto& [used, allocated] = *static_cast<ScriptMemory*>(self);
+    if (size > old_size && used + (size - old_size) > Script::kMostBytes) return nullptr;
+    if (size > old_size) allocated += size - old_size;
     if (size == 0) {
       std::free(block);
       used -= old_size;
@@ -40,16 +42,38 @@ using std::chrono::microseconds;
 // Names in the registry of a state.
 constexpr const char* kInput = "input";
 constexpr const char* kScript = "script";
-constexpr int kStepsBetweenChecks = 200;
-constexpr const char* kTooLong = "ERR the script runs for too long";
+constexpr int kStepsBetweenChecks = 20;
+constexpr std::size_t kBytesOfAStep = 32;
+constexpr std::size_t kStepsOfACommand = 40;
+constexpr std::size_t kStepsOfARun = 20'000;
+constexpr std::size_t kStepsOfAWord = 400;
+// Some single steps take long, such as comparing large texts. So processor time counts, too, far above that of normal steps.
+constexpr std::chrono::nanoseconds kTimeOfAStep{400};
+// What a script may keep between runs, in global variables or as garbage.
+constexpr std::size_t kMostKept = 128U << 10U;
+
+microseconds processor_time() {
+  timespec now{};
+  clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
+  return std::chrono::duration_cast<microseconds>(std::chrono::seconds(now.tv_sec) +
+                                                  std::chrono::nanoseconds(now.tv_nsec));
+}
 
 struct Input {
   Transaction& transaction;
-  const std::vector<std::string>& keys;
-  const std::vector<std::string>& arguments;
-  microseconds end;  // on the clock of this thread's processor time
-  bool too_long = false;
+  std::span<const std::string> keys;
+  std::span<const std::string> arguments;
+  const ScriptMemory& memory;
+  std::int64_t most_steps = 0;
+  std::size_t steps = 0;
+  microseconds began = processor_time();
+  microseconds used{0};
   Reply reply{};
+
+  [[nodiscard]] std::int64_t all_steps() const {
+    return std::max<std::int64_t>(static_cast<std::int64_t>(steps + memory.allocated / kBytesOfAStep),
+                                  used / kTimeOfAStep);
+  }
 };
 
 Input& input_of(lua_State* state) {
@@ -59,12 +83,14 @@ Input& input_of(lua_State* state) {
   return input;
 }
 
-Words arguments_of(lua_State* state) {
+Words arguments_of(lua_State* state, Input& input) {
   Words words;
   for (int i = 1; i <= lua_gettop(state); ++i) {
     std::size_t size = 0;
     const char* const text = lua_tolstring(state, i, &size);  // also converts numbers
     if (text == nullptr) luaL_error(state, "ERR Lua redis lib command arguments must be strings or integers");
+    input.steps += 1 + size / kBytesOfAStep;
+    if (input.all_steps() > input.most_steps) luaL_error(state, Script::kTooLong);
     words.emplace_back(text, size);
   }
   if (words.empty()) luaL_error(state, "ERR Please specify at least one argument for this redis lib call");
@@ -72,7 +98,12 @@ Words arguments_of(lua_State* state) {
 }
 
 Reply execute(lua_State* state) {
-  return input_of(state).transaction.execute(arguments_of(state));
+  Input& input = input_of(state);
+  const Words words = arguments_of(state, input);
+  Reply reply = input.transaction.execute(words);
+  input.steps += kStepsOfACommand * std::max<std::size_t>(keeper::keys_of(words).size(), 1) +
+                 reply.text.size() / kBytesOfAStep;
+  return reply;
 }
 
 int call(lua_State* state) {
@@ -108,7 +139,7 @@ int repeat(lua_State* state) {
   std::size_t size = 0;
   const char* const text = luaL_checklstring(state, 1, &size);
   const auto times = static_cast<std::size_t>(std::max<lua_Integer>(luaL_checkinteger(state, 2), 0));
-  if (times > Script::kMostBytes || size * times > Script::kMostBytes)
+  if (times > Script::kMostBytes || size * times > Script::kMostBytes / 8)
     luaL_error(state, "ERR the text is too long");
   std::string repeated;
   for (std::size_t i = 0; size > 0 && i < times; ++i) repeated.append(text, size);
@@ -181,7 +212,7 @@ int open_libraries(lua_State* state) {
   return 0;
 }
 
-void push_list(lua_State* state, const std::vector<std::string>& texts) {
+void push_list(lua_State* state, std::span<const std::string> texts) {
   lua_createtable(state, static_cast<int>(texts.size()), 0);
   for (std::size_t i = 0; i < texts.size(); ++i) {
     lua_pushlstring(state, texts[i].data(), texts[i].size());
@@ -189,20 +220,14 @@ void push_list(lua_State* state, const std::vector<std::string>& texts) {
   }
 }
 
-microseconds processor_time() {
-  timespec now{};
-  clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
-  return std::chrono::duration_cast<microseconds>(std::chrono::seconds(now.tv_sec) +
-                                                  std::chrono::nanoseconds(now.tv_nsec));
-}
-
 // Lua calls this every few steps. A script could catch the error and go on, so from then on each step fails.
-void check_time(lua_State* state, lua_Debug* /*unused*/) {
+void check_steps(lua_State* state, lua_Debug* /*unused*/) {
   Input& input = input_of(state);
-  if (processor_time() < input.end) return;
-  input.too_long = true;
-  lua_sethook(state, &check_time, LUA_MASKCOUNT, 1);
-  luaL_error(state, kTooLong);
+  input.steps += kStepsBetweenChecks;
+  input.used = processor_time() - input.began;
+  if (input.all_steps() <= input.most_steps) return;
+  lua_sethook(state, &check_steps, LUA_MASKCOUNT, 1);
+  luaL_error(state, Script::kTooLong);
 }
 
 // The script itself is at the first place of the stack of the state.
@@ -210,7 +235,7 @@ int run_protected(lua_State* state) {
   auto& input = *static_cast<Input*>(lua_touserdata(state, 1));
   lua_pushlightuserdata(state, &input);
   lua_setfield(state, LUA_REGISTRYINDEX, kInput);
-  lua_sethook(state, &check_time, LUA_MASKCOUNT, kStepsBetweenChecks);
+  lua_sethook(state, &check_steps, LUA_MASKCOUNT, kStepsBetweenChecks);
   push_list(state, input.keys);
   lua_setglobal(state, "KEYS");
   push_list(state, input.arguments);
@@ -235,35 +260,49 @@ void Script::Close::operator()(lua_State* state) const {
   lua_close(state);
 }
 
-Script::Script()
-    : memory_(std::make_unique<Memory>()), state_(lua_newstate(&Memory::allocate, memory_.get())) {}
+Script::Script(std::string text) : text_(std::move(text)), memory_(std::make_unique<ScriptMemory>()) {}
 Script::~Script() = default;
 
-expected<std::unique_ptr<Script>, std::string> Script::compile(const std::string& text) {
-  // Compiled code could break out of the interpreter.
-  if (text.rfind(LUA_SIGNATURE, 0) == 0) return unexpected<std::string>("ERR a script must be a text");
-  std::unique_ptr<Script> script(new Script);
-  lua_State* const state = script->state_.get();
+std::optional<std::string> Script::load() {
+  state_.reset();
+  state_.reset(lua_newstate(&ScriptMemory::allocate, memory_.get()));
+  lua_State* const state = state_.get();
   if (state == nullptr || lua_cpcall(state, &open_libraries, nullptr) != 0)
-    return unexpected<std::string>("ERR no memory for the script");
+    return "ERR no memory for the script";
   // Redis 7 allows a first line such as "#!lua".
-  const auto begin = text.rfind("#!", 0) == 0 ? std::min(text.find('\n'), text.size()) : 0;
-  if (luaL_loadbuffer(state, text.data() + begin, text.size() - begin, "@user_script") != 0)
-    return unexpected<std::string>("ERR Error compiling script: " + error_text(state));
+  const auto begin = text_.starts_with("#!") ? std::min(text_.find('\n'), text_.size()) : 0;
+  if (text_.compare(begin, 1, LUA_SIGNATURE, 1) == 0)
+    return "ERR a script must be a text";  // it could break out
+  if (luaL_loadbuffer(state, text_.data() + begin, text_.size() - begin, "@user_script") != 0)
+    return "ERR Error compiling script: " + error_text(state);
   lua_setfield(state, LUA_REGISTRYINDEX, kScript);
+  size_ = memory_->used + text_.size();
+  return std::nullopt;
+}
+
+expected<std::unique_ptr<Script>, std::string> Script::compile(const std::string& text) {
+  std::unique_ptr<Script> script(new Script(text));
+  if (auto fault = script->load()) return unexpected<std::string>(std::move(*fault));
   return script;
 }
 
-Reply Script::run(Transaction& transaction, const std::vector<std::string>& keys,
-                  const std::vector<std::string>& arguments) {
+Reply Script::run(Transaction& transaction, std::span<const std::string> keys,
+                  std::span<const std::string> arguments, std::int64_t& spare) {
+  if (!state_) return Reply::error("ERR no memory for the script");
   lua_State* const state = state_.get();
-  if (too_long_) return Reply::error(kTooLong);
-  Input input{transaction, keys, arguments, processor_time() + kLongest};
+  memory_->allocated = 0;
+  std::size_t own = kStepsOfARun + (keys.size() + arguments.size()) * kStepsOfAWord;
+  for (const std::string& argument : arguments) own += argument.size() * 8 / kBytesOfAStep;
+  const std::int64_t granted = std::min(static_cast<std::int64_t>(own), kMostSteps);
+  Input input{transaction, keys, arguments, *memory_, std::clamp(granted + spare, granted, kMostSteps)};
   const int status = lua_cpcall(state, &run_protected, &input);
   lua_sethook(state, nullptr, 0, 0);
-  too_long_ = input.too_long;
   if (status != 0) input.reply = Reply::error(error_text(state));
+  if (status != 0 && input.all_steps() > input.most_steps) input.reply = transaction.fail(kTooLong);
   lua_settop(state, 0);
+  spare -= std::max<std::int64_t>(input.all_steps() - granted, 0);
+  // What one run leaves behind must not take memory from the next, which may be another client's.
+  if (memory_->used > size_ * 2 + kMostKept && load()) state_.reset();
   return std::move(input.reply);
 }
 

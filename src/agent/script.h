@@ -1,26 +1,30 @@
 // A Lua script of a client. It runs as in Redis, but its redis.call() works on a Transaction. There are no files, no
-// clock but Redis' own, and no way to load code. Time and memory have limits. A script that has run for too long is not run
-// again.
+// clock but Redis' own, and no way to load code. Steps and memory have limits.
 #pragma once
 
-#include <chrono>
+#include <cstddef>
+#include <cstdint>
 #include <memory>
+#include <optional>
+#include <span>
 #include <string>
-#include <vector>
 
-#include "agent/reply.h"
-#include "agent/transaction.h"
+#include "agent/names.h"
 #include "redlock/result.h"
 
 struct lua_State;
 
 namespace redlock::agent {
 
+struct ScriptMemory;
+
 class Script {
  public:
-  // Processor time. Scripts that take locks need less than a tenth of a millisecond.
-  static constexpr std::chrono::milliseconds kLongest{20};
-  static constexpr std::size_t kMostBytes = 1024 * 1024;
+  // Of one run. A step is an instruction of Lua, or some bytes that it allocates or passes to a command. Scripts that take
+  // a lock need about 200.
+  static constexpr std::int64_t kMostSteps = 500'000;
+  static constexpr const char* kTooLong = "ERR the script runs for too long";
+  static constexpr std::size_t kMostBytes = 8U << 20U;
 
   // The error is an answer for the client.
   static expected<std::unique_ptr<Script>, std::string> compile(const std::string& text);
@@ -28,20 +32,25 @@ class Script {
   Script& operator=(const Script&) = delete;
   ~Script();
 
-  Reply run(Transaction& transaction, const std::vector<std::string>& keys,
-            const std::vector<std::string>& arguments);
+  // A run has enough steps for any work on locks. It takes further ones from `spare`, up to kMostSteps.
+  Reply run(Transaction& transaction, std::span<const std::string> keys,
+            std::span<const std::string> arguments, std::int64_t& spare);
+  // The bytes that the script needs between runs.
+  [[nodiscard]] std::size_t size() const { return size_; }
 
  private:
-  struct Memory;
   struct Close {
     void operator()(lua_State* state) const;
   };
 
-  Script();
+  explicit Script(std::string text);
+  // Makes a new interpreter with the script. Returns the error.
+  std::optional<std::string> load();
 
-  std::unique_ptr<Memory> memory_;
+  std::string text_;
+  std::unique_ptr<ScriptMemory> memory_;
   std::unique_ptr<lua_State, Close> state_;
-  bool too_long_ = false;
+  std::size_t size_ = 0;
 };
 
 }  // namespace redlock::agent

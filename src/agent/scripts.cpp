@@ -8,16 +8,17 @@
 #include "agent/digest.h"
 
 namespace redlock::agent {
-namespace {}  // namespace
 
 expected<Scripts::Known, std::string> Scripts::add(const std::string& text) {
   std::string sha = digest(text, EVP_sha1());
-  if (auto known = find(sha)) return Known{std::move(sha), std::move(known)};
+  if (auto known = find(sha)) return Known{std::move(sha), std::move(known), 0};
   auto compiled = Script::compile(text);
   if (!compiled) return unexpected<std::string>(std::move(compiled.error()));
   used_.push_front({std::move(sha), std::move(*compiled)});
   by_sha_[used_.front().sha] = used_.begin();
-  if (used_.size() > kMost) {
+  bytes_ += used_.front().bytes = used_.front().script->size();
+  while (used_.size() > kMost || (bytes_ > kMostBytes && used_.size() > 1)) {
+    bytes_ -= used_.back().bytes;
     by_sha_.erase(used_.back().sha);
     used_.pop_back();
   }
@@ -37,6 +38,7 @@ std::shared_ptr<Script> Scripts::find(const std::string& sha) {
 void Scripts::clear() {
   used_.clear();
   by_sha_.clear();
+  bytes_ = 0;
 }
 
 }  // namespace redlock::agent

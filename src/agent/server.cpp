@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "agent/connection.h"
+#include "agent/digest.h"
 #include "redlock/node_url.h"
 
 namespace redlock::agent {
@@ -67,28 +68,30 @@ std::uint16_t port_of(const uv_tcp_t& tcp) {
                                           : reinterpret_cast<const sockaddr_in&>(name).sin_port);
 }
 
+expected<std::unique_ptr<OldServer>, Error> connect_old(uv_loop_t* loop, ClientOptions client,
+                                                        const std::string& url) {
+  if (url.empty()) return nullptr;
+  client.nodes = {url};
+  client.user.reset();  // the login is for the nodes alone
+  client.password.reset();
+  client.password_file.reset();
+  if (!parse_node_url(url)->tls) client.tls = {};  // it is for the nodes
+  return OldServer::connect(loop, client);
+}
+
 }  // namespace
 
 expected<std::unique_ptr<Server>, std::string> Server::start(uv_loop_t* loop, const ServerOptions& options,
-                                                             ClientOptions client) {
-  auto locks = Locks::create(loop, client, options.long_locks);
-  if (!locks) return unexpected<std::string>(locks.error().message());
-  std::unique_ptr<OldServer> old;
-  if (!options.also.empty()) {
-    client.nodes = {options.also};
-    client.user.reset();  // the login is for the nodes alone
-    client.password.reset();
-    client.password_file.reset();
-    if (!parse_node_url(options.also)->tls) client.tls = {};  // it is for the nodes
-    auto made = OldServer::connect(loop, client);
-    if (!made) {
-      (*locks)->close();
-      uv_run(loop, UV_RUN_DEFAULT);
-      return unexpected<std::string>("--also: " + made.error().message());
-    }
-    old = std::move(*made);
-  }
-  std::unique_ptr<Server> server(new Server(loop, options, std::move(*locks), std::move(old)));
+                                                             const ClientOptions& client,
+                                                             Statistics& statistics) {
+  auto configuration = uv::configure(client);
+  if (!configuration) return unexpected<std::string>(configuration.error().message());
+  if (configuration->client.session_locks)
+    return unexpected<std::string>("with lock=session, a lock ends with the agent; write lock=table");
+  auto old = connect_old(loop, client, options.also);
+  if (!old) return unexpected<std::string>("--also: " + old.error().message());
+  std::unique_ptr<Server> server(
+      new Server(loop, options, client, std::move(*configuration), std::move(*old), statistics));
   for (const Address& address : options.listen)
     if (auto fault = server->listen(address)) {
       server->close();
@@ -99,24 +102,40 @@ expected<std::unique_ptr<Server>, std::string> Server::start(uv_loop_t* loop, co
   return server;
 }
 
-Server::Server(uv_loop_t* loop, const ServerOptions& options, std::unique_ptr<Locks> locks,
-               std::unique_ptr<OldServer> old)
+Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOptions& client,
+               uv::Configuration configuration, std::unique_ptr<OldServer> old, Statistics& statistics)
     : loop_(loop),
       most_clients_(options.most_clients),
-      locks_(std::move(locks)),
-      moving_(*locks_, std::move(old)),
-      operations_(moving_),
-      leases_(*locks_, moving_.has_old_server()),
-      shared_{operations_, leases_} {
+      journal_(statistics, client.log),
+      client_(loop, std::move(configuration)),
+      keeper_(client_.client(), noted_value,
+              [this](const std::string& name, Token token, std::string_view why) {
+                journal_.on_lost(name, why, Journal::Clock::now());
+                own_.publish_loss(name, token);
+              }),
+      moving_(old ? std::make_unique<MovingLocks>(keeper_, std::move(old)) : nullptr),
+      operations_(keeper_.nodes, moving_ ? static_cast<keeper::Store&>(*moving_) : keeper_.locks,
+                  options.strict_ttl),
+      own_(keeper_, client, moving_ != nullptr),
+      shared_{operations_, own_, journal_} {
   shared_.password = options.password;
   uv_prepare_init(loop, &iteration_end_);
   uv_idle_init(loop, &no_sleep_);
   iteration_end_.data = this;
-  uv_prepare_start(&iteration_end_, [](uv_prepare_t* handle) {
-    auto& server = *static_cast<Server*>(handle->data);
-    for (const auto& connection : std::exchange(server.writing_, {})) connection->write();
-    if (server.writing_.empty()) uv_idle_stop(&server.no_sleep_);
-  });
+  uv_prepare_start(&iteration_end_,
+                   [](uv_prepare_t* handle) { static_cast<Server*>(handle->data)->end_iteration(); });
+  client_.host().start();
+}
+
+void Server::end_iteration() {
+  for (const auto& connection : std::exchange(writing_, {})) connection->write();
+  if (writing_.empty()) uv_idle_stop(&no_sleep_);
+  Statistics& statistics = journal_.statistics();
+  constexpr auto kAnyOrder = std::memory_order_relaxed;
+  statistics.clients.store(connections_.size(), kAnyOrder);
+  statistics.long_locks.store(keeper_.locks.long_locks(), kAnyOrder);
+  statistics.leases.store(keeper_.leases.size(), kAnyOrder);
+  statistics.buffered.store(buffered_, kAnyOrder);
 }
 
 Server::~Server() = default;
@@ -158,7 +177,10 @@ void Server::accept(Listener& listener) {
   const auto connection = std::make_shared<Connection>(*this, shared_, listener.is_local);
   connections_[connection.get()] = connection;
   const bool accepted = uv_accept(listener.stream(), connection->stream()) == 0;
-  if (!accepted || connections_.size() > most_clients_) return connection->close();
+  const bool is_too_many = connections_.size() > most_clients_;
+  if (is_too_many)
+    journal_.on_turned_away("there are " + std::to_string(most_clients_) + " already", Journal::Clock::now());
+  if (!accepted || is_too_many) return connection->close();
   connection->start();
 }
 
@@ -172,6 +194,8 @@ void Server::forget(const Connection& connection) {
 }
 
 void Server::close() {
+  keeper_.leases.lose_all("the agent ends; the lock stays until it expires");
+  end_iteration();
   for (const auto& listener : listeners_) {
     if (!listener->path.empty()) unlink(listener->path.c_str());
     uv_close(reinterpret_cast<uv_handle_t*>(listener->stream()), nullptr);
@@ -180,9 +204,9 @@ void Server::close() {
   uv_close(reinterpret_cast<uv_handle_t*>(&iteration_end_), nullptr);
   uv_close(reinterpret_cast<uv_handle_t*>(&no_sleep_), nullptr);
   writing_.clear();
-  leases_.close();
-  moving_.close();
-  locks_->close();
+  if (moving_) moving_->close();
+  keeper_.nodes.close();
+  client_.drain({});
 }
 
 }  // namespace redlock::agent

@@ -3,18 +3,21 @@
 
 #include <uv.h>
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
-#include "agent/locks.h"
 #include "agent/moving_locks.h"
-#include "agent/operations.h"
 #include "agent/session.h"
+#include "agent/statistics.h"
 #include "redlock/options.h"
 #include "redlock/result.h"
+#include "uv/hosted_client.h"
 
 namespace redlock::agent {
 
@@ -31,8 +34,8 @@ struct Address {
 struct ServerOptions {
   std::vector<Address> listen{};
   std::string password{};
-  bool long_locks = false;
-  std::string also{};  // the URL of a server where other clients still lock; empty: there is none
+  bool strict_ttl = false;  // refuse locks that last longer than max_ttl
+  std::string also{};       // the URL of a server where other clients still lock; empty: there is none
   std::size_t most_clients = 20'000;
 };
 
@@ -40,9 +43,10 @@ class Connection;
 
 class Server {
  public:
-  // The error says what is wrong, for instance which address cannot be used.
+  // The error says what is wrong, for instance which address cannot be used. `statistics` must outlive the server.
   static expected<std::unique_ptr<Server>, std::string> start(uv_loop_t* loop, const ServerOptions& options,
-                                                              ClientOptions client);
+                                                              const ClientOptions& client,
+                                                              Statistics& statistics);
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
   ~Server();
@@ -57,8 +61,14 @@ class Server {
   friend class Connection;
   struct Listener;
 
-  Server(uv_loop_t* loop, const ServerOptions& options, std::unique_ptr<Locks> locks,
-         std::unique_ptr<OldServer> old);
+  // Beyond this, connections get only what a few commands on locks need.
+  static constexpr std::size_t kMostBuffered = 160U << 20U;
+
+  Server(uv_loop_t* loop, const ServerOptions& options, const ClientOptions& client,
+         uv::Configuration configuration, std::unique_ptr<OldServer> old, Statistics& statistics);
+  [[nodiscard]] bool is_short() const { return buffered_ > kMostBuffered; }
+  [[nodiscard]] core::Instant now() const { return keeper_.nodes.now(); }
+  void end_iteration();
   std::optional<std::string> listen(const Address& address);
   void accept(Listener& listener);
   void forget(const Connection& connection);
@@ -67,10 +77,14 @@ class Server {
 
   uv_loop_t* loop_;
   const std::size_t most_clients_;
-  std::unique_ptr<Locks> locks_;
-  MovingLocks moving_;
-  Operations operations_;
-  Leases leases_;
+  std::size_t buffered_ = 0;              // bytes that all connections hold
+  std::array<char, 32U << 10U> input_{};  // all connections read into it
+  Journal journal_;
+  uv::HostedClient client_;
+  keeper::Keeper keeper_;
+  std::unique_ptr<MovingLocks> moving_;  // null without --also
+  keeper::Operations operations_;
+  OwnCommands own_;
   Shared shared_;
   std::vector<Address> addresses_;
   std::vector<std::unique_ptr<Listener>> listeners_;

@@ -4,7 +4,6 @@
 #include <string_view>
 #include <utility>
 
-#include "agent/number.h"
 #include "redlock/version.h"
 
 namespace redlock::agent {
@@ -16,8 +15,6 @@ constexpr const char* kRedisVersion = "7.2.0";
 constexpr const char* kTieBreaker = "__Booksleeve_TieBreak";
 constexpr const char* kMasterChannel = "__Booksleeve_MasterChanged";
 
-constexpr std::size_t kMostQueued = 1000;
-
 std::string info() {
   return std::string("# Server\r\nredis_version:") + kRedisVersion +
          "\r\nredis_mode:standalone\r\nredlock_version:" +
@@ -26,34 +23,63 @@ std::string info() {
          "Replication\r\nrole:master\r\nconnected_slaves:0\r\n";
 }
 
-// What GET has found.
-std::optional<std::string> value_of(const Reply& reply) {
-  if (reply.kind != Reply::Kind::bulk) return std::nullopt;
-  return reply.text;
-}
-
 }  // namespace
 
 Session::Session(Shared& shared, std::function<void(Reply)> push)
     : shared_(shared), push_(std::move(push)), id_(++shared.clients), logged_in_(shared.password.empty()) {}
 
-void Session::execute(const Words& words, Answer answer) {
+std::size_t cost_of(const Words& words) {
+  constexpr std::size_t kOfACommand = 1024;
+  constexpr std::size_t kOfAWord = 96;
+  constexpr std::size_t kOfAScript = 32U << 10U;
+  std::size_t bytes = 0;
+  for (const std::string& word : words) bytes += kOfAWord + 2 * word.size();
+  const bool has_script = words.size() > 2 && words[0].size() <= 7 &&
+                          upper(words[0].substr(0, 4)) == "EVAL" && words[1].size() != 40;
+  return kOfACommand + bytes + (has_script ? kOfAScript + 8 * words[1].size() : 0);
+}
+
+void Session::execute(Words words, Answer answer) {
   const std::string name = upper(words.front());
   if (!logged_in_ && name != "AUTH" && name != "HELLO" && name != "QUIT" && name != "RESET")
-    return answer(Reply::error("NOAUTH Authentication required."));
+    return answer(Reply::error("NOAUTH Authentication required."), {});
   if (name == "EXEC") return execute_queue(std::move(answer));
   if (queued_ && name != "DISCARD" && name != "MULTI" && name != "WATCH" && name != "RESET" && name != "QUIT")
-    return answer(queue(words));
+    return answer(queue(std::move(words)), {});
   if (name == "WATCH") return watch(words, std::move(answer));
-  if (auto reply = answer_at_once(name, words)) return answer(std::move(*reply));
-  if (name.starts_with("REDLOCK.")) {
-    shared_.leases.execute(id_, words, std::move(answer));
-    return;
-  }
-  auto program = program_of(words, false);
-  if (!program) return answer(std::move(program.error()));
-  program->repeats_watch = name == "GET" && words.size() == 2 && watched_->contains(words[1]);
+  if (auto reply = answer_at_once(name, words)) return answer(std::move(*reply), {});
+  if (name.starts_with("REDLOCK.")) return execute_own(words, std::move(answer));
+  auto program = program_of(std::move(words), false);
+  if (!program) return answer(std::move(program.error()), {});
   run(std::move(*program), std::move(answer));
+}
+
+void Session::execute_own(const Words& words, Answer answer) {
+  const std::uint64_t number = OwnCommands::waits(words) ? *waiting_.insert(++waits_).first : 0;
+  shared_.own.execute({id_, database_}, words,
+                      [weak = weak_from_this(), number, answer = std::move(answer)](Reply reply) {
+                        answer(std::move(reply), {});
+                        const auto self = weak.lock();
+                        if (!self || self->waiting_.erase(number) == 0) return;
+                        auto& deferred = self->deferred_;
+                        for (; !deferred.empty() &&
+                               self->waiting_.begin() == self->waiting_.upper_bound(deferred.front().behind);
+                             deferred.pop_front())
+                          self->shared_.operations.start(std::move(deferred.front().program),
+                                                         std::move(deferred.front().answer));
+                      });
+}
+
+// Answers are sent in order. Behind a command that waits, a lock could be over before the client hears of it. So a take
+// waits, too, and with it what follows for its keys. Other locks are extended and released meanwhile.
+void Session::run(Program program, Answer answer) {
+  const auto shares_a_key = [&](const Deferred& other) {
+    return std::ranges::find_first_of(program.keys, other.program.keys) != program.keys.end();
+  };
+  if (!waiting_.empty() &&
+      (std::ranges::any_of(deferred_, shares_a_key) || shared_.operations.would_take(program)))
+    return deferred_.push_back({waits_, std::move(program), std::move(answer)});
+  shared_.operations.start(std::move(program), std::move(answer));
 }
 
 // ---- commands that need no lock
@@ -82,12 +108,11 @@ std::optional<Reply> Session::answer_at_once(const std::string& name, const Word
   }
   if (name == "DISCARD") {
     if (!queued_) return Reply::error("ERR DISCARD without MULTI");
-    queued_.reset();
-    watched_ = std::make_shared<Watched>();
+    end_transaction();
     return Reply::ok();
   }
   if (name == "UNWATCH") {
-    watched_ = std::make_shared<Watched>();
+    end_transaction();
     return Reply::ok();
   }
   if (name == "RESET") {
@@ -102,8 +127,7 @@ std::optional<Reply> Session::answer_at_once(const std::string& name, const Word
 }
 
 void Session::reset() {
-  queued_.reset();
-  watched_ = std::make_shared<Watched>();
+  end_transaction();
   database_ = 0;
   name_.clear();
   protocol_ = 2;
@@ -125,7 +149,7 @@ Reply Session::hello(const Words& words) {
     } else if (option == "SETNAME" && at + 1 < words.size()) {
       name_ = words[++at];
     } else {
-      return Reply::error("ERR Syntax error in HELLO option '" + words[at] + "'");
+      return Reply::error("ERR Syntax error in HELLO option '" + words[at].substr(0, 40) + "'");
     }
   }
   if (!logged_in_) return Reply::error("NOAUTH HELLO must be called with the client already authenticated");
@@ -212,113 +236,14 @@ Reply Session::script(const Words& words) {
 Reply Session::subscribe(const Words& words) {
   if (words.size() == 2 && words[1] == kMasterChannel)
     return Reply::push({Reply::bulk("subscribe"), Reply::bulk(words[1]), Reply::integer(1)});
-  if (words.size() == 2 && words[1] == Leases::kLost) {
-    shared_.leases.subscribe(id_, [this](const std::string& text) {
-      push_(Reply::push({Reply::bulk("message"), Reply::bulk(Leases::kLost), Reply::bulk(text)}));
+  if (words.size() == 2 && words[1] == OwnCommands::kLost) {
+    shared_.own.subscribe(id_, [this](const std::string& text) {
+      push_(Reply::push({Reply::bulk("message"), Reply::bulk(OwnCommands::kLost), Reply::bulk(text)}));
     });
     return Reply::push({Reply::bulk("subscribe"), Reply::bulk(words[1]), Reply::integer(1)});
   }
   return Reply::error(
       "ERR redlock agent publishes no messages; let the client ask again for the lock instead");
-}
-
-// ---- transactions
-
-Reply Session::queue(const Words& words) {
-  if (queued_->size() == kMostQueued) {
-    queue_is_broken_ = true;
-    return Reply::error("ERR a transaction has " + std::to_string(kMostQueued) + " commands at most");
-  }
-  if (auto program = program_of(words, true); !program) {
-    queue_is_broken_ = true;
-    return std::move(program.error());
-  }
-  queued_->push_back(words);
-  return Reply::status("QUEUED");
-}
-
-// The client looks at the keys next. In EXEC, their values must still be the same.
-void Session::watch(const Words& words, Answer answer) {
-  if (queued_) return answer(Reply::error("ERR WATCH inside MULTI is not allowed"));
-  if (words.size() < 2) return answer(wrong_number(words));
-  const std::vector<std::string> keys(words.begin() + 1, words.end());
-  for (const std::string& key : keys) watched_->emplace(key, std::nullopt);
-  const auto see = [keys](Transaction& transaction) {
-    Reply values = Reply::array({});
-    for (const std::string& key : keys) values.parts.push_back(transaction.execute({"GET", key}));
-    return values;
-  };
-  run({keys, database_, {}, see}, [keys, watched = watched_, answer = std::move(answer)](Reply values) {
-    if (values.is_error()) return answer(std::move(values));
-    for (std::size_t i = 0; i < keys.size(); ++i) (*watched)[keys[i]] = value_of(values.parts[i]);
-    answer(Reply::ok());
-  });
-}
-
-void Session::execute_queue(Answer answer) {
-  if (!queued_) return answer(Reply::error("ERR EXEC without MULTI"));
-  const auto queued = *std::exchange(queued_, std::nullopt);
-  const auto watched = std::exchange(watched_, std::make_shared<Watched>());
-  if (queue_is_broken_)
-    return answer(Reply::error("EXECABORT Transaction discarded because of previous errors."));
-  Program whole{{}, database_, {}, {}};
-  std::vector<Program> parts;
-  for (const Words& words : queued) {
-    auto part = program_of(words, true);
-    if (!part) return answer(std::move(part.error()));
-    whole.keys.insert(whole.keys.end(), part->keys.begin(), part->keys.end());
-    whole.values.insert(whole.values.end(), part->values.begin(), part->values.end());
-    parts.push_back(std::move(*part));
-  }
-  // What WATCH saw may still be on its way. It comes first, since programs for one key run in their order.
-  for (const auto& [key, value] : *watched) whole.keys.push_back(key);
-  whole.run = [parts, watched](Transaction& transaction) {
-    for (const auto& [key, value] : *watched) {
-      Reply now = transaction.execute({"GET", key});
-      if (now.is_error()) return now;
-      if (value_of(now) != value) return Reply::nil_array();
-    }
-    Reply replies = Reply::array({});
-    for (const Program& part : parts) replies.parts.push_back(part.run(transaction));
-    return replies;
-  };
-  run(std::move(whole), std::move(answer));
-}
-
-// ---- programs
-
-expected<Program, Reply> Session::program_of(const Words& words, bool in_transaction) {
-  const std::string name = upper(words.front());
-  if (name == "EVAL" || name == "EVAL_RO") return script_program(words, false);
-  if (name == "EVALSHA" || name == "EVALSHA_RO") return script_program(words, true);
-  if (in_transaction && (name == "PING" || name == "ECHO"))
-    return Program{{}, database_, {}, [reply = *answer_at_once(name, words)](Transaction&) { return reply; }};
-  return Program{keys_of(words), database_, words,
-                 [words](Transaction& transaction) { return transaction.execute(words); }};
-}
-
-expected<Program, Reply> Session::script_program(const Words& words, bool by_sha) {
-  if (words.size() < 3) return unexpected<Reply>(wrong_number(words));
-  const auto keys = read_number<std::size_t>(words[2]);
-  if (!keys) return unexpected<Reply>(Reply::error("ERR value is not an integer or out of range"));
-  if (*keys > words.size() - 3)
-    return unexpected<Reply>(Reply::error("ERR Number of keys can't be greater than number of args"));
-  std::shared_ptr<Script> script;
-  if (by_sha) {
-    script = shared_.scripts.find(words[1]);
-    if (!script) return unexpected<Reply>(Reply::error("NOSCRIPT No matching script. Please use EVAL."));
-  } else {
-    auto added = shared_.scripts.add(words[1]);
-    if (!added) return unexpected<Reply>(Reply::error(std::move(added.error())));
-    script = std::move(added->script);
-  }
-  const auto first = words.begin() + 3;
-  const auto end = first + static_cast<std::ptrdiff_t>(*keys);
-  Program program{{first, end}, database_, {end, words.end()}, {}};
-  program.run = [script, given = program.keys, arguments = program.values](Transaction& transaction) {
-    return script->run(transaction, given, arguments);
-  };
-  return program;
 }
 
 }  // namespace redlock::agent

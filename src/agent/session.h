@@ -1,51 +1,75 @@
 // One client of the agent: what it has said about itself, its transaction, and its commands.
 #pragma once
 
+#include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <list>
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
-#include "agent/leases.h"
-#include "agent/operations.h"
-#include "agent/reply.h"
-#include "agent/request_parser.h"
+#include "agent/journal.h"
+#include "agent/names.h"
+#include "agent/own_commands.h"
 #include "agent/scripts.h"
 
 namespace redlock::agent {
 
+// The steps that long scripts of all clients may still take. They come back with time.
+class SpareSteps {
+ public:
+  std::int64_t& left();
+
+ private:
+  std::int64_t left_ = 0;
+  std::chrono::steady_clock::time_point at_{};
+};
+
 // What all clients share.
 struct Shared {
-  Operations& operations;
-  Leases& leases;
+  keeper::Operations& operations;
+  OwnCommands& own;
+  Journal& journal;
   Scripts scripts{};
+  SpareSteps steps{};
   std::string password{};     // empty: none is needed
   std::uint64_t clients = 0;  // that have ever connected
 };
 
-class Session {
+class Session : public std::enable_shared_from_this<Session> {
  public:
-  using Answer = std::function<void(Reply)>;
+  using Answer = keeper::Operations::Done;
 
   // `push` sends a message that the client has subscribed to.
   Session(Shared& shared, std::function<void(Reply)> push);
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
-  ~Session() { shared_.leases.end(id_); }
+  ~Session() { shared_.own.end(id_); }
 
   // Executes a command. The answer may come later, and after those of later commands.
-  void execute(const Words& words, Answer answer);
+  void execute(Words words, Answer answer);
+  // The memory that a transaction holds, and a name.
+  [[nodiscard]] std::size_t held() const { return queued_bytes_ + watched_bytes_ + name_.size(); }
   // The version of the protocol that the client understands.
   [[nodiscard]] int protocol() const { return protocol_; }
+  void turn_away() { shared_.own.turn_away(id_); }
   // The client has said goodbye.
   [[nodiscard]] bool is_over() const { return over_; }
 
  private:
-  using Watched =
-      std::map<std::string, std::optional<std::string>>;  // the keys, and what the client saw there
+  // The keys, and what Transaction::watch() has said about them.
+  using Watched = std::map<std::string, std::optional<std::string>>;
+  // A program that would take a lock whose answer could not be sent yet.
+  struct Deferred {
+    std::uint64_t behind;  // the latest command that waited before it
+    Program program;
+    Answer answer;
+  };
 
   std::optional<Reply> answer_at_once(const std::string& name, const Words& words);
   Reply hello(const Words& words);
@@ -55,17 +79,17 @@ class Session {
   Reply select(const Words& words);
   Reply script(const Words& words);
   Reply subscribe(const Words& words);
-  Reply queue(const Words& words);
+  Reply queue(Words words);
   void reset();
+  void end_transaction();
 
-  void run(Program program, Answer answer) {
-    shared_.operations.start(std::move(program), std::move(answer));
-  }
+  void execute_own(const Words& words, Answer answer);
+  void run(Program program, Answer answer);
   void watch(const Words& words, Answer answer);
   void execute_queue(Answer answer);
   // A program for one command, or an error.
-  expected<Program, Reply> program_of(const Words& words, bool in_transaction);
-  expected<Program, Reply> script_program(const Words& words, bool by_sha);
+  expected<Program, Reply> program_of(Words words, bool in_transaction);
+  expected<Program, Reply> script_program(Words words, bool by_sha);
 
   Shared& shared_;
   std::function<void(Reply)> push_;
@@ -75,9 +99,21 @@ class Session {
   int protocol_ = 2;
   bool logged_in_;
   bool over_ = false;
-  std::optional<std::vector<Words>> queued_;  // between MULTI and EXEC
+  std::optional<std::vector<Program>> queued_;  // between MULTI and EXEC
   bool queue_is_broken_ = false;
-  std::shared_ptr<Watched> watched_ = std::make_shared<Watched>();
+  std::size_t queued_bytes_ = 0;
+  std::shared_ptr<Watched> watched_;  // null: nothing is watched
+  bool watch_is_broken_ = false;
+  std::uint32_t watched_database_ = 0;
+  std::size_t watched_bytes_ = 0;
+  std::uint64_t waits_ = 0;          // numbers the commands that wait for a lock
+  std::set<std::uint64_t> waiting_;  // those without an answer
+  std::list<Deferred> deferred_;
+  // Until when scripts are refused, after one has run for too long. Null before the first script.
+  std::shared_ptr<std::chrono::steady_clock::time_point> pause_;
 };
+
+// About the memory that a command needs until it is answered.
+std::size_t cost_of(const Words& words);
 
 }  // namespace redlock::agent

@@ -111,7 +111,8 @@ struct AgentAddress {
 struct AgentArguments {
   std::vector<AgentAddress> listen;
   std::string password;  // that clients must give; empty: none
-  bool long_locks = false;
+  bool strict_ttl = false;
+  std::optional<ListenAddress> metrics{};
   std::string also{};  // the URL of a Redis server where other clients still lock; empty: there is none
   bool dev = false;    // keep the locks in a file of its own instead of the nodes
 };

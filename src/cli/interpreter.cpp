@@ -222,7 +222,11 @@ class Interpreter {
 
   AgentArguments agent() {
     AgentArguments agent;
-    agent.long_locks = raw_.options.has("long-locks");
+    agent.strict_ttl = raw_.options.has("strict-ttl");
+    if (agent.strict_ttl && raw_.options.has("long-locks"))
+      values_.reject("--strict-ttl refuses the locks that --long-locks asks for; leave one out");
+    if (const auto metrics = raw_.options.text("metrics"))
+      agent.metrics = values_.take(parse_listen("--metrics", *metrics));
     agent.dev = raw_.options.has("dev");
     if (const auto also = settings_.find("also")) agent.also = old_server(*also);
     auto texts = raw_.options.texts("listen");

@@ -190,10 +190,14 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "also", .kind = Kind::nodes, .value = "URL", .commands = "agent", .variable = "REDLOCK_ALSO",
    .help = "take each lock on this Redis server, too, as long as some clients still use it instead of the agent",
    .more = "It is the server that all clients used before. If it does not answer, the agent gives no locks."},
+  {.name = "strict-ttl", .commands = "agent",
+   .help = "refuse locks that are to last longer than --max-ttl, or have no end",
+   .more = "Without it the agents renew such locks. They end early if no agent reaches a majority of the nodes for two "
+           "thirds of --max-ttl."},
   {.name = "long-locks", .commands = "agent",
-   .help = "extend locks that are to last longer than --max-ttl, again and again until their end",
-   .more = "If the agent dies, such a lock ends early, after --max-ttl. It is better to raise --max-ttl of the "
-           "whole deployment."},
+   .help = "changes nothing: long locks are renewed unless --strict-ttl is given"},
+  {.name = "metrics", .kind = Kind::text, .value = "ADDRESS:PORT", .commands = "agent",
+   .help = "serve the agent's metrics to Prometheus at this IP address and port"},
   {.name = "dev", .commands = "agent",
    .help = "keep the locks in a new file instead of the nodes, to try the agent or develop a program",
    .more = "It needs no Redis. The file is deleted at the end, and the locks with it."},

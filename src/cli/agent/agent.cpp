@@ -3,11 +3,13 @@
 #include <uv.h>
 
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
 
 #include "agent/server.h"
+#include "cli/agent/metrics.h"
 #include "cli/agent/own_node.h"
 #include "cli/commands.h"
 #include "cli/service_manager.h"
@@ -48,20 +50,29 @@ int agent(const ClientOptions& given, const AgentArguments& arguments, Signals& 
     own.emplace(std::move(*made));
   }
   agent::ServerOptions options;
-  options.long_locks = arguments.long_locks;
+  options.strict_ttl = arguments.strict_ttl;
   options.also = arguments.also;
   options.password = arguments.password;
   for (const AgentAddress& address : arguments.listen)
     options.listen.push_back({address.path, address.network.host, address.network.port});
+  agent::Statistics statistics;
+  std::shared_ptr<void> metrics;
+  ListenAddress metrics_address = arguments.metrics.value_or(ListenAddress{});
+  if (arguments.metrics) {
+    auto served = serve_metrics(metrics_address, statistics);
+    if (!served) return output.fail(internal(served.error()));
+    metrics = std::move(*served);
+  }
   uv_loop_t loop{};
   uv_loop_init(&loop);
-  auto server = agent::Server::start(&loop, options, client);
+  auto server = agent::Server::start(&loop, options, client, statistics);
   if (!server) {
     uv_loop_close(&loop);
     return output.fail(internal(server.error()));
   }
   for (const agent::Address& address : (*server)->addresses())
     output.note("clients of Redis can connect to " + address.text());
+  if (metrics) output.note(fmt::format("metrics are at http://{}/metrics", metrics_address.text()));
   tell_service_manager("READY=1");
   const int signal = run_until_signal(loop, signals);
   tell_service_manager("STOPPING=1");

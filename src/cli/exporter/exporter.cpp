@@ -2,9 +2,7 @@
 #include <fmt/format.h>
 #include <poll.h>
 #include <prometheus/collectable.h>
-#include <prometheus/exposer.h>
 
-#include <exception>
 #include <memory>
 #include <optional>
 #include <string>
@@ -13,6 +11,7 @@
 
 #include "cli/commands.h"
 #include "cli/exporter/deployment_metrics.h"
+#include "cli/exporter/exposer.h"
 #include "cli/exporter/survey.h"
 #include "cli/waiting.h"
 
@@ -37,22 +36,9 @@ class Deployment final : public ::prometheus::Collectable {
 int exporter(const ClientOptions& client, const ExporterArguments& arguments, Signals& signals,
              Output& output) {
   ListenAddress address = arguments.listen;
-  if (const auto fault = listen_fault(address))
-    return output.fail(internal(fmt::format("cannot listen on {}: {}; choose another address with --listen",
-                                            address.text(), *fault)));
   const auto deployment = std::make_shared<Deployment>(client);
-  std::optional<::prometheus::Exposer> server;
-  try {
-    server.emplace(address.text());
-  } catch (const std::exception& error) {
-    // The address is free, so this is the reason: Debian builds the HTTP library civetweb without IPv6.
-    const bool v6 = address.host.find(':') != std::string::npos;
-    return output.fail(internal(fmt::format(
-        "cannot listen on {}: {}", address.text(),
-        v6 ? "the HTTP library of this system has no IPv6; write an IPv4 address" : error.what())));
-  }
-  server->RegisterCollectable(deployment);
-  address.port = static_cast<std::uint16_t>(server->GetListeningPorts().at(0));
+  const auto server = expose(address, "--listen", deployment);
+  if (!server) return output.fail(internal(server.error()));
   output.note(fmt::format("metrics are at http://{}/metrics", address.text()));
 
   std::optional<int> signal;

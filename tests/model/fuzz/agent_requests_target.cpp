@@ -1,12 +1,13 @@
 // Reads any bytes as commands of a client of the agent, and executes them. The first byte of the input chooses the size of
 // the pieces in which the rest arrives.
 #include <algorithm>
-#include <chrono>
 #include <string>
 #include <vector>
 
 #include "agent/request_parser.h"
-#include "agent/transaction.h"
+#include "core/value.h"
+#include "keeper/transaction.h"
+#include "keeper/value.h"
 #include "model/fuzz/check.h"
 #include "model/fuzz/targets.h"
 
@@ -37,22 +38,22 @@ Commands read(std::string_view bytes, std::size_t piece) {
   return commands;
 }
 
-void execute(const std::vector<agent::Words>& commands, const agent::States& states) {
-  agent::Transaction transaction(states, 0, std::chrono::system_clock::time_point());
+void execute(const std::vector<agent::Words>& commands, const keeper::States& states) {
+  keeper::Transaction transaction(states, 0, {});
   std::string answers;
   for (const auto& words : commands) {
     if (words.empty()) continue;
-    (void)agent::keys_of(words);
-    const agent::Reply reply = transaction.execute(words);
+    (void)keeper::keys_of(words);
+    const keeper::Reply reply = transaction.execute(words);
     append(answers, reply, 2);
     append(answers, reply, 3);
   }
-  for (const agent::Change& change : transaction.changes()) {
+  for (const keeper::Change& change : transaction.changes()) {
     const auto state = states.find(change.name);
-    const bool held = state != states.end() && state->second.kind == agent::KeyState::Kind::held;
-    FUZZ_CHECK(held == (change.kind != agent::Change::Kind::take));
+    const bool held = state != states.end() && state->second.kind == keeper::KeyState::Kind::held;
+    FUZZ_CHECK(held == (change.kind != keeper::Change::Kind::take));
     FUZZ_CHECK(!held || state->second.value);  // locks of other programs never change
-    FUZZ_CHECK(change.kind == agent::Change::Kind::release || change.life > agent::Millis{0});
+    FUZZ_CHECK(change.kind == keeper::Change::Kind::release || change.life > keeper::Millis{0});
   }
 }
 
@@ -60,15 +61,21 @@ void execute(const std::vector<agent::Words>& commands, const agent::States& sta
 
 void agent_requests(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return;
+  // The same bytes may be what a node has stored for an agent.
+  if (const auto value = keeper::read_body(text_of(data, size)))
+    FUZZ_CHECK(keeper::read_body(keeper::body_of(*value)) == value);
+  if (const auto found = core::read_found(text_of(data, size)))
+    FUZZ_CHECK(core::read_found(core::found_text(*found)) == found);
   const std::string_view bytes = text_of(data + 1, size - 1);
   const Commands whole = read(bytes, std::max<std::size_t>(bytes.size(), 1));
   const Commands cut = read(bytes, std::size_t{data[0]} + 1);
   FUZZ_CHECK(whole.read == cut.read);
   FUZZ_CHECK(whole.error.empty() == cut.error.empty());
-  const agent::States states{{"a", {agent::KeyState::Kind::held, {1, 2}, "me", agent::Millis{5000}}},
-                             {"b", {agent::KeyState::Kind::held, {3, 4}, std::nullopt, agent::Millis{5000}}},
-                             {"c", {agent::KeyState::Kind::taken}},
-                             {"d", {agent::KeyState::Kind::missing}}};
+  const keeper::States states{
+      {"a", {keeper::KeyState::Kind::held, {1, 2}, "me", keeper::Millis{5000}}},
+      {"b", {keeper::KeyState::Kind::held, {3, 4}, std::nullopt, keeper::Millis{5000}}},
+      {"c", {keeper::KeyState::Kind::taken}},
+      {"d", {keeper::KeyState::Kind::missing}}};
   execute(whole.read, states);
 }
 

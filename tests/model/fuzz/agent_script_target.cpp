@@ -12,10 +12,11 @@ void agent_script(const std::uint8_t* data, std::size_t size) {
   const auto script = agent::Script::compile(std::string(text_of(data, size)));
   if (!script) return;
   for (const Kind kind : {Kind::assumed, Kind::missing, Kind::taken, Kind::held}) {
-    const agent::States states{{"k", {kind, {1, 2}, "me", agent::Millis{5000}}}};
-    agent::Transaction transaction(states, 0, std::chrono::system_clock::time_point());
+    const keeper::States states{{"k", {kind, {1, 2}, "me", agent::Millis{5000}}}};
+    agent::Transaction transaction(states, 0, {});
     std::string answer;
-    append(answer, (*script)->run(transaction, {"k"}, {"me", "5000"}), 2);
+    std::int64_t steps = 0;
+    append(answer, (*script)->run(transaction, agent::Words{"k"}, agent::Words{"me", "5000"}, steps), 2);
     FUZZ_CHECK(answer.size() >= 3);
     FUZZ_CHECK(kind != Kind::taken || transaction.changes().empty() || transaction.wanted().empty());
   }

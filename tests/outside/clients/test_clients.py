@@ -7,6 +7,8 @@ orders from standard input, one JSON object a line, and answers each with a line
     {"do": "release_other", "name": N}                  releases somebody else's lock, which must fail
     {"do": "count", "name": N, "file": F, "times": T, "ttl": MS}     adds 1 to the number in the file, T times
     {"do": "key", "name": N}                            result: the name of the lock in Redis
+
+For DistributedLock.Redis, a ttl of 0 leaves all options at their defaults.
 """
 import json
 import os
@@ -80,6 +82,20 @@ class ClientsTest(support.ProgramTest):
                 self.assertTrue(other.lock(name, wait=LONG), "the first lock has expired")
                 if extends is not None:
                     self.assertFalse(one.ask("extend", name, ttl=TTL))
+
+    def test_default_expiry(self) -> None:
+        """DistributedLock.Redis asks for 30 s, which is more than a key on the nodes can cover."""
+        kind = "dotnet-distributedlock"
+        if kind not in self.each():
+            self.skipTest(f"{kind} does not run here")
+        one, other = self.client(kind, self.agent()[1]), self.client(kind, self.agent()[1])
+        self.assertTrue(one.lock(self.name, ttl=0))
+        self.assertGreater(max(node.command("PTTL", "lock:" + self.name) for node in self.cluster.nodes), 2 * TTL)
+        self.assertFalse(other.lock(self.name, ttl=0))
+        other.tell("lock", self.name, ttl=0, wait=LONG)
+        self.assertTrue(one.ask("release", self.name))
+        self.assertTrue(other.answer())
+        self.assertTrue(other.ask("release", self.name))
 
     def test_exact_counter(self) -> None:
         """Two processes with an agent each, while a node is killed and another one restarts empty."""

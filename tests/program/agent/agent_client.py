@@ -10,6 +10,9 @@ sys.path[:0] = [str(Path(__file__).resolve().parents[1] / "cli")]
 
 import support  # noqa: E402
 
+RELEASE = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end"
+EXTEND = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], ARGV[2]) else return 0 end"
+
 
 class Refusal(NamedTuple):
     """An answer that is an error."""
@@ -72,3 +75,7 @@ class AgentTest(support.ProgramTest):
         client = Client(port)
         self.addCleanup(client.close)
         return client
+
+
+def take(client: Client, name: str, value: str = "me", life: int = 25_000) -> object:
+    return client.ask("SET", name, value, "NX", "PX", str(life))

@@ -59,13 +59,20 @@ class MoreTest(AgentTest):
         self.assertEqual(other.read(), ["message", "redlock:lost", f"broken {token}"])
 
     def test_long_locks(self) -> None:
-        _, port = self.agent("--max-ttl", "30s")
-        self.assertIn("--long-locks", self.connect(port).ask("SET", "long", "me", "NX", "EX", "60").text)
-        _, port = self.agent("--long-locks")
-        client = self.connect(port)
-        self.assertEqual(client.ask("SET", "long", "me", "NX", "EX", "60"), "OK")
-        self.assertGreater(client.ask("PTTL", "long"), 50_000)
-        self.assertEqual(client.ask("DEL", "long"), 1)
+        strict = self.connect(self.agent("--strict-ttl")[1])
+        for life in (("EX", "60"), ()):
+            self.assertIn("--strict-ttl", strict.ask("SET", "long", "me", "NX", *life).text)
+        self.assertEqual(strict.ask("SET", "long", "me", "NX", "EX", "29"), "OK")
+        self.assertIn("--strict-ttl", strict.ask("PERSIST", "long").text)
+        self.assertEqual(strict.ask("DEL", "long"), 1)
+        for options in ((), ("--long-locks",)):
+            client = self.connect(self.agent(*options)[1])
+            self.assertEqual(client.ask("SET", "long", "me", "NX", "EX", "60"), "OK")
+            self.assertGreater(client.ask("PTTL", "long"), 50_000)
+            self.assertEqual(client.ask("DEL", "long"), 1)
+            self.assertEqual(client.ask("SET", "long", "me", "NX"), "OK")
+            self.assertEqual(client.ask("PTTL", "long"), -1)
+            self.assertEqual(client.ask("DEL", "long"), 1)
 
     def test_long_locks_end(self) -> None:
         """At their time, or when another agent releases or shortens them."""
@@ -74,7 +81,7 @@ class MoreTest(AgentTest):
         self.addCleanup(nodes.close)
         where = ("--nodes", ",".join(f"redis://127.0.0.1:{node.port}" for node in nodes.nodes))
         self.expect(self.redlock(*where, *few, "init"), 0)
-        (_, first), (_, second) = self.agent(*where, *few, "--long-locks"), self.agent(*where, *few)
+        (_, first), (_, second) = self.agent(*where, *few), self.agent(*where, *few)
         one, other = self.connect(first), self.connect(second)
         began = time.monotonic()
         for name in ("ends", "freed", "short"):
@@ -102,7 +109,8 @@ class MoreTest(AgentTest):
         self.assertEqual(other.ask("PEXPIRE", "seen", "12000"), 1)
         self.assertEqual(one.ask("SET", "seen", "me", "XX", "KEEPTTL"), "OK")
         self.assertLess(other.ask("PTTL", "seen"), 14_600)
-        self.assertIn("only that one can change the value", other.ask("SET", "seen", "you", "XX", "PX", "10000").text)
+        self.assertEqual(other.ask("SET", "seen", "somebody", "XX", "PX", "10000"), "OK")
+        self.assertEqual(one.ask("GET", "seen"), "somebody")
         self.assertEqual(one.ask("SET", "seen", "you", "XX", "PX", "10000"), "OK")
         release = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end"
         for client in (one, other):
@@ -184,7 +192,7 @@ class MoreTest(AgentTest):
         self.assertEqual(client.ask("DEL", "k"), 1)
 
     def test_long_value(self) -> None:
-        """Any agent can compare it, although the nodes store little with a lock."""
+        """Any agent can compare it."""
         value = "x" * 5000
         (one, port), (_, other_port) = self.agent(), self.agent()
         self.assertEqual(self.connect(port).ask("SET", "value", value, "NX", "PX", "10000"), "OK")
@@ -202,7 +210,8 @@ class MoreTimed(support.TimedProgramTest, AgentTest):
         client = self.connect(self.agent("--node-timeout", "300ms")[1])
         words = ("SET", self.name, "me", "NX", "PX", "25000")
         token = self.take(self.name)
-        for _ in range(3):
+        for pause in (0, 1.5):  # the agent waits for the next try twice as long as this
+            time.sleep(pause)
             answer = client.ask(*words)
             on_time("NOQUORUM" not in str(answer), "the nodes did not refuse in time")
             self.assertIsNone(answer)
@@ -211,7 +220,7 @@ class MoreTimed(support.TimedProgramTest, AgentTest):
         while self.cluster.holder(self.name) in (None, token):
             on_time(time.monotonic() < end, "the agent did not get the lock", margin=1.2)
             time.sleep(0.01)
-        time.sleep(0.3)  # nothing shows when the agent has read the grant; it keeps the lock for 1.2 s
+        time.sleep(0.3)  # nothing shows when the agent has read the grant; it keeps the lock until then
         for node in self.cluster.nodes[:3]:
             node.pause()
         answer = client.ask(*words)

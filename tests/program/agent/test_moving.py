@@ -1,6 +1,7 @@
 """A running system moves to `redlock agent --also` instance by instance: some of its clients still use the old server."""
 
 import sys
+import time
 import unittest
 from pathlib import Path
 
@@ -44,6 +45,21 @@ class MovingTest(AgentTest):
         self.assertGreater(stays.ask("PTTL", "both"), 20000)
         self.assertEqual(moved.ask("DEL", "both"), 1)
         self.assertEqual(stays.ask("SET", "both", "old", "NX", "PX", "20000"), "OK")
+
+    def test_lock_that_goes_on_after_the_move(self) -> None:
+        self.assertEqual(self.connect(self.old.port).ask("SET", "leader", "me", "NX", "PX", "20000"), "OK")
+        self.assertEqual(self.moving().ask("PEXPIRE", "leader", "25000"), 1)
+        later = self.connect(self.agent()[1])
+        self.assertIsNone(later.ask("SET", "leader", "you", "NX", "PX", "20000"))
+        self.assertEqual(later.ask("EVAL", RELEASE, "1", "leader", "me"), 1)
+
+    def test_key_of_the_old_server_ends_last(self) -> None:
+        moved = self.moving()
+        for words in (("SET", "last", "me", "NX", "PX", "20000"), ("PEXPIRE", "last", "20000")):
+            sent = time.monotonic()
+            self.assertIn(moved.ask(*words), ("OK", 1))
+            left = self.old.command("PTTL", "last") / 1000
+            self.assertGreater(time.monotonic() + left, sent + 20 * 1.01 + 0.06)
 
     def test_old_server_alone_frees_no_lock(self) -> None:
         """It may have lost the key. And an agent that runs without --also never sets one there."""

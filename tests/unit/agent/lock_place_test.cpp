@@ -1,12 +1,12 @@
 // Tests that each key has a lock of its own.
-#include "agent/lock_place.h"
+#include "keeper/lock_place.h"
 
 #include <gtest/gtest.h>
 
 #include <set>
 #include <string>
 
-namespace redlock::agent {
+namespace redlock::keeper {
 namespace {
 
 TEST(AgentLockPlace, KeyIsTheNameUnlessItLooksLikeAnotherDatabase) {
@@ -30,4 +30,4 @@ TEST(AgentLockPlace, NoTwoKeysShareAName) {
 }
 
 }  // namespace
-}  // namespace redlock::agent
+}  // namespace redlock::keeper

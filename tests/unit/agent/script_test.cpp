@@ -11,14 +11,16 @@
 namespace redlock::agent {
 namespace {
 
-const Transaction::WallTime kNow(std::chrono::seconds(1000));
+using keeper::States;
+constexpr std::chrono::seconds kNow{1000};
 
 Reply run(const std::string& text, const States& states = {},
           const std::vector<std::string>& arguments = {}) {
   auto script = Script::compile(text);
   if (!script) return Reply::error(script.error());
   Transaction transaction(states, 0, kNow);
-  return (*script)->run(transaction, {"k"}, arguments);
+  std::int64_t steps = Script::kMostSteps;
+  return (*script)->run(transaction, Words{"k"}, arguments, steps);
 }
 
 TEST(AgentScript, ValuesAreConvertedAsInRedis) {
@@ -62,21 +64,31 @@ TEST(AgentScript, EndlessOnesAreEnded) {
     EXPECT_TRUE(run(text).is_error()) << text;
 }
 
-TEST(AgentScript, IsNotRunAgainOnceItRanForTooLong) {
-  const auto script = Script::compile("while true do end");
+TEST(AgentScript, AnswersThatRepeatALargeTextAreRefused) {
+  EXPECT_TRUE(run("local t = {('x'):rep(1e5)} for i = 1, 19 do t = {t, t} end return t").is_error());
+}
+
+TEST(AgentScript, RunThatTookTooMuchDoesNotHarmTheNext) {
+  const auto script =
+      Script::compile("kept = {} for i = 1, tonumber(ARGV[1]) do kept[i] = {} end return #kept");
   const States none;
-  for (int i = 0; i < 1000; ++i) {  // 20 s if each of them ran
-    Transaction transaction(none, 0, kNow);
-    ASSERT_TRUE((*script)->run(transaction, {}, {}).is_error());
-  }
+  Transaction one(none, 0, kNow);
+  std::int64_t steps = Script::kMostSteps;
+  EXPECT_EQ((*script)->run(one, {}, Words{"20000"}, steps), Reply::integer(20000));
+  for (int i = 0; i < 2; ++i) EXPECT_TRUE((*script)->run(one, {}, Words{"1e9"}, steps).is_error());
+  EXPECT_LE(steps, 0);
+  EXPECT_TRUE((*script)->run(one, {}, Words{"20000"}, steps).is_error());
+  EXPECT_EQ((*script)->run(one, {}, Words{"3"}, steps), Reply::integer(3));
 }
 
 TEST(AgentScript, RunsDoNotSeeEachOther) {
   const auto script = Script::compile("return {#KEYS, ARGV[1]}");
   const States none;
   Transaction one(none, 0, kNow);
-  EXPECT_EQ((*script)->run(one, {"a", "b"}, {"x"}), Reply::array({Reply::integer(2), Reply::bulk("x")}));
-  EXPECT_EQ((*script)->run(one, {}, {}), Reply::array({Reply::integer(0)}));
+  std::int64_t steps = 0;
+  EXPECT_EQ((*script)->run(one, Words{"a", "b"}, Words{"x"}, steps),
+            Reply::array({Reply::integer(2), Reply::bulk("x")}));
+  EXPECT_EQ((*script)->run(one, {}, {}, steps), Reply::array({Reply::integer(0)}));
 }
 
 TEST(AgentScripts, AreFoundByTheirSha) {

@@ -1,5 +1,5 @@
 // Tests what commands on locks answer, change, and need to know.
-#include "agent/transaction.h"
+#include "keeper/transaction.h"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace redlock::agent {
+namespace redlock::keeper {
 namespace {
 
 constexpr Token kToken{1, 2};
@@ -23,7 +23,7 @@ class AgentTransaction : public testing::Test {
     states_["k"] = std::move(state);
     return begin();
   }
-  Transaction begin() { return Transaction(states_, 0, Transaction::WallTime(std::chrono::seconds(1000))); }
+  Transaction begin() { return Transaction(states_, 0, std::chrono::seconds(1000)); }
 
   States states_;
 };
@@ -31,7 +31,7 @@ class AgentTransaction : public testing::Test {
 TEST_F(AgentTransaction, SetTakesAFreeLock) {
   auto one = begin();
   EXPECT_EQ(one.execute({"set", "k", "me", "nx", "EX", "3"}), Reply::ok());
-  EXPECT_EQ(one.changes(), (std::vector<Change>{{Change::Kind::take, "k", {}, "me", Millis{3000}}}));
+  EXPECT_EQ(one.changes(), (std::vector<Change>{{Change::Kind::take, "k", "me", Millis{3000}}}));
   EXPECT_TRUE(one.wanted().empty()) << "the nodes say whether it is free";
 }
 
@@ -60,9 +60,10 @@ TEST_F(AgentTransaction, HolderExtendsAndReleases) {
   EXPECT_EQ(one.execute({"PTTL", "k"}), Reply::integer(5000));
   EXPECT_EQ(one.execute({"PEXPIRE", "k", "9000"}), Reply::integer(1));
   EXPECT_EQ(one.changes(),
-            (std::vector<Change>{{Change::Kind::extend, "k", kToken, "me", Millis{9000}, "me"}}));
+            (std::vector<Change>{{Change::Kind::extend, "k", "me", Millis{9000}, false, kToken, 0, "me"}}));
   EXPECT_EQ(one.execute({"UNLINK", "k"}), Reply::integer(1));
-  EXPECT_EQ(one.changes(), (std::vector<Change>{{Change::Kind::release, "k", kToken, {}, {}, "me"}}));
+  EXPECT_EQ(one.changes(),
+            (std::vector<Change>{{Change::Kind::release, "k", {}, {}, false, kToken, 0, "me"}}));
   auto moment = with(held("me"));
   EXPECT_EQ(moment.execute({"EXPIREAT", "k", "1007"}), Reply::integer(1));
   EXPECT_EQ(moment.changes().at(0).life, Millis{7000});
@@ -96,15 +97,55 @@ TEST_F(AgentTransaction, ConditionsOfNewerServers) {
   EXPECT_EQ(one.execute({"DELEX", "k", "IFEQ", "me"}), Reply::integer(1));
 }
 
-TEST_F(AgentTransaction, LockNeedsAnEnd) {
+TEST_F(AgentTransaction, LockMayHaveNoEnd) {
   auto one = begin();
   EXPECT_EQ(one.execute({"SETNX", "k", "me"}), Reply::integer(1));
+  EXPECT_EQ(one.execute({"PTTL", "k"}), Reply::integer(-1));
+  EXPECT_EQ(one.changes().at(0).life, kEndless);
+  one.execute({"EXPIRE", "k", "3"});
+  EXPECT_EQ(one.changes().at(0).life, Millis{3000});
+}
+
+TEST_F(AgentTransaction, ScriptMayNotTakeALockBecauseAnotherIsFree) {
+  states_["other"].kind = Kind::missing;
+  auto one = begin();
+  one.execute({"EXISTS", "other"});
+  one.execute({"SET", "k", "me", "NX", "PX", "3000"});
   EXPECT_TRUE(one.changes().empty());
-  EXPECT_NE(one.fault().value_or("").find("PX"), std::string::npos);
-  auto later = begin();
-  later.execute({"SETNX", "k", "me"});
-  later.execute({"EXPIRE", "k", "3"});
-  EXPECT_EQ(later.changes().size(), 1U);
+  EXPECT_NE(one.fault().value_or("").find("'k' depending on 'other'"), std::string::npos);
+  auto both = begin();
+  both.execute({"EXISTS", "other", "k"});
+  for (const char* key : {"k", "other"}) both.execute({"SET", key, "me", "PX", "3000"});
+  EXPECT_EQ(both.changes().size(), 2U);
+}
+
+TEST_F(AgentTransaction, KeyThatIsSetAndDeletedAgainGuardsNothing) {
+  auto one = with({Kind::missing});
+  for (const Words& words : {Words{"SET", "k", "me", "NX"}, {"DEL", "k"}, {"SET", "other", "me", "NX"}})
+    one.execute(words);
+  EXPECT_TRUE(one.changes().empty());
+  EXPECT_NE(one.fault().value_or("").find("'other' depending on 'k'"), std::string::npos);
+}
+
+TEST_F(AgentTransaction, ReleaseMustNotRestOnTheValueOfAnotherLock) {
+  states_["other"] = held("you");
+  for (const bool compares : {false, true}) {
+    auto one = with(held("me"));
+    one.execute({"GET", "other"});
+    if (compares) one.execute({"GET", "k"});
+    one.execute({"DEL", "k"});
+    EXPECT_EQ(one.changes().size(), compares ? 1U : 0U);
+    EXPECT_EQ(one.fault().has_value(), !compares);
+  }
+}
+
+TEST_F(AgentTransaction, WatchTellsHoldersAndChangesApart) {
+  const auto watched = [this](Token token, std::uint64_t change) {
+    return with({Kind::held, token, "same", Millis{5000}, change}).watch("k");
+  };
+  EXPECT_EQ(watched(kToken, 1), watched(kToken, 1));
+  EXPECT_NE(watched(kToken, 1), watched(kToken, 2));
+  EXPECT_NE(watched(kToken, 1), watched({3, 4}, 1));
 }
 
 TEST_F(AgentTransaction, OtherDataAreRefusedByName) {
@@ -131,4 +172,4 @@ TEST_F(AgentTransaction, WrongArgumentsAreErrors) {
 }
 
 }  // namespace
-}  // namespace redlock::agent
+}  // namespace redlock::keeper

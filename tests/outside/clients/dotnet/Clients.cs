@@ -80,8 +80,10 @@ internal sealed class DistributedLockClient(IDatabase server) : IClient
 
     public async Task<object?> LockAsync(string name, TimeSpan ttl, TimeSpan wait)
     {
-        var one = new RedisDistributedLock(name, server, options => options
-            .Expiry(ttl).BusyWaitSleepTime(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(50)));
+        var one = ttl == TimeSpan.Zero
+            ? new RedisDistributedLock(name, server)
+            : new RedisDistributedLock(name, server, options => options
+                .Expiry(ttl).BusyWaitSleepTime(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(50)));
         return await one.TryAcquireAsync(wait);
     }
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <system_error>
 
-namespace redlock::agent {
+namespace redlock::keeper {
 
 // Returns nothing if `text` is anything but a number that fits into the type.
 template <class Number>
@@ -18,4 +18,4 @@ std::optional<Number> read_number(std::string_view text) {
   return value;
 }
 
-}  // namespace redlock::agent
+}  // namespace redlock::keeper

@@ -1,8 +1,8 @@
-#include "agent/reply.h"
+#include "keeper/reply.h"
 
 #include <algorithm>
 
-namespace redlock::agent {
+namespace redlock::keeper {
 namespace {
 
 void append_line(std::string& out, char type, std::string_view text) {
@@ -51,4 +51,10 @@ void append(std::string& out, const Reply& reply, int version) {
   for (const Reply& part : reply.parts) append(out, part, version);
 }
 
-}  // namespace redlock::agent
+std::size_t size_of(const Reply& reply) {
+  std::size_t size = sizeof reply + reply.text.size();
+  for (const Reply& part : reply.parts) size += size_of(part);
+  return size;
+}
+
+}  // namespace redlock::keeper

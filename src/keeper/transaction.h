@@ -1,37 +1,46 @@
 // Executes commands such as SET and GET on keys whose states are known or assumed, and remembers what they change. A
 // program of a client - a command, the commands between MULTI and EXEC, or a script - runs here first. Then the changes
-// are made on the nodes (operation.h). If the states turn out to be others, the program runs once more.
+// are made on the nodes (operations.h). If the states turn out to be others, the program runs once more.
 #pragma once
 
-#include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
-#include "agent/key_state.h"
-#include "agent/lock_place.h"
-#include "agent/reply.h"
-#include "agent/request_parser.h"
+#include "keeper/key_state.h"
+#include "keeper/lock_place.h"
+#include "keeper/reply.h"
 
-namespace redlock::agent {
+namespace redlock::keeper {
 
+// A command and its arguments.
+using Words = std::vector<std::string>;
 using States = std::map<std::string, KeyState>;  // by the name of the lock
 
 class Transaction {
  public:
-  using WallTime = std::chrono::system_clock::time_point;
-
   // The commands mean keys of `database`. A key without a state counts as assumed. `states` must exist as long as this
-  // object.
-  Transaction(const States& states, std::uint32_t database, WallTime now)
+  // object. `now` is the time since 1970.
+  Transaction(const States& states, std::uint32_t database, Micros now)
       : states_(states), database_(database), now_(now) {}
 
   // Commands that do not exist here, or would do something that no lock can do, are answered with an error. All errors
   // end the whole program: see fault().
   Reply execute(const Words& words);
+  // Ends the whole program with this error.
+  Reply fail(const std::string& text);
+  bool is_read_only = false;
+  // For WATCH: returns a text that differs whenever the lock has changed; none if its holder is not known yet.
+  std::optional<std::string> watch(const std::string& key);
+
+  // Of a long value, an agent of version 0.2 stores only a digest. `reveal` gets what is stored, and returns the value if
+  // the client's command has it.
+  void reveal_by(std::function<std::string(const std::string&)> reveal) { reveal_ = std::move(reveal); }
 
   // ---- when the program has ended
   // An answer for the client instead of that of its program. Then nothing may be changed.
@@ -45,9 +54,13 @@ class Transaction {
     KeyState before;
     bool exists = false;
     std::string value{};
-    std::optional<Millis> life{};  // from now on; none: it would never expire
+    Millis life{0};  // from now on; or kEndless
     bool changed = false;
-    bool compared = false;  // the program has seen the value, or makes sure that it is the right one
+    bool sets_life = false;
+    bool relied_on = false;  // what the program does to other keys may depend on this one
+    bool compared = false;   // the program has seen the value, or makes sure that it is the right one
+
+    [[nodiscard]] bool differs() const { return changed && (exists || before.kind == KeyState::Kind::held); }
   };
 
   [[nodiscard]] std::string lock_of(const std::string& key) const { return LockPlace{database_, key}.name(); }
@@ -56,9 +69,11 @@ class Transaction {
   bool sees(const std::string& name, const Key& key);
   // The same for a key whose end must be known.
   bool sees_life(const std::string& name, const Key& key);
-  Reply fail(const std::string& text);
   Reply wait();
+  Reply dispatch(const Words& words);
 
+  struct SetOptions;
+  std::optional<Reply> read_options(const Words& words, SetOptions& options);
   Reply set(const Words& words);
   Reply set_with_life(const Words& words, Millis unit);
   Reply get(const Words& words);
@@ -69,13 +84,15 @@ class Transaction {
   Reply expire(const Words& words, Millis unit, bool is_moment);
   Reply time() const;
   static Change change(Change::Kind kind, const std::string& name, const Key& key);
-  void write(Key& key, std::string value, std::optional<Millis> life);
+  Reply persist(const Words& words);
+  void check(const std::vector<Change>& changes);
   std::optional<Millis> life(const std::string& number, Millis unit, bool is_moment);
 
   const States& states_;
   std::uint32_t database_;
-  WallTime now_;
+  Micros now_;
   std::map<std::string, Key> keys_;
+  std::function<std::string(const std::string&)> reveal_;
   std::set<std::string> wanted_;
   std::optional<std::string> fault_;
 };
@@ -86,4 +103,4 @@ std::string upper(std::string_view text);
 // The answer to a command with too few or too many words.
 Reply wrong_number(const Words& words);
 
-}  // namespace redlock::agent
+}  // namespace redlock::keeper

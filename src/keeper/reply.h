@@ -1,13 +1,14 @@
 // An answer to a client, in the types of Redis' protocol.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-namespace redlock::agent {
+namespace redlock::keeper {
 
 struct Reply {
   enum class Kind : std::uint8_t { nil, nil_array, integer, status, error, bulk, array, map, push };
@@ -38,4 +39,7 @@ struct Reply {
 // Appends the bytes of an answer. `version` is that of the protocol, 2 or 3.
 void append(std::string& out, const Reply& reply, int version);
 
-}  // namespace redlock::agent
+// About the memory that an answer needs.
+std::size_t size_of(const Reply& reply);
+
+}  // namespace redlock::keeper

@@ -6,55 +6,56 @@
 //   REDLOCK.RELEASE name token
 //   REDLOCK.INSPECT name                                     who has the lock, since when, and how long it lasts
 //
-// Clients that subscribe to `redlock:lost` hear of each lease that is lost.
+// Clients that subscribe to `redlock:lost` hear of each lock that the agent could not keep.
 #pragma once
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <string>
 #include <unordered_map>
-#include <vector>
 
-#include "agent/locks.h"
-#include "agent/reply.h"
-#include "agent/request_parser.h"
+#include "agent/names.h"
+#include "keeper/keeper.h"
+#include "redlock/options.h"
 
 namespace redlock::agent {
 
-class Leases {
+class OwnCommands {
  public:
   static constexpr const char* kLost = "redlock:lost";
   using Answer = std::function<void(Reply)>;
+  struct Caller {
+    std::uint64_t client;
+    std::uint32_t database;
+  };
 
   // `old_server`: some clients still lock on a server that these commands do not know (--also).
-  Leases(Locks& locks, bool old_server) : locks_(locks), old_server_(old_server) {}
+  OwnCommands(keeper::Keeper& keeper, ClientOptions options, bool old_server)
+      : keeper_(keeper), options_(std::move(options)), old_server_(old_server) {}
 
-  // Executes one of these commands for this client.
-  void execute(std::uint64_t client, const Words& words, Answer answer);
+  void execute(Caller caller, const Words& words, Answer answer);
+  // Whether the answer to this command may take long.
+  static bool waits(const Words& words);
   // `hear` gets the text of each message.
   void subscribe(std::uint64_t client, std::function<void(const std::string&)> hear) {
     hear_[client] = std::move(hear);
   }
-  // The client has gone, so its locks are released.
+  void publish_loss(const std::string& name, Token token) const;
+  // The client has gone, so its leases are released.
   void end(std::uint64_t client);
-  // Releases all locks. Call this before Locks::close().
-  void close();
+  // The agent ends the client's connection. The client may still be at work, so its leases are left to expire.
+  void turn_away(std::uint64_t client) {
+    keeper_.leases.lose_all_of(client, "the agent has closed its connection");
+  }
 
  private:
-  struct Held;
+  void acquire(std::uint64_t client, const LockName& name, const Words& words, Answer answer);
+  void release(const LockName& name, const std::string& token, Answer answer);
+  void inspect(const LockName& name, Answer answer);
 
-  void acquire(std::uint64_t client, const Words& words, Answer answer);
-  void release(std::uint64_t client, const Words& words, Answer answer);
-  void inspect(const Words& words, Answer answer);
-  void lost(std::uint64_t client, const std::string& token);
-
-  Locks& locks_;
+  keeper::Keeper& keeper_;
+  const ClientOptions options_;
   const bool old_server_;
-  std::uint64_t calls_ = 0;  // numbers them
-  std::unordered_map<std::uint64_t, std::map<std::string, std::shared_ptr<Held>>>
-      held_;  // by client and token
-  std::unordered_map<std::uint64_t, std::map<std::uint64_t, AsyncCall>> waiting_;
   std::unordered_map<std::uint64_t, std::function<void(const std::string&)>> hear_;
 };
 

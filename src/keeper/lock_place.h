@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-namespace redlock::agent {
+namespace redlock::keeper {
 
 struct LockPlace {
   static constexpr std::uint32_t kDatabases = 16;
@@ -22,4 +22,4 @@ struct LockPlace {
   friend bool operator==(const LockPlace&, const LockPlace&) = default;
 };
 
-}  // namespace redlock::agent
+}  // namespace redlock::keeper

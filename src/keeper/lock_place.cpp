@@ -1,11 +1,11 @@
-#include "agent/lock_place.h"
+#include "keeper/lock_place.h"
 
 #include <cstddef>
 #include <optional>
 
-#include "agent/number.h"
+#include "keeper/number.h"
 
-namespace redlock::agent {
+namespace redlock::keeper {
 namespace {
 
 constexpr std::string_view kPrefix = "db";
@@ -39,4 +39,4 @@ LockPlace LockPlace::of(std::string_view name) {
   return {prefix->database, std::string(name.substr(prefix->size))};
 }
 
-}  // namespace redlock::agent
+}  // namespace redlock::keeper

@@ -1,0 +1,45 @@
+#include "agent/journal.h"
+
+#include <utility>
+
+#include "redlock/name.h"
+
+namespace redlock::agent {
+
+void Journal::on_answer(const Reply& reply, bool is_quiet, Clock::time_point now) {
+  constexpr std::size_t kLongest = 600;
+  const bool is_nil = reply.kind == Reply::Kind::nil || reply.kind == Reply::Kind::nil_array;
+  const bool is_down = reply.is_error() && reply.text.starts_with("NOQUORUM");
+  ++statistics_.commands.at(is_down            ? Statistics::no_quorum
+                            : reply.is_error() ? Statistics::refused
+                            : is_nil           ? Statistics::nil
+                                               : Statistics::ok);
+  if (!reply.is_error() || is_quiet || reply.text.starts_with("NOSCRIPT")) return;
+  write(is_down ? no_quorum : refused, now,
+        [&] { return "answered " + printable(reply.text.substr(0, kLongest)); });
+}
+
+void Journal::on_lost(const std::string& name, std::string_view why, Clock::time_point now) {
+  ++statistics_.lost;
+  write(lost, now, [&] { return "lost the lock '" + printable(name) + "': " + std::string(why); });
+}
+
+void Journal::on_turned_away(std::string_view why, Clock::time_point now) {
+  write(turned_away, now, [&] { return "closed a connection: " + std::string(why); });
+}
+
+void Journal::write(Kind kind, Clock::time_point now, const std::function<std::string()>& line) {
+  if (!log_) return;
+  Limit& limit = limits_.at(kind);
+  if (limit.written == 0 || now - limit.since >= kPeriod) limit = {now, 0, limit.left_out};
+  if (++limit.written > kLines) {
+    limit.written = kLines + 1;
+    ++limit.left_out;
+    return;
+  }
+  const std::uint64_t left_out = std::exchange(limit.left_out, 0);
+  log_(LogLevel::error,
+       line() + (left_out == 0 ? "" : " (" + std::to_string(left_out) + " such lines were left out before)"));
+}
+
+}  // namespace redlock::agent

@@ -1,0 +1,49 @@
+// Counts what the agent answers, and logs what it refuses and loses. A client that is refused usually asks again at once,
+// so each kind of line is limited to a few in ten seconds.
+#pragma once
+
+#include <array>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "agent/names.h"
+#include "agent/statistics.h"
+#include "redlock/options.h"
+
+namespace redlock::agent {
+
+class Journal {
+ public:
+  using Clock = std::chrono::steady_clock;
+  static constexpr int kLines = 3;
+  static constexpr std::chrono::seconds kPeriod{10};
+
+  // `log` may be empty.
+  Journal(Statistics& statistics, std::function<void(LogLevel, std::string_view)> log)
+      : statistics_(statistics), log_(std::move(log)) {}
+
+  [[nodiscard]] Statistics& statistics() const { return statistics_; }
+  // `is_quiet`: clients get errors from this command in their usual talk, and its words may hold a password.
+  void on_answer(const Reply& reply, bool is_quiet, Clock::time_point now);
+  void on_lost(const std::string& name, std::string_view why, Clock::time_point now);
+  void on_turned_away(std::string_view why, Clock::time_point now);
+
+ private:
+  enum Kind : std::uint8_t { no_quorum, refused, lost, turned_away, kinds };
+  struct Limit {
+    Clock::time_point since{};
+    int written = 0;
+    std::uint64_t left_out = 0;
+  };
+
+  void write(Kind kind, Clock::time_point now, const std::function<std::string()>& line);
+
+  Statistics& statistics_;
+  std::function<void(LogLevel, std::string_view)> log_;
+  std::array<Limit, kinds> limits_{};
+};
+
+}  // namespace redlock::agent

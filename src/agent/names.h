@@ -1,0 +1,21 @@
+// The names of src/keeper that the whole agent uses.
+#pragma once
+
+#include "keeper/number.h"
+#include "keeper/operations.h"
+
+namespace redlock::agent {
+
+using keeper::Change;
+using keeper::KeyState;
+using keeper::LockPlace;
+using keeper::Millis;
+using keeper::Program;
+using keeper::read_number;
+using keeper::Reply;
+using keeper::Transaction;
+using keeper::upper;
+using keeper::Words;
+using keeper::wrong_number;
+
+}  // namespace redlock::agent

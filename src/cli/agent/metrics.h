@@ -1,0 +1,17 @@
+// `redlock agent --metrics`: serves the agent's statistics to Prometheus.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "agent/statistics.h"
+#include "cli/arguments.h"
+#include "redlock/result.h"
+
+namespace redlock::cli {
+
+// Serves from a thread of its own as long as the result exists. Sets the port of `address` if it was 0.
+expected<std::shared_ptr<void>, std::string> serve_metrics(ListenAddress& address,
+                                                           const agent::Statistics& statistics);
+
+}  // namespace redlock::cli

@@ -1,0 +1,39 @@
+#include "cli/exporter/exposer.h"
+
+#include <fmt/format.h>
+#include <prometheus/exposer.h>
+
+#include <exception>
+#include <optional>
+#include <utility>
+
+#include "cli/listen.h"
+
+namespace redlock::cli {
+
+expected<std::shared_ptr<void>, std::string> expose(ListenAddress& address, std::string_view option,
+                                                    std::shared_ptr<::prometheus::Collectable> metrics) {
+  struct Served {
+    std::shared_ptr<::prometheus::Collectable> metrics;
+    std::optional<::prometheus::Exposer> server;
+  };
+  if (const auto fault = listen_fault(address))
+    return unexpected<std::string>(fmt::format("cannot listen on {}: {}; choose another address with {}",
+                                               address.text(), *fault, option));
+  const auto served = std::make_shared<Served>();
+  served->metrics = std::move(metrics);
+  try {
+    served->server.emplace(address.text());
+  } catch (const std::exception& error) {
+    // The address is free, so this is the reason: Debian builds the HTTP library civetweb without IPv6.
+    const bool v6 = address.host.find(':') != std::string::npos;
+    return unexpected<std::string>(fmt::format(
+        "cannot listen on {}: {}", address.text(),
+        v6 ? "the HTTP library of this system has no IPv6; write an IPv4 address" : error.what()));
+  }
+  served->server->RegisterCollectable(served->metrics);
+  address.port = static_cast<std::uint16_t>(served->server->GetListeningPorts().at(0));
+  return served;
+}
+
+}  // namespace redlock::cli

@@ -1,0 +1,20 @@
+// The HTTP server for metrics.
+#pragma once
+
+#include <prometheus/collectable.h>
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "cli/arguments.h"
+#include "redlock/result.h"
+
+namespace redlock::cli {
+
+// Serves the metrics as long as the result exists. Sets the port of `address` if it was 0. The error names `option`,
+// which chooses the address.
+expected<std::shared_ptr<void>, std::string> expose(ListenAddress& address, std::string_view option,
+                                                    std::shared_ptr<::prometheus::Collectable> metrics);
+
+}  // namespace redlock::cli

@@ -1,0 +1,158 @@
+"""Random commands over three connections and two agents get the answers of one plain Redis, but for KNOWN differences.
+
+REDLOCK_COMMANDS says how many, and REDLOCK_SEED which; a longer run takes 100000.
+"""
+
+import os
+import random
+import sys
+import time
+from collections import Counter
+from pathlib import Path
+from typing import Any
+
+HERE = Path(__file__).resolve().parent
+sys.path[:0] = [str(HERE.parent / "cli")]
+
+import support  # noqa: E402
+from agent_client import EXTEND, RELEASE, AgentTest, Client, Refusal  # noqa: E402
+
+COMMANDS = int(os.environ.get("REDLOCK_COMMANDS", "4000"))
+SEED = int(os.environ.get("REDLOCK_SEED", "1"))
+KEYS = ("a", "b", "db1:a")
+VALUES = ("me", "you", "", "x" * 300 + "\r\n\0")
+LIVES = ("25000", "30000", "3600000")
+ROUGHLY = 5000  # ms, by which two answers to PTTL may differ
+TAKE = "if redis.call('exists', KEYS[1]) == 0 then return redis.call('set', KEYS[1], ARGV[1], 'PX', ARGV[2]) end"
+TAKE_AGAIN = """local holder = redis.call('get', KEYS[1])
+if holder and holder ~= ARGV[1] then return 0 end
+redis.call('set', KEYS[1], ARGV[1], 'PX', ARGV[2])
+return 1"""
+TAKE_BOTH = """for _, key in ipairs(KEYS) do if redis.call('exists', key) == 1 then return 0 end end
+for _, key in ipairs(KEYS) do redis.call('set', key, ARGV[1], 'PX', ARGV[2]) end
+return #KEYS"""
+WRONG = (("SET", "a", "me", "NX", "XX"), ("SET", "a", "me", "PX", "0"), ("PEXPIRE", "a", "soon"), ("GET",), ("EXEC",))
+
+# What the agent refuses on purpose. Such a command changes nothing.
+REFUSALS = ("this would take the lock", "cannot change in different ways", "which could change meanwhile")
+CAME_AND_WENT = "WATCH misses a lock that was taken and has ended since"
+KNOWN = {*REFUSALS, CAME_AND_WENT}
+
+Words = tuple[str, ...]
+
+
+class Commands:
+    def __init__(self) -> None:
+        self.chance = random.Random(SEED)
+        self._bounds = 0
+
+    def bound(self) -> str:
+        """A life that is far from that of any key, so that GT and LT do not depend on the time."""
+        self._bounds += 1
+        return str(50_000 + 20_000 * (self._bounds * 157 % 401))
+
+    def on(self, key: str) -> Words:
+        pick = self.chance.choice
+        value, life, other = pick(VALUES), pick(LIVES), pick(KEYS)
+        end = pick([("PX", life), ("PX", life), ("EX", life[:-3]), ("KEEPTTL",), ()])
+        choices: list[Words] = [
+            ("SET", key, value, "NX", *end),
+            ("SET", key, value, *pick([("NX",), ("XX",), ("XX",), ()]), *end, *pick([(), ("GET",)])),
+            pick([("SETNX", key, value), ("PSETEX", key, life, value)]),
+            (pick(["GET", "GET", "GETDEL", "STRLEN", "TYPE"]), key),
+            (pick(["DEL", "UNLINK", "EXISTS"]), key, *pick([(), (other,)])),
+            ("PEXPIRE", key, pick([life, life, "0", "-1"]), *pick([(), (), ("NX",), ("XX",)])),
+            ("PEXPIRE", key, self.bound(), pick(["GT", "LT"])),
+            (pick(["PERSIST", "PTTL", "PTTL"]), key),
+            ("EVAL", pick([RELEASE, EXTEND, TAKE, TAKE_AGAIN]), "1", key, value, life),
+            ("EVAL", *pick([(RELEASE, "1", key), (TAKE_BOTH, "2", key, other)]), value, life),
+        ]
+        return pick(choices)
+
+    def step(self) -> list[Words]:
+        """One command, or a transaction."""
+        pick, draw = self.chance.choice, self.chance.random()
+        key = pick(KEYS)
+        if draw < 0.12:
+            inner = [self.on(key if self.chance.random() < 0.8 else pick(KEYS)) for _ in range(self.chance.randrange(4))]
+            return [("MULTI",), *inner, (pick(["EXEC"] * 9 + ["DISCARD"]),)]
+        if draw < 0.18:
+            return [pick([("WATCH", key)] * 5 + [("UNWATCH",)])]
+        if draw < 0.20:
+            return [("UNWATCH",), ("SELECT", pick("001"))]  # the agent watches in one database only
+        return [pick(WRONG) if draw < 0.21 else self.on(key)]
+
+
+def is_same(ours: Any, theirs: Any) -> bool:
+    if isinstance(ours, Refusal) and isinstance(theirs, Refusal):
+        return ours.text.split()[0] == theirs.text.split()[0]
+    if isinstance(ours, list) and isinstance(theirs, list):
+        return len(ours) == len(theirs) and all(map(is_same, ours, theirs))
+    if isinstance(ours, int) and isinstance(theirs, int) and min(ours, theirs) > ROUGHLY:
+        return abs(ours - theirs) < ROUGHLY
+    return bool(ours == theirs)
+
+
+class Pair:
+    """A connection to an agent, and one to Redis that gets the same commands."""
+
+    def __init__(self, agent: Client, redis: Client) -> None:
+        self.agent, self.redis = agent, redis
+        self._watched: dict[str, int] = {}  # whether each key existed at that time
+
+    def difference(self, step: list[Words]) -> str | None:
+        watched = self._watched
+        if step[0][0] in ("MULTI", "UNWATCH"):
+            self._watched = {}
+        elif step[0][0] == "WATCH":
+            watched.setdefault(step[0][1], self.redis.ask("EXISTS", step[0][1]))
+        ours = [self.agent.ask(*words) for words in step]
+        if refusal := next((text for text in REFUSALS if isinstance(ours[-1], Refusal) and text in ours[-1].text), None):
+            if step[0][0] == "MULTI":
+                self.redis.ask("UNWATCH")
+            return refusal
+        theirs = [self.redis.ask(*words) for words in step]
+        if is_same(ours, theirs):
+            return None
+        may_miss = any(not existed and not self.redis.ask("EXISTS", key) for key, existed in watched.items())
+        if step[-1] == ("EXEC",) and theirs[-1] is None and may_miss and is_same(ours, [self.redis.ask(*w) for w in step]):
+            return CAME_AND_WENT
+        shown = [[word[:30] for word in words] for words in step]
+        return f"{shown}, watching {watched}: {str(ours)[:200]}, but Redis says {str(theirs)[:200]}"
+
+
+class LikeRedis(AgentTest):
+    def end_old_keys(self, pair: Pair) -> None:
+        """No key may expire during the test, since the agent's keys do that a little later than those of Redis."""
+        for database in "01":
+            self.assertIsNone(pair.difference([("SELECT", database)]))
+            for key in KEYS:
+                if 0 <= (left := pair.redis.ask("PTTL", key)) < 15_000:
+                    print(f"{key} of database {database} is deleted {left} ms before its end", file=sys.stderr)
+                    self.assertIsNone(pair.difference([("DEL", key)]))
+
+    def test_random_commands(self) -> None:
+        redis = support.Node(self.folder)
+        self.addCleanup(redis.kill)
+        if int(redis.versions()[0].split(".")[0]) < 7:
+            self.skipTest("the options of PEXPIRE need Redis 7")
+        ports = [self.agent()[1] for _ in range(2)]
+        *pairs, sweeper = [Pair(self.connect(port), self.connect(redis.port)) for port in ports * 2]
+        swept = time.monotonic()
+        commands, seen, sent = Commands(), Counter[str](), 0
+        while sent < COMMANDS:
+            if time.monotonic() > swept + 2:
+                self.end_old_keys(sweeper)
+                swept = time.monotonic()
+            step = commands.step()
+            sent += len(step)
+            difference = commands.chance.choice(pairs).difference(step)
+            if difference is not None:
+                self.assertIn(difference, KNOWN, f"at command {sent} of seed {SEED}")
+                seen[difference] += 1
+        print(f"{sent} commands, known differences: {dict(seen)}", file=sys.stderr)
+        self.assertLess(sum(seen.values()), COMMANDS / 10, "most commands were compared")
+
+
+if __name__ == "__main__":
+    support.main()

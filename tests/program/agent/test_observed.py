@@ -1,0 +1,108 @@
+"""What an operator sees of the agent: its metrics, and its log."""
+
+import http.client
+import subprocess
+import sys
+import time
+from contextlib import closing
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+sys.path[:0] = [str(HERE.parent / "cli")]
+
+import support  # noqa: E402
+from agent_client import AgentTest, Refusal  # noqa: E402
+from shared.metrics import Metrics, read_metrics  # noqa: E402
+
+LINES, PERIOD = 3, 10  # of each kind, and in so many seconds
+
+
+class Observed(AgentTest):
+    def with_metrics(self) -> tuple[int, int]:
+        """Starts an agent; returns its ports for clients and for metrics."""
+        agent = self.start(*support.PATIENT, "agent", "--listen", "127.0.0.1:0", "--metrics", "127.0.0.1:0")
+        first = agent.stderr.readline()
+        if "built without" in first:
+            self.skipTest(first)
+        second = agent.stderr.readline()
+        self.assertRegex(second, r"metrics are at http://127\.0\.0\.1:\d+/metrics")
+        return int(first.rsplit(":", 1)[1]), int(second.rsplit(":", 1)[1].split("/")[0])
+
+    @staticmethod
+    def metrics(port: int) -> Metrics:
+        with closing(http.client.HTTPConnection("127.0.0.1", port, timeout=support.LIMIT)) as connection:
+            connection.request("GET", "/metrics")
+            return read_metrics(connection.getresponse().read().decode())
+
+    def log_of(self, agent: subprocess.Popen[str]) -> list[str]:
+        agent.terminate()
+        assert agent.stderr is not None
+        return agent.stderr.read().splitlines()
+
+    def test_metrics(self) -> None:
+        port, page = self.with_metrics()
+        one, other = self.connect(port), self.connect(port)
+
+        def gauges() -> list[float | None]:
+            seen = self.metrics(page)
+            return [seen.value("redlock_agent_" + name) for name in ("clients", "long_locks", "leases", "locks_lost_total")]
+
+        self.assertEqual(one.ask("SET", "counted", "me", "NX", "EX", "600"), "OK")
+        self.assertIsNone(other.ask("SET", "counted", "you", "NX", "EX", "600"))
+        self.assertIsInstance(other.ask("INCR", "counted"), Refusal)
+        self.assertIsInstance(other.ask("REDLOCK.ACQUIRE", "leased", "25000"), str)
+        support.eventually(lambda: gauges() == [2, 1, 1, 0], "clients, long locks and leases are counted")
+        seen = self.metrics(page)
+        for outcome, count in {"ok": 2, "nil": 1, "refused": 1, "no_quorum": 0}.items():
+            self.assertEqual(seen.value("redlock_agent_commands_total", outcome=outcome), count, outcome)
+        self.assertEqual(seen.value("redlock_agent_command_duration_seconds_count"), 4)
+        self.assertEqual(one.ask("DEL", "counted"), 1)
+        other.close()
+        support.eventually(lambda: gauges() == [1, 0, 0, 0], "they have gone")
+
+    def test_loss_is_counted(self) -> None:
+        port, page = self.with_metrics()
+        self.assertIsInstance(self.connect(port).ask("REDLOCK.ACQUIRE", self.name, "4000"), str)
+        self.cluster.held_everywhere(self.name)
+        self.expect(self.redlock("break", "--yes", "--now", self.name), 0)
+        support.eventually(lambda: self.metrics(page).value("redlock_agent_locks_lost_total") == 1, "the loss is counted")
+
+    def test_doctor_names_an_old_lock_without_an_end(self) -> None:
+        agent, port = self.agent()
+        self.assertEqual(self.connect(port).ask("SET", self.name, "me", "NX"), "OK")
+        note = "redlock:holder:" + self.cluster.held_everywhere(self.name)
+        self.assertIn("has no end", self.redlock("list").stdout)
+        self.assertNotIn("old-locks", self.redlock("doctor", "--json").stdout)
+        self.log_of(agent)  # a renewal would write the note again
+        for node in self.cluster.nodes:
+            form, since, rest = node.command("GET", note).split("\n", 2)
+            node.command("SET", note, f"{form}\n{int(since) - 2 * 3_600_000}\n{rest}", "KEEPTTL")
+        self.assertIn("old-locks", self.redlock("doctor", "--json").stdout)
+
+    def test_address_of_metrics_is_taken(self) -> None:
+        taken = f"127.0.0.1:{self.cluster.nodes[0].port}"
+        result = self.redlock("agent", "--listen", "127.0.0.1:0", "--metrics", taken)
+        self.assertNotEqual(result.returncode, 0)
+        self.assertIn("--metrics", result.stderr)
+
+    def test_many_refusals_make_few_lines_and_hide_no_loss(self) -> None:
+        agent, port = self.agent()
+        client, began = self.connect(port), time.monotonic()
+        self.assertIsInstance(client.ask("REDLOCK.ACQUIRE", self.name, "25000"), str)
+        for _ in range(500):
+            self.assertIsInstance(client.ask("INCR", "n"), Refusal)
+        lines = self.log_of(agent)
+        periods = 1 + int(time.monotonic() - began) // PERIOD
+        self.assertIn(sum("'INCR' is not for locks" in line for line in lines), range(LINES, LINES * periods + 1), lines)
+        self.assertEqual(sum(f"lost the lock '{self.name}'" in line for line in lines), 1, lines)
+
+    def test_usual_answers_and_passwords_are_not_logged(self) -> None:
+        agent, port = self.agent()
+        client = self.connect(port)
+        for words in (("GET", "free"), ("EVALSHA", "0" * 40, "0"), ("AUTH", "secret"), ("HELLO", "3", "secret"), ("CLIENT", "X")):
+            client.ask(*words)
+        self.assertEqual(self.log_of(agent), [])
+
+
+if __name__ == "__main__":
+    support.main()

@@ -1,0 +1,155 @@
+"""The agent on each kind of node: one database as the only node, and Redis with no more rights than docs/acl.md gives."""
+
+import json
+import re
+import subprocess
+import sys
+import tempfile
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+sys.path[:0] = [str(HERE.parent / "cli"), str(HERE.parents[1] / "release" / "old_and_new")]
+
+import support  # noqa: E402
+from agent_client import EXTEND, RELEASE, AgentTest, Client  # noqa: E402
+from stores import STORES, Missing  # noqa: E402
+
+MAX_TTL = "9s"  # a long lock is renewed after a third of it
+
+
+class Common:
+    """Keeps the common tests out of unittest's sight."""
+
+    class Store(AgentTest):
+        kind: str
+        settings: dict[str, str]
+
+        @classmethod
+        def setUpClass(cls) -> None:
+            folder = tempfile.TemporaryDirectory(prefix="redlock-agent-")
+            cls.addClassCleanup(folder.cleanup)
+            try:
+                store = STORES[cls.kind](Path(folder.name))
+                cls.addClassCleanup(store.end)
+                store.start()
+            except Missing as missing:
+                raise AssertionError(f"{cls.kind} does not start; see scripts/setup") from missing
+            cls.init(store.nodes())
+
+        @classmethod
+        def tearDownClass(cls) -> None:
+            pass
+
+        @classmethod
+        def init(cls, nodes: str) -> None:
+            cls.settings = {"REDLOCK_NODES": nodes, "REDLOCK_MAX_TTL": MAX_TTL, "REDLOCK_NODE_TIMEOUT": "5s"}
+            env = support.environment(**cls.settings)
+            subprocess.run([support.PROGRAM, "init"], env=env, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, check=True)
+
+        def env(self, **changes: str) -> dict[str, str]:
+            return support.environment(**self.settings, **changes)
+
+        def two_agents(self) -> tuple[Client, Client]:
+            return self.connect(self.agent()[1]), self.connect(self.agent()[1])
+
+        def key_life(self, name: str) -> int:
+            seen = json.loads(self.expect(self.redlock("--json", "inspect", name), 0).stdout)["locks"][0]
+            self.assertEqual(seen["verdict"], "held", seen)
+            return int(seen["time_left_ms"])
+
+        def test_life_of_a_lock(self) -> None:
+            one, other = self.two_agents()
+            name, large = self.name, "'\\\0\r\n%" * 10_000
+            self.assertEqual(one.ask("SET", name, "me", "NX", "PX", "8000"), "OK")
+            self.assertIsNone(other.ask("SET", name, "you", "NX", "PX", "8000"))
+            self.assertEqual(other.ask("EVAL", EXTEND, "1", name, "you", "600000"), 0)
+            self.assertEqual(other.ask("EVAL", EXTEND, "1", name, "me", "600000"), 1)
+            self.assertGreater(one.ask("PTTL", name), 500_000)
+            self.assertEqual(one.ask("SET", name, large, "XX", "KEEPTTL"), "OK")
+            self.assertEqual(other.ask("GET", name), large)
+            self.assertEqual(other.ask("PERSIST", name), 1)
+            self.assertEqual(one.ask("PTTL", name), -1)
+            self.assertEqual(other.ask("SET", name, "new", "XX", "PX", "8000"), "OK")
+            self.assertLess(one.ask("PTTL", name), 8100)
+            self.expect(self.redlock("run", "--try", "--ttl", "8s", name, "--", "true"), 75)
+            self.assertEqual(one.ask("EVAL", RELEASE, "1", name, large), 0)
+            self.assertEqual(one.ask("EVAL", RELEASE, "1", name, "new"), 1)
+            self.assertIsNone(other.ask("GET", name))
+            self.assertEqual(other.ask("SET", name, "you", "NX", "PX", "8000"), "OK")
+            self.assertEqual(other.ask("PEXPIRE", name, "50"), 1)
+            support.eventually(lambda: one.ask("EXISTS", name) == 0, "the lock expires")
+
+        def test_lease(self) -> None:
+            one, other = self.two_agents()
+            token, fence = one.ask("REDLOCK.ACQUIRE", self.name, "8000", "FENCE", "NOTE", "why")
+            support.eventually(lambda: "why" in other.ask("REDLOCK.INSPECT", self.name), "the note follows the grant")
+            self.assertIsNone(other.ask("SET", self.name, "you", "NX", "PX", "8000"))
+            self.assertEqual(other.ask("REDLOCK.RELEASE", self.name, token), 1)
+            self.assertGreater(other.ask("REDLOCK.ACQUIRE", self.name, "8000", "WAIT", "60000", "FENCE")[1], fence)
+
+        def test_long_lock_survives_its_agent(self) -> None:
+            agent, port = self.agent()
+            self.assertEqual(self.connect(port).ask("SET", self.name, "me", "NX", "EX", "600"), "OK")
+            agent.kill()
+            agent.wait()
+            lives = [self.key_life(self.name)]
+            client = self.connect(self.agent()[1])
+
+            def is_renewed() -> bool:
+                lives.append(self.key_life(self.name))
+                return lives[-1] > min(lives) + 1000
+
+            support.eventually(is_renewed, "the new agent renews the lock")
+            self.assertIsNone(client.ask("SET", self.name, "you", "NX", "EX", "600"))
+            self.assertEqual(client.ask("EVAL", RELEASE, "1", self.name, "me"), 1)
+
+        def test_one_holder_at_a_time(self) -> None:
+            ports = [self.agent()[1] for _ in range(2)]
+            inside: list[str] = []
+
+            def work(number: int) -> None:
+                near, far = self.connect(ports[number % 2]), self.connect(ports[1 - number % 2])
+                for turn in range(10):
+                    value = f"{number}-{turn}"
+                    support.eventually(lambda: near.ask("SET", self.name, value, "NX", "PX", "8000") == "OK", "its turn")
+                    inside.append(value)
+                    self.assertEqual(far.ask("EVAL", EXTEND, "1", self.name, value, "8000"), 1)
+                    self.assertEqual(inside, [value])
+                    inside.remove(value)
+                    self.assertEqual((near, far)[turn % 2].ask("EVAL", RELEASE, "1", self.name, value), 1)
+
+            with ThreadPoolExecutor(4) as pool:
+                list(pool.map(work, range(4)))
+
+
+class PostgreSQL(Common.Store):
+    kind = "postgresql"
+
+
+class MariaDB(Common.Store):
+    kind = "mariadb"
+
+
+class SQLite(Common.Store):
+    kind = "sqlite"
+
+
+class LeastRights(Common.Store):
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.cluster = support.Cluster(3)
+        cls.addClassCleanup(cls.cluster.close)
+        page = (HERE.parents[2] / "docs/acl.md").read_text(encoding="utf-8")
+        rule = re.findall(r"^user (locker .*)$", page, re.MULTILINE)[0]
+        for node in cls.cluster.nodes:
+            assert node.command("ACL", "SETUSER", *rule.split()) == "+OK"
+        cls.init(cls.cluster.urls("locker:choose-a-password@"))
+
+    def tearDown(self) -> None:
+        denied = [entry for node in self.cluster.nodes for entry in node.command("ACL", "LOG")]
+        self.assertFalse(denied)
+
+
+if __name__ == "__main__":
+    support.main()
