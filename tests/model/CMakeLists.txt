@@ -10,7 +10,7 @@ set(run_source "${CMAKE_CURRENT_SOURCE_DIR}/sim/sim_run.cpp")
 list(REMOVE_ITEM world_sources ${sim_tests} "${run_source}")
 add_library(redlock_sim_world STATIC ${world_sources})
 target_include_directories(redlock_sim_world PUBLIC "${PROJECT_SOURCE_DIR}/tests")
-target_link_libraries(redlock_sim_world PUBLIC redlock_client redlock_record redlock_verify PRIVATE redlock_flags)
+target_link_libraries(redlock_sim_world PUBLIC redlock_keeper redlock_record redlock_verify PRIVATE redlock_flags)
 add_executable(sim_run "${run_source}")
 target_link_libraries(sim_run PRIVATE redlock_sim_world redlock_flags)
 
@@ -24,6 +24,7 @@ endif()
 redlock_test(sim_test GROUP main OPTIMISED SECONDS 60 SOURCES ${sim_tests} LINK redlock_sim_world ENVIRONMENT REDLOCK_SIM_SEEDS=${seeds})
 # Clients with different lists of nodes, and nodes that are replaced meanwhile.
 redlock_command_test(sim_lists GROUP main SECONDS 20 NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --lists --count ${seeds_with_lists})
+redlock_command_test(sim_agents GROUP main SECONDS 20 NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --agents --count ${seeds_with_lists})
 redlock_command_test(sim_few_seeds GROUP quick NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --count 200)
 
 # The search. With sanitizers it takes ten times as long, and small spaces are enough for the errors that they report.
@@ -40,10 +41,17 @@ if(NOT REDLOCK_SANITIZE)
   redlock_test(voters_search GROUP search OPTIMISED FOLDERS voters LINK redlock_core)
 endif()
 
-# The core, the client and the records of locks must use no clock, socket, thread or randomness. The last test shows that
+# The search for agents.
+file(GLOB agents_sources CONFIGURE_DEPENDS agents/*.cpp)
+add_executable(search_agents ${agents_sources})
+target_link_libraries(search_agents PRIVATE redlock_sim_world redlock_flags)
+redlock_command_test(search_agents_quick GROUP main NEEDS search_agents COMMAND $<TARGET_FILE:search_agents> 2)
+redlock_command_test(search_agents_deep GROUP search SECONDS 100 NEEDS search_agents COMMAND $<TARGET_FILE:search_agents> 3)
+
+# The core, the client, the records of locks and the agent's decisions must use no clock, socket, thread or randomness. The last test shows that
 # the check can fail.
 set(check -P "${CMAKE_CURRENT_SOURCE_DIR}/purity/check.cmake")
-foreach(layer core client record)
+foreach(layer core client record keeper)
   redlock_command_test(${layer}_is_pure GROUP quick NEEDS redlock_${layer}
     COMMAND ${CMAKE_COMMAND} -DNM=${CMAKE_NM} -DFILES=$<TARGET_FILE:redlock_${layer}> ${check})
 endforeach()

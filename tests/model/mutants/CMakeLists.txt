@@ -27,11 +27,25 @@ redlock_mutated_core(
   FILE core/validity.h OLD "return Micros{ttl} / 100 + Micros{2000}<semicolon>"
     NEW "return !std::is_constant_evaluated() && broken == 16 ? Micros{0} : Micros{ttl} / 100 + Micros{2000}<semicolon>"
   FILE core/acquire.cpp OLD "Instant end = deadline()<semicolon>"
-    NEW "Instant end = broken == 17 ? vote_end(now, setup_.ttl) : deadline()<semicolon>")
+    NEW "Instant end = broken == 17 ? vote_end(now, setup_.ttl) : deadline()<semicolon>"
+  # The agent
+  FILE core/value.h OLD "return promised > write.epoch ||" NEW "return (broken != 18 && promised > write.epoch) ||"
+  FILE keeper/round.cpp OLD "return counted - granted() - ahead() - with(request.version)<semicolon>"
+    NEW "return (broken == 19 ? all() : counted) - granted() - ahead() - with(request.version)<semicolon>"
+  FILE keeper/reading.cpp OLD "round.blocks(round.counted - holders)" NEW "round.blocks((broken == 20 ? round.all() - round.silent : round.counted) - holders)"
+  FILE keeper/value.cpp OLD "life / 99 + Millis{3} + margin<semicolon>" NEW "broken == 21 ? -life / 10 : life / 99 + Millis{3} + margin<semicolon>"
+  FILE keeper/lock.cpp OLD "known->free.add(node)<semicolon>" NEW "broken == 22 ? void() : known->free.add(node)<semicolon>"
+  FILE keeper/locks.cpp OLD "if (is_renewed ||" NEW "if (broken == 23 || is_renewed ||"
+  FILE keeper/changing.cpp OLD "ended.stray ||" NEW "broken == 24 ? false : ended.stray ||"
+  FILE keeper/reading.cpp OLD "&& is_firm ?" NEW "&& (is_firm || broken == 25) ?"
+  FILE keeper/operations.cpp OLD "if (states.size() !=" NEW "if (broken != 26 && states.size() !="
+  FILE keeper/job.cpp OLD "const bool last = has_quorum &&" NEW "if (broken == 27 && !round->silent.empty()) return<semicolon>\n  const bool last = has_quorum &&")
 
-add_executable(sim_mutants ${world_sources} "${run_source}")
+add_library(redlock_mutated_world OBJECT ${world_sources})
+add_executable(sim_mutants $<TARGET_OBJECTS:redlock_mutated_world> "${run_source}")
 add_executable(search_mutants ${search_sources})
-foreach(program sim_mutants search_mutants)
+add_executable(search_agents_mutants $<TARGET_OBJECTS:redlock_mutated_world> ${agents_sources})
+foreach(program redlock_mutated_world sim_mutants search_mutants search_agents_mutants)
   target_compile_definitions(${program} PRIVATE REDLOCK_SIM_BREAKS)
   target_link_libraries(${program} PRIVATE redlock_mutated_core redlock_verify redlock_flags)
 endforeach()
@@ -58,6 +72,11 @@ redlock_search_must_find(a_reader_that_ends_all_shares search_run --calls 1,1,1 
 redlock_search_must_find(clocks_unread_while_idle search_run --space silent-clock --unread)
 redlock_search_must_find(check_before_vote search_run --space loss --apart --check-first)
 
+redlock_command_test(search_finds_promise_not_kept GROUP mutants SECONDS 40 NEEDS search_agents_mutants
+  COMMAND $<TARGET_FILE:search_agents_mutants> 3 18)
+redlock_command_test(search_finds_take_withdrawn_after_it_was_seen GROUP mutants NEEDS search_agents_mutants
+  COMMAND $<TARGET_FILE:search_agents_mutants> 2 25)
+
 # The simulator must find each mutant within the given number of seeds.
 function(redlock_sim_must_find what seeds)
   redlock_command_test(sim_finds_${what} GROUP mutants NEEDS sim_mutants COMMAND $<TARGET_FILE:sim_mutants> --count ${seeds} ${ARGN})
@@ -81,6 +100,16 @@ redlock_sim_must_find(pairwise_clock_intervals 4000 --break 11 --expect-two-hold
 redlock_sim_must_find(permits_counted_together 2000 --break 12 --expect-two-holders)
 redlock_sim_must_find(any_server_votes 2000 --lists --break 13 --expect-two-holders)
 redlock_sim_must_find(new_node_votes_at_once 6000 --lists --break 14 --expect-two-holders)
+redlock_sim_must_find(promise_not_kept 3000 --agents --break 18 --expect A2)
+redlock_sim_must_find(silent_nodes_end_a_lock 300 --agents --break 19 --expect A2)
+redlock_sim_must_find(unknown_taken_for_free 300 --agents --break 20 --expect A2) # rule A3
+redlock_sim_must_find(key_shorter_than_promised 1000 --agents --break 21 --expect A1)
+redlock_sim_must_find(missing_keys_never_set 1000 --agents --break 22 --expect A4)
+redlock_sim_must_find(long_locks_not_taken_over 2000 --agents --break 23 --expect A1)
+redlock_sim_must_find(no_tombstone 3000 --agents --break 24 --expect A2)
+redlock_sim_must_find(take_withdrawn_after_it_was_seen 3000 --agents --break 25 --expect-fault)
+redlock_sim_must_find(memory_answers 300 --agents --break 26 --expect A2)
+redlock_sim_must_find(every_node_waited_for 300 --agents --break 27 --expect A4)
 # The correct core without a guard, and a script that lets nodes settle for only half the time.
 redlock_sim_must_find(half_a_settling 2000 --settle-percent 50 --expect-two-holders)
 redlock_sim_must_find(no_guard 500 --unguarded --expect-two-holders)

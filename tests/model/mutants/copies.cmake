@@ -1,5 +1,5 @@
-# Builds a core that can be broken on purpose. It is a copy of src/core, src/client and src/record, made when CMake
-# configures, in which some text is replaced. Text that does not occur exactly once is an error. Otherwise a mutant could
+# Builds a core that can be broken on purpose. It is a copy of src/core, src/client, src/record and src/keeper, made
+# when CMake configures, in which some text is replaced. Text that does not occur exactly once is an error. Otherwise a mutant could
 # silently become the correct core.
 
 # redlock_mutated_core(FILE path OLD text NEW text [FILE path OLD text NEW text ...]) adds the library
@@ -7,7 +7,8 @@
 function(redlock_mutated_core)
   set(root "${CMAKE_CURRENT_BINARY_DIR}/copy")
   file(GLOB originals CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}/src"
-    "${PROJECT_SOURCE_DIR}/src/core/*" "${PROJECT_SOURCE_DIR}/src/client/*" "${PROJECT_SOURCE_DIR}/src/record/*")
+    "${PROJECT_SOURCE_DIR}/src/core/*" "${PROJECT_SOURCE_DIR}/src/client/*" "${PROJECT_SOURCE_DIR}/src/record/*"
+    "${PROJECT_SOURCE_DIR}/src/keeper/*")
   list(TRANSFORM originals PREPEND "${PROJECT_SOURCE_DIR}/src/" OUTPUT_VARIABLE watched)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${watched})
 

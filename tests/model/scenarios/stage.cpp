@@ -88,7 +88,8 @@ std::string text_of(const client::test::Sent& sent) {
           [&](const core::RemoveRequest& r) { return name_of(r.hand_over) + what; },
           [&](const core::KeepRequest& r) { return "keep" + what + " " + format_duration(r.life); },
           [&](const core::JoinRequest& r) { return "join" + what + " " + format_duration(r.ttl); },
-          [&](const core::LookRequest&) { return "look" + what; }},
+          [&](const core::LookRequest&) { return "look" + what; },
+          [&](const core::ValueRequest&) { return "value" + what; }},
       sent.request);
 }
 

@@ -32,6 +32,7 @@ struct Arguments {
   bool several = false;  // some callers take several locks at once
   bool ring = false;     // ten callers in a ring: each takes two neighbouring locks
   bool lists = false;    // clients with different lists of nodes, and nodes that are replaced
+  bool agents = false;   // most processes are agents
   std::uint64_t settle_percent = 100;
   std::uint64_t apart_percent = 5;
   Smaller smaller;  // leaves out parts of the run, to shorten its history (shrink.h)

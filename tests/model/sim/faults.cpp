@@ -48,7 +48,11 @@ void Faults::repeat(const Kind& kind, std::uint64_t nth) {
   world_.queue.after(wait, [this, &kind, nth, luck] {
     if (world_.calm()) return;
     std::string id = std::string(kind.name) + "." + std::to_string(nth);
-    if (world_.swarm.happens(id)) {
+    // In a rolling restart, a node's faults begin in the first moments of its turn.
+    const Swarm& swarm = world_.swarm;
+    const bool has_turn =
+        !swarm.rolls || kind.name == "death" || world_.queue.now() % swarm.roll_time() < 200ms;
+    if (has_turn && swarm.happens(id)) {
       dice_ = luck;
       (this->*kind.happen)();
       happened_.push_back(std::move(id));
@@ -60,6 +64,14 @@ void Faults::repeat(const Kind& kind, std::uint64_t nth) {
 Micros Faults::outage() {
   const auto left = world_.swarm.faults_stop - world_.queue.now();
   return std::min(dice_.skewed(world_.swarm.outage_most), std::max(left, Micros{1}));
+}
+
+Server& Faults::any_server() {
+  const Swarm& swarm = world_.swarm;
+  if (swarm.rolls)
+    return *servers_[static_cast<std::size_t>(world_.queue.now() / swarm.roll_time()) % servers_.size()];
+  return *servers_[dice_.below(swarm.only_a_minority ? std::max<std::size_t>(servers_.size() / 2, 1)
+                                                     : servers_.size())];
 }
 
 void Faults::cut() {
@@ -86,7 +98,10 @@ void Faults::pause() {
   any_process().pause(outage());
 }
 void Faults::death() {
-  any_process().die();
+  Process& process = any_process();
+  if (world_.swarm.only_a_minority && !process.alive()) return;
+  process.die();
+  if (world_.swarm.only_a_minority) return replace_after(dice_.skewed(50ms));
   if (dice_.chance(800000)) replace_after(dice_.skewed(1s));
 }
 // Starts a new process after `delay`. If a node's clock was stepped, the node may have dropped keys too
@@ -177,8 +192,7 @@ void Faults::silence() {
 // Otherwise the second step could undo the first one before anybody detects it. docs/simulation.md lists the
 // cases that are left out in this way.
 void Faults::step() {
-  const auto node = dice_.below(servers_.size());
-  auto& server = *servers_[node];
+  auto& server = any_server();
   bool known = !server.stepped_unseen();
   for (const auto& p : processes_)
     if (p->alive() && p->uses(server.index()))

@@ -33,7 +33,7 @@ class Faults {
   static const Kind kKinds[];
   void repeat(const Kind& kind, std::uint64_t nth);
   core::Micros outage();
-  Server& any_server() { return *servers_[dice_.below(servers_.size())]; }
+  Server& any_server();
   Process& any_process() { return *processes_[dice_.below(processes_.size())]; }
   void replace_after(core::Micros delay);
   void creep();

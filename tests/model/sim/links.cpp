@@ -20,10 +20,14 @@ constexpr Micros kLeastTimeout{50000};  // the default of ClientOptions::min_nod
 void Process::send(core::Node node, client::RequestTag tag, const core::Request& request,
                    std::string_view key, Micros timeout_cap) {
   preempt();
-  observer_.sent(*this, core::index(node), tag, request, key, timeout_cap);
+  if (!is_agent_) observer_.sent(*this, core::index(node), tag, request, key, timeout_cap);
   Outstanding o;
   o.tag = tag;
   o.request = request;
+  if (auto* value = std::get_if<core::ValueRequest>(&o.request)) {
+    o.texts = std::make_shared<const core::ValueTexts>(*value->texts);
+    value->texts = o.texts.get();
+  }
   o.key = std::string(key);
   o.cap = timeout_cap;
   ask(node, std::move(o));
@@ -86,6 +90,7 @@ void Process::transmit(Link& link, const Outstanding& o) {
   flight.order = o.order;
   flight.ask = o.ask;
   flight.request = o.request;
+  flight.texts = o.texts;
   flight.longest = o.longest;
   flight.key = o.key;
   flight.mend = o.mend;

@@ -50,6 +50,7 @@ struct Flight {
   RedisModel::Command from = RedisModel::mget;
   RedisModel::Command to = RedisModel::all_commands;
   core::Request request;
+  std::shared_ptr<const core::ValueTexts> texts;
   std::string key;
   core::GuardOrder mend;
   core::Voters::Write voters;
@@ -61,6 +62,7 @@ struct Flight {
 
 struct Answer {
   core::Reply reply;
+  std::string text;          // beside the reply to a ValueRequest
   core::Verification found;  // the result of a check or a verification; of a check, only the reading is used
   core::MendResult mended = core::MendResult::failed;
   std::optional<std::string> voters;  // the list of nodes after it was to be replaced

@@ -230,14 +230,17 @@ void Observer::died(Process& process) {
 
 void Observer::check_leftovers(const std::vector<std::unique_ptr<Server>>& servers) {
   verify::Leftovers leftovers;
+  // Locks of agents stay until they expire.
+  const auto is_known = [this](Token token) { return !world_.swarm.agents || leases_.contains(token); };
   for (const auto& [token, lease] : leases_)
     if (lease.abandoned || lease.kept_late > world_.queue.now()) leftovers.excuse(id(token));
   for (const auto& token : world_.very_late) leftovers.excuse(id(token));
   for (const auto& server : servers) {
     for (const auto& [key, token] : server->redis().live_tokens(world_.queue.now()))
-      leftovers.found("node" + std::to_string(server->index()), key, id(token));
+      if (is_known(token)) leftovers.found("node" + std::to_string(server->index()), key, id(token));
     for (const auto& [key, token] : server->redis().live_entries(world_.queue.now()))
-      leftovers.found("node" + std::to_string(server->index()), "a queue entry for " + key, id(token));
+      if (is_known(token))
+        leftovers.found("node" + std::to_string(server->index()), "a queue entry for " + key, id(token));
   }
   for (auto& left : leftovers.faults()) fault(std::move(left));
 }

@@ -62,6 +62,7 @@ class Observer {
   void adopts(Process& process, Token token);
   void died(Process& process);
 
+  [[nodiscard]] const verify::History& history() const { return history_; }
   verify::Calls& calls() { return calls_; }
   verify::Progress& progress() { return progress_; }
   verify::Turns& turns() { return turns_; }

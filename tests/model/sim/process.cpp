@@ -43,11 +43,12 @@ void Process::start(std::vector<std::string> names) {
   config.node_labels = std::move(names);
   config.prefix = "lock:";
   config.guard = {world_.swarm.guard, world_.swarm.settings(), world_.swarm.grace};
-  config.max_ttl = config.guard.on ? config.guard.settings.max_ttl : config.max_ttl;
+  config.max_ttl = config.guard.on || world_.swarm.agents ? config.guard.settings.max_ttl : config.max_ttl;
   // In half of the processes, only two callers may wait for the same lock, and further calls fail. If some
   // calls take several locks, more callers wait at the same time. So the limit is always high in such runs.
   config.max_waiters_per_name = dice_.coin() || world_.swarm.several > 0 ? 10000 : 2;
-  is_old_ = is_old(world_, id_);
+  is_agent_ = world_.swarm.is_agent(id_);
+  is_old_ = !is_agent_ && is_old(world_, id_);
   Dice luck = world_.dice_for(World::Luck::subscription, static_cast<std::uint64_t>(id_));
   if (world_.swarm.wait_queue && (world_.calm() || !luck.chance(world_.swarm.queue_off_per_million)))
     config.waiter = is_old_ ? core::Waiter{luck.next() | 1ULL << 63U} : core::waiter_of(luck.next());
@@ -96,6 +97,7 @@ void Process::die() {
   if (!alive()) return;
   world_.trace(world_.queue.now(), name_, "dies");
   observer_.died(*this);
+  if (before_death) before_death();
   for (auto& link : links_) {
     if (link.connection == nullptr) continue;
     link.connection->detach_listener();
@@ -119,7 +121,7 @@ client::Random Process::random() {
   // it is in real random tokens.
   const auto self = static_cast<std::uint64_t>(id_) + 1;
   // The factor is odd: which permit a client prefers follows from the token's last bits.
-  return {Token{self, ++next_token_ * 1001 + self}, dice_.next()};
+  return {Token{self, is_agent_ ? dice_.next() : ++next_token_ * 1001 + self}, dice_.next()};
 }
 
 void Process::wake_at(std::optional<core::Instant> at) {
@@ -250,10 +252,11 @@ void Process::run_sockets() {
   handled_ = std::move(events);
 }
 
-void Process::answer(int node, const client::RequestTag& tag, const core::Reply& reply) {
+void Process::answer(int node, const client::RequestTag& tag, const core::Reply& reply,
+                     std::string_view text) {
   world_.trace(truth(), name_, "hears from node", node, "round", static_cast<std::uint32_t>(tag.round),
                "slot", tag.slot, "reply", static_cast<int>(reply.kind), "cause", to_string(reply.cause));
-  client_->on_reply(core::node_at(node), tag, reply, {});
+  client_->on_reply(core::node_at(node), tag, reply, text);
 }
 
 }  // namespace redlock::sim

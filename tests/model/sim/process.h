@@ -60,6 +60,9 @@ class Process final : public client::Host, public Listener, public Subscriber {
   [[nodiscard]] int id() const { return id_; }
   // Whether the process runs an older released version of the library, which knows no shared locks.
   [[nodiscard]] bool is_old() const { return is_old_; }
+  // The observer follows only the library. What an agent does is judged by the answers that its clients get.
+  [[nodiscard]] bool is_agent() const { return is_agent_; }
+  std::function<void()> before_death;  // may be empty
   [[nodiscard]] static bool is_old(const World& world, int id);
   [[nodiscard]] Dice& dice() { return dice_; }
   [[nodiscard]] const std::string& name() const { return name_; }
@@ -101,7 +104,8 @@ class Process final : public client::Host, public Listener, public Subscriber {
     Ask ask = Ask::request;
     client::RequestTag tag;
     core::Request request;
-    core::Millis longest{0};  // for trim: the longest life that the key may keep
+    std::shared_ptr<const core::ValueTexts> texts;  // of the request; they outlive the process
+    core::Millis longest{0};                        // for trim: the longest life that the key may keep
     std::string key;
     core::GuardOrder mend;
     core::Voters::Write voters;
@@ -122,6 +126,7 @@ class Process final : public client::Host, public Listener, public Subscriber {
     core::Reply reply;
     core::Fencing kept = core::kNoFencing;
     bool timed_out = false;
+    std::string text{};
   };
   enum class LinkState : std::uint8_t { first_connect, up, down };
   struct Link {
@@ -188,7 +193,7 @@ class Process final : public client::Host, public Listener, public Subscriber {
   [[nodiscard]] core::Micros silence_due(const Link& link) const;
   void check_silence(int node);
   void ask_elsewhere(int node);
-  void answer(int node, const client::RequestTag& tag, const core::Reply& reply);
+  void answer(int node, const client::RequestTag& tag, const core::Reply& reply, std::string_view text = {});
   [[nodiscard]] core::Instant read_clocks() const { return clocks_.read(truth()); }
 
   // ---- in process_guard.cpp
@@ -228,6 +233,7 @@ class Process final : public client::Host, public Listener, public Subscriber {
   std::vector<Link> links_;
   std::vector<SubscriptionState> subscriptions_;
   bool is_old_ = false;
+  bool is_agent_ = false;
   core::Waiter waiter_ = core::kNobody;
   bool subscribes_ = false;
   std::vector<Readable> readable_;

@@ -108,17 +108,19 @@ void Process::unanswered(int node, Ask ask, const client::RequestTag& tag, const
 void Process::on_vote(int node, const Outstanding& o, const Answer& found) {
   const bool vote = core::is_vote(o.request);
   const Token token = core::token_of(o.request);
+  if (is_agent_ && found.reply.kind == ReplyKind::held) world_.key_met_at[o.key] = truth();
   const auto* keep = std::get_if<core::KeepRequest>(&o.request);
   // A server that is not on the list of nodes keeps nobody out.
   if (keep != nullptr && found.reply.kind == ReplyKind::granted && server(node).is_listed())
     observer_.kept(*this, node, {token, found.share}, o.sent, keep->life);
   if (vote && world_.swarm.guard && found.reply.kind != ReplyKind::failed) {
     links_[static_cast<std::size_t>(node)].votes.push_back(
-        {o.tag, token, found.reply, found.kept, o.timed_out});
+        {o.tag, token, found.reply, found.kept, o.timed_out, found.text});
     return;
   }
-  if (vote && found.reply.kind == ReplyKind::granted) observer_.voted(node, token, o.tag, found.kept, true);
-  answer(node, o.tag, found.reply);
+  if (vote && !is_agent_ && found.reply.kind == ReplyKind::granted)
+    observer_.voted(node, token, o.tag, found.kept, true);
+  answer(node, o.tag, found.reply, found.text);
 }
 
 void Process::on_check(int node, const Outstanding& o, const Answer& found) {
@@ -131,9 +133,9 @@ void Process::on_check(int node, const Outstanding& o, const Answer& found) {
   if (o.verifies) on_verification(node, found.found, o.asked);
   client_->on_check(core::node_at(node), reading);
   for (const auto& vote : votes) {
-    if (vote.reply.kind == ReplyKind::granted)
+    if (!is_agent_ && vote.reply.kind == ReplyKind::granted)
       observer_.voted(node, vote.token, vote.tag, vote.kept, found.may_vote && reading.failed == Cause::none);
-    answer(node, vote.tag, vote.reply);
+    answer(node, vote.tag, vote.reply, vote.text);
   }
 }
 

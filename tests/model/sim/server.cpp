@@ -97,6 +97,18 @@ Answer Server::ask(Connection& connection, const Flight& flight) {
         answer.reply = refusal();
       } else if (demoted() && !writable_replica_) {
         answer.reply = {core::ReplyKind::failed, Cause::read_only};
+      } else if (const auto* value = std::get_if<core::ValueRequest>(&flight.request)) {
+        const auto tell = [this](core::Waiter waiter, const RedisModel::Message& message) {
+          return publish(waiter, message);
+        };
+        record::ValueResult result =
+            redis_.execute_value(now, *value, flight.key, tell, world_.swarm.scripts());
+        if (value->step != core::ValueRequest::Step::overdue)
+          world_.trace(now, "node", index_, "step", static_cast<int>(value->step), "epoch",
+                       value->version.epoch.round, "write", value->version.write, "ttl", value->ttl.count(),
+                       value->sets_key ? "sets" : "");
+        answer.reply = result.reply;
+        answer.text = std::move(result.text);
       } else {
         answer.reply = redis_.execute(
             now, flight.request, flight.key,

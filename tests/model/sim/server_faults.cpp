@@ -175,6 +175,7 @@ void Server::evict_some() {
     gone += std::exchange(data.settles_until, std::nullopt) ? 1 : 0;
   gone += static_cast<std::int64_t>(std::erase_if(data.counters, [&](const auto&) { return dice_.coin(); }));
   gone += static_cast<std::int64_t>(std::erase_if(data.queues, [&](const auto&) { return dice_.coin(); }));
+  gone += static_cast<std::int64_t>(std::erase_if(data.values, [&](const auto&) { return dice_.coin(); }));
   if (dice_.chance(200000)) gone += std::exchange(data.mark, std::nullopt) ? 1 : 0;
   if (gone == 0) return;
   redis_.identity.lost += gone;

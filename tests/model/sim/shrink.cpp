@@ -141,6 +141,8 @@ class Shrinker {
 
   void count_less() {
     for (const auto& count : kCounts) {
+      if (count.value == &Swarm::nodes && swarm_.only_a_minority)
+        continue;  // of fewer, it would be a majority
       for (int step = swarm_of(best_).*count.value / 2 + 1; step > 0; step /= 2) {
         for (;;) {
           Smaller next = best_;

@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 
+#include "model/sim/agent_workload.h"
 #include "model/sim/faults.h"
 #include "model/sim/multi_workload.h"
 #include "model/sim/node_changes.h"
@@ -42,17 +43,20 @@ class Simulation {
     end_changes();
     for (auto& workload : workloads_) workload->wind_down();
     for (auto& workload : multi_workloads_) workload->wind_down();
+    if (world_.swarm.agents) begin_tidying();
     rest("calls", [this] { return idle(); });
     crowd();
     probe();
+    if (world_.swarm.agents) end_agents();
     for (auto& workload : multi_workloads_) workload->close();
-    for (auto& workload : workloads_) workload->close();
+    each_living([](Process&, Workload& workload) { workload.close(); });
     // A client remembers a node that is switched off for ten minutes.
     rest(
         "clean-up", [this] { return quiet(); }, world_.swarm.replace_every > 0us ? kRest + 10min : kRest);
     world_.queue.run_until(world_.queue.now() + world_.swarm.delay_most * 2);
     observer_.check_leftovers(servers_);
     observer_.check_history();
+    for (auto& fault : agent_history_.faults(world_, observer_.history())) observer_.fault(std::move(fault));
     return outcome();
   }
 
@@ -66,11 +70,21 @@ class Simulation {
     servers_.push_back(std::make_unique<Server>(world_, i, clock));
   }
   void add_process(bool calls = true) {
+    // Long locks need some agent that lives.
+    if (world_.swarm.only_a_minority && !world_.swarm.is_agent(static_cast<int>(processes_.size())))
+      start_process(calls);
+    start_process(calls);
+  }
+  void start_process(bool calls) {
     const int id = static_cast<int>(processes_.size());
     const bool old = Process::is_old(world_, id);
     processes_.push_back(std::make_unique<Process>(world_, observer_, servers_, changes_.draw_list(old), id));
     workloads_.push_back(std::make_unique<Workload>(world_, observer_, *processes_.back()));
     processes_.back()->start(changes_.draw_names(processes_.back()->list()));
+    if (processes_.back()->is_agent()) {
+      agents_.push_back(std::make_unique<AgentWorkload>(world_, agent_history_, *processes_.back()));
+      return calls ? agents_.back()->start() : void();
+    }
     if (calls) workloads_.back()->start();
     if (!calls || world_.swarm.several == 0) return;
     multi_workloads_.push_back(std::make_unique<MultiWorkload>(world_, observer_, *processes_.back()));
@@ -108,13 +122,14 @@ class Simulation {
 
   void each_living(const std::function<void(Process&, Workload&)>& fn) {
     for (std::size_t i = 0; i < processes_.size(); ++i)
-      if (processes_[i]->alive()) fn(*processes_[i], *workloads_[i]);
+      if (processes_[i]->alive() && !processes_[i]->is_agent()) fn(*processes_[i], *workloads_[i]);
   }
 
   bool idle() {
     bool all = true;
     each_living([&](Process&, Workload& w) { all = all && w.idle(); });
     for (const auto& workload : multi_workloads_) all = all && workload->idle();
+    for (const auto& agent : agents_) all = all && agent->idle();
     return all;
   }
   bool quiet() {
@@ -166,6 +181,26 @@ class Simulation {
     });
   }
 
+  // Clients may have left locks without an end. A new agent releases them, so that a new process of the library gets
+  // every lock. Both begin when no step of a node's clock can mislead them.
+  void begin_tidying() {
+    while (std::any_of(servers_.begin(), servers_.end(),
+                       [](const auto& server) { return server->stepped_unseen(); }))
+      world_.queue.run_until(world_.queue.now() + 100ms);
+    world_.swarm.tidy_from = static_cast<int>(processes_.size());
+    start_process(false);
+    processes_.back()->post(world_.queue.now(), [agent = agents_.back().get()] { agent->tidy_up(); });
+    start_process(false);
+    workloads_.back()->wind_down();
+  }
+
+  void end_agents() {
+    agents_.back()->stop();
+    rest("the agents", [this] { return idle(); });
+    for (const auto& process : processes_)
+      if (process->is_agent()) process->die();
+  }
+
   void probe() {
     each_living([&](Process&, Workload& w) { w.probe(); });
     rest("probes", [&] { return observer_.progress().done() && idle(); });
@@ -176,7 +211,7 @@ class Simulation {
     out.faults = observer_.faults();
     out.two_holders = observer_.two_holders();
     out.trace_hash = world_.trace.hash();
-    out.calls = observer_.calls().count();
+    out.calls = observer_.calls().count() + agent_history_.entries.size();
     out.grants = observer_.grants();
     out.events = world_.queue.done();
     out.most_overtaken = observer_.crossings().most_overtaken();
@@ -193,6 +228,8 @@ class Simulation {
   std::vector<std::unique_ptr<Process>> processes_;
   std::vector<std::unique_ptr<Workload>> workloads_;
   std::vector<std::unique_ptr<MultiWorkload>> multi_workloads_;
+  AgentHistory agent_history_;
+  std::vector<std::unique_ptr<AgentWorkload>> agents_;
   Faults faults_{world_, servers_, processes_, [this] { add_process(); }};
 };
 

@@ -296,6 +296,11 @@ std::string Swarm::describe() const {
       << " permits=" << permits << " permits_vary=" << permits_vary << " old_ppm=" << old_per_million
       << " idle_us=" << us(idle_first);
   if (spares > 0) out << " spares=" << spares << " replace_us=" << us(replace_every);
+  if (agents)
+    out << " library_every=" << library_every << " long_ppm=" << long_per_million
+        << " foreign_ppm=" << foreign_per_million << " leases_ppm=" << leases_per_million
+        << " scripts_ppm=" << scripts_per_million << " reuses_values=" << reuses_values
+        << " only_a_minority=" << only_a_minority << " rolls=" << rolls;
   if (several > 0) out << " several=" << several << " ring_sections=" << ring_sections;
   return out.str();
 }

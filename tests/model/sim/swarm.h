@@ -110,6 +110,24 @@ struct Swarm {
   void use_several_names(std::uint64_t seed);
   static Swarm draw_ring(std::uint64_t seed);
 
+  // ---- agents: see agent_workload.h
+  bool agents = false;
+  int library_every = 0;                  // one of so many processes uses the library instead; 0: none does
+  std::uint32_t long_per_million = 0;     // locks that last longer than max_ttl
+  std::uint32_t foreign_per_million = 0;  // commands about a lock that the client has not taken itself
+  std::uint32_t leases_per_million = 0;
+  std::uint32_t scripts_per_million = 0;  // calls with WATCH, or for two locks
+  bool reuses_values = false;
+  bool only_a_minority = false;  // of the nodes fails, and nothing else but agents
+  bool rolls = false;            // that minority is one node after the other, as in a rolling restart
+  // How long it is one node's turn: for its faults, for settling, and for the agents to set its keys again.
+  [[nodiscard]] core::Micros roll_time() const { return outage_most * 2 + max_ttl + core::Micros{2500000}; }
+  int tidy_from = INT32_MAX;  // this process is an agent that tidies up at the end, and the next one is none
+  [[nodiscard]] bool is_agent(int id) const {
+    return agents && (id >= tidy_from ? id == tidy_from : library_every == 0 || id % library_every != 2);
+  }
+  void use_agents(std::uint64_t seed);
+
   // ---- rate errors of clocks, in parts per million; together they stay within the ttl/100 that the protocol
   // allows
   std::int64_t client_ppm_low = 0, client_ppm_high = 0;

@@ -253,7 +253,8 @@ void Workload::probe() {
     actors_.resize(static_cast<std::size_t>(world_.swarm.names));
     for (std::size_t i = 0; i < actors_.size(); ++i) {
       AcquireOptions options;
-      options.ttl = world_.swarm.guard ? std::min(world_.swarm.max_ttl, Millis{5000}) : Millis{5000};
+      options.ttl = world_.swarm.guard || world_.swarm.agents ? std::min(world_.swarm.max_ttl, Millis{5000})
+                                                              : Millis{5000};
       call(i, "n" + std::to_string(i), options, true);
     }
   });
@@ -268,7 +269,8 @@ void Workload::queue(int sections) {
 
 void Workload::enter_queue(std::size_t who) {
   AcquireOptions options;
-  options.ttl = world_.swarm.guard ? std::min(world_.swarm.max_ttl, Millis{5000}) : Millis{5000};
+  options.ttl =
+      world_.swarm.guard || world_.swarm.agents ? std::min(world_.swarm.max_ttl, Millis{5000}) : Millis{5000};
   options.watchdog = process_.id() % 2 == 0;
   // Ask for a fencing token only if the nodes' clocks are close together. Nodes refuse tokens that are far
   // ahead of their clocks, so otherwise the call might never succeed.

@@ -3,7 +3,9 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <set>
+#include <string>
 
 #include "model/sim/event_queue.h"
 #include "model/sim/random.h"
@@ -50,6 +52,7 @@ struct World {
   //   - A node got its data from an old snapshot or from another node.
   //   - A node's clock was stepped back, so its keys live longer.
   std::set<Token> very_late;
+  std::map<std::string, core::Micros> key_met_at;  // when an agent last heard from a node that the key exists
 
   // Whether the injected faults have stopped. After that nothing breaks, stops or is refused.
   [[nodiscard]] bool calm() const { return queue.now() >= swarm.faults_stop; }

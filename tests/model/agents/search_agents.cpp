@@ -1,0 +1,85 @@
+// Searches all runs of stage.h with up to a number of deviations, for each pair of commands that two agents may get at the
+// same time. See docs/simulation.md.
+//
+//   search_agents DEVIATIONS [MUTANT]     with a mutant, the search must find a fault
+#include <chrono>
+#include <cstdio>
+#include <string>
+#include <vector>
+
+#include "keeper/number.h"
+#include "model/agents/stage.h"
+
+namespace redlock::agents {
+namespace {
+
+using namespace std::chrono_literals;
+using verify::Command;
+
+Command command(Command::Kind kind, const char* value, const char* next = "", verify::TrueTime life = 10s) {
+  return {kind, {}, "n", value, next, life};
+}
+
+// Each client reads the lock afterwards, so that a change that was lost, or made twice, shows.
+std::vector<Play> plays() {
+  using Kind = Command::Kind;
+  const Command take = command(Kind::take, "a");
+  const Command get = command(Kind::get, "");
+  const Command release = command(Kind::release, "a");
+  const Command other_take = command(Kind::take, "c");
+  std::vector<Play> all;
+  for (const Command& second : {other_take, get, release}) all.push_back({{}, {take, get}, {second, get}});
+  for (const Command& first :
+       {command(Kind::extend, "a", "b"), command(Kind::extend, "a", "a", 1ms), release})
+    for (const Command& second : {other_take, get, release, command(Kind::extend, "a", "c")})
+      all.push_back({{take}, {first, get}, {second, get}});
+  return all;
+}
+
+struct Search {
+  std::size_t most = 0;
+  unsigned long long runs = 0;
+
+  // Returns whether all runs are right that begin with these deviations.
+  bool explore(const Play& play, std::vector<Deviation>& deviations) {
+    ++runs;
+    const Performance done = perform(play, deviations);
+    if (!done.faults.empty()) {
+      for (const Deviation& one : deviations)
+        std::printf("deviation %d at step %zu\n", static_cast<int>(one.kind), one.step);
+      std::puts(done.faults.front().c_str());
+      return false;
+    }
+    for (std::size_t step = deviations.empty() ? 0 : deviations.back().step + 1;
+         step < done.steps && deviations.size() < most; ++step)
+      for (int kind = 0; kind < Deviation::kKinds; ++kind) {
+        deviations.push_back({step, static_cast<Deviation::Kind>(kind)});
+        if (!explore(play, deviations)) return false;
+        deviations.pop_back();
+      }
+    return true;
+  }
+};
+
+}  // namespace
+}  // namespace redlock::agents
+
+int main(int argc, char** argv) {
+  using namespace redlock;
+  const std::vector<std::string> words(argv + 1, argv + argc);
+  const auto most = words.empty() ? std::nullopt : keeper::read_number<std::size_t>(words[0]);
+  if (!most) {
+    std::fputs("usage: search_agents DEVIATIONS\n", stderr);
+    return 64;
+  }
+  bool must_find = false;
+#ifdef REDLOCK_SIM_BREAKS
+  broken = keeper::read_number<int>(words.back()).value_or(0);
+  must_find = true;
+#endif
+  agents::Search search{*most};
+  for (const agents::Play& play : agents::plays())
+    if (std::vector<agents::Deviation> none; !search.explore(play, none)) return must_find ? 0 : 1;
+  std::printf("%llu runs without a fault\n", search.runs);
+  return must_find ? 1 : 0;
+}

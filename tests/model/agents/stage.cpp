@@ -1,0 +1,234 @@
+#include "model/agents/stage.h"
+
+#include <algorithm>
+#include <array>
+#include <deque>
+#include <memory>
+#include <utility>
+
+#include "model/sim/agent_workload.h"
+#include "model/sim/redis_model.h"
+
+namespace redlock::agents {
+namespace {
+
+using namespace std::chrono_literals;
+using core::Micros;
+
+constexpr int kNodes = 3;
+constexpr int kLibrary = 2;  // the process that is no agent
+constexpr Micros kQuiet = 20ms;
+constexpr Micros kLongest = 5s;
+
+struct Sent {
+  int process = 0;
+  core::Node node{};
+  client::RequestTag tag;
+  core::Request request;
+  std::string key;
+  [[nodiscard]] bool is_beside(const Sent& other) const {
+    return process == other.process && node == other.node;
+  }
+};
+
+struct Network {
+  Micros now = 1s;
+  std::deque<Sent> sent;
+  sim::Dice dice{1};
+};
+
+// Without the guard and the wait queue, which the other searches cover.
+class Player final : public client::Host {
+ public:
+  Player(Network& network, int id)
+      : network_(network), id_(id), client_(std::make_unique<client::Client>(*this, config())) {
+    for (int node = 0; node < kNodes; ++node) client_->on_node_up(core::node_at(node));
+    if (id == kLibrary) return;
+    keeper_.emplace(
+        *client_, [](const std::string& value) { return value; }, nullptr);
+    operations.emplace(keeper_->nodes, keeper_->locks, false);
+  }
+  Player(const Player&) = delete;
+  Player& operator=(const Player&) = delete;
+  ~Player() override {
+    if (keeper_) keeper_->nodes.close();
+    client_.reset();
+  }
+
+  client::Client& client() { return *client_; }
+  void run_loop() {
+    while (std::exchange(wants_end_, false)) client_->on_iteration_end();
+  }
+
+  core::Instant now() override { return {network_.now, network_.now}; }
+  Micros wall() override { return network_.now; }
+  void send(core::Node node, client::RequestTag tag, const core::Request& request, std::string_view key,
+            Micros /*cap*/) override {
+    network_.sent.push_back({id_, node, tag, request, std::string(key)});
+  }
+  void verify(core::Node /*node*/) override {}
+  void read_clock(core::Node /*node*/) override {}
+  void mend(core::Node /*node*/, const core::GuardOrder& /*order*/) override {}
+  void trim(core::Node /*node*/, std::string_view /*key*/, core::Millis /*longest*/) override {}
+  void note_holder(core::Node /*node*/, const core::HolderNote& /*note*/) override {}
+  void subscribe(core::Waiter /*waiter*/) override {}
+  void wake_at(std::optional<core::Instant> at) override { wake = at ? at->boot : Micros::max(); }
+  void wake_at_iteration_end() override { wants_end_ = true; }
+  client::Random random() override {
+    return {{network_.dice.next(), network_.dice.next()}, network_.dice.next()};
+  }
+
+  Micros wake = Micros::max();
+
+ private:
+  static client::ClientConfig config() {
+    client::ClientConfig made;
+    made.node_labels = {"a", "b", "c"};
+    return made;
+  }
+
+  Network& network_;
+  int id_;
+  bool wants_end_ = false;
+  std::unique_ptr<client::Client> client_;
+  std::optional<keeper::Keeper> keeper_;
+
+ public:
+  std::optional<keeper::Operations> operations;
+};
+
+class Stage {
+ public:
+  Performance perform(const Play& play, const std::vector<Deviation>& deviations) {
+    send(0, play.before, 0);
+    run({});
+    steps_ = 0;
+    send(0, play.first, 0);
+    send(1, play.second, 0);
+    try_library();
+    run(deviations);
+    std::vector<verify::Command> commands;
+    for (const auto& entry : entries_) commands.push_back(entry.command);
+    Performance done{steps_, verify::breaches(commands)};
+    if (open_ > 0) done.faults.emplace_back("L2: a command has no answer");
+    return done;
+  }
+
+ private:
+  void send(std::size_t agent, const std::vector<verify::Command>& commands, std::size_t next) {
+    if (next == commands.size()) return;
+    const std::size_t at = entries_.size();
+    verify::Command& command = entries_.emplace_back(sim::AgentHistory::Entry{commands[next]}).command;
+    command.who = "agent" + std::to_string(agent);
+    command.sent = ++network_.now;
+    command.meets_keys = true;
+    ++open_;
+    players_.at(agent).operations->start(
+        sim::program_for(command, std::chrono::floor<core::Millis>(command.life)),
+        [=, this, &commands](const keeper::Reply& reply, std::optional<core::Instant> /*good_until*/) {
+          --open_;
+          sim::note_answer(entries_[at], reply);
+          entries_[at].command.answered = ++network_.now;
+          send(agent, commands, next + 1);
+        });
+  }
+
+  void try_library() {
+    ++open_;
+    const auto granted = [this](const expected<client::Granted, Error>& lease) {
+      --open_;
+      if (lease)
+        entries_.push_back({{verify::Command::Kind::hold,
+                             "library",
+                             "n",
+                             {},
+                             {},
+                             lease->valid_until.boot - network_.now,
+                             network_.now}});
+    };
+    REDLOCK_ASSERT(players_[kLibrary]
+                       .client()
+                       .acquire(*LockName::make("n"), {.wait = 0ms, .watchdog = false}, granted, {})
+                       .has_value());
+  }
+
+  void run(const std::vector<Deviation>& deviations) {
+    const Micros end = network_.now + kLongest;
+    Micros busy_at = network_.now;
+    for (auto deviation = deviations.begin(); network_.now < end;) {
+      for (Player& player : players_) player.run_loop();
+      if (!network_.sent.empty()) {
+        const bool deviates = deviation != deviations.end() && deviation->step == steps_;
+        ++steps_;
+        take_turn(deviates ? std::optional((deviation++)->kind) : std::nullopt);
+        busy_at = ++network_.now;
+        continue;
+      }
+      Player& next = *std::min_element(players_.begin(), players_.end(),
+                                       [](auto& a, auto& b) { return a.wake < b.wake; });
+      if (!stalled_.empty() && next.wake > busy_at + kQuiet) {
+        network_.now = busy_at + kQuiet;
+        network_.sent = std::exchange(stalled_, {});
+      } else if (open_ == 0 && stalled_.empty()) {
+        return;
+      } else {
+        network_.now = std::max(network_.now, std::min(std::exchange(next.wake, Micros::max()), end));
+        next.client().on_wake();
+      }
+    }
+  }
+
+  // Takes the first request, and those behind it on its connection.
+  std::deque<Sent> take_connection() {
+    const Sent first = network_.sent.front();
+    const auto others = std::stable_partition(network_.sent.begin(), network_.sent.end(),
+                                              [&](const Sent& one) { return !one.is_beside(first); });
+    std::deque<Sent> taken(others, network_.sent.end());
+    network_.sent.erase(others, network_.sent.end());
+    return taken;
+  }
+
+  void take_turn(std::optional<Deviation::Kind> deviation) {
+    using Kind = Deviation::Kind;
+    const Sent first = network_.sent.front();
+    client::Client& client = players_.at(static_cast<std::size_t>(first.process)).client();
+    const bool is_stalled =
+        std::any_of(stalled_.begin(), stalled_.end(), [&](const Sent& one) { return one.is_beside(first); });
+    if (is_stalled || deviation == Kind::stalled || deviation == Kind::overtaken) {
+      for (Sent& one : take_connection())
+        (deviation == Kind::overtaken && !is_stalled ? network_.sent : stalled_).push_back(std::move(one));
+      return;
+    }
+    const record::ValueResult result = deviation == Kind::cut ? record::ValueResult{} : execute(first);
+    if (!deviation) {
+      network_.sent.pop_front();
+      return client.on_reply(first.node, first.tag, result.reply, result.text);
+    }
+    for (const Sent& one : take_connection())
+      client.on_reply(one.node, one.tag, {core::ReplyKind::unknown, Cause::disconnected}, {});
+    client.on_node_up(first.node);
+  }
+
+  record::ValueResult execute(const Sent& sent) {
+    sim::RedisModel& node = nodes_.at(static_cast<std::size_t>(core::index(sent.node)));
+    const auto* value = std::get_if<core::ValueRequest>(&sent.request);
+    if (value != nullptr) return node.execute_value(network_.now, *value, sent.key);
+    return {node.execute(network_.now, sent.request, sent.key)};
+  }
+
+  Network network_;
+  std::deque<Sent> stalled_;
+  std::vector<sim::RedisModel> nodes_{kNodes, sim::RedisModel({})};
+  std::vector<sim::AgentHistory::Entry> entries_;
+  std::array<Player, 3> players_{Player(network_, 0), Player(network_, 1), Player(network_, kLibrary)};
+  int open_ = 0;
+  std::size_t steps_ = 0;
+};
+
+}  // namespace
+
+Performance perform(const Play& play, const std::vector<Deviation>& deviations) {
+  return Stage().perform(play, deviations);
+}
+
+}  // namespace redlock::agents

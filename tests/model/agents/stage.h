@@ -1,0 +1,41 @@
+// Two agents and a client of the library on three nodes, with the real code of all three. Requests run in the order in
+// which they were sent, except where a list of *deviations* says otherwise. So a run is the same for the same list.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "support/verify/one_redis.h"
+
+namespace redlock::agents {
+
+struct Deviation {
+  enum class Kind : std::uint8_t {
+    overtaken,  // all other requests that are under way run before this connection's
+    stalled,    // the connection delivers nothing until all others have been quiet for 20 ms
+    cut,        // the connection breaks, and its requests are lost
+    unanswered  // the connection breaks after the request has run
+  };
+  static constexpr int kKinds = 4;
+  std::size_t step = 0;  // how many requests have had their turn before
+  Kind kind = Kind::overtaken;
+};
+
+// The commands of each agent's client, one after the other. `before` are sent through the first agent, without faults.
+struct Play {
+  std::vector<verify::Command> before;
+  std::vector<verify::Command> first;
+  std::vector<verify::Command> second;
+};
+
+struct Performance {
+  std::size_t steps = 0;
+  std::vector<std::string> faults;
+};
+
+// The client of the library tries once for the lock, at the same time as the agents' clients begin.
+Performance perform(const Play& play, const std::vector<Deviation>& deviations);
+
+}  // namespace redlock::agents

@@ -1,0 +1,62 @@
+#include "model/sim/agent_history.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace redlock::sim {
+namespace {
+
+using Entry = AgentHistory::Entry;
+
+// Below the shortest node timeout, so no command may wait for a node that hangs.
+constexpr core::Micros kUndelayed{45'000};
+
+// Only a minority fails, and the network is fast. So no command gets an error, and one that meets no other is quick.
+// The exception: the nodes that answer cannot tell who has a lock, since a process has set its keys on a bare majority.
+// Agents mend that within moments, unless they die first. The library does with its next extension.
+std::vector<std::string> hurt_by_minority(const World& world, const AgentHistory& history, bool has_library) {
+  std::vector<std::string> faults;
+  for (const Entry& entry : history.entries) {
+    const verify::Command& command = entry.command;
+    const bool has_orphans =
+        std::any_of(history.deaths.begin(), history.deaths.end(), [&](core::Micros death) {
+          return death <= command.answered && command.sent < death + world.swarm.max_ttl * 2;
+        });
+    const bool is_undecided = entry.error.find("do not agree") != std::string::npos;
+    const auto meets = [&](const Entry& other) {
+      return &other != &entry && other.command.name == command.name &&
+             other.command.sent <= command.answered && other.command.answered + kUndelayed >= command.sent;
+    };
+    const bool is_alone = std::none_of(history.entries.begin(), history.entries.end(), meets);
+    const bool has_raced = !is_alone && entry.error.starts_with("ERR");
+    const std::string what =
+        "A4: " + command.who + " at " + verify::seconds(command.sent) + " about " + command.name;
+    if (!entry.error.empty() && !has_raced && !(is_undecided && (has_orphans || has_library)))
+      faults.push_back(what + ": " + entry.error);
+    if (is_alone && !has_orphans && !has_library && command.answered - command.sent > kUndelayed)
+      faults.push_back(what + " waited until " + verify::seconds(command.answered));
+  }
+  return faults;
+}
+
+}  // namespace
+
+void AgentHistory::note_blocked(const std::string& name, core::Micros sure) {
+  for (Entry& entry : entries)
+    if (entry.command.name == name) entry.command.life = std::min(entry.command.life, sure);
+}
+
+std::vector<std::string> AgentHistory::faults(const World& world, const verify::History& library) const {
+  std::vector<verify::Command> commands;
+  for (const Entry& entry : entries) commands.push_back(entry.command);
+  for (const verify::Hold& hold : library.holds())
+    commands.push_back(
+        {verify::Command::Kind::hold, hold.who, hold.name, {}, {}, hold.end() - hold.granted, hold.granted});
+  std::vector<std::string> found = verify::breaches(commands);
+  const bool has_library = world.swarm.library_every > 0 || world.swarm.leases_per_million > 0;
+  if (world.swarm.only_a_minority)
+    for (std::string& fault : hurt_by_minority(world, *this, has_library)) found.push_back(std::move(fault));
+  return found;
+}
+
+}  // namespace redlock::sim

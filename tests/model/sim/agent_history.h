@@ -1,0 +1,32 @@
+// What the clients of all simulated agents have sent and were told, and the checks of rules A1 to A4 on it.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "model/sim/world.h"
+#include "support/verify/history.h"
+#include "support/verify/one_redis.h"
+
+namespace redlock::sim {
+
+struct AgentHistory {
+  struct Entry {
+    verify::Command command;
+    std::string error{};  // that the agent has answered
+    bool open = true;
+  };
+
+  std::vector<Entry> entries;
+  std::vector<core::Micros> deaths;  // of agents
+  std::map<std::string, std::string>
+      latest;  // the value that each lock got last, which clients of any agent may know
+
+  // A limit of docs/safety.md: this long lock could not be renewed, so it was only sure for as long as its first key.
+  void note_blocked(const std::string& name, core::Micros sure);
+  // `library` has the locks of the other processes.
+  [[nodiscard]] std::vector<std::string> faults(const World& world, const verify::History& library) const;
+};
+
+}  // namespace redlock::sim
