@@ -82,6 +82,41 @@ async def wait_state(pid, wanted):
     return state
 
 
+class Program:
+    """A process that reaches the nodes through a door of the proxies, and that faults can kill or stop."""
+
+    def __init__(self, name, door, argv, folder):
+        self.id, self.door, self.argv, self.env = name, door, argv, {}
+        self._output = folder / "output" / f"{self.id}.txt"
+        self._process = None
+
+    async def start(self):
+        self._output.parent.mkdir(exist_ok=True)
+        with open(self._output, "ab") as out:
+            self._process = await spawn(self.argv, self.env, stdin=asyncio.subprocess.PIPE, stdout=out, stderr=out)
+
+    @property
+    def code(self):
+        return self._process.returncode
+
+    def said(self):
+        lines = self._output.read_text(errors="replace").strip().splitlines()
+        return lines[-1] if lines else "nothing"
+
+    async def kill(self):
+        self._process.kill()
+        return await self._process.wait()
+
+    def freeze(self):
+        os.kill(self._process.pid, signal.SIGSTOP)
+
+    def thaw(self):
+        os.kill(self._process.pid, signal.SIGCONT)
+
+    async def wait_state(self, wanted):
+        return await wait_state(self._process.pid, wanted)
+
+
 async def until_told(work):
     """Awaits `work`. Ctrl-C, SIGTERM and SIGHUP cancel it, so that `work` can clean up."""
     task = asyncio.current_task()

@@ -15,6 +15,7 @@ from pathlib import Path
 
 from . import settings as figures
 from .adapters import install
+from .agents import AGENT_SCENARIOS
 from .chaos import Chaos
 from .child import Broken, Failed, need, output, until_told
 from .containers import Containers
@@ -22,7 +23,7 @@ from .faults import KINDS
 from .node import Node
 from .poller import Poller
 from .processes import Processes
-from .programs import find_old_worker, find_programs
+from .programs import find_old, find_programs
 from .scenarios import SCENARIOS
 from .resp import RedisError
 from .sentinels import SENTINEL_SCENARIOS, Sentinels
@@ -54,13 +55,13 @@ def arguments(argv):
     parser.add_argument("--series", nargs="+", default=[], metavar="NAME", help="only these")
     parser.add_argument("--out", type=Path, metavar="DIR", help="the run's folder (build/chaos/TIME-SEED)")
     parser.add_argument("--build", type=Path, metavar="DIR", help="where the programs were built (the newest of build/*)")
-    parser.add_argument("--old", type=Path, metavar="DIR", help="where another version was built, for the series old-and-new")
+    parser.add_argument("--old", type=Path, metavar="DIR", help="where another version was built, for the series that need one")
     parser.add_argument("--seconds", type=float, metavar="N", help="how long the series old-and-new lasts, one round at least")
     parser.add_argument("--table", type=Path, metavar="DIR", help="only print the table of a run that is over, in Markdown")
     parser.add_argument("--json", action="store_true", help="the summary as JSON on standard output")
     args = parser.parse_args(argv)
     for name in args.scenario:
-        if name not in {**SCENARIOS, **SENTINEL_SCENARIOS}:
+        if name not in {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS}:
             parser.error(f"--scenario: there is no '{name}'; chaos/run --list names them")
     for name in args.series:
         if name not in {s.id for s in ALL}:
@@ -79,7 +80,7 @@ def arguments(argv):
 
 
 def explain():
-    scenarios = {name: title for name, (title, _) in {**SCENARIOS, **SENTINEL_SCENARIOS}.items()}
+    scenarios = {name: title for name, (title, _) in {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS}.items()}
     for title, lines in (("faults", KINDS), ("scenarios", scenarios),
                          ("series", {s.id: f"{s.title} ({s.expect})" for s in chosen([])})):
         print(f"{title}:")
@@ -97,10 +98,12 @@ async def left_out(series, args, build, programs, adapters):
     """Returns the reason why a series cannot run on this machine, or None if it can. A series is a part of the run,
     with its own clients and expected result."""
     try:
-        if series.old and not args.old:
+        if (series.old or series.old_agents) and not args.old:
             raise Failed("--old DIR has to say where another version was built")
         if series.old:
-            programs["chaos_worker_old"] = find_old_worker(args.old)
+            programs["chaos_worker_old"] = find_old(args.old, "chaos_worker")
+        if series.old_agents:
+            programs["redlock_old"] = find_old(args.old, "redlock")
         if series.adapter:
             adapters[series.adapter] = await install(series.adapter, build)
     except Failed as fault:

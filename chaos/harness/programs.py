@@ -9,12 +9,16 @@ PLACES = {"redlock": "src/cli/redlock", "chaos_proxy": "chaos/chaos_proxy", "cha
           "chaos_worker_q_minus_1": "chaos/worker/chaos_worker_q_minus_1"}
 
 
-def find_old_worker(build: Path) -> Path:
-    """Finds chaos_worker of another version."""
-    worker = build / PLACES["chaos_worker"]
-    if not worker.exists():
-        raise Failed(f"missing: {worker}; 'cmake --build {build} --target chaos_worker' builds it")
-    return worker
+def target(name: str) -> str:
+    return "redlock_program" if name == "redlock" else name
+
+
+def find_old(build: Path, name: str) -> Path:
+    """Finds a program of another version."""
+    program = build / PLACES[name]
+    if not program.exists():
+        raise Failed(f"missing: {program}; 'cmake --build {build} --target {target(name)}' builds it")
+    return program
 
 
 def find_programs(root, build, series):
@@ -28,6 +32,6 @@ def find_programs(root, build, series):
     found = {name: build / path for name, path in wanted.items()}
     missing = [name for name, path in found.items() if not path.exists()]
     if missing:
-        targets = " ".join("redlock_program" if name == "redlock" else name for name in missing)
+        targets = " ".join(map(target, missing))
         raise Failed(f"missing in {build}: {', '.join(missing)}; 'cmake --build {build} --target {targets}' builds them")
     return build, found

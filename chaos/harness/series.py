@@ -5,6 +5,7 @@ import asyncio
 import json
 from dataclasses import dataclass, field
 
+from .agents import AGENT_SCENARIOS
 from .child import Broken, output, spawn
 from .sentinels import SENTINEL_SCENARIOS
 from .scenarios import CONTROLS, LONG_ONLY, SCENARIOS
@@ -13,13 +14,15 @@ from .side_by_side import checks, complaints, judged, read_history, table
 MEMORY = ["all-empty", "flushall", "rolling-fast", "restart-empty-two", "restart-old"]
 # Clients hold their locks for longer than usual, so that more leases are held when a node loses its data.
 PLAIN = ["--no-guard", "--hold-max", "300ms", "--long-percent", "10"]
+# One worker that no fault hits, and one for each agent.
+THROUGH_AGENTS = {"workers": [(6, 100), (7, 30), (7, 30)], "worker_options": ["--no-fencing"]}
 
 
 @dataclass
 class Series:
     id: str
     title: str
-    expect: str  # clean: no violation; overlaps: at least one must be found; shown: any result is accepted
+    expect: str  # clean: no violation; overlaps, broken: an overlap, or any violation, must be found; shown: any result
     scenarios: list = field(default_factory=lambda: list(SCENARIOS))
     guard: bool = True
     rounds: int = 1
@@ -32,6 +35,9 @@ class Series:
     old: bool = False        # every second client process runs the version that --old names
     new_options: list = field(default_factory=list)  # workers of the old version get them only if they know them
     alike: bool = True       # both versions must get locks as often and as soon
+    agents: int = 0          # how many of the two agents each client knows; 0: no agents run
+    old_agents: bool = False  # the agents are of the version that --old names
+    ttls: tuple = (1,)       # the client processes take turns with these multiples of the usual ttl
     # For each client process: its number of threads, and how often a thread uses its own lock, in percent. Empty: the
     # values of settings.py.
     workers: list = field(default_factory=list)
@@ -41,6 +47,16 @@ ALL = [
     Series("guarded", "guarded and fenced, every fault", "clean"),
     Series("sentinel", "guarded and fenced, every node a master behind Sentinels", "clean", list(SENTINEL_SCENARIOS),
            sentinels=True),
+    # A lock of the usual ttl, which is max_ttl, is one that the agent must renew. So half of that is tried too.
+    Series("agent", "redis-py through two agents, every fault", "clean", [*SCENARIOS, *AGENT_SCENARIOS],
+           adapter="redis-py", agents=2, ttls=(0.5, 1), **THROUGH_AGENTS),
+    Series("agent-npm", "the npm package redlock through two agents, which are killed and stopped", "clean",
+           [*MEMORY, "stop-long", "partition-client-majority", *AGENT_SCENARIOS], adapter="npm-redlock", agents=1,
+           ttls=(0.5, 1), **THROUGH_AGENTS),
+    # The agent of 0.2.0 refuses a lock of max_ttl. After a slow answer it stops asking the nodes, so that faults of the
+    # network would have no proof.
+    Series("agent-old", "redis-py through two agents of 0.2.0, which refuse free locks", "broken", ["busy"], rounds=4,
+           adapter="redis-py", agents=2, old_agents=True, ttls=(0.5,), **THROUGH_AGENTS),
     Series("plain-memory", "plain Redlock, nodes lose their memory", "overlaps", MEMORY, guard=False, rounds=12, worker_options=PLAIN),
     Series("plain-one-node", "plain, on one node that fails over to a stale replica", "overlaps", ["failover-stale"],
            guard=False, rounds=12, worker_options=PLAIN, single=True),
@@ -90,8 +106,9 @@ class Runner:
             ended = await c.workers.finish()
             for fault in ended:
                 c.problem(fault)
-        await asyncio.sleep(c.settings.ttl_s * 1.1)
+        await asyncio.sleep(c.settings.ttl_s * (2 if series.agents else 1.1))  # an agent's keys may expire late
         await self.look_for_keys()
+        await c.workers.end_agents()
         await c.poller.stop()
         await c.sentinels.stop()
         c.events.close()
@@ -128,7 +145,7 @@ class Runner:
             for name in c.random.sample(names, len(names)):
                 if until_us and turn >= series.rounds and c.now_us() >= until_us:
                     break
-                title, body = {**SCENARIOS, **CONTROLS, **SENTINEL_SCENARIOS}[name]
+                title, body = {**SCENARIOS, **CONTROLS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS}[name]
                 c.reseed(name, turn)
                 before = len(c.problems)
                 self.terminal.begin(series, name, folder)

@@ -54,12 +54,17 @@ class Terminal:
         for key, word in (("overlaps", "overlaps"), ("inversions", "inversions"), ("leftovers", "leftovers"),
                           ("validity", "broken validities"), ("stalls", "stalls")):
             found.append(f"{len(verdict.get(key, []))} {word}")
-        wanted = {"clean": "nothing to be found", "overlaps": "overlaps to be found", "shown": "only shown"}[series.expect]
+        if verdict.get("commands"):
+            found.append(f"{len(verdict['breaches'])} locks not as on one Redis in {verdict['commands']} commands")
+        wanted = {"clean": "nothing to be found", "overlaps": "overlaps to be found", "broken": "violations to be found",
+                  "shown": "only shown"}[series.expect]
         word = "as expected" if verdict["ok"] else "NOT AS EXPECTED"
         self.say(f"  => {', '.join(found)}; {wanted}: {word}")
         for problem in verdict["problems"]:
             self.say(f"     {problem}")
         if series.expect == "clean":
+            for breach in verdict.get("breaches", [])[:1]:
+                self.say(breach)
             self.figures(verdict)
         for line in verdict.get("table", []):
             self.say(line)

@@ -1,44 +1,17 @@
 """Starts and ends the workers, which are the client processes of a chaos run: chaos_worker with the real library. Each
-reaches the nodes through its own port (door) at the proxies before them."""
+reaches the nodes through its own port (door) at the proxies before them. In some series, they reach
+only agents (agents.py)."""
 import asyncio
-import os
-import signal
 
-from .child import Broken, output, spawn, wait_state
+from .agents import DOORS, Agent
+from .child import Broken, Program, output
 
 
-class Worker:
+class Worker(Program):
     def __init__(self, number, door, argv, folder):
-        self.id, self.door = f"w{number}", door
-        self.argv = [*argv, "--id", self.id, "--events", folder / "events" / f"{self.id}.jsonl"]
-        self._output = folder / "output" / f"{self.id}.txt"
-        self._process = None
-
-    async def start(self):
-        self._output.parent.mkdir(exist_ok=True)
-        with open(self._output, "wb") as out:
-            self._process = await spawn(self.argv, stdin=asyncio.subprocess.PIPE, stdout=out, stderr=out)
-
-    @property
-    def code(self):
-        return self._process.returncode
-
-    def said(self):
-        lines = self._output.read_text(errors="replace").strip().splitlines()
-        return lines[-1] if lines else "nothing"
-
-    async def kill(self):
-        self._process.kill()
-        return await self._process.wait()
-
-    def freeze(self):
-        os.kill(self._process.pid, signal.SIGSTOP)
-
-    def thaw(self):
-        os.kill(self._process.pid, signal.SIGCONT)
-
-    async def wait_state(self, wanted):
-        return await wait_state(self._process.pid, wanted)
+        name = f"w{number}"
+        super().__init__(name, door, [*argv, "--id", name, "--events", folder / "events" / f"{name}.jsonl"], folder)
+        self.env = {"REDLOCK_COMMANDS": str(folder / "commands" / f"{name}.jsonl")}
 
     async def finish(self, timeout):
         """Ends the worker. Returns None, or a text that says what went wrong."""
@@ -59,6 +32,7 @@ class Workers:
         self.other_urls = ""
         self.adapters = {}  # folder of the adapter -> command that starts it
         self.running = []
+        self.agents = []
         self._plan = None
         self._count = 0
 
@@ -70,10 +44,32 @@ class Workers:
         self._events = events
         self._sizes = series.workers or self._settings.workers
         self._old_options = await self._known_to_old(series.new_options) if series.old else []
+        if series.agents:
+            await self._start_agents()
         for door in range(len(self._sizes)):
             await self._start(door)
         await asyncio.sleep(0.2)
         self.look()
+
+    async def _start_agents(self) -> None:
+        s = self._settings
+        (self._folder / "commands").mkdir()
+        for door in DOORS:
+            argv = [self._programs["redlock_old" if self._plan.old_agents else "redlock"], "--nodes", self.urls(door),
+                    "--max-ttl", f"{round(s.max_ttl_s * 1000)}ms", "--deployment", "chaos",
+                    "--guard-grace", f"{round(s.grace_s * 1000)}ms"]
+            self.agents.append(Agent(door, argv, self._folder))
+            await self.agents[-1].start()
+
+    async def end_agents(self) -> None:
+        self.look()
+        await asyncio.gather(*(agent.kill() for agent in self.agents))
+        self.agents = []
+
+    def _servers(self, door: int) -> str:
+        """Returns the URLs that the worker of this door gets. Of the agents, that with the same door is the first."""
+        agents = sorted(self.agents, key=lambda agent: agent.door != door)[:self._plan.agents]
+        return ",".join(agent.url for agent in agents) or self.other_urls or self.urls(door)
 
     async def _known_to_old(self, options: list[str]) -> list[str]:
         """Returns the options if the worker of the old version knows them all, and otherwise none."""
@@ -84,9 +80,10 @@ class Workers:
         self._count += 1
         s, plan = self._settings, self._plan
         threads, own_percent = self._sizes[door]
+        ttl_s = s.ttl_s * plan.ttls[door % len(plan.ttls)]
         old = plan.old and door % 2 == 1
-        argv = [self._programs["chaos_worker_old" if old else plan.worker], "--nodes", self.other_urls or self.urls(door), "--threads", threads,
-                "--names", ",".join(s.names), "--ttl", f"{round(s.ttl_s * 1000)}ms",
+        argv = [self._programs["chaos_worker_old" if old else plan.worker], "--nodes", self._servers(door), "--threads", threads,
+                "--names", ",".join(s.names), "--ttl", f"{round(ttl_s * 1000)}ms",
                 "--max-ttl", f"{round(s.max_ttl_s * 1000)}ms", "--seed", f"{s.seed * 1000 + self._count}",
                 "--register", f"redis://{self._registers.address}", "--own-percent", own_percent,
                 "--deployment", "chaos", "--grace", f"{round(s.grace_s * 1000)}ms",
@@ -103,8 +100,8 @@ class Workers:
         await self._start(worker.door)
 
     def look(self):
-        """Raises Broken if a worker ended before the runner asked it to."""
-        for worker in self.running:
+        """Raises Broken if a worker or an agent ended before the runner asked it to."""
+        for worker in self.running + self.agents:
             if worker.code is not None:
                 raise Broken(f"{worker.id} ended with {worker.code} and said: {worker.said()}")
 

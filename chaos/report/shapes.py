@@ -20,7 +20,7 @@ PAIR = {"name": TEXT, "from": NUMBER, "to": NUMBER, "first": CLAIM, "second": CL
 RATES = {"per_s": RATE, "wait_p50_us": RATE, "wait_p99_us": RATE}
 VERDICT = {
     "expect": TEXT, "as_expected": FLAG, "sections": NUMBER, "grants": NUMBER, "workers": NUMBER,
-    "overlaps": [PAIR], "inversions": [PAIR], "leftovers": [TEXT], "problems": [TEXT],
+    "overlaps": [PAIR], "inversions": [PAIR], "breaches": [TEXT], "leftovers": [TEXT], "problems": [TEXT],
     "stale_writes": {"plain": NUMBER, "fenced_refused": NUMBER, "fenced_accepted": NUMBER},
     "validity": [{"what": TEXT, "w": TEXT, "id": NUMBER, "name": TEXT, "from": NUMBER, "to": NUMBER, "fault": TEXT}],
     "stalls": [{"name": TEXT, "from": NUMBER, "to": NUMBER, "fault": TEXT}],

@@ -62,7 +62,7 @@ def chip(series, verdict):
 
 def broken_rules(verdict):
     accepted = (verdict.get("stale_writes") or {}).get("fenced_accepted", 0)
-    return accepted + sum(len(listed(verdict, field)) for field in ("overlaps", "inversions", "validity"))
+    return accepted + sum(len(listed(verdict, field)) for field in ("overlaps", "inversions", "validity", "breaches"))
 
 
 def refusals(past):
@@ -121,6 +121,8 @@ def held(series, verdict):
                       "a lease was believed for longer than its validity allows"),
               none_of(series, verdict, "leftovers", "Nothing was left on the nodes at the end.",
                       "a key was left on a node at the end")]
+    lines += [(bad(series), f"An agent did not answer as one Redis would. {breach.splitlines()[0]}.")
+              for breach in listed(verdict, "breaches") if breach]
     lines += [progress(series, verdict), availability(verdict), healing(verdict), problems(verdict)]
     return [line for line in lines if line]
 

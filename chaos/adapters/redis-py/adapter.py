@@ -1,0 +1,131 @@
+"""The lock of redis-py behind the line protocol, which ../README.md describes. REDLOCK_NODES lists agents here. Most
+commands go to the first one and the rest to any, so a lock is often extended or released through another agent.
+
+Each command and its answer are written to the file REDLOCK_COMMANDS, as ../../events.md describes."""
+
+import itertools
+import json
+import os
+import random
+import sys
+import time
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor, wait
+from contextlib import suppress
+from typing import Any
+
+import redis  # type: ignore[import]
+from redis.exceptions import LockNotOwnedError, RedisError  # type: ignore[import]
+
+MOVES = 0.4  # the share of commands that go to any agent
+READS = 0.2  # the share of releases that follow a GET
+
+agents = [redis.Redis.from_url(url) for url in os.environ["REDLOCK_NODES"].split(",")]
+history = os.open(os.environ["REDLOCK_COMMANDS"], os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o644)
+numbers = itertools.count(1)
+
+
+def now_us() -> int:
+    return time.monotonic_ns() // 1000
+
+
+def say(what: str, id_: str, *rest: object) -> None:
+    with suppress(BrokenPipeError):  # the driver was killed
+        os.write(1, " ".join(map(str, (what, id_, now_us(), *rest))).encode() + b"\n")
+
+
+def note(e: str, **fields: object) -> int:
+    at = now_us()
+    os.write(history, json.dumps({"t": at, "e": e, **fields}).encode() + b"\n")
+    return at
+
+
+class Lock(redis.lock.Lock):  # type: ignore[misc]
+    """Chooses an agent for each command, and records the command."""
+
+    redis: Any
+    until_us = 0
+
+    def command(self, kind: str, token: bytes, send: Callable[[], object]) -> bool:
+        """Returns whether the answer was yes. Raises RedisError if there was no definite answer."""
+        at = random.randrange(len(agents)) if random.random() < MOVES else 0
+        self.redis, number = agents[at], next(numbers)
+        port = self.redis.connection_pool.connection_kwargs["port"]
+        ttl_us = round((self.timeout or 0) * 1e6) if kind in ("take", "extend") else 0
+        sent = note("sent", id=number, kind=kind, name=self.name, value=token.decode(), ttl_us=ttl_us, to=str(port))
+        try:
+            answer = send()
+        except LockNotOwnedError:
+            answer = False
+        except RedisError as error:
+            note("answered", id=number, result="unknown", error=str(error))
+            raise
+        seen = {"value": answer.decode(errors="replace")} if isinstance(answer, bytes) else {}
+        note("answered", id=number, result="yes" if answer else "no", **seen)
+        if answer and ttl_us:
+            self.until_us = sent + ttl_us - ttl_us // 100 - 2000  # chaos_judge wants an allowance for drift
+        return bool(answer)
+
+    def do_acquire(self, token: Any) -> bool:
+        return self.command("take", token, lambda: super(Lock, self).do_acquire(token))
+
+    def do_release(self, token: Any) -> Any:
+        return self.command("release", token, lambda: super(Lock, self).do_release(token) or True)
+
+
+held: dict[str, Lock] = {}
+
+
+def acquire(id_: str, name: str, ttl_ms: str, wait_ms: str) -> None:
+    lock = Lock(agents[0], name, timeout=int(ttl_ms) / 1000, thread_local=False)
+    try:
+        if lock.acquire(blocking_timeout=int(wait_ms) / 1000):
+            held[id_] = lock
+            say("granted", id_, lock.until_us, lock.local.token.decode(), "-")
+        else:
+            say("failed", id_, "contended")
+    except RedisError:
+        time.sleep(lock.sleep)  # the driver tries again at once
+        say("failed", id_, "error")
+
+
+def extend(id_: str, ttl_ms: str) -> None:
+    lock = held[id_]
+    seconds = lock.timeout = int(ttl_ms) / 1000
+    try:
+        if lock.command("extend", lock.local.token, lambda: lock.extend(seconds, replace_ttl=True)):
+            say("extended", id_, lock.until_us)
+        else:
+            say("unextended", id_, "not_owned")
+            say("lost", id_)
+    except RedisError:
+        time.sleep(lock.sleep)
+        say("unextended", id_, "error")
+
+
+def release(id_: str) -> None:
+    lock = held.pop(id_)
+    if random.random() < READS:
+        with suppress(RedisError):
+            lock.command("get", b"", lambda: lock.redis.get(lock.name))
+    try:
+        say("released", id_, "released" if lock.do_release(lock.local.token) else "already_gone")
+    except RedisError:
+        say("released", id_, "unknown")
+
+
+def main() -> None:
+    commands: dict[str, Callable[..., None]] = {"acquire": acquire, "extend": extend, "release": release}
+    threads = ThreadPoolExecutor(256)
+    print(f"ready redis-py {redis.__version__} extend", flush=True)
+    for line in sys.stdin:
+        word, *rest = line.split()
+        if word == "quit":
+            break
+        threads.submit(commands[word], *rest).add_done_callback(lambda done: done.result())  # prints an exception
+    wait([threads.submit(release, id_) for id_ in list(held)], timeout=1)  # an agent may hang
+    os._exit(0)
+
+
+if __name__ == "__main__":
+    main()

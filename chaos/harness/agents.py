@@ -1,0 +1,80 @@
+"""Two processes of `redlock agent` between the workers and the nodes, and the faults that hit them."""
+import asyncio
+from collections.abc import AsyncIterator
+from pathlib import Path
+from typing import Any
+
+from shared.ports import free_port
+
+from .child import Broken, Program
+from .faults import fault
+from .resp import Redis
+
+# The agents use the doors of the workers that faults choose. So what cuts off such a worker cuts off its agent.
+DOORS = (1, 2)
+
+
+class Agent(Program):
+    def __init__(self, door: int, argv: list[str], folder: Path) -> None:
+        self.port = free_port()
+        self.url = f"redis://127.0.0.1:{self.port}"
+        super().__init__(f"a{door}", door, [*argv, "agent", "--listen", f"127.0.0.1:{self.port}"], folder)
+
+    async def answers(self) -> bool:
+        line = Redis("127.0.0.1", self.port)
+        try:
+            return bool(await line.answers())
+        finally:
+            line.close()
+
+    async def start(self) -> None:
+        await super().start()
+        for _ in range(300):
+            if self.code is not None:
+                break
+            if await self.answers():
+                return
+            await asyncio.sleep(0.05)
+        raise Broken(f"the agent {self.id} does not answer; it said: {self.said()}")
+
+
+@fault("agent_killed", "an agent is killed (-9) with the commands under way, and started again")
+async def agent_killed(c: Any, f: Any) -> AsyncIterator[None]:
+    for agent in f.clients:
+        code = await agent.kill()
+        f.prove(code == -9, f"{agent.id}: ended by signal {-code}")
+    try:
+        yield
+    finally:
+        for agent in f.clients:
+            await agent.start()
+
+
+@fault("agent_stopped", "SIGSTOP: an agent stands still with the commands under way, and is continued")
+async def agent_stopped(c: Any, f: Any) -> AsyncIterator[None]:
+    for agent in f.clients:
+        agent.freeze()
+        state = await agent.wait_state("T")
+        f.prove(state == "T", f"{agent.id}: the kernel says state {state}")
+    try:
+        yield
+    finally:
+        for agent in f.clients:
+            agent.thaw()
+
+
+def scenario(title: str, occur: Any, count: int, ttls: float, times: int = 1) -> tuple[str, Any]:
+    async def body(c: Any) -> None:
+        for _ in range(times):
+            async with occur(c, clients=c.random.sample(c.workers.agents, count)):
+                await c.sleep(ttls * c.settings.ttl_s)
+            await c.sleep(0.3 * c.settings.ttl_s)
+    return title, body
+
+
+AGENT_SCENARIOS = {
+    "agent-killed": scenario("an agent is killed, and is away for longer than a ttl", agent_killed, 1, 1.5),
+    "agents-killed": scenario("both agents are killed and come back at once, three times", agent_killed, 2, 0, times=3),
+    "agent-stopped-short": scenario("an agent stands still for a part of a ttl, three times", agent_stopped, 1, 0.3, times=3),
+    "agent-stopped-long": scenario("an agent stands still for longer than a ttl", agent_stopped, 1, 1.5),
+}
