@@ -23,7 +23,26 @@ ADAPTATIONS = {
         ("tests/integration/cut_line_test.cpp", "random() % 15000", "random() % 25000"),
         EXPIRED,
     ],
-    "1bb6698": [EXPIRED],
+    "1bb6698": [
+        EXPIRED,
+        # The agent waits for a client's next try only about twice as long as for its last one.
+        (
+            "tests/agent/test_more.py",
+            "for _ in range(3):\n                self.assertIsNone(client.ask(*words))",
+            "for pause in (0, 1.5):\n                time.sleep(pause)\n                self.assertIsNone(client.ask(*words))",
+        ),
+        # These two commands were refused, and work now as on Redis.
+        (
+            "tests/agent/test_more.py",
+            'self.assertIn("--long-locks", self.connect(port).ask("SET", "long", "me", "NX", "EX", "60").text)',
+            'self.assertEqual(self.connect(port).ask("SET", "once-refused", "me", "NX", "EX", "60"), "OK")',
+        ),
+        (
+            "tests/agent/test_more.py",
+            'self.assertIn("only that one can change the value", other.ask("SET", "seen", "you", "XX", "PX", "10000").text)',
+            'self.assertEqual(other.ask("SET", "seen", "you", "XX", "PX", "10000"), "OK")',
+        ),
+    ],
 }
 
 

@@ -1,7 +1,7 @@
 """Lets the released program and today's use the same locks, in real databases and in Redis.
 
-Each version in turn makes the tables and stores locks, which the other one must respect, show and continue. Then both
-contend for one lock while the server restarts. No check is ever repeated.
+Each version in turn makes the tables and stores locks, which the other one must respect, show and continue, also
+through their agents. Then both contend for one lock while the server restarts. No check is ever repeated.
 """
 
 from __future__ import annotations
@@ -15,6 +15,7 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import replace
 from pathlib import Path
 
+from agents import agents_continue_each_other
 from clients import Broken, Client, require, wait_until
 from crowd import DURING_OUTAGE, Crowd
 from differences import Difference, report
@@ -138,6 +139,7 @@ def control_has_two_holders(store: Store, one: Client, other: Client) -> None:
 
 def differences(name: str, store: Store, programs: dict[str, Path]) -> Iterator[Difference]:
     each_way: list[Check] = [tables_are_accepted, lock_is_respected_and_shown, shares_are_respected_and_shown, waiters_are_served]
+    each_way += [agents_continue_each_other]
     together: list[Check] = [contention_is_safe, control_has_two_holders]
     if store.has_server:
         each_way += [session_waiters_are_served, lock_survives_a_restart]

@@ -18,7 +18,7 @@ ask GET a
 ask EXISTS a
 ask PTTL a
 ask PEXPIRE a 25000
-ask SET a changed XX PX 26000
+ask SET a mine XX PX 26000
 redlock run --try a -- echo not
 ask EVAL "$release" 1 a other
 sha=$(ask SCRIPT LOAD "$release" | tr -d '"')
@@ -32,7 +32,11 @@ ask SET b mine NX EX 20
 ask SET b other PX 20000
 ask DEL b
 ask SET c endless NX
-ask SET c long NX PX 100000
+ask SET long mine NX PX 100000
+ask SET value mine NX PX 20000
+ask SET value changed XX PX 21000
+ask SET value other NX PX 20000
+ask SET value again XX PX 22000
 ask INCR c
 ask -n 1 SET d mine NX PX 20000
 redlock run --try db1:d -- echo not
