@@ -8,6 +8,7 @@ import subprocess
 import tempfile
 import time
 from pathlib import Path
+from typing import Any
 
 from .clients import Peer, by_turns, ready, settle, summary
 from .nodes import Nodes
@@ -17,6 +18,10 @@ from .processes import Failed, end, output, start
 PAIRS = 200
 TTL_MS = 1500  # the agent adds a little, and GUARDED_TTL_MS is the most
 TICKS = os.sysconf("SC_CLK_TCK")
+
+
+def program_of(run: Any) -> Path:
+    return run.programs["bench_redlock"].parents[1] / "src/cli/redlock"
 
 
 class Agent:
@@ -85,7 +90,7 @@ def dotnet(run):
 
 def agent(run):
     nodes = Nodes(5)
-    served = Agent(run.programs["bench_redlock"].parents[1] / "src/cli/redlock", nodes)
+    served = Agent(program_of(run), nodes)
     clients = {**run.npm.peers(), **dotnet(run)}
     drivers = {"library": run.peers["guarded"].start("times", nodes.ports, workers=1, warm=20),
                "agent-library": Through(run.peers["floor"].start("times", [], node=served.path, workers=1, warm=20, ttl=TTL_MS), served)}

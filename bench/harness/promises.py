@@ -5,6 +5,7 @@ import json
 import time
 
 from . import figures
+from .agent_hung import with_a_hung_node
 from .clients import by_turns, middle, pair, ready, settle
 from .nodes import Delay, Nodes
 from .peers import GUARDED_TTL_MS
@@ -137,6 +138,7 @@ PROMISES = {
     "guard_delay": (guard_delay, "<=", 1.03, "acquire with the guard, 2 ms each way, against without"),
     "fault": (fault("p50"), "<=", 1.1, "one node hung, one dead, or both, 2 ms each way: median acquire, against healthy"),
     "fault_p99": (fault("p99"), "<=", 2, "the same: what 99 of 100 do not exceed"),
+    "agent_hung": (with_a_hung_node, "<=", 1.1, "GET and an extension through the agent with one node hung, against healthy"),
 }
 
 
