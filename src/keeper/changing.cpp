@@ -86,7 +86,11 @@ bool Changing::is_forgotten(const Value& value) const {
 
 // Whether the lock had ended before this write, so that nobody can have seen the change.
 bool Changing::was_over(const Round& round) const {
-  return round.blocks(round.behind()) && round.ahead().empty() && !interrupted_ && !is_forgotten({});
+  // The write may have ended the lock on one node, long before the keys expired on those that were slow.
+  const bool may_have_ended_it = (releases() || has_shortened_) && !round.granted().empty() &&
+                                 core::elapsed(round.t0, nodes_.now()) >= kHalfAMargin;
+  return round.blocks(round.behind()) && round.ahead().empty() && !may_have_ended_it && !interrupted_ &&
+         !is_forgotten({});
 }
 
 // A majority has promised, and the lock is held. From here on, the newest record of that majority is the truth.

@@ -15,6 +15,11 @@ constexpr int kMostObstructed = 4;
 constexpr const char* kMayBeTaken =
     "NOQUORUM the nodes answered too late; the lock may be taken until its end";
 
+// Before a take is repeated, a reader may have made it firm. Those nodes refuse its version, but they have its key.
+NodeSet votes(const Round& take) {
+  return take.granted() | (take.owned_by(take.request.token) & take.with(kSeen));
+}
+
 }  // namespace
 
 void Taking::begin() {
@@ -49,8 +54,8 @@ bool Taking::ask_again() {
 }
 
 bool Taking::on_take(const Round& round, bool last) {
-  const bool has_votes = round.is_quorum(round.granted());
-  if (has_votes && !core::passed(round.valid_until(round.granted()), nodes_.now())) {
+  const bool has_votes = round.is_quorum(votes(round));
+  if (has_votes && !core::passed(round.valid_until(votes(round)), nodes_.now())) {
     win();
     return true;
   }
@@ -80,7 +85,7 @@ void Taking::win() {
   known.listed = known.value.is_long();
   known.written = known.affirmed = round.t0;
   known.key_end = round.t0 + round.request.ttl;
-  known.valid_until = round.valid_until(round.granted());
+  known.valid_until = round.valid_until(votes(round));
   known.confirmed = true;
   known.stray = is_repeated_;
   known.touched = round.all() - untouched(round);

@@ -25,6 +25,10 @@ redlock_test(sim_test GROUP main OPTIMISED SECONDS 60 SOURCES ${sim_tests} LINK 
 # Clients with different lists of nodes, and nodes that are replaced meanwhile.
 redlock_command_test(sim_lists GROUP main SECONDS 20 NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --lists --count ${seeds_with_lists})
 redlock_command_test(sim_agents GROUP main SECONDS 20 NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --agents --count ${seeds_with_lists})
+# Histories that few seeds have.
+redlock_command_test(sim_agents_slow_release GROUP main NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --agents --from 100018340 --count 1)
+redlock_command_test(sim_agents_firm_take GROUP main NEEDS sim_run
+  COMMAND $<TARGET_FILE:sim_run> --agents --from 110024887 --count 1 --calls 8 --until 1500)
 redlock_command_test(sim_few_seeds GROUP quick NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --count 200)
 
 # The search. With sanitizers it takes ten times as long, and small spaces are enough for the errors that they report.

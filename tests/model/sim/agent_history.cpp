@@ -23,11 +23,16 @@ std::vector<std::string> hurt_by_minority(const World& world, const AgentHistory
           return death <= command.answered && command.sent < death + world.swarm.max_ttl * 2;
         });
     const bool is_undecided = entry.error.find("do not agree") != std::string::npos;
-    const auto meets = [&](const Entry& other) {
-      return &other != &entry && other.command.name == command.name &&
-             other.command.sent <= command.answered && other.command.answered + kUndelayed >= command.sent;
+    // A script has an entry for each of its locks.
+    const auto is_alone_in = [&](const Entry& part) {
+      return std::none_of(history.entries.begin(), history.entries.end(), [&](const Entry& other) {
+        return &other != &part && other.command.name == part.command.name &&
+               other.command.sent <= command.answered && other.command.answered + kUndelayed >= command.sent;
+      });
     };
-    const bool is_alone = std::none_of(history.entries.begin(), history.entries.end(), meets);
+    const bool is_alone = std::all_of(history.entries.begin(), history.entries.end(), [&](const Entry& part) {
+      return part.command.sent != command.sent || part.command.who != command.who || is_alone_in(part);
+    });
     const bool has_raced = !is_alone && entry.error.starts_with("ERR");
     const std::string what =
         "A4: " + command.who + " at " + verify::seconds(command.sent) + " about " + command.name;
