@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <utility>
 
 namespace redlock::agent {
 namespace {
@@ -19,10 +21,11 @@ void push_field(lua_State* state, const char* name, const std::string& text) {
   lua_setfield(state, -2, name);
 }
 
-std::optional<std::string> field(lua_State* state, int place, const char* name) {
+// The text lives as long as the table does.
+std::optional<std::string_view> field(lua_State* state, int place, const char* name) {
   lua_pushstring(state, name);
   lua_rawget(state, place);
-  std::optional<std::string> found;
+  std::optional<std::string_view> found;
   if (lua_type(state, -1) == LUA_TSTRING) {
     std::size_t size = 0;
     const char* const text = lua_tolstring(state, -1, &size);
@@ -32,13 +35,12 @@ std::optional<std::string> field(lua_State* state, int place, const char* name) 
   return found;
 }
 
-Reply read(lua_State* state, int place, int depth, std::size_t& bytes) {
-  bytes += sizeof(Reply);
+// Returns nothing for a table that is a list.
+std::optional<Reply> read_single(lua_State* state, int place) {
   switch (lua_type(state, place)) {
     case LUA_TSTRING: {
       std::size_t size = 0;
       const char* const text = lua_tolstring(state, place, &size);
-      bytes += size;
       return Reply::bulk(std::string(text, size));
     }
     case LUA_TNUMBER: {
@@ -49,24 +51,32 @@ Reply read(lua_State* state, int place, int depth, std::size_t& bytes) {
     case LUA_TBOOLEAN:
       return lua_toboolean(state, place) != 0 ? Reply::integer(1) : Reply::nil();
     case LUA_TTABLE:
-      break;
+      if (const auto text = field(state, place, "err")) return Reply::error(std::string(*text));
+      if (const auto text = field(state, place, "ok")) return Reply::status(std::string(*text));
+      return std::nullopt;
     default:
       return Reply::nil();
   }
-  for (const bool is_error : {true, false})
-    if (auto text = field(state, place, is_error ? "err" : "ok")) {
-      bytes += text->size();
-      return is_error ? Reply::error(std::move(*text)) : Reply::status(std::move(*text));
-    }
-  if (depth == kDeepest || lua_checkstack(state, 4) == 0)
-    return Reply::error("ERR the script's answer is too deep");
-  Reply array = Reply::array({});
+}
+
+void read(lua_State* state, int place, int depth, std::size_t& bytes, Reply& out) {
+  bytes += sizeof(Reply);
+  if (auto single = read_single(state, place)) {
+    out = std::move(*single);
+    bytes += out.text.size();
+    return;
+  }
+  if (depth == kDeepest || lua_checkstack(state, 4) == 0) {
+    out = Reply::error("ERR the script's answer is too deep");
+    return;
+  }
+  out = Reply::array({});
   for (int i = 1;; ++i) {
     lua_rawgeti(state, place, i);
     const bool is_end = lua_isnil(state, -1) || bytes > kMostBytes;
-    if (!is_end) array.parts.push_back(read(state, lua_gettop(state), depth + 1, bytes));
+    if (!is_end) read(state, lua_gettop(state), depth + 1, bytes, out.parts.emplace_back());
     lua_pop(state, 1);
-    if (is_end) return array;
+    if (is_end) return;
   }
 }
 
@@ -98,10 +108,21 @@ void push(lua_State* state, const Reply& reply) {
   }
 }
 
-Reply read_value(lua_State* state, int place) {
+void read_value(lua_State* state, int place, Reply& out) {
   std::size_t bytes = 0;
-  Reply reply = read(state, place, 0, bytes);
-  return bytes > kMostBytes ? Reply::error("ERR the script's answer is too large") : reply;
+  read(state, place, 0, bytes, out);
+  if (bytes > kMostBytes) out = Reply::error("ERR the script's answer is too large");
+}
+
+Reply read_error(lua_State* state) {
+  return read_single(state, lua_gettop(state)).value_or(Reply::nil());
+}
+
+void keep_field_names(lua_State* state) {
+  for (const char* name : {"err", "ok"}) {
+    lua_pushboolean(state, 1);
+    lua_setfield(state, LUA_REGISTRYINDEX, name);
+  }
 }
 
 }  // namespace redlock::agent

@@ -1,4 +1,5 @@
-// See script.h. This is the Lua library for C++, whose errors are exceptions. So they also destroy C++ objects.
+// See script.h. An error of Lua leaves a function by longjmp(), which runs no destructor. So the functions that Lua calls
+// keep their objects in Input.
 #include "agent/script.h"
 
 #include <time.h>
@@ -69,6 +70,8 @@ struct Input {
   microseconds began = processor_time();
   microseconds used{0};
   Reply reply{};
+  Words words{};   // of the command that the script calls
+  Reply answer{};  // what a function returns to the script
 
   [[nodiscard]] std::int64_t all_steps() const {
     return std::max<std::int64_t>(static_cast<std::int64_t>(steps + memory.allocated / kBytesOfAStep),
@@ -83,8 +86,9 @@ Input& input_of(lua_State* state) {
   return input;
 }
 
-Words arguments_of(lua_State* state, Input& input) {
-  Words words;
+void read_words(lua_State* state, Input& input) {
+  Words& words = input.words;
+  words.clear();
   for (int i = 1; i <= lua_gettop(state); ++i) {
     std::size_t size = 0;
     const char* const text = lua_tolstring(state, i, &size);  // also converts numbers
@@ -94,20 +98,19 @@ Words arguments_of(lua_State* state, Input& input) {
     words.emplace_back(text, size);
   }
   if (words.empty()) luaL_error(state, "ERR Please specify at least one argument for this redis lib call");
-  return words;
 }
 
-Reply execute(lua_State* state) {
+const Reply& execute(lua_State* state) {
   Input& input = input_of(state);
-  const Words words = arguments_of(state, input);
-  Reply reply = input.transaction.execute(words);
-  input.steps += kStepsOfACommand * std::max<std::size_t>(keeper::keys_of(words).size(), 1) +
-                 reply.text.size() / kBytesOfAStep;
-  return reply;
+  read_words(state, input);
+  input.answer = input.transaction.execute(input.words);
+  input.steps += kStepsOfACommand * std::max<std::size_t>(keeper::keys_of(input.words).size(), 1) +
+                 input.answer.text.size() / kBytesOfAStep;
+  return input.answer;
 }
 
 int call(lua_State* state) {
-  const Reply reply = execute(state);
+  const Reply& reply = execute(state);
   push(state, reply);
   return reply.is_error() ? lua_error(state) : 1;
 }
@@ -121,7 +124,9 @@ template <Reply (*Make)(std::string)>
 int reply_table(lua_State* state) {
   std::size_t size = 0;
   const char* const text = luaL_checklstring(state, 1, &size);
-  push(state, Make(std::string(text, size)));
+  Reply& answer = input_of(state).answer;
+  answer = Make(std::string(text, size));
+  push(state, answer);
   return 1;
 }
 
@@ -141,7 +146,8 @@ int repeat(lua_State* state) {
   const auto times = static_cast<std::size_t>(std::max<lua_Integer>(luaL_checkinteger(state, 2), 0));
   if (times > Script::kMostBytes || size * times > Script::kMostBytes / 8)
     luaL_error(state, "ERR the text is too long");
-  std::string repeated;
+  std::string& repeated = input_of(state).answer.text;
+  repeated.clear();
   for (std::size_t i = 0; size > 0 && i < times; ++i) repeated.append(text, size);
   lua_pushlstring(state, repeated.data(), repeated.size());
   return 1;
@@ -179,6 +185,7 @@ void remove_fields(lua_State* state, int table, std::initializer_list<const char
 }
 
 int open_libraries(lua_State* state) {
+  keep_field_names(state);
   for (const auto& [name, open] :
        {std::pair{"", &luaopen_base}, std::pair{LUA_TABLIBNAME, &luaopen_table},
         std::pair{LUA_STRLIBNAME, &luaopen_string}, std::pair{LUA_MATHLIBNAME, &luaopen_math}}) {
@@ -242,13 +249,13 @@ int run_protected(lua_State* state) {
   lua_setglobal(state, "ARGV");
   lua_getfield(state, LUA_REGISTRYINDEX, kScript);
   lua_call(state, 0, 1);
-  input.reply = read_value(state, lua_gettop(state));
+  read_value(state, lua_gettop(state), input.reply);
   return 0;
 }
 
 // What went wrong: a text, or the table of an error that redis.call() has raised.
 std::string error_text(lua_State* state) {
-  const Reply error = read_value(state, lua_gettop(state));
+  const Reply error = read_error(state);
   if (error.is_error()) return error.text;
   const auto code = error.text.find("ERR ");
   return code == std::string::npos ? "ERR Error running script: " + error.text : error.text.substr(code);
