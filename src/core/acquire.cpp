@@ -14,7 +14,7 @@ Acquire::Acquire(const Setup& setup, Token token, Round round, Instant t0, Actio
   REDLOCK_ASSERT(Micros{setup.ttl} > drift(setup.ttl));
   REDLOCK_ASSERT(!fenced() || (usable(setup.fencing) && setup.max_ttl > Millis{0}));
   Request request;
-  const Millis max_ttl = fenced() ? setup.max_ttl : Millis{0};
+  const Millis max_ttl = fenced() || has_permits(setup.sharing) ? setup.max_ttl : Millis{0};
   if (setup.sharing == Sharing::exclusive) {
     request = AcquireRequest{token, setup.ttl, setup.want_time_left, setup.fencing, max_ttl};
   } else {

@@ -134,10 +134,8 @@ void Acquisition::begin_attempt(const Event& event, Instant now, Actions& out) {
   claim_.raised.reset();
   answers_until_.reset();
   Acquire::Setup setup{setup_.nodes, setup_.ttl, setup_.min_validity, setup_.want_time_left || retrying_};
-  if (setup_.fenced) {
-    setup.fencing = proposal(event.wall);
-    setup.max_ttl = setup_.max_ttl;
-  }
+  if (setup_.fenced) setup.fencing = proposal(event.wall);
+  setup.max_ttl = setup_.max_ttl;
   setup.sharing = setup_.sharing;
   round_.emplace<Acquire>(setup, claim_.token, claim_.last, now, out);
   claim_.write_set = WriteSet();

@@ -43,7 +43,7 @@ QueueWait::QueueWait(const Setup& setup, Token token, Fencing proposal, NodeSet 
   request_.ttl = setup.key_life;
   request_.stay = kEntryLife;
   request_.sharing = setup.sharing;
-  if (setup.fenced) request_.max_ttl = setup.max_ttl;
+  if (setup.fenced || has_permits(setup.sharing)) request_.max_ttl = setup.max_ttl;
   send_heartbeat(t0, out);
 }
 

@@ -75,6 +75,8 @@ class Execution {
   // ---- shares.cpp
   // The holders of a shared lock whose shares have not expired.
   Holders find_holders();
+  // When a share of the kind `sharing` could become free.
+  [[nodiscard]] core::Millis time_left(const Entry& key, core::Sharing sharing, core::Millis max_ttl) const;
   static bool has_share(const Holders& holders, Token token);
   // Returns the share that the client of `token` can get beside `holders`, if any.
   static std::optional<core::Share> free_share(const Holders& holders, core::Sharing sharing, Token token);

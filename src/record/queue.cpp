@@ -135,12 +135,10 @@ core::Reply Execution::position(const core::EnterRequest& request, const WaitQue
   const bool others_have_it = key != nullptr && !permit_is_free;
   core::Reply reply{others_have_it ? ReplyKind::held : ReplyKind::missing,
                     others_have_it ? Cause::held : Cause::missing,
-                    others_have_it ? key->expires - now_ : core::kNoTimeLeft};
+                    others_have_it ? time_left(*key, request.sharing, request.max_ttl) : core::kNoTimeLeft};
   reply.arrival = arrival;
   reply.node_time = clock_;
   if (key != nullptr) reply.holder = key->shared() ? 1 : key->owner.low & core::kHolderBits;
-  if (others_have_it && core::has_permits(request.sharing))
-    for (const Holder& holder : holders) reply.time_left = std::min(reply.time_left, holder.ends - now_);
   const auto before = [&](core::Arrival other, Waiter who) {
     return std::pair{other, who} < std::pair{arrival, request.waiter};
   };

@@ -59,6 +59,15 @@ void Execution::store(Holders holders) {
   record_.key = Entry{{}, latest, std::move(holders)};
 }
 
+// A key that outlives max_ttl has dead permits from before the clock was set back. The client cuts them if it hears of
+// that life. So the permit of a live holder must not hide it.
+Millis Execution::time_left(const Entry& key, Sharing sharing, Millis max_ttl) const {
+  Millis left = key.expires - now_;
+  if (!core::has_permits(sharing) || left > core::longest_life(max_ttl)) return left;
+  for (const Holder& holder : live_holders(key, now_)) left = std::min(left, holder.ends - now_);
+  return left;
+}
+
 core::Reply Execution::answer(const core::JoinRequest& request) {
   const Entry* key = find_key();
   const auto refused = [&](Millis left) { return core::Reply{ReplyKind::held, Cause::held, left}; };
@@ -72,12 +81,7 @@ core::Reply Execution::answer(const core::JoinRequest& request) {
       if (queued.expires > now_ &&
           (request.sharing != Sharing::readers || queued.sharing != Sharing::readers))
         refuses = true;
-  if (refuses) {
-    Millis left = key->expires - now_;
-    for (const Holder& holder : holders)
-      if (request.sharing != Sharing::readers) left = std::min(left, holder.ends - now_);
-    return refused(left);
-  }
+  if (refuses) return refused(time_left(*key, request.sharing, request.max_ttl));
   holders.push_back({request.token, now_ + request.ttl, *share});
   store(std::move(holders));
   core::Reply reply{ReplyKind::granted};

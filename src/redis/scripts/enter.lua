@@ -136,9 +136,6 @@ if owner then
   if has_it and string.sub(line, 1, 33) < came then after = 1 end
   holder = #owner == 32 and string.find(owner, '^%x+$') and tonumber(string.sub(owner, 20), 16) or 1
 end
-local left = redis.call('PTTL', KEYS[1])
-if all and sharing > 0 and sharing < 65535 then
-  for at = 1, #all, 53 do left = math.min(left, ends_at(all, at) - ms) end
-end
+local left = all and sharing > 0 and sharing < 65535 and first_free(all, ms, max_ttl) or redis.call('PTTL', KEYS[1])
 local permit = all and sharing > 0 and sharing < 65535 and free_share(all, sharing, ARGV[1])
 return {owner and not permit and -1 or 0, left, arrival, rank, after, now, holder}

@@ -40,13 +40,7 @@ for at = 107, #line - 107, 107 do
 end
 -- Later waiters are only there if the first ones cannot share the lock.
 if #line >= 3531 and redis.pcall('GET', 'redlock:queue2:' .. KEYS[1]) then share = nil end
-if not share then
-  local left = redis.call('PTTL', KEYS[1])
-  if sharing ~= 65535 then
-    for at = 1, #all, 53 do left = math.min(left, ends_at(all, at) - ms) end
-  end
-  return {-1, left}
-end
+if not share then return {-1, sharing == 65535 and redis.call('PTTL', KEYS[1]) or first_free(all, ms, ARGV[5])} end
 local text, life = key_of(add_share(all, ARGV[1], ms + ARGV[2], share), ms)
 redis.call('SET', KEYS[1], text, 'PX', life)
 return {1, ARGV[4] ~= '0' and count(now, ARGV[4], ARGV[5], 1) or 0, share}

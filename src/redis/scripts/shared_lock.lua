@@ -19,6 +19,8 @@
 --   add_share(all, token, ends, share), set_end(all, at, ends), cut_share(all, at)  `all` after the change
 --   ends_at(all, at)  when the share ends; share_at(all, at)  which one it is
 --   last_end(all)  when the last share ends
+--   first_free(all, ms, max_ttl)  in how many ms the first permit ends. But if the key outlives max_ttl, this is its life:
+--                          it has dead permits from before the clock was set back, which the client then cuts
 --   key_of(all, ms)  the key's value, and how long the key lives
 --   store_shares(all, ms)  stores `all` in the key, which must exist. If memory is full, SET fails, but not after the
 --                          script has written something. So PEXPIRE comes first, and holders can always extend and
@@ -53,6 +55,12 @@ local function last_end(all)
     if ends > last then last = ends end
   end
   return tonumber(last) or 0
+end
+local function first_free(all, ms, max_ttl)
+  local left = redis.call('PTTL', KEYS[1])
+  if left > math.ceil(max_ttl * 1.01) + 2 then return left end
+  for at = 1, #all, 53 do left = math.min(left, ends_at(all, at) - ms) end
+  return left
 end
 local function key_of(all, ms)
   return 'shared1\n' .. all, string.format('%.0f', math.max(last_end(all) - ms, 1))

@@ -58,6 +58,21 @@ TEST_F(GuardClockTest, AWaiterCutsTheKeysOfAnAbandonedLock) {
   EXPECT_TRUE(next) << next.error().message();
 }
 
+// The nodes are like promoted replicas whose clocks are an hour behind. The other permit has a holder that lives.
+TEST_F(GuardClockTest, AWaiterCutsADeadPermitBesideALiveOne) {  // L5
+  auto locks = manager(options());
+  wait_until_ready(locks);
+  const auto live = locks.acquire_permit("stock", 2, {.ttl = kMaxTtl, .wait = 60s});
+  ASSERT_TRUE(live) << live.error().message();
+  ASSERT_TRUE(eventually([&] { return everywhere(); }));
+  const std::string add_dead = R"(local all = redis.call('GET', KEYS[1])
+    local dead = string.format('%032d %013.0f %05d\n', 7, (redis.call('TIME')[1] + 3600) * 1000, 3 - all:sub(-6, -2))
+    return redis.call('SET', KEYS[1], all .. dead, 'EX', 3600))";
+  for (const auto& server : servers) ASSERT_EQ(server->command({"EVAL", add_dead, "1", "lock:stock"}), "OK");
+  const auto next = manager(options()).acquire_permit("stock", 2, {.ttl = 1000ms, .wait = 60s});
+  EXPECT_TRUE(next) << next.error().message();
+}
+
 // The clocks of all nodes jump forward together. To the client, this looks as if its own machine had been
 // suspended. So it must treat its leases as lost.
 TEST_F(GuardClockTest, AllClocksSteppedAlikeEndOurLeases) {

@@ -126,6 +126,31 @@ TEST_F(ClientListsTest, AFailedVerificationEndsTheWaitOfEarlyVotes) {  // L2
   EXPECT_TRUE(a.error);
 }
 
+// One node is down, and no verification of the others is under way.
+TEST_F(ClientListsTest, AnExtensionWhoseVotesWaitEndsInTime) {  // L2
+  for (int i = 0; i < 3; ++i) connect_with_list(i);
+  Caller a(host);
+  a.acquire("x", {.watchdog = false});
+  host.finish_iteration();
+  for (int i = 0; i < 3; ++i) answer(i, kGranted, reading(i));
+  ASSERT_TRUE(a.lease);
+  host.time = host.time + 1950ms;
+  std::optional<bool> extended;
+  ASSERT_TRUE(host.client->extend(a.lease->call, 1s, [&](const auto& end) { extended = end.has_value(); }));
+  host.finish_iteration();
+  std::array<core::Reading, 2> checks{reading(0), reading(1)};
+  host.time = host.time + 100ms;
+  for (int i = 0; i < 2; ++i) {
+    checks[i].received = host.time;
+    answer(i, kGranted, checks[i]);
+  }
+  host.answer(node_at(2), {core::ReplyKind::unknown, Cause::not_connected});
+  host.finish_iteration();
+  ASSERT_FALSE(extended) << "the votes wait";
+  host.advance(151ms);  // a quarter of the ttl is over
+  EXPECT_EQ(extended, false);
+}
+
 TEST_F(ClientListsTest, AClosedClientEndsAlthoughVotesWaited) {
   connect_with_list(2);
   host.client->extend_by_token(*LockName::make("x"), Token{1, 2}, 10s, nullptr);

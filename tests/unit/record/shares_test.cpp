@@ -1,6 +1,7 @@
 // Shared locks: who gets a share beside whom, and who gets one when another client leaves.
 #include <gtest/gtest.h>
 
+#include "core/guard_facts.h"
 #include "unit/record/lock_driver.h"
 
 namespace redlock::record {
@@ -31,6 +32,20 @@ TEST(Shares, ReadersHoldTheLockTogetherUntilAWriterWaits) {
   EXPECT_EQ(lock.record.key->owner, token_of(3));
   ASSERT_EQ(lock.messages.size(), 1U);
   EXPECT_EQ(lock.messages[0].client, 3U);
+}
+
+// As on a promoted replica whose clock is behind that of its former master.
+TEST(Shares, ALivePermitDoesNotHideADeadOneFromBeforeTheClockWasSetBack) {  // L5
+  LockDriver lock;
+  const Sharing two{2};
+  lock.does(join_by(1, two));
+  lock.now -= 15min + kMaxTtl;
+  ASSERT_EQ(lock.does(join_by(2, two)).kind, ReplyKind::granted);
+  const core::Millis longest = core::longest_life(kMaxTtl);
+  EXPECT_GT(lock.does(join_by(3, two)).time_left, longest) << "so the client cuts the key";
+  EXPECT_GT(lock.does(enter_by(3, two)).time_left, longest);
+  trim(lock.record, lock.now, longest);
+  EXPECT_EQ(lock.does(enter_by(3, two)).time_left, 100ms);
 }
 
 TEST(Shares, AReleaseGivesSharesToAllFirstReadersThatAreSubscribed) {
