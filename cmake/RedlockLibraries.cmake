@@ -17,7 +17,7 @@ list(APPEND redlock_mariadb_needs OpenSSL::Crypto)
 
 function(redlock_library kind) # shared, static
   set(shipped "")
-  foreach(layer core options client record redis uv sql blocking async admin)
+  foreach(layer core options client record redis process uv sql blocking async admin)
     list(APPEND shipped "$<TARGET_OBJECTS:redlock_${layer}>")
   endforeach()
   string(TOUPPER ${kind} kind_of_library)
@@ -41,6 +41,7 @@ if(REDLOCK_INSTALL OR redlock_as_shared)
   set_target_properties(redlock_shared PROPERTIES VERSION ${PROJECT_VERSION} SOVERSION ${redlock_abi}
     LINK_DEPENDS "${PROJECT_BINARY_DIR}/cmake/libredlock.map")
   target_link_options(redlock_shared PRIVATE "LINKER:--version-script=${PROJECT_BINARY_DIR}/cmake/libredlock.map")
+  target_link_options(redlock_shared PRIVATE LINKER:-z,nodelete) # a look-up may still run after dlclose()
   if(PROJECT_IS_TOP_LEVEL AND NOT REDLOCK_SANITIZE) # the runtime of a sanitizer is only in the program
     target_link_options(redlock_shared PRIVATE LINKER:-z,defs)
   endif()

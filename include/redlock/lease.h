@@ -79,7 +79,7 @@ class REDLOCK_API Lease {
   // remaining validity.
   //
   // Errors:
-  // - lost: the lease is over
+  // - lost: the lease is over; the error has what the nodes answered to its last extension
   // - no_quorum, too_slow, denied: the extension is not confirmed, and the lease keeps its former end
   // - invalid, closed, wrong_thread
   expected<std::chrono::milliseconds, Error> extend(

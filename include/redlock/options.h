@@ -59,7 +59,8 @@ struct GuardOptions {
 };
 
 // Who holds the locks of a client, as `redlock inspect` and `redlock list` show it to other people. Set it
-// only if the client works for another process than its own.
+// only if the client works for another process than its own. Others see it once a lock was extended. With `program`, they
+// see it at once for the client's first 16 locks.
 struct HolderIdentity {
   std::string host{};           // empty: this machine's name
   std::string program{};        // empty: the name of this process's executable file

@@ -2,9 +2,8 @@
 #pragma once
 
 #include <pthread.h>
-#include <signal.h>
 
-#include <initializer_list>
+#include "process/thread.h"
 
 namespace redlock::detail {
 
@@ -25,22 +24,6 @@ class NotCancelled {
   int before_ = PTHREAD_CANCEL_ENABLE;
 };
 
-// While this exists, the calling thread runs no signal handlers, except those for the signals in `except`. A thread that
-// it creates meanwhile begins with the same signals blocked. If that blocked them itself, some could arrive before.
-class SignalsBlocked {
- public:
-  explicit SignalsBlocked(std::initializer_list<int> except = {}) noexcept {
-    sigset_t most;
-    ::sigfillset(&most);
-    for (const int signal : except) ::sigdelset(&most, signal);
-    ::pthread_sigmask(SIG_BLOCK, &most, &before_);
-  }
-  ~SignalsBlocked() { ::pthread_sigmask(SIG_SETMASK, &before_, nullptr); }
-  SignalsBlocked(const SignalsBlocked&) = delete;
-  SignalsBlocked& operator=(const SignalsBlocked&) = delete;
-
- private:
-  sigset_t before_{};
-};
+using process::SignalsBlocked;
 
 }  // namespace redlock::detail

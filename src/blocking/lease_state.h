@@ -76,6 +76,7 @@ struct LeaseState {
   LeaseState* previous = nullptr;  // links of the list of held leases
   LeaseState* following = nullptr;
   bool held = false;
+  std::optional<Error> loss;  // why the lease was lost
 
  private:
   // Protects valid_until_ and over_. valid_until_ has the times of two clocks, too much for an atomic.

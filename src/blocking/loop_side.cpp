@@ -206,7 +206,8 @@ void LoopSide::acquire(Call& call, const std::shared_ptr<LeaseState>& lease) {
   client::LeaseEvents events;
   events.keys = {lease, &lease->keys};
   events.extended = [lease](core::Instant until) { lease->set_valid_until(until); };
-  events.lost = [this, lease](const Error&) {
+  events.lost = [this, lease](Error why) {
+    lease->loss = std::move(why);
     let_go(*lease);
     lease->end();
     wakeups_.wake();  // a waiting thread may have locked what the callbacks need
@@ -265,6 +266,7 @@ void LoopSide::granted(Call& call, LeaseState& lease, expected<client::Granted, 
 }
 
 void LoopSide::extend(Call& call, const std::shared_ptr<LeaseState>& lease) {
+  if (lease->loss) return fail(call, *lease->loss);
   auto started = engine_->client().extend(lease->call, call.ttl,
                                           [this, &call, lease](expected<core::Instant, Error> until) {
                                             if (until && lease->is_over())

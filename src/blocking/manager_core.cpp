@@ -58,8 +58,8 @@ expected<std::unique_ptr<uv::Engine>, Error> make_engine(ClientOptions options, 
   try {
     const SignalsBlocked blocked;
     options.observer = on_own_thread(std::move(options.observer));
-  } catch (const std::system_error& error) {
-    return unexpected<Error>(cannot_start("no thread for the observer", error.what()));
+  } catch (const std::system_error&) {
+    return unexpected<Error>(cannot_start("no thread for the observer", process::kThreadLimit));
   }
   return uv::Engine::create(options);
 }
@@ -90,8 +90,8 @@ expected<std::shared_ptr<ManagerCore>, Error> ManagerCore::start(ClientOptions o
       side->run();
       side.reset();
     });
-  } catch (const std::system_error& error) {
-    return unexpected<Error>(cannot_start("no thread for the loop", error.what()));
+  } catch (const std::system_error&) {
+    return unexpected<Error>(cannot_start("no thread for the loop", process::kThreadLimit));
   }
   core->loop_thread_id_ = core->thread_.get_id();
   return core;

@@ -103,6 +103,8 @@ struct ClientConfig {
   std::shared_ptr<Observer> observer;                   // may be null
   // What core::holder_identity() returns for this process. Empty: store no notes about who holds a lock.
   std::string holder;
+  int early_notes =
+      0;  // for how many locks the note is stored with the grant, and not with the first extension
   // The only node frees a lock when the client's connection ends (?lock=session), and can do less than others.
   bool session_locks = false;
 };

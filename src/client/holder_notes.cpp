@@ -10,7 +10,10 @@ void HolderNotes::on_attempt(SessionSlot& slot, core::Instant now) {
 
 void HolderNotes::on_granted(SessionSlot& slot, core::Instant now) {
   const bool is_everywhere = slot.noted_at != core::Micros{0} && (connected_ - slot.noted_on).empty();
-  if (!is_everywhere) on_attempt(slot, now);
+  if (is_everywhere) return;
+  if (!slot.value.empty() || early_ == config_.early_notes) return on_attempt(slot, now);
+  ++early_;
+  store(slot, now, core::holder_note_life(slot.session.setup().ttl));
 }
 
 void HolderNotes::on_extended(SessionSlot& slot, core::Instant now) {

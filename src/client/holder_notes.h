@@ -45,6 +45,7 @@ class HolderNotes {
   Host& host_;
   const ClientConfig& config_;
   core::NodeSet connected_;
+  int early_ = 0;  // see ClientConfig::early_notes
 };
 
 }  // namespace redlock::client

@@ -172,14 +172,25 @@ std::string NodeGuard::why_uncounted(core::Node node, Cause cause) const {
   if (cause == Cause::unverified && !guard_.missing(node).empty())
     return core::missing_in_words(guard_.missing(node)) + "; " + std::string(core::kMissingRemedy);
   if (cause == Cause::not_listed) {
+    const std::string& label = config_.node_labels[static_cast<std::size_t>(core::index(node))];
+    for (const core::VoterNode& listed : voters_.list()->nodes)
+      if (listed.leaving && core::without_host(listed.successor, config_.machine) == label)
+        return "it votes when 'redlock replace' has ended";
     std::string ours;
-    for (const std::string& label : config_.node_labels) (ours += ours.empty() ? "" : ", ") += label;
+    for (const std::string& each : config_.node_labels) (ours += ours.empty() ? "" : ", ") += each;
     return "the nodes that vote are " + core::without_host(core::names_of(*voters_.list()), config_.machine) +
            "; this client's settings name " + ours + ": correct these";
   }
   const auto foreign = guard_.foreign_settings(node);
   if (cause != Cause::mismatch) return {};
-  if (!foreign) return "its own guard is this client's, another node's is of another deployment";
+  if (!foreign) {
+    std::string others;
+    for (std::size_t i = 0; i < config_.node_labels.size(); ++i)
+      if (guard_.foreign_settings(core::node_at(static_cast<int>(i))))
+        (others += others.empty() ? "" : ", ") += config_.node_labels[i];
+    return "its own guard is this client's, but that of " + (others.empty() ? "another node" : others) +
+           " is of another deployment";
+  }
   if (foreign->nodes == 0) return "its key redlock:guard holds what no guard wrote";
   const auto text = [](const core::DeploymentSettings& settings) {
     return std::to_string(settings.nodes) + " nodes, max_ttl " + format_duration(settings.max_ttl) +

@@ -71,8 +71,10 @@ class Scheduler {
 
  private:
   // What each task can store, in bytes. Callbacks need more, because they contain the nodes' answers.
-  using CallTask = Task<96>;
-  using CallbackTask = Task<560>;
+  // The standard libraries differ in the size of a std::function, and in its alignment.
+  static constexpr std::size_t kLarger = sizeof(std::function<void()>) > 32 ? 48 : 0;
+  using CallTask = Task<96 + kLarger>;
+  using CallbackTask = Task<560 + kLarger>;
 
   Host& host_;
   WorkList<CallTask> calls_;

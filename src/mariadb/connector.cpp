@@ -4,7 +4,6 @@
 #include "mariadb/connector.h"
 
 #include <fcntl.h>
-#include <netdb.h>
 #include <openssl/crypto.h>
 #include <poll.h>
 #include <sys/eventfd.h>
@@ -16,9 +15,9 @@
 #include <cstdlib>
 #include <cstring>
 #include <utility>
-#include <vector>
 
 #include "mariadb/dialect.h"
+#include "process/thread.h"
 
 // The library exports this function for plugins that trace connections, but its headers do not declare it. The
 // callback gets all that any connection of the process has sent (mode 1) or received.
@@ -53,18 +52,39 @@ Connector::~Connector() {
 
 void Connector::start(uv_loop_t* loop, Done done) {
   done_ = std::move(done);
-  work_.data = this;
-  uv_queue_work(
-      loop, &work_, [](uv_work_t* work) { static_cast<Connector*>(work->data)->connect(); },
-      [](uv_work_t* work, int) {
-        auto& self = *static_cast<Connector*>(work->data);
-        const Done done = std::move(self.done_);
-        done(std::move(self.result_));
-      });
+  if (to_.host.empty() || !to_.error.empty()) {
+    found_.addresses.emplace_back();  // a Unix socket
+    return start_thread(loop);
+  }
+  const auto looked_up = [this](process::Found found) {
+    found_ = std::move(found);
+    lookup_.reset();
+  };
+  lookup_ = process::look_up(loop, to_.host, looked_up, [this, loop] {
+    if (!found_.addresses.empty()) return start_thread(loop);
+    fail(Cause::not_connected, found_.error);
+    finish();
+  });
+}
+
+void Connector::start_thread(uv_loop_t* loop) {
+  bell_ = process::make_bell(loop, [this] { bell_->close([this] { finish(); }); });
+  const auto work = [this, bell = bell_] {
+    connect();
+    bell->ring();
+  };
+  if (process::start_thread("redlock-connect", work)) return;
+  fail(Cause::not_connected, process::kThreadLimit);
+  bell_->ring();
+}
+
+void Connector::finish() {
+  const Done done = std::move(done_);
+  done(std::move(result_));
 }
 
 void Connector::cancel() {
-  uv_cancel(reinterpret_cast<uv_req_t*>(&work_));
+  lookup_.reset();
   eventfd_write(cancelled_, 1);
 }
 
@@ -107,48 +127,27 @@ void Connector::connect() {
   static const int registered = ma_pvio_register_callback(1, &Connector::on_transfer);
   static_cast<void>(registered);
   connecting = this;
-  std::vector<Address> addresses;
   if (!to_.error.empty()) {
     fail(Cause::other, to_.error);
-  } else if (look_up(addresses)) {
-    for (const Address& address : addresses)
+  } else {
+    for (const std::string& address : found_.addresses)
       if (try_address(address) || result_.failure.cause != Cause::not_connected) break;
   }
   connecting = nullptr;
-  // Frees what OpenSSL keeps for this thread. The threads of the pool end too late for it to do so itself.
+  // Frees what OpenSSL keeps for this thread now, since the process may end before the thread does.
   OPENSSL_thread_stop();
 }
 
-bool Connector::look_up(std::vector<Address>& addresses) {
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* found = nullptr;
-  if (!to_.host.empty()) {
-    const int error = getaddrinfo(to_.host.c_str(), nullptr, &hints, &found);
-    if (error != 0)
-      return fail(Cause::not_connected, "cannot look up " + to_.host + ": " + gai_strerror(error));
-  }
-  for (const addrinfo* one = found; one != nullptr; one = one->ai_next) {
-    std::array<char, NI_MAXHOST> text{};
-    if (getnameinfo(one->ai_addr, one->ai_addrlen, text.data(), text.size(), nullptr, 0, NI_NUMERICHOST) == 0)
-      addresses.push_back({text.data()});
-  }
-  if (found != nullptr) freeaddrinfo(found);
-  if (addresses.empty()) addresses.push_back({});
-  addresses.back().is_last = true;
-  return true;
-}
-
-bool Connector::try_address(const Address& address) {
+bool Connector::try_address(const std::string& address) {
   Session session = make_session();
   if (session == nullptr) return fail(Cause::out_of_memory, "no memory for a connection");
   set_options(session.get());
-  is_last_address_ = address.is_last;
+  is_last_address_ = &address == &found_.addresses.back();
   has_waited_ = has_name_ = false;
   const NoSigpipe quiet(to_.with_tls);
   const bool local = to_.host.empty();
   // CLIENT_FOUND_ROWS: an UPDATE also counts rows whose new values are the old ones.
-  if (mysql_real_connect(session.get(), local ? nullptr : address.text.c_str(), url_.user.c_str(),
+  if (mysql_real_connect(session.get(), local ? nullptr : address.c_str(), url_.user.c_str(),
                          url_.password.c_str(), url_.database_name.c_str(), url_.port,
                          local && !to_.socket.empty() ? to_.socket.c_str() : nullptr,
                          CLIENT_FOUND_ROWS) == nullptr)

@@ -1,17 +1,20 @@
-// Connects to a server, on a thread of libuv's pool. The client library has calls for connecting that do not
-// block, but they block nevertheless: while they look up the name, and during the TLS handshake.
+// Connects to a server, on a thread of its own. The client library has calls for connecting that do not
+// block, but they block nevertheless during the TLS handshake.
 #pragma once
 
 #include <uv.h>
 
 #include <cstddef>
 #include <functional>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "mariadb/errors.h"
 #include "mariadb/parameters.h"
 #include "mariadb/session.h"
+#include "process/bell.h"
+#include "process/lookup.h"
 #include "redlock/node_url.h"
 #include "redlock/options.h"
 
@@ -34,23 +37,20 @@ class Connector {
 
   // Calls `done` once, on the loop. The object must exist until then.
   void start(uv_loop_t* loop, Done done);
-  // Ends the attempt at once, unless the name is being looked up: that cannot be interrupted.
+  // Ends the attempt at once. `done` is still called.
   void cancel();
 
  private:
-  struct Address {
-    std::string text;  // numeric
-    bool is_last = false;
-  };
+  void start_thread(uv_loop_t* loop);
+  void finish();
 
   static int on_wait(my_socket socket, my_bool to_read, int limit);
   int wait(my_socket socket, bool to_read);
   static void on_transfer(int mode, MYSQL* session, const unsigned char* bytes, std::size_t size);
 
-  // On the pool's thread.
+  // On its own thread.
   void connect();
-  bool look_up(std::vector<Address>& addresses);
-  bool try_address(const Address& address);
+  bool try_address(const std::string& address);
   void set_options(MYSQL* session) const;
   bool set_up(MYSQL* session);
   bool ask(MYSQL* session, const std::string& statement, sql::Row& row);
@@ -59,7 +59,9 @@ class Connector {
 
   NodeUrl url_;
   Parameters to_;
-  uv_work_t work_{};
+  std::unique_ptr<process::Lookup> lookup_;
+  process::Found found_;
+  std::shared_ptr<process::Bell> bell_;  // rings when the thread has done its work
   Done done_;
   int cancelled_;  // an eventfd, readable after cancel()
   Connected result_;

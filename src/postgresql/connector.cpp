@@ -1,33 +1,16 @@
 // See connector.h.
 #include "postgresql/connector.h"
 
-#include <netdb.h>
-
-#include <array>
 #include <utility>
 
 namespace redlock::postgresql {
 namespace {
 
-// The limit of addresses to try, in case a resolver returns an absurd number.
-constexpr std::size_t kMaxAddresses = 8;
 // How long an address may take to accept the connection if there are others to try. The caller limits the whole
 // attempt, by default to a second.
 constexpr std::uint64_t kAddressMs = 300;
 
-bool is_address(const std::string& host) {
-  sockaddr_in ip4{};
-  sockaddr_in6 ip6{};
-  return uv_ip4_addr(host.c_str(), 0, &ip4) == 0 || uv_ip6_addr(host.c_str(), 0, &ip6) == 0;
-}
-
 }  // namespace
-
-struct Connector::Lookup {
-  uv_getaddrinfo_t request{};
-  Connector* owner = nullptr;  // null: nobody needs the result any more
-  Handles* handles = nullptr;
-};
 
 Connector::Connector(uv_loop_t* loop, Handles& handles, Socket& socket, Parameters parameters, Done done)
     : loop_(loop),
@@ -44,50 +27,17 @@ void Connector::begin() {
     failure_ = {Cause::other, parameters_.error};
     return finish(nullptr);
   }
-  if (!parameters_.is_directory && !is_address(parameters_.host)) return look_up();
-  addresses_.push_back(parameters_.is_directory ? std::string() : parameters_.host);
-  try_next();
-}
-
-void Connector::look_up() {
-  lookup_ = new Lookup;
-  lookup_->request.data = lookup_;
-  lookup_->owner = this;
-  lookup_->handles = &handles_;
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  const auto on_done = [](uv_getaddrinfo_t* request, int status, addrinfo* found) {
-    auto* const lookup = static_cast<Lookup*>(request->data);
-    Handles& handles = *lookup->handles;
-    if (lookup->owner != nullptr) {
-      lookup->owner->lookup_ = nullptr;
-      lookup->owner->looked_up(status, found);
-    }
-    uv_freeaddrinfo(found);
-    delete lookup;
-    handles.closed();
-  };
+  if (parameters_.is_directory) return looked_up({{""}, {}});
   handles_.opened();
-  const int status =
-      uv_getaddrinfo(loop_, &lookup_->request, on_done, parameters_.host.c_str(), nullptr, &hints);
-  if (status == 0) return;
-  delete std::exchange(lookup_, nullptr);
-  looked_up(status, nullptr);
-  handles_.closed();
+  lookup_ = process::look_up(
+      loop_, parameters_.host, [this](process::Found found) { looked_up(std::move(found)); },
+      [&handles = handles_] { handles.closed(); });
 }
 
-void Connector::looked_up(int status, const addrinfo* found) {
-  if (status != 0) {
-    failure_ = {Cause::not_connected, "cannot look up " + parameters_.host + ": " + uv_strerror(status)};
-    return finish(nullptr);
-  }
-  for (; found != nullptr && addresses_.size() < kMaxAddresses; found = found->ai_next) {
-    std::array<char, 64> text{};
-    if (::getnameinfo(found->ai_addr, found->ai_addrlen, text.data(), text.size(), nullptr, 0,
-                      NI_NUMERICHOST) == 0)
-      addresses_.emplace_back(text.data());
-  }
-  failure_.text = "the name " + parameters_.host + " has no address";
+void Connector::looked_up(process::Found found) {
+  lookup_.reset();
+  addresses_ = std::move(found.addresses);
+  failure_ = {Cause::not_connected, std::move(found.error)};
   try_next();
 }
 
@@ -157,9 +107,7 @@ void Connector::finish(PGconn* connection) {
 void Connector::close() {
   timer_.close();
   if (connection_ != nullptr) PQfinish(std::exchange(connection_, nullptr));
-  if (lookup_ == nullptr) return;
-  uv_cancel(reinterpret_cast<uv_req_t*>(&lookup_->request));
-  std::exchange(lookup_, nullptr)->owner = nullptr;
+  lookup_.reset();
 }
 
 }  // namespace redlock::postgresql

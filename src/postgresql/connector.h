@@ -1,5 +1,5 @@
 // Makes a connection to a PostgreSQL server without blocking the loop. libpq would block while it looks up a name,
-// so libuv does that first. Then the addresses are tried one after the other.
+// so that is done first. Then the addresses are tried one after the other.
 #pragma once
 
 #include <libpq-fe.h>
@@ -7,12 +7,14 @@
 
 #include <cstddef>
 #include <functional>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "postgresql/errors.h"
 #include "postgresql/handles.h"
 #include "postgresql/parameters.h"
+#include "process/lookup.h"
 
 namespace redlock::postgresql {
 
@@ -28,11 +30,8 @@ class Connector {
   void close();
 
  private:
-  struct Lookup;
-
   void begin();
-  void look_up();
-  void looked_up(int status, const addrinfo* found);
+  void looked_up(process::Found found);
   void try_next();
   void abandon();
   void finish(PGconn* connection);
@@ -43,7 +42,7 @@ class Connector {
   Parameters parameters_;
   Done done_;
   Timer timer_;
-  Lookup* lookup_ = nullptr;  // libuv uses it until its callback has run
+  std::unique_ptr<process::Lookup> lookup_;
   std::vector<std::string> addresses_;
   std::size_t next_ = 0;
   PGconn* connection_ = nullptr;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "options/password_file.h"
+#include "process/descriptors.h"
 
 namespace redlock::sql {
 
@@ -15,6 +16,7 @@ expected<std::unique_ptr<Connection>, std::string> Connections::open(Connection:
     url.password = std::move(*password);
     url.has_password = true;
   }
+  process::occupy_standard_descriptors();
   auto connection = driver_.connect(shared_.loop, url, shared_.tls.options(), std::move(events));
   shared_.lifetime->add();
   return connection;

@@ -3,7 +3,7 @@
 // that they share, and never blocks the loop's thread. Neither may a driver.
 //
 // The driver of a component may be linked to a later version of the library. So this interface has a version,
-// and uses nothing but the standard library, libuv and public types.
+// and uses nothing but the standard library, libuv and public types. What src/process exports belongs to it, too.
 #pragma once
 
 #include <uv.h>

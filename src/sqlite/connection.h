@@ -1,27 +1,22 @@
-// A connection to an SQLite file, for a libuv loop. SQLite blocks, so every call of it is made in libuv's thread
-// pool: one piece of work at a time, which executes all statements that wait. The outcomes come back on the loop.
-//
-// A thread that sleeps needs as long to wake up as SQLite needs for a statement. So both threads stay awake for a
-// moment, and let other threads run meanwhile: the loop until the outcome is there, and the thread of the pool until
-// the next statement comes. Many statements come in pairs, since the caller reacts to an outcome.
+// A connection to an SQLite file, for a libuv loop. SQLite blocks, so a thread of this connection executes the
+// statements (worker.h). The outcomes come back on the loop.
 #pragma once
 
 #include <uv.h>
 
-#include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <memory>
-#include <mutex>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "process/bell.h"
 #include "sql/driver.h"
-#include "sqlite/database.h"
 #include "sqlite/messages.h"
+#include "sqlite/worker.h"
 
 namespace redlock::sqlite {
 
@@ -36,56 +31,31 @@ class Connection final : public sql::Connection {
   [[nodiscard]] bool hears_all() const override { return false; }
 
  private:
-  enum class Work : std::uint8_t { none, open, execute, checkpoint, close };
-  struct Job {
-    const sql::Statement* statement = nullptr;
-    sql::Parameters parameters;
-    Done done;
-    sql::Outcome outcome{};
-  };
-  using Jobs = std::vector<Job>;
-
-  // ---- on the loop's thread
-  void start(Work work);
-  void finish();
   void deliver();
+  void answer(sql::Outcome outcome);
   void end(const Fault& fault);
   void stay_awake();
   void while_awake();
   void close_handles();
   void on_handle_closed();
 
-  // ---- in the thread pool
-  void run();
-  void execute_waiting();
-  bool execute(Jobs jobs);
-
-  Jobs take(Jobs& jobs);
-
   uv_loop_t* loop_;
   Events events_;
   std::function<void()> closed_;
   bool closing_ = false;
-  bool ended_ = false;  // the database cannot be used any more
-  uv_work_t request_{};
-  Work work_ = Work::none;  // what the thread pool does now, or will do
-  uv_async_t executed_some_{};
+  bool ended_ = false;        // the database cannot be used any more
+  bool file_closed_ = false;  // by the worker
+  std::string identity_;      // of the file
+  std::deque<Done> unanswered_;
+  std::vector<Done> listening_;  // the callbacks of listen(), until the loop calls them
+
+  std::shared_ptr<process::Bell> bell_;
+  std::shared_ptr<Worker> worker_;
   uv_idle_t awake_{};              // while this handle is active, the loop does not sleep
   std::uint64_t awake_until_ = 0;  // in ns, by uv_hrtime()
-  std::size_t unanswered_ = 0;
+  uv_timer_t patience_{};          // for the worker to close the file
   std::vector<std::unique_ptr<Inbox>> inboxes_;
-  std::size_t open_handles_ = 0;
-
-  std::mutex mutex_;  // for the two lists
-  Jobs waiting_;
-  Jobs executed_;
-  std::atomic<bool> some_wait_ = false;
-  std::atomic<bool> some_executed_ = false;
-  std::atomic<bool> loop_awake_ = false;  // the loop will see `some_executed_` without a wake-up
-
-  // While there is work, these belong to the thread pool.
-  Database database_;
-  std::optional<Fault> fault_;
+  std::size_t open_handles_ = 3;
 };
 
 }  // namespace redlock::sqlite

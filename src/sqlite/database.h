@@ -1,5 +1,5 @@
-// An open SQLite file in which locks are kept. Every call may block, and is made in libuv's thread pool
-// (sqlite/connection.h), in one thread at a time.
+// An open SQLite file in which locks are kept. Every call may block, and is made on the thread of
+// sqlite/worker.h.
 //
 // Durability: a commit is in the page cache of the kernel, so it survives the end of any process. After a power
 // failure, the last commits may be missing (PRAGMA synchronous = NORMAL). By then, no process on this machine has a

@@ -117,6 +117,8 @@ expected<Configuration, Error> configure(const ClientOptions& options) {
   made.client.log_level = options.log_level;
   made.client.observer = options.observer;
   if (!made.client.session_locks) made.client.holder = identity_of(options.holder, made.client.machine);
+  // Such a client, as that of `redlock run`, has few locks, and others may ask at once who holds them.
+  if (!options.holder.program.empty()) made.client.early_notes = 16;
   made.drain_limit =
       std::min({2 * options.min_node_timeout, core::Millis{options.max_ttl / 4}, core::Millis{1000}});
   return made;

@@ -373,7 +373,7 @@ void Connection::close() {
   state_ = State::closed;
   stream_.reset();
   locator_.cancel();
-  dialer_.cancel();
+  dialer_.stop();
   probe_.cancel();
   pipeline_.clear();
   answers_.clear();

@@ -6,11 +6,13 @@
 #include <uv.h>
 
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "core/time.h"
+#include "process/lookup.h"
 #include "redlock/node_url.h"
 #include "uv/lifetime.h"
 #include "uv/stream.h"
@@ -30,28 +32,23 @@ class Dialer {
   // `moved` is called when deadline() may have become earlier, so that the owner can set its timer again.
   Dialer(uv_loop_t* loop, Lifetime& lifetime, ReadBuffer& buffer, const NodeUrl& url,
          std::function<void()> moved);
-  ~Dialer() { cancel(); }
+  ~Dialer() { stop(); }
   Dialer(const Dialer&) = delete;
   Dialer& operator=(const Dialer&) = delete;
 
-  // Sets the address for the next dial() and ends an attempt in progress. If the name is still the same, and its
-  // look-up is still running, the next attempt waits for that look-up.
+  // Sets the address for the next dial() and ends an attempt in progress.
   void aim_at(const NodeUrl& url);
   // Tries to connect until `limit`, a time of transport_clock(). Calls `done` once with the result, perhaps
-  // before dial() returns, but not after cancel(). At deadline(), the owner must call expire(), which tries
+  // before dial() returns, but not after stop(). At deadline(), the owner must call expire(), which tries
   // the next address or gives up.
   void dial(core::Micros limit, Done done);
   [[nodiscard]] core::Micros deadline() const { return address_limit_; }
   void expire(core::Micros now);
-  // Ends an attempt without a result. A running look-up goes on, for the next attempt.
+  // Ends an attempt without a result.
   void stop();
-  void cancel();  // also abandons the look-up
 
  private:
-  struct Lookup;
-
-  void look_up();
-  void on_looked_up(int status, const addrinfo* found);
+  void on_looked_up(const process::Found& found);
   void try_next();
   void on_opened(int status);
   void finish(Dialed dialed);
@@ -64,7 +61,7 @@ class Dialer {
   Done done_;  // empty while no attempt is running
   core::Micros limit_{0};
   core::Micros address_limit_{0};
-  Lookup* lookup_ = nullptr;  // libuv owns it until its callback has run
+  std::unique_ptr<process::Lookup> lookup_;
   std::vector<sockaddr_storage> addresses_;
   std::size_t next_ = 0;
   StreamPtr stream_;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/assert.h"
+#include "process/descriptors.h"
 #include "uv/configure.h"
 
 namespace redlock::uv {
@@ -28,6 +29,7 @@ expected<std::unique_ptr<Engine>, Error> Engine::create(const ClientOptions& opt
   engine->machine_ = configuration->client.machine;
   engine->log_ = configuration->host.log;
 
+  process::occupy_standard_descriptors();
   if (const int status = uv_loop_init(&engine->loop_); status != 0)
     return unexpected<Error>(cannot_start("no event loop", status));
   engine->open_ = true;

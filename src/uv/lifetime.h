@@ -1,4 +1,4 @@
-// Counts the objects that libuv still uses: open handles and running look-ups. After the owner has closed
+// Counts the objects that libuv still uses: open handles. After the owner has closed
 // them, it may free their memory when the count is zero.
 #pragma once
 

@@ -69,7 +69,7 @@ void Probe::expire(core::Micros now) {
 }
 
 void Probe::cancel() {
-  dialer_.cancel();
+  dialer_.stop();
   stream_.reset();
   dialogue_.reset();
   done_ = nullptr;

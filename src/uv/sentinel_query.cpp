@@ -202,7 +202,7 @@ void SentinelQuery::cancel() {
   done_ = nullptr;
   for (auto& call : calls_) {
     call->open = false;
-    call->dialer.cancel();
+    call->dialer.stop();
     call->stream.reset();
   }
 }

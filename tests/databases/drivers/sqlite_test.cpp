@@ -138,7 +138,7 @@ TEST(SqliteConnection, LongUseKeepsTheWalShort) {
   EXPECT_LT(std::filesystem::file_size(folder.file() + "-wal"), 9'000'000U);
 }
 
-TEST(SqliteConnection, ThreadPoolThatIsBusyOnlyDelays) {
+TEST(SqliteConnection, ThreadPoolThatIsBusyDelaysNothing) {
   const Folder folder;
   Client client(to(folder.file()));
   std::atomic<bool> free = false;
@@ -157,11 +157,10 @@ TEST(SqliteConnection, ThreadPoolThatIsBusyOnlyDelays) {
   }
   client.connection().execute(sqlite::dialect().acquire, acquire("lock"), [&](const sql::Outcome& outcome) {
     EXPECT_EQ(outcome.end, End::done);
-    EXPECT_TRUE(free);
     ++ended;
   });
-  free = true;
   client.run_until([&] { return ended == 1; });
+  free = true;
   uv_run(&other, UV_RUN_DEFAULT);
   EXPECT_EQ(uv_loop_close(&other), 0);
 }
@@ -257,7 +256,7 @@ TEST(SqliteConnection, ForkedChildHasLocksOfItsOwn) {
     EXPECT_FALSE(takes(client, key, "other")) << key;
 }
 
-// A fork may come while statements run in the thread pool.
+// A fork may come while statements run.
 TEST(SqliteConnection, ForkWaitsForStatements) {
   const Folder folder;
   Client parent(to(folder.file()));

@@ -1,4 +1,4 @@
-// Locks in a database whose disk is full.
+// Locks in a database whose disk is full, or hangs.
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -10,6 +10,7 @@
 #include "databases/locks/lock_server.h"
 #include "support/five_masters.h"
 #include "support/folder.h"
+#include "support/program.h"
 
 namespace redlock::test {
 namespace {
@@ -36,6 +37,13 @@ class ServerDisk {
  private:
   Folder folder_;
 };
+
+TEST(HungDisk, DoesNotKeepAProgramFromEnding) {
+  const Folder folder;
+  Program run({REDLOCK_PROGRAM, "--nodes", "sqlite:" + folder.file(), "run", "--try", "job", "--", "true"},
+              {"REDLOCK_HUNG_DISK=1", "LD_PRELOAD=" REDLOCK_DISK_SHIM});
+  EXPECT_EQ(run.wait(), 69) << run.output();
+}
 
 class FullDisk : public ::testing::TestWithParam<LockServerKind> {};
 

@@ -31,7 +31,7 @@ TEST(ConnectionClose, WhileLookingUpTheHost) {
   transport.connection->start();
 }
 
-TEST(ConnectionClose, WhileManyLookupsWaitForAThread) {
+TEST(ConnectionClose, WhileManyShareALookup) {
   std::vector<std::unique_ptr<Transport>> transports;
   for (int i = 0; i < 12; ++i) {
     transports.push_back(std::make_unique<Transport>(tcp_url(1, "no-such-host.invalid")));

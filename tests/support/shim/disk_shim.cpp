@@ -1,5 +1,5 @@
 // Makes the disk of one process look full, for a test. Loaded before libc, it lets no file grow while the file exists
-// that REDLOCK_FULL_DISK names. What is in a file already can still be changed.
+// that REDLOCK_FULL_DISK names. What is in a file already can still be changed. With REDLOCK_HUNG_DISK, no write returns.
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -19,6 +19,8 @@ bool is_refused(int file, off_t end) {
 
 // Uses system calls, since this library replaces libc's functions.
 ssize_t write_at(int file, const void* bytes, size_t size, off_t at) {
+  static const bool hangs = std::getenv("REDLOCK_HUNG_DISK") != nullptr;
+  if (hangs) sleep(3600);
   if (!is_refused(file, at + static_cast<off_t>(size))) return syscall(SYS_pwrite64, file, bytes, size, at);
   errno = ENOSPC;
   return -1;

@@ -14,14 +14,15 @@
 
 namespace {
 
-std::mutex mutex;
-std::condition_variable changed;
+// Never destroyed: nothing waits for the thread of a look-up.
+auto& mutex = *new std::mutex;
+auto& changed = *new std::condition_variable;
 bool answers = false;
 int look_ups = 0;
 
 }  // namespace
 
-// libuv calls this function instead of libc's, because the program exports it.
+// The library calls this function instead of libc's.
 extern "C" __attribute__((visibility("default"))) int getaddrinfo(const char*, const char*, const addrinfo*,
                                                                   addrinfo**) {
   std::unique_lock lock(mutex);
@@ -63,12 +64,15 @@ TEST(Dialer, AttemptsShareALookUpThatHangs) {
       std::unique_lock lock(mutex);
       changed.wait(lock, [] { return look_ups > 0; });
       EXPECT_EQ(look_ups, 1);
-      answers = true;
-      changed.notify_all();
     }
     // The last attempt gets the answer to the first look-up.
     dialer.aim_at(node);
     dialer.dial(transport_clock() + std::chrono::minutes(1), [&](Dialed dialed) { error = dialed.error; });
+    {
+      const std::lock_guard lock(mutex);
+      answers = true;
+      changed.notify_all();
+    }
     while (error == "the look-up of node.test takes too long") uv_run(&loop, UV_RUN_ONCE);
     EXPECT_TRUE(error.starts_with("cannot look up node.test: ")) << error;
     EXPECT_EQ(look_ups, 1);

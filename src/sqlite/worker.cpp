@@ -1,0 +1,130 @@
+#include "sqlite/worker.h"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <functional>
+#include <iterator>
+#include <thread>
+#include <utility>
+
+#include "process/thread.h"
+
+namespace redlock::sqlite {
+namespace {
+
+// A little longer than the loop needs to react to an outcome.
+constexpr std::chrono::microseconds kAwake{50};
+// How many statements are executed before the loop learns their outcomes.
+constexpr std::size_t kAtOnce = 32;
+// Each attempt to connect would leave one more thread in a file system that hangs.
+constexpr int kMostHanging = 4;
+
+std::atomic<int>& hanging_in(const std::string& path) {
+  static std::array<std::atomic<int>, 251> counts{};
+  return counts[std::hash<std::string>()(path) % counts.size()];
+}
+
+}  // namespace
+
+bool several_processors() {
+  static const bool several = std::thread::hardware_concurrency() > 1;
+  return several;
+}
+
+Worker::Worker(const std::string& path, std::shared_ptr<process::Bell> bell)
+    : bell_(std::move(bell)), hanging_(hanging_in(path)), database_(path) {}
+
+std::shared_ptr<Worker> Worker::start(const std::string& path, std::shared_ptr<process::Bell> bell) {
+  auto worker = std::make_shared<Worker>(path, std::move(bell));
+  const bool hangs = worker->hanging_ >= kMostHanging;
+  if (hangs || !process::start_thread("redlock-sqlite", [worker] { worker->run(); }))
+    worker->tell([&](News& news) {
+      news.fault =
+          Fault{Cause::not_connected, hangs ? "the file system does not answer" : process::kThreadLimit};
+      news.closed = true;
+    });
+  return worker;
+}
+
+// ---- on the loop's thread
+
+void Worker::add(Job job) {
+  {
+    const std::lock_guard lock(mutex_);
+    waiting_.push_back(std::move(job));
+    some_wait_ = true;
+  }
+  changed_.notify_one();
+}
+
+Worker::News Worker::take_news() {
+  const std::lock_guard lock(mutex_);
+  has_news_ = false;
+  return std::exchange(news_, {});
+}
+
+void Worker::close() {
+  const std::lock_guard lock(mutex_);
+  database_.hurry();
+  changed_.notify_one();
+}
+
+void Worker::abandon() {
+  const std::lock_guard lock(mutex_);
+  abandoned_ = !ended_;
+  if (abandoned_) ++hanging_;
+}
+
+// ---- on its own thread
+
+template <class Change>
+void Worker::tell(Change&& change) {
+  {
+    const std::lock_guard lock(mutex_);
+    change(news_);
+    has_news_ = true;
+  }
+  // The loop first clears `loop_awake_`, and then reads `has_news_`. So one of the two threads notices the other.
+  if (!loop_awake_) bell_->ring();
+}
+
+void Worker::run() {
+  auto fault = database_.open();
+  if (!fault) tell([&](News& news) { news.opened = database_.identity(); });
+  while (!fault && !database_.hurried()) {
+    if (database_.needs_checkpoint()) database_.checkpoint();
+    fault = execute(next_jobs());
+  }
+  if (fault) tell([&](News& news) { news.fault = std::move(fault); });
+  database_.close();
+  tell([&](News& news) {
+    news.closed = ended_ = true;
+    if (abandoned_) --hanging_;
+  });
+}
+
+std::vector<Worker::Job> Worker::next_jobs() {
+  const auto end = std::chrono::steady_clock::now() + kAwake;
+  while (several_processors() && !some_wait_ && std::chrono::steady_clock::now() < end)
+    std::this_thread::yield();
+  std::unique_lock lock(mutex_);
+  changed_.wait(lock, [this] { return some_wait_ || database_.hurried(); });
+  some_wait_ = false;
+  return std::exchange(waiting_, {});
+}
+
+std::optional<Fault> Worker::execute(const std::vector<Job>& jobs) {
+  for (std::size_t first = 0; first < jobs.size(); first += kAtOnce) {
+    std::vector<sql::Outcome> outcomes;
+    for (std::size_t i = first; i < std::min(first + kAtOnce, jobs.size()); ++i) {
+      if (database_.hurried()) return std::nullopt;  // nobody waits for the outcomes any more
+      outcomes.push_back(database_.execute(*jobs[i].statement, jobs[i].parameters));
+    }
+    if (auto fault = database_.check()) return fault;
+    tell([&](News& news) { std::move(outcomes.begin(), outcomes.end(), std::back_inserter(news.outcomes)); });
+  }
+  return std::nullopt;
+}
+
+}  // namespace redlock::sqlite
