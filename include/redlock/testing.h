@@ -12,7 +12,7 @@
 //
 // Link the CMake target redlock::testing. Leases are granted, extended and ended as with real nodes that
 // answer at once. So a lease is valid for a little less than its ttl. Tokens and fencing tokens are
-// consecutive numbers.
+// consecutive numbers. It passes the same contract tests as every kind of node.
 //
 // Threads: any thread may call every member. A call that waits blocks its thread until it gets the lock, or
 // until another thread moves the clock past its deadline. Before you move the clock, check with

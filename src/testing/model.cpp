@@ -13,10 +13,6 @@ namespace {
 
 thread_local int callbacks_running = 0;
 
-Error error_of(ErrorCode code) {
-  return Error{code, "as the test's world has it", {}, {}};
-}
-
 bool wants(const Held& lease, const std::string& name) {
   return lease.name == name || std::any_of(lease.others.begin(), lease.others.end(),
                                            [&](const HeldPtr& other) { return other->name == name; });
@@ -89,7 +85,7 @@ void Model::due(Lock& lock) {
   for (auto it = waiters_.begin(); it != waiters_.end();) {
     Waiter& waiter = **it;
     if (waiter.give_up_at && *waiter.give_up_at <= now_) {
-      waiter.result = unexpected<Error>(error_of(cut_off_.value_or(ErrorCode::contended)));
+      waiter.result = unexpected<Error>(cut_off_ ? error_of(*cut_off_) : refusal(*waiter.lease, true));
       it = waiters_.erase(it);
     } else {
       ++it;
@@ -103,53 +99,7 @@ Millis Model::now() const {
   return std::chrono::floor<Millis>(now_);
 }
 
-// ---- keys
-
-Model::Key* Model::find_key(const Held& lease) {
-  const auto keys = keys_.find(lease.name);
-  if (keys == keys_.end()) return nullptr;
-  for (Key& key : keys->second)
-    if (key.owner == lease.token) return &key;
-  return nullptr;
-}
-
-bool Model::fits(const Held& lease) const {
-  const auto keys = keys_.find(lease.name);
-  return keys == keys_.end() || std::all_of(keys->second.begin(), keys->second.end(), [&](const Key& key) {
-           if (key.share == core::Share::whole || lease.share == core::Share::whole) return false;
-           const bool reads = lease.share == core::Share::reader;
-           return reads == (key.share == core::Share::reader) && (reads || key.share != lease.share);
-         });
-}
-
-std::optional<core::Share> Model::free_share(const std::string& name, core::Sharing sharing) const {
-  const auto keys = keys_.find(name);
-  const std::size_t held = keys == keys_.end() ? 0 : keys->second.size();
-  Held wanted;
-  wanted.name = name;
-  if (sharing == core::Sharing::exclusive)
-    return held == 0 ? std::optional(core::Share::whole) : std::nullopt;
-  if (sharing == core::Sharing::readers) {
-    wanted.share = core::Share::reader;
-    return fits(wanted) ? std::optional(wanted.share) : std::nullopt;
-  }
-  for (std::uint16_t number = 1; held < static_cast<std::size_t>(sharing) && number <= held + 1; ++number) {
-    wanted.share = core::Share{number};
-    if (fits(wanted)) return wanted.share;
-  }
-  return std::nullopt;
-}
-
-// Returns whether a new call must wait because of earlier waiting calls, even if its own share is free. A
-// reader waits only for earlier writers. A client that wants a permit waits for all earlier clients.
-bool Model::must_wait(const Held& lease) const {
-  return std::any_of(waiters_.begin(), waiters_.end(), [&](const Waiter* waiter) {
-    const bool reads = waiter->lease->sharing == core::Sharing::readers;
-    // Ignore calls for several locks: while they lack one of their locks, others may use the rest.
-    const bool waits_for_it = waiter->lease->name == lease.name && waiter->lease->others.empty();
-    return waits_for_it && !(reads && lease.sharing == core::Sharing::readers);
-  });
-}
+// ---- grants
 
 // Sets the key to the lease's token for a whole ttl. Returns false if the lease has less validity left than
 // the caller asked for.
@@ -293,7 +243,7 @@ expected<HeldPtr, Error> Model::acquire(HeldPtr lease, std::size_t max_waiters) 
     if (grant(lease)) return lease;
     return unexpected<Error>(error_of(ErrorCode::too_slow));
   }
-  if (once) return unexpected<Error>(error_of(ErrorCode::contended));
+  if (once) return unexpected<Error>(refusal(*lease, options.want_time_left));
   const auto ahead =
       static_cast<std::size_t>(std::count_if(waiters_.begin(), waiters_.end(), [&](const Waiter* other) {
         return wants(*other->lease, lease->name);
@@ -334,6 +284,7 @@ expected<HeldPtr, Error> Model::adopt(HeldPtr lease) {
 
 expected<Millis, Error> Model::extend(Held& lease, Millis ttl) {
   Lock lock(mutex_);
+  if (closed_.contains(lease.manager)) return unexpected<Error>(error_of(ErrorCode::closed));
   if (!lease.live) return unexpected<Error>(error_of(ErrorCode::lost));
   if (cut_off_) return unexpected<Error>(error_of(*cut_off_));
   if (!find_key(lease) && !fits(lease)) {
@@ -379,6 +330,7 @@ void Model::close(const Identity& manager) {
   const auto leases = held_;
   for (const auto& lease : leases)
     if (lease->live && lease->manager == manager) lose(lease, lock);
+  closed_.insert(manager);
 }
 
 Millis Model::left(const Held& lease) const {

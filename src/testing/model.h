@@ -14,6 +14,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <stop_token>
 #include <string>
 #include <utility>
@@ -108,16 +109,20 @@ class Model : public std::enable_shared_from_this<Model> {
   bool fits(const Held& lease) const;
   std::optional<core::Share> free_share(const std::string& name, core::Sharing sharing) const;
   bool must_wait(const Held& lease) const;
+  Error refusal(const Held& lease, bool with_time) const;
 
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   Micros now_{0};
   std::optional<ErrorCode> cut_off_;
   std::uint64_t tokens_ = 0;
+  std::set<Identity> closed_;                     // managers that have ended
   std::map<std::string, std::vector<Key>> keys_;  // for each lock that is held, who holds it
   std::vector<HeldPtr> held_;                     // the leases that are `live`
   std::list<Waiter*> waiters_;  // oldest first; a free lock goes to the first call that waits for it
 };
+
+Error error_of(ErrorCode code);
 
 // Returns whether this thread is running a callback of lost(). Blocking calls fail there, as with a real
 // manager, whose thread would wait for itself.

@@ -22,7 +22,7 @@ redlock_test(databases_test GROUP main SECONDS 100 FOLDERS locks ${without} NEED
 target_compile_definitions(databases_test PRIVATE REDLOCK_PROGRAM="$<TARGET_FILE:redlock_program>"
   REDLOCK_CLOCK_SHIM="$<TARGET_FILE:clock_shim>" REDLOCK_DISK_SHIM="$<TARGET_FILE:disk_shim>")
 redlock_test(contract_test GROUP main SECONDS 120 LABELS redis FOLDERS contract
-  LINK redlock_fixtures redlock_sqlite redlock_mariadb redlock_postgresql)
+  LINK redlock::testing redlock_fixtures redlock_sqlite redlock_mariadb redlock_postgresql)
 
 # How protected resources check fencing tokens.
 redlock_test(resources_test GROUP main LABELS redis threads FOLDERS resources LINK redlock_fixtures PkgConfig::sqlite3)

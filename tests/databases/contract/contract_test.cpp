@@ -1,4 +1,5 @@
-// What users may rely on, whatever kind of node keeps their locks. Only the URL differs between the backends.
+// What users may rely on, whatever kind of node keeps their locks. Only the URL differs between the backends. The
+// manager in memory of redlock/testing.h must pass the same tests.
 #include <gtest/gtest.h>
 
 #include <atomic>
@@ -13,10 +14,16 @@
 #include "databases/contract/backend.h"
 #include "redlock/admin.h"
 #include "redlock/lock_manager.h"
+#include "redlock/testing.h"
 #include "support/five_masters.h"
 
 namespace redlock::test {
 namespace {
+
+// A name that no other test uses.
+std::string name(const std::string& suffix = {}) {
+  return ::testing::UnitTest::GetInstance()->current_test_info()->name() + suffix;
+}
 
 class Contract : public ::testing::TestWithParam<BackendKind> {
  protected:
@@ -34,6 +41,7 @@ class Contract : public ::testing::TestWithParam<BackendKind> {
     ASSERT_TRUE(probe) << probe.error().message();
   }
 
+ public:
   static ClientOptions options() {
     ClientOptions options;
     options.nodes = {backends().at(GetParam().name)->url()};
@@ -48,10 +56,6 @@ class Contract : public ::testing::TestWithParam<BackendKind> {
     if (!made) throw std::runtime_error(made.error().message());
     return std::move(*made);
   }
-  // A name that no other test uses.
-  static std::string name(const std::string& suffix = {}) {
-    return ::testing::UnitTest::GetInstance()->current_test_info()->name() + suffix;
-  }
   static std::size_t waiting(const std::string& lock) {
     const auto seen = admin::inspect(options(), {LockName::make(lock).value()});
     return seen ? seen->front().waiting.value_or(0) : 0;
@@ -64,9 +68,36 @@ class Contract : public ::testing::TestWithParam<BackendKind> {
   }
 };
 
-TEST_P(Contract, OneClientHasTheLockUntilItReleasesIt) {
-  auto one = manager();
-  auto two = manager();
+// Its clock runs by itself, and never faster than the real one.
+class ContractInMemory : public ::testing::Test {
+ public:
+  testing::LockManager manager() { return testing::LockManager(world_, {.max_ttl = 10s}); }
+  std::size_t waiting(const std::string& lock) { return world_.waiting(lock); }
+
+ private:
+  testing::World world_;
+  std::jthread clock_{[this](const std::stop_token& stop) {
+    while (!stop.stop_requested()) {
+      std::this_thread::sleep_for(5ms);
+      world_.advance(5ms);
+    }
+  }};
+};
+
+// Defines a test for both fixtures. Its body gets the fixture as `site`.
+#define CONTRACT(Name)             \
+  void Name(auto& site);           \
+  TEST_P(Contract, Name) {         \
+    Name(*this);                   \
+  }                                \
+  TEST_F(ContractInMemory, Name) { \
+    Name(*this);                   \
+  }                                \
+  void Name(auto& site)
+
+CONTRACT(OneClientHasTheLockUntilItReleasesIt) {
+  auto one = site.manager();
+  auto two = site.manager();
   auto held = one.acquire(name());
   ASSERT_TRUE(held) << held.error().message();
   EXPECT_GT(held->valid_for(), 0ms);
@@ -77,31 +108,31 @@ TEST_P(Contract, OneClientHasTheLockUntilItReleasesIt) {
   EXPECT_TRUE(two.try_acquire(name()));
 }
 
-TEST_P(Contract, ARefusalSaysHowLongTheLockIsTaken) {
-  auto locks = manager();
+CONTRACT(ARefusalSaysHowLongTheLockIsTaken) {
+  auto locks = site.manager();
   auto held = locks.acquire(name());
   ASSERT_TRUE(held) << held.error().message();
-  const auto refused = manager().try_acquire(name(), {.want_time_left = true});
+  const auto refused = site.manager().try_acquire(name(), {.want_time_left = true});
   ASSERT_FALSE(refused);
   ASSERT_TRUE(refused.error().time_left) << refused.error().message();
   EXPECT_LE(*refused.error().time_left, 10s);
 }
 
-TEST_P(Contract, NamesAreAnyBytes) {
-  auto locks = manager();
+CONTRACT(NamesAreAnyBytes) {
+  auto locks = site.manager();
   for (const std::string& lock : {std::string("\0 '\"\\\xff\n%_{x}", 12), std::string(1024, '\xfe')}) {
     auto held = locks.try_acquire(lock);
     ASSERT_TRUE(held) << held.error().message();
-    EXPECT_FALSE(manager().try_acquire(lock));
+    EXPECT_FALSE(site.manager().try_acquire(lock));
   }
   auto lower = locks.try_acquire("order");
-  EXPECT_TRUE(manager().try_acquire("ORDER")) << "upper and lower case differ";
-  EXPECT_TRUE(manager().try_acquire("order ")) << "a blank at the end counts";
+  EXPECT_TRUE(site.manager().try_acquire("ORDER")) << "upper and lower case differ";
+  EXPECT_TRUE(site.manager().try_acquire("order ")) << "a blank at the end counts";
 }
 
-TEST_P(Contract, TheWatchdogKeepsALongJobsLock) {
-  auto locks = manager();
-  auto others = manager();
+CONTRACT(TheWatchdogKeepsALongJobsLock) {
+  auto locks = site.manager();
+  auto others = site.manager();
   auto held = locks.acquire(name(), {.ttl = 3s});
   ASSERT_TRUE(held) << held.error().message();
   const auto until = Clock::now() + 5s;
@@ -110,43 +141,43 @@ TEST_P(Contract, TheWatchdogKeepsALongJobsLock) {
   EXPECT_FALSE(held->lost().stop_requested());
 }
 
-TEST_P(Contract, AnAbandonedLockExpires) {
-  auto holder = manager();
+CONTRACT(AnAbandonedLockExpires) {
+  auto holder = site.manager();
   auto held = holder.acquire(name(), {.ttl = 1s, .watchdog = false});
   ASSERT_TRUE(held) << held.error().message();
-  auto next = manager().acquire(name(), {.wait = 60s});
+  auto next = site.manager().acquire(name(), {.wait = 60s});
   ASSERT_TRUE(next) << next.error().message();
   EXPECT_EQ(held->valid_for(), 0ms);
   EXPECT_EQ(held->release(), Released::already_gone);
 }
 
-TEST_P(Contract, WaitersAreServedInTheOrderOfTheirArrival) {
-  auto holder = manager();
+CONTRACT(WaitersAreServedInTheOrderOfTheirArrival) {
+  auto holder = site.manager();
   auto held = holder.acquire(name());
   ASSERT_TRUE(held) << held.error().message();
   std::vector<std::thread> threads;
   std::vector<int> served;  // protected by the lock
   for (int i = 0; i < 4; ++i) {
     threads.emplace_back([&, i] {
-      auto mine = manager();
+      auto mine = site.manager();
       auto lease = mine.acquire(name(), {.wait = 60s});
       ASSERT_TRUE(lease) << lease.error().message();
       served.push_back(i);
     });
-    EXPECT_TRUE(eventually([&] { return waiting(name()) == static_cast<std::size_t>(i) + 1; })) << i;
+    EXPECT_TRUE(eventually([&] { return site.waiting(name()) == static_cast<std::size_t>(i) + 1; })) << i;
   }
   held->release();
   for (auto& thread : threads) thread.join();
   EXPECT_EQ(served, (std::vector{0, 1, 2, 3}));
 }
 
-TEST_P(Contract, NoUpdateIsLost) {
+CONTRACT(NoUpdateIsLost) {
   int counter = 0;  // not atomic: only the lock protects it
   std::atomic<int> late = 0;
   std::vector<std::thread> threads;
   for (int i = 0; i < 4; ++i)
     threads.emplace_back([&] {
-      auto mine = manager();
+      auto mine = site.manager();
       for (int n = 0; n < 25; ++n) {
         auto lease = mine.acquire(name(), {.wait = 120s});
         ASSERT_TRUE(lease) << lease.error().message();
@@ -162,10 +193,10 @@ TEST_P(Contract, NoUpdateIsLost) {
   }
 }
 
-TEST_P(Contract, FencingTokensGrow) {
+CONTRACT(FencingTokensGrow) {
   std::uint64_t last = 0;
   for (int i = 0; i < 5; ++i) {
-    auto mine = manager();
+    auto mine = site.manager();
     auto lease = mine.acquire(name(), {.wait = 60s, .fencing = true});
     ASSERT_TRUE(lease) << lease.error().message();
     ASSERT_TRUE(lease->fencing_token());
@@ -174,9 +205,9 @@ TEST_P(Contract, FencingTokensGrow) {
   }
 }
 
-TEST_P(Contract, ReadersShareTheLockAndWritersDoNot) {
-  auto locks = manager();
-  auto others = manager();
+CONTRACT(ReadersShareTheLockAndWritersDoNot) {
+  auto locks = site.manager();
+  auto others = site.manager();
   auto one = locks.acquire_shared(name());
   ASSERT_TRUE(one) << one.error().message();
   auto two = others.acquire_shared(name());
@@ -189,9 +220,9 @@ TEST_P(Contract, ReadersShareTheLockAndWritersDoNot) {
   EXPECT_FALSE(locks.acquire_shared(name(), {.wait = 0ms}));
 }
 
-TEST_P(Contract, AsManyClientsAsPermits) {
-  std::vector<LockManager> managers;
-  for (int i = 0; i < 3; ++i) managers.push_back(manager());
+CONTRACT(AsManyClientsAsPermits) {
+  std::vector<decltype(site.manager())> managers;
+  for (int i = 0; i < 3; ++i) managers.push_back(site.manager());
   auto one = managers[0].acquire_permit(name(), 2);
   auto two = managers[1].acquire_permit(name(), 2);
   ASSERT_TRUE(one && two);
@@ -200,9 +231,9 @@ TEST_P(Contract, AsManyClientsAsPermits) {
   EXPECT_TRUE(managers[2].acquire_permit(name(), 2, {.wait = 60s}));
 }
 
-TEST_P(Contract, SeveralLocksAreTakenTogether) {
-  auto locks = manager();
-  auto others = manager();
+CONTRACT(SeveralLocksAreTakenTogether) {
+  auto locks = site.manager();
+  auto others = site.manager();
   auto held = others.acquire(name("b"));
   ASSERT_TRUE(held) << held.error().message();
   EXPECT_FALSE(locks.acquire_all({name("a"), name("b")}, {.wait = 0ms}));
@@ -214,15 +245,15 @@ TEST_P(Contract, SeveralLocksAreTakenTogether) {
   EXPECT_FALSE(others.try_acquire(name("b")));
 }
 
-TEST_P(Contract, AnotherProcessCanTakeTheLeaseOver) {
+CONTRACT(AnotherProcessCanTakeTheLeaseOver) {
   std::optional<Detached> detached;
   {
-    auto first = manager();
+    auto first = site.manager();
     auto held = first.acquire(name(), {.fencing = true});
     ASSERT_TRUE(held) << held.error().message();
     detached = held->detach();
   }
-  auto second = manager();
+  auto second = site.manager();
   EXPECT_FALSE(second.try_acquire(name()));
   auto adopted = second.adopt(*detached);
   ASSERT_TRUE(adopted) << adopted.error().message();
@@ -230,9 +261,9 @@ TEST_P(Contract, AnotherProcessCanTakeTheLeaseOver) {
   EXPECT_EQ(adopted->release(), Released::released);
 }
 
-TEST_P(Contract, AMinimumHoldOutlastsTheRelease) {
-  auto locks = manager();
-  auto others = manager();
+CONTRACT(AMinimumHoldOutlastsTheRelease) {
+  auto locks = site.manager();
+  auto others = site.manager();
   const auto began = Clock::now();
   auto held = locks.acquire(name(), {.min_hold = 2s});
   ASSERT_TRUE(held) << held.error().message();
@@ -241,6 +272,60 @@ TEST_P(Contract, AMinimumHoldOutlastsTheRelease) {
   ASSERT_TRUE(next) << next.error().message();
   EXPECT_GE(Clock::now() - began, 2s);
 }
+
+CONTRACT(AMaximumHoldEndsTheLease) {
+  auto locks = site.manager();
+  auto held = locks.acquire(name(), {.max_hold = 1s});
+  ASSERT_TRUE(held) << held.error().message();
+  EXPECT_LE(held->valid_for(), 1s);
+  EXPECT_TRUE(site.manager().acquire(name(), {.wait = 60s}));
+  EXPECT_TRUE(held->lost().stop_requested());
+  const auto extended = held->extend();
+  ASSERT_FALSE(extended);
+  EXPECT_EQ(extended.error().code, ErrorCode::lost);
+}
+
+CONTRACT(AnExtensionNeverShortensALease) {
+  auto locks = site.manager();
+  auto held = locks.acquire(name(), {.ttl = 5s, .watchdog = false});
+  ASSERT_TRUE(held) << held.error().message();
+  EXPECT_GT(held->extend(10s).value_or(0ms), 5s);
+  EXPECT_GT(held->extend(2s).value_or(0ms), 2s);
+  const auto too_long = held->extend(11s);
+  ASSERT_FALSE(too_long);
+  EXPECT_EQ(too_long.error().code, ErrorCode::invalid);
+}
+
+CONTRACT(AWaitEndsByItsDeadlineOrItsStopToken) {
+  auto locks = site.manager();
+  auto others = site.manager();
+  auto held = locks.acquire(name());
+  ASSERT_TRUE(held) << held.error().message();
+  std::jthread cancelled([&](const std::stop_token& stop) {
+    const auto lease = others.acquire(name(), {.stop = stop});
+    ASSERT_FALSE(lease);
+    EXPECT_EQ(lease.error().code, ErrorCode::cancelled);
+  });
+  const auto late = site.manager().acquire(name(), {.wait = 2s});
+  ASSERT_FALSE(late);
+  EXPECT_EQ(late.error().code, ErrorCode::contended) << late.error().message();
+}
+
+CONTRACT(TheEndOfAManagerEndsItsLeases) {
+  auto locks = std::optional(site.manager());
+  auto held = locks->acquire(name());
+  ASSERT_TRUE(held) << held.error().message();
+  locks.reset();
+  EXPECT_TRUE(held->lost().stop_requested());
+  EXPECT_EQ(held->valid_for(), 0ms);
+  EXPECT_TRUE(site.manager().acquire(name(), {.wait = 60s}));
+  const auto extended = held->extend();
+  ASSERT_FALSE(extended);
+  EXPECT_EQ(extended.error().code, ErrorCode::closed);
+  EXPECT_NE(held->release(), Released::released);
+}
+
+// ---- with the calls of redlock::admin, which need nodes
 
 TEST_P(Contract, ABrokenLockIsLost) {
   auto locks = manager();
