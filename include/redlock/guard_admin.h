@@ -8,7 +8,7 @@
 // The guard's mark is a key on each Redis server, and a row in each database. It identifies the server that was
 // ready to vote, and has the settings of the deployment. If the server has lost its data since, the mark no longer
 // fits. A node *settles* while its votes do not count because it may have forgotten locks. Of these calls, only
-// init() with `reconfigure` makes a node settle.
+// heal(), and init() with `reconfigure`, make a node settle.
 //
 // Threads: any thread may call these functions. They share no state, and each call runs its own event loop.
 #pragma once
@@ -99,6 +99,13 @@ struct Init {
 //
 // It is safe to run two such calls at the same time. Error: invalid.
 REDLOCK_API expected<Init, Error> init(const ClientOptions& options, const InitOptions& call = {});
+
+// Gives these nodes, by URL or label, the settings of `options`, and makes them settle. Use it if a client with other
+// settings has marked a node after it restarted empty: until then, every call fails with `invalid`. All locks stay.
+//
+// Nothing is written unless each of these nodes is `mismatched` and belongs to the deployment, and a majority of all nodes
+// has the settings of `options`. Error: invalid.
+REDLOCK_API expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes);
 
 // The tables in which a database keeps locks.
 struct NodeTables {

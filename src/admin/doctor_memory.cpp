@@ -44,7 +44,7 @@ void check_state(const NodeFacts& node, Findings& out) {
     const bool silent = probe.state == GuardState::unreachable;
     return out.add(probe.too_few_listed ? Severity::error : Severity::warning, "not-listed", node,
                    (silent ? "it does not answer, and need not: " : "it does not vote: ") + probe.list_text,
-                   "name these nodes in the settings");
+                   probe.joins ? "wait for redlock replace" : "name these nodes in the settings");
   }
   switch (probe.state) {
     case GuardState::unreachable:
@@ -72,8 +72,8 @@ void check_state(const NodeFacts& node, Findings& out) {
                      "name its master, or promote it (REPLICAOF NO ONE); it settles then");
     case GuardState::mismatched:
       return out.add(Severity::error, "guard-mismatch", node, mismatch_text(probe, settings_of(out.options)),
-                     "give all clients the same nodes, max_ttl and deployment; to change them for all: "
-                     "redlock init --reconfigure");
+                     "give all clients the same nodes, max_ttl and deployment; if most nodes have ours: "
+                     "redlock init --heal NODE; to change them for all: redlock init --reconfigure");
     case GuardState::evicting:
       return out.add(Severity::error, "evicting", node,
                      "it drops keys when its memory is full, locks too (maxmemory is set, and "

@@ -45,8 +45,8 @@ expected<std::vector<bool>, Error> named(const std::vector<std::string>& names,
 
 class InitCall {
  public:
-  InitCall(const ClientOptions& options, const InitOptions& call, std::vector<bool> meant)
-      : options_(options), call_(call), meant_(std::move(meant)) {}
+  InitCall(const ClientOptions& options, const InitOptions& call, std::vector<bool> meant, bool heals = false)
+      : options_(options), call_(call), meant_(std::move(meant)), heals_(heals) {}
 
   Init run(OneShot& shot) {
     probes_ = probe_nodes(shot, options_);
@@ -60,12 +60,12 @@ class InitCall {
       node.node = probes_[i].node;
       node.found = probes_[i].state;
       node.cause = probes_[i].cause;
-      node.text = objection(i);
+      node.text = heals_ ? objection_to_healing(i) : objection(i);
       if (node.text.empty()) continue;
       node.outcome = InitOutcome::refused;
       refused = true;
     }
-    if (!refused) write(shot);
+    if (!refused) heals_ ? heal(shot) : write(shot);
     return std::move(result_);
   }
 
@@ -73,16 +73,19 @@ class InitCall {
   [[nodiscard]] bool forced() const { return call_.force || !call_.force_nodes.empty(); }
   [[nodiscard]] std::string objection(std::size_t i) const;
   [[nodiscard]] std::string objection_to_mark(const NodeProbe& probe) const;
+  [[nodiscard]] std::string objection_to_healing(std::size_t i) const;
   [[nodiscard]] MarkOrder order(std::size_t i) const;
   [[nodiscard]] std::string list_for(std::size_t i) const;
   void store_lists(OneShot& shot);
   bool close(OneShot& shot);
   void write(OneShot& shot);
+  void heal(OneShot& shot);
   void read(std::size_t i, const MarkAnswer& answer);
 
   const ClientOptions& options_;
   const InitOptions& call_;
   std::vector<bool> meant_;
+  bool heals_;
   std::vector<NodeProbe> probes_;
   std::vector<core::Millis> settling_;  // with reconfigure: how long each node settles
   core::VoterList list_;                // which this call stores
@@ -121,7 +124,9 @@ std::string InitCall::objection_to_mark(const NodeProbe& probe) const {
   const core::DeploymentSettings ours = settings_of(options_);
   switch (probe.state) {
     case GuardState::mismatched:
-      return mismatch_text(probe, ours) + "; to change these, reconfigure all nodes (--reconfigure)";
+      return mismatch_text(probe, ours) + (is_healable(probe, probes_)
+                                               ? "; most nodes have our settings, so heal this one (--heal)"
+                                               : "; to change these, reconfigure all nodes (--reconfigure)");
     case GuardState::ready:
       return forced() ? "" : "it is marked and ready already; nothing is to be done for it";
     case GuardState::settling:
@@ -133,6 +138,41 @@ std::string InitCall::objection_to_mark(const NodeProbe& probe) const {
                       : "it is marked already, and was restarted or promoted since; clients let it settle";
     default:
       return {};
+  }
+}
+
+std::string InitCall::objection_to_healing(std::size_t i) const {
+  const NodeProbe& probe = probes_[i];
+  if (!meant_[i]) return {};
+  if (!probe.known()) return message_of(probe.cause, probe.text) + "; it has to answer";
+  if (probe.state != GuardState::mismatched)
+    return "it is not marked for other settings, so there is nothing to heal";
+  if (probe.stranger)
+    return "it is not on the list of the nodes that vote, and may belong to another deployment";
+  if (is_healable(probe, probes_)) return {};
+  return mismatch_text(probe, settings_of(options_)) +
+         "; no majority of the nodes is known to have our settings, so check those, or reconfigure all nodes "
+         "(--reconfigure)";
+}
+
+// Afterwards the node is like one that restarted empty: it settles, and clients give it their list of the nodes that vote.
+// It settles for the longer max_ttl, so the leases of the clients that marked it are over as well.
+void InitCall::heal(OneShot& shot) {
+  for (const NodeProbe& probe : probes_) settling_.push_back(settling_of(probe, options_));
+  const auto answers = shot.ask_all<MarkAnswer>([&](std::size_t i, auto done) {
+    if (!meant_[i]) return done({});
+    MarkOrder anew = order(i);
+    anew.reconfigure = true;
+    shot.node(i).write_mark(anew, std::move(done));
+  });
+  result_.done = true;
+  for (std::size_t i = 0; i < probes_.size(); ++i) {
+    if (!meant_[i]) continue;
+    read(i, answers[i]);
+    if (result_.nodes[i].outcome != InitOutcome::untouched) continue;
+    result_.nodes[i].outcome = InitOutcome::failed;
+    result_.nodes[i].text = "somebody else changed it meanwhile; look with 'redlock status'";
+    result_.done = false;
   }
 }
 
@@ -237,7 +277,7 @@ void InitCall::read(std::size_t i, const MarkAnswer& answer) {
   NodeInit& node = result_.nodes[i];
   if (answer.result == core::MendResult::done) {
     node.outcome = InitOutcome::marked;
-    if (call_.reconfigure) node.settling = settling_[i];
+    if (call_.reconfigure || heals_) node.settling = settling_[i];
     result_.written = true;
     return;
   }
@@ -247,7 +287,8 @@ void InitCall::read(std::size_t i, const MarkAnswer& answer) {
   node.cause = answer.cause;
   node.text = message_of(node.cause, answer.text) +
               (answer.answered ? "" : ", and whether it was marked is not known") +
-              (call_.reconfigure
+              (heals_ ? "; when that is mended, heal it again"
+               : call_.reconfigure
                    ? "; when that is mended, reconfigure all nodes again"
                    : "; when that is mended, look with 'redlock status': a node without a mark settles by "
                      "itself, or is marked with --force-node " +
@@ -269,6 +310,17 @@ expected<Init, Error> init(const ClientOptions& options, const InitOptions& call
   auto meant = named(all ? std::vector<std::string>{} : call.force_nodes, shot->engine().labels());
   if (!meant) return unexpected<Error>(std::move(meant.error()));
   return InitCall(options, call, std::move(*meant)).run(*shot);
+}
+
+expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes) {
+  if (!options.guard.enabled) return invalid("the guard is switched off; there is nothing to mark");
+  if (nodes.empty()) return invalid("no node is named");
+  auto shot = OneShot::open(without_guard(options));
+  if (!shot) return unexpected<Error>(std::move(shot.error()));
+  auto meant = named(nodes, shot->engine().labels());
+  if (!meant) return unexpected<Error>(std::move(meant.error()));
+  const InitOptions plain;
+  return InitCall(options, plain, std::move(*meant), true).run(*shot);
 }
 
 std::string_view to_string(InitOutcome outcome) {

@@ -49,14 +49,18 @@ void find_unlisted(std::vector<NodeProbe>& probes, const ClientOptions& options,
     probe.joining = joining;
     const bool leaves = place(i) && list.nodes[*place(i)].leaving;
     if (leaves) probe.successor = joining;
-    const bool gone = probe.state == GuardState::unreachable && any_listed && !place(i);
+    probe.stranger = any_listed && !place(i);
+    probe.joins = !place(i) && shown(names[i]) == joining;
+    const bool gone = probe.state == GuardState::unreachable && probe.stranger;
     const bool fit = probe.state == GuardState::ready || probe.state == GuardState::settling ||
                      probe.state == GuardState::unmarked || probe.state == GuardState::changed;
     if (!gone && !(fit && voters.unlisted().has(core::node_at(static_cast<int>(i))))) continue;
     ++unlisted;
     probe.unlisted = true;
-    probe.list_text = leaves ? "it is being replaced by " + joining
-                             : "the nodes that vote are " + shown(core::names_of(list));
+    probe.list_text =
+        leaves        ? "it is being replaced by " + joining
+        : probe.joins ? "it takes the place of " + leaving + ", and votes when 'redlock replace' has ended"
+                      : "the nodes that vote are " + shown(core::names_of(list));
     if (gone) continue;
     probe.state = GuardState::not_listed;
     probe.text = probe.list_text;
@@ -113,6 +117,15 @@ core::DeploymentSettings settings_of(const ClientOptions& options) {
 std::string text_of(const core::DeploymentSettings& settings) {
   return std::to_string(settings.nodes) + (settings.nodes == 1 ? " node" : " nodes") + ", max_ttl " +
          format_duration(settings.max_ttl) + ", deployment " + std::string(settings.deployment.view());
+}
+
+bool is_healable(const NodeProbe& probe, const std::vector<NodeProbe>& all) {
+  const auto ours = std::count_if(all.begin(), all.end(), [](const NodeProbe& one) {
+    return one.state == GuardState::ready || one.state == GuardState::settling ||
+           one.state == GuardState::changed;
+  });
+  return probe.state == GuardState::mismatched && !probe.stranger &&
+         static_cast<std::size_t>(ours) > all.size() / 2;
 }
 
 std::string mismatch_text(const NodeProbe& probe, const core::DeploymentSettings& ours) {

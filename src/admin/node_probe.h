@@ -40,7 +40,9 @@ struct NodeProbe {
   bool database = false;                       // the node is a database, not a Redis server
   bool unguarded = false;                      // it cannot have a mark, since its locks belong to connections
   bool unlisted = false;                       // it is none of the nodes that vote
-  std::string list_text;                       // if unlisted: which nodes vote
+  bool stranger = false;  // the list has other nodes of these settings, but not this name
+  bool joins = false;     // it votes when a replacement has ended
+  std::string list_text;  // if unlisted: which nodes vote
   bool too_few_listed =
       false;              // so many nodes of these settings are unlisted that nobody with them gets a lock
   std::string successor;  // the node that takes its place, if it is being replaced
@@ -56,6 +58,8 @@ GuardState state_of(const NodeProbe& probe, bool duplicate, const ClientOptions&
 core::DeploymentSettings settings_of(const ClientOptions& options);
 // Returns a text such as "5 nodes, max_ttl 30s, deployment default".
 std::string text_of(const core::DeploymentSettings& settings);
+// Whether the node has other settings than ours, while a majority of `all` has ours.
+bool is_healable(const NodeProbe& probe, const std::vector<NodeProbe>& all);
 // Returns one line that says why the node's deployment settings do not match ours.
 std::string mismatch_text(const NodeProbe& probe, const core::DeploymentSettings& ours);
 // Returns how long the node will settle after `redlock init --reconfigure`. This includes the guard's grace
