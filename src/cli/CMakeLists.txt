@@ -1,7 +1,5 @@
-# The program `redlock`. It uses only the public headers, like any user of the library. It contains the library, even if
+# The program `redlock`. It takes locks by the public headers, like any user of the library. It contains the library, even if
 # others use the shared one, so that a single file is enough.
-#
-# spdlog is used header-only. ThreadSanitizer reports false races for atomics inside the shared spdlog.
 #
 # All sources but main.cpp are a library, so that tests can call functions without starting the program.
 file(GLOB sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.cpp")
@@ -25,8 +23,8 @@ add_library(redlock_cli STATIC ${sources} ${exporter} ${agent})
 set_target_properties(redlock_cli PROPERTIES UNITY_BUILD_MODE GROUP)
 set(index 0)
 foreach(source IN LISTS sources exporter agent)
-  file(STRINGS "${source}" heavy REGEX "^#include (\"cli/(grammar|json_values).h|<spdlog/)" LIMIT_COUNT 1)
-  if(heavy MATCHES "grammar|json|spdlog")
+  file(STRINGS "${source}" heavy REGEX "^#include \"cli/(grammar|json_values).h" LIMIT_COUNT 1)
+  if(heavy MATCHES "grammar|json")
     set(unit ${CMAKE_MATCH_0})
   else()
     math(EXPR unit "${index} / 24")
@@ -35,7 +33,7 @@ foreach(source IN LISTS sources exporter agent)
   set_source_files_properties("${source}" PROPERTIES UNITY_GROUP ${unit})
 endforeach()
 target_include_directories(redlock_cli PUBLIC "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/src>")
-target_link_libraries(redlock_cli PUBLIC redlock CLI11::CLI11 fmt::fmt spdlog::spdlog_header_only nlohmann_json::nlohmann_json
+target_link_libraries(redlock_cli PUBLIC redlock CLI11::CLI11 fmt::fmt nlohmann_json::nlohmann_json
                                   PRIVATE $<BUILD_INTERFACE:redlock_flags>)
 if(redlock_with_prometheus)
   target_link_libraries(redlock_cli PUBLIC redlock_prometheus PkgConfig::prometheus_pull)

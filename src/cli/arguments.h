@@ -62,6 +62,7 @@ struct ReleaseArguments {
 
 struct InspectArguments {
   std::vector<LockName> names;
+  bool held = false;  // answer by the exit code whether all are held
 };
 
 // The order of the locks in `list` and `top`. A lock whose value is not known comes last.
@@ -88,6 +89,7 @@ struct InitArguments {
   admin::InitOptions options;
   bool yes = false;
   bool print_sql = false;
+  std::vector<std::string> heal{};  // nodes
 };
 
 struct StatusArguments {

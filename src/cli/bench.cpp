@@ -12,6 +12,7 @@
 #include "cli/commands.h"
 #include "cli/grid.h"
 #include "cli/json_values.h"
+#include "cli/list_locks.h"
 #include "cli/load.h"
 #include "cli/progress.h"
 #include "cli/waiting.h"
@@ -95,7 +96,11 @@ std::string table_of(const std::vector<Load>& loads, const Answering& answers, b
 std::optional<Failure> refusal(const ClientOptions& client, const std::stop_token& stop) {
   const auto found = admin::find_locks(client, {.stop = stop});
   if (!found) return failure(found.error());
-  if (found->names.empty()) return std::nullopt;
+  if (found->names.empty()) {
+    auto failed = incomplete_search(*found);
+    if (failed) failed->message += "; so locks may be in use: add --in-use to measure all the same";
+    return failed;
+  }
   return Failure{
       number(Exit::held),
       std::string(to_string(ErrorCode::contended)),

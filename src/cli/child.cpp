@@ -11,6 +11,7 @@
 #include <cerrno>
 
 #include "cli/exit_code.h"
+#include "process/lookup.h"
 
 namespace redlock::cli {
 
@@ -53,7 +54,8 @@ std::vector<char*> pointers(const std::vector<std::string>& strings) {
 }  // namespace
 
 expected<Child, int> Child::prepare(const std::vector<std::string>& command,
-                                    const std::vector<std::string>& environment, const Signals& signals) {
+                                    const std::vector<std::string>& environment, const Signals& signals,
+                                    const Warden::Setup& warden) {
   auto go = make_pipe();
   auto status = make_pipe();
   if (!go) return unexpected<int>(go.error());
@@ -66,11 +68,18 @@ expected<Child, int> Child::prepare(const std::vector<std::string>& command,
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   siginfo_t none{};
   const bool has_siblings = ::waitid(P_ALL, 0, &none, WEXITED | WNOHANG | WNOWAIT) == 0;
+  process::fork_only_to_start_programs();
   const pid_t pid = ::fork();
   if (pid < 0) return unexpected<int>(errno);
   if (pid == 0) become(argv.data(), envp.data(), *go, *status, signals);
   ::setpgid(pid, pid);  // parent and child both call it, so neither has to wait for the other
-  return Child(pid, std::move(go->write), std::move(status->read), has_siblings);
+  go->read.close();
+  status->write.close();
+  Child child(pid, std::move(go->write), std::move(status->read), has_siblings);
+  auto started = Warden::start(pid, warden, child.go_.number());
+  if (!started) return unexpected<int>(started.error());
+  child.warden_ = std::move(*started);
+  return child;
 }
 
 Child::Child(pid_t pid, Descriptor go, Descriptor status, bool has_siblings)
@@ -81,11 +90,14 @@ Child::Child(Child&& other) noexcept
       go_(std::move(other.go_)),
       status_(std::move(other.status_)),
       has_siblings_(other.has_siblings_),
+      warden_(std::move(other.warden_)),
       ended_(std::exchange(other.ended_, true)),
       group_gone_(other.group_gone_) {}
 
 Child::~Child() {
-  if (ended_ || !go_.valid()) return;
+  if (ended_) return;
+  signal(SIGKILL);  // the lease ends next
+  if (!go_.valid()) return;
   go_.close();
   while (::waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
   }
@@ -127,18 +139,21 @@ void Child::reap_orphans() const {
   while (::waitid(P_ALL, 0, &next, WEXITED | WNOHANG | WNOWAIT) == 0 && next.si_pid > 0 &&
          next.si_pid != pid_) {
     ::waitpid(next.si_pid, nullptr, WNOHANG);
+    if (warden_) warden_->reaped(next.si_pid);
     next.si_pid = 0;
   }
 }
 
 bool Child::left_processes() const {
-  if (has_siblings_) return !group_gone();
+  if (!group_gone()) return true;
+  if (has_siblings_) return false;
   siginfo_t next{};
   return ::waitid(P_ALL, 0, &next, WEXITED | WNOHANG | WNOWAIT) == 0;
 }
 
 bool Child::group_gone() const {
   group_gone_ = group_gone_ || (::kill(-pid_, 0) != 0 && errno == ESRCH);
+  if (group_gone_) warden_.reset();  // it has nothing to guard, and would count as a process that is left
   return group_gone_;
 }
 

@@ -3,12 +3,14 @@
 
 #include <sys/types.h>
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "cli/descriptor.h"
 #include "cli/signals.h"
+#include "cli/warden.h"
 #include "redlock/result.h"
 
 namespace redlock::cli {
@@ -25,13 +27,17 @@ class Child {
   // Forks a process that runs the command only after start(). If the returned object is destroyed before, the
   // command never runs. The error is errno.
   static expected<Child, int> prepare(const std::vector<std::string>& command,
-                                      const std::vector<std::string>& environment, const Signals& signals);
+                                      const std::vector<std::string>& environment, const Signals& signals,
+                                      const Warden::Setup& warden);
   Child(Child&&) noexcept;
   Child& operator=(Child&&) = delete;
-  // If start() was not called, ends the waiting process, so that the command never runs.
+  // Kills the command if it still runs. If start() was not called, it never runs.
   ~Child();
 
   void start();
+  // Null once the group is gone, and after dismiss_warden().
+  [[nodiscard]] Warden* warden() const { return warden_.get(); }
+  void dismiss_warden() { warden_.reset(); }
   [[nodiscard]] pid_t group() const { return pid_; }
   // If the process has stopped or ended since the last call, returns how. Otherwise returns nothing. Does not
   // wait.
@@ -56,6 +62,7 @@ class Child {
   Descriptor go_;      // pipe to the process: one byte starts the command; closing the pipe cancels it
   Descriptor status_;  // pipe from the process: has errno if exec() failed; else it is closed without data
   bool has_siblings_;  // this program also has children of the shell that it replaced by exec
+  mutable std::unique_ptr<Warden> warden_;
   bool ended_ = false;
   mutable bool group_gone_ = false;  // group_gone() has returned true
 };

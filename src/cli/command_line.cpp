@@ -109,7 +109,8 @@ void take_password(const Settings& settings, ClientOptions& client, Values& valu
 }
 
 // Returns the options for the library's client. `needed` says whether a missing list of nodes is an error.
-ClientOptions client_options(const Settings& settings, bool needed, Values& values) {
+ClientOptions client_options(const Settings& settings, const std::optional<std::string>& user, bool needed,
+                             Values& values) {
   ClientOptions client;
   const auto nodes = settings.find("nodes");
   if (nodes)
@@ -121,6 +122,9 @@ ClientOptions client_options(const Settings& settings, bool needed, Values& valu
               "settings file, or write --nodes with --password-file"
             : "no nodes: write --nodes redis://host:port,redis://host:port,..., set REDLOCK_NODES, or put "
               "nodes = ... into a settings file");
+  if (user)
+    for (std::string& node : client.nodes)
+      node = values.take(with_user(node, *user), "--user: ").value_or(node);
   client.tls = tls_options(settings, client.nodes, nodes && nodes->source == Source::file);
   if (const auto prefix = settings.find("prefix")) client.prefix = prefix->text;
   client.max_ttl = values.duration(settings.find("max-ttl")).value_or(client.max_ttl);
@@ -179,12 +183,13 @@ expected<Arguments, Stop> interpret(const Grammar& grammar, const Words& command
     if (auto wrong = value_fault(*OptionName("log-format"), log_format->where, log_format->text))
       return mistake(std::move(*wrong));
   Values values;
-  Arguments result{client_options(settings, name != "config" && !raw.options.has("dev"), values),
-                   raw.options.count("verbose"),
-                   log_format && log_format->text == "json",
-                   {},
-                   {},
-                   InspectArguments{}};
+  Arguments result{
+      client_options(settings, raw.options.text("user"), name != "config" && !raw.options.has("dev"), values),
+      raw.options.count("verbose"),
+      log_format && log_format->text == "json",
+      {},
+      {},
+      InspectArguments{}};
   if (auto read = command_arguments(name, raw, command, settings, result.client, values))
     result.command = std::move(*read);
   const auto ttl = name == "config" ? lock_ttl(settings, result.client, values) : milliseconds{0};

@@ -51,8 +51,8 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "when, how long it lasts unless it is extended, and how many clients wait for it. In PATTERN, "
             "* stands for any characters, ? for one, and [abc] for one of these."
             "\n\n  redlock list 'order:*' --older-than 10m",
-   .below = "A holder is known by its token alone until it extends the lock for the first time, after a "
-            "third of the ttl. Its user needs the right +scan (docs/acl.md)."},
+   .below = "A program with the library is known by its token alone until it extends the lock for the first time, "
+            "after a third of the ttl. The user of 'redlock list' needs the right +scan (docs/acl.md)."},
   {.name = "top", .arguments = "[PATTERN]", .summary = "watch the nodes and all held locks",
    .above = "Shows the same as 'redlock list', and the state of the nodes, again and again. q ends it, s "
             "changes the order, and the arrow keys and the space bar scroll."},
@@ -79,6 +79,7 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "\n  mismatched     belongs to another deployment"
             "\n  replica        not a master, so it has no vote"
             "\n  same server    two URLs lead to it"
+            "\n  joining        votes when 'redlock replace' has ended"
             "\n  not listed     replaced, or never one of the nodes that vote"
             "\n  refused, unreachable"
             "\n                 it could not be asked",
@@ -113,7 +114,7 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "--print-sql prints the statements for an administrator."
             "\n\nNever run it at boot: a node that forgot its locks in a crash would vote at once, and two "
             "clients could hold one lock.",
-   .below = "--force, --force-node and --reconfigure ask first."},
+   .below = "--force, --force-node, --heal and --reconfigure ask first."},
   {.name = "config", .arguments = "", .summary = "show the settings and their sources",
    .above = "Shows every setting, and where its value comes from: the command line, the environment, the "
             "settings file with its line, or the default. Passwords are shown as ***."},

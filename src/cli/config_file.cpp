@@ -52,16 +52,17 @@ std::string_view without_double_quotes(std::string_view value) {
   return quoted ? value.substr(1, value.size() - 2) : value;
 }
 
-// Returns the value that the user meant, without quotes of either kind and without a comment behind it. A '#'
+// Returns the value that the user meant, without quotes of either kind and without a comment behind it. One of `marks`
 // begins a comment only at the start or behind a blank.
-std::string_view meant(std::string_view value) {
+std::string_view meant(std::string_view value, std::string_view marks = "#;") {
   if (const auto inner = without_double_quotes(value); inner.size() != value.size()) return inner;
   if (value.starts_with('"') || value.starts_with('\'')) {
     const std::size_t end = value.find(value.front(), 1);
     const auto rest = end == std::string_view::npos ? value : trimmed(value.substr(end + 1));
-    if (rest.empty() || rest.starts_with('#')) return value.substr(1, end - 1);
+    if (rest.empty() || rest.find_first_of(marks) == 0) return value.substr(1, end - 1);
   }
-  for (std::size_t at = value.find('#'); at != std::string_view::npos; at = value.find('#', at + 1))
+  for (auto at = value.find_first_of(marks); at != std::string_view::npos;
+       at = value.find_first_of(marks, at + 1))
     if (at == 0 || value[at - 1] == ' ' || value[at - 1] == '\t') return trimmed(value.substr(0, at));
   return value;
 }
@@ -108,7 +109,7 @@ std::optional<std::string> semicolon_fault(const Option& setting, std::string_vi
   if (semicolon == std::string_view::npos || value.find("://", semicolon) != std::string_view::npos ||
       value_fault(setting, setting.name, trimmed(value.substr(0, semicolon))))
     return std::nullopt;
-  return fmt::format("{}: a ';' begins no comment behind a value; write # instead, with a blank before it",
+  return fmt::format("{}: a ';' begins no comment there; write # instead, with a blank before it",
                      setting.name);
 }
 
@@ -153,10 +154,11 @@ expected<void, std::string> parse_line(std::string_view line, int number, Config
   if (setting == nullptr) return fault(unknown(name));
   const std::string plain = with_plain_blanks(*setting, text.substr(equals + 1));
   const std::string_view written = trimmed(plain);
-  std::string_view value = meant(written);
+  std::string_view value =
+      meant(written, setting->kind == Kind::nodes ? "#" : "#;");  // a ';' separates nodes
   if (const auto former = file.entries.find(name); former != file.entries.end())
     return fault(fmt::format("{} was set on line {} already; keep one of them", name, former->second.line));
-  // Version 0.1.0 reads " #" as a part of a path, and not as the start of a comment. Do the same if the file
+  // Version 0.1.0 reads " #" and " ;" as a part of a path, and not as the start of a comment. Do the same if the file
   // with that longer path exists.
   const std::string_view literal = without_double_quotes(written);
   if (setting->kind == Kind::path && literal != value &&

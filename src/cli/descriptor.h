@@ -30,9 +30,4 @@ class Descriptor {
   int number_ = -1;
 };
 
-// Opens descriptors 0, 1 and 2, if they are closed, in a way that makes reads and writes fail. Otherwise a
-// socket could get one of these numbers and receive printed text. The command of `run` still finds them
-// closed.
-void occupy_standard_descriptors();
-
 }  // namespace redlock::cli

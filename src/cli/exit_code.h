@@ -9,6 +9,7 @@ namespace redlock::cli {
 enum class Exit : int {
   ok = 0,
   already_gone = 1,     // release, break: nobody held the lock
+  not_held = 1,         // inspect --held
   warnings = 1,         // doctor: the worst finding is a warning
   errors = 2,           // doctor: the worst finding is an error
   usage = 64,           // the command line is wrong

@@ -44,11 +44,4 @@ std::optional<Failure> blocked_by_foreign_key(const ClientOptions& client, const
   return foreign_key(client, seen, "use another name, or another --prefix");
 }
 
-std::optional<Failure> blocked_by_foreign_key(const ClientOptions& client, const LockName& name,
-                                              const Error& error) {
-  if (error.code != ErrorCode::contended && error.code != ErrorCode::no_quorum) return std::nullopt;
-  const auto seen = admin::inspect(client, {name});
-  return seen ? blocked_by_foreign_key(client, seen->front()) : std::nullopt;
-}
-
 }  // namespace redlock::cli

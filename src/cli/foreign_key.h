@@ -17,9 +17,5 @@ std::optional<Failure> foreign_key(const ClientOptions& client, const admin::Ins
                                    std::string_view remedy);
 // Returns a failure only if so many nodes have other programs' data that no majority is left for the lock.
 std::optional<Failure> blocked_by_foreign_key(const ClientOptions& client, const admin::Inspection& seen);
-// Call this after an attempt to take the lock has failed with `error`. Returns a failure if another program's
-// data is the cause. Asks the nodes for such data, unless `error` already shows another cause.
-std::optional<Failure> blocked_by_foreign_key(const ClientOptions& client, const LockName& name,
-                                              const Error& error);
 
 }  // namespace redlock::cli

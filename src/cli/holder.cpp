@@ -4,9 +4,11 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <ctime>
 #include <filesystem>
 #include <fstream>
 
+#include "cli/table.h"
 #include "cli/text.h"
 
 namespace redlock::cli {
@@ -26,6 +28,21 @@ HolderIdentity identity_of_parent() {
 
 std::string holder_text(const admin::HolderInfo& info) {
   return fmt::format("{} on {}, pid {}", visible(info.program), visible(info.host), info.process_id);
+}
+
+std::optional<std::string> who_holds(const admin::Inspection& lock) {
+  std::optional<admin::HolderInfo> info = lock.info;
+  for (const admin::Holder& holder : lock.holders)
+    if (holder.info && (!info || holder.info->since < info->since)) info = holder.info;
+  if (!info) return std::nullopt;
+  const std::time_t since = std::chrono::system_clock::to_time_t(info->since);
+  std::tm local{};
+  ::localtime_r(&since, &local);
+  std::string text = fmt::format("{}, since {:02}:{:02}:{:02} ({} ago)", holder_text(*info), local.tm_hour,
+                                 local.tm_min, local.tm_sec, time_text(age(*info)));
+  if (!info->note.empty()) text += fmt::format(", for '{}'", visible(info->note));
+  if (lock.holders.size() > 1) text += fmt::format(", and {} more", lock.holders.size() - 1);
+  return text;
 }
 
 std::chrono::milliseconds age(const admin::HolderInfo& info, std::chrono::system_clock::time_point now) {

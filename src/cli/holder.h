@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,6 +20,8 @@ HolderIdentity identity_of_parent();
 
 // Returns "report.sh on app7, pid 4711".
 std::string holder_text(const admin::HolderInfo& info);
+// Returns who holds the lock and since when, if its holder has told the nodes.
+std::optional<std::string> who_holds(const admin::Inspection& lock);
 // Returns how long the lock has been held, by this machine's clock; never negative.
 std::chrono::milliseconds age(const admin::HolderInfo& info,
                               std::chrono::system_clock::time_point now = std::chrono::system_clock::now());

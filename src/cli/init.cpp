@@ -1,4 +1,4 @@
-// `redlock init`: explains the risk of --force and --reconfigure, asks, and shows the result for each node.
+// `redlock init`: explains the risk of --force, --heal and --reconfigure, asks, and shows the result for each node.
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -44,6 +44,15 @@ std::string assertion(const ClientOptions& client, const admin::InitOptions& opt
       "You assert that for the last {} (max_ttl) nobody was given a lock on {}.\n"
       "If somebody was, two can hold that lock. Mark ready at once? [y/N] ",
       format_duration(client.max_ttl), where);
+}
+
+std::string healing(const std::vector<std::string>& nodes) {
+  std::string where;
+  for (const std::string& node : nodes)
+    (where += where.empty() ? "" : ", ") += printable(mask_passwords(node));
+  return fmt::format(
+      "Clients with the settings that {} has now will be refused, and lose their locks.\nHeal it? [y/N] ",
+      where);
 }
 
 bool confirmed(std::string_view question) {
@@ -107,13 +116,16 @@ int init(const ClientOptions& client, const InitArguments& arguments, Output& ou
   if (arguments.print_sql) return print_sql(client, output);
   const bool reconfigures = arguments.options.reconfigure;
   const bool forced = arguments.options.force || !arguments.options.force_nodes.empty();
-  if ((forced || reconfigures) && !arguments.yes &&
-      !confirmed(reconfigures ? interruption(client) : assertion(client, arguments.options)))
+  const bool heals = !arguments.heal.empty();
+  if ((forced || reconfigures || heals) && !arguments.yes &&
+      !confirmed(heals          ? healing(arguments.heal)
+                 : reconfigures ? interruption(client)
+                                : assertion(client, arguments.options)))
     return output.fail({number(Exit::fault),
                         std::string(to_string(ErrorCode::cancelled)),
                         "nothing was written; answer y to go on",
                         {}});
-  const auto init = admin::init(client, arguments.options);
+  const auto init = heals ? admin::heal(client, arguments.heal) : admin::init(client, arguments.options);
   if (!init) return output.fail(failure(init.error()));
   if (output.json) {
     if (!output.print(init_json(*init))) return number(Exit::internal);

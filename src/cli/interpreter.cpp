@@ -129,7 +129,7 @@ class Interpreter {
   }
 
   InspectArguments inspect() {
-    InspectArguments inspect;
+    InspectArguments inspect{{}, raw_.options.has("held")};
     for (const std::string& text : raw_.names)
       if (auto name = values_.take(parse_name(text))) inspect.names.push_back(std::move(*name));
     return inspect;
@@ -256,9 +256,12 @@ class Interpreter {
     const ParsedOptions& options = raw_.options;
     InitArguments init{{options.has("force"), options.texts("force-node"), options.has("reconfigure")},
                        options.has("yes"),
-                       options.has("print-sql")};
+                       options.has("print-sql"),
+                       options.texts("heal")};
     const bool forced = init.options.force || !init.options.force_nodes.empty();
-    const bool asks = forced || init.options.reconfigure;
+    const bool asks = forced || init.options.reconfigure || !init.heal.empty();
+    if (!init.heal.empty() && (forced || init.options.reconfigure))
+      values_.reject("--heal excludes --force, --force-node and --reconfigure; write one of them");
     if (init.print_sql && (asks || options.has("json")))
       values_.reject(
           "--print-sql prints SQL and nothing else; leave out the other options of init, and --json");

@@ -5,6 +5,7 @@
 // - Block signals before the first thread starts, because threads inherit the blocked signals.
 #include <fmt/format.h>
 
+#include <cstdlib>
 #include <exception>
 #include <string>
 #include <system_error>
@@ -13,9 +14,11 @@
 
 #include "cli/command_line.h"
 #include "cli/commands.h"
-#include "cli/descriptor.h"
 #include "cli/log.h"
 #include "cli/secrets.h"
+#include "cli/standard_error.h"
+#include "process/descriptors.h"
+#include "process/thread.h"
 #include "redlock/name.h"
 
 namespace redlock::cli {
@@ -38,6 +41,7 @@ int dispatch(Arguments& arguments, Output& output) {
       (status != nullptr && status->watch) || std::holds_alternative<TopArguments>(arguments.command);
   std::optional<Signals> signals;
   if (waits || watches) signals.emplace();
+  output.verbose = arguments.verbosity > 0;
   set_log(arguments.client, arguments.verbosity, arguments.json_log, output);
   const ClientOptions& client = arguments.client;
   for (const std::string& line : arguments.warnings) output.note(line);
@@ -75,7 +79,7 @@ int dispatch(Arguments& arguments, Output& output) {
   const bool talks = std::holds_alternative<BreakArguments>(arguments.command);
   const int signal = signals && !talks ? signals->ended_by() : 0;
   if (signal != 0 && signals->typed(signal) && code == kSignalBase + signal) {
-    finish_log();
+    flush_errors();
     signals->die_of(signal);
   }
   return code;
@@ -90,6 +94,24 @@ int start(const std::vector<std::string>& words, Output& output) {
   return number(output.print(stop.text) ? Exit::ok : Exit::internal);
 }
 
+Failure failure_of(const std::exception& error) {
+  const auto* system = dynamic_cast<const std::system_error*>(&error);
+  if (system != nullptr && system->code() == std::errc::resource_unavailable_try_again)
+    return internal(fmt::format("cannot start a thread: {}", process::kThreadLimit));
+  const bool full = system != nullptr && system->code() == std::errc::too_many_files_open;
+  return internal(std::string(error.what()) + (full ? "; allow more open files (ulimit -n)" : ""));
+}
+
+// Reports an exception that ends another thread than the main one.
+[[noreturn]] void on_terminate() {
+  try {
+    if (const auto thrown = std::current_exception()) std::rethrow_exception(thrown);
+  } catch (const std::exception& error) {
+    std::_Exit(Output().fail(failure_of(error)));
+  }
+  std::abort();
+}
+
 }  // namespace
 
 }  // namespace redlock::cli
@@ -99,17 +121,14 @@ int main(int argc, char** argv) {
   Output output;
   int code = number(Exit::internal);
   try {
-    occupy_standard_descriptors();
+    redlock::process::occupy_standard_descriptors();
+    std::set_terminate(on_terminate);
     const std::vector<std::string> words(argv + std::min(argc, 1), argv + argc);
     scrub_arguments(argc, argv);
     code = start(words, output);
-  } catch (const std::system_error& error) {
-    const bool full = error.code() == std::errc::too_many_files_open;
-    code = output.fail(
-        internal(std::string(error.what()) + (full ? "; allow more open files (ulimit -n)" : "")));
   } catch (const std::exception& error) {
-    code = output.fail(internal(error.what()));
+    code = output.fail(failure_of(error));
   }
-  finish_log();
+  flush_errors();
   return code;
 }

@@ -199,6 +199,20 @@ expected<std::vector<std::string>, std::string> parse_nodes(std::string_view whe
   return read;
 }
 
+expected<std::string, std::string> with_user(const std::string& node, std::string_view user) {
+  if (user.empty()) return unexpected<std::string>("the name is empty");
+  if (parse_node_url(node)->transport == NodeUrl::Transport::sqlite) return node;
+  const std::size_t begin = node.find("://") + 3;
+  const std::size_t at = node.find_first_of("@/?", begin);
+  std::string url = node.substr(0, begin);
+  for (const char c : user) url += fmt::format("%{:02X}", static_cast<unsigned char>(c));
+  url += "@" + node.substr(at != std::string::npos && node[at] == '@' ? at + 1 : begin);
+  const auto parsed = parse_node_url(url);
+  if (parsed && !parsed->has_password) return url;
+  return unexpected<std::string>(label_of(node) +
+                                 " has its login behind the '?'; write it before an '@' instead");
+}
+
 std::string label_of(const std::string& node) {
   const auto url = parse_node_url(node.find("://") == std::string::npos ? "redis://" + node : node);
   return url ? url->label() : node;

@@ -13,6 +13,8 @@ namespace redlock::cli {
 // reads, it accepts host or host:port for redis://host:port. An empty entry is an error. `where` begins the
 // error, which is one line without any part of `text`, since that may contain passwords.
 expected<std::vector<std::string>, std::string> parse_nodes(std::string_view where, std::string_view text);
+// Returns the valid URL `node` with this user and without a password. The error is one line.
+expected<std::string, std::string> with_user(const std::string& node, std::string_view user);
 // The name of a node in messages, without a password. `node` is a valid URL, or an address without redis://.
 std::string label_of(const std::string& node);
 

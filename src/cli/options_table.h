@@ -35,6 +35,10 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "the first line is the password for URLs without one; REDLOCK_PASSWORD holds the password itself",
    .more = "A regular file is read again for each connection, so the password can change while redlock "
            "runs."},
+  {.name = "user", .kind = Kind::text, .value = "NAME", .default_text = "that of each URL",
+   .help = "log in to all nodes as this user, whatever user and password their URLs have",
+   .more = "Give its password by --password-file or REDLOCK_PASSWORD. So a user who may search for locks needs no list "
+           "of nodes of its own."},
   {.name = "tls-ca", .kind = Kind::path, .value = "FILE",
    .in_file = true, .variable = "REDLOCK_TLS_CA",
    .default_text = "the system's", .example = "/etc/redlock/ca.pem", .field = "ClientOptions::tls.ca_file",
@@ -163,6 +167,9 @@ inline constexpr auto kOptions = std::to_array<Option>({
            "node_exporter",
    .more = "FILE must end in .prom. It is replaced as a whole. Several jobs may share it, but a file for each job "
            "is simpler: to forget a job, delete its file."},
+  {.name = "held", .commands = "inspect",
+   .help = "answer by the exit code alone: 0 if every NAME is held, 1 if one is not, 69 if too few nodes answer to tell",
+   .more = "The answer may be out of date at once. To do something only if a lock is free, use run --try."},
   {.name = "now", .commands = "break",
    .help = "don't wait until the holder must know. Only for a holder that is known to be dead: one that is "
            "alive goes on as if it had the lock, and sets its keys again"},
@@ -225,12 +232,15 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "write a new number of nodes, --max-ttl or --deployment to all nodes. Ends every lock",
    .more = "The nodes settle then, by the longer one of the old and the new --max-ttl. So they refuse "
            "clients with the old settings before they serve those with the new ones."},
+  {.name = "heal", .kind = Kind::text, .value = "NODE", .commands = "init", .repeatable = true, .field = "admin::heal",
+   .help = "give one node the settings that most nodes have, if a client has marked it for others. It settles; all locks "
+           "stay"},
   {.name = "print-sql", .commands = "init",
    .help = "print the statements that make the tables of databases, and do nothing else. Run them yourself if "
            "the user of the clients may not make tables"},
   {.name = "yes", .letter = "y", .commands = "init break",
    .help = "don't ask; needed where there is no terminal",
-   .more = "Without it, redlock asks before it breaks a lock, and before --force, --force-node and "
+   .more = "Without it, redlock asks before it breaks a lock, and before --force, --force-node, --heal and "
            "--reconfigure."},
 });
 // clang-format on

@@ -3,29 +3,62 @@
 #include "cli/output.h"
 
 #include <fmt/format.h>
+#include <poll.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
+#include <climits>
+#include <csignal>
 #include <cstdlib>
 #include <cstring>
 
 #include "cli/json.h"
 #include "cli/option_names.h"
 #include "cli/secrets.h"
+#include "cli/standard_error.h"
+#include "process/thread.h"
 
 namespace redlock::cli {
 
 namespace {
 
-// Returns errno, or 0 if all was written.
-int write_all(int descriptor, std::string_view text) {
+// Whether a signal has asked the program to end. Commands that hold or wait for something block these signals.
+bool end_is_pending() {
+  sigset_t pending;
+  ::sigpending(&pending);
+  constexpr std::array kEnding{SIGHUP, SIGINT, SIGQUIT, SIGTERM};
+  return std::any_of(kEnding.begin(), kEnding.end(),
+                     [&](int signal) { return ::sigismember(&pending, signal) == 1; });
+}
+
+// Returns errno, or 0 if all was written. It waits for a full pipe until the program is asked to end.
+int write_out(std::string_view text) {
+  struct stat file {};
+  const bool is_pipe =
+      ::fstat(STDOUT_FILENO, &file) == 0 && (S_ISFIFO(file.st_mode) || S_ISSOCK(file.st_mode));
   while (!text.empty()) {
-    const ssize_t written = ::write(descriptor, text.data(), text.size());
-    if (written < 0 && errno != EINTR) return errno;
+    pollfd event{STDOUT_FILENO, POLLOUT, 0};
+    while (is_pipe && ::poll(&event, 1, 100) <= 0)
+      if (end_is_pending()) return EINTR;
+    const ssize_t written = ::write(STDOUT_FILENO, text.data(),
+                                    is_pipe ? std::min<std::size_t>(text.size(), PIPE_BUF) : text.size());
+    if (written < 0 && errno != EINTR && (errno != EAGAIN || !is_pipe)) return errno;
     if (written > 0) text.remove_prefix(static_cast<std::size_t>(written));
   }
   return 0;
+}
+
+// Whether the library could not start a thread. Its text then says what to do.
+bool lacks_threads(const Error& error) {
+  const auto says_so = [](const std::string& text) {
+    return text.find(process::kThreadLimit) != std::string::npos;
+  };
+  return says_so(error.detail) || (error.code == ErrorCode::no_quorum &&
+                                   std::any_of(error.nodes.begin(), error.nodes.end(),
+                                               [&](const NodeReport& node) { return says_so(node.text); }));
 }
 
 // Whether a majority of the nodes could be used if the problem `cause` were solved on all nodes that have it.
@@ -65,7 +98,8 @@ std::string_view remedy(const Error& error) {
   switch (error.code) {
     case ErrorCode::invalid:
       return foreign ? "write the --nodes, --max-ttl and --deployment of the others ('redlock init "
-                       "--reconfigure' changes them for everybody, and ends all locks)"
+                       "--reconfigure' changes them for everybody, and ends all locks; 'redlock status' "
+                       "tells if less will do)"
                      : "";
     case ErrorCode::cancelled:
     case ErrorCode::closed:
@@ -103,6 +137,8 @@ Failure internal(std::string message) {
 
 Failure failure(const Error& error, std::string_view name) {
   std::string message = name.empty() ? error.message() : fmt::format("'{}': {}", name, error.message());
+  if (lacks_threads(error))
+    return {number(Exit::internal), std::string(to_string(ErrorCode::overloaded)), message, error.nodes};
   if (const auto what_to_do = remedy(error); !what_to_do.empty()) message += fmt::format("; {}", what_to_do);
   return {number(exit_code(error.code)), std::string(to_string(error.code)), message, error.nodes};
 }
@@ -110,22 +146,21 @@ Failure failure(const Error& error, std::string_view name) {
 int Output::fail(const Failure& failure) {
   const std::string message = in_our_words(mask_passwords(failure.message));
   const bool red = colored(STDERR_FILENO);
-  write_all(STDERR_FILENO,
-            fmt::format("{}redlock:{} {}\n", red ? "\033[31m" : "", red ? "\033[0m" : "", message));
-  if (json && stdout_is_ours_) write_all(STDOUT_FILENO, error_json(failure, message));
+  write_error(fmt::format("{}redlock:{} {}\n", red ? "\033[31m" : "", red ? "\033[0m" : "", message));
+  if (json && stdout_is_ours_) write_out(error_json(failure, message));
   return failure.exit;
 }
 
 void Output::note(std::string_view line) const {
-  if (!quiet) write_all(STDERR_FILENO, fmt::format("redlock: {}\n", in_our_words(mask_passwords(line))));
+  if (!quiet) write_error(fmt::format("redlock: {}\n", in_our_words(mask_passwords(line))));
 }
 
 void Output::prompt(std::string_view text) {
-  write_all(STDERR_FILENO, text);
+  write_error(std::string(text));
 }
 
 bool Output::print(std::string_view text) {
-  const int error = write_all(STDOUT_FILENO, text);
+  const int error = write_out(text);
   if (error == 0) return true;
   stdout_is_ours_ = false;
   fail(internal(fmt::format("cannot write to standard output: {}", std::strerror(error))));

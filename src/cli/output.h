@@ -30,6 +30,7 @@ class Output {
  public:
   bool json = false;
   bool quiet = false;
+  bool verbose = false;
   Color color = Color::automatic;
 
   // Prints the failure and returns the exit code.

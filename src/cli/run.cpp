@@ -4,25 +4,29 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
 #include <cstring>
 #include <thread>
 
 #include "cli/child.h"
 #include "cli/commands.h"
+#include "cli/databases.h"
 #include "cli/give_back.h"
 #include "cli/holder.h"
-#include "cli/log.h"
+#include "cli/loss.h"
 #include "cli/metrics_file.h"
 #include "cli/not_started.h"
 #include "cli/outer_locks.h"
 #include "cli/secrets.h"
+#include "cli/standard_error.h"
 #include "cli/stay.h"
 #include "cli/supervisor.h"
 #include "cli/table.h"
 #include "cli/take_lock.h"
 #include "cli/text.h"
 #include "cli/waiting.h"
+#include "process/thread.h"
 #include "redlock/duration.h"
 #include "redlock/lock_manager.h"
 
@@ -36,28 +40,32 @@ Failure lost(std::string message) {
   return {number(Exit::lost), std::string(to_string(ErrorCode::lost)), std::move(message), {}};
 }
 
-Failure lost_while_running(const RunArguments& arguments, const Supervisor::Outcome& outcome,
-                           milliseconds held) {
+// Call this before the lease is released.
+Loss why_lost(const RunArguments& arguments, const Supervisor::Outcome& outcome, MultiLease& lease,
+              milliseconds held) {
   const auto& max_hold = arguments.max_hold;
   // Find out whether the command was ended because of --max-hold. Then it got SIGTERM `term_at()` before that
   // time was over. The times are not exact, so allow for a difference of 5 %.
-  const bool by_plan = max_hold && held + arguments.plan.term_at() + *max_hold / 20 >= *max_hold;
-  const bool slept = outcome.slept.count() > 0;
-  const std::string reason =
-      by_plan ? fmt::format("--max-hold {} is over", format_duration(*max_hold))
-      : slept ? fmt::format("this machine was suspended for {}, and the lock ran out meanwhile",
-                            time_text(outcome.slept))
-              : std::string("the lease was lost: it was not extended in time, or somebody broke it");
+  if (max_hold && held + arguments.plan.term_at() + *max_hold / 20 >= *max_hold)
+    return {fmt::format("--max-hold {} is over", format_duration(*max_hold)),
+            "give it more time with --max-hold"};
+  if (outcome.slept.count() > 0)
+    return {fmt::format("this machine was suspended for {}, and the lock ran out meanwhile",
+                        time_text(outcome.slept)),
+            "to keep the machine awake: systemd-inhibit redlock run ..."};
+  const auto extended = lease.extend();
+  return explain_loss(extended ? std::nullopt : std::optional(extended.error()));
+}
+
+Failure lost_while_running(const RunArguments& arguments, const Supervisor::Outcome& outcome,
+                           const Loss& loss, milliseconds held) {
   const char* end = outcome.survived    ? "the command got KILL and is still there"
                     : outcome.outlasted ? "the command could not be ended, and kept the lock until it did"
                     : outcome.killed    ? "the command was killed"
                     : outcome.told      ? "the command was ended"
                                         : "the command ended too late";
-  const char* remedy = by_plan ? "give it more time with --max-hold"
-                       : slept ? "to keep the machine awake: systemd-inhibit redlock run ..."
-                               : "if it was slow nodes, a longer --ttl helps";
-  return lost(
-      fmt::format("'{}' after {}: {}; {}; {}", arguments.lock.title(), time_text(held), reason, end, remedy));
+  return lost(fmt::format("'{}' after {}: {}; {}; {}", arguments.lock.title(), time_text(held), loss.reason,
+                          end, loss.remedy));
 }
 
 Failure gone(const std::string& name) {
@@ -111,6 +119,7 @@ int finish(const ClientOptions& client, const RunArguments& arguments, const Sup
            MultiLease& lease, milliseconds held, Output& output) {
   if (!arguments.release && outcome.change.exec_error == 0 && !outcome.lost)
     return leave_locked(arguments, outcome, lease, output);
+  const Loss loss = outcome.lost ? why_lost(arguments, outcome, lease, held) : Loss{};
   // If the command could not be started, free the lock at once, so that another host can do the work.
   const AcquireOptions& options = arguments.lock.options;
   const Released released =
@@ -118,7 +127,7 @@ int finish(const ClientOptions& client, const RunArguments& arguments, const Sup
   if (outcome.change.exec_error != 0)
     return output.fail(not_started(arguments.command.front(), outcome.change.exec_error));
   output.leave_stdout();
-  if (outcome.lost) return output.fail(lost_while_running(arguments, outcome, held));
+  if (outcome.lost) return output.fail(lost_while_running(arguments, outcome, loss, held));
   const std::string name = arguments.lock.title();
   if (released == Released::already_gone) return output.fail(gone(name));
   if (released == Released::unknown)
@@ -166,10 +175,12 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
   for (std::size_t i = 0; i < lease.names().size(); ++i)
     locks.push_back({lease.names()[i], lease.tokens()[i].to_string()});
   const auto environment = command_environment(environ, locks, lease.fencing_token());
-  auto child = Child::prepare(arguments.command, environment, signals);
+  auto child = Child::prepare(arguments.command, environment, signals,
+                              {arguments.plan.grace, has_session_locks(client.nodes)});
   if (!child) {
     lease.release_now();
-    return output.fail(internal(fmt::format("cannot start a process: {}", std::strerror(child.error()))));
+    const char* const why = child.error() == EAGAIN ? process::kThreadLimit : std::strerror(child.error());
+    return output.fail(internal(fmt::format("cannot start a process: {}", why)));
   }
   // Check for signals once more. After this point, the program passes signals on to the command.
   const auto signal = end_requested(signals);
@@ -241,7 +252,7 @@ int run(const ClientOptions& client, const RunArguments& arguments, Signals& sig
   course.record.exit_code = code;
   if (!file.empty()) update_metrics_file(file, lock_label(arguments.lock.names), course.record, output);
   if (course.interrupt != 0) {
-    finish_log();
+    flush_errors();
     signals.end_group(course.interrupt);
   }
   return code;

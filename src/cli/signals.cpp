@@ -7,15 +7,18 @@
 #include <sys/signalfd.h>
 
 #include <cerrno>
-#include <cstring>
 #include <system_error>
+#include <utility>
 
 namespace redlock::cli {
 
 namespace {
 
-constexpr int kTaken[] = {SIGHUP,  SIGINT,   SIGQUIT, SIGUSR1, SIGUSR2, SIGALRM, SIGTERM,
-                          SIGCHLD, SIGWINCH, SIGCONT, SIGTSTP, SIGTTIN, SIGTTOU};
+constexpr std::pair<int, const char*> kTaken[] = {
+    {SIGHUP, "SIGHUP"},     {SIGINT, "SIGINT"},   {SIGQUIT, "SIGQUIT"}, {SIGUSR1, "SIGUSR1"},
+    {SIGUSR2, "SIGUSR2"},   {SIGALRM, "SIGALRM"}, {SIGTERM, "SIGTERM"}, {SIGCHLD, "SIGCHLD"},
+    {SIGWINCH, "SIGWINCH"}, {SIGCONT, "SIGCONT"}, {SIGTSTP, "SIGTSTP"}, {SIGTTIN, "SIGTTIN"},
+    {SIGTTOU, "SIGTTOU"}};
 
 bool ignored(int signal) {
   struct sigaction action {};
@@ -41,7 +44,7 @@ Signals::Signals() {
   ::sigaction(SIGPIPE, &action, &former_pipe_);
 
   ::sigemptyset(&taken_);
-  for (const int signal : kTaken)
+  for (const auto& [signal, name] : kTaken)
     if (!ignored(signal)) ::sigaddset(&taken_, signal);
   for (int signal = SIGRTMIN; signal <= SIGRTMAX; ++signal)
     if (!ignored(signal)) ::sigaddset(&taken_, signal);
@@ -105,8 +108,10 @@ SignalMeaning meaning(int signal) {
 }
 
 std::string signal_name(int signal) {
-  if (const char* name = ::sigabbrev_np(signal)) return fmt::format("SIG{}", name);
-  return fmt::format("SIGRTMIN+{}", signal - SIGRTMIN);
+  for (const auto& [number, name] : kTaken)
+    if (number == signal) return name;
+  return signal >= SIGRTMIN ? fmt::format("SIGRTMIN+{}", signal - SIGRTMIN)
+                            : fmt::format("signal {}", signal);
 }
 
 }  // namespace redlock::cli

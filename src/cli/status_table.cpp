@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "cli/grid.h"
+#include "cli/mismatch.h"
 #include "cli/table.h"
 
 namespace redlock::cli {
@@ -55,7 +56,16 @@ std::string clock_text(const NodeStatus& node) {
                      short_time(node.clock_uncertainty));
 }
 
-std::string guard_text(const NodeStatus& node) {
+bool joins(const NodeStatus& node, const admin::Status& status) {
+  return node.state == GuardState::not_listed && node.node == status.joining;
+}
+
+Paint paint(const NodeStatus& node, const admin::Status& status) {
+  return joins(node, status) ? Paint::yellow : paint(node.state);
+}
+
+std::string guard_text(const NodeStatus& node, const admin::Status& status) {
+  if (joins(node, status)) return "joining";
   std::string text(to_string(node.state));
   if (node.settling_left) text += " " + time_text(*node.settling_left);
   return text;
@@ -88,9 +98,12 @@ std::string summary(const admin::Status& status, bool colored) {
   const std::string not_ready = painted("not ready", Paint::red, colored);
   if (status.ready_in)
     return fmt::format("{}: {}; ready in {}", not_ready, counts, time_text(*status.ready_in));
+  if (const auto command = command_to_heal(status))
+    return fmt::format("{}: {}; no client is served while nodes have different settings: {}", not_ready,
+                       counts, *command);
   const auto any = [&](GuardState state) {
     return std::any_of(status.nodes.begin(), status.nodes.end(),
-                       [state](const NodeStatus& node) { return node.state == state; });
+                       [&](const NodeStatus& node) { return node.state == state && !joins(node, status); });
   };
   const bool loading = std::any_of(status.nodes.begin(), status.nodes.end(),
                                    [](const NodeStatus& node) { return node.cause == Cause::loading; });
@@ -123,8 +136,8 @@ std::string long_time(std::chrono::seconds time) {
 
 std::string short_status(const admin::Status& status, std::size_t width, bool colored, NodeLines nodes) {
   constexpr std::size_t kGap = 2;
-  const auto cell = [](const NodeStatus& node, bool in_color) {
-    const std::string state = painted(guard_text(node), paint(node.state), in_color);
+  const auto cell = [&](const NodeStatus& node, bool in_color) {
+    const std::string state = painted(guard_text(node, status), paint(node, status), in_color);
     return fmt::format("{} {}{}", node.node, state,
                        node.round_trip ? " " + short_time(*node.round_trip) : std::string());
   };
@@ -148,7 +161,7 @@ std::string status_table(const admin::Status& status, std::size_t width, bool co
   std::vector<std::vector<Cell>> rows;
   for (const NodeStatus& node : status.nodes)
     rows.push_back({{node.node},
-                    {guard_text(node), paint(node.state)},
+                    {guard_text(node, status), paint(node, status)},
                     {or_dash(node.role), node.role == "replica" ? Paint::red : Paint::none},
                     {or_dash(node.version)},
                     {or_dash(node.run_id.substr(0, 8)), Paint::dim},

@@ -70,11 +70,14 @@ Supervisor::Outcome Supervisor::run() {
   if (eager_) terminal_.hand_to(child_.group());
   if (limits_.max_hold) hold_until_ = now() + *limits_.max_hold;
   slept_ = slept();
-  child_.start();
+  // This process may be stopped at any moment. From here on, the warden ends the command in time even then.
+  tell_warden();
+  if (plan_.due(left()) != EndPlan::Due::kill) child_.start();
   for (check(); !finished(); check()) {
     wait();
     while (const auto signal = signals_.next()) handle(*signal);
   }
+  child_.dismiss_warden();
   const bool had_terminal = had_terminal_ || terminal_.handed_over();
   terminal_.take_back();
   const int signal = outcome_.change.signal;
@@ -89,8 +92,29 @@ Supervisor::Outcome Supervisor::run() {
 }
 
 void Supervisor::check() {
+  hear_warden();
   check_command();
+  hear_warden();  // it may have ended the command just now
   check_lease();
+  tell_warden();
+}
+
+void Supervisor::hear_warden() {
+  if (child_.warden() == nullptr) return;
+  const Warden::Sent sent = child_.warden()->sent();
+  if (sent.term && !std::exchange(outcome_.told, true)) kill_at_ = now() + plan_.grace;
+  if (sent.kill && !outcome_.killed && !child_.ended()) kill_group();
+  outcome_.lost = outcome_.lost || sent.kill;
+}
+
+// The warden's SIGTERM comes a little after ours, so that the command gets only one.
+void Supervisor::tell_warden() const {
+  if (child_.warden() == nullptr) return;
+  const Clock before = now();  // read first: if this process is stopped between the two, the end is too early
+  const Clock end = before + left();
+  const Clock kill_at = end - plan_.kill_margin;
+  if (outcome_.told) return child_.warden()->set(std::nullopt, std::min(kill_at, kill_at_));
+  child_.warden()->set(end - plan_.term_at() + std::min(plan_.kill_margin, plan_.grace / 2), kill_at);
 }
 
 // Returns the time until the command must have ended.
@@ -140,7 +164,8 @@ void Supervisor::keep_lock() {
 milliseconds Supervisor::next_check() const {
   if (outcome_.outlasted) return kSurvivorPoll;
   if (outcome_.killed) return kGroupPoll;
-  if (!outcome_.told) return left() - plan_.term_at();
+  // No event reports an extension, but the warden should soon know of it.
+  if (!outcome_.told) return std::min(left() - plan_.term_at(), left() / 8);
   const milliseconds kill_in = std::min(kill_at_ - now(), left() - plan_.kill_margin);
   return child_.ended() ? std::min(kill_in, kGroupPoll) : kill_in;
 }

@@ -1,9 +1,9 @@
 // Supervises a command that runs under a lease: forwards signals, handles the terminal and job control, and
 // ends the command's whole process group before the lease ends.
 //
-// While another client might have the lock, no process of the group runs. There are limits:
+// While another client might have the lock, no process of the group runs. If this program is killed or stopped, the
+// warden sees to that (warden.h). There are limits:
 // - A process that left the group (setsid) gets no signals.
-// - If this program itself gets SIGSTOP or SIGKILL, nobody ends the command.
 // - A process of another user cannot be ended. Then the lease is kept for as long as the process lives.
 #pragma once
 
@@ -61,6 +61,8 @@ class Supervisor {
   void check();
   void handle(int signal);
   void check_command();
+  void hear_warden();
+  void tell_warden() const;
   void stopped(int signal);
   void proceed();
   void check_lease();

@@ -5,8 +5,8 @@
 #include <chrono>
 #include <utility>
 
-#include "cli/foreign_key.h"
 #include "cli/outer_locks.h"
+#include "cli/refusal.h"
 #include "cli/waiting.h"
 
 namespace redlock::cli {
@@ -30,24 +30,6 @@ bool may_be_foreign(const Error& error) {
 // Whether it is useless to wait after this error.
 bool is_hopeless(const Error& error) {
   return error.code == ErrorCode::denied || error.code == ErrorCode::invalid;
-}
-
-std::optional<Failure> any_blocked(const ClientOptions& client, const AcquireArguments& arguments,
-                                   const Error& error) {
-  for (const LockName& name : arguments.names)
-    if (auto blocked = blocked_by_foreign_key(client, name, error)) return blocked;
-  return std::nullopt;
-}
-
-// Returns the failure for this error. If another client holds one of several locks, `error.detail` names that
-// lock. Put the name at the beginning of the message.
-Failure refused(Error error, const AcquireArguments& arguments) {
-  if (arguments.names.size() == 1 || error.code != ErrorCode::contended)
-    return failure(error, arguments.title());
-  const std::string which = std::exchange(error.detail, {});
-  Failure failed = failure(error);
-  failed.message = which + ": " + failed.message;
-  return failed;
 }
 
 // Returns `arguments` with --wait shortened by the time that has passed since `start`.
@@ -75,11 +57,10 @@ Taken take_lock(const ClientOptions& client, const AcquireArguments& arguments, 
   Waited waited = wait_for_lock(client, *manager, look, signals, output);
   const bool none = waited.signal == 0 && !*waited.result && !is_hopeless(waited.result->error());
   if (waits && none && may_be_foreign(waited.result->error())) {
-    // any_blocked() opens connections of its own. Close those of the manager before, so that the nodes never
+    // blocked() opens connections of its own. Close those of the manager before, so that the nodes never
     // have to serve both.
     manager = unexpected<Error>(waited.result->error());
-    if (auto blocked = any_blocked(client, arguments, waited.result->error()))
-      return failed(std::move(*blocked));
+    if (auto failure = blocked(client, arguments, waited.result->error())) return failed(std::move(*failure));
     manager = LockManager::create(client);
     if (!manager) return failed(failure(manager.error()));
   }
@@ -95,9 +76,9 @@ Taken take_lock(const ClientOptions& client, const AcquireArguments& arguments, 
     return taken;
   }
   manager = unexpected<Error>(lease.error());
-  if (auto blocked = any_blocked(client, arguments, lease.error())) return failed(std::move(*blocked));
-  Taken taken = failed(refused(lease.error(), arguments));
-  taken.held = lease.error().code == ErrorCode::contended;
+  Refusal refusal = explain_refusal(client, arguments, lease.error(), output.verbose);
+  Taken taken = failed(std::move(refusal.failure));
+  taken.held = refusal.held;
   return taken;
 }
 

@@ -1,6 +1,8 @@
 // The commands for scripts that store the token themselves: acquire, extend, release.
 #include <fmt/format.h>
 
+#include <chrono>
+
 #include "cli/commands.h"
 #include "cli/holder.h"
 #include "cli/json.h"
@@ -16,6 +18,11 @@ int acquire(const ClientOptions& client, const AcquireArguments& arguments, Sign
   Taken taken = take_lock(named, arguments, signals, output);
   if (!taken.lease) return output.fail(*taken.failure);
   auto& lease = taken.lease;
+  // To wait for this thread later would use up validity that was printed already.
+  if (taken.asks.joinable()) {
+    taken.asks.join();
+    if (lease->valid_for() < arguments.options.ttl / 2) static_cast<void>(lease->extend());
+  }
   const std::string name = lease->names().front();
   const std::string token = lease->tokens().front().to_string();
   const auto fence = lease->fencing_token();
@@ -28,7 +35,10 @@ int acquire(const ClientOptions& client, const AcquireArguments& arguments, Sign
     lease->release();
     return number(Exit::internal);
   }
-  if (lease->detach().front().validity.count() > 0) return number(Exit::ok);
+  const auto detached = std::chrono::steady_clock::now();
+  const auto validity = lease->detach().front().validity;
+  taken.manager.reset();  // waits a moment for nodes that do not answer
+  if (std::chrono::steady_clock::now() - detached < validity) return number(Exit::ok);
   output.leave_stdout();
   return output.fail({number(Exit::lost),
                       std::string(to_string(ErrorCode::lost)),

@@ -152,13 +152,17 @@ Waited wait_for_lock(const ClientOptions& client, LockManager& manager, const Ac
       if (output.json || seconds < next_look) continue;
       next_look = seconds + (progress.seen() ? 15 : 60);
       // The thread may outlive this call, so it gets copies of the arguments.
-      waited.asks = std::jthread([client, locks = arguments.names, title, &output, seconds, reason,
-                                  shown = progress.seen()](const std::stop_token& over) {
+      const auto ask = [client, locks = arguments.names, title, &output, seconds, reason,
+                        shown = progress.seen()](const std::stop_token& over) {
         const std::string why = reason_to_wait(client, locks, !shown);
         if (shown) return reason->set("; " + why);
         if (over.stop_requested()) return;
         output.note(fmt::format("waiting for '{}' for {} s; {}", title, seconds, why));
-      });
+      };
+      try {
+        waited.asks = std::jthread(ask);
+      } catch (const std::system_error&) {  // NOLINT(bugprone-empty-catch): the wait goes on without a reason
+      }
     }
     if (waited.signal != 0) stop.request_stop();
     waited.asks.request_stop();

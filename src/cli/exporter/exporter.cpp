@@ -21,7 +21,8 @@ namespace {
 
 class Deployment final : public ::prometheus::Collectable {
  public:
-  explicit Deployment(const ClientOptions& client) : surveyor_(client) {}
+  Deployment(const ClientOptions& client, const Output& output)
+      : surveyor_(client, [&output](const std::string& line) { output.note(line); }) {}
   [[nodiscard]] std::vector<::prometheus::MetricFamily> Collect() const override {
     return deployment_metrics(surveyor_.latest());
   }
@@ -36,7 +37,7 @@ class Deployment final : public ::prometheus::Collectable {
 int exporter(const ClientOptions& client, const ExporterArguments& arguments, Signals& signals,
              Output& output) {
   ListenAddress address = arguments.listen;
-  const auto deployment = std::make_shared<Deployment>(client);
+  const auto deployment = std::make_shared<Deployment>(client, output);
   const auto server = expose(address, "--listen", deployment);
   if (!server) return output.fail(internal(server.error()));
   output.note(fmt::format("metrics are at http://{}/metrics", address.text()));

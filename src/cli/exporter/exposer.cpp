@@ -6,6 +6,7 @@
 #include <exception>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include "cli/listen.h"
 
@@ -23,7 +24,10 @@ expected<std::shared_ptr<void>, std::string> expose(ListenAddress& address, std:
   const auto served = std::make_shared<Served>();
   served->metrics = std::move(metrics);
   try {
-    served->server.emplace(address.text());
+    // A connection that sends nothing occupies a thread until its time is over. With these numbers, it takes 150 of
+    // them to delay a scrape for the 10 s after which Prometheus gives up.
+    served->server.emplace(std::vector<std::string>{"listening_ports", address.text(), "num_threads", "32",
+                                                    "request_timeout_ms", "2000"});
   } catch (const std::exception& error) {
     // The address is free, so this is the reason: Debian builds the HTTP library civetweb without IPv6.
     const bool v6 = address.host.find(':') != std::string::npos;

@@ -40,8 +40,10 @@ void add(const HeldLocks& seen, std::map<std::string, KindSurvey>& kinds) {
 
 }  // namespace
 
-Surveyor::Surveyor(ClientOptions client)
-    : client_(std::move(client)), worker_([this](const std::stop_token& stop) { run(stop); }) {}
+Surveyor::Surveyor(ClientOptions client, std::function<void(const std::string&)> warn)
+    : client_(std::move(client)),
+      warn_(std::move(warn)),
+      worker_([this](const std::stop_token& stop) { run(stop); }) {}
 
 Surveyor::~Surveyor() {
   stop();
@@ -94,6 +96,10 @@ void Surveyor::count_locks(const std::stop_token& stop) {
   admin::FindOptions call;
   call.stop = stop;
   const auto found = admin::find_locks(client_, call);
+  const auto failure = found ? incomplete_search(*found) : std::nullopt;
+  const bool denied = failure && failure->exit == number(Exit::denied);
+  if (!std::exchange(denied_, denied) && denied)
+    warn_("there are no metrics of locks: " + failure->message + "; --user chooses another user");
   std::size_t unclear = 0;
   const auto take = [&](const HeldLocks& some, int) {
     unclear += some.unclear.size();

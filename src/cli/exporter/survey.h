@@ -6,6 +6,7 @@
 #include <chrono>
 #include <condition_variable>
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -37,7 +38,8 @@ struct Survey {
 
 class Surveyor {
  public:
-  explicit Surveyor(ClientOptions client);
+  // `warn` is called once whenever the user turns out to lack a right for counting locks.
+  Surveyor(ClientOptions client, std::function<void(const std::string&)> warn);
   Surveyor(const Surveyor&) = delete;
   Surveyor& operator=(const Surveyor&) = delete;
   // Waits for a look that has begun. That takes about twice the connect timeout if a node is silent.
@@ -55,6 +57,8 @@ class Surveyor {
   void count_locks(const std::stop_token& stop);
 
   const ClientOptions client_;
+  const std::function<void(const std::string&)> warn_;
+  bool denied_ = false;  // the latest count of locks
   std::chrono::steady_clock::time_point
       locks_due_{};   // until then, a look asks only for the state of the nodes
   std::mutex mutex_;  // protects the members below

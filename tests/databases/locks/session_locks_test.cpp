@@ -154,6 +154,19 @@ TEST_P(SessionLocks, KilledHolderIsFollowedAtOnce) {
   EXPECT_TRUE(next) << next.error().message();
 }
 
+// The server would free the lock with the connection of the killed program.
+TEST_P(SessionLocks, CommandOfAKilledHolderHasTheLockUntilItHasEnded) {
+  const Program run({REDLOCK_PROGRAM, "--nodes", database().url(), "--max-ttl", "300s", "run", "--ttl",
+                     "300s", "tidy", "--", "sh", "-c",
+                     "trap 'sleep 1; echo ended; exit' TERM; echo begun; while :; do sleep 0.1; done"});
+  ASSERT_TRUE(eventually([&] { return run.output().find("begun") != std::string::npos; })) << run.output();
+  auto locks = manager();
+  run.signal(SIGKILL);
+  const auto next = locks.acquire("tidy", {.wait = 60s});
+  ASSERT_TRUE(next) << next.error().message();
+  EXPECT_NE(run.output().find("ended"), std::string::npos) << run.output();
+}
+
 TEST_P(SessionLocks, HolderThatHangsLosesTheLockAfterItsTtl) {
   const auto program = holder("hangs", "2s");
   auto locks = manager();

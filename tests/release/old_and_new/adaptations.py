@@ -8,6 +8,12 @@ EXPIRED = (
     "self.assertNotIn(token, self.cluster.owners(self.name))",
     "self.assertLess(self.cluster.owners(self.name).count(token), 3)",
 )
+# Messages are not promised. A caller is told who has the lock, and a holder why it has lost it.
+TOLD = [
+    ("tests/cli/test_errors.py", "wait for it (--wait), or see whose it is with 'redlock inspect'", "wait for it (--wait)"),
+    ("tests/cli/test_errors.py", '"refused, held by another token", "redlock inspect"', '"held by somebody else", "(--wait)"'),
+    ("tests/cli/test_errors.py", "or somebody broke it; the command was killed; if it was slow nodes, a longer --ttl helps", "break"),
+]
 # For each released version: the file, a text in it, and what replaces that text.
 ADAPTATIONS = {
     "4ac4e93": [
@@ -22,9 +28,11 @@ ADAPTATIONS = {
         # The scripts are longer now. Connections that are cut as early as then would hardly carry a lock.
         ("tests/integration/cut_line_test.cpp", "random() % 15000", "random() % 25000"),
         EXPIRED,
+        *TOLD,
     ],
     "1bb6698": [
         EXPIRED,
+        *TOLD,
         # The agent waits for a client's next try only about twice as long as for its last one.
         (
             "tests/agent/test_more.py",

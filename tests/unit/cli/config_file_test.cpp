@@ -22,6 +22,19 @@ std::string value(const std::string& text, const std::string& name) {
   return entry == file->entries.end() ? "none" : entry->second.value;
 }
 
+TEST(ConfigFile, ASemicolonBehindABlankBeginsAComment) {
+  for (const auto& [line, value] : {std::pair{"max-ttl = 40s ; ours", "40s"},
+                                    {"deployment = shop\t; ours", "shop"},
+                                    {"prefix = a;b", "a;b"},
+                                    {"prefix = \"a ; b\"", "a ; b"},
+                                    {"nodes = redis://a ; redis://b", "redis://a ; redis://b"},
+                                    {"nodes = a:1 ; b:1", "a:1 ; b:1"}}) {
+    const auto file = parse_config("f", line);
+    ASSERT_TRUE(file) << file.error();
+    EXPECT_EQ(file->entries.begin()->second.value, value);
+  }
+}
+
 TEST(ConfigFile, NamesAndValues) {
   const std::string text =
       "\xef\xbb\xbf# comment \x01\xff\n"
@@ -180,11 +193,12 @@ TEST(ConfigFile, EveryMistakeIsOneLineWithItsPlace) {
       {"nodes = redis://u:geheim@h:x", "f:1: nodes: "},
       {"tls-no-verify = yes", "f:1: tls-no-verify: 'yes' is neither true nor false; write one of them"},
       {"color = blue", "f:1: color: 'blue' is none of auto, always, never; write one of them"},
-      {"max-ttl = 40s ; ours", "f:1: max-ttl: a ';' begins no comment behind a value; write # instead"},
-      {"no-line = true;", "f:1: no-line: a ';' begins no comment"},
+      {"prefix = lock: ; ours", "f:1: prefix: clients of version 0.1.0 take all of it for the prefix"},
+      {"prefix = \"lock:\" ; ours", "f:1: prefix: clients of version 0.1.0 take all of it for the prefix"},
+      {"no-line = true;", "f:1: no-line: a ';' begins no comment there; write # instead"},
       {"nodes = redis://a ; ours", "f:1: nodes: a ';' begins no comment"},
       {"nodes = redis://a ; redis://b:x", "f:1: nodes: URL 2: the port"},
-      {"ttl = x ; ours", "f:1: ttl: \"x ; ours\" does not begin with a number"},
+      {"ttl = x ; ours", "f:1: ttl: \"x\" does not begin with a number"},
       {"tl = 1s", "f:1: there is no setting 'tl'; write ttl = ..."},
       {"Nodes = x", "f:1: there is no setting 'Nodes'; write nodes = ..."},
       {"max_ttl = 1s", "f:1: there is no setting 'max_ttl'; write max-ttl = ..."},
