@@ -12,6 +12,8 @@ if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/dev")
 endif()
 redlock_python_test(steps GROUP quick FILE test_steps.py)
 
+redlock_python_test(portable GROUP packages SECONDS 200 FILE test_portable.py ARGUMENTS "${PROJECT_SOURCE_DIR}")
+
 # Tests that scripts/old-and-new can fail. The comparison itself needs builds of the released versions, and only that
 # script runs it.
 if(TARGET redlock_program)

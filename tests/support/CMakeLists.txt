@@ -17,6 +17,9 @@ target_link_libraries(redlock_fixtures PUBLIC redlock::redlock PkgConfig::hiredi
 add_executable(static_end programs/static_end.cpp)
 target_link_libraries(static_end PRIVATE redlock::redlock redlock_flags)
 
+add_executable(in_a_process programs/in_a_process.cpp)
+target_link_libraries(in_a_process PRIVATE redlock::redlock redlock_flags)
+
 # Loaded into servers, whose clocks they step, or whose disks they fill.
 foreach(shim clock_shim disk_shim)
   add_library(${shim} MODULE shim/${shim}.cpp)

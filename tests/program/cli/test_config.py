@@ -121,6 +121,7 @@ class Config(ProgramTest):
             ("nodes = http://a\n", ":1: nodes: "),
             ("nodes = ,\n", ":1: nodes: it names no node"),
             ("nodes = redis://a ; ours\n", ":1: nodes: "),
+            ("prefix = lock: ; ours\n", ":1: prefix: "),
             ("nodes = redis://a\ntls-ca = /dev/null\n", "write rediss:// for the nodes that speak TLS"),
             ("node = redis://a\n", ":1: there is no setting 'node'; write nodes = ..."),
             ("ttl = 1s\nttl = 1s\n", ":2: ttl was set on line 1 already"),

@@ -15,9 +15,8 @@ class Errors(ProgramTest):
         with open(self.path("plain"), "w", encoding="utf-8") as file:
             file.write("no program\n")
         for words, code, fault, remedy in (
-            ([*PATIENT, "acquire", "--try", self.name], 75, f"'{self.name}': held by somebody else",
-             "wait for it (--wait), or see whose it is with 'redlock inspect'"),
-            (["run", "--wait", "3s", self.name, "--", "true"], 75, "refused, held by another token", "redlock inspect"),
+            ([*PATIENT, "acquire", "--try", self.name], 75, f"'{self.name}': held by somebody else", "wait for it (--wait)"),
+            (["run", "--wait", "3s", self.name, "--", "true"], 75, ", pid ", "wait for it (--wait)"),
             (["extend", self.name, STRANGER], 76, "the lease is over", "acquire it anew"),
             (["--deployment", "other", *PATIENT, "acquire", "--try", "n"], 64, "since the guards differ (its guard says", "'redlock init --reconfigure'"),
             (["init", "--force"], 64, "there is no terminal", "write --yes"),
@@ -71,7 +70,7 @@ class Errors(ProgramTest):
             node.command("SET", "lock:" + self.name, "another", "PX", 60000)
         _, err = run.communicate(timeout=60)
         self.assertEqual(run.returncode, 76)
-        self.assertIn("or somebody broke it; the command was killed; if it was slow nodes, a longer --ttl helps", err)
+        self.assertIn("as by 'redlock break'; the command was killed; 'redlock inspect' shows who", err)
 
 
 if __name__ == "__main__":

@@ -50,6 +50,19 @@ class Exporter(ProgramTest):
             return None
         return eventually(look, what)
 
+    def test_connections_that_send_nothing_do_not_block_a_scrape(self) -> None:
+        _, url = self.serve()
+        for _ in range(40):
+            self.enterContext(socket.create_connection(("127.0.0.1", int(url.split(":")[2].split("/")[0]))))
+        self.assertTrue(self.scrape(url))
+
+    def test_it_says_when_its_user_may_not_search(self) -> None:
+        for node in self.cluster.nodes:
+            node.command("ACL", "SETUSER", "app", "on", ">pw", "~*", "&*", "+@all", "-scan")
+        process, url = self.serve(env=self.env(REDLOCK_NODES=self.cluster.urls("app:pw@")))
+        self.scrape(url)
+        self.assertRegex(process.stderr.readline(), r"no metrics of locks: .*\+scan.*--user")
+
     def test_locks_by_kind(self) -> None:
         for name in ("order:1", "order:2", "nightly-report"):
             self.take(name, "30s")

@@ -1,0 +1,144 @@
+"""Nodes with names, and a name server that hangs, fails or changes its answers. The settings are the defaults.
+
+This file starts itself anew in a network of its own, which has only the loopback interface."""
+
+import functools
+import json
+import os
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+from support import LIMIT, Node, ProgramTest, TimedProgramTest, environment, eventually, main
+
+from shared.name_server import FAIL, HANG, NameServer
+from shared.timed import on_time, with_margin
+
+UNSHARE = ["unshare", "--map-root-user", "--net", "--mount"]
+INSIDE = "REDLOCK_TEST_IN_OWN_NETWORK"
+HOME = "127.0.0.1"
+RESOLVER_GIVES_UP = 10  # seconds
+
+
+@functools.cache
+def name_server() -> NameServer:
+    if INSIDE not in os.environ:
+        raise unittest.SkipTest("this user cannot make a network namespace")
+    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+    server = NameServer(HOME)
+    with tempfile.TemporaryDirectory() as folder:
+        hosts = Path(folder, "hosts")
+        hosts.write_text("127.0.0.1 localhost in-the-file\n", encoding="ascii")
+        for place, file in {**server.settings(Path(folder), "locks.test"), "/etc/hosts": hosts}.items():
+            subprocess.run(["mount", "--bind", str(file), place], check=True)
+    return server
+
+
+def setUpModule() -> None:
+    name_server()
+
+
+class NamesTest(ProgramTest):
+    patient = False
+
+    def answer(self, *answers: str) -> None:
+        """Sets the answers for the five nodes. Those that are left out are found."""
+        for i, answer in enumerate([*answers, *[HOME] * 5][:5]):
+            name_server().set(f"n{i}.locks.test", answer)
+
+    def urls(self) -> list[str]:
+        return [f"redis://n{i}.locks.test:{node.port}" for i, node in enumerate(self.cluster.nodes)]
+
+    def named(self, *words: str) -> subprocess.CompletedProcess[str]:
+        return self.redlock("--nodes", ",".join(self.urls()), *words)
+
+    def library(self, program: str, *urls: str) -> None:
+        argv = [os.environ["REDLOCK_TEST_IN_A_PROCESS"], program, *(urls or self.urls())]
+        done = subprocess.run(argv, env=environment(), capture_output=True, text=True, timeout=4 * LIMIT, check=False)
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+
+class Names(NamesTest):
+    def test_hosts_file_search_domain_and_ipv6(self) -> None:
+        node = Node(self.folder, "--bind", HOME, "::1")
+        self.addCleanup(node.kill)
+        name_server().set("short.locks.test", HOME)
+        name_server().set("six.locks.test", "::1")
+        for host in ("in-the-file", "short", "six.locks.test"):
+            with self.subTest(host):
+                url = f"redis://{host}:{node.port}"
+                self.expect(self.redlock("--nodes", url, "--no-guard", "run", "--wait", "30s", "n", "--", "true"), 0)
+        self.assertNotIn("in-the-file.locks.test", name_server().asked)
+
+    def test_a_name_that_hangs_is_asked_for_once_at_a_time(self) -> None:
+        url = f"redis://stuck.locks.test:{self.cluster.nodes[0].port}"
+        name_server().set("stuck.locks.test", HANG)
+        waiter = self.start("--nodes", url, "--connect-timeout", "50ms", "run", "n", "--", "true")
+        time.sleep(2)
+        names = [(task / "comm").read_text() for task in Path(f"/proc/{waiter.pid}/task").iterdir()]
+        self.assertLessEqual(names.count("redlock-lookup\n"), 1, names)
+
+    def test_a_waiter_finds_nodes_whose_names_come_back(self) -> None:
+        self.answer(HANG, HANG, FAIL, FAIL, "127.0.0.9")
+        asked = name_server().asked.get("n4.locks.test", 0)
+        waiter = self.start("--nodes", ",".join(self.urls()), "run", self.name, "--", "true")
+        eventually(lambda: name_server().asked.get("n4.locks.test", 0) > asked + 4, "it asks again and again")
+        self.assertIsNone(waiter.poll())
+        self.answer(HOME, HANG, HOME, FAIL, HOME)
+        self.assertEqual(waiter.wait(LIMIT), 0)
+
+    @unittest.skipIf(os.environ["REDLOCK_TEST_SANITIZER"], "sanitizers report what the parent's threads had")
+    def test_a_child_that_only_exits(self) -> None:
+        self.answer(HANG)
+        self.library("child-exits")
+
+    @unittest.skipIf(os.environ["REDLOCK_TEST_SANITIZER"], "sanitizers do not support threads after a fork")
+    def test_workers_that_are_forked_during_look_ups(self) -> None:
+        self.answer(HANG, HANG, *[f"{HOME} 127.0.0.3"] * 3)  # to sort addresses, glibc takes another lock
+        self.library("forks-early")
+
+    def test_a_program_that_fills_the_pool_of_libuv(self) -> None:
+        self.answer()
+        self.library("pool-is-full")
+
+
+class NamesTimed(TimedProgramTest, NamesTest):
+    @with_margin(0.9)  # the connect timeout
+    def test_two_names_that_hang_delay_nobody(self) -> None:
+        self.answer(HANG, HANG)
+        began = time.monotonic()
+        ran = self.named("run", "--try", self.name, "--", "true")
+        taken = self.named("--json", "acquire", "--try", "other")
+        self.library("locks")
+        took = time.monotonic() - began
+        on_time((ran.returncode, taken.returncode) == (0, 0), ran.stderr + taken.stderr)
+        on_time(took < 1.5, f"three programs took {took} s")
+        self.assert_held("other", json.loads(taken.stdout)["token"])
+
+    @with_margin(0.9)
+    def test_status_blames_only_the_names_that_fail(self) -> None:
+        self.answer(HANG, FAIL)
+        began = time.monotonic()
+        nodes = json.loads(self.named("--json", "status").stdout)["nodes"]
+        on_time(time.monotonic() - began < RESOLVER_GIVES_UP / 2, "status waited for the name server", margin=3)
+        on_time([node["state"] for node in nodes] == ["unreachable"] * 2 + ["ready"] * 3, str(nodes))
+        self.assertIn("the look-up of n0.locks.test takes too long", str(nodes[0]))
+        self.assertIn("cannot look up n1.locks.test", str(nodes[1]))
+
+    @with_margin(3)
+    def test_nothing_waits_for_the_name_of_a_database(self) -> None:
+        name_server().set("db.locks.test", HANG)
+        for scheme in ("postgresql", "mariadb"):
+            began = time.monotonic()
+            result = self.redlock("--nodes", f"{scheme}://u@db.locks.test:1/d", "run", "--try", "n", "--", "true")
+            self.assertIn(result.returncode, (64, 69), result.stderr)  # 64: built without this driver
+            on_time(time.monotonic() - began < 0.6 * RESOLVER_GIVES_UP, f"{scheme} waited for the name server")
+
+
+if __name__ == "__main__":
+    if INSIDE not in os.environ and subprocess.run([*UNSHARE, "true"], check=False).returncode == 0:
+        os.execvpe(UNSHARE[0], [*UNSHARE, sys.executable, *sys.argv], {**os.environ, INSIDE: "1"})
+    main()
