@@ -19,6 +19,7 @@ class Chaos:
         self.events = None
         self.problems = []
         self.faults = 0
+        self.grants = None  # returns how many locks the series has granted so far
         self.random = random.Random(self.seed)
         self._clocks = {}
         self._probing_door = settings.doors - 1

@@ -20,6 +20,7 @@ from .chaos import Chaos
 from .child import Broken, Failed, need, output, until_told
 from .containers import Containers
 from .faults import KINDS
+from .names import NAME_SCENARIOS, Names
 from .node import Node
 from .poller import Poller
 from .processes import Processes
@@ -61,7 +62,7 @@ def arguments(argv):
     parser.add_argument("--json", action="store_true", help="the summary as JSON on standard output")
     args = parser.parse_args(argv)
     for name in args.scenario:
-        if name not in {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS}:
+        if name not in {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS}:
             parser.error(f"--scenario: there is no '{name}'; chaos/run --list names them")
     for name in args.series:
         if name not in {s.id for s in ALL}:
@@ -80,7 +81,7 @@ def arguments(argv):
 
 
 def explain():
-    scenarios = {name: title for name, (title, _) in {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS}.items()}
+    scenarios = {name: title for name, (title, _) in {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS}.items()}
     for title, lines in (("faults", KINDS), ("scenarios", scenarios),
                          ("series", {s.id: f"{s.title} ({s.expect})" for s in chosen([])})):
         print(f"{title}:")
@@ -131,8 +132,15 @@ async def run(args, place, watcher):
     wanted = chosen(args.series)
     build, programs = find_programs(ROOT, args.build, wanted)
     adapters, skipped, terminal = {}, {}, Terminal()
+    names = None
     for series in wanted:
-        if why := await left_out(series, args, build, programs, adapters):
+        why = await left_out(series, args, build, programs, adapters)
+        if series.names:
+            try:
+                names = await Names.start(place)
+            except Failed as fault:
+                why = str(fault)
+        if why:
             if args.series:
                 raise Failed(f"{series.id}: {why}")
             skipped[series.id] = why
@@ -140,7 +148,7 @@ async def run(args, place, watcher):
     if args.seconds is not None:
         s.old_s = args.seconds
     c = await deploy(args, s, programs, place, watcher)
-    c.workers.adapters = adapters
+    c.workers.adapters, c.workers.names = adapters, names
     began, wall = c.now_us(), datetime.datetime.now(datetime.timezone.utc)
     out = args.out or ROOT / "build" / "chaos" / f"{wall:%Y%m%dT%H%M%S}-{s.seed}"
     out.mkdir(parents=True)

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 
 from .agents import AGENT_SCENARIOS
 from .child import Broken, output, spawn
+from .names import NAME_SCENARIOS
 from .sentinels import SENTINEL_SCENARIOS
 from .scenarios import CONTROLS, LONG_ONLY, SCENARIOS
 from .side_by_side import checks, complaints, judged, read_history, table
@@ -32,6 +33,7 @@ class Series:
     adapter: str = ""        # the folder in chaos/adapters of another client
     near: bool = False       # no network delay except that of the loopback interface
     sentinels: bool = False  # clients know only the Sentinels, not the masters
+    names: bool = False      # clients know the nodes by names, which a name server of the run answers
     old: bool = False        # every second client process runs the version that --old names
     new_options: list = field(default_factory=list)  # workers of the old version get them only if they know them
     alike: bool = True       # both versions must get locks as often and as soon
@@ -47,6 +49,8 @@ ALL = [
     Series("guarded", "guarded and fenced, every fault", "clean"),
     Series("sentinel", "guarded and fenced, every node a master behind Sentinels", "clean", list(SENTINEL_SCENARIOS),
            sentinels=True),
+    Series("names", "guarded and fenced, with a name server that hangs, fails and changes its answers", "clean",
+           list(NAME_SCENARIOS), names=True),
     # A lock of the usual ttl, which is max_ttl, is one that the agent must renew. So half of that is tried too.
     Series("agent", "redis-py through two agents, every fault", "clean", [*SCENARIOS, *AGENT_SCENARIOS],
            adapter="redis-py", agents=2, ttls=(0.5, 1), **THROUGH_AGENTS),
@@ -89,6 +93,7 @@ class Runner:
         c, folder = self.c, self.out / "series" / series.id
         folder.mkdir(parents=True)
         c.begin_series(folder)
+        c.grants = lambda: self.terminal.count(folder)
         c.reseed(series.id, "workers")
         nodes = c.nodes
         if series.single:
@@ -145,7 +150,7 @@ class Runner:
             for name in c.random.sample(names, len(names)):
                 if until_us and turn >= series.rounds and c.now_us() >= until_us:
                     break
-                title, body = {**SCENARIOS, **CONTROLS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS}[name]
+                title, body = {**SCENARIOS, **CONTROLS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS}[name]
                 c.reseed(name, turn)
                 before = len(c.problems)
                 self.terminal.begin(series, name, folder)

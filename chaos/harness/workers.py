@@ -5,6 +5,7 @@ import asyncio
 
 from .agents import DOORS, Agent
 from .child import Broken, Program, output
+from .names import HOME, name_of
 
 
 class Worker(Program):
@@ -33,6 +34,7 @@ class Workers:
         self.adapters = {}  # folder of the adapter -> command that starts it
         self.running = []
         self.agents = []
+        self.names = None  # the name server, if a series needs one
         self._plan = None
         self._count = 0
 
@@ -44,6 +46,9 @@ class Workers:
         self._events = events
         self._sizes = series.workers or self._settings.workers
         self._old_options = await self._known_to_old(series.new_options) if series.old else []
+        if series.names:
+            for node in self.nodes:
+                self.names.server.set(name_of(node), HOME)
         if series.agents:
             await self._start_agents()
         for door in range(len(self._sizes)):
@@ -68,6 +73,8 @@ class Workers:
 
     def _servers(self, door: int) -> str:
         """Returns the URLs that the worker of this door gets. Of the agents, that with the same door is the first."""
+        if self._plan.names:
+            return ",".join(f"redis://{name_of(n)}:{n.proxy.ports[door]}" for n in self.nodes)
         agents = sorted(self.agents, key=lambda agent: agent.door != door)[:self._plan.agents]
         return ",".join(agent.url for agent in agents) or self.other_urls or self.urls(door)
 
@@ -89,7 +96,7 @@ class Workers:
                 "--deployment", "chaos", "--grace", f"{round(s.grace_s * 1000)}ms",
                 *plan.worker_options, *(self._old_options if old else plan.new_options),
                 *(["--adapter", self.adapters[plan.adapter]] if plan.adapter else [])]
-        worker = Worker(self._count, door, list(map(str, argv)), self._folder)
+        worker = Worker(self._count, door, list(map(str, (self.names.wrapper if plan.names else []) + argv)), self._folder)
         if plan.old:
             self._events.write("version", w=worker.id, version="old" if old else "new")
         await worker.start()
