@@ -150,6 +150,18 @@ groups:
             do. The usual reasons are a changed password (denied), too few nodes that this program can reach (no_quorum),
             and slow nodes (too_slow).
 
+      # RedlockLockHeldLong needs the count of locks. 30 minutes leave time for nodes that are away to come back.
+      - alert: RedlockLocksNotCounted
+        expr: redlock_deployment_scan_complete == 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: The exporter cannot count the locks.
+          description: >-
+            You will not be told of a lock that is held too long. Usually the user of the exporter may not search for locks:
+            start it with `--user doctor` (docs/acl.md). `redlock list` says what is missing.
+
       # The other alerts need the exporter. 5 minutes are enough to restart it.
       - alert: RedlockExporterDown
         expr: up{job="redlock-exporter"} == 0 or absent(up{job="redlock-exporter"})

@@ -290,6 +290,23 @@ tests:
     alert_rule_test:
       - {alertname: RedlockRefusals, eval_time: 12m, exp_alerts: []}
 
+  - name: The user of the exporter may not search
+    interval: 1m
+    input_series:
+      - series: redlock_deployment_scan_complete{job="redlock-exporter"}
+        values: 0x40
+    alert_rule_test:
+      - {alertname: RedlockLocksNotCounted, eval_time: 20m, exp_alerts: []}
+      - alertname: RedlockLocksNotCounted
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: redlock-exporter}
+            exp_annotations:
+              summary: The exporter cannot count the locks.
+              description: >-
+                You will not be told of a lock that is held too long. Usually the user of the exporter may not search for locks:
+                start it with `--user doctor` (docs/acl.md). `redlock list` says what is missing.
+
   - name: The exporter does not answer
     interval: 1m
     input_series:
