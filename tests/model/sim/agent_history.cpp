@@ -11,6 +11,19 @@ using Entry = AgentHistory::Entry;
 // Below the shortest node timeout, so no command may wait for a node that hangs.
 constexpr core::Micros kUndelayed{45'000};
 
+// A node that is emptied while all clients are idle settles from the next command on. In a rolling restart, that may be the
+// turn of the next node, and then no minority fails.
+bool were_idle(const World& world, const AgentHistory& history, core::Micros now) {
+  const core::Micros turn = world.swarm.roll_time();
+  core::Micros last{0};
+  for (const Entry& entry : history.entries) {
+    const core::Micros sent = entry.command.sent;
+    if (world.swarm.rolls && sent <= now && sent > now - turn && sent - last > turn / 2) return true;
+    last = sent;
+  }
+  return false;
+}
+
 // Only a minority fails, and the network is fast. So no command gets an error, and one that meets no other is quick.
 // The exception: the nodes that answer cannot tell who has a lock, since a process has set its keys on a bare majority.
 // Agents mend that within moments, unless they die first. The library does with its next extension.
@@ -36,6 +49,8 @@ std::vector<std::string> hurt_by_minority(const World& world, const AgentHistory
     const bool has_raced = !is_alone && entry.error.starts_with("ERR");
     const std::string what =
         "A4: " + command.who + " at " + verify::seconds(command.sent) + " about " + command.name;
+    if (entry.error.find("do not vote yet") != std::string::npos && were_idle(world, history, command.sent))
+      continue;
     if (!entry.error.empty() && !has_raced && !(is_undecided && (has_orphans || has_library)))
       faults.push_back(what + ": " + entry.error);
     if (is_alone && !has_orphans && !has_library && command.answered - command.sent > kUndelayed)
