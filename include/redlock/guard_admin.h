@@ -101,7 +101,8 @@ struct Init {
 REDLOCK_API expected<Init, Error> init(const ClientOptions& options, const InitOptions& call = {});
 
 // Gives these nodes, by URL or label, the settings of `options`, and makes them settle. Use it if a client with other
-// settings has marked a node after it restarted empty: until then, every call fails with `invalid`. All locks stay.
+// settings has marked a node after it restarted empty: until then, every call fails with `invalid`, and holders lose their
+// leases. The other nodes stay as they are.
 //
 // Nothing is written unless each of these nodes is `mismatched` and belongs to the deployment, and a majority of all nodes
 // has the settings of `options`. Error: invalid.

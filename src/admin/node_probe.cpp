@@ -132,7 +132,8 @@ std::string mismatch_text(const NodeProbe& probe, const core::DeploymentSettings
   const core::Reading& reading = probe.found.reading;
   if (reading.mark_state == core::MarkState::garbled)
     return "its " + probe.mark_name + " holds what no guard wrote";
-  return "it is marked for " + text_of(reading.mark.settings) + "; we are " + text_of(ours);
+  return "it is marked for " + text_of(reading.mark.settings) + "; we are " + text_of(ours) +
+         (probe.stranger ? "; it is not on the list of the nodes that vote" : "");
 }
 
 core::Millis settling_of(const NodeProbe& probe, const ClientOptions& options) {

@@ -115,7 +115,10 @@ void read_value(lua_State* state, int place, Reply& out) {
 }
 
 Reply read_error(lua_State* state) {
-  return read_single(state, lua_gettop(state)).value_or(Reply::nil());
+  lua_gc(state, LUA_GCSTOP, 0);  // even a step of the collector may allocate
+  Reply error = read_single(state, lua_gettop(state)).value_or(Reply::nil());
+  lua_gc(state, LUA_GCRESTART, 0);
+  return error;
 }
 
 void keep_field_names(lua_State* state) {

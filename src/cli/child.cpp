@@ -11,7 +11,7 @@
 #include <cerrno>
 
 #include "cli/exit_code.h"
-#include "process/lookup.h"
+#include "cli/fork.h"
 
 namespace redlock::cli {
 
@@ -68,8 +68,7 @@ expected<Child, int> Child::prepare(const std::vector<std::string>& command,
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   siginfo_t none{};
   const bool has_siblings = ::waitid(P_ALL, 0, &none, WEXITED | WNOHANG | WNOWAIT) == 0;
-  process::fork_only_to_start_programs();
-  const pid_t pid = ::fork();
+  const pid_t pid = fork_at_once();
   if (pid < 0) return unexpected<int>(errno);
   if (pid == 0) become(argv.data(), envp.data(), *go, *status, signals);
   ::setpgid(pid, pid);  // parent and child both call it, so neither has to wait for the other

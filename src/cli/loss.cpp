@@ -23,7 +23,8 @@ Loss explain_loss(const std::optional<Error>& error) {
   constexpr const char* kStatus = "'redlock status' shows the nodes";
 
   if (count({Cause::mismatch}) > 0)
-    return lost("nodes were marked for other settings, as by 'redlock init --reconfigure'", kStatus);
+    return lost("a node was marked for other settings, by another client or 'redlock init --reconfigure'",
+                "'redlock status' shows what to do");
   if (decide({Cause::held}))
     return lost("its keys were taken away, as by 'redlock break'",
                 "'redlock inspect' shows who has the lock now");
@@ -39,7 +40,8 @@ Loss explain_loss(const std::optional<Error>& error) {
   const std::size_t fine = count({Cause::none});
   if (!nodes.empty() && fine <= nodes.size() / 2)
     return lost("too few nodes could be used to extend it", kStatus);
-  if (error && !error->detail.empty()) return lost(error->detail, kStatus);
+  const bool only_names_lock = error && error->detail.ends_with('\'');  // one of several
+  if (error && !error->detail.empty() && !only_names_lock) return lost(error->detail, kStatus);
   return lost("it was not extended in time, since this process was stopped or the nodes were slow",
               "a longer --ttl allows for longer delays");
 }

@@ -64,7 +64,7 @@ Failure with_other_settings(const ClientOptions& client, const std::string& titl
   for (const admin::NodeStatus& node : status->nodes)
     if (node.state == admin::GuardState::mismatched)
       failed.message += fmt::format("; {}: {}", node.node, node.text);
-  failed.message += ", as are the other nodes; to mend that, and keep all locks: " + *command;
+  failed.message += "; most nodes have our settings, so run: " + *command;
   return failed;
 }
 

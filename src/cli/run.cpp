@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
+#include <cstdlib>
 #include <cstring>
 #include <thread>
 
@@ -138,13 +139,16 @@ int finish(const ClientOptions& client, const RunArguments& arguments, const Sup
 
 // Warns if processes of the command go on without the lock. First gives them 100 ms: some may be about to
 // end, for example the last one of a pipeline.
-void warn_of_background(const Child& child, const std::string& name, const Output& output) {
+void warn_of_background(const Child& child, const std::string& name, bool lost, const Output& output) {
   constexpr int kLooks = 10;
   for (int look = 0; look < kLooks; ++look) {
     child.reap_orphans();
     if (!child.left_processes()) return;
     std::this_thread::sleep_for(milliseconds(10));
   }
+  if (lost)
+    return output.note(
+        fmt::format("'{}': processes have left the command's group, and go on without the lock", name));
   output.note(fmt::format(
       "'{}': the command left processes in the background, which go on without the lock; --background "
       "keeps it until they have ended",
@@ -175,8 +179,11 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
   for (std::size_t i = 0; i < lease.names().size(); ++i)
     locks.push_back({lease.names()[i], lease.tokens()[i].to_string()});
   const auto environment = command_environment(environ, locks, lease.fencing_token());
-  auto child = Child::prepare(arguments.command, environment, signals,
-                              {arguments.plan.grace, has_session_locks(client.nodes)});
+  // An outer `run` kills this process when its own lease ends, and does not reach our command.
+  const bool is_nested = std::getenv("REDLOCK_TOKEN") != nullptr;
+  const Warden::Setup warden{is_nested ? milliseconds{0} : arguments.plan.grace,
+                             has_session_locks(client.nodes)};
+  auto child = Child::prepare(arguments.command, environment, signals, warden);
   if (!child) {
     lease.release_now();
     const char* const why = child.error() == EAGAIN ? process::kThreadLimit : std::strerror(child.error());
@@ -216,8 +223,8 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
                          : finish(client, arguments, outcome, lease, held, output);
   // The release may find out that the lock was gone. The command may also end with the code of a lost lock.
   course.record.lost = outcome.lost || (code == number(Exit::lost) && code != outcome.change.exit_code);
-  if (outcome.lost || outcome.change.exec_error != 0) return code;
-  warn_of_background(*child, name, output);
+  if (outcome.survived || outcome.change.exec_error != 0) return code;
+  warn_of_background(*child, name, outcome.lost, output);
   if (code == kNotFound)
     if (const auto why = why_not_found(arguments.command.front())) output.note(*why);
   return code;

@@ -103,7 +103,7 @@ void Supervisor::hear_warden() {
   if (child_.warden() == nullptr) return;
   const Warden::Sent sent = child_.warden()->sent();
   if (sent.term && !std::exchange(outcome_.told, true)) kill_at_ = now() + plan_.grace;
-  if (sent.kill && !outcome_.killed && !child_.ended()) kill_group();
+  if (sent.kill && !outcome_.killed && !command_over()) kill_group();
   outcome_.lost = outcome_.lost || sent.kill;
 }
 
@@ -127,9 +127,10 @@ bool Supervisor::lease_valid() const {
   return !lease_.lost().stop_requested() && lease_.valid_for() > milliseconds(0);
 }
 
-// Whether the command has ended, and with --background also all processes that it started.
+// Whether the command has ended, and with --background also all processes that it started. After SIGTERM, a shell
+// ends at once, while the programs of its group may still tidy up.
 bool Supervisor::command_over() const {
-  if (!child_.ended()) return false;
+  if (!child_.ended() || (end_asked_ == SIGTERM && !child_.group_gone())) return false;
   return !limits_.background || !child_.left_processes();
 }
 

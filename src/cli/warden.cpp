@@ -14,6 +14,7 @@
 #include <cerrno>
 #include <csignal>
 
+#include "cli/fork.h"
 #include "process/thread.h"
 
 namespace redlock::cli {
@@ -68,7 +69,7 @@ expected<std::unique_ptr<Warden>, int> Warden::start(pid_t group, const Setup& s
     ::fcntl(ends[end], F_SETFL, O_ASYNC);
   }
   const process::SignalsBlocked blocked;
-  warden->pid_ = ::fork();
+  warden->pid_ = fork_at_once();
   if (warden->pid_ < 0) return unexpected<int>(errno);
   if (warden->pid_ == 0) {
     ::close(unwanted);

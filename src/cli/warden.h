@@ -20,7 +20,7 @@ namespace redlock::cli {
 class Warden {
  public:
   struct Setup {
-    std::chrono::milliseconds grace{0};
+    std::chrono::milliseconds grace{0};  // after the death of `run`
     // A database frees a session's lock when the connection ends. So the warden keeps it open while the command lives.
     bool keeps_connections = false;
   };

@@ -9,8 +9,7 @@ void HolderNotes::on_attempt(SessionSlot& slot, core::Instant now) {
 }
 
 void HolderNotes::on_granted(SessionSlot& slot, core::Instant now) {
-  const bool is_everywhere = slot.noted_at != core::Micros{0} && (connected_ - slot.noted_on).empty();
-  if (is_everywhere) return;
+  if (is_everywhere(slot)) return;
   if (!slot.value.empty() || early_ == config_.early_notes) return on_attempt(slot, now);
   ++early_;
   store(slot, now, core::holder_note_life(slot.session.setup().ttl));
@@ -18,7 +17,7 @@ void HolderNotes::on_granted(SessionSlot& slot, core::Instant now) {
 
 void HolderNotes::on_extended(SessionSlot& slot, core::Instant now) {
   const core::Millis life = core::holder_note_life(slot.session.setup().ttl);
-  if (slot.noted_at != core::Micros{0} && now.boot - slot.noted_at < life / 3) return;
+  if (is_everywhere(slot) && now.boot - slot.noted_at < life / 3) return;
   store(slot, now, life);
 }
 
@@ -43,6 +42,10 @@ void HolderNotes::store(SessionSlot& slot, core::Instant now, core::Millis life)
   const core::Micros since = host_.wall() - (now.boot - slot.granted_at);
   const std::string text = core::holder_text(config_.holder, since, slot.note, slot.value);
   send({slot.session.token(), text, life});
+}
+
+bool HolderNotes::is_everywhere(const SessionSlot& slot) const {
+  return slot.noted_at != core::Micros{0} && (connected_ - slot.noted_on).empty();
 }
 
 void HolderNotes::send(const core::HolderNote& note) {

@@ -40,6 +40,7 @@ class HolderNotes {
   void remove(Token token);
 
  private:
+  [[nodiscard]] bool is_everywhere(const SessionSlot& slot) const;
   void send(const core::HolderNote& note);
 
   Host& host_;

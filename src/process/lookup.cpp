@@ -89,14 +89,11 @@ bool sleeps(long thread) {
                          std::string_view::npos;
 }
 
-thread_local bool only_starts_programs = false;
-
 // Before and after it waits for a name server, getaddrinfo() holds locks of the C library. In a child they would stay
 // locked for ever. So a fork waits until each look-up has ended, or sleeps and is unlikely to wake at this moment. One
 // thread may also sleep because it waits for another, so all must sleep at two looks in a row.
 void before_fork() {
   ::pthread_mutex_lock(&table_mutex);
-  if (only_starts_programs) return;
   const auto& running = LockedTable::table().running;
   const auto rests = [](const auto& entry) {
     const Running& one = entry.second;
@@ -204,10 +201,6 @@ class Asked final : public Lookup {
 };
 
 }  // namespace
-
-void fork_only_to_start_programs() {
-  only_starts_programs = true;
-}
 
 std::unique_ptr<Lookup> look_up(uv_loop_t* loop, const std::string& host, std::function<void(Found)> done,
                                 std::function<void()> closed) {

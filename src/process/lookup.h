@@ -35,8 +35,4 @@ class Lookup {
 REDLOCK_API std::unique_ptr<Lookup> look_up(uv_loop_t* loop, const std::string& host,
                                             std::function<void(Found)> done, std::function<void()> closed);
 
-// A fork waits a moment for running look-ups, so that the child can make its own. After this call, those of the calling
-// thread do not.
-void fork_only_to_start_programs();
-
 }  // namespace redlock::process

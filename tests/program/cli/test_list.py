@@ -33,11 +33,10 @@ class List(Listed):
 
         def known() -> dict[str, Any] | None:
             lock = self.listed(self.name)["locks"][0]
-            return lock if lock["holder"] and lock["waiting"] == 1 else None
+            return lock if lock["holder"] and lock["holder"]["held_ms"] > 2000 and lock["waiting"] == 1 else None
         lock = eventually(known, "the holder has described itself, and somebody waits")
         who = lock["holder"]
         self.assertEqual((lock["name"], who["host"], who["program"], lock["holders"]), (self.name, socket.gethostname(), "sh", []))
-        self.assertGreater(who["held_ms"], 1000)
         result = self.expect(self.redlock("list", self.name), 0)
         shown = rf"  {self.name} +{re.escape(socket.gethostname())} sh\[{who['pid']}\] +\d+s +\d\.\ds +1\n"
         self.assertRegex(result.stdout, shown)

@@ -126,7 +126,8 @@ class OwnNodes(OperatingTest):
         others.init()
         urls = ",".join(node.url() for node in [*self.cluster.nodes[:4], others.nodes[0]])
         refused = self.redlock("--nodes", urls, "init", "--yes", "--heal", others.nodes[0].url())
-        self.assertIn("not on the list", self.expect(refused, 65).stdout)
+        self.assertIn("not on the list", " ".join(self.expect(refused, 65).stdout.split()))
+        self.assertNotIn("--heal", self.redlock("--nodes", urls, "status").stdout)
 
     def test_status_says_that_the_new_node_joins(self) -> None:
         spare = Cluster(1)

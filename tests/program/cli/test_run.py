@@ -356,23 +356,19 @@ class Signals(ProgramTest):
                 self.assertEqual(out, "")
         self.assert_free(self.name)
 
-    def test_killed_itself_it_leaves_the_command_and_the_lock_expires(self):
-        """After SIGKILL no program ends the command, extends the lock, or releases it."""
+    def test_killed_itself_the_command_ends_and_the_lock_expires(self):
         script = f"echo $$ $REDLOCK_TOKEN > {self.path('pid')}; exec sleep 1000"
         process = self.start("run", "--ttl", "3s", self.name, "--", "sh", "-c", script)
         pid, token = self.content(self.path("pid")).split()
-        try:
-            process.kill()
-            self.assertEqual(process.wait(LIMIT), -signal.SIGKILL)
-            # Nobody extends the keys any more, so they expire within the ttl of 3 s.
-            left = [node.command("PTTL", "lock:" + self.name) for node in self.cluster.nodes
-                    if node.command("GET", "lock:" + self.name) == token]
-            self.assertTrue(all(life <= 3000 for life in left), left)
-            self.expect(self.redlock("run", self.name, "--", "true"), 0)  # waits until it has expired
-            self.assertNotEqual(self.cluster.holder(self.name), token)
-            os.kill(int(pid), 0)  # the command still runs, unprotected
-        finally:
-            os.kill(int(pid), signal.SIGKILL)
+        process.kill()
+        self.assertEqual(process.wait(LIMIT), -signal.SIGKILL)
+        # Nobody extends the keys any more, so they expire within the ttl of 3 s.
+        left = [node.command("PTTL", "lock:" + self.name) for node in self.cluster.nodes
+                if node.command("GET", "lock:" + self.name) == token]
+        self.assertTrue(all(life <= 3000 for life in left), left)
+        state = self.redlock("run", self.name, "--", "ps", "-o", "stat=", "-p", pid).stdout  # waits until it has expired
+        self.assertIn(state[:1], ("", "Z"))
+        self.assertNotEqual(self.cluster.holder(self.name), token)
         self.assert_free(self.name)
 
     def test_an_earlier_continue_does_not_cancel_a_stop(self):

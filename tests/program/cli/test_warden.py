@@ -10,7 +10,7 @@ import subprocess
 import time
 from pathlib import Path
 
-from support import LIMIT, ProgramTest, TimedProgramTest, eventually, main
+from support import LIMIT, PROGRAM, ProgramTest, TimedProgramTest, eventually, main
 
 from shared.timed import on_time, with_margin
 
@@ -50,6 +50,25 @@ class Warden(ProgramTest):
         os.kill(warden, signal.SIGKILL)
         process.kill()
         process.communicate(timeout=LIMIT)  # the pipes end with the last process of the command
+
+    def test_the_command_of_an_inner_run_ends_with_that_of_the_outer_one(self) -> None:
+        inner = f"{PROGRAM} run --ttl 30s --grace 14s inner -- sh -c 'trap \"\" TERM; echo on; exec sleep 300'"
+        process, _ = self.running(inner, "--ttl", "30s", "--grace", "100ms")
+        process.kill()
+        process.communicate(timeout=12)  # the pipes end with the last process, and before the inner grace
+
+    def test_after_sigterm_the_lock_is_kept_until_the_group_has_ended(self) -> None:
+        worker = f"trap 'sleep 1; touch {self.path('tidy')}; exit' TERM; echo on; while :; do sleep 0.05; done"
+        process, _ = self.running(f'sh -c "{worker}"; true')
+        process.terminate()
+        self.expect(self.redlock("run", self.name, "--", "test", "-e", self.path("tidy")), 0)
+        self.assertEqual(process.wait(LIMIT), 128 + signal.SIGTERM)
+
+    def test_a_process_that_left_the_group_is_named_after_a_loss(self) -> None:
+        script = f"timeout 60 sh -c 'echo on; exec >&- 2>&-; while test -d {self.folder}; do sleep 0.05; done'; true"
+        process, _ = self.running(script, "--max-hold", "4s")
+        self.assertEqual(process.wait(LIMIT), 76)
+        self.assertIn("have left the command's group", process.stderr.readline() + process.stderr.readline())
 
     def test_run_goes_on_without_its_warden(self) -> None:
         process, warden = self.running(f"echo on; until test -e {self.path('go')}; do sleep 0.05; done; exit 3")

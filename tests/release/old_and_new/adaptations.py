@@ -33,6 +33,12 @@ ADAPTATIONS = {
     "1bb6698": [
         EXPIRED,
         *TOLD,
+        # `redlock run` describes itself at once, and not only with its first extension.
+        (
+            "tests/cli/test_list.py",
+            'lock["holder"] and lock["waiting"] == 1',
+            'lock["holder"] and lock["holder"]["held_ms"] > 2000 and lock["waiting"] == 1',
+        ),
         # The agent waits for a client's next try only about twice as long as for its last one.
         (
             "tests/agent/test_more.py",
