@@ -132,7 +132,8 @@ expected<Program, Reply> Session::program_of(Words words, bool in_transaction) {
 std::int64_t& SpareSteps::left() {
   const auto passed = std::chrono::floor<Millis>(std::chrono::steady_clock::now() - at_);
   at_ += passed;
-  return left_ = std::min(left_ + passed.count() * kStepsPerMillisecond, 4 * Script::kMostSteps);
+  return left_ =
+             std::min<std::int64_t>(left_ + passed.count() * kStepsPerMillisecond, 4 * Script::kMostSteps);
 }
 
 expected<Program, Reply> Session::script_program(Words words, bool by_sha) {

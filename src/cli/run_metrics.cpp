@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
+#include <cstdlib>
 #include <iterator>
 #include <system_error>
 
@@ -87,9 +87,12 @@ bool RunMetrics::parse_line(std::string_view line) {
   const auto lock = take_value(line);
   if (!lock || !line.starts_with("} ")) return false;
   line.remove_prefix(2);
-  double value = 0;
-  const auto [end, error] = std::from_chars(line.data(), line.data() + line.size(), value);
-  if (error != std::errc() || end != line.data() + line.size() || !std::isfinite(value)) return false;
+  // Before version 20, libc++ has no std::from_chars() for a double.
+  const std::string number(line);
+  char* end = nullptr;
+  const double value = std::strtod(number.c_str(), &end);
+  const bool is_decimal = !number.empty() && number.find_first_not_of("0123456789.eE+-") == std::string::npos;
+  if (!is_decimal || *end != '\0' || !std::isfinite(value)) return false;
   const auto known = std::find_if(kDescriptions.begin(), kDescriptions.end(),
                                   [name](const Description& metric) { return metric.name == name; });
   // Drop the metrics of a later version.

@@ -9,7 +9,6 @@
 #include <array>
 #include <cstddef>
 #include <mutex>
-#include <type_traits>
 
 #include "sql/database_node.h"
 #include "uv/components.h"
@@ -35,8 +34,14 @@ std::unique_ptr<uv::NodeLink> make_node(uv::Shared& shared, const NodeUrl& url, 
   return std::make_unique<DatabaseNode>(shared, url, std::move(events), *driver);
 }
 
-constinit Drivers drivers;
-static_assert(std::is_trivially_destructible_v<Drivers>);
+// A union does not destroy its member. In some standard libraries, a mutex has a destructor.
+union Lasting {
+  Drivers drivers;
+  constexpr Lasting() : drivers() {}
+  ~Lasting() {}
+};
+constinit Lasting lasting;
+constinit Drivers& drivers = lasting.drivers;
 
 }  // namespace
 

@@ -15,6 +15,15 @@
 #include <sstream>
 #include <system_error>
 
+#ifndef STATX_BTIME  // musl before 1.2.5
+#include <linux/stat.h>
+#include <sys/syscall.h>
+
+static int statx(int folder, const char* path, int flags, unsigned mask, struct statx* found) {
+  return static_cast<int>(syscall(SYS_statx, folder, path, flags, mask, found));
+}
+#endif
+
 namespace redlock::sqlite {
 namespace {
 

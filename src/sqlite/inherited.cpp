@@ -20,8 +20,12 @@ Open& open_now() {
 }
 
 // Shared by statements, exclusive for a fork. A fork that waits goes first, so that it cannot starve.
-constexpr pthread_rwlock_t kUnlocked = PTHREAD_RWLOCK_WRITER_NONRECURSIVE_INITIALIZER_NP;
-pthread_rwlock_t fork_lock = kUnlocked;
+#ifdef __GLIBC__
+#define REDLOCK_UNLOCKED PTHREAD_RWLOCK_WRITER_NONRECURSIVE_INITIALIZER_NP
+#else  // musl has no such kind
+#define REDLOCK_UNLOCKED PTHREAD_RWLOCK_INITIALIZER
+#endif
+constinit pthread_rwlock_t fork_lock = REDLOCK_UNLOCKED;
 
 void before_fork() {
   pthread_rwlock_wrlock(&fork_lock);
@@ -31,7 +35,7 @@ void in_parent() {
 }
 // Another program may follow at once (exec), so this does no more than it must.
 void in_child() {
-  fork_lock = kUnlocked;  // threads that waited for it do not exist here
+  fork_lock = REDLOCK_UNLOCKED;  // threads that waited for it do not exist here
   auto& open = open_now();
   open.inherited.insert(open.inherited.end(), open.ours.begin(), open.ours.end());
   open.ours.clear();

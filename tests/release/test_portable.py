@@ -59,8 +59,11 @@ class Portable(unittest.TestCase):
         musl += ["-idirafter", "/usr/include", "-idirafter", f"/usr/include/{machine}"]
         units = json.loads((self.folder / "build/compile_commands.json").read_text())
         self.assertTrue(any("redlock_cli" in unit["command"] for unit in units))
+        commands = [[*shlex.split(unit["command"]), *musl, "-fsyntax-only"] for unit in units]
         with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-            list(pool.map(lambda unit: self.call(*shlex.split(unit["command"]), *musl, "-fsyntax-only"), units))
+            results = pool.map(lambda argv: subprocess.run(argv, capture_output=True, text=True, check=False), commands)
+        errors = [result.stderr[-3000:] for result in results if result.returncode != 0]
+        self.assertFalse(errors, "\n".join(errors))
 
     def test_lua_is_found_under_other_names(self) -> None:
         listed = subprocess.check_output(["pkg-config", "--variable=pc_path", "pkg-config"], text=True).strip()
