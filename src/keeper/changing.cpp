@@ -148,7 +148,9 @@ void Changing::on_few_keys(const Round& round, NodeSet promised) {
       const auto other = newest_value(round, NodeSet::of(node));
       return !other || !other->has(id_);
     });
-    const bool is_unseen = !is_ours || (!is_released && round.blocks(without & promised));
+    // An agent with a later epoch may have found our change on one node, and built on it.
+    const bool is_adopted = id_ != 0 && !(round.counted - promised - without).empty();
+    const bool is_unseen = !is_adopted && (!is_ours || (!is_released && round.blocks(without & promised)));
     // Even a change that no majority has taken may have ended the lock.
     const bool has_ended_it = has_shortened_ && !is_released && !round.blocks(without - holders);
     if (!is_forgotten(value) && is_unseen && !has_ended_it) return answer(false);

@@ -38,7 +38,7 @@ std::unique_ptr<uv::NodeLink> make_node(uv::Shared& shared, const NodeUrl& url, 
 union Lasting {
   Drivers drivers;
   constexpr Lasting() : drivers() {}
-  ~Lasting() {}
+  ~Lasting() {}  // NOLINT(modernize-use-equals-default): the default one would be deleted there
 };
 constinit Lasting lasting;
 constinit Drivers& drivers = lasting.drivers;

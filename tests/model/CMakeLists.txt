@@ -29,6 +29,8 @@ redlock_command_test(sim_agents GROUP main SECONDS 20 NEEDS sim_run COMMAND $<TA
 redlock_command_test(sim_agents_slow_release GROUP main NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --agents --from 100018340 --count 1)
 redlock_command_test(sim_agents_firm_take GROUP main NEEDS sim_run
   COMMAND $<TARGET_FILE:sim_run> --agents --from 110024887 --count 1 --calls 8 --until 1500)
+redlock_command_test(sim_agents_adopted_change GROUP main NEEDS sim_run
+  COMMAND $<TARGET_FILE:sim_run> --agents --from 112007483 --count 1 --calls 8 --until 1500)
 redlock_command_test(sim_few_seeds GROUP quick NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --count 200)
 
 # The search. With sanitizers it takes ten times as long, and small spaces are enough for the errors that they report.
