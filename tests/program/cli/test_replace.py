@@ -85,7 +85,7 @@ class Replace(unittest.TestCase):
         words = ("replace", self.old[4].url(), self.spares[0].url())
         first = self.start(self.command(self.old, *words))
         assert first.stderr is not None
-        self.assertIn("votes no more", first.stderr.readline())
+        self.assertTrue(any("votes no more" in line for line in iter(first.stderr.readline, "")))  # other steps may be told first
         first.send_signal(signal.SIGTERM)
         self.assertEqual(first.wait(LIMIT), 128 + signal.SIGTERM)
         self.assertIn("the same command completes the replacement", first.stderr.read())
