@@ -117,7 +117,7 @@ class MovingTest(AgentTest):
         _, port = self.agent()
         _, wrong = self.agent("--also", f"redis://127.0.0.1:{port}")
         client = self.connect(wrong)
-        support.eventually(lambda: "is a redlock agent" in str(client.ask("SET", "k", "v", "NX", "PX", "100")), "it says so")
+        support.eventually(lambda: "is a redlock agent" in str(client.ask("SET", "m", "v", "NX", "PX", "100")), "it says so")
 
 
 if __name__ == "__main__":

@@ -39,6 +39,8 @@ ADAPTATIONS = {
             'lock["holder"] and lock["waiting"] == 1',
             'lock["holder"] and lock["holder"]["held_ms"] > 2000 and lock["waiting"] == 1',
         ),
+        # This lock may still be held when the next test asks for the same name.
+        ("tests/agent/test_moving.py", '"SET", "k", "v", "NX", "PX", "100"', '"SET", "m", "v", "NX", "PX", "100"'),
         # The agent waits for a client's next try only about twice as long as for its last one.
         (
             "tests/agent/test_more.py",
