@@ -73,7 +73,7 @@ std::vector<std::string> AgentHistory::faults(const World& world, const verify::
     commands.push_back(
         {verify::Command::Kind::hold, hold.who, hold.name, {}, {}, hold.end() - hold.granted, hold.granted});
   std::vector<std::string> found = verify::breaches(commands);
-  const bool has_library = world.swarm.library_every > 0 || world.swarm.leases_per_million > 0;
+  const bool has_library = world.swarm.native_every > 0 || world.swarm.leases_per_million > 0;
   if (world.swarm.only_a_minority)
     for (std::string& fault : hurt_by_minority(world, *this, has_library)) found.push_back(std::move(fault));
   return found;

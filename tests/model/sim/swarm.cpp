@@ -297,7 +297,7 @@ std::string Swarm::describe() const {
       << " idle_us=" << us(idle_first);
   if (spares > 0) out << " spares=" << spares << " replace_us=" << us(replace_every);
   if (agents)
-    out << " library_every=" << library_every << " long_ppm=" << long_per_million
+    out << " native_every=" << native_every << " long_ppm=" << long_per_million
         << " foreign_ppm=" << foreign_per_million << " leases_ppm=" << leases_per_million
         << " scripts_ppm=" << scripts_per_million << " reuses_values=" << reuses_values
         << " only_a_minority=" << only_a_minority << " rolls=" << rolls;

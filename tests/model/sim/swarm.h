@@ -112,7 +112,7 @@ struct Swarm {
 
   // ---- agents: see agent_workload.h
   bool agents = false;
-  int library_every = 0;                  // one of so many processes uses the library instead; 0: none does
+  int native_every = 0;                   // one of so many processes uses the library instead; 0: none does
   std::uint32_t long_per_million = 0;     // locks that last longer than max_ttl
   std::uint32_t foreign_per_million = 0;  // commands about a lock that the client has not taken itself
   std::uint32_t leases_per_million = 0;
@@ -124,7 +124,7 @@ struct Swarm {
   [[nodiscard]] core::Micros roll_time() const { return outage_most * 2 + max_ttl + core::Micros{2500000}; }
   int tidy_from = INT32_MAX;  // this process is an agent that tidies up at the end, and the next one is none
   [[nodiscard]] bool is_agent(int id) const {
-    return agents && (id >= tidy_from ? id == tidy_from : library_every == 0 || id % library_every != 2);
+    return agents && (id >= tidy_from ? id == tidy_from : native_every == 0 || id % native_every != 2);
   }
   void use_agents(std::uint64_t seed);
 

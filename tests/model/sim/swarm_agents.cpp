@@ -52,7 +52,7 @@ void Swarm::use_agents(std::uint64_t seed) {
   if (creep_ppm != 0 || dice.chance(250000)) *this = with_a_failing_minority(dice);
   agents = true;
   processes = static_cast<int>(dice.between(2, 4));
-  library_every = dice.coin() ? 3 : 0;
+  native_every = dice.coin() ? 3 : 0;
   names = std::min(names, 2 + (only_a_minority ? 1 : 0));
   calls_per_actor = 25;
   faults_stop -= std::exchange(idle_first, Micros{0});

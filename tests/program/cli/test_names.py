@@ -55,7 +55,7 @@ class NamesTest(ProgramTest):
     def named(self, *words: str) -> subprocess.CompletedProcess[str]:
         return self.redlock("--nodes", ",".join(self.urls()), *words)
 
-    def library(self, program: str, *urls: str) -> None:
+    def with_manager(self, program: str, *urls: str) -> None:
         argv = [os.environ["REDLOCK_TEST_IN_A_PROCESS"], program, *(urls or self.urls())]
         done = subprocess.run(argv, env=environment(), capture_output=True, text=True, timeout=4 * LIMIT, check=False)
         self.assertEqual(done.returncode, 0, done.stderr)
@@ -93,16 +93,16 @@ class Names(NamesTest):
     @unittest.skipIf(os.environ["REDLOCK_TEST_SANITIZER"], "sanitizers report what the parent's threads had")
     def test_a_child_that_only_exits(self) -> None:
         self.answer(HANG)
-        self.library("child-exits")
+        self.with_manager("child-exits")
 
     @unittest.skipIf(os.environ["REDLOCK_TEST_SANITIZER"], "sanitizers do not support threads after a fork")
     def test_workers_that_are_forked_during_look_ups(self) -> None:
         self.answer(HANG, HANG, *[f"{HOME} 127.0.0.3"] * 3)  # to sort addresses, glibc takes another lock
-        self.library("forks-early")
+        self.with_manager("forks-early")
 
     def test_a_program_that_fills_the_pool_of_libuv(self) -> None:
         self.answer()
-        self.library("pool-is-full")
+        self.with_manager("pool-is-full")
 
 
 class NamesTimed(TimedProgramTest, NamesTest):
@@ -112,7 +112,7 @@ class NamesTimed(TimedProgramTest, NamesTest):
         began = time.monotonic()
         ran = self.named("run", "--try", self.name, "--", "true")
         taken = self.named("--json", "acquire", "--try", "other")
-        self.library("locks")
+        self.with_manager("locks")
         took = time.monotonic() - began
         on_time((ran.returncode, taken.returncode) == (0, 0), ran.stderr + taken.stderr)
         on_time(took < 1.5, f"three programs took {took} s")
