@@ -23,6 +23,8 @@ class Execution {
   // afterwards.
   void gather_queue();
   void part_queue();
+  // Removes the token's entry, and changes nothing else. This is a whole request.
+  void leave_queue(Token token);
 
   core::Reply answer(const core::AcquireRequest& request);
   core::Reply answer(const core::CountRequest& request);

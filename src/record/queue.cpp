@@ -187,6 +187,13 @@ core::Reply Execution::answer(const core::RemoveRequest& request) {
   return answer;
 }
 
+void Execution::leave_queue(Token token) {
+  gather_queue();
+  if (WaitQueue* queue = find_queue()) remove_entry(*queue, token);
+  drop_if_empty();
+  part_queue();
+}
+
 // Removes the earliest entry with this token. The library never uses one token for two entries, but the test
 // that compares this code with a real Redis server does.
 void Execution::remove_entry(WaitQueue& queue, Token token) {

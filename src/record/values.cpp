@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "record/execution.h"
+
 namespace redlock::record {
 namespace {
 
@@ -105,8 +107,12 @@ ValueResult execute(LockRecord& lock, Beside& beside, const core::ValueRequest& 
     if (request.token == Token{}) beside.record.reset();
   }
   if (request.step == Step::promise) return execution.promise();
-  if (request.step == Step::write) return execution.write();
-  return request.step == Step::release ? execution.release(now, publish, scripts) : execution.found();
+  if (request.step == Step::release) return execution.release(now, publish, scripts);
+  if (request.step != Step::write) return execution.found();
+  ValueResult result = execution.write();
+  if (result.applied && core::is_for_poller(request.token))
+    Execution(lock, now, publish, scripts).leave_queue(request.token);
+  return result;
 }
 
 }  // namespace redlock::record

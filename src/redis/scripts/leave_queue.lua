@@ -1,4 +1,4 @@
--- Removes the queue entry of the token that is released, ARGV[1]. The script searches for the token, not for the
+-- Removes the queue entry of the token ARGV[1]. The script searches for the token, not for the
 -- client's id: the entry of an adopted lease has the id of the former holder. Needs `line`, the queue,
 -- queue_functions.lua and later_waiters.lua.
 local found = string.find(line, ' ' .. ARGV[1] .. ' ', 108, true)

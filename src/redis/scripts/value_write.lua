@@ -15,6 +15,8 @@
 -- value_functions.lua, and nothing has changed.
 --
 -- A key that somebody has deleted before its time is not set again. Clients that know no records release a lock so.
+--
+-- A token that waited for a polling client leaves the queue. A hand-over to it would bring the lock back after its end.
 
 --include value_functions
 
@@ -36,6 +38,19 @@ if ARGV[8] == '' then
   redis.call('PEXPIRE', 'redlock:holder:' .. ARGV[1], ARGV[6])
 else
   redis.call('SET', 'redlock:holder:' .. ARGV[1], ARGV[8], 'PX', ARGV[6])
+end
+local place = string.sub(ARGV[1], 1, 8) == 'a6e17000' and 'redlock:line:' .. KEYS[1]
+local line = place and redis.pcall('GET', place)
+if type(line) == 'string' and #line >= 214 and #line % 107 == 0 then
+  local read = line
+
+--include queue_functions
+
+--include later_waiters
+
+--include leave_queue
+
+--include store_queue
 end
 local list, entry, wait, stay = ARGV[9], ARGV[10], ARGV[11], ARGV[6]
 

@@ -122,5 +122,23 @@ TEST_F(ServerValues, OnlyWaitersOfTheLibraryContestALock) {
   EXPECT_EQ(found().waiting, 2U);
 }
 
+TEST_F(ServerValues, TokenThatWaitedForAPollerLeavesTheQueueWithItsLock) {
+  hold();
+  core::EnterRequest poller = enter(kA);
+  poller.token = core::for_poller(poller.token);
+  ask(poller);
+  ask(enter(kB));
+  wire_.command({"DEL", key_});
+  ask(Ask{.token = poller.token,
+          .step = Ask::Step::write,
+          .sets_key = true,
+          .version = {{}, 1},
+          .ttl = kLongLife,
+          .max_ttl = kQueueMaxTtl,
+          .texts = &texts_});
+  EXPECT_EQ(owner(), poller.token.to_string());
+  EXPECT_EQ(queued(), "b");
+}
+
 }  // namespace
 }  // namespace redlock::redis
