@@ -132,12 +132,11 @@ async def run(args, place, watcher):
     wanted = chosen(args.series)
     build, programs = find_programs(ROOT, args.build, wanted)
     adapters, skipped, terminal = {}, {}, Terminal()
-    names = None
     for series in wanted:
         why = await left_out(series, args, build, programs, adapters)
         if series.names:
             try:
-                names = await Names.start(place)
+                await Names.start(place)
             except Failed as fault:
                 why = str(fault)
         if why:
@@ -148,7 +147,9 @@ async def run(args, place, watcher):
     if args.seconds is not None:
         s.old_s = args.seconds
     c = await deploy(args, s, programs, place, watcher)
-    c.workers.adapters, c.workers.names = adapters, names
+    c.workers.adapters = adapters
+    if any(series.names and series.id not in skipped for series in wanted):
+        c.workers.names = await Names.start(place)  # anew: with containers, the run is in another network by now
     began, wall = c.now_us(), datetime.datetime.now(datetime.timezone.utc)
     out = args.out or ROOT / "build" / "chaos" / f"{wall:%Y%m%dT%H%M%S}-{s.seed}"
     out.mkdir(parents=True)
