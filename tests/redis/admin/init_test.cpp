@@ -288,7 +288,8 @@ TEST_F(InitTest, ABrokenConnectionIsReportedTruly) {
       ++broke_after_the_check;
     } else {
       EXPECT_EQ(marked(), 3) << bytes;
-      break;
+      // After a cut between two requests, the next connection does the rest.
+      if (relay.cuts() == 0) break;
     }
   }
   EXPECT_GT(broke_after_the_check, 0);
