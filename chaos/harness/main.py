@@ -15,20 +15,18 @@ from pathlib import Path
 
 from . import settings as figures
 from .adapters import install
-from .agents import AGENT_SCENARIOS
 from .chaos import Chaos
 from .child import Broken, Failed, need, output, until_told
 from .containers import Containers
 from .faults import KINDS
-from .names import NAME_SCENARIOS, Names
+from .names import Names
 from .node import Node
 from .poller import Poller
 from .processes import Processes
 from .programs import find_old, find_programs
-from .scenarios import SCENARIOS
 from .resp import RedisError
-from .sentinels import SENTINEL_SCENARIOS, Sentinels
-from .series import ALL, Runner, chosen
+from .sentinels import Sentinels
+from .series import ALL, EVERY_SCENARIO, Runner, chosen
 from .terminal import Terminal
 from .table import print_table
 from .watcher import PREFIX, Watcher, sweep
@@ -62,7 +60,7 @@ def arguments(argv):
     parser.add_argument("--json", action="store_true", help="the summary as JSON on standard output")
     args = parser.parse_args(argv)
     for name in args.scenario:
-        if name not in {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS}:
+        if name not in EVERY_SCENARIO:
             parser.error(f"--scenario: there is no '{name}'; chaos/run --list names them")
     for name in args.series:
         if name not in {s.id for s in ALL}:
@@ -81,7 +79,7 @@ def arguments(argv):
 
 
 def explain():
-    scenarios = {name: title for name, (title, _) in {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS}.items()}
+    scenarios = {name: title for name, (title, _) in EVERY_SCENARIO.items()}
     for title, lines in (("faults", KINDS), ("scenarios", scenarios),
                          ("series", {s.id: f"{s.title} ({s.expect})" for s in chosen([])})):
         print(f"{title}:")

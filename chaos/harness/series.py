@@ -12,6 +12,7 @@ from .sentinels import SENTINEL_SCENARIOS
 from .scenarios import CONTROLS, LONG_ONLY, SCENARIOS
 from .side_by_side import checks, complaints, judged, read_history, table
 
+EVERY_SCENARIO = {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS}
 MEMORY = ["all-empty", "flushall", "rolling-fast", "restart-empty-two", "restart-old"]
 # Clients hold their locks for longer than usual, so that more leases are held when a node loses its data.
 PLAIN = ["--no-guard", "--hold-max", "300ms", "--long-percent", "10"]
@@ -150,7 +151,7 @@ class Runner:
             for name in c.random.sample(names, len(names)):
                 if until_us and turn >= series.rounds and c.now_us() >= until_us:
                     break
-                title, body = {**SCENARIOS, **CONTROLS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS}[name]
+                title, body = {**EVERY_SCENARIO, **CONTROLS}[name]
                 c.reseed(name, turn)
                 before = len(c.problems)
                 self.terminal.begin(series, name, folder)

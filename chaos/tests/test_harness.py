@@ -13,14 +13,12 @@ BUILD = os.environ["CHAOS_BUILD"]
 CHAOS = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(CHAOS))
 
-from harness.agents import AGENT_SCENARIOS  # noqa: E402
 from harness.chaos import Chaos  # noqa: E402
 from harness.faults import KINDS, fault  # noqa: E402
 from harness.node import Node  # noqa: E402
 from harness.resp import Redis, RedisError  # noqa: E402
-from harness.scenarios import CONTROLS, SCENARIOS  # noqa: E402
-from harness.sentinels import SENTINEL_SCENARIOS  # noqa: E402
-from harness.series import ALL  # noqa: E402
+from harness.scenarios import CONTROLS  # noqa: E402
+from harness.series import ALL, EVERY_SCENARIO  # noqa: E402
 from harness.settings import short  # noqa: E402
 from harness.terminal import Terminal  # noqa: E402
 
@@ -35,8 +33,7 @@ class WordsTest(unittest.TestCase):
         done = run("--list")
         self.assertEqual(done.returncode, 0)
         lines = [line.split(maxsplit=1) for line in done.stdout.splitlines() if line.startswith("  ")]
-        self.assertEqual({name for name, _ in lines}, {*KINDS, *SCENARIOS, *SENTINEL_SCENARIOS, *AGENT_SCENARIOS,
-                                                       *(s.id for s in ALL)})
+        self.assertEqual({name for name, _ in lines}, {*KINDS, *EVERY_SCENARIO, *(s.id for s in ALL)})
         self.assertTrue(all(text for _, text in lines))
 
     def test_wrong_options_exit_with_64_and_one_line(self):
@@ -97,7 +94,7 @@ class WordsTest(unittest.TestCase):
     def test_every_scenario_of_a_series_exists(self):
         for series in ALL:
             for name in series.scenarios:
-                self.assertIn(name, {**SCENARIOS, **CONTROLS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS})
+                self.assertIn(name, {**EVERY_SCENARIO, **CONTROLS})
 
 
 class FakeEvents:
