@@ -38,6 +38,8 @@ def name_server() -> NameServer:
 
 
 def setUpModule() -> None:
+    # ThreadSanitizer would wait for a second if a program ends while a look-up hangs.
+    os.environ["TSAN_OPTIONS"] = os.environ.get("TSAN_OPTIONS", "") + " atexit_sleep_ms=0"
     name_server()
 
 
