@@ -152,7 +152,8 @@ void Changing::on_few_keys(const Round& round, NodeSet promised) {
     const bool is_adopted = id_ != 0 && !(round.counted - promised - without).empty();
     const bool is_unseen = !is_adopted && (!is_ours || (!is_released && round.blocks(without & promised)));
     // Even a change that no majority has taken may have ended the lock.
-    const bool has_ended_it = has_shortened_ && !is_released && !round.blocks(without - holders);
+    const bool has_cut = has_shortened_ && !round.blocks(without - holders);
+    const bool has_ended_it = !is_released && (has_cut || !round.blocks(round.counted - holders - deleted()));
     if (!is_forgotten(value) && is_unseen && !has_ended_it) return answer(false);
     return fail("ERR '" + printable(lock_.name()) + "' has ended while it was changed");
   }
@@ -274,8 +275,15 @@ void Changing::release(Known ended) {
       release_of(lock_, change_.token, ended.version, std::move(ended.value), ended.listed);
   // Only an agent with a larger epoch can have left another one behind that believes in the lock.
   release->request.tombstone = ended.stray || ended.version.epoch != core::Epoch{};
-  await(std::make_shared<Removal>(nodes_, *release, ended.touched)->send(nodes_.all()),
-        [this](const Round& round, bool last) { return on_release(round, last); });
+  releases_.push_back(std::make_shared<Removal>(nodes_, *release, ended.touched)->send(nodes_.all()));
+  await(releases_.back(), [this](const Round& round, bool last) { return on_release(round, last); });
+}
+
+// The nodes on which our releases may have deleted the key.
+NodeSet Changing::deleted() const {
+  NodeSet nodes;
+  for (const SharedRound& release : releases_) nodes = nodes | (release->all() - release->untouched());
+  return nodes;
 }
 
 bool Changing::on_release(const Round& round, bool last) {

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "keeper/job.h"
 
@@ -49,6 +50,7 @@ class Changing final : public Job {
   void on_interrupted(const Round& round);
 
   void release(Known ended);
+  [[nodiscard]] NodeSet deleted() const;
   bool on_release(const Round& round, bool last);
 
   void answer(bool made);
@@ -68,6 +70,7 @@ class Changing final : public Job {
   bool has_shortened_ = false;
   bool healed_ = false;
   std::uint32_t round_ = 0;  // the largest of the epochs that were seen
+  std::vector<SharedRound> releases_;
 };
 
 }  // namespace redlock::keeper

@@ -33,6 +33,8 @@ redlock_command_test(sim_agents_adopted_change GROUP main NEEDS sim_run
   COMMAND $<TARGET_FILE:sim_run> --agents --from 112007483 --count 1 --calls 8 --until 1500)
 redlock_command_test(sim_agents_stale_queue_entry GROUP main NEEDS sim_run
   COMMAND $<TARGET_FILE:sim_run> --agents --from 200008520 --count 1 --calls 8 --until 1500)
+redlock_command_test(sim_agents_partial_release GROUP main NEEDS sim_run
+  COMMAND $<TARGET_FILE:sim_run> --agents --from 190803644705960 --count 1)
 redlock_command_test(sim_few_seeds GROUP quick NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --count 200)
 
 # The search. With sanitizers it takes ten times as long, and small spaces are enough for the errors that they report.
