@@ -61,7 +61,8 @@ std::vector<std::string> hurt_by_minority(const World& world, const AgentHistory
 
 }  // namespace
 
-void AgentHistory::note_blocked(const std::string& name, core::Micros sure) {
+void AgentHistory::note_blocked(const std::string& name, core::Millis max_ttl) {
+  const core::Micros sure = max_ttl * 99 / 100 - core::Millis{3};
   for (Entry& entry : entries)
     if (entry.command.name == name) entry.command.life = std::min(entry.command.life, sure);
 }

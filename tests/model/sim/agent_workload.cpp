@@ -63,7 +63,7 @@ AgentWorkload::AgentWorkload(World& world, AgentHistory& history, Process& proce
           process.client(), [](const std::string& value) { return value; },
           [this](const std::string& name, Token token, std::string_view why) {
             world_.trace(process_.truth(), process_.name(), "LOST", name, why);
-            if (why == keeper::kBlocked) history_.note_blocked(name, world_.swarm.max_ttl * 99 / 100 - 3ms);
+            if (why == keeper::kBlocked) history_.note_blocked(name, world_.swarm.max_ttl);
             end_lease(token);
           }),
       operations_(keeper_.nodes, keeper_.locks, false),
@@ -72,6 +72,7 @@ AgentWorkload::AgentWorkload(World& world, AgentHistory& history, Process& proce
 }
 
 void AgentWorkload::on_death() {
+  for (const std::string& name : keeper_.locks.blocked()) history_.note_blocked(name, world_.swarm.max_ttl);
   keeper_.nodes.close();
   history_.deaths.push_back(process_.truth());
   for (const std::size_t at : open_) history_.entries[at].command.answered = process_.truth();
