@@ -41,6 +41,16 @@ class ServerValues : public QueueFixture {
     return result;
   }
 
+  void take(Token token) {
+    ask(Ask{.token = token,
+            .step = Ask::Step::write,
+            .sets_key = true,
+            .version = {{}, 1},
+            .ttl = kLongLife,
+            .max_ttl = kQueueMaxTtl,
+            .texts = &texts_});
+  }
+
   // Without the times, which differ by the moments between the two.
   static std::optional<core::Found> timeless(const std::string& text) {
     auto found = core::read_found(text);
@@ -105,13 +115,7 @@ TEST_F(ServerValues, LongLockIsListedOnceItIsOverdue) {
 }
 
 TEST_F(ServerValues, OnlyWaitersOfTheLibraryContestALock) {
-  ask(Ask{.token = kHolder,
-          .step = Ask::Step::write,
-          .sets_key = true,
-          .version = {{}, 1},
-          .ttl = kLongLife,
-          .max_ttl = kQueueMaxTtl,
-          .texts = &texts_});
+  take(kHolder);
   const auto found = [this] { return core::read_found(wire_.ask(Ask{}, key_).text).value_or(core::Found{}); };
   core::EnterRequest poller = enter(kA);
   poller.token = core::for_poller(poller.token);
@@ -129,13 +133,7 @@ TEST_F(ServerValues, TokenThatWaitedForAPollerLeavesTheQueueWithItsLock) {
   ask(poller);
   ask(enter(kB));
   wire_.command({"DEL", key_});
-  ask(Ask{.token = poller.token,
-          .step = Ask::Step::write,
-          .sets_key = true,
-          .version = {{}, 1},
-          .ttl = kLongLife,
-          .max_ttl = kQueueMaxTtl,
-          .texts = &texts_});
+  take(poller.token);
   EXPECT_EQ(owner(), poller.token.to_string());
   EXPECT_EQ(queued(), "b");
 }
