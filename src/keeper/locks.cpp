@@ -94,17 +94,6 @@ void Locks::change_lease(const Change& change, Made done) {
   lock.add(std::make_shared<Changing>(lock, change, true, std::move(done)));
 }
 
-std::vector<std::string> Locks::blocked() const {
-  std::vector<std::string> names;
-  for (const auto& [name, lock] : locks_) {
-    const auto& known = lock->known;
-    if (known && known->value.is_long() && !known->blocked.empty() &&
-        (nodes_.all() - known->lacking).count() < core::quorum_of(nodes_.all().count()))
-      names.push_back(name);
-  }
-  return names;
-}
-
 void Locks::distrust() {
   std::vector<std::shared_ptr<Lock>> all;
   all.reserve(locks_.size());

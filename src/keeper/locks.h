@@ -7,7 +7,6 @@
 #include <string>
 #include <unordered_map>
 #include <unordered_set>
-#include <vector>
 
 #include "keeper/lock.h"
 #include "keeper/polling.h"
@@ -32,8 +31,6 @@ class Locks final : public Store {
   void distrust();
 
   [[nodiscard]] std::size_t long_locks() const { return keeping_.long_locks; }
-  // The long locks that no majority confirms at the moment, while keys of other clients are in the way.
-  [[nodiscard]] std::vector<std::string> blocked() const;
 
  private:
   Lock& at(const std::string& name);

@@ -35,6 +35,11 @@ redlock_command_test(sim_agents_stale_queue_entry GROUP main NEEDS sim_run
   COMMAND $<TARGET_FILE:sim_run> --agents --from 200008520 --count 1 --calls 8 --until 1500)
 redlock_command_test(sim_agents_partial_release GROUP main NEEDS sim_run
   COMMAND $<TARGET_FILE:sim_run> --agents --from 190803644705960 --count 1)
+# Limits of docs/safety.md, which the checker must know (sim/bare_majority.h).
+redlock_command_test(sim_agents_orphan_on_bare_majority GROUP main NEEDS sim_run
+  COMMAND $<TARGET_FILE:sim_run> --agents --from 220009417 --count 1)
+redlock_command_test(sim_agents_read_on_bare_majority GROUP main NEEDS sim_run
+  COMMAND $<TARGET_FILE:sim_run> --agents --from 210044733 --count 1)
 redlock_command_test(sim_few_seeds GROUP quick NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --count 200)
 
 # The search. With sanitizers it takes ten times as long, and small spaces are enough for the errors that they report.

@@ -39,6 +39,8 @@ redlock_mutated_core(
   FILE keeper/changing.cpp OLD "ended.stray ||" NEW "broken == 24 ? false : ended.stray ||"
   FILE keeper/reading.cpp OLD "&& is_firm ?" NEW "&& (is_firm || broken == 25) ?"
   FILE keeper/operations.cpp OLD "if (states.size() !=" NEW "if (broken != 26 && states.size() !="
+  FILE record/values.cpp OLD "if (result.applied &&" NEW "if (broken != 28 && result.applied &&"
+  FILE keeper/changing.cpp OLD "holders - deleted())" NEW "holders - (broken == 29 ? NodeSet() : deleted()))"
   FILE keeper/job.cpp OLD "const bool last = has_quorum &&" NEW "if (broken == 27 && !round->silent.empty()) return<semicolon>\n  const bool last = has_quorum &&")
 
 add_library(redlock_mutated_world OBJECT ${world_sources})
@@ -110,6 +112,9 @@ redlock_sim_must_find(no_tombstone 3000 --agents --break 24 --expect A2)
 redlock_sim_must_find(take_withdrawn_after_it_was_seen 3000 --agents --break 25 --expect-fault)
 redlock_sim_must_find(memory_answers 300 --agents --break 26 --expect A2)
 redlock_sim_must_find(every_node_waited_for 300 --agents --break 27 --expect A4)
+# Too few seeds have these histories.
+redlock_sim_must_find(poller_stays_in_the_queue 1 --agents --from 200008520 --calls 8 --until 1500 --break 28 --expect A2)
+redlock_sim_must_find(partial_release_answers_0 1 --agents --from 190803644705960 --break 29 --expect A2)
 # The correct core without a guard, and a script that lets nodes settle for only half the time.
 redlock_sim_must_find(half_a_settling 2000 --settle-percent 50 --expect-two-holders)
 redlock_sim_must_find(no_guard 500 --unguarded --expect-two-holders)

@@ -53,7 +53,8 @@ std::vector<std::string> hurt_by_minority(const World& world, const AgentHistory
       continue;
     if (!entry.error.empty() && !has_raced && !(is_undecided && (has_orphans || has_library)))
       faults.push_back(what + ": " + entry.error);
-    if (is_alone && !has_orphans && !has_library && command.answered - command.sent > kUndelayed)
+    const bool may_wait = has_orphans || has_library || entry.met_bare_majority;
+    if (is_alone && !may_wait && command.answered - command.sent > kUndelayed)
       faults.push_back(what + " waited until " + verify::seconds(command.answered));
   }
   return faults;

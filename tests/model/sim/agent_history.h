@@ -16,6 +16,7 @@ struct AgentHistory {
     verify::Command command;
     std::string error{};  // that the agent has answered
     bool open = true;
+    bool met_bare_majority = false;  // when it was sent, the working nodes could not tell who has the lock
   };
 
   std::vector<Entry> entries;

@@ -54,9 +54,10 @@ void note_answer(AgentHistory::Entry& entry, const Reply& reply) {
   if (reply.text.size() == kTokenDigits) command.answer = Told::foreign;
 }
 
-AgentWorkload::AgentWorkload(World& world, AgentHistory& history, Process& process)
+AgentWorkload::AgentWorkload(World& world, AgentHistory& history, BareMajority& nodes, Process& process)
     : world_(world),
       history_(history),
+      bare_majority_(nodes),
       process_(process),
       dice_(world.dice_for(World::Luck::callers, static_cast<std::uint64_t>(process.id()))),
       keeper_(
@@ -72,7 +73,9 @@ AgentWorkload::AgentWorkload(World& world, AgentHistory& history, Process& proce
 }
 
 void AgentWorkload::on_death() {
-  for (const std::string& name : keeper_.locks.blocked()) history_.note_blocked(name, world_.swarm.max_ttl);
+  bare_majority_.after_death([&history = history_, max_ttl = world_.swarm.max_ttl](const std::string& name) {
+    history.note_blocked(name, max_ttl);
+  });
   keeper_.nodes.close();
   history_.deaths.push_back(process_.truth());
   for (const std::size_t at : open_) history_.entries[at].command.answered = process_.truth();
@@ -161,7 +164,7 @@ void AgentWorkload::run(std::vector<verify::Command> commands, Millis life, keep
     world_.trace(command.sent, process_.name(), "COMMAND", first, static_cast<int>(command.kind),
                  command.name, command.value, command.next, life.count());
     open_.insert(history_.entries.size());
-    history_.entries.push_back({command});
+    history_.entries.push_back({command, {}, true, bare_majority_.is_undecided(command.name)});
   }
   operations_.start(std::move(program), [this, first, end = history_.entries.size(), may_refuse,
                                          then = std::move(then)](const Reply& reply, auto good_until) {

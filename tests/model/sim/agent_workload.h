@@ -13,6 +13,7 @@
 #include "keeper/keeper.h"
 #include "keeper/operations.h"
 #include "model/sim/agent_history.h"
+#include "model/sim/bare_majority.h"
 #include "model/sim/process.h"
 
 namespace redlock::sim {
@@ -24,7 +25,7 @@ void note_answer(AgentHistory::Entry& entry, const keeper::Reply& reply);
 
 class AgentWorkload {
  public:
-  AgentWorkload(World& world, AgentHistory& history, Process& process);
+  AgentWorkload(World& world, AgentHistory& history, BareMajority& nodes, Process& process);
   AgentWorkload(const AgentWorkload&) = delete;
   AgentWorkload& operator=(const AgentWorkload&) = delete;
   ~AgentWorkload() { process_.die(); }
@@ -67,6 +68,7 @@ class AgentWorkload {
 
   World& world_;
   AgentHistory& history_;
+  BareMajority& bare_majority_;
   Process& process_;
   Dice dice_;
   keeper::Keeper keeper_;
