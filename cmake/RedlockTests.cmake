@@ -4,7 +4,8 @@
 # All functions take:
 #   GROUP name            the part of scripts/test that runs it
 #   NEEDS target...       further programs that the test starts
-#   LABELS label...       `redis`: scripts/servers also runs it with other servers; `threads`: ThreadSanitizer runs it
+#   LABELS label...       `redis`, `postgresql`, `mariadb`: scripts/servers also runs it with other servers of that kind;
+#                         `threads`: ThreadSanitizer runs it
 #   ENVIRONMENT x=y...
 #   SECONDS n             about how long it takes, if that is long: ctest starts the longest tests first
 find_package(GTest REQUIRED)
@@ -13,7 +14,7 @@ find_package(Python3 3.9 COMPONENTS Interpreter REQUIRED)
 find_program(REDLOCK_DEBIAN_PYTHON python3 HINTS /usr/bin)
 mark_as_advanced(REDLOCK_DEBIAN_PYTHON)
 
-foreach(group quick main search mutants fuzz outside tools packages redis threads)
+foreach(group quick main search mutants fuzz outside tools packages redis postgresql mariadb threads)
   add_custom_target(tests_${group})
 endforeach()
 

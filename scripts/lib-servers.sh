@@ -1,35 +1,49 @@
 # shellcheck shell=bash
-# Fetches Redis and compatible servers, each into a folder of its own. It installs nothing. Most are packages of a Debian
+# Fetches Redis, compatible servers and databases, each into a folder of its own. It installs nothing. Most are packages of a Debian
 # release. Those that Debian lacks come from conda-forge, with micromamba. Sourced by scripts/servers.
 #
-# Each folder has the programs `redis-server` and `redis-sentinel`, whatever the product calls them. If the folder comes
-# first on PATH, every test starts this server. The file is the program itself, not a wrapper script. So its process id, its
-# name and LD_PRELOAD work as usual. patchelf sets the path of its libraries in the file.
+# Each folder has the programs `redis-server` and `redis-sentinel`, whatever the product calls them, or those of a
+# database. If the folder comes first on PATH, every test starts this server. The file is the program itself, not a wrapper
+# script. So its process id, its name and LD_PRELOAD work as usual. patchelf sets the path of its libraries in the file.
 
 # Our name, then where the package and its libraries come from, and what it is called there. With new Debian releases,
 # both may change.
 catalogue='
-redis-6.0    bullseye    redis-server
-redis-6.2    conda-forge redis-server=6.2
-redis-7.0    bookworm    redis-server
-redis-7.2    conda-forge redis-server=7.2
-redis-7.4    conda-forge redis-server=7.4
-redict-7.3   bookworm    redict-server
-valkey-8.0   bookworm    valkey-server
-redis-8.0    trixie      redis-server
-valkey-8.1   trixie      valkey-server
-valkey-next  testing     valkey-server
-redis-next   testing     redis-server/experimental
+redis-6.0     bullseye    redis-server
+redis-6.2     conda-forge redis-server=6.2
+redis-7.0     bookworm    redis-server
+redis-7.2     conda-forge redis-server=7.2
+redis-7.4     conda-forge redis-server=7.4
+redict-7.3    bookworm    redict-server
+valkey-8.0    bookworm    valkey-server
+redis-8.0     trixie      redis-server
+valkey-8.1    trixie      valkey-server
+valkey-next   testing     valkey-server
+redis-next    testing     redis-server/experimental
+postgresql-18 conda-forge postgresql=18
+mariadb-11    trixie      mariadb-server-core
+mysql-8.0     conda-forge mysql-server=8.0
+mysql-8.4     conda-forge mysql-server=8.4
+mysql-9       conda-forge mysql-server=9
 '
-cache=${XDG_CACHE_HOME:-$HOME/.cache}/redlock/servers
+# PostgreSQL does not run as root, and its user may not look into root's home.
+cache=${XDG_CACHE_HOME:-$( ((EUID == 0)) && echo /var/cache || echo "$HOME/.cache")}/redlock/servers
 
 known_servers() { awk 'NF { print $1 }' <<<"$catalogue"; }
 entry() { awk -v name="$1" '$1 == name { print $2, $3 }' <<<"$catalogue"; } # SERVER -> SOURCE PACKAGE
 folder() { echo "$cache/$1/bin"; }
 place_name() { [[ $1 == conda-forge ]] && echo "$1" || echo "Debian $1"; } # SOURCE
-is_fetched() { [[ -x $(folder "$1")/redis-server ]]; }
+program_of() { # SERVER
+  case $1 in
+    postgresql-*) echo postgres ;;
+    mariadb-*) echo mariadbd ;;
+    mysql-*) echo mysqld ;;
+    *) echo redis-server ;;
+  esac
+}
+is_fetched() { [[ -x $(folder "$1")/$(program_of "$1") && ! -e $cache/$1.new ]]; }
 can_fetch() { [[ $(entry "$1") != conda-forge* ]] || command -v micromamba >/dev/null; }
-version() { is_fetched "$1" && "$(folder "$1")/redis-server" --version | sed -E 's/.* v=([^ ]+).*/\1/'; }
+version() { is_fetched "$1" && "$(folder "$1")/$(program_of "$1")" --version | sed -E 's/.*( v=| Ver |SQL\) )([0-9.]+).*/\2/'; }
 
 # Takes the Debian mirrors from this machine's apt sources, for the archive and for security updates.
 find_mirrors() {
@@ -113,32 +127,47 @@ unpack_conda() { # PACKAGE FOLDER
   rm -rf "$cache/conda"
 }
 
+# Copies PROGRAM of the unpacked packages to bin/NAME, and lets it use their libraries.
+take_program() { # SERVER PROGRAM NAME
+  local place=$cache/$1 new=$cache/$1.new loader
+  cp "$(readlink -f "$(find "$new/all" -path "*bin/$2")")" "$new/bin/$3" || return 1
+  copy_libraries "$new/bin/$3" "$new/all" "$new/lib" || return 1
+  loader=$(patchelf --print-interpreter "$new/bin/$3")
+  [[ ! -e $new/lib/libc.so.6 ]] || loader=$place/lib/$(basename "$loader")
+  # Set an rpath and not a runpath: only an rpath also applies to the libraries that other libraries need.
+  patchelf --force-rpath --set-rpath "$place/lib" --set-interpreter "$loader" "$new/bin/$3"
+}
+
 unpack() { # SERVER SOURCE PACKAGE
-  local place=$cache/$1 new=$cache/$1.new program=${3%%[/=]*} loader
-  rm -rf "$new"
+  local place=$cache/$1 new=$cache/$1.new
+  rm -rf "$new" "$place"
   mkdir -p "$new"/{bin,lib}
-  if [[ $2 == conda-forge ]]; then
+  if [[ $2 == conda-forge && $(program_of "$1") != redis-server ]]; then
+    unpack_conda "$3" "$place" && rm -r "$new" # a database needs all its files, and knows where they were installed
+    return
+  elif [[ $2 == conda-forge ]]; then
     unpack_conda "$3" "$new/all" || return 1
   else
     prepare_apt "$2" && unpack_debian "$2" "$3" "$new/all" || return 1
   fi
-  cp "$(readlink -f "$(find "$new/all" -path "*/bin/$program")")" "$new/bin/redis-server" || return 1
-  ln -s redis-server "$new/bin/redis-sentinel"
-  copy_libraries "$new/bin/redis-server" "$new/all" "$new/lib" || return 1
-  loader=$(patchelf --print-interpreter "$new/bin/redis-server")
-  [[ ! -e $new/lib/libc.so.6 ]] || loader=$place/lib/$(basename "$loader")
-  # Set an rpath and not a runpath: only an rpath also applies to the libraries that other libraries need.
-  patchelf --force-rpath --set-rpath "$place/lib" --set-interpreter "$loader" "$new/bin/redis-server" || return 1
-  rm -rf "$new/all" "$place"
+  if [[ $1 == mariadb-* ]]; then
+    take_program "$1" mariadbd mariadbd && take_program "$1" resolveip resolveip || return 1
+    mkdir "$new/share" && mv "$new/all/usr/share/mariadb" "$new/share" || return 1
+    cp "$new/all/usr/bin/mariadb-install-db" /usr/bin/my_print_defaults "$new/bin" || return 1
+  else
+    take_program "$1" "${3%%[/=]*}" redis-server && ln -s redis-server "$new/bin/redis-sentinel" || return 1
+  fi
+  rm -rf "$new/all"
   mv "$new" "$place"
-  "$place/bin/redis-server" --version
+  version "$1"
 }
 
 # Fetches SERVER if it is not in the cache, or in any case if AGAIN is set. Prints what it does, and why it fails.
 fetch_once() { # SERVER [AGAIN]
   local source package log=$cache/$1.log lock
   if is_fetched "$1" && [[ -z ${2:-} ]]; then return 0; fi
-  command -v patchelf >/dev/null || die "patchelf is missing; 'scripts/setup servers' installs it"
+  [[ $1 == mysql-* || $1 == postgresql-* ]] || command -v patchelf >/dev/null ||
+    die "patchelf is missing; 'scripts/setup servers' installs it"
   can_fetch "$1" || {
     say "$1: cannot be fetched: it comes from conda-forge, and micromamba is missing"
     return 1

@@ -18,6 +18,7 @@ from .adapters import install
 from .chaos import Chaos
 from .child import Broken, Failed, need, output, until_told
 from .containers import Containers
+from .database_servers import find_database
 from .faults import KINDS
 from .names import Names
 from .node import Node
@@ -43,7 +44,7 @@ class Usage(argparse.ArgumentParser):
 
 
 def arguments(argv):
-    parser = Usage(prog="chaos/run", description="Hurts five Redis nodes and judges what the library did. "
+    parser = Usage(prog="chaos/run", description="Hurts five Redis nodes, or a database, and judges what the library did. "
                    "Exits 0 when everything came out as expected, 1 when not.")
     parser.add_argument("--list", action="store_true", help="explain every fault, scenario and series, a line each")
     parser.add_argument("--seed", type=int, help="order, nodes and times (random; it is printed)")
@@ -129,14 +130,16 @@ async def run(args, place, watcher):
         need(program, "'scripts/setup chaos' installs it")
     wanted = chosen(args.series)
     build, programs = find_programs(ROOT, args.build, wanted)
-    adapters, skipped, terminal = {}, {}, Terminal()
+    adapters, skipped, databases, terminal = {}, {}, {}, Terminal()
     for series in wanted:
         why = await left_out(series, args, build, programs, adapters)
-        if series.names:
-            try:
+        try:
+            if series.names:
                 await Names.start(place)
-            except Failed as fault:
-                why = str(fault)
+            if series.database:
+                databases[series.id] = await find_database(series.database, place / series.id, ROOT)
+        except Failed as fault:
+            why = str(fault)
         if why:
             if args.series:
                 raise Failed(f"{series.id}: {why}")
@@ -152,7 +155,7 @@ async def run(args, place, watcher):
     out = args.out or ROOT / "build" / "chaos" / f"{wall:%Y%m%dT%H%M%S}-{s.seed}"
     out.mkdir(parents=True)
     terminal.say(f"seed {s.seed}, {c.deployment.mode}; everything goes to {out}")
-    runner, verdicts = Runner(c, programs, terminal, out), {}
+    runner, verdicts = Runner(c, programs, terminal, out, databases), {}
     record = {"seed": s.seed, "mode": c.deployment.mode, "began_us": began, "ended_us": None,
               "wall_began": f"{wall:%Y-%m-%dT%H:%M:%SZ}",
               "nodes": [{"id": n.id, "label": n.label, "address": n.master.address} for n in c.nodes],

@@ -26,6 +26,12 @@ class Node:
         await asyncio.gather(*(s.wait_up() for s in self.servers))
         await self.proxy.start()
 
+    def url(self, door: int) -> str:
+        return f"redis://127.0.0.1:{self.proxy.ports[door]}"
+
+    async def keys(self) -> list[str]:
+        return list(await self.master.redis.call("KEYS", "lock:*", timeout=10))
+
     async def tell(self, command, door=None):
         return await self.proxy.tell(command, door)
 

@@ -7,15 +7,18 @@ from dataclasses import dataclass, field
 
 from .agents import AGENT_SCENARIOS
 from .child import Broken, output, spawn
+from .database_node import DatabaseNode
+from .faults_database import DATABASE_SCENARIOS, OF_A_FILE, OF_A_SERVER
 from .names import NAME_SCENARIOS
 from .sentinels import SENTINEL_SCENARIOS
 from .scenarios import CONTROLS, LONG_ONLY, SCENARIOS
 from .side_by_side import checks, complaints, judged, read_history, table
 
-EVERY_SCENARIO = {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS}
+EVERY_SCENARIO = {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS, **DATABASE_SCENARIOS}
 MEMORY = ["all-empty", "flushall", "rolling-fast", "restart-empty-two", "restart-old"]
 # Clients hold their locks for longer than usual, so that more leases are held when a node loses its data.
-PLAIN = ["--no-guard", "--hold-max", "300ms", "--long-percent", "10"]
+HOLDING = ["--hold-max", "300ms", "--long-percent", "10"]
+PLAIN = ["--no-guard", *HOLDING]
 # One worker that no fault hits, and one for each agent.
 THROUGH_AGENTS = {"workers": [(6, 100), (7, 30), (7, 30)], "worker_options": ["--no-fencing"]}
 
@@ -31,6 +34,7 @@ class Series:
     worker: str = "chaos_worker"
     worker_options: list = field(default_factory=list)
     single: bool = False     # one node instead of five
+    database: str = ""       # the only node is a database of this kind (database_servers.py)
     adapter: str = ""        # the folder in chaos/adapters of another client
     near: bool = False       # no network delay except that of the loopback interface
     sentinels: bool = False  # clients know only the Sentinels, not the masters
@@ -62,6 +66,13 @@ ALL = [
     # network would have no proof.
     Series("agent-old", "redis-py through two agents of 0.2.0, which refuse free locks", "broken", ["busy"], rounds=4,
            adapter="redis-py", agents=2, old_agents=True, ttls=(0.5,), **THROUGH_AGENTS),
+    *(Series(kind, f"a table in {name}: crashes, promotion, restored backup, changed durability, cut connections", "clean",
+             OF_A_SERVER, database=kind, near=True, worker_options=HOLDING)
+      for kind, name in (("postgresql", "PostgreSQL"), ("mariadb", "MariaDB"), ("mysql", "MySQL"))),
+    Series("sqlite", "an SQLite file: clients are killed and stopped, a backup is restored", "clean", OF_A_FILE,
+           database="sqlite", near=True, worker_options=HOLDING),
+    Series("plain-database", "without the guard, PostgreSQL loses its latest rows", "overlaps", ["database-restored"],
+           guard=False, rounds=12, database="postgresql", near=True, worker_options=PLAIN),
     Series("plain-memory", "plain Redlock, nodes lose their memory", "overlaps", MEMORY, guard=False, rounds=12, worker_options=PLAIN),
     Series("plain-one-node", "plain, on one node that fails over to a stale replica", "overlaps", ["failover-stale"],
            guard=False, rounds=12, worker_options=PLAIN, single=True),
@@ -86,8 +97,9 @@ def chosen(ids):
 
 
 class Runner:
-    def __init__(self, c, programs, terminal, out):
+    def __init__(self, c, programs, terminal, out, databases=None):
         self.c, self.programs, self.terminal, self.out = c, programs, terminal, out
+        self.databases = databases or {}  # series -> its database, which has not started yet
 
     async def run(self, series, only, until_us):
         """Runs one series. Returns its verdict, with the problems that the harness found."""
@@ -99,6 +111,9 @@ class Runner:
         nodes = c.nodes
         if series.single:
             c.use_nodes(nodes[:1])
+        if series.database:
+            c.use_nodes([await DatabaseNode.start(self.databases[series.id], self.programs, c.settings)])
+        used = c.nodes
         await self.fresh(series)
         c.poller.begin(c.events, series.guard, c.nodes)
         await c.workers.begin(series, folder, c.events)
@@ -113,9 +128,11 @@ class Runner:
             for fault in ended:
                 c.problem(fault)
         await asyncio.sleep(c.settings.ttl_s * (2 if series.agents else 1.1))  # an agent's keys may expire late
-        await self.look_for_keys()
+        await self.look_for_keys(used)
         await c.workers.end_agents()
         await c.poller.stop()
+        if series.database:
+            await used[0].end()
         await c.sentinels.stop()
         c.events.close()
         verdict = await self.judge(series, folder)
@@ -184,12 +201,11 @@ class Runner:
             await output([self.programs["redlock"], "--nodes", c.workers.urls(0), "--max-ttl",
                           f"{round(c.settings.max_ttl_s * 1000)}ms", "--deployment", "chaos", "init", "--force", "--yes"])
 
-    async def look_for_keys(self):
+    async def look_for_keys(self, nodes):
         """Checks that no lock is left after all workers have finished and a ttl has passed."""
         left = []
-        for node in self.c.nodes:
-            keys = await node.master.redis.call("KEYS", "lock:*", timeout=10)
-            left += [f"{key} on {node.label}" for key in keys]
+        for node in nodes:
+            left += [f"{key} on {node.label}" for key in await node.keys()]
         self.c.events.write("keys", left=left)
 
     async def judge(self, series, folder, *options):

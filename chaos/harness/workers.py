@@ -39,7 +39,7 @@ class Workers:
         self._count = 0
 
     def urls(self, door):
-        return ",".join(f"redis://127.0.0.1:{n.proxy.ports[door]}" for n in self.nodes)
+        return ",".join(n.url(door) for n in self.nodes)
 
     async def begin(self, series, folder, events):
         self._plan, self._folder, self._count, self.running = series, folder, 0, []

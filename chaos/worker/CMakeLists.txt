@@ -8,6 +8,9 @@ target_link_libraries(chaos_workload PUBLIC redlock::redlock PkgConfig::hiredis 
 
 add_executable(chaos_worker)
 target_link_libraries(chaos_worker PRIVATE chaos_workload)
+foreach(database IN LISTS redlock_drivers)
+  target_link_libraries(chaos_worker PRIVATE redlock::${database})
+endforeach()
 
 # The same worker with a core that is broken on purpose (tests/model/mutants). A judge that accepts these proves nothing.
 # The whole broken core is linked first, so that the linker takes nothing from the correct one.

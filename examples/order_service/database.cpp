@@ -43,7 +43,7 @@ std::unique_ptr<Database> connect(const std::string& url) {
   if (url.starts_with("postgresql://")) return connect_postgresql(url, password);
 #endif
 #ifdef ORDER_SERVICE_MARIADB
-  if (url.starts_with("mariadb://")) return connect_mariadb(url, password);
+  if (url.starts_with("mariadb://") || url.starts_with("mysql://")) return connect_mariadb(url, password);
 #endif
   static_cast<void>(password);
   throw std::invalid_argument("no database of this build has the URL '" + url + "'");

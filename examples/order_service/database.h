@@ -17,6 +17,7 @@ using Row = std::vector<std::string>;
 struct Result {
   std::vector<Row> rows;
   std::int64_t changed = 0;  // rows that the statement changed
+  std::int64_t new_key = 0;  // of an inserted row, if the database has no RETURNING
 };
 
 // The connection broke, or the database was too busy. The transaction is over. If this happens during COMMIT,
@@ -33,6 +34,7 @@ struct Dialect {
   // These stand around "INTO table ... VALUES ...". If the key exists, the statement changes nothing.
   std::string_view insert;
   std::string_view unless_there;
+  std::string_view returning_id = " RETURNING id";  // stands behind an INSERT
 };
 
 // One thread at a time may use a Database. Closing it ends its transaction without effect.
@@ -67,7 +69,7 @@ class Transaction {
   bool open_;
 };
 
-// `url` is sqlite:PATH, postgresql://USER@HOST:PORT/NAME or mariadb://USER@HOST:PORT/NAME. The password comes
+// `url` is sqlite:PATH, postgresql://USER@HOST:PORT/NAME or the same with mariadb:// or mysql://. The password comes
 // from the environment variable ORDER_DATABASE_PASSWORD, since every user of the machine can read a command
 // line. Throws std::invalid_argument if the URL is wrong, and Interrupted if the database does not answer.
 std::unique_ptr<Database> connect(const std::string& url);

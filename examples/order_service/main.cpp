@@ -65,9 +65,10 @@ int serve(const shop::Options& options, shop::Connections& database) {
   shop::Server server;
   const auto for_admin = lock_options(nullptr);
   shop::add_routes(server, {shop, database, switches, *nodes, metrics, for_admin});
-  if (!server.listen(options.host, options.port))
+  const int port = server.listen(options.host, options.port);
+  if (port == 0)
     throw std::runtime_error("cannot listen on " + options.host + ':' + std::to_string(options.port));
-  shop::log("ready on " + options.host + ':' + std::to_string(options.port));
+  shop::log("ready on " + options.host + ':' + std::to_string(port));
 
   std::jthread serving([&] {
     server.run();

@@ -1,5 +1,4 @@
-// MariaDB, with its client library. MySQL lacks two things that this service uses: INSERT ... RETURNING, and
-// this way to run a statement in one round trip.
+// MariaDB and MySQL, with the client library of MariaDB.
 #include <mariadb/mysql.h>
 
 #include <charconv>
@@ -15,15 +14,15 @@ constexpr Dialect kMariadbDialect{.begin = "START TRANSACTION",
                                   .serial_key = "BIGINT AUTO_INCREMENT PRIMARY KEY",
                                   .id = "VARCHAR(64) CHARACTER SET ascii COLLATE ascii_bin",
                                   .insert = "INSERT IGNORE",
-                                  .unless_there = ""};
+                                  .unless_there = "",
+                                  .returning_id = ""};
 
 // The rows that a transaction changed stay locked until it ends. If its process was stopped, the server ends
 // it after 3 s.
 // ANSI_QUOTES lets "change" be the name of a column, as in the other databases.
 constexpr const char* kSession =
-    "SET SESSION idle_transaction_timeout = 3, innodb_lock_wait_timeout = 1, tx_isolation = "
-    "'READ-COMMITTED', "
-    "sql_mode = CONCAT(@@sql_mode, ',ANSI_QUOTES')";
+    "SET SESSION /*M! idle_transaction_timeout = 3, */ innodb_lock_wait_timeout = 1, sql_mode = "
+    "CONCAT(@@sql_mode, ',ANSI_QUOTES')";
 
 struct CloseMariadb {
   void operator()(MYSQL* connection) const { mysql_close(connection); }
@@ -35,12 +34,14 @@ class Mariadb final : public Database {
  public:
   Mariadb(const std::string& url, const char* password) : connection_(mysql_init(nullptr)) {
     std::smatch part;
-    if (!std::regex_match(url, part, std::regex("mariadb://([^@/]+)@([^:/]+):([0-9]{1,5})/([^/]+)")))
+    if (!std::regex_match(url, part,
+                          std::regex("(?:mariadb|mysql)://([^@/]+)@([^:/]+):([0-9]{1,5})/([^/]+)")))
       throw std::invalid_argument("the URL must be like mariadb://user@host:3306/database");
     const unsigned seconds = 3;
     for (const auto limit : {MYSQL_OPT_CONNECT_TIMEOUT, MYSQL_OPT_READ_TIMEOUT, MYSQL_OPT_WRITE_TIMEOUT})
       mysql_options(connection_.get(), limit, &seconds);
-    mysql_options(connection_.get(), MYSQL_INIT_COMMAND, kSession);
+    for (const char* first : {kSession, "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED"})
+      mysql_options(connection_.get(), MYSQL_INIT_COMMAND, first);
     const auto port = static_cast<unsigned>(std::stoul(part[3]));
     // The server counts a row as changed if the statement found it, as the other databases do.
     if (mysql_real_connect(connection_.get(), part.str(2).c_str(), part.str(1).c_str(), password,
@@ -51,6 +52,7 @@ class Mariadb final : public Database {
   [[nodiscard]] const Dialect& dialect() const override { return kMariadbDialect; }
 
   Result run(std::string_view sql, const std::vector<Value>& values) override {
+    if (sql == kMariadbDialect.begin || sql == "COMMIT" || sql == "ROLLBACK") return begin_or_end(sql);
     const std::unique_ptr<MYSQL_STMT, CloseMariadb> owner(mysql_stmt_init(connection_.get()));
     MYSQL_STMT* statement = owner.get();
     std::vector<MYSQL_BIND> parameters;
@@ -63,10 +65,27 @@ class Mariadb final : public Database {
         mariadb_stmt_execute_direct(statement, sql.data(), sql.size()) != 0)
       fail(mysql_stmt_sqlstate(statement), mysql_stmt_error(statement));
     if (mysql_stmt_field_count(statement) > 0) return {rows(statement), 0};
-    return {{}, static_cast<std::int64_t>(mysql_stmt_affected_rows(statement))};
+    return {{},
+            static_cast<std::int64_t>(mysql_stmt_affected_rows(statement)),
+            static_cast<std::int64_t>(mysql_stmt_insert_id(statement))};
   }
 
  private:
+  // MySQL has only one limit for all idle connections. So it is short while a transaction is open.
+  Result begin_or_end(std::string_view sql) {
+    const bool is_mysql = mariadb_connection(connection_.get()) == 0;
+    const bool begins = sql == kMariadbDialect.begin;
+    if (is_mysql && begins) send("SET wait_timeout = 3");
+    send(sql);
+    if (is_mysql && !begins) send("SET wait_timeout = DEFAULT");
+    return {};
+  }
+
+  void send(std::string_view sql) {
+    if (mysql_real_query(connection_.get(), sql.data(), sql.size()) != 0)
+      fail(mysql_sqlstate(connection_.get()), mysql_error(connection_.get()));
+  }
+
   static MYSQL_BIND bound(const Value& value) {
     MYSQL_BIND made{};
     if (const auto* number = std::get_if<std::int64_t>(&value)) {

@@ -13,7 +13,7 @@ inline constexpr auto kUsage = R"(Sells from a stock over HTTP, in any number of
 usage: order_service --database URL [OPTION]...
        order_service --database URL --stock PRODUCT=QUANTITY,... init
 
-  --database URL      sqlite:PATH, postgresql://USER@HOST:PORT/NAME or mariadb://USER@HOST:PORT/NAME
+  --database URL      sqlite:PATH, postgresql://USER@HOST:PORT/NAME or the same with mariadb, mysql
   --listen HOST:PORT  where to serve HTTP, and a page for the browser; default: 127.0.0.1:8081
   --demo              lets everybody who opens the page switch the safeguards, and refill the stock
   --without NAME,...  takes safeguards away, to show what they are for: lock, condition, fencing,

@@ -48,9 +48,10 @@ std::int64_t deduct(Database& database, const Order& order, const Item& item, st
 std::int64_t new_order(Database& database, const Order& order) {
   using namespace std::chrono;
   const std::int64_t now = duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count();
-  const auto made = database.run("INSERT INTO orders (customer, created) VALUES (?, ?) RETURNING id",
-                                 {order.customer, now});
-  return std::stoll(made.rows.at(0).at(0));
+  const auto made = database.run(
+      "INSERT INTO orders (customer, created) VALUES (?, ?)" + std::string(database.dialect().returning_id),
+      {order.customer, now});
+  return made.rows.empty() ? made.new_key : std::stoll(made.rows.at(0).at(0));
 }
 
 // Returns false if there is a record of this request already. If another request with the same number is in

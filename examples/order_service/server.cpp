@@ -133,8 +133,9 @@ void Server::post(const std::string& pattern, const Handler& handler) {
   });
 }
 
-bool Server::listen(const std::string& host, int port) {
-  return bind_to_port(host, port) && ::listen(svr_sock_, kBacklog) == 0;
+int Server::listen(const std::string& host, int port) {
+  const int bound = port == 0 ? bind_to_any_port(host) : bind_to_port(host, port) ? port : 0;
+  return bound > 0 && ::listen(svr_sock_, kBacklog) == 0 ? bound : 0;
 }
 
 // httplib's own stop() would close connections that have been accepted but have no thread yet. The system

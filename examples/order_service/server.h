@@ -29,8 +29,8 @@ class Server : private httplib::Server {
   // Like get(), but answers even while the largest number of other requests wait.
   void always_get(const std::string& pattern, const Handler& handler);
 
-  // Returns false if the address cannot be used.
-  bool listen(const std::string& host, int port);
+  // Returns the port, which the system chooses if `port` is 0. Returns 0 if the address cannot be used.
+  int listen(const std::string& host, int port);
   // Serves until another thread calls drain().
   void run() { listen_after_bind(); }
   // Accepts no more connections. run() returns when all requests have their answers.

@@ -17,7 +17,7 @@
 // A database, which keeps the locks in a table (docs/databases.md). The program must be linked with the
 // component redlock::postgresql, redlock::mariadb or redlock::sqlite:
 //
-//   postgresql://[user[:password]@][host[:port]]/database[?parameters]   port 5432; also postgres://
+//   postgresql://[user[:password]@][host[:port]]/database[?parameters]   port PGPORT or 5432; also postgres://
 //   mariadb://[user[:password]@]host[:port]/database[?parameters]        port 3306; also mysql://
 //   sqlite:/path/to/file                                                 for the processes of one machine
 //
@@ -25,6 +25,9 @@
 // ?socket=/run/mysqld/mysqld.sock. PostgreSQL has a default for this, too. User, password and port may be parameters
 // as well. ?lock=session takes the locks of the database's sessions instead of a table (docs/session-locks.md). It
 // needs a connection for each lock; ?lock=session&connections=50 allows up to 50 at a time.
+//
+// The forms of other client libraries are read as well: jdbc:postgresql://, postgresql+psycopg2://, several hosts with
+// ?target_session_attrs=read-write, and connection strings such as Host=db;Database=shop;Username=app.
 //
 // Every part may be percent-encoded. The default port of Redis is 6379, or 26379 for a Sentinel. Its default
 // database is 0.
@@ -84,7 +87,8 @@ struct REDLOCK_API NodeUrl {
   // ---- only for databases
   std::string database_name;   // for SQLite, `path` has the file
   bool session_locks = false;  // ?lock=session: the locks belong to connections, and are not in a table
-  // Further parameters of the URL, in their order. The client library of the database gets them.
+  // Further parameters of the URL, in their order. validate() refuses those that are not understood. If the URL has
+  // several hosts, the first one is `host`, and the others are the parameter further_hosts.
   std::vector<std::pair<std::string, std::string>> parameters;
   // With session_locks: how many connections the client may have for locks that it holds or waits for.
   std::uint16_t connections = 20;
@@ -111,7 +115,7 @@ REDLOCK_API expected<NodeUrl, std::string> parse_node_url(std::string_view text)
 // Splits a list of URLs, such as the value of the environment variable REDLOCK_NODES. Commas, semicolons,
 // spaces and line ends separate URLs, and each URL may be quoted. A comma between the hosts of a
 // redis+sentinel:// URL belongs to that URL, unless another URL begins after it. A password may contain
-// commas.
+// commas. A connection string must be the whole list, and is returned as a URL.
 //
 // The URLs are not checked: an element may be empty, or no URL at all.
 REDLOCK_API std::vector<std::string> split_node_urls(std::string_view list);

@@ -30,6 +30,11 @@ using Clock = std::chrono::steady_clock;
 // How often a request may meet a change by another client. Each time, another one made progress.
 constexpr int kMostTries = 100;
 
+constexpr const char* kNoTables =
+    "there are no tables of redlock; check the URL, or make them with 'redlock init' or the statements of "
+    "'redlock init "
+    "--print-sql'";
+
 Micros since(Clock::time_point begin) {
   return std::chrono::duration_cast<Micros>(Clock::now() - begin);
 }
@@ -65,6 +70,11 @@ class Queries final : public sql::Connection {
  private:
   void attempt(const sql::Statement& statement, sql::Parameters parameters, Done done, int tries) {
     node_.query(statement, parameters, [=, this, &statement](const Outcome& outcome) {
+      // The link has found out by now whether there are tables.
+      if (outcome.cause == Cause::missing && node_.lacks_tables()) {
+        if (&statement == &node_.dialect().facts) return attempt(node_.facts(), {}, done, tries);
+        return done({Outcome::End::refused, Cause::other, kNoTables});
+      }
       if (outcome.end != Outcome::End::conflict || tries == 1) return done(outcome);
       attempt(statement, parameters, done, tries - 1);
     });
@@ -330,6 +340,8 @@ void DatabaseAdmin::probe(bool /*guarded*/, Done<NodeProbe> done) {
       return done(std::move(probe));
     }
     probe.found = *facts;
+    probe.lacks_tables = node_.lacks_tables();
+    if (probe.lacks_tables) probe.text = kNoTables;
     probe.mark = outcome.rows.front()[4].value_or("");
     probe.role = facts->reading.master ? "master" : "replica";
     queries_.execute(dialect().about, {}, [probe, done](const Outcome& about) mutable {

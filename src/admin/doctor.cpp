@@ -6,7 +6,7 @@
 namespace redlock::admin {
 
 expected<std::vector<Finding>, Error> doctor(const ClientOptions& options, const DoctorOptions& call) {
-  auto shot = OneShot::open(without_guard(options));
+  auto shot = OneShot::open_to_look(options);
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   return run_checks(options, gather_facts(options, *shot, call));
 }

@@ -80,6 +80,11 @@ void check_state(const NodeFacts& node, Findings& out) {
                      "maxmemory-policy is not noeviction); its vote does not count",
                      "set maxmemory-policy noeviction; it settles then");
     case GuardState::unmarked:
+      if (probe.lacks_tables)
+        return out.add(
+            Severity::warning, "guard-unmarked", node,
+            "there are no tables of redlock: the first client makes them, and lets it settle",
+            "check the URL; a new deployment: redlock init, or the statements of redlock init --print-sql");
       return out.add(Severity::warning, "guard-unmarked", node,
                      "it is new, or was emptied: the first client makes it settle",
                      "a new deployment: redlock init; otherwise wait for it to settle");

@@ -169,7 +169,7 @@ expected<FoundLocks, Error> find_locks(const ClientOptions& options, const FindO
   if (call.pattern.empty())
     return unexpected<Error>(
         Error{ErrorCode::invalid, "the pattern is empty; `*` stands for all locks", {}, {}});
-  auto shot = OneShot::open(without_guard(options));
+  auto shot = OneShot::open_to_look(options);
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   return Search(*shot, options, call).run();
 }

@@ -26,13 +26,13 @@ constexpr int kFreshStarts = 3;
 
 class Inspector {
  public:
-  explicit Inspector(const ClientOptions& options) : options_(without_guard(options)) {}
+  explicit Inspector(const ClientOptions& options) : options_(options) {}
 
   expected<void, Error> connect() {
     shot_.reset();
     left_out_.assign(options_.nodes.size(), std::nullopt);
     asked_.assign(options_.nodes.size(), false);
-    auto shot = OneShot::open(options_);
+    auto shot = OneShot::open_to_look(options_);
     if (!shot) return unexpected<Error>(std::move(shot.error()));
     shot_.emplace(std::move(*shot));
     return {};

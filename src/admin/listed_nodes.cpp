@@ -60,7 +60,7 @@ std::size_t add_node(std::vector<std::string>& urls, const std::string& url) {
 }
 
 expected<ListedNodes, Error> nodes_that_vote(const ClientOptions& options) {
-  auto shot = OneShot::open(without_guard(options));
+  auto shot = OneShot::open_to_look(options);
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   const auto probes = probe_nodes(*shot, options);
   std::vector<std::optional<core::VoterRecord>> records;

@@ -38,11 +38,12 @@ struct NodeProbe {
   std::string full;  // why the node lacks memory for a new lock; empty if it has enough
   GuardState state = GuardState::unreachable;  // how a client with the same options treats the node
   bool database = false;                       // the node is a database, not a Redis server
-  bool unguarded = false;                      // it cannot have a mark, since its locks belong to connections
-  bool unlisted = false;                       // it is none of the nodes that vote
-  bool stranger = false;  // the list has other nodes of these settings, but not this name
-  bool joins = false;     // it votes when a replacement has ended
-  std::string list_text;  // if unlisted: which nodes vote
+  bool lacks_tables = false;
+  bool unguarded = false;  // it cannot have a mark, since its locks belong to connections
+  bool unlisted = false;   // it is none of the nodes that vote
+  bool stranger = false;   // the list has other nodes of these settings, but not this name
+  bool joins = false;      // it votes when a replacement has ended
+  std::string list_text;   // if unlisted: which nodes vote
   bool too_few_listed =
       false;              // so many nodes of these settings are unlisted that nobody with them gets a lock
   std::string successor;  // the node that takes its place, if it is being replaced

@@ -26,10 +26,10 @@ ClientOptions without_guard(const ClientOptions& options) {
   return plain;
 }
 
-expected<OneShot, Error> OneShot::open(const ClientOptions& options) {
+expected<OneShot, Error> OneShot::open(const ClientOptions& options, bool only_looks) {
   ClientOptions patient = options;
   patient.min_node_timeout = std::max(options.min_node_timeout, kPatience);
-  auto engine = uv::Engine::create(patient);
+  auto engine = uv::Engine::create(patient, only_looks);
   if (!engine) return unexpected<Error>(std::move(engine.error()));
   (*engine)->start();
   return OneShot(std::move(*engine), options);

@@ -31,7 +31,11 @@ class OneShot {
  public:
   // Starts the client. The error is `invalid` if an option is wrong, or `overloaded` if the system lacks
   // resources.
-  static expected<OneShot, Error> open(const ClientOptions& options);
+  static expected<OneShot, Error> open(const ClientOptions& options) { return open(options, false); }
+  // The same for a call that only reads: without the guard, and without making a file or table.
+  static expected<OneShot, Error> open_to_look(const ClientOptions& options) {
+    return open(without_guard(options), true);
+  }
   OneShot(OneShot&&) noexcept;
   OneShot& operator=(OneShot&&) = delete;
   ~OneShot();
@@ -67,6 +71,7 @@ class OneShot {
   void drain();
 
  private:
+  static expected<OneShot, Error> open(const ClientOptions& options, bool only_looks);
   OneShot(std::unique_ptr<uv::Engine> engine, const ClientOptions& options);
 
   std::vector<std::unique_ptr<NodeAdmin>> nodes_;  // must exist until the engine has ended

@@ -65,7 +65,7 @@ expected<Status, Error> status(const ClientOptions& options) {
 }
 
 expected<Status, Error> status(const ClientOptions& options, const StatusOptions& call) {
-  auto shot = OneShot::open(without_guard(options));
+  auto shot = OneShot::open_to_look(options);
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   const auto probes = probe_nodes(*shot, options);
   std::vector<bool> known;
@@ -81,7 +81,7 @@ expected<Status, Error> status(const ClientOptions& options, const StatusOptions
       node.clock_uncertainty = clocks[i]->uncertainty;
       node.round_trip = clocks[i]->round_trip;
     }
-    if (scans[i].permitted) node.locks = scans[i].keys.size();
+    if (scans[i].permitted || (call.count_locks && probes[i].lacks_tables)) node.locks = scans[i].keys.size();
     node.more_locks = scans[i].permitted && scans[i].cut;
   }
   if (!probes.empty()) {

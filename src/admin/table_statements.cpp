@@ -13,8 +13,7 @@ namespace {
 std::string statements_of(const sql::Dialect& dialect) {
   std::string text;
   for (const sql::Statement& statement : dialect.create) {
-    // A block only checks a table that exists already. Clients do that, too, and many programs for people would
-    // cut it at its semicolons.
+    // An older driver for MariaDB has a block that checks the table. Many programs would cut it at its semicolons.
     if (!statement.text.starts_with("BEGIN ")) text += statement.text + ";\n";
   }
   return text;

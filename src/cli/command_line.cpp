@@ -136,6 +136,7 @@ ClientOptions client_options(const Settings& settings, const std::optional<std::
   client.min_node_timeout = values.duration(settings.find("node-timeout")).value_or(client.min_node_timeout);
   take_password(settings, client, values);
   if (values.fault() || client.nodes.empty()) return client;
+  remember_databases(client.nodes);
   if (const auto error = validate(client)) {
     const bool about_nodes = error->detail.starts_with("node ") || error->detail.starts_with("there are ") ||
                              error->detail.starts_with("SQLite ") ||

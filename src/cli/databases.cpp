@@ -27,7 +27,24 @@ constexpr Database kDatabases[] = {
     {NodeUrl::Transport::sqlite, "SQLite", "sqlite", "libsqlite3-dev"},
 };
 
+std::vector<std::string>& remembered_labels() {
+  static auto& labels = *new std::vector<std::string>;
+  return labels;
+}
+
 }  // namespace
+
+void remember_databases(const std::vector<std::string>& nodes) {
+  remembered_labels().clear();
+  for (const auto& node : nodes)
+    if (const auto url = parse_node_url(node); url && url->is_database())
+      remembered_labels().push_back(url->label());
+}
+
+bool is_remembered_database(const std::string& label) {
+  return std::find(remembered_labels().begin(), remembered_labels().end(), label) !=
+         remembered_labels().end();
+}
 
 std::string with_file_beside(const std::string& config, std::string_view nodes) {
   constexpr std::string_view kScheme = "sqlite:";

@@ -16,6 +16,10 @@ std::string with_file_beside(const std::string& config, std::string_view nodes);
 // with it. The URLs are valid.
 std::optional<std::string> left_out_database(const std::vector<std::string>& nodes);
 
+// Errors name nodes by their labels. To give the right advice, the program remembers which of them are databases.
+void remember_databases(const std::vector<std::string>& nodes);
+bool is_remembered_database(const std::string& label);
+
 // Whether the locks end with the process that has them (?lock=session). The URLs are valid.
 bool has_session_locks(const std::vector<std::string>& nodes);
 

@@ -33,8 +33,7 @@ Loss explain_loss(const std::optional<Error>& error) {
   if (count({Cause::settling}) > 0 && decide({Cause::settling, Cause::held}))
     return lost("most nodes settle, after a restart or 'redlock init --reconfigure'", kStatus);
   if (decide({Cause::authentication, Cause::permission}))
-    return lost("the nodes no longer accept this user",
-                "check the password and the rights of the user (ACL)");
+    return lost("the nodes no longer accept this user", "check the password and the rights of the user");
   if (decide({Cause::timed_out, Cause::connecting, Cause::backlog}))
     return lost("the nodes did not answer in time", "if they are only slow, a longer --ttl helps");
   const std::size_t fine = count({Cause::none});

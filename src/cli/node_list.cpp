@@ -194,6 +194,10 @@ expected<std::vector<std::string>, std::string> parse_nodes(std::string_view whe
   if (!nodes.empty() && std::all_of(nodes.begin(), nodes.end(), is_url)) return nodes;
   if (text.find_first_not_of(kSeparators) == std::string_view::npos)
     return unexpected<std::string>(fmt::format("{}: it names no node; write {}", where, kForm));
+  // A connection string, such as Host=db;Database=shop, is one node.
+  if (nodes.size() == 1 && text.find('=') < text.find_first_of("/,;") &&
+      text.find(';') != std::string_view::npos)
+    return unexpected<std::string>(fmt::format("{}: {}", where, parse_node_url(nodes.front()).error()));
   auto read = Reader(text).read();
   if (!read) return unexpected<std::string>(fmt::format("{}: {}", where, read.error()));
   return read;

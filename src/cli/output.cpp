@@ -15,6 +15,7 @@
 #include <cstdlib>
 #include <cstring>
 
+#include "cli/databases.h"
 #include "cli/json.h"
 #include "cli/option_names.h"
 #include "cli/secrets.h"
@@ -73,6 +74,15 @@ bool lacks_only(const std::vector<NodeReport>& nodes, Cause cause) {
   return mended > 0 && mended + usable > nodes.size() / 2;
 }
 
+// Whether there are nodes with this problem, and all of them are databases.
+bool is_of_databases(const std::vector<NodeReport>& nodes, Cause cause) {
+  const auto has_it = [cause](const NodeReport& node) { return node.cause == cause; };
+  return std::any_of(nodes.begin(), nodes.end(), has_it) &&
+         std::all_of(nodes.begin(), nodes.end(), [&](const NodeReport& node) {
+           return !has_it(node) || is_remembered_database(node.node);
+         });
+}
+
 // Returns what to do if too few nodes could be used. The advice to check the addresses comes last: if a node
 // answers, its address is probably right.
 std::string_view remedy_without_quorum(const std::vector<NodeReport>& nodes) {
@@ -85,6 +95,13 @@ std::string_view remedy_without_quorum(const std::vector<NodeReport>& nodes) {
        "end some clients, since these nodes let in nobody now; then raise maxclients, or see who keeps so "
        "many connections open (CLIENT LIST)"},
       {Cause::read_only, "replicas have no vote: name their masters, or promote them (REPLICAOF NO ONE)"}};
+  static constexpr std::pair<Cause, std::string_view> kForDatabases[] = {
+      {Cause::out_of_memory, "see why the database lacks memory"},
+      {Cause::max_clients,
+       "end some clients, or raise the database's limit of connections (max_connections)"},
+      {Cause::read_only, "name the server that takes writes"}};
+  for (const auto& [cause, remedy] : kForDatabases)
+    if (lacks_only(nodes, cause) && is_of_databases(nodes, cause)) return remedy;
   for (const auto& [cause, remedy] : kRemedies)
     if (lacks_only(nodes, cause)) return remedy;
   return "check that these nodes run and are the right ones (--nodes, REDLOCK_NODES, 'redlock config')";
@@ -111,6 +128,10 @@ std::string_view remedy(const Error& error) {
       return "wait: this ends by itself, and 'redlock status' shows when; new nodes need no wait if "
              "'redlock init' comes before their first client";
     case ErrorCode::denied:
+      if (is_of_databases(error.nodes, Cause::permission))
+        return "give the user the rights that docs/databases.md lists";
+      if (is_of_databases(error.nodes, Cause::authentication))
+        return "check the user and the password (--password-file, REDLOCK_PASSWORD)";
       return "check the password (--password-file, REDLOCK_PASSWORD) and the rights of the user (ACL)";
     case ErrorCode::too_slow:
       return "give them time with a longer --ttl or --wait; 'redlock status' shows which nodes are slow or "

@@ -41,6 +41,21 @@ std::size_t end_of_url(std::string_view text, std::size_t begin) {
   return std::min(end, text.find_first_of(" \t\r\n", begin));
 }
 
+// Returns where the password of a connection string begins, as in Host=db;Password=x, or the end of the text.
+std::size_t password_of_connection_string(std::string_view text) {
+  if (text.find(';') == std::string_view::npos) return text.size();
+  for (auto equals = text.find('='); equals != std::string_view::npos; equals = text.find('=', equals + 1)) {
+    const std::string_view before = text.substr(0, equals);
+    std::string key;
+    for (const unsigned char c : before.substr(before.find_last_of(";=:'\"") + 1))
+      if (std::isalnum(c) != 0) key += static_cast<char>(std::tolower(c));
+    if (key == "password" || key == "pwd" || key == "psw" || key == "sslpassword" ||
+        key == "certificatepassword")
+      return equals + 1;
+  }
+  return text.size();
+}
+
 // Finds the passwords in `text`. A '@' or '/' in a password should be encoded. If it is not, everything up
 // to the last '@' counts as the password. If the URL has a parameter with a password (password,
 // sslpassword, sentinel_password), everything behind the parameter's name counts as a password.
@@ -63,6 +78,12 @@ std::vector<Range> find_passwords(std::string_view text) {
       found.back().end = end;
     else if (behind < end)
       found.push_back({behind, end});
+  }
+  // Such a password may have any character, so everything behind its key counts.
+  if (const std::size_t begin = password_of_connection_string(text); begin < text.size()) {
+    std::erase_if(found, [begin](const Range& range) { return range.begin >= begin; });
+    const bool overlaps = !found.empty() && found.back().end >= begin;
+    overlaps ? void(found.back().end = text.size()) : found.push_back({begin, text.size()});
   }
   return found;
 }

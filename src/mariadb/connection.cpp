@@ -56,6 +56,7 @@ class MariadbConnection final : public sql::Connection {
   bool has_session_locks_;
   std::unique_ptr<Connector> connector_;
   Session session_;
+  Product product_ = Product::mariadb;
   bool is_pooled_ = false;
   bool with_tls_ = false;
 
@@ -105,6 +106,7 @@ void MariadbConnection::on_connected(Connected connected) {
   --live_;
   if (session_ == nullptr) return end(connected.failure);
   is_pooled_ = connected.is_pooled;
+  product_ = connected.product;
   with_tls_ = uses_tls(session_.get());
   if (const int status = uv_poll_init(loop_, &socket_, mysql_get_socket(session_.get())); status != 0)
     return end({Cause::not_connected, uv_strerror(status)});
@@ -140,7 +142,8 @@ void MariadbConnection::start_next() {
   call_ = std::move(calls_.front());
   calls_.pop_front();
   auto& prepared = prepared_[call_.statement];
-  if (prepared == nullptr) prepared = std::make_unique<Prepared>(session_.get(), *call_.statement);
+  if (prepared == nullptr) prepared = std::make_unique<Prepared>(session_.get(), *call_.statement, product_);
+  if (prepared->is_empty()) return std::exchange(call_.done, nullptr)({sql::Outcome::End::done});
   running_ = prepared.get();
   const NoSigpipe quiet(with_tls_);
   go_on(running_->start(call_.parameters));

@@ -1,4 +1,4 @@
-// A connection to a MariaDB server. Another thread makes it (connector.h). Then it uses the calls of the client
+// A connection to a MariaDB or MySQL server. Another thread makes it (connector.h). Then it uses the calls of the client
 // library that do not block. The library executes one statement at a time, so the others wait here.
 #pragma once
 

@@ -30,15 +30,20 @@ namespace {
 
 // How long to wait for an address that may drop all packets, in ms, if the name has others.
 constexpr int kAddressLimit = 400;
+// The library reports a read that has failed with the size -1.
+constexpr std::size_t kLongestRead = 1U << 20U;
+
+constexpr const char* kNoTls = "the server does not offer TLS";
 
 thread_local Connector* connecting = nullptr;
 
-// Whether this server has INSERT ... RETURNING. `version` is such as 10.11.6-MariaDB.
-bool returns_rows(const std::string& version) {
-  char* rest = nullptr;
-  const long major = std::strtol(version.c_str(), &rest, 10);
-  const long minor = *rest == '.' ? std::strtol(rest + 1, nullptr, 10) : 0;
-  return version.find("MariaDB") != std::string::npos && (major > 10 || (major == 10 && minor >= 5));
+// Whether this greeting of a server says that it has no TLS. It has the packet's header, the protocol's version 10, the
+// server's version with a zero byte, 13 other bytes, and then the capabilities.
+bool denies_tls(std::string_view greeting) {
+  constexpr std::size_t kHeader = 4;
+  const auto end = greeting.find('\0', kHeader);
+  if (end == std::string_view::npos || greeting[kHeader] != 10 || end + 15 >= greeting.size()) return false;
+  return (static_cast<unsigned char>(greeting[end + 15]) & (CLIENT_SSL >> 8U)) == 0;
 }
 
 }  // namespace
@@ -52,7 +57,7 @@ Connector::~Connector() {
 
 void Connector::start(uv_loop_t* loop, Done done) {
   done_ = std::move(done);
-  if (to_.host.empty() || !to_.error.empty()) {
+  if (to_.host.empty()) {
     found_.addresses.emplace_back();  // a Unix socket
     return start_thread(loop);
   }
@@ -112,9 +117,11 @@ int Connector::wait(my_socket socket, bool to_read) {
 // The library has just asked the server for TLS. After the handshake, and before it sends the password, it compares
 // the certificate with `host`, to which it has copied the address. The handshake would block in read(), so the socket
 // must not block.
-void Connector::on_transfer(int mode, MYSQL* session, const unsigned char* /*bytes*/, std::size_t /*size*/) {
-  if (mode != 1 || connecting == nullptr || !connecting->to_.with_tls || connecting->has_name_) return;
-  if (session == nullptr || session->host == nullptr) return;
+void Connector::on_transfer(int mode, MYSQL* session, const unsigned char* bytes, std::size_t size) {
+  if (connecting == nullptr || !connecting->to_.with_tls || connecting->has_name_) return;
+  if (session == nullptr) return;
+  if (mode != 1) return connecting->on_greeting(session, {reinterpret_cast<const char*>(bytes), size});
+  if (session->host == nullptr) return;
   const Parameters& to = connecting->to_;
   std::free(session->host);
   session->host = strdup((to.tls.server_name.empty() ? to.host : to.tls.server_name).c_str());
@@ -123,16 +130,20 @@ void Connector::on_transfer(int mode, MYSQL* session, const unsigned char* /*byt
   connecting->has_name_ = true;
 }
 
+// If it need not check the certificate, the library would log in to a server without TLS. It would then believe that the
+// connection is encrypted, and send MySQL the password itself.
+void Connector::on_greeting(MYSQL* session, std::string_view bytes) {
+  if (std::exchange(is_greeted_, true) || bytes.size() > kLongestRead) return;
+  lacks_tls_ = denies_tls(bytes);
+  if (lacks_tls_) shutdown(mysql_get_socket(session), SHUT_RDWR);
+}
+
 void Connector::connect() {
   static const int registered = ma_pvio_register_callback(1, &Connector::on_transfer);
   static_cast<void>(registered);
   connecting = this;
-  if (!to_.error.empty()) {
-    fail(Cause::other, to_.error);
-  } else {
-    for (const std::string& address : found_.addresses)
-      if (try_address(address) || result_.failure.cause != Cause::not_connected) break;
-  }
+  for (const std::string& address : found_.addresses)
+    if (try_address(address) || result_.failure.cause != Cause::not_connected) break;
   connecting = nullptr;
   // Frees what OpenSSL keeps for this thread now, since the process may end before the thread does.
   OPENSSL_thread_stop();
@@ -143,20 +154,21 @@ bool Connector::try_address(const std::string& address) {
   if (session == nullptr) return fail(Cause::out_of_memory, "no memory for a connection");
   set_options(session.get());
   is_last_address_ = &address == &found_.addresses.back();
-  has_waited_ = has_name_ = false;
+  has_waited_ = has_name_ = is_greeted_ = lacks_tls_ = false;
   const NoSigpipe quiet(to_.with_tls);
   const bool local = to_.host.empty();
-  // CLIENT_FOUND_ROWS: an UPDATE also counts rows whose new values are the old ones.
   if (mysql_real_connect(session.get(), local ? nullptr : address.c_str(), url_.user.c_str(),
                          url_.password.c_str(), url_.database_name.c_str(), url_.port,
-                         local && !to_.socket.empty() ? to_.socket.c_str() : nullptr,
-                         CLIENT_FOUND_ROWS) == nullptr)
-    return fail(session.get());
+                         local && !to_.socket.empty() ? to_.socket.c_str() : nullptr, 0) == nullptr) {
+    if (!lacks_tls_) return fail(session.get());
+    if (to_.needs_tls) return fail(Cause::tls, kNoTls);
+    to_.with_tls = false;
+    return try_address(address);
+  }
   // The library leaves the socket open for programs that this process starts. They would keep the connection, and with
   // it the session's locks, after this process has ended.
   fcntl(mysql_get_socket(session.get()), F_SETFD, FD_CLOEXEC);
-  // Without `verify`, the library would go on if the server has no TLS.
-  if (to_.with_tls && !uses_tls(session.get())) return fail(Cause::tls, "the server does not offer TLS");
+  if (to_.with_tls && !uses_tls(session.get())) return fail(Cause::tls, kNoTls);
   if (!set_up(session.get())) return false;
   // From here on, only calls that do not block are used. With this option, the others block in read().
   mysql_options(session.get(), MYSQL_OPT_NONBLOCK, nullptr);
@@ -186,15 +198,18 @@ void Connector::set_options(MYSQL* session) const {
 // Sends the statements that each new connection needs, and finds out what answers.
 bool Connector::set_up(MYSQL* session) {
   sql::Row row;
-  if (!ask(session, mariadb::set_up(url_.session_locks), row)) return fail(session);
   if (!ask(session, check(), row) || row.size() != 3 || !row[0] || !row[1]) return fail(session);
   result_.is_pooled = *row[0] != std::to_string(mysql_thread_id(session));
-  if (!returns_rows(*row[1]))
-    return fail(Cause::other, "this is version " + *row[1] + ", but redlock needs MariaDB 10.5 or later");
+  const Server server(*row[1]);
+  result_.product = server.product;
+  if (!server.is_supported())
+    return fail(Cause::other,
+                "this is version " + *row[1] + ", but redlock needs MariaDB 10.5, MySQL 8.0 or later");
+  if (!ask(session, mariadb::set_up(server, url_.session_locks), row)) return fail(session);
   if (!row[2]) return true;
   if (*row[2] != "InnoDB")
     return fail(Cause::other, "the table redlock_locks must use the engine InnoDB, not " + *row[2]);
-  if (ask(session, rename_copy(), row)) return true;
+  if (to_.only_looks || ask(session, rename_copy(), row)) return true;
   // Whoever may not write can still look at locks.
   const Cause cause = cause_of(mysql_errno(session));
   return cause == Cause::read_only || cause == Cause::permission || fail(session);
@@ -219,7 +234,13 @@ bool Connector::fail(Cause cause, std::string text) {
 }
 
 bool Connector::fail(MYSQL* session) {
-  return fail(cause_of(mysql_errno(session)), mysql_error(session));
+  const Cause cause = cause_of(mysql_errno(session));
+  std::string text = mysql_error(session);
+  if (cause == Cause::tls && !to_.with_tls) text += " Write ?ssl-mode=REQUIRED";
+  if (cause == Cause::tls && to_.tls.verify && to_.tls.ca_file.empty() &&
+      text.find("certificate") != std::string::npos)
+    text += "; name its authority with ?ssl-ca=FILE";
+  return fail(cause, std::move(text));
 }
 
 }  // namespace redlock::mariadb

@@ -8,10 +8,12 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "mariadb/errors.h"
 #include "mariadb/parameters.h"
+#include "mariadb/product.h"
 #include "mariadb/session.h"
 #include "process/bell.h"
 #include "process/lookup.h"
@@ -23,6 +25,7 @@ namespace redlock::mariadb {
 struct Connected {
   Session session;         // null if the attempt failed
   bool is_pooled = false;  // another server process answers than the one that greeted us
+  Product product = Product::mariadb;
   Failure failure{};
 };
 
@@ -47,6 +50,7 @@ class Connector {
   static int on_wait(my_socket socket, my_bool to_read, int limit);
   int wait(my_socket socket, bool to_read);
   static void on_transfer(int mode, MYSQL* session, const unsigned char* bytes, std::size_t size);
+  void on_greeting(MYSQL* session, std::string_view bytes);
 
   // On its own thread.
   void connect();
@@ -67,7 +71,9 @@ class Connector {
   Connected result_;
   bool is_last_address_ = false;
   bool has_waited_ = false;  // since the attempt with this address began
-  bool has_name_ = false;    // the library knows which name the certificate must have
+  bool is_greeted_ = false;
+  bool lacks_tls_ = false;
+  bool has_name_ = false;  // the library knows which name the certificate must have
 };
 
 }  // namespace redlock::mariadb

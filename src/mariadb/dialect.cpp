@@ -21,17 +21,19 @@ namespace {
 
 // Expressions that many statements share. The texts below have their names in braces. An expression may contain
 // those that follow it.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 19> kShared = {{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 22> kShared = {{
     // `g` is the guard's row.
-    {"{facts}", "{us}, {server}, '', {writable}, g.more, NULLIF(g.expires, 0)"},
+    {"{facts}", "{us}, {server}, '', {primary}, g.more, NULLIF(g.expires, 0)"},
     // Each subquery costs as much as a third of a simple UPDATE, so there is only one.
     {"{returned facts}",
      "{us}, IFNULL((SELECT CONCAT_WS('\\n', {server}, g.expires, g.more) FROM {guard}),"
      " CONCAT('new.', @@server_id, '\\n0')) AS guard"},
     {"{one guard}", "(SELECT 1) one LEFT JOIN redlock_locks g ON g.name = 'redlock:guard'"},
     {"{guard}", "redlock_locks g WHERE g.name = 'redlock:guard'"},
-    // A replica has the same rows, but must have another server_id.
-    {"{server}", "CONCAT(IFNULL(g.owner, 'new'), '.', @@server_id)"},
+    // A replica has the same rows, but must have another server_id. In MySQL it also has another server_uuid.
+    {"{server}",
+     "IF({weakened}, '!it no longer commits durably', CONCAT(IFNULL(g.owner, 'new'), '.', "
+     "@@server_id/*!80000 , '.', @@server_uuid*/))"},
     {"{insert}", "INSERT INTO redlock_locks (name, version, owner, expires, fence, more, used) SELECT"},
     {"{else}", "FROM DUAL WHERE {writable} ON DUPLICATE KEY UPDATE"},
     // Whether the row may be changed. The assignments behind ON DUPLICATE KEY UPDATE are executed in their order,
@@ -43,18 +45,21 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 19> kShared 
     {"{as expected}", "(redlock_locks.more <=> $1)"},
     // The fencing token that a client proposes, within its limits.
     {"{proposal}", "IF($4 = 0, 0, GREATEST(1, LEAST(GREATEST($4, {us} - $5), {us} + $5)))"},
-    // When these files of the table were made. Copying them changes this time, and restarting the server does not.
+    // When the table was made, or rebuilt. In MariaDB, copying its files also changes this time.
     {"{made}",
      "(SELECT UNIX_TIMESTAMP(t.create_time) FROM information_schema.tables t"
      " WHERE t.table_schema = DATABASE() AND t.table_name = 'redlock_locks')"},
-    // When the server was started, or 0 if a crash cannot lose what it has confirmed.
-    {"{started}",
-     "IF(@@innodb_flush_log_at_trx_commit IN (1, 3) AND (@@log_bin = 0 OR @@sync_binlog = 1), 0, "
-     "UNIX_TIMESTAMP() -"
-     " (SELECT s.variable_value FROM information_schema.global_status s WHERE s.variable_name = 'UPTIME'))"},
-    {"{a day ago}", "({now} - 86400000)"},
-    // Users with the privilege READ ONLY ADMIN can write on a replica, which would end its replication.
-    {"{writable}", "@@read_only = 0"},
+    // When the server was started, or 0 if a crash could not lose what it confirmed when the connection was made.
+    {"{started}", "IFNULL(@redlock_started, 0)"},
+    {"{is old}", "used < {now} - 86400000 AND expires < {now} - 86400000 AND name <> 'redlock:guard'"},
+    {"{writable}", "({primary} AND NOT {weakened})"},
+    // Users with the privilege READ ONLY ADMIN can write on a replica, which would end its replication. The value is a
+    // word from MariaDB 12 on.
+    {"{primary}", "CONCAT(@@read_only) IN ('0', 'OFF')"},
+    // These settings are the same for all sessions, so each statement must read them. A new connection then gives the
+    // data another name.
+    {"{weakened}", "(@redlock_started <=> 0 AND NOT {durable})"},
+    {"{durable}", "(@@innodb_flush_log_at_trx_commit IN (1, 3) AND (@@log_bin = 0 OR @@sync_binlog = 1))"},
     // The server's clock. Both functions return the time of the statement, and do not depend on the time zone.
     {"{us}", "(UNIX_TIMESTAMP() * 1000000 + MICROSECOND(NOW(6)))"},
     {"{now}",
@@ -62,7 +67,9 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 19> kShared 
     {"{own}", "(IS_USED_LOCK({lock}) <=> CONNECTION_ID())"},
     // GET_LOCK ignores case, and names have at most 64 characters. Others are replaced by a hash.
     {"{lock}",
-     "IF(LENGTH($1) <= 64 AND $1 NOT REGEXP '[^-a-z0-9:._/]', $1, CONCAT('redlock:', SHA2($1, 224)))"},
+     "IF(LENGTH($1) <= 64 AND CONVERT(CAST($1 AS BINARY) USING latin1) COLLATE latin1_bin NOT REGEXP "
+     "'[^-a-z0-9:._/]',"
+     " CONVERT(CAST($1 AS BINARY) USING latin1), CONCAT('redlock:', SHA2(CAST($1 AS BINARY), 224)))"},
 }};
 
 std::string text(std::string written) {
@@ -78,28 +85,25 @@ void add_tables(sql::Dialect& d) {
        "NOT NULL,"
        " owner VARCHAR(200), expires BIGINT NOT NULL, fence BIGINT NOT NULL, more MEDIUMTEXT, used BIGINT "
        "NOT NULL)"
-       " ENGINE=InnoDB ROW_FORMAT=DYNAMIC CHARACTER SET utf8mb4 COLLATE utf8mb4_nopad_bin"},
-      // There may have been a table with another engine.
-      {"BEGIN NOT ATOMIC IF (SELECT engine FROM information_schema.tables WHERE table_schema = DATABASE()"
-       " AND table_name = 'redlock_locks') <> 'InnoDB' THEN SIGNAL SQLSTATE '45000'"
-       " SET MESSAGE_TEXT = 'the table redlock_locks must use the engine InnoDB'; END IF; END"},
-      {text("{insert} 'redlock:guard', 1, UUID(), 0, {made}, NULL, {started} {else} version = "
-            "redlock_locks.version"
-            " RETURNING 1 AS applied")}};
+       " ENGINE=InnoDB ROW_FORMAT=DYNAMIC CHARACTER SET utf8mb4 COLLATE utf8mb4_bin"},
+      {text("{insert} 'redlock:guard', 1, UUID(), 0, {made}, NULL, {started} FROM DUAL WHERE {primary}"
+            " ON DUPLICATE KEY UPDATE version = redlock_locks.version")}};
 }
 
 void add_records(sql::Dialect& d) {
   // Somebody may restore a backup of the table while this connection lasts. To look for that costs as much as a
   // vote, so only this statement does it, which each client executes once a second.
   d.facts = {
-      text("SELECT {us}, CONCAT({server}, IF(g.fence <> {made}, '.copy', '')), '', {writable}, g.more,"
+      text("SELECT {us}, CONCAT({server}, IF(g.fence <> {made} OR g.used <> {started}, '.copy', '')), '', "
+           "{primary}, g.more,"
            " NULLIF(g.expires, 0) FROM {one guard}")};
+  d.bare_facts = session_dialect().facts;
   d.read = {
       text("SELECT {facts}, l.version, l.owner, l.expires, l.fence, l.more FROM {one guard}"
            " LEFT JOIN redlock_locks l ON l.name = $1")};
   // A lock that nobody has or waits for must have expired: {free} looks at nothing else.
   d.insert = {
-      text("{insert} $1, 1, $2, IF($2 IS NULL AND $5 IS NULL, 0, IFNULL($3, 0)), $4, $5, {now}"
+      text("{insert} $1, {us}, $2, IF($2 IS NULL AND $5 IS NULL, 0, IFNULL($3, 0)), $4, $5, {now}"
            " FROM DUAL WHERE {writable}")};
   d.write = {
       text("UPDATE redlock_locks SET version = version + 1, owner = $3,"
@@ -108,22 +112,24 @@ void add_records(sql::Dialect& d) {
 }
 
 void add_simple_case(sql::Dialect& d) {
-  d.acquire = {text(
-      "{insert} $1, 1, $2, {now} + $3, {proposal}, NULL, {now} {else}"
-      " version = version + {free},"
-      " fence = IF({free} AND VALUES(fence) > 0, GREATEST(fence + 1, VALUES(fence)), fence),"
-      " used = IF({free}, VALUES(used), used), owner = IF({free}, VALUES(owner), owner),"
-      " expires = IF({free}, VALUES(expires), expires)"
-      " RETURNING more IS NULL AND owner = $2 AND expires = {now} + $3 AS applied, {returned facts}, fence")};
+  d.acquire = {
+      text("/*M! {insert} $1, {us}, $2, {now} + $3, {proposal}, NULL, {now} {else}"
+           " version = version + {free},"
+           " fence = IF({free} AND VALUES(fence) > 0, GREATEST(fence + 1, VALUES(fence)), fence),"
+           " used = IF({free}, VALUES(used), used), owner = IF({free}, VALUES(owner), owner),"
+           " expires = IF({free}, VALUES(expires), expires)"
+           " RETURNING more IS NULL AND owner = $2 AND expires = {now} + $3 AS applied, {returned facts}, "
+           "fence*/")};
   // The inner SELECT finds our lock without locking its row, so the conditions are checked again.
   d.extend = {text(
-      "{insert} l.name, 1, l.owner, {now} + $3, IF($4 <= {us} + $5, $4, 0), NULL, {now} FROM redlock_locks l"
+      "/*M! {insert} l.name, 1, l.owner, {now} + $3, IF($4 <= {us} + $5, $4, 0), NULL, {now} FROM "
+      "redlock_locks l"
       " WHERE l.name = $1 AND l.owner = $2 AND l.more IS NULL AND l.expires >= {now} AND {writable}"
       " ON DUPLICATE KEY UPDATE version = redlock_locks.version + {ours},"
       " fence = IF({ours}, GREATEST(redlock_locks.fence, VALUES(fence)), redlock_locks.fence),"
       " used = IF({ours}, VALUES(used), redlock_locks.used),"
       " expires = IF({ours}, GREATEST(redlock_locks.expires, VALUES(expires)), redlock_locks.expires)"
-      " RETURNING more IS NULL AND owner = $2 AND expires >= {now} + $3 AS applied, {returned facts}")};
+      " RETURNING more IS NULL AND owner = $2 AND expires >= {now} + $3 AS applied, {returned facts}*/")};
   d.release = {
       text("UPDATE redlock_locks SET version = version + 1, owner = NULL, expires = 0, used = {now}"
            " WHERE name = $1 AND owner = $2 AND more IS NULL AND expires >= {now} AND {writable}")};
@@ -142,7 +148,7 @@ void add_guard_and_notes(sql::Dialect& d) {
       " fence = IF({as expected}, VALUES(fence), redlock_locks.fence),"
       " used = IF({as expected}, VALUES(used), redlock_locks.used),"
       " more = IF({as expected}, VALUES(more), redlock_locks.more)"
-      " RETURNING more <=> $2 AND expires >= {now} + $3 AS applied")};
+      "/*M! RETURNING more <=> $2 AND expires >= {now} + $3 AS applied*/")};
   d.ready = {
       text("{insert} 'redlock:guard', 1, UUID(), 0, {made}, $2, {started} FROM DUAL WHERE {writable}"
            " AND ($1 IS NULL OR EXISTS (SELECT 1 FROM {guard})) ON DUPLICATE KEY UPDATE"
@@ -151,14 +157,13 @@ void add_guard_and_notes(sql::Dialect& d) {
            " fence = IF({as expected}, VALUES(fence), redlock_locks.fence),"
            " used = IF({as expected}, VALUES(used), redlock_locks.used),"
            " more = IF({as expected}, VALUES(more), redlock_locks.more)"
-           " RETURNING more <=> $2 AND expires = 0 AS applied")};
+           "/*M! RETURNING more <=> $2 AND expires = 0 AS applied*/")};
   d.settled = {
       text("UPDATE redlock_locks SET version = version + 1, expires = 0"
            " WHERE name = 'redlock:guard' AND expires > 0 AND expires < {now} AND {writable}")};
   d.note = {
       text("{insert} CONCAT('redlock:note:', $1), 1, NULL, {now} + $3, 0, $2, {now} {else}"
-           " version = version + 1, expires = VALUES(expires), more = VALUES(more), used = VALUES(used)"
-           " RETURNING 1 AS applied")};
+           " version = version + 1, expires = VALUES(expires), more = VALUES(more), used = VALUES(used)")};
   d.prolong = {text(
       "UPDATE redlock_locks SET version = version + 1, expires = GREATEST(expires, {now} + $2), used = {now}"
       " WHERE name = CONCAT('redlock:note:', $1) AND expires >= {now} AND {writable}")};
@@ -168,37 +173,39 @@ void add_guard_and_notes(sql::Dialect& d) {
 }
 
 void add_values(sql::Dialect& d) {
-  d.read_value = {
-      text("SELECT {facts}, l.version, l.owner, l.expires, l.fence, l.more, r.more, o.version, h.more FROM "
-           "{one guard}"
-           " LEFT JOIN redlock_locks l ON l.name = $1 LEFT JOIN redlock_locks r"
-           " ON r.name = BINARY CONCAT('redlock:note:value1:', IFNULL($2, l.owner)) AND r.expires >= {now}"
-           " LEFT JOIN redlock_locks o ON o.name = BINARY CONCAT('redlock:note:value1:', l.owner) AND "
-           "o.expires >= {now}"
-           " LEFT JOIN redlock_locks h ON h.name = BINARY CONCAT('redlock:note:', l.owner) AND h.expires >= "
-           "{now}")};
+  d.read_value = {text(
+      "SELECT {facts}, l.version, l.owner, l.expires, l.fence, l.more, r.more, o.version, h.more FROM "
+      "{one guard}"
+      " LEFT JOIN redlock_locks l ON l.name = $1 LEFT JOIN redlock_locks r"
+      " ON r.name = CAST(CONCAT('redlock:note:value1:', IFNULL($2, l.owner)) AS BINARY) AND r.expires >= "
+      "{now}"
+      " LEFT JOIN redlock_locks o ON o.name = CAST(CONCAT('redlock:note:value1:', l.owner) AS BINARY) AND "
+      "o.expires >= {now}"
+      " LEFT JOIN redlock_locks h ON h.name = CAST(CONCAT('redlock:note:', l.owner) AS BINARY) AND h.expires "
+      ">= "
+      "{now}")};
   // The inner SELECT locks the lock's row, and makes two rows of it.
   d.write_value = {text(
-      "{insert} IF(two.note, BINARY CONCAT('redlock:note:', $7), l.name), l.version + 1, IF(two.note, NULL, "
+      "{insert} IF(two.note, CAST(CONCAT('redlock:note:', $7) AS BINARY), l.name), l.version + 1, "
+      "IF(two.note, NULL, "
       "$3),"
       " IF(two.note, {now} + $9, IF($3 IS NULL AND $6 IS NULL, 0, IFNULL($4, 0))), IF(two.note, 0, $5),"
       " IF(two.note, $8, $6), {now} FROM redlock_locks l JOIN (SELECT 0 AS note UNION ALL SELECT 1) two"
       " WHERE l.name = $1 AND l.version = $2 AND {writable} FOR UPDATE"
       " ON DUPLICATE KEY UPDATE version = VALUES(version), owner = VALUES(owner), expires = VALUES(expires),"
-      " fence = VALUES(fence), more = VALUES(more), used = VALUES(used) RETURNING 1 AS applied")};
+      " fence = VALUES(fence), more = VALUES(more), used = VALUES(used)")};
   d.overdue = {
       text("SELECT more FROM redlock_locks WHERE name > 'redlock:note:long' AND name < 'redlock:note:lonh'"
            " AND expires BETWEEN {now} AND {now} + $1 LIMIT 1000")};
 }
 
 void add_administration(sql::Dialect& d) {
-  d.clean = {
-      text("DELETE FROM redlock_locks WHERE used < {a day ago} AND expires < {a day ago}"
-           " AND name <> 'redlock:guard' AND {writable} LIMIT 1000")};
+  d.old_rows = {{text("SELECT name, {is old} FROM redlock_locks WHERE name > $1 ORDER BY name LIMIT $2")},
+                {text("DELETE FROM redlock_locks WHERE name BETWEEN $1 AND $2 AND {is old} AND {writable}")}};
   d.list = {
       text("SELECT name FROM redlock_locks WHERE name > $1 AND LEFT(name, 8) <> 'redlock:'"
            " AND (more IS NOT NULL OR owner IS NOT NULL AND expires >= {now}) ORDER BY name LIMIT $2")};
-  d.about = {"SELECT 'MariaDB', SUBSTRING_INDEX(VERSION(), '-', 1)"};
+  d.about = {"SELECT /*M! 'MariaDB'*//*!80000 'MySQL'*/, SUBSTRING_INDEX(VERSION(), '-', 1)"};
 }
 
 }  // namespace
@@ -222,29 +229,37 @@ const sql::Dialect& dialect() {
 const sql::SessionDialect& session_dialect() {
   static const auto& statements = *new sql::SessionDialect([] {
     sql::SessionDialect d;
-    d.take = {text("SELECT IF({own}, 0, GET_LOCK({lock}, 0) <=> 1)")};
+    d.take = {text("SELECT IF({primary}, IF({own}, 0, GET_LOCK({lock}, 0) <=> 1), -1)")};
     d.wait = {text("SELECT IF({own}, 0, GET_LOCK({lock}, $2 / 1000) <=> 1)")};
     d.give = {text("SELECT RELEASE_LOCK({lock}) <=> 1")};
     // The locks are in the server's memory, and not in its data.
     d.facts = {
-        text("SELECT {us}, CONCAT(@@hostname, ':', @@port, '.', @@server_id), '', {writable}, NULL, NULL")};
+        text("SELECT {us}, CONCAT(@@hostname, ':', @@port, '.', @@server_id), '', {primary}, NULL, NULL")};
     d.limit = {"SET wait_timeout = GREATEST(1, ($1 + 999) DIV 1000)"};
     return d;
   }());
   return statements;
 }
 
-// - tx_isolation: with READ COMMITTED, statements lock only rows that they change. The server refuses this level
+// - isolation: with READ COMMITTED, statements lock only rows that they change. The server refuses this level
 //   if it logs statements instead of rows for its replicas.
 // - lock_wait_timeout: while somebody changes the table's definition, statements fail instead of waiting for it.
 // - wait_timeout: the server ends a connection that has sent nothing for so long, and frees its session locks.
-std::string set_up(bool for_session_locks) {
-  return "SET time_zone = '+00:00', autocommit = 1, sql_mode = 'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION',"
-         " tx_isolation = IF(@@log_bin AND @@binlog_format = 'STATEMENT', 'REPEATABLE-READ', "
-         "'READ-COMMITTED'),"
-         " innodb_lock_wait_timeout = 2, lock_wait_timeout = 5" +
-         std::string(for_session_locks ? ", max_statement_time = 0, wait_timeout = 10"
-                                       : ", max_statement_time = 10, wait_timeout = 3600");
+std::string set_up(const Server& server, bool for_session_locks) {
+  const bool is_mysql = server.product == Product::mysql;
+  const std::string isolation =
+      is_mysql || server.version >= std::pair(11, 1) ? "transaction_isolation" : "tx_isolation";
+  const std::string status = is_mysql ? "performance_schema" : "information_schema";
+  const std::string limit = is_mysql ? "max_execution_time = 1000 * " : "max_statement_time = ";
+  return text(
+      "SET time_zone = '+00:00', autocommit = 1, sql_mode = 'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION', " +
+      isolation +
+      " = IF(@@log_bin AND @@binlog_format = 'STATEMENT', 'REPEATABLE-READ', 'READ-COMMITTED'),"
+      " innodb_lock_wait_timeout = 2, lock_wait_timeout = 5, " +
+      limit + (for_session_locks ? "0, wait_timeout = 10" : "10, wait_timeout = 3600") +
+      ", @redlock_started = IF({durable}, 0, UNIX_TIMESTAMP() - IFNULL((SELECT CAST(s.variable_value AS "
+      "SIGNED) FROM " +
+      status + ".global_status s WHERE s.variable_name = 'Uptime'), 0))");
 }
 
 std::string check() {

@@ -1,4 +1,7 @@
-// The statements for lock nodes in MariaDB (sql/driver.h says what each of them does).
+// The statements for lock nodes in MariaDB and MySQL (sql/driver.h says what each of them does).
+//
+// Both have the same texts. What is only for MariaDB stands in /*M! */, and what is only for MySQL in /*!80000 */. MySQL
+// returns no rows from a statement that writes. So it has none for taking and extending at once, and needs two.
 //
 // MariaDB returns rows only from INSERT and DELETE. So statements that change a row and return something are
 // `INSERT ... ON DUPLICATE KEY UPDATE ... RETURNING`, which returns a row even if it changed nothing. The first
@@ -11,6 +14,7 @@
 
 #include <string>
 
+#include "mariadb/product.h"
 #include "sql/driver.h"
 
 namespace redlock::mariadb {
@@ -21,7 +25,7 @@ const sql::SessionDialect& session_dialect();
 // ---- for each new connection, as texts without parameters
 // Adapts the session's settings. A client may wait for a session lock for as long as it likes; other statements
 // end after ten seconds.
-std::string set_up(bool for_session_locks);
+std::string set_up(const Server& server, bool for_session_locks);
 // Returns the connection's number on the server, the server's version, and the storage engine of the table,
 // which is NULL if there is no table.
 std::string check();

@@ -8,6 +8,11 @@
 namespace redlock::mariadb {
 namespace {
 
+// MySQL has its own numbers above 3000.
+constexpr unsigned kMysqlQueryTimeout = 3024;
+constexpr unsigned kInsecureTransport = 3159;  // require_secure_transport
+constexpr unsigned kMysqlIdleTimeout = 4031;
+
 // Not executed, and the same statement may work now. The table may also have been made anew since the statement
 // was prepared.
 bool is_conflict(unsigned number) {
@@ -63,8 +68,10 @@ Cause cause_of(unsigned number) {
       return Cause::missing;
     case ER_STATEMENT_TIMEOUT:
     case ER_QUERY_INTERRUPTED:
+    case kMysqlQueryTimeout:
       return Cause::timed_out;
     case CR_SSL_CONNECTION_ERROR:
+    case kInsecureTransport:
       return Cause::tls;
     case CR_CONNECTION_ERROR:
     case CR_CONN_HOST_ERROR:
@@ -83,6 +90,7 @@ bool ends_connection(unsigned number) {
     case ER_NORMAL_SHUTDOWN:
     case ER_SHUTDOWN_COMPLETE:
     case ER_CONNECTION_KILLED:
+    case kMysqlIdleTimeout:
     case ER_ERROR_DURING_COMMIT:  // the transaction was committed, or it was not
       return true;
     default:

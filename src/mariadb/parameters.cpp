@@ -1,41 +1,25 @@
-// See parameters.h. Clients of MariaDB write the same parameter as ssl-ca, ssl_ca or sslca.
+// See parameters.h. The library has checked the parameters of the URL, and has given them the names of the program mariadb.
 #include "mariadb/parameters.h"
 
-#include <algorithm>
-#include <cctype>
+#include "sql/driver.h"
 
 namespace redlock::mariadb {
-namespace {
-
-std::string simple(std::string name) {
-  std::erase_if(name, [](char c) { return c == '-' || c == '_'; });
-  std::transform(name.begin(), name.end(), name.begin(), [](unsigned char c) { return std::tolower(c); });
-  return name;
-}
-
-}  // namespace
 
 Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls) {
   Parameters parameters;
   const bool is_local = url.host.empty() || url.host.starts_with('/');
   (is_local ? parameters.socket : parameters.host) = url.host;
   parameters.tls = tls;
-  parameters.with_tls = url.tls;
+  parameters.with_tls = parameters.needs_tls = url.tls;
   for (const auto& [name, value] : url.parameters) {
-    const std::string kind = simple(name);
-    if (kind == "sslmode" || kind == "ssl" || kind == "tls") continue;  // url.tls says what they ask for
-    std::string* const file = kind == "sslca"     ? &parameters.tls.ca_file
-                              : kind == "sslcert" ? &parameters.tls.certificate_file
-                              : kind == "sslkey"  ? &parameters.tls.key_file
-                                                  : nullptr;
-    if (file == nullptr) {
-      parameters.error = "the URL has the parameter " + name +
-                         "; supported are lock, socket, ssl-mode, ssl-ca, ssl-cert and ssl-key";
-      return parameters;
-    }
-    *file = value;
-    parameters.with_tls = true;
+    if (name == "ssl-mode") parameters.with_tls = true;
+    if (name == "ssl-ca") parameters.tls.ca_file = value;
+    if (name == "ssl-cert") parameters.tls.certificate_file = value;
+    if (name == "ssl-key") parameters.tls.key_file = value;
+    if (name == sql::kOnlyLooks) parameters.only_looks = true;
   }
+  // Whoever would also go on without TLS gains nothing from checking the certificate.
+  if (!parameters.needs_tls) parameters.tls.verify = false;
   return parameters;
 }
 

@@ -9,11 +9,12 @@
 namespace redlock::mariadb {
 
 struct Parameters {
-  std::string host;    // empty: the server's Unix socket
-  std::string socket;  // its path; empty: the default of the client library
-  bool with_tls = false;
+  std::string host;       // empty: the server's Unix socket
+  std::string socket;     // its path; empty: the default of the client library
+  bool with_tls = false;  // if the server offers it
+  bool needs_tls = false;
   TlsOptions tls;
-  std::string error;  // if not empty, the URL cannot be used: one line that says why
+  bool only_looks = false;
 };
 
 Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls);

@@ -61,9 +61,22 @@ void expand_guard(sql::Row& row, std::size_t at) {
   row.insert(row.begin() + static_cast<std::ptrdiff_t>(at) + 1, others.begin(), others.end());
 }
 
+// A server would do this itself, but the number of parameters depends on it, and poolers may drop comments.
+std::string for_product(std::string text, Product product) {
+  const std::string_view ours = product == Product::mariadb ? "/*M!" : "/*!80000";
+  for (auto end = text.find("*/"); end != std::string::npos; end = text.find("*/")) {
+    const auto begin = text.substr(0, end).rfind("/*");
+    if (begin == std::string::npos) break;
+    const std::string comment = text.substr(begin, end - begin);
+    text.replace(begin, end + 2 - begin, comment.starts_with(ours) ? comment.substr(ours.size()) : "");
+  }
+  return text;
+}
+
 }  // namespace
 
-Translated translate(std::string_view text) {
+Translated translate(std::string_view written, Product product) {
+  const std::string text = for_product(std::string(written), product);
   Translated result;
   std::size_t at = 0;
   while (at < text.size()) {
@@ -86,8 +99,8 @@ Translated translate(std::string_view text) {
   return result;
 }
 
-Prepared::Prepared(MYSQL* session, const sql::Statement& statement)
-    : statement_(mysql_stmt_init(session)), translated_(translate(statement.text)) {}
+Prepared::Prepared(MYSQL* session, const sql::Statement& statement, Product product)
+    : statement_(mysql_stmt_init(session)), translated_(translate(statement.text, product)) {}
 
 int Prepared::start(const sql::Parameters& parameters) {
   parameters_ = &parameters;
@@ -188,6 +201,8 @@ sql::Outcome Prepared::outcome() {
   outcome.end = sql::Outcome::End::done;
   if (step_ == Step::execute) {
     outcome.changed = static_cast<std::int64_t>(mysql_stmt_affected_rows(statement_.get()));
+    // The server counts a row twice if ON DUPLICATE KEY UPDATE has changed it.
+    if (translated_.text.starts_with("INSERT")) outcome.changed = std::min<std::int64_t>(outcome.changed, 1);
     outcome.rows.resize(static_cast<std::size_t>(outcome.changed));
     return outcome;
   }

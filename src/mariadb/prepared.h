@@ -11,20 +11,23 @@
 #include <string_view>
 #include <vector>
 
+#include "mariadb/product.h"
 #include "sql/driver.h"
 
 namespace redlock::mariadb {
 
-// In MariaDB, parameters are question marks without a number.
+// The text for one product (dialect.h). Its parameters are question marks without a number.
 struct Translated {
   std::string text;
   std::vector<std::size_t> parameters;  // which parameter each question mark stands for, counted from 0
 };
-Translated translate(std::string_view text);
+Translated translate(std::string_view written, Product product);
 
 class Prepared {
  public:
-  Prepared(MYSQL* session, const sql::Statement& statement);
+  Prepared(MYSQL* session, const sql::Statement& statement, Product product);
+  // Whether this product has no such statement.
+  [[nodiscard]] bool is_empty() const { return translated_.text.empty(); }
 
   // `parameters` must exist until the execution is over. The server gets the text with the first execution.
   int start(const sql::Parameters& parameters);

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "options/database_parameters.h"
 #include "redlock/name.h"
 
 namespace redlock::options {
@@ -21,6 +22,7 @@ namespace {
 using Transport = NodeUrl::Transport;
 
 constexpr std::uint16_t kMostConnections = 1000;
+constexpr std::size_t kMostHosts = 16;
 constexpr std::size_t kMaxSocketBytes = 107;  // sun_path less its terminating zero
 // SQLite takes 512 bytes, with the names of the files that it keeps beside the database.
 constexpr std::size_t kMaxFileBytes = 500;
@@ -35,11 +37,32 @@ Fault take_socket(std::string path, NodeUrl& url) {
   return std::nullopt;
 }
 
+constexpr const char* kComma =
+    "a comma in the host; name one server, the one that takes writes, or for PostgreSQL append "
+    "?target_session_attrs=read-write (in a user or password write , as %2C)";
+
+// Reads the hosts behind the first comma, and removes them from `text`.
+Fault take_further_hosts(std::string_view& text, NodeUrl& url) {
+  if (url.transport != Transport::postgresql) return kComma;
+  if (static_cast<std::size_t>(std::count(text.begin(), text.end(), ',')) >= kMostHosts)
+    return "there are more than 16 hosts";
+  std::string hosts;
+  for (auto comma = text.rfind(','); comma != std::string_view::npos; comma = text.rfind(',')) {
+    NodeUrl::Endpoint endpoint;
+    std::string host(text.substr(comma + 1));
+    if (parse_endpoint(host, endpoint)) return kComma;
+    if (endpoint.port == 0) host += ':' + std::to_string(url.port);
+    hosts.insert(0, hosts.empty() ? host : host + ',');
+    text = text.substr(0, comma);
+  }
+  url.parameters.emplace_back(kFurtherHosts, std::move(hosts));
+  return text.empty() ? kComma : Fault();
+}
+
 // Reads host and port. They may be missing: a parameter may have the host, and libpq has a default.
 Fault parse_server(std::string_view text, NodeUrl& url) {
   if (text.find(',') != std::string_view::npos)
-    return "a comma in the host; name one server, the one that takes writes (in a user or password write , "
-           "as %2C)";
+    if (auto fault = take_further_hosts(text, url)) return fault;
   if (text.empty()) return std::nullopt;
   if (lower(text.substr(0, 3)) == "%2f") {
     const auto colon = std::min(text.find(':'), text.size());
@@ -71,14 +94,6 @@ Fault take_connections(std::string_view value, NodeUrl& url) {
   return std::nullopt;
 }
 
-// Whether the parameter asks for TLS. Clients of both databases have several names for it.
-bool asks_for_tls(std::string_view name, std::string_view value) {
-  const auto kind = lower(value);
-  if (name == "sslmode" || name == "ssl-mode" || name == "ssl_mode")
-    return kind.starts_with("require") || kind.starts_with("verify");
-  return (name == "ssl" || name == "tls") && (kind == "1" || kind == "true" || kind == "on");
-}
-
 Fault take_parameter(const std::string& name, std::string value, NodeUrl& url) {
   const bool postgresql = url.transport == Transport::postgresql;
   if (name == "lock") return take_lock_kind(value, url);
@@ -97,10 +112,11 @@ Fault take_parameter(const std::string& name, std::string value, NodeUrl& url) {
     if (!url.host.empty()) return "the host stands there twice: before the database, and in a parameter";
     return take_socket(std::move(value), url);
   }
+  if (name == "port" && !url.parameters.empty() && url.parameters.front().first == kFurtherHosts)
+    return "with several hosts, each port stands behind its host";
   if (name == "port") return parse_port(value, url.port);
   if (name == "host" || name == "hostaddr" || name == "dbname")
     return "host and database stand before the '?', not behind it";
-  url.tls = url.tls || asks_for_tls(name, value);
   url.parameters.emplace_back(name, std::move(value));
   return std::nullopt;
 }
@@ -140,6 +156,7 @@ Fault parse_server_url(std::string_view text, NodeUrl& url) {
   if (url.user.find('\0') != std::string::npos || url.password.find('\0') != std::string::npos)
     return "the user or the password has a zero byte";
   if (auto fault = parse_server(authority, url)) return fault;
+  const bool has_several_hosts = !url.parameters.empty();
   const auto query = std::min(rest.find('?'), rest.size());
   const auto name = rest.substr(0, query);
   if (name.size() < 2 || name[0] != '/') return "there is no database: //host/database";
@@ -154,6 +171,9 @@ Fault parse_server_url(std::string_view text, NodeUrl& url) {
     if (auto fault = parse_parameters(rest.substr(query + 1), url)) return fault;
   if (url.host.empty() && url.transport == Transport::mariadb)
     return "there is no host; for a Unix socket append ?socket=/run/mysqld/mysqld.sock";
+  const auto chooses = [](const auto& parameter) { return chooses_host(parameter.first); };
+  if (has_several_hosts && std::none_of(url.parameters.begin(), url.parameters.end(), chooses)) return kComma;
+  url.tls = needs_tls(url);
   return std::nullopt;
 }
 
@@ -201,29 +221,42 @@ Fault parse_file_url(std::string_view text, NodeUrl& url) {
   return std::nullopt;
 }
 
-std::optional<Transport> transport_of(std::string_view text) {
-  constexpr std::pair<std::string_view, Transport> kSchemes[] = {{"postgresql://", Transport::postgresql},
-                                                                 {"postgres://", Transport::postgresql},
-                                                                 {"mariadb://", Transport::mariadb},
-                                                                 {"mysql://", Transport::mariadb},
-                                                                 {"sqlite:", Transport::sqlite}};
-  for (const auto& [scheme, transport] : kSchemes)
-    if (lower(text.substr(0, scheme.size())) == scheme) return transport;
+// Removes the scheme and its colon. JDBC writes jdbc: before it, and SQLAlchemy the name of a driver behind it.
+std::optional<Transport> take_transport(std::string_view& text) {
+  constexpr std::string_view kJdbc = "jdbc:";
+  if (lower(text.substr(0, kJdbc.size())) == kJdbc) text.remove_prefix(kJdbc.size());
+  const auto colon = text.find(':');
+  if (colon == std::string_view::npos) return std::nullopt;
+  const std::string scheme = lower(text.substr(0, colon));
+  text.remove_prefix(colon + 1);
+  if (scheme == "sqlite") return Transport::sqlite;
+  const auto fits = [](unsigned char c) { return std::isalnum(c) != 0 || c == '+' || c == '_'; };
+  if (!text.starts_with("//") || !std::all_of(scheme.begin(), scheme.end(), fits)) return std::nullopt;
+  const std::string product = scheme.substr(0, scheme.find('+'));
+  const std::string driver = scheme.substr(product.size());
+  // These say something about the connection, and not about the client's library.
+  for (const char* meaning : {"ssl", "tls", "ssh", "srv", "unix"})
+    if (driver.find(meaning) != std::string::npos) return std::nullopt;
+  if (product == "postgresql" || product == "postgres") return Transport::postgresql;
+  if (product == "mariadb" || product == "mysql" || product == "mysql2") return Transport::mariadb;
   return std::nullopt;
 }
 
 }  // namespace
 
-bool is_database_url(std::string_view text) {
-  return transport_of(text).has_value();
+std::optional<Transport> database_of(std::string_view text) {
+  return take_transport(text);
 }
 
 Fault parse_database_url(std::string_view text, NodeUrl& url) {
-  url.transport = *transport_of(text);
-  text.remove_prefix(text.find(':') + 1);
+  url.transport = *take_transport(text);
   if (url.transport == Transport::sqlite) return parse_file_url(text, url);
   url.port = url.transport == Transport::postgresql ? 5432 : 3306;
-  return parse_server_url(text.substr(2), url);
+  const char* const usual = url.transport == Transport::postgresql ? std::getenv("PGPORT") : nullptr;
+  const bool is_wrong = usual != nullptr && *usual != '\0' && parse_port(usual, url.port);
+  if (is_wrong) url.port = 0;
+  if (auto fault = parse_server_url(text.substr(2), url)) return fault;
+  return url.port == 0 ? "the URL has no port, and PGPORT is not a number from 1 to 65535" : Fault();
 }
 
 std::string database_label(const NodeUrl& url) {

@@ -1,6 +1,7 @@
 // Reads the URLs of databases: postgresql://, mariadb:// and sqlite:. redlock/node_url.h describes them.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -9,10 +10,10 @@
 
 namespace redlock::options {
 
-// Whether the text begins with the scheme of a database.
-bool is_database_url(std::string_view text);
+// Returns the database with whose scheme the text begins, if there is one.
+std::optional<NodeUrl::Transport> database_of(std::string_view text);
 
-// Reads a URL for which is_database_url() returns true.
+// Reads a URL for which database_of() returns something.
 Fault parse_database_url(std::string_view text, NodeUrl& url);
 
 // See NodeUrl::label().

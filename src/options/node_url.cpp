@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "options/connection_string.h"
 #include "options/database_url.h"
 #include "options/url_parts.h"
 #include "redlock/name.h"
@@ -155,9 +156,13 @@ Fault parse_sentinel(std::string_view text, NodeUrl& url) {
 
 Fault parse(std::string_view text, NodeUrl& url) {
   if (text.empty()) return "it is empty";
+  if (options::is_connection_string(text)) {
+    const auto same = options::url_of_connection_string(text);
+    return same ? options::parse_database_url(*same, url) : same.error();
+  }
   if (std::any_of(text.begin(), text.end(), [](char c) { return c <= ' ' || c > '~'; }))
     return "a byte that is no visible ASCII character must be percent-encoded";
-  if (options::is_database_url(text)) return options::parse_database_url(text, url);
+  if (options::database_of(text)) return options::parse_database_url(text, url);
   const auto scheme_end = text.find("://");
   if (scheme_end == std::string_view::npos) return kNoScheme;
   const std::string scheme = lower(text.substr(0, scheme_end + 3));

@@ -8,6 +8,8 @@
 #include <cctype>
 #include <iterator>
 
+#include "options/connection_string.h"
+#include "options/database_url.h"
 #include "redlock/node_url.h"
 
 namespace redlock {
@@ -23,16 +25,13 @@ std::string_view without_blanks(std::string_view text) {
 
 // Returns the scheme in lower case, without "://". Empty if `text` does not begin with one.
 std::string scheme_of(std::string_view text) {
+  if (options::lower(text.substr(0, 5)) == "jdbc:") text.remove_prefix(5);
   std::string scheme(text.substr(0, std::min(text.find("://"), text.size())));
   const auto fits = [](unsigned char c) { return std::isalnum(c) != 0 || c == '+' || c == '-' || c == '.'; };
   if (scheme.size() == text.size() || !std::all_of(scheme.begin(), scheme.end(), fits)) return {};
   std::transform(scheme.begin(), scheme.end(), scheme.begin(),
                  [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
   return scheme;
-}
-
-bool is_server_of_database(std::string_view scheme) {
-  return scheme == "postgresql" || scheme == "postgres" || scheme == "mariadb" || scheme == "mysql";
 }
 
 // Returns the position of the comma after the first URL, or the end of the list.
@@ -42,9 +41,11 @@ std::size_t end_of_first(std::string_view list) {
   auto comma = std::min(list.find(','), list.size());
   // The URL of a database goes on at least to the '/' before the database, so a comma before it may be in the
   // password.
-  const bool has_path = scheme.ends_with("+sentinel") || is_server_of_database(scheme);
+  const bool has_path = scheme.ends_with("+sentinel") ||
+                        options::database_of(list.substr(begin)).value_or(NodeUrl::Transport::sqlite) !=
+                            NodeUrl::Transport::sqlite;
   if (!has_path) return comma;
-  const auto hosts_end = std::min(list.find_first_of("/?#", begin + scheme.size() + 3), list.size());
+  const auto hosts_end = std::min(list.find_first_of("/?#", list.find("://") + 3), list.size());
   while (comma < hosts_end && scheme_of(without_blanks(list.substr(comma + 1))).empty())
     comma = std::min(list.find(',', comma + 1), list.size());
   return comma;
@@ -131,6 +132,10 @@ std::size_t joined(const std::vector<std::string>& parts, std::size_t first, std
 }  // namespace
 
 std::vector<std::string> split_node_urls(std::string_view list) {
+  const auto bare = without_blanks(list);
+  if (const auto whole = is_quoted(bare) && bare.size() > 1 ? bare.substr(1, bare.size() - 2) : bare;
+      options::is_connection_string(whole))
+    return {is_url(whole) ? *options::url_of_connection_string(whole) : std::string(whole)};
   auto parts = split_at_commas(list);
   // The last URL may be valid with the closing quote, which would then become part of its host or path.
   if (parts.size() > 1 && is_quoted(list)) parts.back() = std::string(without_quotes(parts.back()));

@@ -13,6 +13,7 @@
 #include "core/guard_facts.h"
 #include "core/request.h"
 #include "core/validity.h"
+#include "options/database_parameters.h"
 #include "options/password_file.h"
 #include "options/url_parts.h"
 #include "redlock/duration.h"
@@ -106,6 +107,8 @@ void check_nodes(const ClientOptions& options, std::vector<std::string>& faults)
       faults.push_back(place + url.error());
       continue;
     }
+    if (const auto parameters = options::read_parameters(*url); !parameters)
+      faults.push_back(place + parameters.error());
     if (url->transport == NodeUrl::Transport::sqlite) ++files;
     session_locks = session_locks || url->session_locks;
     // A database may know its user by other means, such as the name of the system's user.
@@ -126,12 +129,19 @@ void check_nodes(const ClientOptions& options, std::vector<std::string>& faults)
   check_session_locks(session_locks, options.nodes.size(), faults);
 }
 
+// PostgreSQL's client uses TLS if it can. With an authority it insists, unless the URL says otherwise.
+bool uses_tls(const NodeUrl& url, const TlsOptions& tls) {
+  if (url.tls || url.transport != NodeUrl::Transport::postgresql) return url.tls;
+  const auto parameters = options::read_parameters(url);
+  return !tls.ca_file.empty() && parameters && !parameters->chooses_tls;
+}
+
 // Counts the nodes that use TLS. Ignores invalid URLs, which check_nodes() reports.
 std::size_t nodes_with_tls(const ClientOptions& options) {
   return static_cast<std::size_t>(
-      std::count_if(options.nodes.begin(), options.nodes.end(), [](const auto& node) {
+      std::count_if(options.nodes.begin(), options.nodes.end(), [&](const auto& node) {
         const auto url = parse_node_url(node);
-        return url && url->tls;
+        return url && uses_tls(*url, options.tls);
       }));
 }
 

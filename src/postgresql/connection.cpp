@@ -35,6 +35,7 @@ class PgConnection final : public sql::Connection {
   PgConnection(uv_loop_t* loop, const NodeUrl& url, const TlsOptions& tls, Events events)
       : events_(std::move(events)),
         session_locks_(url.session_locks),
+        search_path_(search_path_of(url)),
         socket_(loop, handles_, [this] { db_ == nullptr ? connector_.advance() : receive(); }),
         broken_(loop, handles_, [this] { end(failure_of(db_)); }),
         connector_(loop, handles_, socket_, parameters_of(url, tls),
@@ -80,13 +81,21 @@ class PgConnection final : public sql::Connection {
         db_, [](void* self, const PGresult* notice) { static_cast<PgConnection*>(self)->noticed(notice); },
         this);
     if (PQsetnonblocking(db_, 1) != 0 || PQenterPipelineMode(db_) != 1) return end(failure_of(db_));
+    set_up_session();
+  }
+
+  void set_up_session() {
     Call call;
-    call.text = (session_locks_ ? set_up_for_session_locks() : set_up()).text;
-    call.parameters = {std::int64_t{PQbackendPID(db_)}};
+    call.text = set_up(identity_).text;
+    call.parameters = {std::int64_t{PQbackendPID(db_)}, search_path_, std::int64_t{session_locks_ ? 1 : 0}};
     call.done = [this](const sql::Outcome& outcome) {
       if (outcome.end == End::unknown) return;  // end() reports it
+      // Servers refuse these functions as forbidden, as missing, or as not supported.
+      const bool is_refused = outcome.cause == Cause::permission || outcome.cause == Cause::other;
+      if (is_refused && std::exchange(identity_, Identity::by_start) == Identity::by_wal)
+        return set_up_session();
       if (outcome.end != End::done) return end({outcome.cause, outcome.text});
-      pooled_ = outcome.rows.empty();
+      pooled_ = outcome.rows.at(0).at(0) == "0";
       events_.ready();
     };
     start(std::move(call));
@@ -105,7 +114,8 @@ class PgConnection final : public sql::Connection {
     bool fine = true;
     if (pooled_) {
       Call first;
-      first.statement = &set_up_transaction();
+      first.statement = &set_up_transaction(identity_);
+      first.parameters = {search_path_};
       fine = send(db_, first);
     } else if (call.statement != nullptr) {
       unsigned& number = prepared_[call.statement];
@@ -218,6 +228,8 @@ class PgConnection final : public sql::Connection {
 
   Events events_;
   bool session_locks_;
+  std::string search_path_;
+  Identity identity_ = Identity::by_wal;
   Handles handles_;
   PGconn* db_ = nullptr;  // null before the connection is made, and after it has ended
   Socket socket_;

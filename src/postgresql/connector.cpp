@@ -23,10 +23,6 @@ Connector::Connector(uv_loop_t* loop, Handles& handles, Socket& socket, Paramete
 }
 
 void Connector::begin() {
-  if (!parameters_.error.empty()) {
-    failure_ = {Cause::other, parameters_.error};
-    return finish(nullptr);
-  }
   if (parameters_.is_directory) return looked_up({{""}, {}});
   handles_.opened();
   lookup_ = process::look_up(
@@ -51,7 +47,7 @@ void Connector::try_next() {
       names.push_back(name);
       values.push_back(value.c_str());
     };
-    add("host", parameters_.host);  // the name in the server's certificate
+    add("host", parameters_.certified_name);
     add("hostaddr", address);
     for (const auto& [name, value] : parameters_.others) add(name.c_str(), value);
     names.push_back(nullptr);

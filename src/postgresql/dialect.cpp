@@ -11,6 +11,8 @@
 #include "postgresql/dialect.h"
 
 #include <array>
+#include <cstddef>
+#include <string>
 #include <string_view>
 
 namespace redlock::postgresql {
@@ -26,26 +28,32 @@ struct Part {
 constexpr std::array kParts = {
     Part{"{clock}", "(date_part('epoch', now()) * 1000000)::bigint"}, Part{"{ms}", "({clock} / 1000)"},
     // The system identifier is that of the cluster, and also that of its replicas and of copies of its files. A
-    // database that was restored from a dump has other object ids. The server reads the identifier from a file,
-    // so the connection does that once, and stores it in a setting of the session or, behind a pooler, of the
-    // transaction.
-    Part{"{identity}",
-         "(SELECT c.system_identifier || '.' || d.oid FROM pg_control_system() c, pg_database d"
-         " WHERE d.datname = current_database())"},
-    // With fsync=off, a crash of the machine loses commits. So each start counts as another server.
-    Part{"{server}",
-         "current_setting('redlock.server') || CASE current_setting('fsync') WHEN 'on' THEN ''"
-         " ELSE '.' || extract(epoch FROM pg_postmaster_start_time()) END"},
-    // The timeline. pg_control_checkpoint() still has the old one right after a promotion, but a replica has no
-    // other source.
-    Part{"{history}",
+    // database that was restored from a dump has other object ids.
+    Part{"{database}", "(SELECT d.oid FROM pg_database d WHERE d.datname = current_database())"},
+    Part{"{identity}", "(SELECT c.system_identifier FROM pg_control_system() c) || '.' || {database}"},
+    // pg_control_checkpoint() still has the old timeline right after a promotion, but a replica has no other source.
+    Part{"{timeline}",
          "CASE WHEN pg_is_in_recovery()"
          " THEN lpad(upper(to_hex((pg_control_checkpoint()).timeline_id)), 8, '0')"
          " ELSE left(pg_walfile_name(pg_current_wal_insert_lsn()), 8) END"},
+    Part{"{started}", "extract(epoch FROM pg_postmaster_start_time())"},
+    // The connection reads identity and history once, and stores them in settings of the session or, behind a pooler, of
+    // the transaction. With fsync=off, a crash of the machine loses commits. So each start counts as another server.
+    Part{"{server}",
+         "current_setting('redlock.server') || CASE current_setting('fsync') WHEN 'on' THEN ''"
+         " ELSE '.' || {started} END"},
+    Part{"{history}", "current_setting('redlock.history')"},
+    // Only a promotion changes the history while a session lasts. A crash empties an unlogged table.
+    Part{"{tables}",
+         "CASE WHEN current_setting('redlock.standby')::boolean AND NOT pg_is_in_recovery() THEN '!it was "
+         "promoted'"
+         " WHEN (SELECT relpersistence FROM pg_class WHERE oid = 'redlock_locks'::regclass) <> 'p'"
+         " THEN '!a crash would empty its table of locks; run ALTER TABLE redlock_locks SET LOGGED'"
+         " ELSE {server} || '.' || 'redlock_locks'::regclass::oid END"},
     // Also 0 if the administrator has made the database read-only.
     Part{"{writable}", "CASE current_setting('transaction_read_only') WHEN 'on' THEN 0 ELSE 1 END"},
     Part{"{facts}",
-         "{clock}, {server} || '.' || 'redlock_locks'::regclass::oid, {history}, {writable},"
+         "{clock}, {tables}, {history}, {writable},"
          " (SELECT mark FROM redlock_guard), (SELECT settles FROM redlock_guard)"},
     // Sends messages when the change is committed. It is part of RETURNING, so that nothing is sent if no row was
     // changed. Leaves out what the server would refuse: nobody can listen to such a channel.
@@ -87,7 +95,7 @@ void add_simple_case(sql::Dialect& d) {
   // that the server syncs to disk.
   d.acquire = make(
       "INSERT INTO redlock_locks AS l (name, version, owner, expires, fence, used) "
-      "SELECT $1::bytea, 1, $2::text, {ms} + $3::bigint, CASE $4::bigint WHEN 0 THEN 0 "
+      "SELECT $1::bytea, {clock}, $2::text, {ms} + $3::bigint, CASE $4::bigint WHEN 0 THEN 0 "
       "ELSE greatest(1, least(greatest($4::bigint, {clock} - $5::bigint), {clock} + $5::bigint)) END, {ms} "
       "WHERE NOT EXISTS (SELECT FROM redlock_locks h WHERE h.name = $1::bytea"
       " AND (h.more IS NOT NULL OR h.owner IS NOT NULL AND h.expires >= {ms})) "
@@ -109,12 +117,13 @@ void add_simple_case(sql::Dialect& d) {
 
 void add_any_request(sql::Dialect& d) {
   d.facts = make("SELECT {facts}");
+  d.bare_facts = session_dialect().facts;
   d.read = make(
       "SELECT {facts}, l.version, l.owner, l.expires, l.fence, l.more "
       "FROM (SELECT) one LEFT JOIN redlock_locks l ON l.name = $1::bytea");
   d.insert = make(
       "INSERT INTO redlock_locks (name, version, owner, expires, fence, more, used) "
-      "VALUES ($1::bytea, 1, $2::text, coalesce($3::bigint, 0), $4::bigint, $5::text, {ms}) "
+      "VALUES ($1::bytea, {clock}, $2::text, coalesce($3::bigint, 0), $4::bigint, $5::text, {ms}) "
       "ON CONFLICT (name) DO NOTHING RETURNING {notify}",
       "$6");
   d.write = make(
@@ -169,11 +178,18 @@ void add_values(sql::Dialect& d) {
 
 void add_administration(sql::Dialect& d) {
   // A row must not go while somebody holds or waits for the lock. SKIP LOCKED: such a row is in use.
-  d.clean = make(
-      "WITH gone AS (DELETE FROM redlock_notes WHERE token IN (SELECT token FROM redlock_notes"
-      " WHERE expires < {ms} - 86400000 LIMIT 1000 FOR UPDATE SKIP LOCKED)) "
-      "DELETE FROM redlock_locks WHERE name IN (SELECT name FROM redlock_locks"
-      " WHERE used < {ms} - 86400000 AND expires < {ms} - 86400000 LIMIT 1000 FOR UPDATE SKIP LOCKED)");
+  const std::string is_old = "used < {ms} - 86400000 AND expires < {ms} - 86400000";
+  d.old_rows = {make("SELECT name, (" + is_old +
+                     ")::integer FROM redlock_locks WHERE name > $1::bytea ORDER BY name LIMIT $2::bigint"),
+                make("DELETE FROM redlock_locks WHERE name IN (SELECT name FROM redlock_locks"
+                     " WHERE name BETWEEN $1::bytea AND $2::bytea AND " +
+                     is_old + " FOR UPDATE SKIP LOCKED)")};
+  d.old_notes = {
+      make("SELECT token, (expires < {ms} - 86400000)::integer FROM redlock_notes WHERE token > $1::text"
+           " ORDER BY token LIMIT $2::bigint"),
+      make("DELETE FROM redlock_notes WHERE token IN (SELECT token FROM redlock_notes"
+           " WHERE token BETWEEN $1::text AND $2::text AND expires < {ms} - 86400000 FOR UPDATE SKIP "
+           "LOCKED)")};
   d.list = make(
       "SELECT name FROM redlock_locks WHERE name > $1::bytea AND "
       "(more IS NOT NULL OR owner IS NOT NULL AND expires >= {ms}) ORDER BY name LIMIT $2::bigint");
@@ -182,7 +198,7 @@ void add_administration(sql::Dialect& d) {
 
 sql::SessionDialect make_session_dialect() {
   sql::SessionDialect d;
-  d.take = make("SELECT pg_try_advisory_lock({number})::integer");
+  d.take = make("SELECT CASE {writable} WHEN 1 THEN pg_try_advisory_lock({number})::integer ELSE -1 END");
   // CASE fixes the order: first the limit, then the wait. At the limit the server reports an error, and the
   // connection returns 0 instead.
   d.wait = make(
@@ -198,27 +214,53 @@ sql::SessionDialect make_session_dialect() {
   return d;
 }
 
+// Stores who the server is, until the end of the transaction if `is_local` is true. Managed servers may refuse the
+// functions for WAL and control data. Without them, each start of a server counts as the promotion of another one.
+std::string identify(Identity identity, const std::string& is_local) {
+  const bool by_start = identity == Identity::by_start;
+  const auto set = [&](const std::string& name, const std::string& value) {
+    return "set_config('" + name + "', " + value + ", " + is_local + ")";
+  };
+  return set("redlock.server", by_start ? "{started} || '.' || {database}" : "{identity}") + ", " +
+         set("redlock.history", by_start ? "{started}::text" : "{timeline}") + ", " +
+         set("redlock.standby", "pg_is_in_recovery()::text");
+}
+
+// A confirmed commit must survive a crash of the server. The value is set even if it is good, since the session would
+// otherwise follow when the administrator changes it.
+constexpr std::string_view kDurable =
+    "coalesce(nullif(current_setting('synchronous_commit'), 'off'), 'local')";
+
 // The settings of a session. Those that this version of the server does not have are left out, since
 // pg_settings lacks them.
-// - synchronous_commit: a confirmed commit must survive a crash of the server.
 // - client_min_messages: a warning tells us that a commit did not reach the replica for which it had to wait.
 // - enable_seqscan: statistics of a small table must not lead to plans that read all of it once it has grown.
+// - statement_timeout: a client may wait for a session lock for as long as it likes.
 // - tcp_keepalives, client_connection_check_interval: the server notices that we are gone, and frees our locks.
-Statement make_set_up(const std::string& statement_timeout) {
+Statement make_set_up(Identity identity) {
   const std::string values =
-      "('TimeZone', 'UTC'), ('synchronous_commit', 'local'), ('client_min_messages', 'warning'), "
+      "('TimeZone', 'UTC'), ('synchronous_commit', " + std::string(kDurable) +
+      "), ('client_min_messages', 'warning'), "
       "('lock_timeout', '5000'), ('idle_session_timeout', '0'), "
       "('idle_in_transaction_session_timeout', '10000'), "
       "('default_transaction_isolation', 'read committed'), ('plan_cache_mode', 'force_generic_plan'), "
       "('enable_seqscan', 'off'), ('jit', 'off'), ('tcp_keepalives_idle', '5'), "
       "('tcp_keepalives_interval', '2'), ('tcp_keepalives_count', '3'), "
-      "('client_connection_check_interval', '2000'), ('statement_timeout', '" +
-      statement_timeout + "')";
-  return make("SELECT set_config(name, value, false) FROM pg_settings JOIN (VALUES " + values +
-              ") AS wanted(name, value) USING (name) WHERE pg_backend_pid() = $1::bigint"
-              " AND (name <> 'synchronous_commit' OR setting = 'off') "
-              "UNION ALL SELECT set_config('redlock.server', {identity}, false)"
-              " WHERE pg_backend_pid() = $1::bigint");
+      "('client_connection_check_interval', '2000'), ('search_path', nullif($2::text, '')), "
+      "('statement_timeout', CASE $3::integer WHEN 1 THEN '0' ELSE '10000' END)";
+  return make(
+      "SELECT (SELECT count(set_config(name, value, false)) FROM pg_settings JOIN (VALUES " + values +
+      ") AS wanted(name, value) USING (name) WHERE pg_backend_pid() = $1::bigint AND value IS NOT NULL), " +
+      identify(identity, "pg_backend_pid() <> $1::bigint"));
+}
+
+Statement make_set_up_transaction(Identity identity) {
+  return make(
+      "SELECT " + identify(identity, "true") +
+      ", set_config('lock_timeout', '5000', true), set_config('client_min_messages', 'warning', true), "
+      "set_config('search_path', coalesce(nullif($1::text, ''), current_setting('search_path')), true), "
+      "set_config('synchronous_commit', " +
+      std::string(kDurable) + ", true)");
 }
 
 }  // namespace
@@ -242,23 +284,15 @@ const sql::SessionDialect& session_dialect() {
   return texts;
 }
 
-const Statement& set_up() {
-  static const auto& text = *new Statement(make_set_up("10000"));
-  return text;
+const Statement& set_up(Identity identity) {
+  static const auto& texts = *new std::array{make_set_up(Identity::by_wal), make_set_up(Identity::by_start)};
+  return texts.at(static_cast<std::size_t>(identity));
 }
 
-// A client may wait for a session lock for as long as it likes.
-const Statement& set_up_for_session_locks() {
-  static const auto& text = *new Statement(make_set_up("0"));
-  return text;
-}
-
-const Statement& set_up_transaction() {
-  static const auto& text = *new Statement(
-      make("SELECT set_config('redlock.server', {identity}, true), set_config('lock_timeout', '5000', true), "
-           "set_config('client_min_messages', 'warning', true), set_config('synchronous_commit', "
-           "coalesce(nullif(current_setting('synchronous_commit'), 'off'), 'local'), true)"));
-  return text;
+const Statement& set_up_transaction(Identity identity) {
+  static const auto& texts =
+      *new std::array{make_set_up_transaction(Identity::by_wal), make_set_up_transaction(Identity::by_start)};
+  return texts.at(static_cast<std::size_t>(identity));
 }
 
 }  // namespace redlock::postgresql

@@ -1,52 +1,19 @@
-// See parameters.h. The parameters of the URL go to libpq if they make sense for a lock. The others are refused:
-// a setting that is silently ignored would be worse.
+// See parameters.h. The library has checked the parameters of the URL, and has given them the names of libpq.
 #include "postgresql/parameters.h"
 
 #include <libpq-fe.h>
 
 #include <algorithm>
-#include <array>
+#include <cstdlib>
 #include <memory>
 #include <string_view>
+
+#include "sql/driver.h"
 
 namespace redlock::postgresql {
 namespace {
 
-constexpr std::array<std::string_view, 24> kAccepted = {"sslmode",
-                                                        "sslrootcert",
-                                                        "sslcert",
-                                                        "sslkey",
-                                                        "sslpassword",
-                                                        "sslcrl",
-                                                        "sslcrldir",
-                                                        "sslsni",
-                                                        "ssl_min_protocol_version",
-                                                        "ssl_max_protocol_version",
-                                                        "channel_binding",
-                                                        "requirepeer",
-                                                        "passfile",
-                                                        "application_name",
-                                                        "fallback_application_name",
-                                                        "options",
-                                                        "gssencmode",
-                                                        "krbsrvname",
-                                                        "keepalives",
-                                                        "keepalives_idle",
-                                                        "keepalives_interval",
-                                                        "keepalives_count",
-                                                        "tcp_user_timeout",
-                                                        "host"};
-
-std::string refusal(std::string_view name) {
-  std::string text = "the URL's parameter '" + std::string(name) + "' is not supported";
-  if (name == "connect_timeout") return text + "; set the client's connect timeout instead";
-  if (name == "target_session_attrs") return text + "; a replica never grants a lock";
-  if (name == "hostaddr" || name == "port" || name == "user" || name == "password" || name == "dbname")
-    return text + "; write it before the question mark: postgresql://user:password@host:port/database";
-  return text +
-         "; supported are sslmode, sslrootcert, sslcert, sslkey, application_name, options and others of "
-         "libpq that docs/databases.md lists";
-}
+constexpr std::string_view kSearchPath = "search_path";
 
 // Without a host, libpq's default applies: PGHOST, or else the local server's socket.
 std::string default_host() {
@@ -59,6 +26,12 @@ std::string default_host() {
 
 }  // namespace
 
+std::string search_path_of(const NodeUrl& url) {
+  for (const auto& [name, value] : url.parameters)
+    if (name == kSearchPath) return value;
+  return {};
+}
+
 Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls) {
   Parameters made;
   made.host = url.host;
@@ -69,22 +42,12 @@ Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls) {
   const auto otherwise = [&](const char* name, const std::string& value) {
     if (!value.empty() && !has(name)) made.others.emplace_back(name, value);
   };
-  for (const auto& [name, value] : url.parameters) {
-    if (std::find(kAccepted.begin(), kAccepted.end(), name) == kAccepted.end()) {
-      made.error = refusal(name);
-      return made;
-    }
-    if (name != "host") {
-      made.others.emplace_back(name, value);
-    } else if (!url.host.empty()) {
-      made.error = "the URL names two hosts; remove the parameter 'host'";
-      return made;
-    } else {
-      made.host = value;
-    }
-  }
+  for (const auto& parameter : url.parameters)
+    if (parameter.first != kSearchPath && parameter.first != sql::kOnlyLooks)
+      made.others.push_back(parameter);
   if (made.host.empty()) made.host = default_host();
   made.is_directory = made.host.empty() || made.host.front() == '/' || made.host.front() == '@';
+  made.certified_name = made.is_directory || tls.server_name.empty() ? made.host : tls.server_name;
 
   made.others.emplace_back("port", std::to_string(url.port));
   otherwise("dbname", url.database_name);
@@ -93,10 +56,14 @@ Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls) {
   made.others.emplace_back("client_encoding", "UTF8");
   otherwise("fallback_application_name", "redlock");
   // The look-up of a Kerberos ticket would block the loop.
-  otherwise("gssencmode", "disable");
+  if (std::getenv("PGGSSENCMODE") == nullptr) otherwise("gssencmode", "disable");
 
   // Without any setting for TLS, libpq uses it if the server does, and checks no certificate.
   if (url.tls || !tls.ca_file.empty()) otherwise("sslmode", tls.verify ? "verify-full" : "require");
+  // Whoever says which name the certificate has wants it checked.
+  for (auto& [name, value] : made.others)
+    if (name == "sslmode" && value == "require" && !tls.server_name.empty() && tls.verify)
+      value = "verify-full";
   otherwise("sslrootcert", tls.ca_file);
   otherwise("sslcert", tls.certificate_file);
   otherwise("sslkey", tls.key_file);

@@ -11,13 +11,15 @@
 namespace redlock::postgresql {
 
 struct Parameters {
-  std::string host;           // a name to look up, an IP address, or the directory of a Unix socket
-  bool is_directory = false;  // libpq then needs no address
-  std::string error;          // if not empty, the URL cannot be used: one line that says why
+  std::string host;            // a name to look up, an IP address, or the directory of a Unix socket
+  bool is_directory = false;   // libpq then needs no address
+  std::string certified_name;  // that the server's certificate must have
   // For PQconnectStartParams(), without `host` and `hostaddr`.
   std::vector<std::pair<std::string, std::string>> others;
 };
 
 Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls);
+// Empty if the URL has none. It is set by a statement, since poolers refuse it while connecting.
+std::string search_path_of(const NodeUrl& url);
 
 }  // namespace redlock::postgresql

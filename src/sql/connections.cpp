@@ -1,12 +1,34 @@
 // See connections.h.
 #include "sql/connections.h"
 
+#include <algorithm>
 #include <utility>
 
+#include "options/database_parameters.h"
 #include "options/password_file.h"
 #include "process/descriptors.h"
 
 namespace redlock::sql {
+
+Connections::Connections(uv::Shared& shared, const NodeUrl& url, const Driver& driver)
+    : shared_(shared),
+      url_(url),
+      driver_(driver),
+      hosts_{{url.host, url.port}},
+      timeout_(shared.connect_timeout) {
+  // configure() has checked the parameters.
+  auto read = options::read_parameters(url).value_or(options::DatabaseParameters{});
+  url_.parameters = std::move(read.for_driver);
+  if (only_looks()) url_.parameters.emplace_back(kOnlyLooks, "1");
+  hosts_.insert(hosts_.end(), read.further_hosts.begin(), read.further_hosts.end());
+  timeout_ = std::max(timeout_, read.connect_timeout);
+}
+
+void Connections::use_next_host() {
+  std::rotate(hosts_.begin(), hosts_.begin() + 1, hosts_.end());
+  url_.host = hosts_.front().host;
+  url_.port = hosts_.front().port;
+}
 
 expected<std::unique_ptr<Connection>, std::string> Connections::open(Connection::Events events) {
   NodeUrl url = url_;

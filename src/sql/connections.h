@@ -1,6 +1,7 @@
 // Opens connections to a database, and keeps closed ones until the driver has finished with them.
 #pragma once
 
+#include <cstddef>
 #include <memory>
 #include <string>
 #include <vector>
@@ -14,8 +15,7 @@ namespace redlock::sql {
 
 class Connections {
  public:
-  Connections(uv::Shared& shared, const NodeUrl& url, const Driver& driver)
-      : shared_(shared), url_(url), driver_(driver) {}
+  Connections(uv::Shared& shared, const NodeUrl& url, const Driver& driver);
 
   // Begins to connect. Fails if the password file cannot be read.
   expected<std::unique_ptr<Connection>, std::string> open(Connection::Events events);
@@ -23,7 +23,13 @@ class Connections {
   // Frees the connections that are closed by now. Call it from time to time.
   void tidy();
 
-  [[nodiscard]] const NodeUrl& url() const { return url_; }
+  // The URL may name several hosts, of which one takes writes. open() uses one of them until this is called.
+  void use_next_host();
+  [[nodiscard]] std::size_t hosts() const { return hosts_.size(); }
+
+  [[nodiscard]] const NodeUrl& url() const { return url_; }        // with the present host
+  [[nodiscard]] core::Millis timeout() const { return timeout_; }  // for connecting to one host
+  [[nodiscard]] bool only_looks() const { return shared_.only_looks && driver_.version >= 2; }
 
  private:
   struct Closing {
@@ -32,8 +38,10 @@ class Connections {
   };
 
   uv::Shared& shared_;
-  const NodeUrl url_;
+  NodeUrl url_;
   const Driver& driver_;
+  std::vector<NodeUrl::Endpoint> hosts_;  // the first one is the present one
+  core::Millis timeout_;
   std::vector<std::unique_ptr<Closing>> closing_;
 };
 

@@ -25,12 +25,10 @@ constexpr std::size_t kBacklog = 16384;
 constexpr core::Millis kLeastTimeout{1000};
 // A driver ends every statement earlier. If not even that arrives, the connection is dead.
 constexpr core::Millis kSilence{20000};
-constexpr core::Millis kCleanFirst = std::chrono::minutes(10);
-constexpr core::Millis kCleanEvery = std::chrono::hours(1);
 constexpr int kMendTries = 10;
-// Somebody has restored a backup of the tables, for instance. What the guard knows about the node does not hold for
-// them, so no answer counts until the next connection has read their facts.
-constexpr const char* kReplaced = "its tables were replaced";
+// Somebody has restored a backup of the tables, or has switched durability off. What the guard knows about the node does
+// not hold any more, so no answer counts until the next connection has read the facts.
+constexpr const char* kReplaced = "its tables were replaced, or the way in which it stores them has changed";
 
 }  // namespace
 
@@ -48,7 +46,8 @@ DatabaseNode::DatabaseNode(uv::Shared& shared, const NodeUrl& url, Events events
                shared_.iteration_end->request_after_poll();
              }),
       link_(shared, url, driver, link_events()),
-      hand_overs_(link_, table_, hand_over_events()) {}
+      hand_overs_(link_, table_, hand_over_events()),
+      cleaner_(shared, link_, driver) {}
 
 Link::Events DatabaseNode::link_events() {
   Link::Events events;
@@ -100,11 +99,9 @@ void DatabaseNode::deliver() {
 void DatabaseNode::on_up(const core::Verification& facts) {
   server_ = facts.server;
   later([this, facts] { events_.up(facts.server, events_.check ? &facts : nullptr); });
-  if (!clean_at_) clean_at_ = uv::transport_clock() + kCleanFirst;
   hand_overs_.on_up();
   for (auto& [key, queue] : requests_) start(queue.front());
   for (Query& query : std::exchange(waiting_queries_, {})) start(std::move(query));
-  arm(clean_at_);
 }
 
 void DatabaseNode::on_down(Cause cause, const std::string& text, bool was_up) {
@@ -138,6 +135,7 @@ void DatabaseNode::close() {
   due_.clear();
   pending_ = 0;
   timer_.close();
+  cleaner_.close();
   link_.close();
   if (sessions_) sessions_->close();
 }
@@ -181,6 +179,8 @@ void DatabaseNode::finish(const Request& request, const Answer& answer) {
   if (tables_ && answer.reply.kind == ReplyKind::failed && answer.reply.cause == Cause::missing)
     return link_.cut("its tables are gone");
   if (answer.facts && answer.facts->server != server_) return link_.cut(kReplaced);
+  if (answer.reply.cause == Cause::read_only && link_.leave_standby()) return;
+  if (may_add_rows(request.request, answer.reply, tables_)) cleaner_.on_new_row();
   const auto queue = requests_.find(request.key);
   // A lock's own connection may answer after on_down() has done so.
   if (queue == requests_.end() || queue->second.front().get() != &request) return;
@@ -205,6 +205,7 @@ void DatabaseNode::answer(const client::RequestTag& tag, const core::Reply& repl
 }
 
 void DatabaseNode::drop_needless() {
+  cleaner_.hurry();
   if (link_.tried() || pending_ == 0) return;
   if (!waiting_queries_.empty()) return;
   for (const auto& [key, queue] : requests_) {
@@ -244,7 +245,7 @@ void DatabaseNode::start(Query query) {
 void DatabaseNode::await_queries() {
   queries_end_.reset();
   if (!queries_.empty())
-    queries_end_ = uv::transport_clock() + std::max(kLeastTimeout, shared_.connect_timeout);
+    queries_end_ = uv::transport_clock() + std::max(kLeastTimeout, link_.connections().timeout());
   arm(queries_end_);
 }
 
@@ -279,12 +280,7 @@ void DatabaseNode::check_timers() {
   }
   for (auto& [key, heartbeat] : hand_overs_.inquire(now))
     add({.tag = {}, .request = heartbeat, .key = key, .deadline = now + kLeastTimeout, .repeated = true});
-  if (link_.connection() != nullptr && clean_at_ && now >= *clean_at_) {
-    clean_at_ = now + kCleanEvery;
-    if (tables_) execute(driver_.dialect->clean, {});
-  }
   arm(link_.deadline());
-  if (link_.connection() != nullptr) arm(clean_at_);
   arm(hand_overs_.deadline());
   arm(queries_end_);
   for (const auto& [key, queue] : requests_)
@@ -312,6 +308,7 @@ void DatabaseNode::verify() {
                            ? read_facts(outcome.rows.front(), sent, uv::read_clocks())
                            : std::nullopt;
     if (found && found->server != server_) return link_.cut(kReplaced);
+    if (found && !found->reading.master && link_.leave_standby()) return;
     if (found && found->reading.master && !found->reading.settling && outcome.rows.front()[kFacts - 1])
       execute(driver_.dialect->settled, {});
     later([this, found] { events_.verified(found ? &*found : nullptr); });

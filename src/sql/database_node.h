@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "sql/cleaner.h"
 #include "sql/driver.h"
 #include "sql/hand_overs.h"
 #include "sql/link.h"
@@ -38,6 +39,7 @@ class DatabaseNode final : public uv::NodeLink {
   void subscribe(core::Waiter waiter) override;
   void drop_needless() override;
   [[nodiscard]] bool idle() const override { return pending_ == 0; }
+  [[nodiscard]] bool is_cleaning() const override { return cleaner_.is_busy(); }
   void close() override;
 
   // Executes one of the dialect's statements, for administration. `done` is called exactly once, at the end of a
@@ -46,11 +48,10 @@ class DatabaseNode final : public uv::NodeLink {
   void query(const Statement& statement, Parameters parameters, Connection::Done done);
   [[nodiscard]] const Dialect& dialect() const { return *driver_.dialect; }
   // The statement that returns the facts alone (driver.h).
-  [[nodiscard]] const Statement& facts() const {
-    return tables_ ? driver_.dialect->facts : driver_.sessions->facts;
-  }
+  [[nodiscard]] const Statement& facts() const { return link_.facts(); }
   // Whether the locks are in a table. Otherwise they belong to connections.
   [[nodiscard]] bool has_tables() const { return tables_; }
+  [[nodiscard]] bool lacks_tables() const { return link_.lacks_tables(); }
 
   void check_timers() override;
   void deliver() override;
@@ -106,6 +107,7 @@ class DatabaseNode final : public uv::NodeLink {
   uv::WakeTimer timer_;
   Link link_;
   HandOvers hand_overs_;
+  Cleaner cleaner_;
   std::unordered_map<std::string, Queue> requests_;              // by the lock's key
   std::vector<Query> waiting_queries_;                           // until the first connection is up
   std::unordered_map<std::uint64_t, Connection::Done> queries_;  // those that were sent
@@ -120,7 +122,6 @@ class DatabaseNode final : public uv::NodeLink {
   bool closed_ = false;
   bool timer_due_ = false;
   std::optional<core::Micros> armed_for_;  // when the timer fires, on the transport clock
-  std::optional<core::Micros> clean_at_;
 };
 
 }  // namespace redlock::sql

@@ -46,8 +46,8 @@ constinit Drivers& drivers = lasting.drivers;
 }  // namespace
 
 void add_driver(const Driver& driver) {
-  // Read nothing else of another version: its members may have other places.
-  if (driver.version != Driver::kVersion) return;
+  // Read nothing else of an unknown version: its members may have other places.
+  if (driver.version < 1 || driver.version > Driver::kVersion) return;
   const std::lock_guard lock(drivers.mutex);
   // A driver that is known stays, since clients may use it.
   if (drivers.find(driver.transport) != nullptr || drivers.count == drivers.list.size()) return;

@@ -95,7 +95,8 @@ class Connection {
 // Most of them return *facts* first, which the guard needs (core/guard_facts.h):
 //
 //   clock      the server's wall clock, in microseconds since 1970
-//   server     a text that identifies the server's data; another server, or another copy, has another one
+//   server     a text that identifies the server's data; another server, or another copy, has another one.
+//              Or kObjection, and why this connection must not be used
 //   history    a text that changes when a replica is promoted, since it may lack the latest rows
 //   writable   1, or 0 for a replica
 //   mark       the guard's mark, or NULL
@@ -104,13 +105,22 @@ class Connection {
 // A lock's row has these columns:
 //
 //   name       the key: the prefix and the lock's name, as bytes
-//   version    counts the changes
+//   version    counts the changes. It begins with the clock in microseconds, so a row that was deleted and made anew
+//              never has a version that somebody has read before
 //   owner      the token of the holder, or NULL; also NULL if several clients share the lock
 //   expires    until when the lock is taken, in milliseconds since 1970
 //   fence      the fencing counter; 0 if nobody has asked for a fencing token
 //   more       who waits, and who shares the lock; NULL in the simple case
 //   used       when the row was changed, in milliseconds since 1970; each statement sets it
 struct Dialect {
+  // How the rows of one table are deleted that nobody has used for a day. Neither statement needs another index than
+  // the primary key.
+  struct Cleaning {
+    Statement
+        page;  // $1 key, $2 how many. Returns the first keys behind this one, each with 1 if its row is old
+    Statement remove;  // $1 first key, $2 last key. Deletes the old rows from one to the other
+  };
+
   std::vector<Statement> create;  // make the tables unless they exist
   Statement facts;                // returns the facts alone
 
@@ -125,7 +135,8 @@ struct Dialect {
   // version, and gives it the next one.
   Statement write;
 
-  // ---- one statement for the simple case, in which `more` is NULL. Returns no row if the case is not simple.
+  // ---- one statement for the simple case, in which `more` is NULL. Returns no row if the case is not simple,
+  // and MySQL never returns one.
   // $1 key, $2 token, $3 ttl in ms, $4 proposed fencing token or 0, $5 how far it may be from the clock, in us.
   // Takes the lock if it is free. With a proposal, the fencing counter becomes the larger one of two values: the
   // counter plus one, and the proposal within its limits. Returns facts and the fencing counter.
@@ -154,7 +165,7 @@ struct Dialect {
   Statement prolong;  // $1 token, $2 life in ms
   Statement forget;   // $1 token
   Statement notes;    // $1 token; returns the text of the note unless it has expired
-  Statement clean;    // deletes rows and notes that nobody has used for a day, a thousand at most
+  Statement clean;    // only in version 1: deletes some rows and notes that nobody has used for a day
   // $1 key, $2 how many. Returns the first keys behind this one, in their order, of locks that somebody holds or
   // waits for.
   Statement list;
@@ -169,12 +180,21 @@ struct Dialect {
   Statement write_value;
   Statement
       overdue;  // $1 time in ms. Returns the texts of up to 1000 notes long1:... that expire within this time
+
+  // ---- since version 2
+  Statement bare_facts;  // returns facts without needing the tables; mark and settles are NULL
+  Cleaning old_rows;
+  Cleaning old_notes;  // empty if the notes are among the rows
 };
+
+inline constexpr char kObjection = '!';
+// Since version 2: if the URL has this parameter, the connection only reads. It makes no file, and changes none.
+inline constexpr std::string_view kOnlyLooks = "redlock_only_looks";
 
 // The statements for locks that belong to a connection (`?lock=session`). The server frees them when the
 // connection ends.
 struct SessionDialect {
-  Statement take;  // $1 key. Returns 1 if the lock was free, otherwise 0
+  Statement take;  // $1 key. Returns 1 if the lock was free, 0 if not, and -1 if the server is not writable
   Statement wait;  // $1 key, $2 how long in ms. Waits in the server's queue. Returns 1 or 0
   Statement give;  // $1 key. Returns 1 if this connection had the lock
   // $1 time in ms. Makes the server end the connection once it has received nothing for that long, and not before.
@@ -183,7 +203,7 @@ struct SessionDialect {
 };
 
 struct Driver {
-  static constexpr int kVersion = 1;
+  static constexpr int kVersion = 2;
   int version = kVersion;
   NodeUrl::Transport transport{};
   const Dialect* dialect = nullptr;
@@ -193,7 +213,7 @@ struct Driver {
 };
 
 // Makes the driver known to the library. A component calls this when the program starts. Ignores a driver of
-// another version: a URL of its kind is then refused.
+// a later version: a URL of its kind is then refused.
 REDLOCK_API void add_driver(const Driver& driver);
 // Returns null if the program was not linked with this driver.
 const Driver* find_driver(NodeUrl::Transport transport);

@@ -16,6 +16,7 @@ using End = Outcome::End;
 namespace {
 
 constexpr std::size_t kLongestText = 300;
+constexpr const char* kStandby = "it is a standby, or read-only";
 // Such a pooler gives the connection that has the lock to other clients as well.
 constexpr const char* kPooled =
     "a pooler such as pgbouncer is between, and lock=session needs a connection of its own; name the port of "
@@ -39,13 +40,19 @@ Link::Link(uv::Shared& shared, const NodeUrl& url, const Driver& driver, Events 
 void Link::attempt() {
   Connection::Events events;
   events.ready = [this] { read_facts(); };
-  events.ended = [this](Cause cause, const std::string& text) { go_down(cause, text); };
+  events.ended = [this](Cause cause, const std::string& text) { fail(cause, text); };
   events.notified = [this](std::string_view, std::string_view payload) { events_.notified(payload); };
   auto opened = connections_.open(std::move(events));
   if (!opened) return go_down(Cause::not_connected, opened.error());
   connection_ = std::move(*opened);
-  deadline_ = uv::transport_clock() + shared_.connect_timeout;
+  lacks_tables_ = false;
+  deadline_ = uv::transport_clock() + connections_.timeout();
   events_.moved();
+}
+
+const Statement& Link::facts() const {
+  if (connections_.url().session_locks) return driver_.sessions->facts;
+  return lacks_tables_ ? driver_.dialect->bare_facts : driver_.dialect->facts;
 }
 
 // Reads the facts before any request, so that the guard knows the database. A client may only begin to use locks
@@ -54,16 +61,18 @@ void Link::read_facts() {
   const bool session_locks = connections_.url().session_locks;
   if (session_locks && connection_->is_pooled()) return go_down(Cause::other, kPooled);
   const core::Instant sent = uv::read_clocks();
-  const Statement& statement = session_locks ? driver_.sessions->facts : driver_.dialect->facts;
-  connection_->execute(statement, {}, [this, sent](const Outcome& outcome) {
-    if (outcome.end == End::refused && outcome.cause == Cause::missing)
-      return create_tables(*connection_, *driver_.dialect, [this](const Outcome& created) {
-        created.end == End::done ? read_facts() : refuse(created);
-      });
+  connection_->execute(facts(), {}, [this, sent](const Outcome& outcome) {
+    if (outcome.end == End::refused && outcome.cause == Cause::missing && !lacks_tables_)
+      return on_missing_tables();
     if (outcome.end != End::done) return refuse(outcome);
     const auto facts =
         outcome.rows.empty() ? std::nullopt : sql::read_facts(outcome.rows.front(), sent, uv::read_clocks());
-    if (!facts) return go_down(Cause::protocol, "it returned no facts about itself");
+    if (!facts) return fail(Cause::protocol, "it returned no facts about itself");
+    if (const std::string& server = *outcome.rows.front()[1]; server.starts_with(kObjection))
+      return fail(Cause::other, server.substr(1));
+    if (!facts->reading.master && connections_.hosts() > 1) return fail(Cause::read_only, kStandby);
+    failed_hosts_ = 0;
+    failures_.clear();
     tried_ = up_ = true;
     up_since_ = uv::transport_clock();
     deadline_.reset();
@@ -72,15 +81,40 @@ void Link::read_facts() {
   });
 }
 
+void Link::on_missing_tables() {
+  lacks_tables_ = connections_.only_looks();
+  if (lacks_tables_) return read_facts();
+  create_tables(*connection_, *driver_.dialect, [this](const Outcome& created) {
+    created.end == End::done ? read_facts() : refuse(created);
+  });
+}
+
 void Link::refuse(const Outcome& outcome) {
-  if (outcome.end != End::unknown) go_down(outcome.cause, outcome.text);  // otherwise `ended` follows
+  if (outcome.end != End::unknown) fail(outcome.cause, outcome.text);  // otherwise `ended` follows
+}
+
+// An attempt has failed when all hosts have.
+void Link::fail(Cause cause, const std::string& text) {
+  if (up_ || connections_.hosts() == 1) return go_down(cause, text);
+  const NodeUrl& url = connections_.url();
+  failures_ += (failures_.empty() ? "" : "; ") + NodeUrl::Endpoint{url.host, url.port}.label() + ": " + text;
+  connections_.use_next_host();
+  if (++failed_hosts_ % connections_.hosts() == 0) return go_down(cause, std::exchange(failures_, {}));
+  drop_connection();
+  deadline_ = uv::transport_clock();
+  events_.moved();
+}
+
+bool Link::leave_standby() {
+  if (connections_.hosts() > 1) cut(kStandby);
+  return connections_.hosts() > 1;
 }
 
 void Link::expire(core::Micros now) {
   if (closed_ || !deadline_ || now < *deadline_) return;
   deadline_.reset();
   if (!connection_) return attempt();
-  go_down(Cause::connecting, "no answer within the connect timeout");
+  fail(Cause::connecting, "no answer within the connect timeout");
 }
 
 void Link::cut(const std::string& why) {

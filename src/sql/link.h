@@ -1,7 +1,9 @@
 // Keeps a connection to the database: connects, makes the tables if they are missing, reads the facts for the
-// guard, and connects again when the connection ends, with growing pauses.
+// guard, and connects again when the connection ends, with growing pauses. Of several hosts, it takes the first one
+// that is writable.
 #pragma once
 
+#include <cstddef>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -38,6 +40,13 @@ class Link {
 
   // Returns null unless the link is up.
   [[nodiscard]] Connection* connection() const { return up_ ? connection_.get() : nullptr; }
+  // The statement that returns the facts alone (driver.h).
+  [[nodiscard]] const Statement& facts() const;
+  // Whether the tables are missing. That lasts only for a client that only looks, since others make them.
+  [[nodiscard]] bool lacks_tables() const { return lacks_tables_; }
+  // Ends the connection if the server no longer takes writes, and another host may. Returns whether it did.
+  bool leave_standby();
+  Connections& connections() { return connections_; }
   // Whether the first attempt to connect has ended.
   [[nodiscard]] bool tried() const { return tried_; }
   // When to call expire(), on the transport clock.
@@ -49,7 +58,9 @@ class Link {
  private:
   void attempt();
   void read_facts();
+  void on_missing_tables();
   void refuse(const Outcome& outcome);
+  void fail(Cause cause, const std::string& text);
   void go_down(Cause cause, const std::string& text);
   void drop_connection();
 
@@ -62,6 +73,9 @@ class Link {
   std::unique_ptr<Connection> connection_;
   std::optional<core::Micros> deadline_;
   core::Micros up_since_{0};
+  std::size_t failed_hosts_ = 0;  // in this attempt
+  std::string failures_;          // what they said
+  bool lacks_tables_ = false;
   bool up_ = false;
   bool tried_ = false;
   bool closed_ = false;

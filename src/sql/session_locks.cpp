@@ -4,9 +4,11 @@
 
 #include <algorithm>
 #include <chrono>
+#include <string_view>
 #include <utility>
 #include <variant>
 
+#include "sql/facts.h"
 #include "sql/tables.h"
 #include "uv/clocks.h"
 
@@ -24,9 +26,15 @@ constexpr Millis kLongestWait = std::chrono::hours(24);  // then the wait begins
 // server's clock is set back meanwhile.
 constexpr Millis kLongAgo = -std::chrono::hours(24);
 
-bool says_yes(const Outcome& outcome) {
+bool says(const Outcome& outcome, std::string_view number) {
   return outcome.end == End::done && !outcome.rows.empty() && !outcome.rows[0].empty() &&
-         outcome.rows[0][0] == "1";
+         outcome.rows[0][0] == number;
+}
+
+constexpr const char* kReadOnly = "it is a replica, or read-only, and does not know the locks of the primary";
+
+Answer read_only() {
+  return {{ReplyKind::failed, Cause::read_only}, kReadOnly};
 }
 
 // The server does not say who has the lock. The client needs some number to know that there is a holder.
@@ -51,9 +59,9 @@ SessionLocks::SessionLocks(uv::Shared& shared, const NodeUrl& url, const Driver&
       driver_(driver),
       dialect_(*driver.sessions),
       most_(url.connections),
-      answer_time_(std::max(kLeastAnswerTime, shared.connect_timeout)),
       table_(*driver.dialect),
       connections_(shared, url, driver),
+      answer_time_(std::max(kLeastAnswerTime, connections_.timeout())),
       timer_(shared.loop, *shared.lifetime, [this] { on_timer(); }) {}
 
 void SessionLocks::execute(const core::Request& request, const std::string& key, Answered done) {
@@ -71,6 +79,10 @@ void SessionLocks::execute(const core::Request& request, const std::string& key,
   if (const auto* longer = std::get_if<core::ExtendRequest>(&request)) {
     if (lock != nullptr && lock->state == State::held) return extend(*lock, longer->ttl, std::move(done));
     return answer_later(done, held("the connection with this lock has ended"));
+  }
+  if (const auto* higher = std::get_if<core::RaiseRequest>(&request)) {
+    if (lock != nullptr && lock->state == State::held) return raise(*lock, *higher, std::move(done));
+    return answer_later(done, missing());
   }
   if (std::holds_alternative<core::RemoveRequest>(request)) {
     if (lock != nullptr && lock->state == State::held && !lock->done) return give(*lock, std::move(done));
@@ -130,7 +142,8 @@ void SessionLocks::take(Lock& lock) {
 
 void SessionLocks::on_taken(Lock& lock, const Outcome& outcome) {
   if (outcome.end != End::done) return drop(lock, failure(outcome));
-  if (says_yes(outcome)) return count(lock, true);
+  if (says(outcome, "1")) return count(lock, true);
+  if (says(outcome, "-1")) return drop(lock, read_only());
   const Answered done = std::exchange(lock.done, nullptr);
   lock.enter ? wait(lock) : keep(lock);
   done(held());
@@ -148,13 +161,27 @@ void SessionLocks::wait(Lock& lock) {
 // meanwhile would make the lease last too long. So this sends another statement, and names the heartbeat before it.
 void SessionLocks::on_waited(Lock& lock, const Outcome& outcome) {
   if (outcome.end != End::done) return drop(lock, failure(outcome));
-  if (!says_yes(outcome)) return wait(lock);
+  if (!says(outcome, "1")) return wait(lock);
   lock.state = State::counting;
   lock.until = uv::read_clocks() + answer_time_;
-  lock.connection->limit_silence(lock.ttl, [this, &lock](const Outcome& limited) {
-    limited.end == End::done ? count(lock, true) : drop(lock, failure(limited));
-  });
+  confirm(lock, lock.ttl, [this, &lock] { count(lock, true); });
   set_timer();
+}
+
+// Limits the session's silence, and checks that the server is still the primary. After a switchover it is read-only, and
+// another one gives the same locks.
+void SessionLocks::confirm(Lock& lock, Millis silence, std::function<void()> confirmed) {
+  lock.connection->limit_silence(silence, [this, &lock](const Outcome& outcome) {
+    if (outcome.end != End::done) drop(lock, failure(outcome));
+  });
+  lock.connection->execute(
+      dialect_.facts, {}, [this, &lock, confirmed = std::move(confirmed)](const Outcome& outcome) {
+        if (outcome.end != End::done) return drop(lock, failure(outcome));
+        const auto facts = outcome.rows.empty() ? std::nullopt : read_facts(outcome.rows.front(), {}, {});
+        if (facts && facts->reading.master) return confirmed();
+        if (lock.state == State::held) events_.lost(lock.key, lock.token, kReadOnly);
+        drop(lock, read_only());
+      });
 }
 
 // Raises the fencing counter in the lock's row, which a client with lock=table uses as well. The lock protects this
@@ -206,8 +233,7 @@ void SessionLocks::extend(Lock& lock, Millis ttl, Answered done) {
   // An extension never shortens a lease, so the server must not become stricter than the present one allows.
   const auto left = std::chrono::ceil<Millis>(core::remaining(lock.until, uv::read_clocks()));
   lock.done = std::move(done);
-  lock.connection->limit_silence(std::max(ttl, left), [this, &lock, ttl](const Outcome& outcome) {
-    if (outcome.end != End::done) return drop(lock, failure(outcome));
+  confirm(lock, std::max(ttl, left), [this, &lock, ttl] {
     const core::Instant now = uv::read_clocks();
     lock.until = core::later(lock.until, now + ttl, now);
     set_timer();
@@ -217,13 +243,28 @@ void SessionLocks::extend(Lock& lock, Millis ttl, Answered done) {
   });
 }
 
+// Several locks share one fencing token, the largest of theirs. The counter must not stay below it.
+void SessionLocks::raise(Lock& lock, const core::RaiseRequest& request, Answered done) {
+  lock.done = std::move(done);
+  // A raised counter may be twice as far ahead of the clock as a proposal.
+  const core::AcquireRequest counting{lock.token, kLongAgo, false, request.fencing, 2 * request.max_ttl};
+  table_.execute(lock.connection->connection(), counting, lock.key, [&lock, request](const Answer& answer) {
+    const bool is_raised = answer.reply.kind == ReplyKind::granted && answer.reply.fencing >= request.fencing;
+    if (is_raised) lock.fencing = std::max(lock.fencing, request.fencing);
+    core::Reply reply{ReplyKind::granted};
+    reply.fencing = lock.fencing;
+    if (const Answered answered = std::exchange(lock.done, nullptr))
+      answered(is_raised ? Answer{reply} : refused("the fencing counter was not raised: " + answer.text));
+  });
+}
+
 void SessionLocks::give(Lock& lock, Answered done) {
   lock.state = State::leaving;
   lock.done = std::move(done);
   lock.until = uv::read_clocks() + answer_time_;
   set_timer();
   lock.connection->execute(dialect_.give, {Bytes{lock.key}}, [this, &lock](const Outcome& outcome) {
-    if (!says_yes(outcome)) return drop(lock, missing());
+    if (!says(outcome, "1")) return drop(lock, missing());
     const Answered answered = std::exchange(lock.done, nullptr);
     keep(lock);
     answered({{ReplyKind::granted}});

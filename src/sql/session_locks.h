@@ -81,10 +81,12 @@ class SessionLocks {
   void on_taken(Lock& lock, const Outcome& outcome);
   void wait(Lock& lock);
   void on_waited(Lock& lock, const Outcome& outcome);
+  void confirm(Lock& lock, core::Millis silence, std::function<void()> confirmed);
   void count(Lock& lock, bool may_create);
   void won(Lock& lock);
   void renew(Lock& lock, const core::EnterRequest& enter, Answered done);
   void extend(Lock& lock, core::Millis ttl, Answered done);
+  void raise(Lock& lock, const core::RaiseRequest& request, Answered done);
   void give(Lock& lock, Answered done);
   void on_ended(Lock& lock, Cause cause, const std::string& text);
 
@@ -99,10 +101,10 @@ class SessionLocks {
   Events events_;
   const Driver& driver_;
   const SessionDialect& dialect_;
-  const std::size_t most_;          // the limit of connections
-  const core::Millis answer_time_;  // how long a statement may take that does not wait for a lock
-  LockTable table_;                 // has the fencing counters
+  const std::size_t most_;  // the limit of connections
+  LockTable table_;         // has the fencing counters
   Connections connections_;
+  const core::Millis answer_time_;  // how long a statement may take that does not wait for a lock
   uv::WakeTimer timer_;
   std::vector<std::unique_ptr<Lock>> locks_;
   std::vector<Idle> idle_;

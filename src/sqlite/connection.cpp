@@ -12,11 +12,11 @@ constexpr std::uint64_t kLongestCloseMs = 2000;
 
 }  // namespace
 
-Connection::Connection(uv_loop_t* loop, const std::string& path, Events events)
+Connection::Connection(uv_loop_t* loop, const std::string& path, Events events, bool only_looks)
     : loop_(loop),
       events_(std::move(events)),
       bell_(process::make_bell(loop, [this] { deliver(); })),
-      worker_(Worker::start(path, bell_)) {
+      worker_(Worker::start(path, only_looks, bell_)) {
   awake_.data = patience_.data = this;
   uv_idle_init(loop, &awake_);
   uv_timer_init(loop, &patience_);

@@ -22,7 +22,7 @@ namespace redlock::sqlite {
 
 class Connection final : public sql::Connection {
  public:
-  Connection(uv_loop_t* loop, const std::string& path, Events events);
+  Connection(uv_loop_t* loop, const std::string& path, Events events, bool only_looks = false);
 
   void execute(const sql::Statement& statement, sql::Parameters parameters, Done done) override;
   bool listen(std::string_view channel, Done done) override;

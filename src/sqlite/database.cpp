@@ -47,27 +47,50 @@ bool loses_commits() {
 
 }  // namespace
 
-Database::Database(const std::string& path)
+Database::Database(const std::string& path, bool only_looks)
     // The program may change its working directory later. And SQLite gives names like :memory: a meaning.
-    : path_(std::filesystem::absolute(path).string()) {}
+    : link_(std::filesystem::absolute(path).string()), only_looks_(only_looks) {}
 
 std::optional<Fault> Database::open() {
   const NoFork no_fork;
   close_inherited();
-  if (auto fault = prepare_file(path_)) return fault;
-  constexpr int kFlags =
-      SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_EXRESCODE;
-  const int code = sqlite3_open_v2(path_.c_str(), &database_, kFlags, nullptr);
-  if (database_ != nullptr) remember_open(database_);  // also after most errors
-  std::optional<Fault> fault;
-  if (code != SQLITE_OK)
-    fault = explain(path_, database_ == nullptr ? "out of memory" : sqlite3_errmsg(database_));
+  path_ = resolved(link_);
+  std::optional<Fault> fault = check_file(path_);
+  if (!fault && only_looks_) return open_to_look();
+  if (!fault) fault = make_file(path_);
+  if (!fault) fault = connect(path_, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE);
+  if (!fault) fault = identify();
   if (!fault) fault = set_up();
   if (!fault) fault = find_tables();
   return fault;
 }
 
-std::optional<Fault> Database::set_up() {
+// A missing file is read like an empty one. A reader of a WAL makes the files beside the database, and only one that may
+// write deletes them again. But such a reader would also write back what it finds there.
+std::optional<Fault> Database::open_to_look() {
+  file_text_ = path_;
+  if (!look_at(path_)) return connect(":memory:", SQLITE_OPEN_READONLY);
+  const bool has_journal = look_at(path_ + "-wal") || look_at(path_ + "-journal");
+  std::optional<Fault> fault = connect(path_, has_journal ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE);
+  if (!fault) fault = identify();
+  for (const char* statement : {"PRAGMA query_only = ON", "PRAGMA schema_version"})
+    if (const auto answer = fault ? Answer{} : once(statement); answer.code != SQLITE_OK)
+      fault = fault_of(answer);
+  share_side_files(path_);
+  return fault;
+}
+
+std::optional<Fault> Database::connect(const std::string& name, int flags) {
+  const int code =
+      sqlite3_open_v2(name.c_str(), &database_, flags | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_EXRESCODE, nullptr);
+  if (database_ != nullptr) remember_open(database_);  // also after most errors
+  if (code != SQLITE_OK)
+    return explain(path_, database_ == nullptr ? "out of memory" : sqlite3_errmsg(database_));
+  add_functions();
+  return {};
+}
+
+void Database::add_functions() {
   sqlite3_busy_handler(
       database_, [](void* self, int count) { return static_cast<Database*>(self)->wait(count) ? 1 : 0; },
       this);
@@ -98,7 +121,9 @@ std::optional<Fault> Database::set_up() {
         sqlite3_result_text(context, text.c_str(), static_cast<int>(text.size()), SQLITE_STATIC);
       },
       nullptr, nullptr);
+}
 
+std::optional<Fault> Database::identify() {
   const auto found = look_at(path_);
   int moved = 0;
   sqlite3_file_control(database_, "main", SQLITE_FCNTL_HAS_MOVED, &moved);
@@ -110,7 +135,10 @@ std::optional<Fault> Database::set_up() {
       text.data(), text.size(), "-%llx-%llx", static_cast<unsigned long long>(id.inode),
       static_cast<unsigned long long>(id.born != 0 ? id.born : static_cast<std::int64_t>(id.device)));
   file_text_ = text.data();
+  return {};
+}
 
+std::optional<Fault> Database::set_up() {
   // Each commit writes at least one page, and a lock needs a tenth of one. This changes only a new file.
   if (const auto answer = once("PRAGMA page_size = 1024"); answer.code != SQLITE_OK) return fault_of(answer);
   std::string mode;
@@ -136,7 +164,7 @@ std::optional<Fault> Database::find_tables() {
     write_back();
     epoch_ = epoch_in_file(database_, server_);
   }
-  watch_.begin(path_);
+  watch_.begin(path_, link_);
   return {};
 }
 
@@ -222,7 +250,7 @@ bool Database::wait(int count) {
 std::optional<Fault> Database::check() {
   patient_ = true;
   if (broken_) return broken_;
-  if (!std::exchange(must_look_, false)) return {};
+  if (!std::exchange(must_look_, false) || only_looks_) return {};
   switch (watch_.look()) {
     case Watch::Change::none:
       return {};

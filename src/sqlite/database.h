@@ -24,7 +24,8 @@ namespace redlock::sqlite {
 
 class Database {
  public:
-  explicit Database(const std::string& path);
+  // `only_looks`: makes no file, and changes none.
+  Database(const std::string& path, bool only_looks);
   ~Database() { close(); }
   Database(const Database&) = delete;
   Database& operator=(const Database&) = delete;
@@ -49,6 +50,10 @@ class Database {
   [[nodiscard]] bool hurried() const { return hurried_; }
 
  private:
+  std::optional<Fault> connect(const std::string& name, int flags);
+  void add_functions();
+  std::optional<Fault> identify();
+  std::optional<Fault> open_to_look();
   std::optional<Fault> set_up();
   std::optional<Fault> find_tables();
   void raise_epoch();
@@ -58,7 +63,9 @@ class Database {
   std::optional<Fault> check_epoch();
   bool wait(int count);
 
+  std::string link_;  // the path as it was given
   std::string path_;
+  bool only_looks_;
   sqlite3* database_ = nullptr;
   std::unordered_map<const sql::Statement*, Prepared> prepared_;
 

@@ -48,11 +48,13 @@ void add_tables(sql::Dialect& d) {
 
 void add_records(sql::Dialect& d) {
   d.facts = text("SELECT {facts} FROM redlock_node n WHERE n.id = 1");
+  d.bare_facts = text("SELECT now_us(), file_id(), '', 1, NULL, NULL");
   d.read = text(
       "SELECT {facts}, l.version, l.owner, l.expires, l.fence, l.more"
       " FROM redlock_node n LEFT JOIN redlock_locks l ON l.name = $1 WHERE n.id = 1");
   d.insert = text(
-      "INSERT INTO redlock_locks {columns} VALUES ($1, 1, $2, $3, $4, $5, {now}) ON CONFLICT (name) DO "
+      "INSERT INTO redlock_locks {columns} VALUES ($1, now_us(), $2, $3, $4, $5, {now}) ON CONFLICT (name) "
+      "DO "
       "NOTHING");
   d.write = text(
       "UPDATE redlock_locks SET version = version + 1, owner = $3, expires = $4, fence = $5, more = $6,"
@@ -62,7 +64,7 @@ void add_records(sql::Dialect& d) {
 void add_simple_case(sql::Dialect& d) {
   d.acquire = text(
       "INSERT INTO redlock_locks {columns}"
-      " VALUES ($1, 1, $2, {now} + $3, iif($4 > 0, max(1, {proposal}), 0), NULL, {now})"
+      " VALUES ($1, now_us(), $2, {now} + $3, iif($4 > 0, max(1, {proposal}), 0), NULL, {now})"
       " ON CONFLICT (name) DO UPDATE SET version = version + 1, owner = excluded.owner,"
       " expires = excluded.expires, used = excluded.used,"
       " fence = iif($4 > 0, max(fence + 1, {proposal}), fence)"
@@ -111,11 +113,12 @@ void add_values(sql::Dialect& d) {
 }
 
 void add_administration(sql::Dialect& d) {
-  d.clean = text(
-      "DELETE FROM redlock_locks WHERE name IN (SELECT name FROM redlock_locks"
-      " WHERE used < {a day ago} AND ifnull(expires, 0) < {a day ago} LIMIT 500);"
-      "DELETE FROM redlock_notes WHERE token IN"
-      " (SELECT token FROM redlock_notes WHERE expires < {a day ago} LIMIT 500)");
+  const std::string is_old = "used < {a day ago} AND ifnull(expires, 0) < {a day ago}";
+  d.old_rows = {text("SELECT name, " + is_old + " FROM redlock_locks WHERE name > $1 ORDER BY name LIMIT $2"),
+                text("DELETE FROM redlock_locks WHERE name BETWEEN $1 AND $2 AND " + is_old)};
+  d.old_notes = {
+      text("SELECT token, expires < {a day ago} FROM redlock_notes WHERE token > $1 ORDER BY token LIMIT $2"),
+      text("DELETE FROM redlock_notes WHERE token BETWEEN $1 AND $2 AND expires < {a day ago}")};
   d.list = text(
       "SELECT name FROM redlock_locks WHERE name > $1"
       " AND (more IS NOT NULL OR (owner IS NOT NULL AND expires >= {now})) ORDER BY name LIMIT $2");

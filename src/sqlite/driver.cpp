@@ -12,7 +12,8 @@ namespace {
 
 std::unique_ptr<sql::Connection> connect(uv_loop_t* loop, const NodeUrl& url, const TlsOptions& /*tls*/,
                                          sql::Connection::Events events) {
-  return std::make_unique<Connection>(loop, url.path, std::move(events));
+  const bool only_looks = !url.parameters.empty() && url.parameters.back().first == sql::kOnlyLooks;
+  return std::make_unique<Connection>(loop, url.path, std::move(events), only_looks);
 }
 
 const bool kAdded = [] {

@@ -11,9 +11,12 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <chrono>
+#include <filesystem>
 #include <fstream>
 #include <sstream>
 #include <system_error>
+#include <thread>
 
 #ifndef STATX_BTIME  // musl before 1.2.5
 #include <linux/stat.h>
@@ -54,7 +57,8 @@ std::string file_system(dev_t device) {
   return {};
 }
 
-std::optional<Fault> check_folder(const std::string& folder, struct stat& found) {
+std::optional<Fault> check_folder(const std::string& folder) {
+  struct stat found {};
   if (stat(folder.c_str(), &found) != 0) {
     if (errno == ENOENT) return Fault{Cause::other, "the folder " + folder + " does not exist; create it"};
     return Fault{errno == EACCES ? Cause::permission : Cause::other,
@@ -69,6 +73,26 @@ std::optional<Fault> check_folder(const std::string& folder, struct stat& found)
   return Fault{Cause::other, folder + " is on a network file system" +
                                  (name.empty() ? "" : " (" + name + ")") +
                                  ", where SQLite's locks do not work; use a folder on a local disk"};
+}
+
+// Linux says so from 5.8 on. Before that, the list of mounts does.
+bool is_mount_point(const std::string& path) {
+  constexpr std::uint64_t kMountRoot = 0x2000;  // STATX_ATTR_MOUNT_ROOT
+  struct statx found {};
+  if (statx(AT_FDCWD, path.c_str(), 0, 0, &found) == 0 && (found.stx_attributes_mask & kMountRoot) != 0)
+    return (found.stx_attributes & kMountRoot) != 0;
+  std::string wanted;
+  for (const char c : path)
+    wanted += c == ' '    ? "\\040"
+              : c == '\t' ? "\\011"
+              : c == '\n' ? "\\012"
+              : c == '\\' ? "\\134"
+                          : std::string(1, c);
+  std::ifstream mounts("/proc/self/mountinfo");  // the mount point is the fifth word
+  for (std::string line, word; std::getline(mounts, line);)
+    if (std::istringstream words(line); words >> word >> word >> word >> word >> word && word == wanted)
+      return true;
+  return false;
 }
 
 // Gives the new file the rights and the group of its folder.
@@ -105,16 +129,43 @@ std::optional<FileLook> look_at(int descriptor) {
   return look_at(descriptor, "", AT_EMPTY_PATH);
 }
 
-std::optional<Fault> prepare_file(const std::string& path) {
-  const auto folder = folder_of(path);
-  struct stat found {};
-  if (auto fault = check_folder(folder, found)) return fault;
+std::string resolved(const std::string& path) {
+  constexpr int kMostLinks = 40;  // as in the kernel
+  std::filesystem::path file = path;
+  std::error_code error;
+  for (int links = 0; links < kMostLinks && std::filesystem::is_symlink(file, error); ++links)
+    file = file.parent_path() / std::filesystem::read_symlink(file, error);
+  const auto folder = std::filesystem::canonical(file.parent_path(), error);
+  return (error ? file : folder / file.filename()).string();
+}
+
+std::optional<Fault> check_file(const std::string& path) {
+  if (auto fault = check_folder(folder_of(path))) return fault;
   struct stat file {};
-  if (stat(path.c_str(), &file) == 0) {
-    if (S_ISREG(file.st_mode)) return {};
-    return Fault{Cause::other, "it is not a file"};
+  if (stat(path.c_str(), &file) != 0)
+    return errno == ENOENT
+               ? std::nullopt
+               : std::optional(Fault{Cause::permission, "the file cannot be used: " + reason(errno)});
+  if (!S_ISREG(file.st_mode)) return Fault{Cause::other, "it is not a file"};
+  // Processes that find the file in different folders, or by different names, each have a WAL of their own.
+  if (is_mount_point(path))
+    return Fault{Cause::other,
+                 "the file is mounted alone, so others would not see the locks in its -wal and -shm; mount "
+                 "the folder"};
+  // A new file has two names for a moment.
+  for (int tries = 0; tries < 20 && file.st_nlink > 1 && file.st_size == 0; ++tries) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    if (stat(path.c_str(), &file) != 0) break;
   }
-  if (errno != ENOENT) return Fault{Cause::permission, "the file cannot be used: " + reason(errno)};
+  if (file.st_nlink <= 1) return {};
+  return Fault{Cause::other,
+               "the file has several names (hard links), and each would have locks of its own; delete the "
+               "others, and use symbolic links or mount the folder"};
+}
+
+std::optional<Fault> make_file(const std::string& path) {
+  struct stat found {};
+  if (access(path.c_str(), F_OK) == 0 || stat(folder_of(path).c_str(), &found) != 0) return {};
 
   // The file gets its name when it is complete and closed. SQLite may then open it at once in another thread.
   std::string unnamed = path + ".XXXXXX";

@@ -36,9 +36,15 @@ struct FileLook {
 std::optional<FileLook> look_at(const std::string& path);
 std::optional<FileLook> look_at(int descriptor);
 
-// Checks the folder, and makes an empty file if there is none. Whoever may create files in the folder may use
+// Follows symbolic links, also one whose file does not exist yet. SQLite keeps -wal and -shm beside the file itself.
+std::string resolved(const std::string& path);
+
+// Checks the folder, and the file if there is one. `path` is resolved.
+std::optional<Fault> check_file(const std::string& path);
+
+// Makes an empty file if there is none. Whoever may create files in the folder may use
 // the locks: the file gets the folder's rights and group, whatever the umask is.
-std::optional<Fault> prepare_file(const std::string& path);
+std::optional<Fault> make_file(const std::string& path);
 
 // Gives the files that SQLite keeps beside the database (-wal, -shm) the database's group. SQLite copies only the
 // rights, so other users of the group could not open them.

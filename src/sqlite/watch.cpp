@@ -25,7 +25,8 @@ bool same(const std::optional<FileLook>& found, const FileId& id) {
 
 }  // namespace
 
-void Watch::begin(const std::string& path) {
+void Watch::begin(const std::string& path, const std::string& link) {
+  link_ = link == path ? "" : link;
   path_ = path;
   open_path(folder_, path.substr(0, path.rfind('/') + 1));
   open_path(file_, path);
@@ -41,6 +42,7 @@ void Watch::end() {
 }
 
 Watch::Change Watch::look() {
+  if (!link_.empty() && !same(look_at(link_), file_seen_.id)) return Change::replaced;
   const auto folder = look_at(folder_), file = look_at(file_);
   const bool unchanged =
       folder && file && folder->changed == folder_seen_.changed && file->changed == file_seen_.changed;

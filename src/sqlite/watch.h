@@ -28,8 +28,8 @@ class Watch {
   Watch(const Watch&) = delete;
   Watch& operator=(const Watch&) = delete;
 
-  // Call this when SQLite has opened the file and those beside it.
-  void begin(const std::string& path);
+  // Call this when SQLite has opened the file and those beside it. `link` leads to the file, or is its path.
+  void begin(const std::string& path, const std::string& link);
   // Returns what has changed since the last call.
   Change look();
   void end();
@@ -38,6 +38,7 @@ class Watch {
   Change look_up();
 
   std::string path_;
+  std::string link_;  // empty if the path has no symbolic link
   // Descriptors that cannot read or write (O_PATH). Closing one does not end the POSIX locks of the process.
   int folder_ = -1;
   int file_ = -1;

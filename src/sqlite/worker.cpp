@@ -32,11 +32,12 @@ bool several_processors() {
   return several;
 }
 
-Worker::Worker(const std::string& path, std::shared_ptr<process::Bell> bell)
-    : bell_(std::move(bell)), hanging_(hanging_in(path)), database_(path) {}
+Worker::Worker(const std::string& path, bool only_looks, std::shared_ptr<process::Bell> bell)
+    : bell_(std::move(bell)), hanging_(hanging_in(path)), database_(path, only_looks) {}
 
-std::shared_ptr<Worker> Worker::start(const std::string& path, std::shared_ptr<process::Bell> bell) {
-  auto worker = std::make_shared<Worker>(path, std::move(bell));
+std::shared_ptr<Worker> Worker::start(const std::string& path, bool only_looks,
+                                      std::shared_ptr<process::Bell> bell) {
+  auto worker = std::make_shared<Worker>(path, only_looks, std::move(bell));
   const bool hangs = worker->hanging_ >= kMostHanging;
   if (hangs || !process::start_thread("redlock-sqlite", [worker] { worker->run(); }))
     worker->tell([&](News& news) {

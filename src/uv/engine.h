@@ -24,8 +24,9 @@ namespace redlock::uv {
 class Engine {
  public:
   // Checks the options. Nothing connects before start(). The error is `invalid`, or `overloaded` if the
-  // system has no file descriptor left for a loop.
-  static expected<std::unique_ptr<Engine>, Error> create(const ClientOptions& options);
+  // system has no file descriptor left for a loop. `only_looks`: see HostConfig.
+  static expected<std::unique_ptr<Engine>, Error> create(const ClientOptions& options,
+                                                         bool only_looks = false);
   // If finish() was not called, the destructor ends the client without waiting for answers of the nodes. So
   // call drain() and finish() if the client may have something to release.
   ~Engine();

@@ -14,6 +14,8 @@ constexpr std::uint64_t kCheckEveryMs = 5;
 constexpr core::Micros kMostPerCheck{2 * 1000 * kCheckEveryMs};
 // The limit even if the nodes go on confirming removals.
 constexpr core::Micros kLongestDrain{10000000};
+// If all clients of a database are short jobs, they must get to delete its old rows.
+constexpr core::Micros kLongestCleaning{1000000};
 
 }  // namespace
 
@@ -49,6 +51,7 @@ void HostedClient::check_drained() {
   if (const auto confirmed = client_->confirmed_removals(); std::exchange(confirmed_, confirmed) != confirmed)
     silence_ = core::Micros{0};
   if (!(client_->quiet() && host_->idle()) && silence_ < limit_ && now < drain_until_) return;
+  if (host_->is_cleaning() && now < drain_until_ - kLongestDrain + kLongestCleaning) return;
   draining_ = false;
   uv_timer_stop(&timer_);
   if (end_.unanswered) end_.unanswered();

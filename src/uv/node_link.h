@@ -63,6 +63,8 @@ class NodeLink {
   // Drops requests that wait for the first connection, if together they would leave the node unchanged.
   virtual void drop_needless() = 0;
   [[nodiscard]] virtual bool idle() const = 0;  // no request awaits an answer
+  // Whether the node deletes what old locks have left. A client that ends gives it a moment for that.
+  [[nodiscard]] virtual bool is_cleaning() const { return false; }
   // After this call, no event is delivered. libuv still uses the object's memory, so keep it until the host's
   // Lifetime (lifetime.h) is over.
   virtual void close() = 0;

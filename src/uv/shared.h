@@ -31,6 +31,7 @@ struct Shared {
   std::function<void(LogLevel, std::string_view)> log;
   TlsContext tls{TlsOptions{}};
   std::string password_file;  // for nodes whose URL has no password; may be empty
+  bool only_looks = false;    // see HostConfig
   redis::Encoder encoder;
   RandomPool random;
   ReadBuffer read_buffer{};

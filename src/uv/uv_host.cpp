@@ -50,6 +50,7 @@ UvHost::Impl::Impl(uv_loop_t* loop, HostConfig config)
   shared.min_node_timeout = config.min_node_timeout;
   shared.tls = TlsContext(std::move(config.tls));
   shared.password_file = std::move(config.password_file);
+  shared.only_looks = config.only_looks;
   shared.log = std::move(config.log);
   for (std::size_t i = 0; i < config.nodes.size(); ++i) {
     const NodeUrl& url = config.nodes[i];
@@ -170,6 +171,11 @@ bool UvHost::connected() const {
 
 bool UvHost::idle() const {
   return std::all_of(impl_->nodes.begin(), impl_->nodes.end(), [](const auto& node) { return node->idle(); });
+}
+
+bool UvHost::is_cleaning() const {
+  return std::any_of(impl_->nodes.begin(), impl_->nodes.end(),
+                     [](const auto& node) { return node->is_cleaning(); });
 }
 
 void UvHost::drop_needless() {

@@ -29,6 +29,7 @@ struct HostConfig {
   core::Millis connect_timeout{1000};
   core::Millis min_node_timeout{50};
   bool guarded = false;
+  bool only_looks = false;                              // the client makes no file and no table in a database
   std::function<void(LogLevel, std::string_view)> log;  // may be empty
 };
 
@@ -54,6 +55,8 @@ class UvHost final : public client::Host {
   [[nodiscard]] bool connected() const;
   // Returns true if no node has an unanswered request.
   [[nodiscard]] bool idle() const;
+  // Returns true while a database deletes old rows for this client.
+  [[nodiscard]] bool is_cleaning() const;
 
   // Call this repeatedly while the client ends and waits for idle(). Requests to a node that was never
   // connected are still unsent. They are dropped if together they would leave the node unchanged. So this

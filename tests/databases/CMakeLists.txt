@@ -1,4 +1,5 @@
-# Tests with PostgreSQL, MariaDB and SQLite. ThreadSanitizer runs none with our drivers: the client libraries are not
+# Tests with PostgreSQL, MariaDB and SQLite; scripts/servers runs those of MariaDB with MySQL, too.
+# ThreadSanitizer runs none with our drivers: the client libraries are not
 # built for it, so it takes a file descriptor that they close, and that another thread gets anew, for a race.
 if(NOT TARGET redlock_sqlite OR NOT TARGET redlock_mariadb OR NOT TARGET redlock_postgresql OR NOT TARGET redlock_program)
   message(STATUS "redlock: the tests of databases are left out: they need all three drivers, and the program")
@@ -9,7 +10,8 @@ endif()
 set(contract drivers/dialect_contract.cpp drivers/dialect_guard_contract.cpp)
 foreach(database sqlite mariadb postgresql)
   file(GLOB sources CONFIGURE_DEPENDS drivers/${database}*_test.cpp)
-  redlock_test(${database}_test GROUP main SOURCES ${contract} ${sources} LINK redlock_${database} redlock_fixtures)
+  string(REPLACE sqlite "" label ${database})
+  redlock_test(${database}_test GROUP main LABELS ${label} SOURCES ${contract} ${sources} LINK redlock_${database} redlock_fixtures)
 endforeach()
 
 # locks/ and contract/ test through the public classes; contract/ has what every kind of node must do, Redis too.
@@ -17,13 +19,13 @@ endforeach()
 if(REDLOCK_SANITIZE)
   set(without WITHOUT "/(lock_server|crowd_test|full_disk_test|(postgresql_)?outage_test).cpp")
 endif()
-redlock_test(databases_test GROUP main SECONDS 100 FOLDERS locks ${without} NEEDS redlock_program clock_shim disk_shim
+redlock_test(databases_test GROUP main SECONDS 100 LABELS postgresql mariadb FOLDERS locks ${without} NEEDS redlock_program clock_shim disk_shim
   LINK redlock_fixtures redlock_sqlite redlock_mariadb redlock_postgresql)
 target_compile_definitions(databases_test PRIVATE REDLOCK_PROGRAM="$<TARGET_FILE:redlock_program>"
   REDLOCK_CLOCK_SHIM="$<TARGET_FILE:clock_shim>" REDLOCK_DISK_SHIM="$<TARGET_FILE:disk_shim>")
-redlock_test(contract_test GROUP main SECONDS 120 LABELS redis FOLDERS contract
+redlock_test(contract_test GROUP main SECONDS 120 LABELS redis postgresql mariadb FOLDERS contract
   LINK redlock::testing redlock_fixtures redlock_sqlite redlock_mariadb redlock_postgresql)
 
 # How protected resources check fencing tokens.
-redlock_test(resources_test GROUP main LABELS redis threads FOLDERS resources LINK redlock_fixtures PkgConfig::sqlite3)
+redlock_test(resources_test GROUP main LABELS redis postgresql mariadb threads FOLDERS resources LINK redlock_fixtures PkgConfig::sqlite3)
 target_compile_definitions(resources_test PRIVATE REDLOCK_DOCS="${PROJECT_SOURCE_DIR}/docs")

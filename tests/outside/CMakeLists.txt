@@ -21,7 +21,7 @@ if(REDLOCK_BUILD_EXAMPLES)
     pkg_check_modules(${module} REQUIRED IMPORTED_TARGET ${module})
   endforeach()
   set(service "${PROJECT_SOURCE_DIR}/examples/order_service")
-  redlock_test(order_service_test GROUP outside SECONDS 30 LABELS redis FOLDERS order_service NEEDS order_service
+  redlock_test(order_service_test GROUP outside SECONDS 30 LABELS redis postgresql mariadb FOLDERS order_service NEEDS order_service
     LINK redlock_fixtures PkgConfig::cpp-httplib PkgConfig::sqlite3 PkgConfig::libpq PkgConfig::libmariadb)
   target_sources(order_service_test PRIVATE "${service}/database.cpp" "${service}/sqlite.cpp" "${service}/postgresql.cpp"
     "${service}/mariadb.cpp")

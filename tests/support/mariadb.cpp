@@ -27,17 +27,46 @@ std::string run_as() {
   return std::string("--user=") + user->pw_name;
 }
 
+std::string server_programs() {
+  const std::string folder = folder_on_path({"mariadbd", "mysqld"});
+  return folder.empty() ? "/usr/sbin" : folder;
+}
+
+// What MySQL would otherwise do takes seconds and much memory, or the port 33060.
+const std::vector<std::string> kSmallMysql{
+    "--innodb-redo-log-capacity=8M", "--innodb-doublewrite=0",      "--loose-mysqlx=0", "--skip-log-bin",
+    "--performance-schema=0",        "--innodb-flush-method=nosync"};
+
+std::vector<std::string> installation(const std::string& directory) {
+  const std::string programs = server_programs();
+  // A server that starts deletes the temporary tables of others from a common folder, so each has its own.
+  std::vector<std::string> words{"", "--no-defaults", "--datadir=" + directory + "/data",
+                                 "--tmpdir=" + directory, run_as()};
+  if (Mariadb::is_mysql()) {
+    words.front() = programs + "/mysqld";
+    words.emplace_back("--initialize-insecure");
+    words.insert(words.end(), kSmallMysql.begin(), kSmallMysql.end());
+    return words;
+  }
+  const std::string base = std::filesystem::canonical(programs).parent_path();
+  words.front() = base + "/bin/mariadb-install-db";
+  words.insert(words.end(),
+               {"--basedir=" + base, "--skip-test-db", "--auth-root-authentication-method=normal"});
+  return words;
+}
+
 }  // namespace
+
+bool Mariadb::is_mysql() {
+  return !std::filesystem::exists(server_programs() + "/mariadbd");
+}
 
 Mariadb::Mariadb(std::vector<std::string> settings) : settings_(std::move(settings)), port_(free_port()) {
   std::string made = "/tmp/redlock-mariadb-XXXXXX";
   if (::mkdtemp(made.data()) == nullptr) throw std::runtime_error("no directory for MariaDB");
   directory_ = made;
-  // A server that starts deletes the temporary tables of others from a common folder, so each has its own.
-  Program install({"/usr/bin/mariadb-install-db", "--no-defaults", "--datadir=" + directory_ + "/data",
-                   "--tmpdir=" + directory_, run_as(), "--skip-test-db",
-                   "--auth-root-authentication-method=normal"});
-  if (install.wait() != 0) throw std::runtime_error("mariadb-install-db failed: " + install.output());
+  Program install(installation(directory_));
+  if (install.wait() != 0) throw std::runtime_error("the database was not installed: " + install.output());
   start();
   run_client(directory_, "mysql",
              "CREATE DATABASE test; CREATE USER tester@'127.0.0.1' IDENTIFIED BY '" + std::string(kPassword) +
@@ -45,7 +74,7 @@ Mariadb::Mariadb(std::vector<std::string> settings) : settings_(std::move(settin
 }
 
 void Mariadb::start() {
-  std::vector<std::string> words{"/usr/sbin/mariadbd",
+  std::vector<std::string> words{server_programs() + (is_mysql() ? "/mysqld" : "/mariadbd"),
                                  "--no-defaults",
                                  "--datadir=" + directory_ + "/data",
                                  "--tmpdir=" + directory_,
@@ -56,6 +85,7 @@ void Mariadb::start() {
                                  "--skip-name-resolve",
                                  "--innodb-flush-log-at-trx-commit=0",
                                  "--innodb-buffer-pool-size=8M"};
+  if (is_mysql()) words.insert(words.end(), kSmallMysql.begin(), kSmallMysql.end());
   words.insert(words.end(), settings_.begin(), settings_.end());
   server_ = std::make_unique<Program>(words);
   const auto answers = [&] { return run_client(directory_, "mysql", "SELECT 'yes'") == "yes\n"; };

@@ -1,4 +1,5 @@
-// A MariaDB server for a test: a new data directory, and a free port of 127.0.0.1. It ends with the test.
+// A MariaDB or MySQL server for a test, whichever is first on PATH: a new data directory, and a free port of 127.0.0.1. It
+// ends with the test.
 #pragma once
 
 #include <cstdint>
@@ -17,6 +18,8 @@ class Mariadb {
   ~Mariadb();
   Mariadb(const Mariadb&) = delete;
   Mariadb& operator=(const Mariadb&) = delete;
+
+  static bool is_mysql();
 
   // The user `tester` owns the database `test`.
   [[nodiscard]] std::uint16_t port() const { return port_; }

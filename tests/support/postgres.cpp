@@ -21,6 +21,7 @@
 #include <thread>
 #include <utility>
 
+#include "support/program.h"
 #include "support/redis_server.h"
 
 namespace redlock::test {
@@ -28,8 +29,9 @@ namespace {
 
 // Debian installs the programs of each major version in a separate folder outside PATH.
 std::string find_programs() {
+  std::string directory = folder_on_path({"initdb"});
+  if (!directory.empty()) return std::filesystem::canonical(directory + "/initdb").parent_path();
   glob_t found{};
-  std::string directory;
   if (::glob("/usr/lib/postgresql/*/bin/initdb", 0, nullptr, &found) == 0 && found.gl_pathc > 0)
     directory = std::filesystem::path(found.gl_pathv[found.gl_pathc - 1]).parent_path();
   ::globfree(&found);

@@ -38,6 +38,15 @@ std::vector<char*> pointers(std::vector<std::string>& words) {
 
 }  // namespace
 
+std::string folder_on_path(const std::vector<std::string>& programs) {
+  const char* const path = std::getenv("PATH");
+  std::istringstream folders(path == nullptr ? "" : path);
+  for (std::string folder; std::getline(folders, folder, ':');)
+    for (const std::string& program : programs)
+      if (::access((std::filesystem::path(folder) / program).c_str(), X_OK) == 0) return folder;
+  return {};
+}
+
 Program::Program(const std::vector<std::string>& words, const std::vector<std::string>& environment) {
   std::string path = std::filesystem::temp_directory_path() / "redlock-program-XXXXXX";
   const int output = mkostemp(path.data(), O_CLOEXEC | O_APPEND);

@@ -10,6 +10,9 @@
 
 namespace redlock::test {
 
+// Returns the first folder of PATH that has one of these programs, or an empty text. scripts/servers chooses a server so.
+std::string folder_on_path(const std::vector<std::string>& programs);
+
 class Program {
  public:
   // `words`: the path and the arguments. `environment`: "NAME=value", added to the test's own.

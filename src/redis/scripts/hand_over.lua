@@ -67,10 +67,9 @@ while now and (at < #line or move_up()) do
           checked = checked or check()
           notice = notice .. checked
         end
-        local mute = redis.set_repl
-        if mute then mute(redis.REPL_NONE) end
+        local muted = pcall(redis.set_repl, redis.REPL_NONE)
         heard = redis.pcall('PUBLISH', 'redlock:line:' .. waiter, notice)
-        if mute then mute(redis.REPL_ALL) end
+        if muted then redis.set_repl(redis.REPL_ALL) end
       end
       if type(heard) == 'number' and heard > 0 then
         owner, given, all = value, waiter, shares

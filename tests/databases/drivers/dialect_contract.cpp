@@ -1,8 +1,11 @@
 #include "databases/drivers/dialect_contract.h"
 
 #include <algorithm>
+#include <array>
+#include <atomic>
 #include <chrono>
 #include <cstdlib>
+#include <thread>
 #include <utility>
 
 namespace redlock::test {
@@ -18,6 +21,13 @@ DialectContract::DialectContract()
       dialect_(backend_.dialect),
       client_(std::make_unique<Client>(backend_.connect)) {
   for (const auto& statement : dialect_.create) run(statement);
+}
+
+void DialectContract::SetUp() {
+  const std::string name = testing::UnitTest::GetInstance()->current_test_info()->name();
+  for (const char* simple : {"EachStatementGives", "FreeLockIsTaken", "Proposal", "Extension"})
+    if (!backend_.has_simple_case && name.starts_with(simple))
+      GTEST_SKIP() << "MySQL has no single statement that takes or extends a lock";
 }
 
 Bytes DialectContract::key(std::string_view name) {
@@ -148,6 +158,42 @@ TEST_P(DialectContract, OnlyTheLatestVersionIsWritten) {
   EXPECT_EQ(read(key()), written);
 }
 
+// A slow client may have read the row before somebody deleted it for its age.
+TEST_P(DialectContract, RowThatIsMadeAnewHasNoVersionOfTheOldOne) {
+  const sql::Statement remove{"DELETE FROM redlock_locks WHERE name = $1"};
+  store(key(), nullptr, 0, 0, nullptr);
+  const auto first = number(read(key()).version);
+  run(remove, {key()});
+  store(key(), kAda, kMinute, 0, nullptr);
+  const auto second = number(read(key()).version);
+  EXPECT_GT(second, first);
+  run(remove, {key()});
+  if (acquire(key(), kAda, kMinute)) {
+    EXPECT_GT(number(read(key()).version), second);
+  }
+}
+
+TEST_P(DialectContract, OfRacingWritesWithANoteOneCounts) {
+  store(key(), nullptr, 0, 0, nullptr);
+  std::array<std::unique_ptr<Client>, 4> clients;
+  for (auto& client : clients) client = std::make_unique<Client>(backend_.connect);
+  for (int round = 0; round < 25; ++round) {
+    const auto version = number(read(key()).version);
+    std::atomic<int> written = 0;
+    std::vector<std::jthread> threads;
+    for (auto& client : clients)
+      threads.emplace_back([&] {
+        const auto outcome =
+            client->run(dialect_.write_value, {key(), version, kAda, std::int64_t{5}, std::int64_t{0},
+                                               nullptr, "value1:race", "text", kMinute, "[]"});
+        EXPECT_NE(outcome.end, End::refused) << outcome.text;
+        written += outcome.changed > 0 ? 1 : 0;
+      });
+    threads.clear();
+    ASSERT_EQ(written, 1) << round;
+  }
+}
+
 TEST_P(DialectContract, EachStatementGivesTheRowANewVersion) {
   std::vector<std::int64_t> versions;
   const auto note = [&] { versions.push_back(number(read(key()).version)); };
@@ -164,10 +210,14 @@ TEST_P(DialectContract, KeysAreArbitraryBytes) {
   const std::vector<std::string> ends = {
       "",  every, std::string(1, '\0'),   std::string(2, '\0'),        "a", "A", "a ", "\xc3\xa4",
       "'", "\\",  std::string(2000, 'x'), std::string(1999, 'x') + "y"};
-  for (std::size_t i = 0; i < ends.size(); ++i)
-    EXPECT_EQ(acquire(key(ends[i]), kAda, kMinute, static_cast<std::int64_t>(i) + 1, kDay * 1000 * 365 * 100),
-              static_cast<std::int64_t>(i) + 1)
-        << i;
+  for (std::size_t i = 0; i < ends.size(); ++i) {
+    const auto fence = static_cast<std::int64_t>(i) + 1;
+    if (backend_.has_simple_case) {
+      EXPECT_EQ(acquire(key(ends[i]), kAda, kMinute, fence, kDay * 1000 * 365 * 100), fence) << i;
+    } else {
+      store(key(ends[i]), kAda, kMinute, fence, nullptr);
+    }
+  }
   for (std::size_t i = 0; i < ends.size(); ++i)
     EXPECT_EQ(read(key(ends[i])).fence, std::to_string(i + 1)) << i;
 }
@@ -262,10 +312,10 @@ TEST_P(DialectContract, ExtensionRaisesTheFencingCounter) {
 }
 
 TEST_P(DialectContract, OnlyTheHolderFreesTheLock) {
-  acquire(key(), kAda, kMinute, 1, kDay * 1000 * 365 * 100);
+  store(key(), kAda, kMinute, 1, nullptr);
   EXPECT_FALSE(release(key(), kBob));
   EXPECT_EQ(read(key()).owner, kAda);
-  EXPECT_TRUE(extend(key(), kAda, kMinute));
+  EXPECT_EQ(extend(key(), kAda, kMinute), backend_.has_simple_case);
   EXPECT_TRUE(release(key(), kAda));
   EXPECT_EQ(read(key()).owner, sql::Cell{});
   EXPECT_EQ(read(key()).fence, "1") << "the counter must never go back";

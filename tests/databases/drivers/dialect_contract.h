@@ -28,6 +28,7 @@ namespace redlock::test {
 struct Backend {
   Connect connect;
   const sql::Dialect& dialect;
+  bool has_simple_case = true;  // `acquire` and `extend` do something
 };
 
 class DialectContract : public testing::TestWithParam<const Backend& (*)()> {
@@ -57,6 +58,7 @@ class DialectContract : public testing::TestWithParam<const Backend& (*)()> {
   }
 
   DialectContract();
+  void SetUp() override;
 
   // The key of a lock that only this test uses.
   static sql::Bytes key(std::string_view name = {});

@@ -1,11 +1,13 @@
 // What each dialect must do for the guard, for notes about holders, and for administration.
 #include <algorithm>
 #include <chrono>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "databases/drivers/dialect_contract.h"
+#include "sql/sweep.h"
 
 namespace redlock::test {
 namespace {
@@ -93,7 +95,21 @@ TEST_P(DialectContract, UnusedRowsAreDeletedAfterADay) {
   for (const auto* name : {"old", "held", "new"}) store(key(name), kAda, kMinute, 1, nullptr);
   run(pass_time, {key("old"), 2 * kDay});
   run(pass_time, {key("held"), std::int64_t{0}});
-  EXPECT_GE(run(dialect_.clean).changed, 1);
+  const auto mark = facts().mark;
+  run(dialect_.note, {"old note", "text", -2 * kDay});
+  run(dialect_.note, {"new note", "text", kMinute});
+  const sql::Statement age_notes{"UPDATE redlock_locks SET used = 0 WHERE name LIKE 'redlock:note:% note'"};
+  if (dialect_.old_notes.page.text.empty()) run(age_notes);
+  // Each page has two rows, so the place must be kept. The tables have less than 200.
+  for (int page = 0; page < 100; ++page) {
+    std::optional<sql::Swept> swept;
+    sql::sweep(client_->connection(), dialect_, 2, [&](sql::Swept result) { swept = result; });
+    client_->run_until([&] { return swept.has_value(); });
+    ASSERT_NE(swept, sql::Swept::failed);
+  }
+  EXPECT_EQ(run(dialect_.forget, {"old note"}).changed, 0);
+  EXPECT_EQ(run(dialect_.forget, {"new note"}).changed, 1);
+  EXPECT_EQ(facts().mark, mark);
   EXPECT_EQ(read(key("old")), Record{});
   EXPECT_EQ(read(key("held")).owner, kAda) << "taken for more than a day";
   EXPECT_EQ(read(key("new")).owner, kAda);

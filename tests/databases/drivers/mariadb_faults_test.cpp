@@ -48,8 +48,8 @@ class MariadbFaults : public testing::Test {
 
   static const sql::Dialect& dialect() { return mariadb::dialect(); }
   static sql::Outcome acquire(Client& client, const std::string& name) {
-    return client.run(dialect().acquire,
-                      {Bytes{name}, "token", std::int64_t{60000}, std::int64_t{0}, std::int64_t{0}});
+    return client.run(dialect().insert,
+                      {Bytes{name}, "token", std::int64_t{1} << 50, std::int64_t{0}, nullptr, "[]"});
   }
   static void change(const std::string& sql) { EXPECT_EQ(server_->run(sql), ""); }
   // The text that identifies the data.
@@ -87,9 +87,6 @@ TEST_F(MariadbFaults, RefusedLoginSaysWhy) {
   url.port = free_port();
   end = refusal(url);
   EXPECT_EQ(end.cause, Cause::not_connected) << end.text;
-  url.parameters = {{"charset", "latin1"}};
-  end = refusal(url);
-  EXPECT_NE(end.text.find("parameter charset"), std::string::npos) << end.text;
 }
 
 TEST_F(MariadbFaults, UserWithoutPermissionCanLook) {
@@ -172,6 +169,7 @@ TEST_F(MariadbFaults, RestoredCopyIsOtherData) {
   const std::filesystem::path files = server_->directory() + "/data";
   const std::filesystem::path copy = server_->directory() + "/copy";
   std::filesystem::copy(files, copy, std::filesystem::copy_options::recursive);
+  std::filesystem::remove(copy / "auto.cnf");  // MySQL's server_uuid, which programs for backups leave out
   std::filesystem::remove_all(files);
   std::filesystem::rename(copy, files);
   server_->start();
@@ -200,6 +198,27 @@ TEST_F(MariadbFaults, RestartIsOtherDataIfTheServerCanLoseCommits) {
   EXPECT_EQ(data(), before);
   change("SET GLOBAL innodb_flush_log_at_trx_commit = 1");
   EXPECT_NE(data(), before);
+}
+
+TEST_F(MariadbFaults, NothingIsWrittenOnceDurabilityIsSwitchedOff) {
+  Client client(to(url_of(*server_)));
+  change("SET GLOBAL innodb_flush_log_at_trx_commit = 0");
+  EXPECT_EQ(acquire(client, "volatile").changed, 0);
+  const sql::Parameters simple{Bytes{"volatile"}, "token", std::int64_t{9000}, std::int64_t{0},
+                               std::int64_t{0}};
+  EXPECT_EQ(client.run(dialect().acquire, simple).rows.size(), 0U);
+  EXPECT_EQ(client.run(dialect().read, {Bytes{"volatile"}}).rows.at(0).at(1).value_or("?").front(),
+            sql::kObjection);
+  change("SET GLOBAL innodb_flush_log_at_trx_commit = 1");
+  EXPECT_EQ(acquire(client, "volatile").changed, 1);
+}
+
+TEST_F(MariadbFaults, PreferredTlsIsUsed) {
+  NodeUrl url = url_of(*server_);
+  url.parameters = {{"ssl-mode", "PREFERRED"}};
+  Client client(to(url));
+  static const sql::Statement version{"SHOW STATUS LIKE 'Ssl_version'"};
+  EXPECT_EQ(client.run(version).rows.at(0).at(1), "TLSv1.3");
 }
 
 // The server ends idle connections, for instance when it shuts down.

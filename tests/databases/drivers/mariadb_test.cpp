@@ -21,15 +21,22 @@ const Mariadb& server() {
   return one;
 }
 const Backend& server_for_contract() {
-  static const Backend backend{to(url_of(server())), mariadb::dialect()};
+  static const Backend backend{to(url_of(server())), mariadb::dialect(), !Mariadb::is_mysql()};
   return backend;
 }
 INSTANTIATE_TEST_SUITE_P(Mariadb, DialectContract, testing::Values(&server_for_contract));
 
 TEST(MariadbStatement, ParametersAreTranslatedOnlyOutsideOfQuotes) {
-  const auto found = mariadb::translate("$2 $1 '$1 it''s \\' $1' \"$1\" `$1` $2$12 $");
+  const auto found =
+      mariadb::translate("$2 $1 '$1 it''s \\' $1' \"$1\" `$1` $2$12 $", mariadb::Product::mariadb);
   EXPECT_EQ(found.text, "? ? '$1 it''s \\' $1' \"$1\" `$1` ?? $");
   EXPECT_EQ(found.parameters, (std::vector<std::size_t>{1, 0, 1, 11}));
+}
+
+TEST(MariadbStatement, EachProductGetsItsOwnParts) {
+  const char* text = "a/*M! $1/*!80000 b*/*//*!80000 $2*/";
+  EXPECT_EQ(mariadb::translate(text, mariadb::Product::mariadb).text, "a ?");
+  EXPECT_EQ(mariadb::translate(text, mariadb::Product::mysql).parameters, std::vector<std::size_t>{1});
 }
 
 class MariadbTable : public testing::Test {
@@ -51,9 +58,8 @@ TEST_F(MariadbTable, LongestKeyAndLongTextsAreKept) {
   EXPECT_EQ(client_.run(dialect_.read, {key}).rows.at(0).at(10), more);
   const Bytes longer{std::string(2101, 'x')};
   EXPECT_EQ(client_.run(dialect_.read, {longer}).rows.at(0).at(6), sql::Cell{});
-  EXPECT_EQ(
-      client_.run(dialect_.acquire, {longer, "a", std::int64_t{9}, std::int64_t{0}, std::int64_t{0}}).end,
-      End::refused)
+  EXPECT_EQ(client_.run(dialect_.insert, {longer, "a", std::int64_t{9}, std::int64_t{0}, nullptr, "[]"}).end,
+            End::refused)
       << "and not cut to the key of another lock";
 }
 
@@ -72,18 +78,19 @@ TEST_F(MariadbTable, DeletingAllRowsDeletesTheMark) {
 
 // Another transaction has locked the row. The statement must not wait for it for long.
 TEST_F(MariadbTable, WaitForARowEndsWithAConflict) {
-  const sql::Parameters wanted{Bytes{"row"}, "token", std::int64_t{1}, std::int64_t{0}, std::int64_t{0}};
-  EXPECT_EQ(client_.run(dialect_.acquire, wanted).rows.size(), 1U);
+  const sql::Parameters wanted{Bytes{"row"}, "token", std::int64_t{1}, std::int64_t{0}, nullptr, "[]"};
+  EXPECT_EQ(client_.run(dialect_.insert, wanted).changed, 1);
   std::jthread other([] {
     run("BEGIN; UPDATE redlock_locks SET used = 0 WHERE name = 'row'; SELECT GET_LOCK('changed', 0); DO "
         "SLEEP(60)");
   });
   ASSERT_TRUE(eventually([] { return run("SELECT IS_USED_LOCK('changed') IS NOT NULL") == "1\n"; }));
-  EXPECT_EQ(client_.run(dialect_.acquire, wanted).end, End::conflict);
-  run("EXECUTE IMMEDIATE CONCAT('KILL ', IS_USED_LOCK('changed'))");
+  EXPECT_EQ(client_.run(dialect_.insert, wanted).end, End::conflict);
+  run("KILL " + run("SELECT IS_USED_LOCK('changed')"));
 }
 
 TEST_F(MariadbTable, OneOfManyClientsGetsTheLock) {
+  if (Mariadb::is_mysql()) GTEST_SKIP() << "MySQL has no single statement that takes a lock";
   std::vector<std::unique_ptr<Client>> clients;
   for (int i = 0; i < 8; ++i) clients.push_back(std::make_unique<Client>(to(url_of(server()))));
   for (int round = 0; round < 20; ++round) {
@@ -106,9 +113,26 @@ TEST_F(MariadbTable, OneOfManyClientsGetsTheLock) {
       holders += outcome.rows.size();
     }
     EXPECT_EQ(holders, 1U);
-    EXPECT_EQ(run("SELECT version FROM redlock_locks WHERE name = 'race" + std::to_string(round) + "'"),
+    EXPECT_EQ(run("SELECT version DIV 1000 = used AND version = fence FROM redlock_locks WHERE name = 'race" +
+                  std::to_string(round) + "'"),
               "1\n")
         << "a refused client changes nothing";
+  }
+}
+
+TEST(MariadbWithoutTls, GetsNoLoginIfTlsIsRequired) {
+  const Mariadb plain({Mariadb::is_mysql() ? "--tls-version=" : "--skip-ssl"});
+  NodeUrl url = url_of(plain);
+  url.parameters = {{"ssl-mode", "PREFERRED"}};
+  EXPECT_TRUE(Client(to(url)).ready());
+  url.tls = true;
+  url.password = "wrong";  // the server would say so if it got a login
+  TlsOptions unchecked;
+  unchecked.verify = false;
+  for (const TlsOptions& tls : {TlsOptions{}, unchecked}) {
+    const Client client(to(url, tls));
+    ASSERT_TRUE(client.end());
+    EXPECT_EQ(client.end()->cause, Cause::tls) << client.end()->text;
   }
 }
 

@@ -88,10 +88,8 @@ TEST_F(PostgresqlFaults, NamesAndSocketsWork) {
   EXPECT_EQ(server_->run("SELECT count(*) FROM pg_stat_activity WHERE application_name = 'shop'"), "1\n");
 }
 
-TEST_F(PostgresqlFaults, UnknownParametersAndMissingTlsAreRefused) {
+TEST_F(PostgresqlFaults, MissingTlsIsRefused) {
   auto url = url_of(*server_);
-  url.parameters = {{"ssl_mode", "require"}};
-  EXPECT_NE(refusal(url).second.find("'ssl_mode' is not supported"), std::string::npos);
   url.parameters = {{"sslmode", "require"}};
   const auto no_tls = refusal(url);
   EXPECT_EQ(no_tls.first, Cause::tls) << no_tls.second;
@@ -222,7 +220,8 @@ TEST_F(PostgresqlFaults, RowThatSomebodyKeepsLockedIsAConflict) {
   while (server_->run("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'") != "1\n") {
   }
   auto changed = row("locked");
-  changed.insert(changed.begin() + 1, std::int64_t{1});  // the version
+  const std::int64_t version = std::stoll(client.rows(d.read, {changed.front()}).at(0).at(6).value());
+  changed.insert(changed.begin() + 1, version);
   EXPECT_EQ(client.run(d.write, changed).end, End::conflict);
   EXPECT_EQ(client.rows(d.facts).size(), 1U);
   (void)server_->run("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'PgSleep'");

@@ -28,10 +28,13 @@ TEST(PostgresqlReplica, PromotionChangesTheHistory) {
   EXPECT_EQ(client.run(d.insert, row).cause, Cause::read_only);
 
   ASSERT_EQ(replica.run("SELECT pg_promote()"), "t\n");
-  const auto after = client.rows(d.facts).at(0);  // on the connection from before
+  EXPECT_EQ(client.rows(d.facts).at(0).at(1), "!it was promoted") << "on the connection from before";
+  SqlClient next(url_of(replica));
+  ASSERT_TRUE(next.connect());
+  const auto after = next.rows(d.facts).at(0);
   EXPECT_EQ(after.at(3), "1");
   EXPECT_NE(after.at(2), before.at(2));
-  EXPECT_EQ(client.changed(d.insert, row), 1);
+  EXPECT_EQ(next.changed(d.insert, row), 1);
   EXPECT_EQ(old.rows(d.facts).at(0).at(2), primary_before.at(2)) << "the old primary lives on";
 }
 

@@ -123,23 +123,10 @@ TEST_F(PostgresqlDialect, MessagesAreSentOnlyWithAChange) {
   EXPECT_EQ(insert("one"), 1);
   EXPECT_EQ(insert("never"), 0);
   EXPECT_EQ(write(99, "never"), 0);
-  EXPECT_EQ(write(1, "two"), 1);
+  EXPECT_EQ(write(number(read("a").at(0)), "two"), 1);
   waiter.loop().run_until([&] { return waiter.messages().size() >= 2; });
   EXPECT_EQ(waiter.messages(), (std::vector<std::string>{channel + ": one", channel + ": two"}));
   EXPECT_FALSE(waiter.listen(std::string(64, 'x')));
-}
-
-TEST_F(PostgresqlDialect, CleanDeletesWhatNobodyUsedForADay) {
-  for (const std::string name : {"old", "new", "held"})
-    client_.rows(d.insert, {key(name), "t", std::int64_t{0}, std::int64_t{0}, nullptr, nullptr});
-  client_.rows(d.note, {"t", "new", kMinute});
-  client_.rows(d.note, {"u", "old", std::int64_t{-90000000}});
-  (void)server().run(
-      "UPDATE redlock_locks SET used = used - 90000000 WHERE name <> 'new';"
-      "UPDATE redlock_locks SET expires = used + 180000000 WHERE name = 'held'");
-  client_.rows(d.clean);
-  EXPECT_EQ(server().run("SELECT encode(name, 'escape') FROM redlock_locks ORDER BY 1"), "held\nnew\n");
-  EXPECT_EQ(server().run("SELECT note FROM redlock_notes"), "new\n");
 }
 
 }  // namespace

@@ -59,7 +59,8 @@ TEST(SqliteMessages, AreSentOnlyWithAChange) {
         .changed;
   };
   EXPECT_EQ(write(7, "not sent"), 0);
-  EXPECT_EQ(write(1, "two"), 1);
+  const auto version = holder.run(sqlite::dialect().read, {Bytes{"a"}}).rows.at(0).at(6);
+  EXPECT_EQ(write(std::stoll(version.value()), "two"), 1);
   EXPECT_EQ(insert(holder, "b", ""), 1);
   EXPECT_EQ(insert(holder, "c", json("nobody", "lost") + "," + json("w", "three")), 1);
   hear(waiter, 3);

@@ -62,7 +62,8 @@ Database mariadb() {
   static const auto server = std::make_shared<Mariadb>();
   static_cast<void>(server->run("DROP TABLE IF EXISTS redlock_locks"));
   return {"mariadb://tester:only%20for%20tests@127.0.0.1:" + std::to_string(server->port()) + "/test",
-          "mariadb", [](const std::string& sql) { return server->run(sql); }, server};
+          Mariadb::is_mysql() ? "mysql" : "mariadb", [](const std::string& sql) { return server->run(sql); },
+          server};
 }
 
 struct Kind {
@@ -128,6 +129,18 @@ TEST_P(DatabaseAdmin, StatusAndInitKnowTheState) {
   EXPECT_EQ(admin::status(longer)->nodes.at(0).state, GuardState::settling);
   EXPECT_TRUE(admin::init(longer, {.force_nodes = {database_.url}})->done);
   EXPECT_EQ(admin::status(longer)->nodes.at(0).state, GuardState::ready);
+}
+
+TEST_P(DatabaseAdmin, LookingMakesNoTables) {
+  EXPECT_EQ(admin::status(options())->nodes.at(0).state, GuardState::unmarked);
+  EXPECT_EQ(admin::doctor(options())->at(0).id, "guard-unmarked");
+  const auto seen = inspect("a");
+  EXPECT_NE(seen.verdict, Verdict::free);
+  EXPECT_NE(seen.nodes.at(0).text.find("no tables of redlock"), std::string::npos) << seen.nodes.at(0).text;
+  const auto found = admin::find_locks(options(), {});
+  EXPECT_FALSE(found && found->complete);
+  EXPECT_NE(database_.run("SELECT 1 FROM redlock_locks").find("redlock_locks"), std::string::npos)
+      << "the error names it";
 }
 
 TEST_P(DatabaseAdmin, InspectShowsHoldersAndWhoWaits) {
@@ -261,7 +274,7 @@ INSTANTIATE_TEST_SUITE_P(Sql, DatabaseAdmin,
                                            Kind{"Mariadb", mariadb}),
                          [](const auto& info) { return std::string(info.param.name); });
 
-TEST(DatabaseNodes, OneDatabaseUnderTwoNamesIsOneServer) {
+TEST(PostgresqlNodes, OneDatabaseUnderTwoNamesIsOneServer) {
   const Database database = postgresql();
   const auto server = std::static_pointer_cast<Postgres>(database.resource);
   ClientOptions options;
@@ -275,7 +288,7 @@ TEST(DatabaseNodes, OneDatabaseUnderTwoNamesIsOneServer) {
 }
 
 // The message must say what an administrator has to do.
-TEST(DatabaseTables, MayBeMissingWithoutTheRightToMakeThem) {
+TEST(PostgresqlTables, MayBeMissingWithoutTheRightToMakeThem) {
   Database database = postgresql();
   database.run(
       "DROP USER IF EXISTS clients; CREATE USER clients; REVOKE CREATE ON SCHEMA public FROM PUBLIC");
@@ -284,8 +297,9 @@ TEST(DatabaseTables, MayBeMissingWithoutTheRightToMakeThem) {
   const std::string as_administrator = admin::table_statements(options)->front().sql;
   options.nodes.front().replace(options.nodes.front().find("tester"), 6, "clients");
   options.connect_timeout = 20s;
-  const auto refused = admin::status(options)->nodes.at(0);
-  EXPECT_EQ(refused.state, GuardState::refused);
+  EXPECT_NE(admin::status(options)->nodes.at(0).text.find("--print-sql"), std::string::npos);
+  const auto refused = admin::init(options)->nodes.at(0);
+  EXPECT_EQ(refused.outcome, InitOutcome::refused);
   EXPECT_EQ(refused.cause, Cause::permission);
   EXPECT_NE(refused.text.find("--print-sql"), std::string::npos) << refused.text;
   database.run(

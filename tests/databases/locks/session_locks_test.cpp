@@ -2,6 +2,7 @@
 // them when connections, processes and servers end, and what a client is told that wants more than they can do.
 #include <gtest/gtest.h>
 
+#include <cstdlib>
 #include <map>
 #include <memory>
 #include <ostream>
@@ -31,6 +32,7 @@ class SessionServer {
   virtual void cut(const std::string& key) const = 0;
   // How many connections wait for a lock.
   [[nodiscard]] virtual std::string waiting() const = 0;
+  virtual void set_read_only(bool on) const = 0;
   virtual void restart() = 0;  // after a crash
 };
 
@@ -49,6 +51,12 @@ class PostgresSessions final : public SessionServer {
   std::string waiting() const override {
     return server_.run("SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND NOT granted");
   }
+  void set_read_only(bool on) const override {
+    (void)server_.run(std::string("ALTER SYSTEM SET default_transaction_read_only = ") + (on ? "on" : "off") +
+                      "; SELECT pg_reload_conf()");
+    EXPECT_TRUE(
+        eventually([&] { return server_.run("SHOW transaction_read_only") == (on ? "on\n" : "off\n"); }));
+  }
   void restart() override {
     server_.kill();
     server_.start();
@@ -65,10 +73,13 @@ class MariadbSessions final : public SessionServer {
            "/test?lock=session";
   }
   void cut(const std::string& key) const override {
-    EXPECT_EQ(server_.run("EXECUTE IMMEDIATE CONCAT('KILL ', IS_USED_LOCK('" + key + "'))"), "");
+    EXPECT_EQ(server_.run("KILL " + server_.run("SELECT IS_USED_LOCK('" + key + "')")), "");
   }
   std::string waiting() const override {
     return server_.run("SELECT COUNT(*) FROM information_schema.processlist WHERE state = 'User lock'");
+  }
+  void set_read_only(bool on) const override {
+    EXPECT_EQ(server_.run(on ? "SET GLOBAL read_only = 1" : "SET GLOBAL read_only = 0"), "");
   }
   void restart() override {
     server_.kill();
@@ -219,6 +230,34 @@ TEST_P(SessionLocks, ServersRestartEndsAllLeases) {
   EXPECT_TRUE(locks.acquire("restart", {.wait = 60s}));
 }
 
+// After a switchover, another server gives the same locks.
+TEST_P(SessionLocks, ServerThatBecomesReadOnlyGrantsAndExtendsNothing) {
+  auto locks = manager();
+  auto held = locks.acquire("switched", {.ttl = kLong});
+  ASSERT_TRUE(held) << held.error().message();
+  database().set_read_only(true);
+  const auto refused = locks.try_acquire("free");
+  EXPECT_TRUE(eventually([&] { return !held->extend(); }));
+  EXPECT_TRUE(eventually([&] { return held->lost().stop_requested(); }));
+  database().set_read_only(false);
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().nodes.at(0).cause, Cause::read_only) << refused.error().message();
+}
+
+TEST_P(SessionLocks, SeveralShareAFencingTokenThatLaterOnesExceed) {
+  const auto fence_of = [](std::vector<std::string> names) {
+    names.insert(names.begin(),
+                 {REDLOCK_PROGRAM, "--nodes", database().url(), "run", "--wait", "20s", "--fence"});
+    names.insert(names.end(), {"--", "sh", "-c", "echo $REDLOCK_FENCE"});
+    Program run(names);
+    EXPECT_EQ(run.wait(), 0) << run.output();
+    return std::strtoll(run.output().c_str(), nullptr, 10);
+  };
+  const auto both = fence_of({"fenced-a", "fenced-b"});
+  EXPECT_GT(both, 0);
+  EXPECT_GT(fence_of({"fenced-a"}), both);
+}
+
 TEST_P(SessionLocks, NumberOfConnectionsIsLimited) {
   auto locks = manager(options("&connections=2"));
   auto one = locks.acquire("one");
@@ -257,7 +296,7 @@ const std::vector<SessionKind> kKinds = {
 INSTANTIATE_TEST_SUITE_P(On, SessionLocks, testing::ValuesIn(kKinds),
                          [](const auto& info) { return std::string(info.param.name); });
 
-TEST(SessionLocksBehindAPooler, AreRefusedWithTheRemedy) {
+TEST(SessionLocksBehindPostgresqlsPooler, AreRefusedWithTheRemedy) {
   const Postgres server;
   const Pgbouncer pooler(server);
   ClientOptions options;

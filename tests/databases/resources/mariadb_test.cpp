@@ -1,4 +1,4 @@
-// Tests that MariaDB refuses the late write of a former lock holder, with the SQL statements of docs/fencing.md.
+// Tests that MariaDB or MySQL refuses the late write of a former lock holder, with the SQL statements of docs/fencing.md.
 #include "support/mariadb.h"
 
 #include <gtest/gtest.h>
@@ -26,12 +26,12 @@ class MariadbResource : public testing::Test {
   static std::string run(const std::string& sql) { return server_->run(sql); }
   // The two statements that check this token. They print the largest token so far.
   [[nodiscard]] std::string check(const std::string& resource, const std::string& token) const {
-    return "SET @resource = '" + resource + "', @token = " + token + "; EXECUTE IMMEDIATE '" +
-           documented_.check + "' USING @resource, @token; EXECUTE IMMEDIATE '" + documented_.read +
-           "' USING @resource";
+    return "SET @resource = '" + resource + "', @token = " + token + "; PREPARE s FROM '" +
+           documented_.check + "'; EXECUTE s USING @resource, @token; PREPARE s FROM '" + documented_.read +
+           "'; EXECUTE s USING @resource";
   }
 
-  const Statements documented_ = statements("MariaDB");
+  const Statements documented_ = statements("MariaDB and MySQL");
   static inline std::unique_ptr<Mariadb> server_;
 };
 
@@ -48,8 +48,8 @@ TEST_F(MariadbResource, TokenMayBeAColumnOfTheResource) {
   run(documented_.add_column);
   run("INSERT INTO stock (item, amount) VALUES (42, 8)");
   const auto update = [&](const std::string& amount, const std::string& token) {
-    return run("SET @amount = " + amount + ", @token = " + token + ", @item = 42; EXECUTE IMMEDIATE '" +
-               documented_.update + "' USING @amount, @token, @item, @token; SELECT ROW_COUNT()");
+    return run("SET @amount = " + amount + ", @token = " + token + ", @item = 42; PREPARE s FROM '" +
+               documented_.update + "'; EXECUTE s USING @amount, @token, @item, @token; SELECT ROW_COUNT()");
   };
   EXPECT_EQ(update("7", "10"), "1\n");
   EXPECT_EQ(update("6", "11"), "1\n");

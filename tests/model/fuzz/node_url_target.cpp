@@ -87,14 +87,14 @@ void password_stays_secret(std::string_view text) {
   for (const std::string_view scheme :
        {"redis://user:hunter2@", "unix://:hunter2@", "redis+sentinel://user:hunter2@", "redis://user:hunter2",
         "postgresql://user:hunter2@", "mariadb://h/d?password=hunter2&",
-        "postgresql://h/d?sslpassword=hunter2&"}) {
+        "postgresql://h/d?sslpassword=hunter2&", "Host=h;Database=d;Password=hunter2;"}) {
     const auto with_secret = std::string(scheme) + std::string(text);
     const auto url = parse_node_url(with_secret);
     // Skip inputs that contain the password themselves, or may contain it in escaped form (%). In them it may
     // be part of a host or a path, which labels show.
     if (text.find("hunter2") != std::string_view::npos || text.find('%') != std::string_view::npos) return;
     if (!url) FUZZ_CHECK(url.error().find(secret) == std::string::npos);
-    if (url && (scheme.ends_with('@') || scheme.ends_with('&')))
+    if (url && (scheme.ends_with('@') || scheme.ends_with('&') || scheme.ends_with(';')))
       FUZZ_CHECK(url->label().find(secret) == std::string::npos);
   }
 }

@@ -1,16 +1,15 @@
 #include "instance.h"
 
 #include <stdexcept>
+#include <string_view>
 
 #include "support/five_masters.h"
 
 namespace redlock::test {
 namespace {
 
-std::vector<std::string> words(int port, const std::string& database,
-                               const std::vector<std::string>& options) {
-  std::vector<std::string> all{ORDER_SERVICE, "--database", database, "--listen",
-                               "127.0.0.1:" + std::to_string(port)};
+std::vector<std::string> words(const std::string& database, const std::vector<std::string>& options) {
+  std::vector<std::string> all{ORDER_SERVICE, "--database", database, "--listen", "127.0.0.1:0"};
   all.insert(all.end(), options.begin(), options.end());
   return all;
 }
@@ -35,8 +34,16 @@ Reply reply_of(const httplib::Result& result) {
 
 Instance::Instance(const std::string& database, const std::vector<std::string>& nodes,
                    const std::vector<std::string>& options)
-    : port_(free_port()), program_(words(port_, database, options), {joined(nodes)}) {
-  if (!eventually([this] { return get("/readyz").status == 200 || program_.ended(); }) || program_.ended())
+    : program_(words(database, options), {joined(nodes)}) {
+  // Only the service itself knows its port. So the service of another test cannot answer in its place.
+  const auto is_ready = [this] {
+    constexpr std::string_view kReady = "ready on 127.0.0.1:";
+    for (const std::string& line : program_.lines())
+      if (const auto at = line.find(kReady); at != std::string::npos)
+        port_ = std::stoi(line.substr(at + kReady.size()));
+    return port_ != 0 && get("/readyz").status == 200;
+  };
+  if (!eventually([&] { return is_ready() || program_.ended(); }) || program_.ended())
     throw std::runtime_error("the order service does not get ready:\n" + program_.output());
 }
 

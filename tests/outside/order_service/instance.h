@@ -35,10 +35,11 @@ class Instance {
   [[nodiscard]] Reply insist(const std::string& path, const std::string& body) const;
 
   Program& process() { return program_; }
+  [[nodiscard]] std::string log() const { return program_.output(); }
   [[nodiscard]] int port() const { return port_; }
 
  private:
-  int port_;
+  int port_ = 0;
   Program program_;
 };
 

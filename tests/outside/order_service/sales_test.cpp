@@ -92,6 +92,8 @@ TEST_P(SalesTest, ClicksAtTheSameMomentSellOnce) {
   EXPECT_EQ(replies[0].status, 200);
   EXPECT_EQ(orders(), 1);
   EXPECT_EQ(teapots(), 98);
+  if (HasFailure())
+    ADD_FAILURE() << tables() << "first service:\n" << one.log() << "second service:\n" << two.log();
 }
 
 TEST_P(SalesTest, ManyCustomersGetWhatIsThereAndNoMore) {

@@ -47,6 +47,18 @@ void ShopTest::SetUp() {
   ASSERT_EQ(made.code, 0) << made.output;
 }
 
+std::string ShopTest::tables() const {
+  std::string text;
+  for (const std::string table : {"stock", "orders", "order_lines", "ledger", "requests"}) {
+    text += table + ":\n";
+    for (const shop::Row& row : shop::connect(url())->run("SELECT * FROM " + table).rows) {
+      for (const std::string& cell : row) text += "  " + cell;
+      text += '\n';
+    }
+  }
+  return text;
+}
+
 int ShopTest::number(const std::string& sql) const {
   return std::stoi(shop::connect(url())->run(sql).rows.at(0).at(0));
 }

@@ -27,6 +27,8 @@ class ShopTest : public ReadyMasters, public testing::WithParamInterface<std::st
   }
   // The number that this statement selects from the database.
   [[nodiscard]] int number(const std::string& sql) const;
+  // All rows that a sale writes, for the message of a failed test.
+  [[nodiscard]] std::string tables() const;
   [[nodiscard]] int teapots() const { return number("SELECT quantity FROM stock WHERE product = 'teapot'"); }
   [[nodiscard]] int orders() const { return number("SELECT COUNT(*) FROM orders"); }
 };

@@ -99,6 +99,11 @@ def lock_survives_a_restart(store: Store, holder: Client, other: Client) -> None
     other.call("release", "kept", token)
 
 
+def documented_rights_are_enough(store: Store, holder: Client, other: Client) -> None:
+    nodes = store.add_clerk()
+    waiters_are_served(store, replace(holder, nodes=nodes), replace(other, nodes=nodes))
+
+
 def with_sessions(client: Client) -> Client:
     return replace(client, nodes=client.nodes + "?lock=session")
 
@@ -142,7 +147,7 @@ def differences(name: str, store: Store, programs: dict[str, Path]) -> Iterator[
     each_way += [agents_continue_each_other]
     together: list[Check] = [contention_is_safe, control_has_two_holders]
     if store.has_server:
-        each_way += [session_waiters_are_served, lock_survives_a_restart]
+        each_way += [documented_rights_are_enough, session_waiters_are_served, lock_survives_a_restart]
         together += [session_contention_is_safe]
     for order, checks in ((("new", "old"), each_way), (("old", "new"), each_way + together)):
         store.empty()

@@ -11,6 +11,7 @@ from versions import ROOT
 # support.py from tests/program/cli starts the masters. It requires this variable, but nothing here uses its value.
 os.environ.setdefault("REDLOCK_PROGRAM", "redlock")
 sys.path += [str(ROOT / "examples/order_service"), str(ROOT / "tests/program/cli")]
+from proof.databases import PASSWORD  # noqa: E402
 from proof.lock_table import LockTable  # noqa: E402
 from proof.mariadb import MariaDB  # noqa: E402
 from proof.postgresql import PostgreSQL  # noqa: E402
@@ -42,6 +43,10 @@ class Store:
     def restart(self) -> None:
         pass
 
+    def add_clerk(self) -> str:
+        """Adds a user with the rights of docs/databases.md. Returns REDLOCK_NODES for it."""
+        raise NotImplementedError
+
     def session_waiters(self) -> int:
         """Returns how many connections wait for a session lock."""
         raise NotImplementedError
@@ -54,6 +59,7 @@ class Server(Store):
     has_server = True
     kind: type[PostgreSQL] | type[MariaDB]
     count_waiters: str  # SQL
+    clerk: str  # SQL that makes this user anew
 
     def __init__(self, folder: Path) -> None:
         super().__init__(folder)
@@ -76,6 +82,10 @@ class Server(Store):
         self.database._server.start()
         self.database._server.wait_ready(self.database._answers)
 
+    def add_clerk(self) -> str:
+        self.database.query(self.clerk)
+        return self.nodes().replace("//shop", "//clerk")
+
     def session_waiters(self) -> int:
         return int(self.database.query(self.count_waiters)[0][0])
 
@@ -86,11 +96,19 @@ class Server(Store):
 class PostgreSQLStore(Server):
     kind = PostgreSQL
     count_waiters = "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND NOT granted"
+    clerk = (
+        f"DROP USER IF EXISTS clerk; CREATE USER clerk PASSWORD '{PASSWORD}';"
+        "GRANT SELECT, INSERT, UPDATE, DELETE ON redlock_locks, redlock_guard, redlock_notes TO clerk"
+    )
 
 
 class MariaDBStore(Server):
     kind = MariaDB
     count_waiters = "SELECT count(*) FROM information_schema.processlist WHERE state = 'User lock'"
+    clerk = (
+        f"CREATE OR REPLACE USER clerk@'127.0.0.1' IDENTIFIED BY '{PASSWORD}';"
+        "GRANT SELECT, INSERT, UPDATE, DELETE ON shop.redlock_locks TO clerk@'127.0.0.1'"
+    )
 
 
 class SQLiteStore(Store):

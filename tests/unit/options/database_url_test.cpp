@@ -103,7 +103,7 @@ TEST(DatabaseUrl, ReadsEveryPart) {
 TEST(DatabaseUrl, RefusesBadUrlsWithTheReasonAndWithoutThePassword) {
   const std::pair<std::string, const char*> cases[] = {
       {"postgresql:/h/d", "does not begin with"},
-      {"postgresql+asyncpg://u:secret@h/d", "does not begin with"},
+      {"postgresql+ssh://u:secret@h/d", "does not begin with"},
       {"postgresql://u:secret@h", "there is no database"},
       {"postgresql://u:secret@h/", "there is no database"},
       {"postgresql://u:secret@h?lock=table", "there is no database"},

@@ -1,0 +1,90 @@
+"""Faults of a database that keeps the locks in a table, and their scenarios."""
+
+import contextlib
+from collections.abc import AsyncIterator
+from typing import Any
+
+from .database_servers import MariaDB
+from .faults import fault, once
+from .faults_network import partition, reset, truncation, unreachable
+
+
+@fault("database_killed", "the database's server is killed (-9), and started again")
+async def database_killed(c: Any, f: Any) -> AsyncIterator[None]:
+    database = f.nodes[0].database
+    code = await database.kill()
+    f.prove(code == -9, f"ended by signal {-code}")
+    try:
+        yield
+    finally:
+        await database.start()
+
+
+@fault("database_promoted", "the server is killed, a replica that lags is promoted, and the address moves to it")
+async def database_promoted(c: Any, f: Any) -> AsyncIterator[None]:
+    (node,) = f.nodes
+    replica = await node.database.replica()
+    yield  # locks granted during this time never reach the replica
+    latest = await node.versions()
+    await node.database.end()
+    await replica.promote()
+    old, node.database = node.database, replica
+    left = await node.versions()
+    f.prove(left < latest, f"port {old.port} -> {replica.port}, the latest changes are lost: {left < latest}")
+    await node.move(replica)
+
+
+@fault("database_restored", "the tables are replaced by a backup of a while ago")
+async def database_restored(c: Any, f: Any) -> AsyncIterator[None]:
+    (node,) = f.nodes
+    await node.database.back_up()
+    saved = await node.versions()
+    yield
+    lost = await node.versions() - saved
+    async with unreachable(c, f.nodes) if isinstance(node.database, MariaDB) else contextlib.nullcontext():
+        await node.database.restore()
+        await c.sleep(0.3)
+    f.prove(lost > 0, f"changes since the backup: {lost > 0}")
+
+
+@fault("database_volatile", "commits no longer wait for the disk, while clients are connected")
+async def database_volatile(c: Any, f: Any) -> AsyncIterator[None]:
+    database = f.nodes[0].database
+    await database.set_durable(False)
+    setting = await database.sql(database.durability)
+    f.prove(setting in ("0", "off"), f"the setting is {setting}")
+    try:
+        yield
+    finally:
+        await database.set_durable(True)
+
+
+def lasting(title: str, occur: Any, ttls: float) -> tuple[str, Any]:
+    async def body(c: Any) -> None:
+        async with occur(c, c.nodes):
+            await c.sleep(ttls * c.settings.ttl_s)
+
+    return title, body
+
+
+def crash_without_durability(title: str, ttls: float) -> tuple[str, Any]:
+    async def body(c: Any) -> None:
+        async with database_volatile(c, c.nodes):
+            await c.sleep(ttls * c.settings.ttl_s)
+            await once(database_killed(c, c.nodes))
+
+    return title, body
+
+
+DATABASE_SCENARIOS = {
+    "database-killed": lasting("the server is killed and comes back at once", database_killed, 0),
+    "database-promoted": lasting("a replica that lags takes the place of the server", database_promoted, 0.5),
+    "database-restored": lasting("a backup is restored", database_restored, 0.5),
+    "database-volatile": crash_without_durability("durability is switched off, and the server crashes at once", 0.25),
+    "database-volatile-long": crash_without_durability("durability is switched off, and the server crashes later", 2),
+    "database-reset": lasting("all connections are reset", reset, 0.5),
+    "database-truncated": lasting("connections are cut within a reply", truncation, 1),
+    "database-cut-off": lasting("the database is cut off for longer than a ttl", partition, 1.5),
+}
+OF_A_FILE = ["database-restored", "client-killed", "client-stopped"]
+OF_A_SERVER = [*DATABASE_SCENARIOS, "client-killed", "client-stopped"]

@@ -1,0 +1,39 @@
+// What the parameters in the URL of a database mean. Each client library has its own names for them, such as ssl-mode,
+// sslMode and SslMode. A parameter that is not understood is an error, and so is a value.
+#pragma once
+
+#include <chrono>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "redlock/node_url.h"
+#include "redlock/result.h"
+
+namespace redlock::options {
+
+// The parameter of NodeUrl that has the hosts behind the first one.
+inline constexpr std::string_view kFurtherHosts = "further_hosts";
+
+struct DatabaseParameters {
+  // With the names of libpq and `search_path`, or those of the program mariadb.
+  std::vector<std::pair<std::string, std::string>> for_driver;
+  std::vector<NodeUrl::Endpoint> further_hosts;
+  std::chrono::milliseconds connect_timeout{0};
+  bool chooses_tls = false;  // the URL says whether to use it
+  bool needs_tls = false;
+};
+
+// The error is one line without the value of any parameter.
+expected<DatabaseParameters, std::string> read_parameters(const NodeUrl& url);
+
+// The same as in the result, but this passes over parameters that are not understood.
+bool needs_tls(const NodeUrl& url);
+
+// Returns a name or value in lower case, without blanks, dashes and underscores.
+std::string plain_name(std::string_view name);
+// Whether a parameter of this name chooses among several hosts.
+bool chooses_host(std::string_view name);
+
+}  // namespace redlock::options

@@ -1,0 +1,45 @@
+// Does this client's share of deleting old rows (sweep.h). It uses a connection of its own for as long as that takes, so no
+// request about a lock waits for it.
+#pragma once
+
+#include <memory>
+
+#include "core/reply.h"
+#include "core/request.h"
+#include "core/time.h"
+#include "sql/driver.h"
+#include "sql/link.h"
+#include "sql/sweep.h"
+#include "uv/shared.h"
+#include "uv/wake_timer.h"
+
+namespace redlock::sql {
+
+// Whether a request with this reply may have added a row or a note.
+bool may_add_rows(const core::Request& request, const core::Reply& reply, bool has_tables);
+
+class Cleaner {
+ public:
+  Cleaner(uv::Shared& shared, Link& link, const Driver& driver);
+
+  void on_new_row();
+  // The client ends, so what is due is done now.
+  void hurry();
+  [[nodiscard]] bool is_busy() const { return connection_ != nullptr; }
+  void close();
+
+ private:
+  void on_timer();
+  void begin();
+  void next_page();
+  void end();
+
+  Link& link_;
+  const Driver& driver_;
+  SweepDebt debt_;
+  uv::WakeTimer timer_;  // ends the pause, or a page that takes too long
+  std::unique_ptr<Connection> connection_;
+  bool pauses_ = false;
+};
+
+}  // namespace redlock::sql

@@ -1,0 +1,43 @@
+// Deletes the rows that nobody has used for a day, a page at a time. All clients go through the table together, by its
+// primary key: a note stores where the next page begins. So no statement reads more than a page, and no index is needed.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+
+#include "sql/driver.h"
+
+namespace redlock::sql {
+
+// How many rows a client has to look at. If all look at n rows for each new one, an old row stays for about 1/n of a day.
+class SweepDebt {
+ public:
+  // A client with a single lock would never owe a whole page. So each begins with a random part of one.
+  explicit SweepDebt(std::uint64_t random) : rows_(static_cast<std::int64_t>(random % kLeastPage)) {}
+
+  void add_row() { rows_ += kRowsForEach; }
+  [[nodiscard]] bool is_due() const { return rows_ >= kLeastPage; }
+  // Returns the size of the next page, and counts it as done.
+  std::int64_t take_page();
+  // Keeps only the random part.
+  void forgive() { rows_ %= kLeastPage; }
+
+ private:
+  static constexpr std::int64_t kRowsForEach = 16;
+  static constexpr std::int64_t kLeastPage = 256;
+  static constexpr std::int64_t kLargestPage = 1024;
+
+  std::int64_t rows_;
+};
+
+enum class Swept : std::uint8_t {
+  page,  // there is more
+  all,   // the tables are no longer than the page
+  failed
+};
+
+// Calls `done` once, unless the connection is closed before.
+void sweep(Connection& connection, const Dialect& dialect, std::int64_t rows,
+           std::function<void(Swept)> done);
+
+}  // namespace redlock::sql

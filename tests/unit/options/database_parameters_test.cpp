@@ -1,0 +1,149 @@
+// Reads the URLs and connection strings of databases as other client libraries write them.
+#include "options/database_parameters.h"
+
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <cstdlib>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "redlock/node_url.h"
+#include "redlock/options.h"
+
+namespace redlock {
+namespace {
+
+// What the driver gets, or the error.
+std::string for_driver(const std::string& text) {
+  const auto url = parse_node_url(text);
+  if (!url) return url.error();
+  const auto read = options::read_parameters(*url);
+  if (!read) return read.error();
+  EXPECT_EQ(url->tls, read->needs_tls) << text;
+  std::string all;
+  for (const auto& [name, value] : read->for_driver) all.append(name).append("=").append(value).append(" ");
+  return all;
+}
+
+TEST(DatabaseParameters, EachWishForTlsIsFollowed) {
+  for (const char* wish :
+       {"sslMode=VERIFY_IDENTITY", "SslMode=Required", "ssl=required", "ssl_mode=VerifyCA", "ssl=1",
+        "useSSL=true", "requireSSL=true&useSSL=false", "tls=skip-verify", "verifyServerCertificate=true"})
+    EXPECT_EQ(for_driver(std::string("mysql://h/d?") + wish), "ssl-mode=REQUIRED ") << wish;
+  const std::pair<const char*, const char*> cases[] = {
+      {"mysql://h/d?sslca=/ca&ssl-mode=DISABLED", "ssl-ca=/ca ssl-mode=REQUIRED "},
+      {"mysql://h/d?ssl-mode=PREFERRED", "ssl-mode=PREFERRED "},
+      {"mysql://h/d?useSSL=false&allowPublicKeyRetrieval=true", ""},
+      {"postgresql://h/d?ssl=true", "sslmode=verify-full "},
+      {"postgresql://h/d?ssl=true&sslmode=require", "sslmode=require "},
+      {"postgresql://h/d?SslMode=VerifyFull", "sslmode=verify-full "},
+      {"postgresql://h/d?sslmode=disable", "sslmode=disable "},
+      {"postgresql://h/d?sslrootcert=/ca", "sslrootcert=/ca sslmode=require "},
+      {"postgresql://h/d?currentSchema=shop&ApplicationName=a", "search_path=shop application_name=a "}};
+  for (const auto& [text, right] : cases) EXPECT_EQ(for_driver(text), right) << text;
+}
+
+TEST(DatabaseParameters, WhatIsNotUnderstoodIsAnErrorOfTheOptions) {
+  const std::pair<const char*, const char*> cases[] = {
+      {"mysql://h/d?ssl-mode=REQIRED", "the parameter ssl-mode is DISABLED,"},
+      {"mysql://h/d?ssl=%7B%22secret%22%7D", "the parameter ssl is DISABLED,"},
+      {"mysql://h/d?ssl-mode=", "the parameter ssl-mode is DISABLED,"},
+      {"mysql://h/d?ssl-cipher=secret", "the parameter ssl-cipher is not understood"},
+      {"mysql://h/d?ssl-ca=a&ssl_ca=b", "stands there twice"},
+      {"mysql://h/d?allowPublicKeyRetrieval=false", "public key"},
+      {"mysql://h/d?redlock_only_looks=1", "not understood"},
+      {"postgresql://h/d?sslmode=verify", "the parameter sslmode is disable,"},
+      {"postgresql://h/d?channel_binding=yes", "disable, prefer or require"},
+      {"postgresql://h/d?sslfactory=secret", "not understood"},
+      {"postgresql://h/d?connect_timeout=soon", "a number of seconds"},
+      {"postgresql://h/d?target_session_attrs=standby", "a standby grants no lock"},
+      {"postgresql://a,b/d?target_session_attrs=primary&lock=session", "exclude each other"},
+      {"postgresql://a,b/d?target_session_attrs=primary&port=1", "behind its host"},
+      {"mysql://a,b/d?target_session_attrs=primary", "name one server"},
+      {"Host=h;Database=d;User ID=u;Password=secret", "write postgresql: or mysql: before it"},
+      {"Host=h;Port=5432;Password=secret", "needs a server and a database"},
+      {"Host=h;Database=d;Password=sec;ret", "put a value with ; in quotes"},
+      {"Host=h;Database=d;Password='secret", "not closed"},
+      {"Host=h;Database=d;Password=secret;Pwd=secret", "the parameter pwd is not understood"},
+      {"Server=h;Database=d;Integrated Security=true", "not understood"}};
+  for (const auto& [text, why] : cases) {
+    ClientOptions options;
+    options.nodes = {text};
+    const auto error = validate(options);
+    ASSERT_TRUE(error) << text;
+    EXPECT_NE(error->detail.find(why), std::string::npos) << text << ": " << error->detail;
+    EXPECT_EQ(error->detail.find("secret"), std::string::npos) << error->detail;
+  }
+}
+
+TEST(DatabaseParameters, FormsOfOtherLibrariesMeanTheSame) {
+  const std::pair<const char*, const char*> cases[] = {
+      {"jdbc:postgresql://h:1/d?user=u&password=p", "postgresql://u:p@h:1/d"},
+      {"postgresql+psycopg2://u:p@h/d", "postgresql://u:p@h/d"},
+      {"jdbc:mysql://h/d", "mariadb://h/d"},
+      {"mysql+pymysql://h/d", "mariadb://h/d"},
+      {"jdbc:sqlite:/a.db", "sqlite:/a.db"},
+      {"Host=h;Database=d;Username=u;Password=p", "postgresql://u:p@h/d"},
+      {" host = h ; DATABASE=my shop;;Password=\"a;\"\"b, c@\" ;\r\n",
+       "postgresql://:a%3B%22b%2C%20c%40@h/my%20shop"},
+      {"Server=h;Database=d;User ID=u;Password=p;", "mysql://u:p@h/d"},
+      {"User ID=u;Host=::1;Port=5432;Database=d", "postgresql://u@[::1]/d"},
+      {"Host=h;Port=3306;Database=d;Uid=u;Pwd=p;lock=session", "mysql://u:p@h/d?lock=session"},
+      {"mysql:Host=h;Port=1;Database=d", "mysql://h:1/d"},
+      {"Host=/run/pg;Database=d", "postgresql:///d?host=/run/pg"},
+      {"Host=a,b:2;Port=1;Database=d;Target Session Attributes=primary",
+       "postgresql://a:1,b:2/d?targetsessionattributes=primary"}};
+  for (const auto& [text, same] : cases) {
+    const auto url = parse_node_url(text);
+    ASSERT_TRUE(url) << text << ": " << url.error();
+    EXPECT_EQ(*url, *parse_node_url(same)) << text;
+    for (const std::string& list : {std::string(text), '\'' + std::string(text) + '\''}) {
+      const auto nodes = split_node_urls(list);
+      ASSERT_EQ(nodes.size(), 1U) << list;
+      EXPECT_EQ(parse_node_url(nodes.front()), url) << list;
+    }
+  }
+}
+
+TEST(DatabaseParameters, SeveralHostsAreOneNode) {
+  const auto nodes = split_node_urls("jdbc:postgresql://a:1,b,[::1]:3/d?targetServerType=primary,redis://c");
+  ASSERT_EQ(nodes.size(), 2U);
+  const NodeUrl url = parse_node_url(nodes.front()).value();
+  EXPECT_EQ(url.label(), "a:1/d");
+  EXPECT_EQ(options::read_parameters(url)->further_hosts,
+            (std::vector<NodeUrl::Endpoint>{{"b", 5432}, {"::1", 3}}));
+}
+
+TEST(DatabaseParameters, TimeoutsHaveTheUnitOfTheirLibrary) {
+  const std::pair<const char*, int> cases[] = {{"postgresql://h/d?connect_timeout=5", 5000},
+                                               {"jdbc:postgresql://h/d?connectTimeout=5", 5000},
+                                               {"jdbc:mysql://h/d?connectTimeout=5&charset=utf8", 5},
+                                               {"Server=h;Database=d;Connection Timeout=5", 5000}};
+  for (const auto& [text, milliseconds] : cases)
+    EXPECT_EQ(options::read_parameters(*parse_node_url(text))->connect_timeout.count(), milliseconds) << text;
+}
+
+TEST(DatabaseParameters, PgportIsTheDefaultOfPostgresql) {
+  ::setenv("PGPORT", "5433", 1);
+  EXPECT_EQ(parse_node_url("postgresql:///d")->port, 5433);
+  EXPECT_EQ(parse_node_url("postgresql://h:1/d")->port, 1);
+  EXPECT_EQ(parse_node_url("mysql://h/d")->port, 3306);
+  ::setenv("PGPORT", "high", 1);
+  EXPECT_NE(for_driver("postgresql://h/d").find("PGPORT"), std::string::npos);
+  EXPECT_TRUE(parse_node_url("postgresql://h:1/d"));
+  ::unsetenv("PGPORT");
+}
+
+TEST(DatabaseParameters, AnAuthorityAsksPostgresqlForTls) {
+  ClientOptions options;
+  options.tls.ca_file = "/etc/passwd";  // only its existence is checked here
+  options.nodes = {"postgresql://h/d"};
+  EXPECT_FALSE(validate(options));
+  options.nodes = {"postgresql://h/d?sslmode=disable"};
+  EXPECT_TRUE(validate(options));
+}
+
+}  // namespace
+}  // namespace redlock
