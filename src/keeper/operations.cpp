@@ -112,8 +112,8 @@ void Operations::advance(const Shared& one) {
     const bool is_harmless =
         made.kind == Change::Kind::extend && made.value == made.before && made.life >= states[name].left;
     if (!is_harmless && std::none_of(changes.begin(), changes.end(), is_same))
-      one->error =
-          "ERR another client came between the changes of these locks; '" + printable(name) + "' was changed";
+      one->error = "ERR another client or an expiry came between the changes of these locks; '" +
+                   printable(name) + "' was changed";
   }
   if (one->error) return finish(one, Reply::error(*one->error));
   make(one, changes, states);

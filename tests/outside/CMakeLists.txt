@@ -48,6 +48,8 @@ if(REDLOCK_SANITIZE)
   return()
 endif()
 
+redlock_python_test(garnet GROUP outside FILE clients/test_garnet.py NEEDS redlock_program
+  ENVIRONMENT "${program}" "REDLOCK_CLIENTS_DIR=${CMAKE_CURRENT_BINARY_DIR}/packages")
 if(redlock_with_agent)
   redlock_python_test(agent_clients GROUP outside SECONDS 120 FILE clients/test_clients.py NEEDS redlock_program
     ENVIRONMENT "${program}" "REDLOCK_CLIENTS_DIR=${CMAKE_CURRENT_BINARY_DIR}/packages")

@@ -36,7 +36,7 @@ while now and (at < #line or move_up()) do
   local waiter, token, heartbeat, life, ends, fenced, wants =
     string.match(first, '^%d+ (%x+) (%x+) (%d+) (%d+) (%d+) ([01]) ([012])\n$')
   local ms = math.floor(now / 1000)
-  local left = waiter and math.min(life, ends - ms) or 0
+  local left = waiter and math.min(tonumber(life), ends - ms) or 0
   if left < 1 or all and string.find(all, token, 1, true) then
     cut(at)
   else

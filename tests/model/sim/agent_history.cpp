@@ -10,6 +10,8 @@ using Entry = AgentHistory::Entry;
 
 // Below the shortest node timeout, so no command may wait for a node that hangs.
 constexpr core::Micros kUndelayed{45'000};
+// By so much a key outlives its lock on a fast network.
+constexpr core::Micros kLongestMargin{100'000};
 
 // A node that is emptied while all clients are idle settles from the next command on. In a rolling restart, that may be the
 // turn of the next node, and then no minority fails.
@@ -24,6 +26,17 @@ bool were_idle(const World& world, const AgentHistory& history, core::Micros now
   return false;
 }
 
+// A script changes its locks one after the other, and one of them may expire in between.
+bool meets_an_end(const AgentHistory& history, const Entry& entry) {
+  if (entry.error.find("came between") == std::string::npos) return false;
+  return std::any_of(history.entries.begin(), history.entries.end(), [&](const Entry& earlier) {
+    const verify::Command& gave = earlier.command;
+    const core::Micros end = gave.sent + gave.life;
+    return gave.answer == verify::Command::Answer::yes && gave.life > core::Micros{0} &&
+           end <= entry.command.answered && entry.command.sent < end + kLongestMargin;
+  });
+}
+
 // Only a minority fails, and the network is fast. So no command gets an error, and one that meets no other is quick.
 // The exception: the nodes that answer cannot tell who has a lock, since a process has set its keys on a bare majority.
 // Agents mend that within moments, unless they die first. The library does with its next extension.
@@ -35,7 +48,8 @@ std::vector<std::string> hurt_by_minority(const World& world, const AgentHistory
         std::any_of(history.deaths.begin(), history.deaths.end(), [&](core::Micros death) {
           return death <= command.answered && command.sent < death + world.swarm.max_ttl * 2;
         });
-    const bool is_undecided = entry.error.find("do not agree") != std::string::npos;
+    const bool is_undecided = entry.error.find("do not agree") != std::string::npos ||
+                              (entry.met_bare_majority && command.answered - command.sent > kUndelayed);
     // A script has an entry for each of its locks.
     const auto is_alone_in = [&](const Entry& part) {
       return std::none_of(history.entries.begin(), history.entries.end(), [&](const Entry& other) {
@@ -46,7 +60,7 @@ std::vector<std::string> hurt_by_minority(const World& world, const AgentHistory
     const bool is_alone = std::all_of(history.entries.begin(), history.entries.end(), [&](const Entry& part) {
       return part.command.sent != command.sent || part.command.who != command.who || is_alone_in(part);
     });
-    const bool has_raced = !is_alone && entry.error.starts_with("ERR");
+    const bool has_raced = (!is_alone && entry.error.starts_with("ERR")) || meets_an_end(history, entry);
     const std::string what =
         "A4: " + command.who + " at " + verify::seconds(command.sent) + " about " + command.name;
     if (entry.error.find("do not vote yet") != std::string::npos && were_idle(world, history, command.sent))

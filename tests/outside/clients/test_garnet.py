@@ -1,0 +1,71 @@
+"""Without the guard, locks work on Garnet, also while others wait. Its scripts run in Lua 5.4, and lack redis.set_repl."""
+
+import os
+import shutil
+import socket
+import subprocess
+import sys
+import time
+from collections.abc import Callable
+from contextlib import ExitStack
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[3] / "scripts"))
+
+from shared import registry  # noqa: E402
+from shared.ports import free_port  # noqa: E402
+
+VERSION = "2.2.13"
+TOOLS = Path(os.environ["REDLOCK_CLIENTS_DIR"]) / f"garnet-{VERSION}"
+
+
+def wait_until(condition: Callable[[], bool], what: str) -> None:
+    end = time.monotonic() + 60
+    while not condition():
+        assert time.monotonic() < end, what
+        time.sleep(0.1)
+
+
+def listens(port: int) -> bool:
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", port)) == 0
+
+
+def hand_over(redlock: list[str], name: str, options: list[str]) -> None:
+    """The holder releases the lock long before its end, and both who wait get it."""
+
+    def call(*words: str) -> str:
+        return subprocess.run([*redlock, *words], stdout=subprocess.PIPE, text=True, check=words[0] != "--json").stdout
+
+    token = call("acquire", "--ttl", "30s", name).strip()
+    with ExitStack() as stack:
+        words = [*redlock, "run", "--wait", "20s", *options, name, "--", "true"]
+        waiters = [stack.enter_context(subprocess.Popen(words)) for _ in range(2)]
+        wait_until(lambda: '"waiting":2' in call("--json", "inspect", name).replace(" ", ""), "two clients wait")
+        call("release", name, token)
+    assert [waiter.returncode for waiter in waiters] == [0, 0], name
+
+
+def main() -> int:
+    if shutil.which("dotnet") is None:
+        print("skipped: dotnet is not installed")
+        return 77
+    if not (TOOLS / "garnet-server").exists():
+        registry.install("NuGet", ["dotnet", "tool", "install", "garnet-server", "--version", VERSION, "--tool-path", TOOLS])
+    port = free_port()
+    redlock = [os.environ["REDLOCK_PROGRAM"], "--nodes", f"redis://127.0.0.1:{port}", "--no-guard"]
+    options = ["--bind", "127.0.0.1", "--port", str(port), "--lua", "--memory", "64m", "--index", "8m"]
+    with subprocess.Popen([TOOLS / "garnet-server", *options], stdout=subprocess.DEVNULL) as server:
+        try:
+            wait_until(lambda: listens(port), "Garnet listens")
+            hand_over(redlock, "plain", [])
+            hand_over(redlock, "fenced", ["--fence"])
+            hand_over(redlock, "shared", ["--shared"])
+            hand_over(redlock, "permits", ["--permits", "2"])
+        finally:
+            server.kill()
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
