@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "core/validity.h"
-#include "keeper/removal.h"
 
 namespace redlock::keeper {
 namespace {
@@ -42,7 +41,8 @@ void Taking::send(Token token, Millis ttl) {
 // Nodes that have taken the attempt simply confirm it. It sets no key later than the first time, since the lock may have
 // been seen and released meanwhile.
 bool Taking::ask_again() {
-  if (!attempt_) return false;
+  if (withdrawal_) retry([this] { send_withdrawal(); });
+  if (!attempt_) return withdrawal_ != nullptr;
   is_repeated_ = true;
   retry([this] {
     const core::ValueRequest first = attempt_->request;
@@ -112,11 +112,17 @@ void Taking::withdraw(std::function<void()> withdrawn) {
     if (withdrawn) withdrawn();
     return;
   }
-  SharedRound sent = removal->send(nodes_.all());
-  if (!withdrawn) return;
-  await(std::move(sent), [this, withdrawn = std::move(withdrawn)](const Round& round, bool last) {
+  if (!withdrawn) return void(removal->send(nodes_.all()));
+  withdrawal_ = removal;
+  withdrawn_ = std::move(withdrawn);
+  send_withdrawal();
+}
+
+void Taking::send_withdrawal() {
+  await(withdrawal_->send(nodes_.all()), [this](const Round& round, bool last) {
     if (round.blocks(round.counted - round.ahead()) && is_on_record(first_sent_)) {
-      withdrawn();
+      withdrawal_.reset();
+      std::exchange(withdrawn_, nullptr)();
     } else if (last) {
       fail(kMayBeTaken);
     } else {

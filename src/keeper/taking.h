@@ -2,9 +2,12 @@
 // its attempt, and tries again after a random pause.
 #pragma once
 
+#include <functional>
+#include <memory>
 #include <string>
 
 #include "keeper/job.h"
+#include "keeper/removal.h"
 
 namespace redlock::keeper {
 
@@ -21,6 +24,7 @@ class Taking final : public Job {
   [[nodiscard]] NodeSet untouched(const Round& take) const;
   void win();
   void withdraw(std::function<void()> withdrawn);
+  void send_withdrawal();
   void answer(Outcome outcome);
   bool ask_again() override;
   void fail(std::string error) override;
@@ -32,6 +36,8 @@ class Taking final : public Job {
   SharedRound attempt_;       // null once it is withdrawn
   bool is_repeated_ = false;  // so its answers do not tell all that it has done
   Instant first_sent_{};
+  std::shared_ptr<Removal> withdrawal_;  // while its confirmation is awaited
+  std::function<void()> withdrawn_;
   Token obstacle_;      // the token that was in the way of the latest attempts
   int obstructed_ = 0;  // how many these were
 };
