@@ -152,7 +152,7 @@ unpack() { # SERVER SOURCE PACKAGE
   fi
   if [[ $1 == mariadb-* ]]; then
     take_program "$1" mariadbd mariadbd && take_program "$1" resolveip resolveip || return 1
-    mkdir "$new/share" && mv "$new/all/usr/share/mariadb" "$new/share" || return 1
+    mkdir "$new/share" && mv "$new/all/usr/share/mariadb" "$new/share" && ln -s bin "$new/sbin" || return 1
     cp "$new/all/usr/bin/mariadb-install-db" /usr/bin/my_print_defaults "$new/bin" || return 1
   else
     take_program "$1" "${3%%[/=]*}" redis-server && ln -s redis-server "$new/bin/redis-sentinel" || return 1

@@ -24,11 +24,13 @@
 
 #include "admin/key_probe.h"
 #include "admin/node_admin.h"
+#include "admin/node_probe.h"
 #include "admin/one_shot.h"
 #include "admin/unanswered.h"
 #include "admin/verdict.h"
 #include "core/validity.h"
 #include "redlock/admin.h"
+#include "redlock/node_url.h"
 
 namespace redlock::admin {
 namespace {
@@ -229,10 +231,21 @@ expected<Break, Error> Breaker::run() {
   return std::move(result_);
 }
 
+// A mistyped URL must not become a new database, in which nobody holds the lock.
+std::optional<Error> missing_tables(const ClientOptions& options) {
+  const auto url = parse_node_url(options.nodes.size() == 1 ? options.nodes.front() : "");
+  auto shot = url && url->is_database() ? std::optional(OneShot::open_to_look(options)) : std::nullopt;
+  if (!shot || !*shot) return std::nullopt;
+  const NodeProbe probe = probe_nodes(**shot, options).front();
+  if (!probe.lacks_tables) return std::nullopt;
+  return Error{ErrorCode::no_quorum, probe.node + ": " + probe.text, {}, {}};
+}
+
 }  // namespace
 
 expected<Break, Error> break_lock(const ClientOptions& options, const LockName& name,
                                   const BreakOptions& call) {
+  if (auto missing = missing_tables(options)) return unexpected<Error>(std::move(*missing));
   auto shot = OneShot::open(without_guard(options));
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   return Breaker(*shot, options, name, call).run();

@@ -41,13 +41,18 @@ std::size_t end_of_url(std::string_view text, std::size_t begin) {
   return std::min(end, text.find_first_of(" \t\r\n", begin));
 }
 
-// Returns where the password of a connection string begins, as in Host=db;Password=x, or the end of the text.
-std::size_t password_of_connection_string(std::string_view text) {
-  if (text.find(';') == std::string_view::npos) return text.size();
+// Returns where the first password begins that has a key, as in Host=db;Password=x or ?sslPassword=x, and is not yet `found`.
+// Returns the end of the text if there is none.
+std::size_t password_behind_key(std::string_view text, const std::vector<Range>& found) {
+  if (text.find_first_of(";?") == std::string_view::npos) return text.size();
   for (auto equals = text.find('='); equals != std::string_view::npos; equals = text.find('=', equals + 1)) {
+    const auto has_it = [equals](const Range& range) {
+      return range.begin <= equals + 1 && equals < range.end;
+    };
+    if (std::any_of(found.begin(), found.end(), has_it)) continue;
     const std::string_view before = text.substr(0, equals);
     std::string key;
-    for (const unsigned char c : before.substr(before.find_last_of(";=:'\"") + 1))
+    for (const unsigned char c : before.substr(before.find_last_of(";?&=:'\"") + 1))
       if (std::isalnum(c) != 0) key += static_cast<char>(std::tolower(c));
     if (key == "password" || key == "pwd" || key == "psw" || key == "sslpassword" ||
         key == "certificatepassword")
@@ -80,7 +85,7 @@ std::vector<Range> find_passwords(std::string_view text) {
       found.push_back({behind, end});
   }
   // Such a password may have any character, so everything behind its key counts.
-  if (const std::size_t begin = password_of_connection_string(text); begin < text.size()) {
+  if (const std::size_t begin = password_behind_key(text, found); begin < text.size()) {
     std::erase_if(found, [begin](const Range& range) { return range.begin >= begin; });
     const bool overlaps = !found.empty() && found.back().end >= begin;
     overlaps ? void(found.back().end = text.size()) : found.push_back({begin, text.size()});

@@ -59,7 +59,7 @@ constexpr std::string_view kWithoutEffect =
     "connectionidletimeout connectionreset commandtimeout defaultcommandtimeout sockettimeout keepalive "
     "tcpkeepalive "
     "preparethreshold cacheprepstmts useserverprepstmts rewritebatchedinserts rewritebatchedstatements "
-    "includeerrordetail persistsecurityinfo";
+    "includeerrordetail persistsecurityinfo serverversion allowmultiqueries uselegacydatetimecode";
 
 // From the weakest to the strongest.
 enum class Tls : std::uint8_t { unsaid, disable, allow, prefer, require, verify_ca, verify_full };
@@ -67,9 +67,9 @@ constexpr Name kModes[] = {{""},
                            {"disable", "disabled none false 0 off no"},
                            {"allow"},
                            {"prefer", "preferred"},
-                           {"require", "required noverify skipverify trust"},
+                           {"require", "required noverify skipverify trust acceptinvalidcerts"},
                            {"verify-ca"},
-                           {"verify-full", "verifyidentity"}};
+                           {"verify-full", "verifyidentity strict"}};
 
 template <std::size_t count>
 const Name* find_name(const Name (&names)[count], const std::string& plain) {
@@ -92,7 +92,8 @@ class Reader {
   // Returns what is wrong with the parameter.
   Fault take(const std::string& name, const std::string& value) {
     const std::string plain = plain_name(name);
-    if (has_word("sslmode ssl tls usessl requiressl", plain)) return take_mode(plain_name(value));
+    if (has_word("sslmode ssl tls usessl requiressl sslaccept sslverifycert sslverifyidentity", plain))
+      return take_mode(plain_name(value));
     if (has_word("verifyservercertificate trustservercertificate allowpublickeyretrieval", plain))
       return take_check(plain, plain_name(value));
     if (has_word("connecttimeout connectiontimeout logintimeout timeout", plain))
@@ -106,8 +107,14 @@ class Reader {
     if (std::any_of(read_.for_driver.begin(), read_.for_driver.end(), is_same)) return "stands there twice";
     const bool is_choice = has_word("channel_binding gssencmode", known->ours);
     if (is_choice && !has_word("disable prefer require", lower(value)))
-      return "is disable, prefer or require";
+      return "must be disable, prefer or require";
     has_certificate_ = has_certificate_ || (has_word(kCertificates, known->ours) && !value.empty());
+    if (plain == "sslrootcert" && value == "system") mode_ = Tls::verify_full;
+    // Prisma names one schema, with its upper and lower case.
+    if (plain == "schema" && value.find('"') == std::string::npos) {
+      read_.for_driver.emplace_back(known->ours, '"' + value + '"');
+      return std::nullopt;
+    }
     read_.for_driver.emplace_back(known->ours, is_choice ? lower(value) : value);
     return std::nullopt;
   }
@@ -137,8 +144,8 @@ class Reader {
     const Name* mode = find_name(kModes, value);
     if (mode != nullptr) mode_ = std::max(mode_, static_cast<Tls>(mode - std::begin(kModes)));
     if (mode == nullptr && !truth_of(value))
-      return postgresql_ ? "is disable, allow, prefer, require, verify-ca or verify-full"
-                         : "is DISABLED, PREFERRED, REQUIRED, VERIFY_CA or VERIFY_IDENTITY";
+      return postgresql_ ? "must be disable, allow, prefer, require, verify-ca or verify-full"
+                         : "must be DISABLED, PREFERRED, REQUIRED, VERIFY_CA or VERIFY_IDENTITY";
     is_switched_on_ = is_switched_on_ || mode == nullptr;
     return std::nullopt;
   }
@@ -146,7 +153,7 @@ class Reader {
   // Each of these allows something, or forbids it. What is allowed need not be done.
   Fault take_check(const std::string& name, const std::string& value) {
     const auto truth = truth_of(value);
-    if (!truth) return "is true or false";
+    if (!truth) return "must be true or false";
     if (name == "allowpublickeyretrieval") {
       forbids_key_retrieval_ = !*truth;
     } else if (*truth == (name == "verifyservercertificate")) {
@@ -160,15 +167,15 @@ class Reader {
     if (!in_milliseconds && value.ends_with('s')) value.remove_suffix(1);
     const auto number = parse_number(value, in_milliseconds ? 3'600'000 : 3600);
     if (!number)
-      return in_milliseconds ? "is a number of milliseconds, up to an hour"
-                             : "is a number of seconds, up to 3600";
+      return in_milliseconds ? "must be a number of milliseconds, up to an hour"
+                             : "must be a number of seconds, up to 3600";
     read_.connect_timeout = std::chrono::milliseconds(*number * (in_milliseconds ? 1 : 1000));
     return std::nullopt;
   }
 
   static Fault take_target(const std::string& value) {
     if (has_word("readwrite primary master preferprimary any", value)) return std::nullopt;
-    return "is read-write or primary, since a standby grants no lock";
+    return "must be read-write or primary, since a standby grants no lock";
   }
 
   Fault take_hosts(std::string_view hosts) {

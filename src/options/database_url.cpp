@@ -109,7 +109,9 @@ Fault take_parameter(const std::string& name, std::string value, NodeUrl& url) {
     return std::nullopt;
   }
   if (name == (postgresql ? "host" : "socket") || (!postgresql && name == "unix_socket")) {
-    if (!url.host.empty()) return "the host stands there twice: before the database, and in a parameter";
+    // Some libraries demand a host even for a socket.
+    if (!url.host.empty() && (url.host != "localhost" || !value.starts_with('/')))
+      return "the host stands there twice: before the database, and in a parameter";
     return take_socket(std::move(value), url);
   }
   if (name == "port" && !url.parameters.empty() && url.parameters.front().first == kFurtherHosts)
@@ -266,7 +268,9 @@ std::string database_label(const NodeUrl& url) {
   const auto server = url.host.starts_with('/')
                           ? printable(url.host) + (has_port ? ":" + std::to_string(url.port) : "")
                           : NodeUrl::Endpoint{url.host.empty() ? "localhost" : url.host, url.port}.label();
-  return server + "/" + printable(url.database_name);
+  const bool has_several = !url.parameters.empty() && url.parameters.front().first == kFurtherHosts;
+  const auto others = has_several ? ',' + printable(url.parameters.front().second.substr(0, 100)) : "";
+  return server + others + "/" + printable(url.database_name);
 }
 
 }  // namespace redlock::options

@@ -9,6 +9,7 @@
 #include <iterator>
 
 #include "options/connection_string.h"
+#include "options/database_parameters.h"
 #include "options/database_url.h"
 #include "redlock/node_url.h"
 
@@ -34,6 +35,15 @@ std::string scheme_of(std::string_view text) {
   return scheme;
 }
 
+// Whether this comma stands between two names of a search_path.
+bool goes_on_with_schemas(std::string_view list, std::size_t comma) {
+  const auto name = list.substr(0, comma).find_last_of("?&");
+  if (name == std::string_view::npos || comma + 1 >= list.size()) return false;
+  const auto plain = options::plain_name(list.substr(name + 1, list.find('=', name) - name - 1));
+  return (plain == "searchpath" || plain == "currentschema") &&
+         std::isalpha(static_cast<unsigned char>(list[comma + 1])) != 0;
+}
+
 // Returns the position of the comma after the first URL, or the end of the list.
 std::size_t end_of_first(std::string_view list) {
   const auto begin = std::min(list.find_first_not_of(kBlanks), list.size());
@@ -46,7 +56,8 @@ std::size_t end_of_first(std::string_view list) {
                             NodeUrl::Transport::sqlite;
   if (!has_path) return comma;
   const auto hosts_end = std::min(list.find_first_of("/?#", list.find("://") + 3), list.size());
-  while (comma < hosts_end && scheme_of(without_blanks(list.substr(comma + 1))).empty())
+  while ((comma < hosts_end || goes_on_with_schemas(list, comma)) &&
+         scheme_of(without_blanks(list.substr(comma + 1))).empty())
     comma = std::min(list.find(',', comma + 1), list.size());
   return comma;
 }

@@ -91,6 +91,19 @@ void check_session_locks(bool has_some, std::size_t nodes, std::vector<std::stri
     faults.emplace_back("lock=session works with a single node; write lock=table to have several");
 }
 
+// libpq would pass over a missing certificate without a word.
+void check_parameters(const NodeUrl& url, const std::string& place, std::vector<std::string>& faults) {
+  const auto parameters = options::read_parameters(url);
+  if (!parameters) return faults.push_back(place + parameters.error());
+  for (const auto& [name, value] : parameters->for_driver) {
+    const bool is_file =
+        name == "sslcert" || name == "sslcrl" || (name == "sslrootcert" && value != "system");
+    if (!parameters->needs_tls || !is_file || value.empty()) continue;
+    if (const auto fault = options::file_fault(value))
+      faults.push_back(std::string(place).append(name) + ": " + *fault);
+  }
+}
+
 void check_nodes(const ClientOptions& options, std::vector<std::string>& faults) {
   if (options.nodes.empty()) faults.emplace_back("there are no nodes; usual are 5, or 3");
   if (options.nodes.size() > static_cast<std::size_t>(core::kMaxNodes))
@@ -107,8 +120,7 @@ void check_nodes(const ClientOptions& options, std::vector<std::string>& faults)
       faults.push_back(place + url.error());
       continue;
     }
-    if (const auto parameters = options::read_parameters(*url); !parameters)
-      faults.push_back(place + parameters.error());
+    check_parameters(*url, place, faults);
     if (url->transport == NodeUrl::Transport::sqlite) ++files;
     session_locks = session_locks || url->session_locks;
     // A database may know its user by other means, such as the name of the system's user.

@@ -257,7 +257,8 @@ Statement make_set_up(Identity identity) {
 Statement make_set_up_transaction(Identity identity) {
   return make(
       "SELECT " + identify(identity, "true") +
-      ", set_config('lock_timeout', '5000', true), set_config('client_min_messages', 'warning', true), "
+      ", set_config('lock_timeout', '5000', true), set_config('statement_timeout', '10000', true), "
+      "set_config('client_min_messages', 'warning', true), "
       "set_config('search_path', coalesce(nullif($1::text, ''), current_setting('search_path')), true), "
       "set_config('synchronous_commit', " +
       std::string(kDurable) + ", true)");

@@ -60,11 +60,14 @@ Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls) {
 
   // Without any setting for TLS, libpq uses it if the server does, and checks no certificate.
   if (url.tls || !tls.ca_file.empty()) otherwise("sslmode", tls.verify ? "verify-full" : "require");
-  // Whoever says which name the certificate has wants it checked.
-  for (auto& [name, value] : made.others)
-    if (name == "sslmode" && value == "require" && !tls.server_name.empty() && tls.verify)
-      value = "verify-full";
   otherwise("sslrootcert", tls.ca_file);
+  // With `require`, libpq passes over an authority whose file is missing. And whoever says which name the certificate has
+  // wants it checked.
+  for (auto& [name, value] : made.others) {
+    if (name == "sslmode" && value == "require" && has("sslrootcert")) value = "verify-ca";
+    const bool insists = name == "sslmode" && (value == "require" || value == "verify-ca");
+    if (insists && !tls.server_name.empty() && tls.verify) value = "verify-full";
+  }
   otherwise("sslcert", tls.certificate_file);
   otherwise("sslkey", tls.key_file);
 

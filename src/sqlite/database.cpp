@@ -11,6 +11,7 @@
 #include "sqlite/epoch.h"
 #include "sqlite/inherited.h"
 #include "sqlite/messages.h"
+#include "sqlite/schema_note.h"
 
 namespace redlock::sqlite {
 namespace {
@@ -20,10 +21,18 @@ constexpr std::chrono::milliseconds kLongestWait{200};
 // In pages: 4 MB, as SQLite's own default. A longer WAL takes longer to read when the first process opens the file.
 constexpr int kFramesPerCheckpoint = 4000;
 
+constexpr const char* kServer = "SELECT server FROM redlock_node WHERE id = 1";
+
 std::int64_t wall_clock() {
   return std::chrono::duration_cast<std::chrono::microseconds>(
              std::chrono::system_clock::now().time_since_epoch())
       .count();
+}
+
+std::string uri_of(const std::string& path) {
+  std::string uri = "file:";
+  for (const char c : path) uri += c == '%' ? "%25" : c == '?' ? "%3f" : c == '#' ? "%23" : std::string(1, c);
+  return uri;
 }
 
 bool is_busy(int code) {
@@ -66,12 +75,16 @@ std::optional<Fault> Database::open() {
 }
 
 // A missing file is read like an empty one. A reader of a WAL makes the files beside the database, and only one that may
-// write deletes them again. But such a reader would also write back what it finds there.
+// write deletes them again. But such a reader would also write back what it finds there. So another user reads a file
+// that nobody has open without any locks: the owner could not use the files that it would leave.
 std::optional<Fault> Database::open_to_look() {
   file_text_ = path_;
   if (!look_at(path_)) return connect(":memory:", SQLITE_OPEN_READONLY);
   const bool has_journal = look_at(path_ + "-wal") || look_at(path_ + "-journal");
-  std::optional<Fault> fault = connect(path_, has_journal ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE);
+  std::optional<Fault> fault =
+      has_journal        ? connect(path_, SQLITE_OPEN_READONLY)
+      : may_write(path_) ? connect(path_, SQLITE_OPEN_READWRITE)
+                         : connect(uri_of(path_) + "?immutable=1", SQLITE_OPEN_READONLY | SQLITE_OPEN_URI);
   if (!fault) fault = identify();
   for (const char* statement : {"PRAGMA query_only = ON", "PRAGMA schema_version"})
     if (const auto answer = fault ? Answer{} : once(statement); answer.code != SQLITE_OK)
@@ -152,12 +165,11 @@ std::optional<Fault> Database::set_up() {
 }
 
 std::optional<Fault> Database::find_tables() {
-  const std::string kServer = "SELECT server FROM redlock_node WHERE id = 1";
   if (once(kServer, &server_).code != SQLITE_OK || server_.empty()) {
     for (const auto& statement : dialect().create)
       if (const auto answer = once(statement.text); answer.code != SQLITE_OK) return fault_of(answer);
-    if (const auto answer = once(kServer, &server_); answer.code != SQLITE_OK) return fault_of(answer);
   }
+  if (auto fault = note_schema(server_)) return fault;
   share_side_files(path_);
   epoch_ = epoch_in_file(database_, server_);
   if (epoch_ == 0) {  // a new file: all its data are still in the WAL
@@ -166,6 +178,31 @@ std::optional<Fault> Database::find_tables() {
   }
   watch_.begin(path_, link_);
   return {};
+}
+
+// Also reads the id of the data, which this may change.
+std::optional<Fault> Database::note_schema(std::string& server) {
+  std::string read;
+  Answer answer = once(kReadSchema, &read);
+  const SchemaNote note = check_schema(read);
+  if (answer.code == SQLITE_OK && !note.statements.empty()) answer = once(note.statements);
+  if (answer.code == SQLITE_OK) answer = once(kServer, &server);
+  if (answer.code != SQLITE_OK) return fault_of(answer);
+  schema_version_ = note.version;
+  return {};
+}
+
+std::optional<Fault> Database::check_restore() {
+  const NoFork no_fork;
+  std::vector<sql::Row> rows;
+  if (!read_version_.ready()) read_version_.prepare(database_, "PRAGMA schema_version");
+  if (read_version_.ready() && read_version_.run({}, rows).code == SQLITE_OK &&
+      rows.at(0).at(0) == schema_version_)
+    return {};
+  std::string server;
+  if (auto fault = note_schema(server)) return fault;
+  if (server == server_) return {};
+  return Fault{Cause::disconnected, "a backup was restored into the file, or VACUUM has written it anew"};
 }
 
 // Several processes may open a new file at the same moment. While one of them switches it to a WAL, SQLite refuses the
@@ -252,10 +289,11 @@ std::optional<Fault> Database::check() {
   if (broken_) return broken_;
   if (!std::exchange(must_look_, false) || only_looks_) return {};
   switch (watch_.look()) {
-    case Watch::Change::none:
-      return {};
     case Watch::Change::written:
-      return check_epoch();
+      if (auto fault = check_epoch()) return fault;
+      [[fallthrough]];
+    case Watch::Change::none:
+      return check_restore();
     case Watch::Change::replaced:
       return Fault{Cause::disconnected, "the file was moved, deleted or replaced"};
     case Watch::Change::parted:

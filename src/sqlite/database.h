@@ -56,6 +56,8 @@ class Database {
   std::optional<Fault> open_to_look();
   std::optional<Fault> set_up();
   std::optional<Fault> find_tables();
+  std::optional<Fault> note_schema(std::string& server);
+  std::optional<Fault> check_restore();
   void raise_epoch();
   void write_back();
   Answer once(const std::string& text, std::string* cell = nullptr);
@@ -73,6 +75,8 @@ class Database {
   std::string file_text_;  // what file_id() returns
   std::string server_;     // the random id in the table redlock_node
   std::int64_t epoch_ = 0;
+  std::string schema_version_;
+  Prepared read_version_;
   std::optional<Fault> broken_;
   bool must_look_ = false;  // whether check() must look at the file
 

@@ -195,6 +195,11 @@ void share_side_files(const std::string& path) {
   }
 }
 
+bool may_write(const std::string& path) {
+  return faccessat(AT_FDCWD, path.c_str(), W_OK, AT_EACCESS) == 0 &&
+         faccessat(AT_FDCWD, folder_of(path).c_str(), W_OK, AT_EACCESS) == 0;
+}
+
 Fault explain(const std::string& path, std::string_view message) {
   const auto folder = folder_of(path);
   const auto may = [](const std::string& name, int mode) {

@@ -50,6 +50,8 @@ std::optional<Fault> make_file(const std::string& path);
 // rights, so other users of the group could not open them.
 void share_side_files(const std::string& path);
 
+bool may_write(const std::string& path);
+
 // Says why SQLite could not open or write the file.
 Fault explain(const std::string& path, std::string_view message);
 

@@ -139,6 +139,7 @@ TEST_P(DatabaseAdmin, LookingMakesNoTables) {
   EXPECT_NE(seen.nodes.at(0).text.find("no tables of redlock"), std::string::npos) << seen.nodes.at(0).text;
   const auto found = admin::find_locks(options(), {});
   EXPECT_FALSE(found && found->complete);
+  EXPECT_FALSE(admin::break_lock(options(), name("a"), {}));
   EXPECT_NE(database_.run("SELECT 1 FROM redlock_locks").find("redlock_locks"), std::string::npos)
       << "the error names it";
 }

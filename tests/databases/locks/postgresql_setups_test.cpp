@@ -119,6 +119,9 @@ TEST(PostgresqlTls, AuthorityAndNameOfTheOptionsAreChecked) {
   EXPECT_NE(try_with(options).find("db.example"), std::string::npos) << "the certificate is for another name";
   options.tls.server_name = "db.example";
   EXPECT_EQ(try_with(options), "granted");
+  options.tls.server_name = "other.example";
+  options.nodes.front() += "&sslmode=verify-ca";
+  EXPECT_NE(try_with(options), "granted");
 }
 
 }  // namespace

@@ -1,6 +1,8 @@
 // The ways in which a path may lead to an SQLite file, and what a look at a file leaves behind.
 #include <gtest/gtest.h>
 #include <sqlite3.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <filesystem>
 #include <fstream>
@@ -108,12 +110,52 @@ TEST_F(SqlitePaths, LookingChangesNoFile) {
   EXPECT_EQ(files(), before);
 }
 
-TEST_F(SqlitePaths, VacuumEndsNoLock) {
+TEST_F(SqlitePaths, LookingAsAnotherUserLeavesNoFile) {
+  if (::geteuid() != 0) GTEST_SKIP() << "needs root, to be another user";
+  ASSERT_EQ(::chmod(place_.c_str(), 01777), 0);
+  ASSERT_TRUE(admin::init(at(file_))->done);
+  const auto before = files();
+  ASSERT_EQ(::seteuid(65534), 0);
+  const auto status = admin::status(at(file_));
+  ASSERT_EQ(::seteuid(0), 0);
+  EXPECT_TRUE(status->ready) << status->nodes.at(0).text;
+  EXPECT_EQ(files(), before);
+}
+
+TEST_F(SqlitePaths, BackupThatSqliteRestoresMakesTheNodeSettle) {
+  const auto copy = [](const std::filesystem::path& from, const std::filesystem::path& to) {
+    sqlite3* source = nullptr;
+    sqlite3* target = nullptr;
+    sqlite3_open(from.c_str(), &source);
+    sqlite3_open(to.c_str(), &target);
+    sqlite3_busy_timeout(target, 10000);
+    sqlite3_backup* backup = sqlite3_backup_init(target, "main", source, "main");
+    EXPECT_EQ(sqlite3_backup_step(backup, -1), SQLITE_DONE);
+    sqlite3_backup_finish(backup);
+    sqlite3_close(source);
+    sqlite3_close(target);
+  };
+  ASSERT_TRUE(admin::init(at(file_))->done);
+  copy(file_, other_);
+  auto holders = lock_manager(at(file_));
+  auto rivals = lock_manager(at(file_));
+  ASSERT_TRUE(rivals.try_acquire("warm"));
+  const auto held = holders.try_acquire("job", {.ttl = 30s, .watchdog = false});
+  ASSERT_TRUE(held) << held.error().message();
+  copy(other_, file_);
+  EXPECT_FALSE(rivals.try_acquire("job")) << "on a connection from before";
+  copy(other_, file_);
+  EXPECT_NE(refusal_at(file_), "granted");
+}
+
+TEST_F(SqlitePaths, WorkOfAnotherProgramEndsNoLock) {
   ASSERT_TRUE(admin::init(at(file_))->done);
   auto locks = lock_manager(at(file_));
   auto held = locks.try_acquire("job");
   ASSERT_TRUE(held) << held.error().message();
-  execute("PRAGMA busy_timeout = 10000; VACUUM; ANALYZE; PRAGMA wal_checkpoint(TRUNCATE)");
+  execute(
+      "PRAGMA busy_timeout = 10000; CREATE TABLE customers (name); REINDEX; ANALYZE; PRAGMA "
+      "wal_checkpoint(TRUNCATE)");
   EXPECT_TRUE(held->extend());
   EXPECT_EQ(admin::status(at(file_))->nodes.at(0).state, admin::GuardState::ready);
 }

@@ -47,15 +47,16 @@ TEST(DatabaseParameters, EachWishForTlsIsFollowed) {
 
 TEST(DatabaseParameters, WhatIsNotUnderstoodIsAnErrorOfTheOptions) {
   const std::pair<const char*, const char*> cases[] = {
-      {"mysql://h/d?ssl-mode=REQIRED", "the parameter ssl-mode is DISABLED,"},
-      {"mysql://h/d?ssl=%7B%22secret%22%7D", "the parameter ssl is DISABLED,"},
-      {"mysql://h/d?ssl-mode=", "the parameter ssl-mode is DISABLED,"},
+      {"mysql://h/d?ssl-mode=REQIRED", "the parameter ssl-mode must be DISABLED,"},
+      {"mysql://h/d?ssl=%7B%22secret%22%7D", "the parameter ssl must be DISABLED,"},
+      {"mysql://h/d?ssl-mode=", "the parameter ssl-mode must be DISABLED,"},
       {"mysql://h/d?ssl-cipher=secret", "the parameter ssl-cipher is not understood"},
       {"mysql://h/d?ssl-ca=a&ssl_ca=b", "stands there twice"},
       {"mysql://h/d?allowPublicKeyRetrieval=false", "public key"},
       {"mysql://h/d?redlock_only_looks=1", "not understood"},
-      {"postgresql://h/d?sslmode=verify", "the parameter sslmode is disable,"},
+      {"postgresql://h/d?sslmode=verify", "the parameter sslmode must be disable,"},
       {"postgresql://h/d?channel_binding=yes", "disable, prefer or require"},
+      {"postgresql://h/d?sslrootcert=/nowhere/ca.pem", "sslrootcert: "},
       {"postgresql://h/d?sslfactory=secret", "not understood"},
       {"postgresql://h/d?connect_timeout=soon", "a number of seconds"},
       {"postgresql://h/d?target_session_attrs=standby", "a standby grants no lock"},
@@ -84,6 +85,8 @@ TEST(DatabaseParameters, FormsOfOtherLibrariesMeanTheSame) {
       {"postgresql+psycopg2://u:p@h/d", "postgresql://u:p@h/d"},
       {"jdbc:mysql://h/d", "mariadb://h/d"},
       {"mysql+pymysql://h/d", "mariadb://h/d"},
+      {"mysql://u@localhost/d?unix_socket=/s", "mysql://u@/d?socket=/s"},
+      {"postgresql://h/d?currentSchema=a,public", "postgresql://h/d?currentSchema=a%2Cpublic"},
       {"jdbc:sqlite:/a.db", "sqlite:/a.db"},
       {"Host=h;Database=d;Username=u;Password=p", "postgresql://u:p@h/d"},
       {" host = h ; DATABASE=my shop;;Password=\"a;\"\"b, c@\" ;\r\n",
@@ -111,7 +114,7 @@ TEST(DatabaseParameters, SeveralHostsAreOneNode) {
   const auto nodes = split_node_urls("jdbc:postgresql://a:1,b,[::1]:3/d?targetServerType=primary,redis://c");
   ASSERT_EQ(nodes.size(), 2U);
   const NodeUrl url = parse_node_url(nodes.front()).value();
-  EXPECT_EQ(url.label(), "a:1/d");
+  EXPECT_EQ(url.label(), "a:1,b:5432,[::1]:3/d");
   EXPECT_EQ(options::read_parameters(url)->further_hosts,
             (std::vector<NodeUrl::Endpoint>{{"b", 5432}, {"::1", 3}}));
 }
