@@ -82,7 +82,8 @@ class Simulation {
     workloads_.push_back(std::make_unique<Workload>(world_, observer_, *processes_.back()));
     processes_.back()->start(changes_.draw_names(processes_.back()->list()));
     if (processes_.back()->is_agent()) {
-      agents_.push_back(std::make_unique<AgentWorkload>(world_, agent_history_, bare_majority_, *processes_.back()));
+      agents_.push_back(
+          std::make_unique<AgentWorkload>(world_, agent_history_, bare_majority_, *processes_.back()));
       return calls ? agents_.back()->start() : void();
     }
     if (calls) workloads_.back()->start();
