@@ -1,4 +1,4 @@
-# Derives the SONAME from the version, and which versions find_package(redlock X.Y) accepts. docs/versioning.md explains the
+# Derives the SONAME from the version, and which versions find_package(redlock X.Y) accepts. docs/reference/compatibility.md explains the
 # rules, and tests/release/package/test_versions.py tests them with other versions.
 
 # Before 1.0 each minor version may change the ABI, for example by a new member of a structure. Later only major versions

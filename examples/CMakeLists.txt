@@ -1,5 +1,5 @@
-# Builds each example as its own program, with only the public headers, and the C++ code of README.md exactly as
-# printed.
+# Builds each example as its own program, with only the public headers, and the C++ code of README.md and of the
+# guide to the library exactly as printed.
 file(GLOB programs CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.cpp")
 if(NOT redlock_with_prometheus)
   list(REMOVE_ITEM programs "${CMAKE_CURRENT_SOURCE_DIR}/metrics.cpp")
@@ -36,5 +36,23 @@ foreach(name readme readme_here)
   set_target_properties(example_${name} PROPERTIES OUTPUT_NAME "${name}")
   target_link_libraries(example_${name} PRIVATE redlock::redlock redlock_flags)
 endforeach()
+
+set(page "${PROJECT_SOURCE_DIR}/docs/use/library.md")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${page}")
+file(READ "${page}" rest)
+foreach(name guide_order guide_mutex guide_test)
+  if(NOT rest MATCHES "```cpp\n([^`]*)```(.*)")
+    message(FATAL_ERROR "${page} has no block of C++ for ${name}")
+  endif()
+  set(rest "${CMAKE_MATCH_2}")
+  file(CONFIGURE OUTPUT "${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp" CONTENT "${CMAKE_MATCH_1}" @ONLY)
+  add_executable(example_${name} "${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp")
+  set_target_properties(example_${name} PROPERTIES OUTPUT_NAME "${name}")
+  target_link_libraries(example_${name} PRIVATE redlock::redlock redlock_flags)
+endforeach()
+target_link_libraries(example_guide_test PRIVATE redlock::testing)
+if(rest MATCHES "```cpp")
+  message(FATAL_ERROR "${page} has a block of C++ that no test runs")
+endif()
 
 add_subdirectory(order_service)

@@ -1,5 +1,5 @@
 """The set `agent` of bench/run: clients of other languages with the five nodes themselves, and through `redlock agent`. The
-processor time of the agent counts for its clients. They use its Unix socket, as docs/agent.md recommends."""
+processor time of the agent counts for its clients. They use its Unix socket, as docs/use/agent.md recommends."""
 import json
 import os
 import shutil

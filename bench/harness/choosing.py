@@ -1,5 +1,5 @@
 """The set `choosing` of bench/run: what a lock costs in five Redis nodes, in one, and in a database, beside the bare
-statements that such a lock needs, and beside the row itself. Its table is the one of docs/choosing.md."""
+statements that such a lock needs, and beside the row itself. Its table is the one of docs/reference/performance.md."""
 import itertools
 import json
 
@@ -108,7 +108,7 @@ def rounded(value):
 
 
 def markdown(rows):
-    """Returns the lines of the table in docs/choosing.md. The bare statements are in its last columns."""
+    """Returns the lines of the table in docs/reference/performance.md. The bare statements are in its last columns."""
     lines = [f"| | lock and release | locks/s | locks/s, 16 clients | × bare | × bare, {AWAY_MS} ms away |",
              "|---|---|---|---|---|---|"]
     compared = {"bare-" + row["name"] for row in rows}

@@ -1,4 +1,4 @@
-"""The set `promises` of bench/run: the ratios that docs/performance.md promises, each with its limit. If one is missed,
+"""The set `promises` of bench/run: the ratios that docs/reference/performance.md promises, each with its limit. If one is missed,
 the exit code is 1. They measure the client that all interfaces share. The sets `latency` and `throughput` show what
 each interface adds."""
 import json

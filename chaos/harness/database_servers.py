@@ -170,7 +170,7 @@ class MariaDB(Database):
         await self.sql("DO SLEEP(1); CREATE TABLE backup LIKE redlock_locks; INSERT INTO backup SELECT * FROM redlock_locks")
 
     async def restore(self) -> None:
-        """Clients must be kept away meanwhile (docs/databases.md)."""
+        """Clients must be kept away meanwhile (docs/operate/databases.md)."""
         await self.sql("DROP TABLE redlock_locks; RENAME TABLE backup TO redlock_locks")
 
     async def set_durable(self, durable: bool) -> None:

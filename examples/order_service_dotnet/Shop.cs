@@ -3,7 +3,7 @@ using Microsoft.Data.Sqlite;
 namespace OrderService;
 
 /// <summary>The database. It trusts the lock: the new stock is written without a condition, so two sales at the same time
-/// sell one item twice. A real shop also has the condition (docs/order-service.md).</summary>
+/// sell one item twice. A real shop also has the condition (docs/use/order-service.md).</summary>
 public sealed class Shop(string file)
 {
     private readonly string connection = new SqliteConnectionStringBuilder { DataSource = file, DefaultTimeout = 30 }.ToString();

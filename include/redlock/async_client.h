@@ -1,5 +1,5 @@
 // The lock for programs with an event loop: a client that runs on your uv_loop_t, with callbacks or C++20
-// coroutines. It starts no thread and never blocks. docs/async.md has examples, also for Asio and GLib.
+// coroutines. It starts no thread and never blocks. docs/use/async.md has examples, also for Asio and GLib.
 //
 //   auto client = redlock::AsyncClient::create(loop, {.nodes = {...}});
 //   client->acquire("stock:42", {},

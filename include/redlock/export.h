@@ -1,6 +1,6 @@
 // REDLOCK_API marks everything that the shared library exports. All other symbols stay hidden. So the
 // library's copies of hiredis and of its own helpers cannot clash with other copies in the program. See
-// docs/versioning.md.
+// docs/reference/compatibility.md.
 #pragma once
 
 #if __cplusplus < 202002L

@@ -9,7 +9,7 @@
 // 64-bit integer, a double and JSON. Tokens of different locks cannot be compared, so protect each resource
 // with one lock only.
 //
-// This header has the check for resources in Redis, PostgreSQL and SQLite. docs/fencing.md shows how to use
+// This header has the check for resources in Redis, PostgreSQL and SQLite. docs/concepts/fencing.md shows how to use
 // it.
 #pragma once
 

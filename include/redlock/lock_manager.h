@@ -9,7 +9,7 @@
 //   lease->release();
 //
 // Algorithm: Redlock (https://redis.io/docs/latest/develop/use/patterns/distributed-locks/), with the changes
-// that docs/protocol.md lists.
+// that docs/internals/protocol.md lists.
 //
 // Threads: any thread may call every member. Callbacks of `Lease::lost()` and the log function run on the
 // manager's own loop thread. A blocking call inside such a callback fails with `wrong_thread`.

@@ -14,7 +14,7 @@
 // login, append it:
 // ?sentinel_user=u&sentinel_password=p
 //
-// A database, which keeps the locks in a table (docs/databases.md). The program must be linked with the
+// A database, which keeps the locks in a table (docs/operate/databases.md). The program must be linked with the
 // component redlock::postgresql, redlock::mariadb or redlock::sqlite:
 //
 //   postgresql://[user[:password]@][host[:port]]/database[?parameters]   port PGPORT or 5432; also postgres://
@@ -23,7 +23,7 @@
 //
 // For a server's Unix socket, leave the host out and append ?host=/run/postgresql (its folder), or
 // ?socket=/run/mysqld/mysqld.sock. PostgreSQL has a default for this, too. User, password and port may be parameters
-// as well. ?lock=session takes the locks of the database's sessions instead of a table (docs/session-locks.md). It
+// as well. ?lock=session takes the locks of the database's sessions instead of a table (docs/operate/session-locks.md). It
 // needs a connection for each lock; ?lock=session&connections=50 allows up to 50 at a time.
 //
 // The forms of other client libraries are read as well: jdbc:postgresql://, postgresql+psycopg2://, several hosts with

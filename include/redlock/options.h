@@ -45,7 +45,7 @@ struct TlsOptions {
 
 // Settings of the guard. A node may have forgotten a lock if it was restarted, promoted or flushed, if it
 // evicts keys, or if its clock was changed. The guard ignores the node's votes until every such lock has
-// expired; see docs/safety.md. All clients of a deployment must use the same guard settings, number of nodes
+// expired; see docs/concepts/safety.md. All clients of a deployment must use the same guard settings, number of nodes
 // and max_ttl.
 struct GuardOptions {
   bool enabled = true;
@@ -95,7 +95,7 @@ struct ClientOptions {
   //
   // If false, the client tries again after a random pause, which grows up to 250 ms. Clients with and without
   // this setting can use the same lock. But a client that does not join the queue may never find the lock
-  // free while others wait in it. If the nodes do not permit the queue's commands (docs/acl.md), the client
+  // free while others wait in it. If the nodes do not permit the queue's commands (docs/operate/acl.md), the client
   // works as if this were false.
   bool waiting_line = true;
 

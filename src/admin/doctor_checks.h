@@ -1,5 +1,5 @@
 // The checks of `redlock doctor`. Each one examines the facts that were read from the nodes, and adds its
-// findings to a list. A healthy deployment, such as the one in docs/operations.md, has at most one kind of
+// findings to a list. A healthy deployment, such as the one in docs/operate/redis.md, has at most one kind of
 // finding. This is a note that a server's version number does not show whether a known fault is fixed.
 #pragma once
 

@@ -85,11 +85,10 @@ void check_access(const NodeFacts& node, Findings& out) {
   if (node.dangerous && !node.dangerous->empty()) {
     std::string commands;
     for (const auto& command : *node.dangerous) (commands += commands.empty() ? "" : ", ") += command;
-    out.add(
-        Severity::warning, "rights", node,
-        "the user " + printable(node.user) + " may do more than locks need: " + commands,
-        "give the clients a user with the rights of docs/acl.md (doctor --lock-user NAME looks at another "
-        "user's)");
+    out.add(Severity::warning, "rights", node,
+            "the user " + printable(node.user) + " may do more than locks need: " + commands,
+            "give the clients a user with the rights of docs/operate/acl.md "
+            "(doctor --lock-user NAME looks at another user's)");
   }
 }
 

@@ -23,9 +23,10 @@ std::string remedy_of_refusal(const NodeProbe& probe, bool guarded) {
                      : "nothing; it can be used when that has ended";
     case Cause::authentication:
     case Cause::permission:
-      return "check the password and the rights of the user (docs/acl.md)";
+      return "check the password and the rights of the user (docs/operate/acl.md)";
     default:
-      return "see whether it is a Redis or Valkey master of its own, in no cluster (docs/transport.md)";
+      return "see whether it is a Redis or Valkey master of its own, in no cluster "
+             "(docs/reference/servers.md)";
   }
 }
 

@@ -3,7 +3,7 @@
 // release line without a fixed version has the fault if it is older than the newest fixed version.
 //
 // Some faults are left out on purpose. To use them, an attacker needs a replica, or a command that
-// docs/acl.md grants to no user.
+// docs/operate/acl.md grants to no user.
 #include "admin/known_faults.h"
 
 #include <algorithm>

@@ -52,7 +52,7 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "* stands for any characters, ? for one, and [abc] for one of these."
             "\n\n  redlock list 'order:*' --older-than 10m",
    .below = "A program with the library is known by its token alone until it extends the lock for the first time, "
-            "after a third of the ttl. The user of 'redlock list' needs the right +scan (docs/acl.md)."},
+            "after a third of the ttl. The user of 'redlock list' needs the right +scan (docs/operate/acl.md)."},
   {.name = "top", .arguments = "[PATTERN]", .summary = "watch the nodes and all held locks",
    .above = "Shows the same as 'redlock list', and the state of the nodes, again and again. q ends it, s "
             "changes the order, and the arrow keys and the space bar scroll."},
@@ -89,7 +89,7 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "persistence, clocks, access, rights, keys, versions. For each finding it says what it means "
             "and what to do. It only reads. Exits with 0 if it finds nothing or only notes, with 1 for "
             "warnings, with 2 for errors.",
-   .below = "docs/acl.md has the rights that doctor needs. What it may not read becomes a note."},
+   .below = "docs/operate/acl.md has the rights that doctor needs. What it may not read becomes a note."},
   {.name = "exporter", .arguments = "", .summary = "serve metrics to Prometheus",
    .above = "Serves metrics over HTTP, under /metrics, until a signal ends it: whether clients can get locks, the "
             "state of each node, and how many locks of each kind are held and waited for. One for each deployment "
@@ -99,7 +99,7 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "The nodes keep their locks, so a lock survives the loss of a node, and excludes 'redlock run' with the "
             "same name. Runs until a signal ends it. The locks then stay with their holders."
             "\n\n  redlock agent --listen unix:/run/redlock/agent.sock --listen 127.0.0.1:6380",
-   .below = "docs/agent.md says what to change in a program."},
+   .below = "docs/use/agent.md says what to change in a program."},
   {.name = "bench", .arguments = "", .summary = "measure how fast locks can be had",
    .above = "Takes and releases locks with names of its own, by 1, 8 and 64 callers, and shows how many locks a second "
             "that gives and how long a call takes. Says how short a ttl may be on such nodes. Refuses if locks are held, "

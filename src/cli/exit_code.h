@@ -1,5 +1,5 @@
 // The exit codes of the program. Scripts rely on them. They follow sysexits.h where it has a fitting code,
-// and avoid 126 to 165, which shells use. docs/errors.md and the manual list them, too.
+// and avoid 126 to 165, which shells use. docs/reference/errors.md and the manual list them, too.
 #pragma once
 
 #include "redlock/error.h"

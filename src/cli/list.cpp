@@ -24,7 +24,7 @@ std::optional<Failure> failure_of(const admin::FoundLocks& found, const HeldLock
   if (seen.unclear.empty() || seen.refusal.empty()) return std::nullopt;
   return Failure{
       number(Exit::denied), std::string(to_string(ErrorCode::denied)),
-      fmt::format("the user may not see who holds the locks: {}; docs/acl.md has the rights for that",
+      fmt::format("the user may not see who holds the locks: {}; docs/operate/acl.md has the rights for that",
                   seen.refusal),
       found.nodes};
 }

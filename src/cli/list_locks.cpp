@@ -171,7 +171,7 @@ std::optional<Failure> incomplete_search(const admin::FoundLocks& found) {
   }
   return Failure{
       number(Exit::denied), std::string(to_string(ErrorCode::denied)),
-      fmt::format("the user may not search for locks: the right +scan is missing on {}; docs/acl.md "
+      fmt::format("the user may not search for locks: the right +scan is missing on {}; docs/operate/acl.md "
                   "describes it",
                   nodes),
       found.nodes};

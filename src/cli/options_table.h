@@ -1,7 +1,7 @@
 // Every option of the program, with its properties and texts. To add an option, add an entry here and the
 // code that uses its value; nothing else lists options. The parser, `--help`, the shell completions, the
 // settings file and the environment read this table. `redlock_pages` writes it into docs/man/redlock.1,
-// docs/redlock.conf and docs/settings.md, and the test cli_pages fails when one of them is out of date.
+// docs/redlock.conf and docs/reference/settings.md, and the test cli_pages fails when one of them is out of date.
 #pragma once
 
 #include <array>

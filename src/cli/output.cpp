@@ -129,7 +129,7 @@ std::string_view remedy(const Error& error) {
              "'redlock init' comes before their first client";
     case ErrorCode::denied:
       if (is_of_databases(error.nodes, Cause::permission))
-        return "give the user the rights that docs/databases.md lists";
+        return "give the user the rights that docs/operate/databases.md lists";
       if (is_of_databases(error.nodes, Cause::authentication))
         return "check the user and the password (--password-file, REDLOCK_PASSWORD)";
       return "check the password (--password-file, REDLOCK_PASSWORD) and the rights of the user (ACL)";

@@ -4,7 +4,7 @@
 // The callback for the result of a call runs exactly once, after the call has returned, and never inside
 // another call. If a call returns an error, its callback does not run. If a callback makes a call, the
 // requests of that new call are sent at the end of this loop iteration or the next (rule L2 in
-// docs/protocol.md).
+// docs/internals/protocol.md).
 #pragma once
 
 #include <cstdint>

@@ -60,7 +60,7 @@ class NodeGuard {
   }
   [[nodiscard]] bool undecided() const;
   // Returns `reply`. If it is a vote and the latest check of the node failed, the reply is marked as not
-  // counted (rule S7 in docs/protocol.md).
+  // counted (rule S7 in docs/internals/protocol.md).
   [[nodiscard]] core::Reply check_vote(core::Node node, const core::Reply& reply) const;
   // Returns the vote that a hand-over message stands for: the node gave its key to a waiting call. `reading`
   // is the check that came with the message, or null. The message names the last heartbeat that the node got

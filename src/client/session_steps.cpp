@@ -17,7 +17,7 @@ void Sessions::step(Entry& entry, const core::Event& event) {
 }
 
 // Starts an attempt to get the lock. The lease counts from T0, which step() reads before it sends anything
-// (rule S2 in docs/protocol.md). Getting random bits takes time. Do it before T0, since after T0 it would
+// (rule S2 in docs/internals/protocol.md). Getting random bits takes time. Do it before T0, since after T0 it would
 // shorten the lease.
 void Sessions::attempt(Entry& entry) {
   notes_.on_ended(entry.value);  // an earlier attempt had another token

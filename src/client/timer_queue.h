@@ -4,7 +4,7 @@
 // fire.
 //
 // The client reads two clocks, CLOCK_BOOTTIME and CLOCK_MONOTONIC_RAW (core/time.h). There is one heap for
-// each. A deadline has passed as soon as one of the clocks has reached it (rule S2 in docs/protocol.md). The
+// each. A deadline has passed as soon as one of the clocks has reached it (rule S2 in docs/internals/protocol.md). The
 // clocks may diverge after a timer is set, so the order of the timers can differ between them.
 #pragma once
 

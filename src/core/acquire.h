@@ -7,7 +7,7 @@
 // requests. It raises the nodes' counters that are too low, for example because a node lost its counter. It
 // does not extend the validity.
 //
-// docs/protocol.md has the rules, such as S2.
+// docs/internals/protocol.md has the rules, such as S2.
 #pragma once
 
 #include "core/action.h"

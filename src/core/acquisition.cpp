@@ -1,5 +1,5 @@
 // How a call for a lock makes attempts, and how it adopts a lease. See acquisition.h. It is specified in
-// docs/protocol.md: "Acquire", steps 4 to 6; "Hold", detach and adopt; rules S2, L2 and L3.
+// docs/internals/protocol.md: "Acquire", steps 4 to 6; "Hold", detach and adopt; rules S2, L2 and L3.
 #include "core/acquisition.h"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 // How a call waits for a lock in the queue on the nodes. The client has an entry on each node, under one
 // token. If it gives up the token, it joins the queue again under a new one. See acquisition.h and
-// queue_wait.h. It is specified in docs/waiting.md, and in docs/protocol.md: rules S1, S2, L2 and L5.
+// queue_wait.h. It is specified in docs/internals/waiting.md, and in docs/internals/protocol.md: rules S1, S2, L2 and L5.
 #include <algorithm>
 
 #include "core/acquisition.h"

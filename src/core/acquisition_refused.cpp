@@ -1,5 +1,5 @@
 // What a call does after a failed attempt to take the lock. A *single try* is a call that does not wait if
-// another client has the lock. See acquisition.h. It is specified in docs/protocol.md: "Acquire", steps 4 to
+// another client has the lock. See acquisition.h. It is specified in docs/internals/protocol.md: "Acquire", steps 4 to
 // 6; rules L2 and L5.
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // Remembers on which nodes a token may have left a key, so that the client can remove it: see claim.h, and
-// docs/protocol.md, "Acquire", step 4, and rule L3.
+// docs/internals/protocol.md, "Acquire", step 4, and rule L3.
 #include "core/claim.h"
 
 namespace redlock::core {

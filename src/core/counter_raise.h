@@ -2,7 +2,7 @@
 // fencing token, the largest that one of them got. The client asks every node once. A node that has our key
 // stores the token and confirms that. The raise succeeds when a majority has confirmed it. Then every later
 // holder gets a larger token, since it needs the vote of one of these nodes (rules S5 and S9 in
-// docs/protocol.md).
+// docs/internals/protocol.md).
 #pragma once
 
 #include "core/action.h"

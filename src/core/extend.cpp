@@ -1,4 +1,4 @@
-// Extends a lease by one request to every node, a *round*. See extend.h. It is specified in docs/protocol.md:
+// Extends a lease by one request to every node, a *round*. See extend.h. It is specified in docs/internals/protocol.md:
 // "Hold", extend; rules S2 and S3.
 #include "core/extend.h"
 

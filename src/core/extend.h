@@ -1,6 +1,6 @@
 // Extends a lease by a *round*: one request to every node. It succeeds if a majority grants it before the
 // current lease ends. The new end is the later of the current end and the end of this round's votes. So an
-// extension never shortens a lease, and never revives an expired one (rule S3 in docs/protocol.md). If too
+// extension never shortens a lease, and never revives an expired one (rule S3 in docs/internals/protocol.md). If too
 // few nodes answer, the lease is not lost: the holder may try again while the lease is valid.
 #pragma once
 

@@ -1,5 +1,5 @@
 // Chooses the fencing token of a lock, which must be larger than that of every former holder (rule S5 in
-// docs/protocol.md). Every node keeps a counter for the lock's name. When it grants the lock, it raises the
+// docs/internals/protocol.md). Every node keeps a counter for the lock's name. When it grants the lock, it raises the
 // counter and returns the new value.
 //
 // The client needs the votes of a quorum, which is q nodes. The fencing token is the q-th smallest value that

@@ -1,6 +1,6 @@
 // Decides whether a lock is won. Two kinds of calls use it: an attempt on free keys (acquire.h), and a wait
 // in the queue until keys are handed over (queue_wait.h). A lock is won when all of these conditions hold
-// (docs/protocol.md has the rules):
+// (docs/internals/protocol.md has the rules):
 //   1. A majority of the configured nodes has voted for it (S6).
 //   2. If the caller wants a fencing token, a majority has stored that token (S5).
 //   3. The votes are valid for longer than the caller's minimum (S2).

@@ -1,4 +1,4 @@
-// Decides whether a node's vote counts (rule S7 in docs/protocol.md). A node may have forgotten its earlier
+// Decides whether a node's vote counts (rule S7 in docs/internals/protocol.md). A node may have forgotten its earlier
 // votes because it was restarted, promoted or flushed, because it evicted keys, or because its clock was
 // changed. Such a node must *settle*: it must not vote until every lease that relied on a forgotten vote has
 // expired. The clients enforce this with a mark that they store on the node. The mark describes the node's
@@ -193,7 +193,7 @@ class Guard {
 template <class V>
 void Guard::visit(V&& v) {
   v(duplicates_);
-  // For the state search (docs/simulation.md). Leaves out former_, which matters only if two nodes are the
+  // For the state search (docs/internals/simulation.md). Leaves out former_, which matters only if two nodes are the
   // same server. That never happens in the search.
   if (doubt_) v(*doubt_);
   if (stopped_until_) v(*stopped_until_);

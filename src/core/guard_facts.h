@@ -1,7 +1,7 @@
 // What a node reports about itself, as plain values. The guard's mark is what the clients stored on the node
 // when it was last ready to vote. The client sends a *check* behind each group of requests for votes. It
 // sends a *verification* after each connect and then every second while it is in use. Both are specified in
-// docs/protocol.md, "Guard". Only src/redis knows the commands that read them.
+// docs/internals/protocol.md, "Guard". Only src/redis knows the commands that read them.
 #pragma once
 
 #include <array>

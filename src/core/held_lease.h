@@ -1,5 +1,5 @@
 // A lease from the moment it is granted until it ends. This state machine extends the lease in time. If the
-// lease is lost, it reports the loss before the validity ends (rule L4 in docs/protocol.md). The *driver*,
+// lease is lost, it reports the loss before the validity ends (rule L4 in docs/internals/protocol.md). The *driver*,
 // client/sessions.h, sends the events and carries out the actions.
 //
 //   state               | event                          | next state | function: what it does
@@ -65,7 +65,7 @@ class HeldLease {
   // extension. Otherwise 0.
   [[nodiscard]] Micros suspended(Instant now) const;
 
-  // Visits the fields that affect a decision, for the state search (docs/simulation.md).
+  // Visits the fields that affect a decision, for the state search (docs/internals/simulation.md).
   template <class V>
   void visit(V&& v) {
     v(state_);

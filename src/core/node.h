@@ -62,7 +62,7 @@ class NodeSet {
 };
 
 // Calls `fn`, which visits the fields of one node. If the visitor has a member `of_node`, calls that instead,
-// and passes it the node and `fn`. The state search (docs/simulation.md) needs to know the node, because it
+// and passes it the node and `fn`. The state search (docs/internals/simulation.md) needs to know the node, because it
 // treats states as equal that differ only in the order of the nodes.
 template <class V, class Fn>
 constexpr void visit_node(V& v, Node node, Fn&& fn) {

@@ -8,7 +8,7 @@
 //   - It hands its key over when another client releases the lock, and a hand-over message reports that.
 // A hand-over message does not show its own age, but it names a heartbeat. So its vote is valid from T0 of
 // that heartbeat, the time just before the heartbeat was sent. Votes for different heartbeats count together,
-// each with its own end (rule S2 in docs/protocol.md).
+// each with its own end (rule S2 in docs/internals/protocol.md).
 //
 // Nodes may give their keys to different clients, so that no client has a majority. A client with too few
 // votes therefore asks who has the other keys, and acts on the answer. `Outcome` below explains the actions:

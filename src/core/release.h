@@ -1,6 +1,6 @@
 // Removes the keys of a token from every node that may have one, after a release or a failed attempt. A
 // release also has a result, which the replies of a majority decide. The removal continues in the background
-// until no node can have a key (rule L3 in docs/protocol.md):
+// until no node can have a key (rule L3 in docs/internals/protocol.md):
 //   - A node executes the requests of one connection in order. So if the connection still works, one definite
 //     reply to the removal is enough.
 //   - The connection may break before the node replies to the request for the key. If the server only hangs,

@@ -1,4 +1,4 @@
-// See replacement.h. It is specified in docs/protocol.md: "Which nodes vote".
+// See replacement.h. It is specified in docs/internals/protocol.md: "Which nodes vote".
 #include "core/replacement.h"
 
 #include <algorithm>

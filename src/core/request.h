@@ -3,7 +3,7 @@
 //
 // In this file, "we" means the client that sends the request, and "the key" is the key of the lock. A *round*
 // is one request to every node, with the answers. A *heartbeat* renews our entry in the wait queue.
-// docs/protocol.md has the rules, such as S3.
+// docs/internals/protocol.md has the rules, such as S3.
 //
 // To add a kind of request, add its structure to `Request`. The compiler then reports most places that must
 // handle it.

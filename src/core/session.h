@@ -96,7 +96,7 @@ class Session {
     return lease() ? lease()->extension() : acquisition()->extension();
   }
 
-  // Visits every field that affects a decision. The state search (docs/simulation.md) uses this to hash
+  // Visits every field that affects a decision. The state search (docs/internals/simulation.md) uses this to hash
   // states and to shift their times.
   template <class V>
   void visit(V&& v) {

@@ -1,5 +1,5 @@
 // How several clients hold one lock at the same time: as readers, or with numbered permits (rule S10 in
-// docs/protocol.md).
+// docs/internals/protocol.md).
 //
 // Each node gives a client a share of the lock, for example permit 3. Votes for different permits do not
 // count together. So a client needs a majority for one permit, and two clients never have the same permit.

@@ -1,5 +1,5 @@
 // Computes how long a vote is valid, and how long a lease is valid that is based on several votes.
-// docs/protocol.md has the rules, S2 and L4.
+// docs/internals/protocol.md has the rules, S2 and L4.
 #pragma once
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 // What a node stores for a lock that a client of the agent has, beside the lock's key: a *record* under the lock's
 // token. Agents change it by Paxos, so that all of them see the same changes in the same order. The nodes only compare
-// epochs and versions; what the value means is the business of src/keeper. docs/agent-protocol.md has the rules.
+// epochs and versions; what the value means is the business of src/keeper. docs/internals/agent-protocol.md has the rules.
 #pragma once
 
 #include <compare>

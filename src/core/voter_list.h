@@ -6,7 +6,7 @@
 // since somebody may have started it from another node's data.
 //
 // A list changes in two ways. `redlock replace` exchanges one node, and counts the change. And clients add a
-// name if they know a node under another one. Each name is of one node only. docs/protocol.md has the rules: "Which
+// name if they know a node under another one. Each name is of one node only. docs/internals/protocol.md has the rules: "Which
 // nodes vote".
 #pragma once
 

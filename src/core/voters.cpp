@@ -1,4 +1,4 @@
-// See voters.h. It is specified in docs/protocol.md: "Which nodes vote"; rule S11.
+// See voters.h. It is specified in docs/internals/protocol.md: "Which nodes vote"; rule S11.
 #include "core/voters.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 // The agent's decisions, without input and output: which commands of its clients take, extend and release which locks.
-// They run on a client::Client, and so in the simulator, too. docs/agent-protocol.md has the rules.
+// They run on a client::Client, and so in the simulator, too. docs/internals/agent-protocol.md has the rules.
 #pragma once
 
 #include <functional>

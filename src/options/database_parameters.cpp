@@ -102,7 +102,7 @@ class Reader {
     if (postgresql_ && name == kFurtherHosts) return take_hosts(value);
     if (has_word(kWithoutEffect, plain)) return std::nullopt;
     const Name* known = postgresql_ ? find_name(kOfPostgresql, plain) : find_name(kOfMariadb, plain);
-    if (known == nullptr) return "is not understood; docs/databases.md lists those that are";
+    if (known == nullptr) return "is not understood; docs/operate/databases.md lists those that are";
     const auto is_same = [&](const auto& other) { return other.first == known->ours; };
     if (std::any_of(read_.for_driver.begin(), read_.for_driver.end(), is_same)) return "stands there twice";
     const bool is_choice = has_word("channel_binding gssencmode", known->ours);

@@ -163,7 +163,7 @@ bool read_line(Line line, More& more) {
 }
 
 // Readers hold a lock only beside readers, and two clients never have the same permit (rule S10 in
-// docs/protocol.md).
+// docs/internals/protocol.md).
 bool compatible(const Holders& holders) {
   std::vector<Share> shares;
   for (const Holder& holder : holders) shares.push_back(holder.share);

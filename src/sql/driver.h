@@ -1,5 +1,5 @@
 // What a database's client library must do, so that the database can serve as a lock node. There is one driver
-// for each kind of database, in an optional component of its own (docs/databases.md). src/sql has everything
+// for each kind of database, in an optional component of its own (docs/operate/databases.md). src/sql has everything
 // that they share, and never blocks the loop's thread. Neither may a driver.
 //
 // The driver of a component may be linked to a later version of the library. So this interface has a version,

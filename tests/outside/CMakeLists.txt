@@ -3,7 +3,8 @@
 if(REDLOCK_BUILD_EXAMPLES)
   find_package(nlohmann_json REQUIRED)
   set(examples example_coroutine example_cron_job example_hold example_leader example_own_loop example_sell
-    example_timed_lockable example_trace example_readme example_readme_here)
+    example_timed_lockable example_trace example_readme example_readme_here example_guide_order example_guide_mutex
+    example_guide_test)
   if(redlock_with_prometheus)
     list(APPEND examples example_metrics)
   else()
@@ -57,7 +58,7 @@ if(redlock_with_agent)
     ENVIRONMENT "${program}")
 endif()
 
-# The alerts and the dashboard of docs/monitoring, on a real Prometheus that reads from real programs.
+# The alerts and the dashboard of docs/operate/monitoring, on a real Prometheus that reads from real programs.
 if(redlock_with_prometheus)
   add_executable(monitoring_workload monitoring/workload.cpp)
   set_target_properties(monitoring_workload PROPERTIES RUNTIME_OUTPUT_DIRECTORY monitoring)

@@ -64,7 +64,7 @@ bool server_is_before(int major, int minor) {
 
 // An older server does not start if it does not know a setting. So this function removes
 // enable-protected-configs and, before Redis 6.2, permissions for channels. It replaces the permission for
-// ACL DRYRUN by one for ACL GETUSER. See docs/acl.md.
+// ACL DRYRUN by one for ACL GETUSER. See docs/operate/acl.md.
 std::string for_this_server(const std::string& line) {
   if (!server_is_before(7, 0)) return line;
   if (line.starts_with("enable-protected-configs")) return {};

@@ -54,7 +54,7 @@ class Nodes:
         return ",".join(f"redis://127.0.0.1:{node.port}" for node in self.all)
 
     def start(self, redlock: Path) -> None:
-        """`redlock init` marks them as ready, since new nodes have no locks to forget (docs/operations.md)."""
+        """`redlock init` marks them as ready, since new nodes have no locks to forget (docs/operate/redis.md)."""
         for node in self.all:
             node.start()
         output([redlock, "--nodes", self.urls, "init", "--yes"])

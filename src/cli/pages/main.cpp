@@ -32,7 +32,7 @@ struct Page {
   std::string (*updated)(const std::string& page);
 };
 
-constexpr std::array kPages{Page{"settings.md", settings_page}, Page{"man/redlock.1", manual_page},
+constexpr std::array kPages{Page{"reference/settings.md", settings_page}, Page{"man/redlock.1", manual_page},
                             Page{"redlock.conf", sample_file}};
 
 std::string read(const std::string& path) {

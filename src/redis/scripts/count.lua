@@ -1,5 +1,5 @@
 -- Raises the lock's fencing counter on this node, after the client has got the key here. The client chooses its fencing
--- token from the counters of a majority. See docs/protocol.md, "Fencing tokens".
+-- token from the counters of a majority. See docs/internals/protocol.md, "Fencing tokens".
 --
 -- KEYS[1]  the lock
 -- KEYS[2]  its counter

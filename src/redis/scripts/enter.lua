@@ -29,7 +29,7 @@
 -- If this node has handed us the key already, it has also created a fencing token for us. This script then creates no
 -- second one. It only raises the token to our proposal, if that is larger. This matters if the node was settling at the
 -- hand-over, so that its vote did not count. If its vote counts now, the token must be from now, too (rule S5 in
--- docs/protocol.md).
+-- docs/internals/protocol.md).
 --
 -- The first record of the queue names the client that got the key last, and when it arrived. If we are that client and
 -- ARGV[6] is not 0, the script stores ARGV[6] there. So all nodes have the same arrival time for us. If each node used

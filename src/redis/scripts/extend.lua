@@ -12,7 +12,7 @@
 --   -2 - t  another token has the key, which expires in t ms
 --   -1      another token has the key, which never expires
 --
--- The script never shortens the key's life (rule S3 in docs/protocol.md), since a delayed extension must not cancel a
+-- The script never shortens the key's life (rule S3 in docs/internals/protocol.md), since a delayed extension must not cancel a
 -- later one. There is one exception. If a node's clock was set back, a key may live longer than any client asked for.
 -- Its life is then cut to ARGV[4]. A key without an expiry stays without one.
 --

@@ -1,4 +1,4 @@
--- Marks a node as ready, and makes it settle if it may have forgotten locks. See docs/protocol.md, "Guard".
+-- Marks a node as ready, and makes it settle if it may have forgotten locks. See docs/internals/protocol.md, "Guard".
 --
 -- KEYS[1]  redlock:guard
 -- KEYS[2]  redlock:settling

@@ -1,4 +1,4 @@
-// Tests that MariaDB or MySQL refuses the late write of a former lock holder, with the SQL statements of docs/fencing.md.
+// Tests that MariaDB or MySQL refuses the late write of a former lock holder, with the SQL statements of docs/concepts/fencing.md.
 #include "support/mariadb.h"
 
 #include <gtest/gtest.h>

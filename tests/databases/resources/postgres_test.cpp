@@ -1,5 +1,5 @@
 // Tests that PostgreSQL refuses the late write of a former lock holder, with the SQL statements of
-// docs/fencing.md. SQLite has the same test; this one adds two concurrent writers.
+// docs/concepts/fencing.md. SQLite has the same test; this one adds two concurrent writers.
 #include "support/postgres.h"
 
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // Tests that SQLite refuses the late write of a former lock holder. The fencing token is in a table of its
-// own, or in a column. The SQL statements are those of docs/fencing.md, unchanged.
+// own, or in a column. The SQL statements are those of docs/concepts/fencing.md, unchanged.
 #include <gtest/gtest.h>
 #include <sqlite3.h>
 

@@ -1,4 +1,4 @@
-// Reads the SQL statements of one section of docs/fencing.md, each as one line without its comment.
+// Reads the SQL statements of one section of docs/concepts/fencing.md, each as one line without its comment.
 #pragma once
 
 #include <fstream>
@@ -14,7 +14,7 @@ struct Statements {
 };
 
 inline Statements statements(const std::string& section = "PostgreSQL and SQLite") {
-  std::ifstream page(REDLOCK_DOCS "/fencing.md");
+  std::ifstream page(REDLOCK_DOCS "/concepts/fencing.md");
   std::vector<std::string> found;
   std::string line, statement;
   bool here = false, inside = false;
@@ -35,7 +35,8 @@ inline Statements statements(const std::string& section = "PostgreSQL and SQLite
       statement.clear();
     }
   }
-  if (found.empty()) throw std::runtime_error("docs/fencing.md has no SQL in its section " + section);
+  if (found.empty())
+    throw std::runtime_error("docs/concepts/fencing.md has no SQL in its section " + section);
   const auto one = [&](const std::string& begin) -> std::string {
     for (const auto& each : found)
       if (each.starts_with(begin)) return each;

@@ -1,5 +1,5 @@
 // Searches all runs of stage.h with up to a number of deviations, for each pair of commands that two agents may get at the
-// same time. See docs/simulation.md.
+// same time. See docs/internals/simulation.md.
 //
 //   search_agents DEVIATIONS [MUTANT]     with a mutant, the search must find a fault
 #include <chrono>

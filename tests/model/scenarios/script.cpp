@@ -9,7 +9,7 @@
 namespace redlock::scenarios {
 namespace {
 
-// The rules of docs/protocol.md that a scenario may name.
+// The rules of docs/internals/protocol.md that a scenario may name.
 const std::set<std::string> kRules = {"S1", "S2",  "S3", "S4", "S5", "S6", "S7", "S8",
                                       "S9", "S10", "L1", "L2", "L3", "L4", "L5", "L6"};
 

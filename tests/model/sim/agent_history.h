@@ -24,7 +24,7 @@ struct AgentHistory {
   std::map<std::string, std::string>
       latest;  // the value that each lock got last, which clients of any agent may know
 
-  // A limit of docs/safety.md: this long lock could not be renewed, so it was only sure for as long as its first key.
+  // A limit of docs/concepts/safety.md: this long lock could not be renewed, so it was only sure for as long as its first key.
   void note_blocked(const std::string& name, core::Millis max_ttl);
   // `library` has the locks of the other processes.
   [[nodiscard]] std::vector<std::string> faults(const World& world, const verify::History& library) const;

@@ -19,7 +19,7 @@ struct Arguments {
   // The run ends after this many seconds, even if it has not tried `count` seeds. 0 means no limit.
   std::uint64_t seconds = 0;
   // If empty, no seed may break a rule. Otherwise the run succeeds only if some seed breaks this rule of
-  // docs/protocol.md, such as S1, or `any` rule.
+  // docs/internals/protocol.md, such as S1, or `any` rule.
   std::string expect;
   bool one = false;
   bool trace = false;

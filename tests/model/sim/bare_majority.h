@@ -1,4 +1,4 @@
-// The limits of docs/safety.md for a lock on a bare majority, decided by what the nodes really store. Agents cannot know
+// The limits of docs/concepts/safety.md for a lock on a bare majority, decided by what the nodes really store. Agents cannot know
 // that, so what they report is not enough.
 #pragma once
 

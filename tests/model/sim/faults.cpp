@@ -1,4 +1,4 @@
-// See faults.h. Faults against which even the guard cannot protect are not simulated. docs/simulation.md
+// See faults.h. Faults against which even the guard cannot protect are not simulated. docs/internals/simulation.md
 // lists them.
 #include "model/sim/faults.h"
 
@@ -189,7 +189,7 @@ void Faults::silence() {
 // be longer than any answer can be late. Otherwise it looks like a late answer.
 //
 // The next step of this clock waits until the node settles and all processes have read the clock again.
-// Otherwise the second step could undo the first one before anybody detects it. docs/simulation.md lists the
+// Otherwise the second step could undo the first one before anybody detects it. docs/internals/simulation.md lists the
 // cases that are left out in this way.
 void Faults::step() {
   auto& server = any_server();

@@ -2,7 +2,7 @@
 // ends. When it ends, the server may still receive some of the requests that are on their way. Their answers
 // are lost. A connection belongs to one process and one server, and is never reopened.
 //
-// Some fields exist only for the observer (observer.h), which checks the rules of docs/protocol.md.
+// Some fields exist only for the observer (observer.h), which checks the rules of docs/internals/protocol.md.
 #pragma once
 
 #include <cstdint>

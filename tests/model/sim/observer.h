@@ -1,5 +1,5 @@
 // Records what happens in a simulated run, and passes it to the checkers of tests/support/verify. They check the
-// rules of docs/protocol.md. The observer knows the simulation's own time, and converts the times on the
+// rules of docs/internals/protocol.md. The observer knows the simulation's own time, and converts the times on the
 // holders' clocks to it.
 //
 // A client in the wait queue sends a heartbeat every second, to renew its queue entries. If a lock has a

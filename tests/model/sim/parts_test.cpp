@@ -123,7 +123,8 @@ TEST(RedisModel, AKeyIsHeldUntilItExpires) {
   EXPECT_EQ(node.execute(102ms, second, "k").kind, ReplyKind::granted);
 }
 
-TEST(RedisModel, ExtendNeverLowersALifeAndSetsAMissingKeyOnRequest) {  // rule S3 of docs/protocol.md
+TEST(RedisModel,
+     ExtendNeverLowersALifeAndSetsAMissingKeyOnRequest) {  // rule S3 of docs/internals/protocol.md
   RedisModel node(SkewedClock{});
   auto extend = extend_by(1, 50ms);
   EXPECT_EQ(node.execute(0ms, extend, "k").kind, ReplyKind::missing);

@@ -1,5 +1,5 @@
 // The simulator's program. It replays the history of one seed, or runs many seeds until a rule is broken. See
-// arguments.h, shrink.h and docs/simulation.md.
+// arguments.h, shrink.h and docs/internals/simulation.md.
 #include <algorithm>
 #include <chrono>
 #include <csignal>

@@ -1,5 +1,5 @@
 // Visits every order of events in which one of three nodes is replaced while two clients want a lock: A has the old
-// list of nodes, B the new one. They must never hold it together (rules S1 and S11 in docs/protocol.md).
+// list of nodes, B the new one. They must never hold it together (rules S1 and S11 in docs/internals/protocol.md).
 //
 // The events are: a client reads the nodes' lists, writes them, asks for a vote, or gives up; the person takes a step,
 // sees all nodes or all but one, and perhaps stops half-way; and time passes. A key and a lease live for two ticks, and

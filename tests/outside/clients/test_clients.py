@@ -50,8 +50,8 @@ class ClientsTest(support.ProgramTest):
         return [kind for kind in chosen if not left_out(kind)]
 
     def test_page_names_the_clients(self) -> None:
-        """docs/agent.md promises what the tests here check."""
-        page = (HERE.parents[2] / "docs/agent.md").read_text(encoding="utf-8")
+        """docs/use/agent.md promises what the tests here check."""
+        page = (HERE.parents[2] / "docs/use/agent.md").read_text(encoding="utf-8")
         versions = json.loads((HERE / "package.json").read_text(encoding="utf-8"))["dependencies"]
         project = (HERE / "dotnet/clients.csproj").read_text(encoding="utf-8")
         versions |= dict(re.findall(r'Include="(\S+)" Version="(\S+)"', project))

@@ -85,6 +85,14 @@ TEST_F(ExamplesTest, Readme) {
   EXPECT_EQ(count(said, "working, safe for "), 3) << said;
 }
 
+TEST_F(ExamplesTest, TheProgramsOfTheGuideToTheLibrary) {
+  const auto said = run("guide_order", servers().urls());
+  EXPECT_EQ(count(said, ", with the fencing token 1"), 3) << said;
+  for (int i = 0; i < 5; ++i) servers()[i].command({"DEL", "redlock:fence:lock:order:4711"});
+  EXPECT_EQ(run("guide_mutex", servers().urls()), "the prices are ours\n");
+  EXPECT_EQ(run("guide_test", {}), "it stopped after 3 rows\n");
+}
+
 // Runs the example of a sale on healthy nodes, and checks that no item is sold twice. scripts/demo runs the
 // same program while nodes fail.
 TEST_F(ExamplesTest, Sell) {

@@ -1,4 +1,4 @@
-"""Reads the queries of docs/monitoring/dashboard.json, and fills in the variables as Grafana does."""
+"""Reads the queries of docs/operate/monitoring/dashboard.json, and fills in the variables as Grafana does."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-DOCS = Path(__file__).resolve().parents[3] / "docs" / "monitoring"
+DOCS = Path(__file__).resolve().parents[3] / "docs/operate/monitoring"
 
 
 @dataclass(frozen=True)

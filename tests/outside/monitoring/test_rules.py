@@ -1,4 +1,4 @@
-"""The alerts of docs/monitoring fire when they should, with the right text, and not otherwise."""
+"""The alerts of docs/operate/monitoring fire when they should, with the right text, and not otherwise."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-DOCS = Path(__file__).resolve().parents[3] / "docs" / "monitoring"
+DOCS = Path(__file__).resolve().parents[3] / "docs/operate/monitoring"
 
 
 class Rules(unittest.TestCase):

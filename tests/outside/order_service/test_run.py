@@ -18,7 +18,7 @@ sys.path.insert(0, str(RUN.parent))
 from proof import arguments, main, safeguards  # noqa: E402  pylint: disable=C0413
 from proof.settings import DATABASES  # noqa: E402  pylint: disable=C0413
 
-PAGE = (RUN.parents[2] / "docs" / "order-service.md").read_text(encoding="utf-8")
+PAGE = (RUN.parents[2] / "docs/use/order-service.md").read_text(encoding="utf-8")
 LIMIT = 60  # seconds until a wait is a failure
 
 

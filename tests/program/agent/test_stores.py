@@ -1,4 +1,4 @@
-"""The agent on each kind of node: one database as the only node, and Redis with no more rights than docs/acl.md gives."""
+"""The agent on each kind of node: one database as the only node, and Redis with no more rights than docs/operate/acl.md gives."""
 
 import json
 import re
@@ -140,7 +140,7 @@ class LeastRights(Common.Store):
     def setUpClass(cls) -> None:
         cls.cluster = support.Cluster(3)
         cls.addClassCleanup(cls.cluster.close)
-        page = (HERE.parents[2] / "docs/acl.md").read_text(encoding="utf-8")
+        page = (HERE.parents[2] / "docs/operate/acl.md").read_text(encoding="utf-8")
         rule = re.findall(r"^user (locker .*)$", page, re.MULTILINE)[0]
         for node in cls.cluster.nodes:
             assert node.command("ACL", "SETUSER", *rule.split()) == "+OK"

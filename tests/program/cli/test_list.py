@@ -75,7 +75,7 @@ class List(Listed):
     def test_a_missing_right_is_named(self) -> None:
         self.without_right("scan")
         result = self.expect(self.redlock("list"), 77, "the right +scan is missing")
-        self.assertIn("docs/acl.md", result.stderr)
+        self.assertIn("docs/operate/acl.md", result.stderr)
         self.assertEqual(result.stdout, "")
         result = self.expect(self.redlock("--json", "list"), 77)
         self.assertFalse(json.loads(result.stdout)["complete"])

@@ -141,7 +141,7 @@ class OwnNodes(OperatingTest):
         self.assertNotRegex(shown, "not listed|the nodes that vote are")
 
     def test_the_documented_rolling_restart_waits_while_status_prints_nothing(self) -> None:
-        loop = re.search(r"## Rolling restart.*?```sh\n(.*?)```", (DOCS / "operations.md").read_text(), re.DOTALL)
+        loop = re.search(r"## Rolling restart.*?```sh\n(.*?)```", (DOCS / "operate/runbook.md").read_text(), re.DOTALL)
         # After each restart, two calls fail without a word.
         stubs = f"""ssh() {{ echo "restart $1"; echo 0 > calls; }}; sleep() {{ echo wait; }}
             redlock() {{ calls=$(cat calls); echo $((calls + 1)) > calls; [ "$calls" -ge 2 ] && {PROGRAM} "$@"; }}

@@ -37,7 +37,7 @@ class Pages(unittest.TestCase):
     def test_fields_exist_and_have_the_same_defaults(self) -> None:
         known = members()
         compared = 0
-        page = (ROOT / "docs/settings.md").read_text(encoding="utf-8")
+        page = (ROOT / "docs/reference/settings.md").read_text(encoding="utf-8")
         for line in page.partition("<!-- options: begin -->")[2].splitlines():
             if "`--" not in line:
                 continue

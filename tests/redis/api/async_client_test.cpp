@@ -203,7 +203,7 @@ TEST_F(AsyncClientTest, ACallMadeInACallbackIsAnsweredInALaterIteration) {
 }
 
 // The client's libuv loop runs inside another event loop, here one with poll(). That loop needs only libuv's
-// descriptor and timeout, as in the example of docs/async.md.
+// descriptor and timeout, as in the example of docs/use/async.md.
 TEST_F(AsyncClientTest, RunsInsideAnotherLoop) {
   Answer answer;
   ASSERT_TRUE(ask(answer, "a", {.ttl = 9s}));

@@ -1,5 +1,5 @@
 // Several locks at once on real servers: all or none, with one fencing token, even while servers are killed.
-// These are rules S9 and L6 of docs/protocol.md.
+// These are rules S9 and L6 of docs/internals/protocol.md.
 #include "redlock/multi_lease.h"
 
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // Tests the guard on real servers whose clocks are set forward or back while they run. Rules S1 and S7 of
-// docs/protocol.md say what must hold.
+// docs/internals/protocol.md say what must hold.
 #include <atomic>
 #include <cstdint>
 #include <stop_token>

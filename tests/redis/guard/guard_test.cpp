@@ -1,4 +1,4 @@
-// The guard on real servers (rules S1 and S7 of docs/protocol.md). Whatever makes nodes forget a held lock,
+// The guard on real servers (rules S1 and S7 of docs/internals/protocol.md). Whatever makes nodes forget a held lock,
 // nobody else gets it before the holder's validity ends. A node that forgets nothing keeps its vote.
 #include "redlock/admin.h"
 #include "support/guarded.h"

@@ -1,4 +1,4 @@
-// Fencing tokens with the guard, on real servers (rules S5 and S7 of docs/protocol.md). The guard checks
+// Fencing tokens with the guard, on real servers (rules S5 and S7 of docs/internals/protocol.md). The guard checks
 // every round of requests for a lease with a fencing token. Tokens still grow after nodes lost their
 // counters.
 #include <algorithm>

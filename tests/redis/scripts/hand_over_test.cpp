@@ -290,7 +290,8 @@ TEST_F(ServerHandOver, AnUnusableCounterDoesNotPreventTheHandOver) {
     EXPECT_EQ(stored(), strange);
   }
   EXPECT_EQ(ask(fenced(kA)).fencing, kNoFencing) << "ours, and still no counter";
-  const auto former = clock() + 5000000;  // a former token; ours must be larger (rule S5 in docs/protocol.md)
+  const auto former =
+      clock() + 5000000;  // a former token; ours must be larger (rule S5 in docs/internals/protocol.md)
   wire_.command({"SET", fence_key(), std::to_string(former)});
   EXPECT_GT(ask(fenced(kA)).fencing, former);
   wire_.command({"DEL", fence_key()});

@@ -1,5 +1,5 @@
 // look.lua on a real server: who waits for a lock. A client that has one lock and waits for another uses it
-// to find out when it must give way (rule L6 in docs/protocol.md).
+// to find out when it must give way (rule L6 in docs/internals/protocol.md).
 #include <utility>
 
 #include "redis/scripts/queue_fixture.h"

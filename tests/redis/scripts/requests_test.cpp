@@ -1,5 +1,5 @@
 // Sends each kind of request to a real server. Checks every reply that the server can give, and which keys
-// change. S3 and S4 are rules of docs/protocol.md.
+// change. S3 and S4 are rules of docs/internals/protocol.md.
 #include <gtest/gtest.h>
 
 #include <string>

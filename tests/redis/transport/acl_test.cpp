@@ -1,4 +1,4 @@
-// Checks the access rights that docs/acl.md recommends for clients (ACL rules). They must suffice: a client
+// Checks the access rights that docs/operate/acl.md recommends for clients (ACL rules). They must suffice: a client
 // with only these rights uses all functions, and the servers log no denial. They must grant nothing
 // superfluous: the client uses each granted command.
 #include <gtest/gtest.h>
@@ -23,10 +23,15 @@
 namespace redlock::test {
 namespace {
 
-enum class Rule { locker, locker_60, doctor, doctor_6 };  // the ACL rules, in the order of docs/acl.md
+enum class Rule {
+  locker,
+  locker_60,
+  doctor,
+  doctor_6
+};  // the ACL rules, in the order of docs/operate/acl.md
 
 std::string rule_in_the_manual(Rule wanted) {
-  std::ifstream page(REDLOCK_DOCS "/acl.md");
+  std::ifstream page(REDLOCK_DOCS "/operate/acl.md");
   std::string line;
   bool inside = false;
   int which = static_cast<int>(wanted);

@@ -44,7 +44,7 @@ class Store:
         pass
 
     def add_clerk(self) -> str:
-        """Adds a user with the rights of docs/databases.md. Returns REDLOCK_NODES for it."""
+        """Adds a user with the rights of docs/operate/databases.md. Returns REDLOCK_NODES for it."""
         raise NotImplementedError
 
     def session_waiters(self) -> int:

@@ -1,4 +1,4 @@
-"""Uses the source tree inside another project, with the lines from docs/install.md.
+"""Uses the source tree inside another project, with the lines from docs/use/install.md.
 
 usage: test_added.py SOURCE
 """
@@ -30,7 +30,7 @@ class Added(unittest.TestCase):
                               text=True, check=False, env={**os.environ, **variables})
 
     def add_to_a_project(self, *settings: str) -> None:
-        blocks = re.findall(r"```cmake\n(.*?)```", (SOURCE / "docs/install.md").read_text(encoding="utf-8"), re.DOTALL)
+        blocks = re.findall(r"```cmake\n(.*?)```", (SOURCE / "docs/use/install.md").read_text(encoding="utf-8"), re.DOTALL)
         (lines,) = [block for block in blocks if "FetchContent" in block]
         (self.place / "own/core").mkdir(parents=True, exist_ok=True)
         # The library has a file core/time.h of its own. If main.cpp includes core/time.h, it must get this one.

@@ -1,4 +1,4 @@
-// Checks rule L2 of docs/protocol.md: the client answers each call exactly once and by its deadline. All
+// Checks rule L2 of docs/internals/protocol.md: the client answers each call exactly once and by its deadline. All
 // times are the caller's own time. It stands still while the caller's process is stopped, because a stopped
 // process cannot answer.
 #pragma once

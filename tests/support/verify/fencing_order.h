@@ -1,4 +1,4 @@
-// Checks rule S5 of docs/protocol.md: fencing tokens strictly increase in the order in which leases are
+// Checks rule S5 of docs/internals/protocol.md: fencing tokens strictly increase in the order in which leases are
 // granted. The order must hold for leases that ended long ago, too, because a former holder may still be
 // about to write.
 //

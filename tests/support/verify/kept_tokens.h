@@ -1,5 +1,5 @@
 // Checks that enough nodes have stored the fencing token of each granted lease. Otherwise the next holder may
-// get a smaller token, which breaks rule S5 of docs/protocol.md.
+// get a smaller token, which breaks rule S5 of docs/internals/protocol.md.
 //
 // A quorum of nodes must have stored this token, or a larger one, while having the lease's key. The next
 // holder needs the vote of one of these nodes, which then gives it a larger token. A node that stored the

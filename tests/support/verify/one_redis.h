@@ -1,4 +1,4 @@
-// Checks what clients of the agent were told against a model of one Redis (rules A1 to A3 of docs/agent-protocol.md).
+// Checks what clients of the agent were told against a model of one Redis (rules A1 to A3 of docs/internals/agent-protocol.md).
 //
 // The answers for a key must be those of one server that executes each command at some moment between its sending and
 // its answer. Keys may expire late, never early. A command without a definite answer may take effect or not, at any

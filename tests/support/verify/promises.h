@@ -1,4 +1,4 @@
-// Checks what the client tells holders about their leases, by these rules of docs/protocol.md:
+// Checks what the client tells holders about their leases, by these rules of docs/internals/protocol.md:
 //   - S2: no lease ends later than T0 + ttl − drift of the round that won it, and some validity is left at
 //     the grant.
 //   - S3: an extension neither shortens a lease nor revives it. After the client began to remove a key, it

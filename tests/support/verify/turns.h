@@ -1,4 +1,4 @@
-// Checks rule L5 of docs/protocol.md for runs without faults. Clients get a lock in about the order in which
+// Checks rule L5 of docs/internals/protocol.md for runs without faults. Clients get a lock in about the order in which
 // they began to wait. A free lock is soon granted, and no client starves.
 //
 // The order is not exact. Each node has its own wait queue, and the nodes' clocks and delays differ. A node

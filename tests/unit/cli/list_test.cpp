@@ -134,7 +134,7 @@ TEST(List, AnIncompleteSearchNamesTheMissingRight) {
   const auto denied = incomplete_search(found);
   ASSERT_TRUE(denied);
   EXPECT_EQ(denied->exit, 77);
-  EXPECT_NE(denied->message.find("+scan is missing on a:1; docs/acl.md"), std::string::npos)
+  EXPECT_NE(denied->message.find("+scan is missing on a:1; docs/operate/acl.md"), std::string::npos)
       << denied->message;
   found.nodes[0].cause = Cause::timed_out;
   EXPECT_EQ(incomplete_search(found)->exit, 69);

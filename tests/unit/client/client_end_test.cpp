@@ -1,7 +1,7 @@
 // How calls and leases end: by release, loss, detach or close, also at any point while requests are under
 // way. Every callback runs once, and no key is left on a node.
 //
-// Comments such as L4 behind a test name the rule of docs/protocol.md that it checks.
+// Comments such as L4 behind a test name the rule of docs/internals/protocol.md that it checks.
 #include <gtest/gtest.h>
 
 #include <functional>

@@ -1,7 +1,7 @@
 // The guard in the client: it decides which votes count, has nodes verified, and makes them settle. If this
 // machine's clock stood still, it ends all leases.
 //
-// Comments such as L4 behind a test name the rule of docs/protocol.md that it checks.
+// Comments such as L4 behind a test name the rule of docs/internals/protocol.md that it checks.
 #include <gtest/gtest.h>
 
 #include "redlock/duration.h"

@@ -1,6 +1,6 @@
 // Which votes a client counts while it learns which nodes vote. See tests/unit/core/voters_test.cpp for the lists themselves.
 //
-// Comments such as S11 behind a test name the rule of docs/protocol.md that it checks.
+// Comments such as S11 behind a test name the rule of docs/internals/protocol.md that it checks.
 #include <array>
 
 #include "unit/client/guarded_client.h"

@@ -1,7 +1,7 @@
-// Several callers of one client want the same lock (docs/waiting.md, "The queue"). The client serves them in
+// Several callers of one client want the same lock (docs/internals/waiting.md, "The queue"). The client serves them in
 // order, limits how many may wait, and ends their calls at the deadlines.
 //
-// Comments such as L5 behind a test name the rule of docs/protocol.md that it checks.
+// Comments such as L5 behind a test name the rule of docs/internals/protocol.md that it checks.
 #include <gtest/gtest.h>
 
 #include <functional>

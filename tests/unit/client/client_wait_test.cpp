@@ -1,7 +1,7 @@
-// Calls that wait in the nodes' queues (docs/waiting.md): when the client subscribes, which hand-over
+// Calls that wait in the nodes' queues (docs/internals/waiting.md): when the client subscribes, which hand-over
 // messages count, and that all callers of a process compete for a lock as one client.
 //
-// Comments such as L5 behind a test name the rule of docs/protocol.md that it checks.
+// Comments such as L5 behind a test name the rule of docs/internals/protocol.md that it checks.
 #include <gtest/gtest.h>
 
 #include "unit/client/caller.h"

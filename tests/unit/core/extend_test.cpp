@@ -1,6 +1,6 @@
-// One round of requests that extend a lease (docs/protocol.md, "Hold"). The lease gets a new end only if a
+// One round of requests that extend a lease (docs/internals/protocol.md, "Hold"). The lease gets a new end only if a
 // majority grants it before the old end. A round never shortens a lease and never revives one. Tags such as
-// `// S3` name rules of docs/protocol.md.
+// `// S3` name rules of docs/internals/protocol.md.
 #include "core/extend.h"
 
 #include <gtest/gtest.h>

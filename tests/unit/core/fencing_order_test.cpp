@@ -1,4 +1,4 @@
-// Fencing tokens grow from one holder to the next (rule S5 of docs/protocol.md). This holds for all
+// Fencing tokens grow from one holder to the next (rule S5 of docs/internals/protocol.md). This holds for all
 // majorities, even if nodes forget their counters and the clients' clocks are wrong.
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // Which votes count (guard.h), and when a node must settle because it may have forgotten votes. The client
 // checks a node with each vote, and verifies it in more detail every second. Tags such as `// S6` name rules
-// of docs/protocol.md.
+// of docs/internals/protocol.md.
 #include "core/guard.h"
 
 #include "unit/core/guard_driver.h"

@@ -1,5 +1,5 @@
 // What a waiting client learns from the nodes' answers: who has the lock, when it is free, and who waits
-// before it. This serves rule L5 of docs/protocol.md.
+// before it. This serves rule L5 of docs/internals/protocol.md.
 #include "core/queue_view.h"
 
 #include <gtest/gtest.h>

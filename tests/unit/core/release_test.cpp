@@ -1,6 +1,6 @@
-// Releases, and the removal of keys after a failed attempt (docs/protocol.md, "Acquire", step 4, and "Hold").
+// Releases, and the removal of keys after a failed attempt (docs/internals/protocol.md, "Acquire", step 4, and "Hold").
 // The caller gets a result after q answers, where q is the quorum. The removal goes on until no node can have
-// a key of the token. Tags such as `// L3` name rules of docs/protocol.md.
+// a key of the token. Tags such as `// L3` name rules of docs/internals/protocol.md.
 #include "core/release.h"
 
 #include <gtest/gtest.h>
@@ -156,7 +156,7 @@ std::vector<Micros> removals_until_done(Release& machine, Micros now, const Repl
 }
 
 // A server that hung still executes what it had received before the connection broke. It may then set the key
-// after the first removal. So the client repeats the removal (docs/protocol.md, "Acquire", step 4).
+// after the first removal. So the client repeats the removal (docs/internals/protocol.md, "Acquire", step 4).
 TEST_F(ReleaseTest, AfterABrokenConnectionItRepeatsUntilTheKeyHasExpired) {
   struct Row {
     const char* what;

@@ -1,4 +1,4 @@
-// How one node is exchanged for another while clients use their lists (rule S11 in docs/protocol.md). At no time may more
+// How one node is exchanged for another while clients use their lists (rule S11 in docs/internals/protocol.md). At no time may more
 // servers vote than there are nodes.
 #include "unit/core/voters_driver.h"
 

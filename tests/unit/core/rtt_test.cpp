@@ -1,4 +1,4 @@
-// The estimate of the round trip time, and the node timeout that follows from it (docs/protocol.md,
+// The estimate of the round trip time, and the node timeout that follows from it (docs/internals/protocol.md,
 // "Acquire", step 2).
 #include "core/rtt.h"
 

@@ -1,6 +1,6 @@
-// A client adopts a lease that another process detached (docs/protocol.md, "Hold"). It sends one round of
+// A client adopts a lease that another process detached (docs/internals/protocol.md, "Hold"). It sends one round of
 // requests, and needs the votes of a majority. T0 is the time before that round. Tags such as `// S2` name
-// rules of docs/protocol.md.
+// rules of docs/internals/protocol.md.
 #include <gtest/gtest.h>
 
 #include "unit/core/session_driver.h"

@@ -1,5 +1,5 @@
-// A lease from its grant to its end (docs/protocol.md, "Hold"): the watchdog, extensions by the caller, loss,
-// `max_hold` and release. Tags such as `// S2` name rules of docs/protocol.md.
+// A lease from its grant to its end (docs/internals/protocol.md, "Hold"): the watchdog, extensions by the caller, loss,
+// `max_hold` and release. Tags such as `// S2` name rules of docs/internals/protocol.md.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -326,7 +326,7 @@ TEST(Hold, EndsOnceAndSendsNothingAfterwardsFromEveryState) {
   }
 }
 
-TEST(Hold, TheWriteSetRemembersWhereAConnectionBroke) {  // docs/protocol.md, "Acquire", step 4
+TEST(Hold, TheWriteSetRemembersWhereAConnectionBroke) {  // docs/internals/protocol.md, "Acquire", step 4
   SessionDriver lease(nodes(3));
   lease.hold();
   lease.reply(2, test::held());

@@ -1,5 +1,5 @@
 // A core::Session in the wait queue: how it enters, wins, gives keys back and ends. A session is one call for
-// a lock, and each of its attempts has a new token. Tags such as `// L5` name rules of docs/protocol.md.
+// a lock, and each of its attempts has a new token. Tags such as `// L5` name rules of docs/internals/protocol.md.
 #include <gtest/gtest.h>
 
 #include "unit/core/session_driver.h"

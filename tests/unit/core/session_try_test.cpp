@@ -1,5 +1,5 @@
 // `try_acquire` fails at once if another client holds the lock. If several clients try at the same moment,
-// one of them gets it (docs/protocol.md, "Acquire", step 5, and rule L2).
+// one of them gets it (docs/internals/protocol.md, "Acquire", step 5, and rule L2).
 #include <gtest/gtest.h>
 
 #include "unit/core/session_driver.h"

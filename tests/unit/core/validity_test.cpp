@@ -1,5 +1,5 @@
 // How long votes and leases are valid: until T0 + ttl - drift, on both clocks of the holder. T0 is the time
-// before the request was sent. This is rule S2 of docs/protocol.md.
+// before the request was sent. This is rule S2 of docs/internals/protocol.md.
 #include "core/validity.h"
 
 #include <gtest/gtest.h>

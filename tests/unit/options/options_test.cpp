@@ -1,5 +1,5 @@
 // Tests the checks of options: each fault alone, several faults at once, and warnings. S2 and S6 are rules of
-// docs/protocol.md.
+// docs/internals/protocol.md.
 #include "redlock/options.h"
 
 #include <gtest/gtest.h>

@@ -67,7 +67,7 @@ TEST(Shares, AReleaseGivesSharesToAllFirstReadersThatAreSubscribed) {
   EXPECT_EQ(lock.messages[1].hand_over.share, Share::reader);
 }
 
-TEST(Shares, TwoClientsNeverHaveTheSamePermit) {  // rule S10 in docs/protocol.md
+TEST(Shares, TwoClientsNeverHaveTheSamePermit) {  // rule S10 in docs/internals/protocol.md
   LockDriver lock;
   const auto first = lock.does(join_by(2, core::permits(2)));
   const auto second = lock.does(join_by(4, core::permits(2)));  // prefers the same permit as client 2

@@ -1,0 +1,105 @@
+"""Types the commands of the manual's pages for starting and using into a shell, as a reader would."""
+
+import os
+import re
+import signal
+import socket
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from support import LIMIT, PROGRAM, ProgramTest, environment, eventually, free_port, main
+
+ROOT = Path(__file__).resolve().parents[3]
+PATH = f"{Path(PROGRAM).parent}:{os.environ['PATH']}"
+
+
+def blocks(page: str, *languages: str) -> list[tuple[str, str]]:
+    """Returns each block of code with the text that the page shows as its output."""
+    text = (ROOT / "docs" / page).read_text(encoding="utf-8")
+    return re.findall(rf"```(?:{'|'.join(languages)})\n([^`]*)```(?:\n```text\n([^`]*)```)?", text)
+
+
+def listens(port: int) -> bool:
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", port)) == 0
+
+
+class FirstLock(unittest.TestCase):
+    def setUp(self) -> None:
+        folder = tempfile.TemporaryDirectory(prefix="redlock-cli-")
+        self.addCleanup(folder.cleanup)
+        self.folder = Path(folder.name)
+        self.ports = [free_port() for _ in range(3)]
+        self.steps = blocks("start.md", "sh")[1:]
+        env = environment(PATH=PATH, TMPDIR=folder.name)
+        self.shell = subprocess.Popen(["bash"], stdin=subprocess.PIPE, text=True, bufsize=1, env=env, start_new_session=True)
+        self.addCleanup(self.end_shell)
+
+    def end_shell(self) -> None:
+        os.killpg(self.shell.pid, signal.SIGKILL)
+        self.shell.communicate()
+
+    def type(self, lines: str) -> tuple[int, str]:
+        output, code = self.folder / "output", self.folder / "code"
+        output.unlink(missing_ok=True)
+        code.write_text("")
+        print(f"{{ {lines}\n}} </dev/null >{output} 2>&1; echo $? >{code}", file=self.shell.stdin)
+        return int(eventually(code.read_text, f"the end of: {lines}")), output.read_text()
+
+    def step(self, code: int = 0) -> None:
+        lines, shown = (re.sub(r"700([123])", lambda port: str(self.ports[int(port[1]) - 1]), part) for part in self.steps.pop(0))
+        ended, output = self.type(lines)
+        self.assertEqual(ended, code, lines + output)
+        for line in shown.splitlines():
+            self.assertIn(" ".join(line.removesuffix("...").split()), " ".join(output.split()), lines)
+
+    def test_each_step_prints_what_the_page_shows(self) -> None:
+        """A reader needs a moment between two steps. The test waits for what happens in it."""
+        self.step()
+        eventually(lambda: all(map(listens, self.ports)), "the nodes have started")
+        self.step()
+        self.step()
+        eventually(lambda: "holder: sleep" in self.type("redlock inspect report")[1], "the job has the lock")
+        self.step(75)
+        self.step()
+        eventually(lambda: not listens(self.ports[2]), "the node is dead")
+        self.step()
+        self.step()
+        eventually(lambda: "settling" in self.type("redlock status")[1], "the job's client has noticed the restart")
+        self.step()
+        self.step()
+        self.step()
+        eventually(lambda: not any(map(listens, self.ports)), "the nodes have ended")
+        self.assertEqual(self.steps, [])
+
+
+class Using(ProgramTest):
+    patient = False
+    COMMANDS = "report.sh job.sh scheduler prepare.sh deploy.sh move-goods.sh export-prices import-prices import-feed".split()
+
+    def test_each_command_runs_its_program_under_a_lock(self) -> None:
+        for name in self.COMMANDS:
+            program = Path(self.folder, name)
+            program.write_text(f'#!/bin/sh\nredlock inspect --held "${{REDLOCK_NAME:-deploy}}" >/dev/null && echo {name}\n')
+            program.chmod(0o755)
+        output = ""
+        for lines, _ in blocks("use/run.md", "sh", "cron") + blocks("use/several-and-shared.md", "sh"):
+            command = ["sh", "-ec", lines.removeprefix("0 * * * * ")]
+            env = self.env(PATH=f"{self.folder}:{PATH}")
+            done = subprocess.run(command, cwd=self.folder, env=env, capture_output=True, text=True, timeout=LIMIT)
+            output += self.expect(done, 0).stdout
+        self.assertEqual([line for line in output.splitlines() if line in self.COMMANDS], self.COMMANDS)
+
+
+class Quotes(unittest.TestCase):
+    def test_the_page_on_event_loops_quotes_the_examples(self) -> None:
+        sources = "".join((ROOT / "examples" / name).read_text(encoding="utf-8") for name in ("own_loop.cpp", "coroutine.cpp"))
+        quotes = [line.strip() for lines, _ in blocks("use/async.md", "cpp") for line in lines.splitlines()]
+        self.assertTrue(quotes)
+        self.assertEqual([line for line in quotes if line not in sources], [])
+
+
+if __name__ == "__main__":
+    main()
