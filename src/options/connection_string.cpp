@@ -29,7 +29,7 @@ bool is_key(std::string_view key) {
 
 // Removes the name of the database from the beginning, and returns it.
 std::string take_scheme(std::string_view& text) {
-  const std::string scheme = lower(text.substr(0, text.find(':')));
+  std::string scheme = lower(text.substr(0, text.find(':')));
   if (scheme.size() == text.size()) return {};
   if (scheme != "postgresql" && scheme != "postgres" && scheme != "mysql" && scheme != "mariadb") return {};
   text.remove_prefix(scheme.size() + 1);
