@@ -44,7 +44,7 @@ int fallocate64(int file, int mode, off64_t at, off64_t size) {
   return -1;
 }
 
-int posix_fallocate(int file, off_t at, off_t size) {
+int posix_fallocate64(int file, off64_t at, off64_t size) {
   return fallocate64(file, 0, at, size) == 0 ? 0 : errno;
 }
 }
