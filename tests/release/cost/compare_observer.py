@@ -53,7 +53,8 @@ def run_in_turns(words: list[str], nodes: list[Node]) -> str:
 
 
 def instructions(program: str, kind: str, nodes: list[Node]) -> float:
-    """Counts each lock separately. The median leaves out the start, and the client's periodic checks of the nodes."""
+    """Counts each lock separately. The start and the client's periodic checks of the nodes only add to a count. On a slow
+    machine most locks have such a check, so the lowest decile is the result."""
     with tempfile.TemporaryDirectory() as folder:
         options = [
             "--quiet",
@@ -68,7 +69,7 @@ def instructions(program: str, kind: str, nodes: list[Node]) -> float:
     counts = [int(count) for count in re.findall(r"^summary: (\d+)", profiles, re.MULTILINE)]
     if len(counts) != TIMES:
         sys.exit(f"valgrind counted {len(counts)} of {TIMES} locks")
-    return statistics.median(counts)
+    return statistics.quantiles(counts, n=10)[0]
 
 
 def measure(program: str, nodes: list[Node]) -> float:
