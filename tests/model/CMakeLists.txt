@@ -37,6 +37,8 @@ redlock_command_test(sim_agents_partial_release GROUP main NEEDS sim_run
   COMMAND $<TARGET_FILE:sim_run> --agents --from 190803644705960 --count 1)
 redlock_command_test(sim_agents_unverified_withdrawal GROUP main NEEDS sim_run
   COMMAND $<TARGET_FILE:sim_run> --agents --from 400330878 --count 1)
+redlock_command_test(sim_agents_change_outlives_its_refusal GROUP main NEEDS sim_run
+  COMMAND $<TARGET_FILE:sim_run> --agents --calls 8 --until 1500 --from 420225505 --count 1)
 # Limits of docs/concepts/safety.md, which the checker must know (sim/bare_majority.h).
 redlock_command_test(sim_agents_orphan_on_bare_majority GROUP main NEEDS sim_run
   COMMAND $<TARGET_FILE:sim_run> --agents --from 220009417 --count 1)
