@@ -25,25 +25,21 @@ redlock_test(sim_test GROUP main OPTIMISED SECONDS 60 SOURCES ${sim_tests} LINK 
 # Clients with different lists of nodes, and nodes that are replaced meanwhile.
 redlock_command_test(sim_lists GROUP main SECONDS 20 NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --lists --count ${seeds_with_lists})
 redlock_command_test(sim_agents GROUP main SECONDS 20 NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --agents --count ${seeds_with_lists})
+function(redlock_agent_seed name seed) # further arguments are options of sim_run
+  redlock_command_test(sim_agents_${name} GROUP main NEEDS sim_run
+    COMMAND $<TARGET_FILE:sim_run> --agents --from ${seed} --count 1 ${ARGN})
+endfunction()
 # Histories that few seeds have.
-redlock_command_test(sim_agents_slow_release GROUP main NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --agents --from 100018340 --count 1)
-redlock_command_test(sim_agents_firm_take GROUP main NEEDS sim_run
-  COMMAND $<TARGET_FILE:sim_run> --agents --from 110024887 --count 1 --calls 8 --until 1500)
-redlock_command_test(sim_agents_adopted_change GROUP main NEEDS sim_run
-  COMMAND $<TARGET_FILE:sim_run> --agents --from 112007483 --count 1 --calls 8 --until 1500)
-redlock_command_test(sim_agents_stale_queue_entry GROUP main NEEDS sim_run
-  COMMAND $<TARGET_FILE:sim_run> --agents --from 200008520 --count 1 --calls 8 --until 1500)
-redlock_command_test(sim_agents_partial_release GROUP main NEEDS sim_run
-  COMMAND $<TARGET_FILE:sim_run> --agents --from 190803644705960 --count 1)
-redlock_command_test(sim_agents_unverified_withdrawal GROUP main NEEDS sim_run
-  COMMAND $<TARGET_FILE:sim_run> --agents --from 400330878 --count 1)
-redlock_command_test(sim_agents_change_outlives_its_refusal GROUP main NEEDS sim_run
-  COMMAND $<TARGET_FILE:sim_run> --agents --calls 8 --until 1500 --from 420225505 --count 1)
+redlock_agent_seed(slow_release 100018340)
+redlock_agent_seed(firm_take 110024887 --calls 8 --until 1500)
+redlock_agent_seed(adopted_change 112007483 --calls 8 --until 1500)
+redlock_agent_seed(stale_queue_entry 200008520 --calls 8 --until 1500)
+redlock_agent_seed(partial_release 190803644705960)
+redlock_agent_seed(unverified_withdrawal 400330878)
+redlock_agent_seed(change_outlives_its_refusal 420225505 --calls 8 --until 1500)
 # Limits of docs/concepts/safety.md, which the checker must know (sim/bare_majority.h).
-redlock_command_test(sim_agents_orphan_on_bare_majority GROUP main NEEDS sim_run
-  COMMAND $<TARGET_FILE:sim_run> --agents --from 220009417 --count 1)
-redlock_command_test(sim_agents_read_on_bare_majority GROUP main NEEDS sim_run
-  COMMAND $<TARGET_FILE:sim_run> --agents --from 210044733 --count 1)
+redlock_agent_seed(orphan_on_bare_majority 220009417)
+redlock_agent_seed(read_on_bare_majority 210044733)
 redlock_command_test(sim_few_seeds GROUP quick NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --count 200)
 
 # The search. With sanitizers it takes ten times as long, and small spaces are enough for the errors that they report.
