@@ -87,8 +87,8 @@ std::vector<Range> find_passwords(std::string_view text) {
   // Such a password may have any character, so everything behind its key counts.
   if (const std::size_t begin = password_behind_key(text, found); begin < text.size()) {
     std::erase_if(found, [begin](const Range& range) { return range.begin >= begin; });
-    const bool overlaps = !found.empty() && found.back().end >= begin;
-    overlaps ? void(found.back().end = text.size()) : found.push_back({begin, text.size()});
+    if (found.empty() || found.back().end < begin) found.push_back({begin, begin});
+    found.back().end = text.size();
   }
   return found;
 }

@@ -111,7 +111,8 @@ void Changing::lead(const Round& round, NodeSet promised, Instant valid_until) {
   known.valid_until = valid_until;
   known.affirmed = round.t0;
   known.touched = round.all();
-  is_refused_ = false;  // a refusal that no majority has taken may have lost against our change
+  // An earlier try may have found the change refused, but another agent may have completed it since.
+  is_refused_ = false;
   if (aim_ == Aim::settle || (id_ != 0 && known.value.has(id_))) return write(true);
   if (is_forgotten(known.value))
     return fail("ERR others have changed '" + printable(lock_.name()) + "' meanwhile");

@@ -1,7 +1,7 @@
 // The statements for lock nodes in MariaDB and MySQL (sql/driver.h says what each of them does).
 //
 // Both have the same texts. What is only for MariaDB stands in /*M! */, and what is only for MySQL in /*!80000 */. MySQL
-// returns no rows from a statement that writes. So it has none for taking and extending at once, and needs two.
+// returns no rows from a statement that writes. So to take or extend a lock, the client reads the row and then writes it.
 //
 // MariaDB returns rows only from INSERT and DELETE. So statements that change a row and return something are
 // `INSERT ... ON DUPLICATE KEY UPDATE ... RETURNING`, which returns a row even if it changed nothing. The first

@@ -27,7 +27,7 @@ bool is_key(std::string_view key) {
   return !plain_name(key).empty() && std::all_of(key.begin(), key.end(), fits);
 }
 
-// Removes the name of the database from the beginning, and returns it.
+// Removes a prefix such as postgresql: and returns it without the colon.
 std::string take_scheme(std::string_view& text) {
   std::string scheme = lower(text.substr(0, text.find(':')));
   if (scheme.size() == text.size()) return {};
