@@ -186,6 +186,7 @@ struct ValueRequest {
   HandOver hand_over = HandOver::ours;  // release: this or `nobody`
   bool shortens = false;                // write: the key's life may become shorter
   bool sets_key = false;                // write: a missing key is set
+  bool unconfirmed = false;             // write: a node that settles refuses to lengthen the key's life
   bool tombstone = false;               // release: the record stays, and refuses earlier writes
   Version version{};
   Millis ttl{0};

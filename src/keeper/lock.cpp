@@ -86,6 +86,7 @@ SharedRound Lock::write_known() {
   const auto ttl = std::chrono::ceil<Millis>(core::remaining(known->key_end, nodes().now()));
   SharedRound round = write(known->token, known->version, known->value, ttl);
   round->request.shortens = known->shortens;
+  round->request.unconfirmed = !known->confirmed;
   if (known->listed && !known->value.is_long()) round->request.listing = core::ValueRequest::Listing::remove;
   round->watch = [weak = weak_from_this()](const Round& answered, Node node) {
     if (const auto self = weak.lock()) self->on_written(answered, node);
@@ -104,7 +105,7 @@ void Lock::on_written(const Round& round, Node node) {
   if (answer.reply.kind == core::ReplyKind::unknown && !answer.reply.never_sent()) known->stray = true;
   if (known->version != std::max(round.request.version, kSeen)) return;
   known->free.remove(node);
-  known->blocked.remove(node);
+  if (!round.owned_by({}).has(node)) known->blocked.remove(node);
   if (round.granted().has(node)) return known->lacking.remove(node);
   known->lacking.add(node);
   const auto& record = answer.found.record;

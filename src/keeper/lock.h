@@ -50,7 +50,7 @@ struct Known {
   NodeSet touched{};       // nodes that may have the key
   NodeSet lacking{};       // nodes that have answered the write without taking it
   NodeSet free{};          // those of them where the key is missing, and may be set
-  NodeSet blocked{};       // those of them where another token has the key
+  NodeSet blocked{};       // those of them where another token has the key, or had it last
   int repairs = 0;         // how often they were asked again
 };
 

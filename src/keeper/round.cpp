@@ -34,7 +34,7 @@ NodeSet Round::ahead() const {
 }
 
 NodeSet Round::behind() const {
-  return counted - granted() - ahead() - with(request.version);
+  return counted - owned_by(request.token) - ahead() - with(request.version);
 }
 
 NodeSet Round::untouched() const {

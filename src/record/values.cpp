@@ -73,6 +73,8 @@ struct ValueExecution {
     if (lock.key && beside.record && beside.record->version == request.version)
       return reply(ReplyKind::granted);
     const Millis end = now + request.ttl;
+    // The node may have forgotten this lock's release. Then the key must expire before the node votes again.
+    if (lock.key && end > lock.key->expires && request.unconfirmed && beside.settling) return found();
     lock.key = Entry{request.token, lock.key && !request.shortens ? std::max(lock.key->expires, end) : end};
     store(lock.key->expires);
     ValueResult result = reply(ReplyKind::granted);

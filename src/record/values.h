@@ -17,6 +17,7 @@ struct Beside {
   std::optional<core::ValueRecord> record{};
   bool owner_has_record = false;
   std::string note{};  // about the token that has the lock
+  bool settling = false;
 };
 
 struct ValueResult {

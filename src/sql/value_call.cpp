@@ -77,7 +77,7 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
     cells.resize(cells.size() - kColumnsBeside);
     const core::Micros clock = answer_.facts->reading.node_time;
     auto row = read_row(cells, std::chrono::floor<core::Millis>(clock));
-    record::Beside beside{{}, notes[1].has_value(), notes[2].value_or("")};
+    record::Beside beside{{}, notes[1].has_value(), notes[2].value_or(""), answer_.facts->reading.settling};
     if (notes[0]) beside.record = core::read_record(core::unhex(*notes[0]).value_or(""));
     if (!row || beside.record.has_value() != notes[0].has_value())
       return done_({{core::ReplyKind::failed, Cause::wrong_type},

@@ -43,7 +43,7 @@ void append(const core::ValueRequest& request, const Target& to) {
                            request.sets_key ? Text(Digits(request.sets_until)) : Text(), stay,
                            request.texts->body, request.texts->note, list_of(request),
                            request.listing == Listing::add ? core::hex(to.key) : "",
-                           Digits(core::renewal_overdue(request.max_ttl)));
+                           Digits(core::renewal_overdue(request.max_ttl)), flag(request.unconfirmed));
     case ValueStep::release:
       return append_script(to, script, token, WaiterDigits(core::kNobody), Digits(request.proposal),
                            Digits(request.max_ttl),

@@ -10,6 +10,7 @@
 -- ARGV[7]  the record's body
 -- ARGV[8]  the holder's note; empty: the stored one stays
 -- ARGV[9], ARGV[10], ARGV[11]  list, entry and wait of value_list.lua
+-- ARGV[12] "1": no majority has confirmed this write. A node that settles then refuses to lengthen the key's life
 --
 -- Returns {1, PTTL, clock} if the key has our token and the record this version; otherwise found() of
 -- value_functions.lua, and nothing has changed.
@@ -29,6 +30,7 @@ if not holder then
 else
   local had = redis.call('PTTL', KEYS[1])
   if record and string.sub(record, 44, 83) == ARGV[2] then return {1, had, clock} end
+  if ARGV[12] == '1' and left > had and redis.call('PTTL', 'redlock:settling') > -2 then return found() end
   if ARGV[4] == '0' and had > left then left = had end
   redis.call('PEXPIRE', KEYS[1], left)
 end

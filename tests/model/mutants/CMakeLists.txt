@@ -30,8 +30,8 @@ redlock_mutated_core(
     NEW "Instant end = broken == 17 ? vote_end(now, setup_.ttl) : deadline()<semicolon>"
   # The agent
   FILE core/value.h OLD "return promised > write.epoch ||" NEW "return (broken != 18 && promised > write.epoch) ||"
-  FILE keeper/round.cpp OLD "return counted - granted() - ahead() - with(request.version)<semicolon>"
-    NEW "return (broken == 19 ? all() : counted) - granted() - ahead() - with(request.version)<semicolon>"
+  FILE keeper/round.cpp OLD "return counted - owned_by(request.token) - ahead() - with(request.version)<semicolon>"
+    NEW "return (broken == 19 ? all() : counted) - owned_by(request.token) - ahead() - with(request.version)<semicolon>"
   FILE keeper/reading.cpp OLD "round.blocks(round.counted - holders)" NEW "round.blocks((broken == 20 ? round.all() - round.silent : round.counted) - holders)"
   FILE keeper/value.cpp OLD "life / 99 + Millis{3} + margin<semicolon>" NEW "broken == 21 ? -life / 10 : life / 99 + Millis{3} + margin<semicolon>"
   FILE keeper/lock.cpp OLD "known->free.add(node)<semicolon>" NEW "broken == 22 ? void() : known->free.add(node)<semicolon>"
@@ -41,6 +41,9 @@ redlock_mutated_core(
   FILE keeper/operations.cpp OLD "if (states.size() !=" NEW "if (broken != 26 && states.size() !="
   FILE record/values.cpp OLD "if (result.applied &&" NEW "if (broken != 28 && result.applied &&"
   FILE keeper/changing.cpp OLD "holders - deleted())" NEW "holders - (broken == 29 ? NodeSet() : deleted()))"
+  FILE record/values.cpp OLD "&& beside.settling" NEW "&& beside.settling && broken != 30"
+  FILE keeper/taking.cpp OLD "bool Taking::ask_again() {" NEW "bool Taking::ask_again() {\n  if (broken == 31 && withdrawal_) return false<semicolon>"
+  FILE keeper/changing.cpp OLD "is_refused_ = false<semicolon>" NEW "is_refused_ = is_refused_ && broken == 32<semicolon>"
   FILE keeper/job.cpp OLD "const bool last = has_quorum &&" NEW "if (broken == 27 && !round->silent.empty()) return<semicolon>\n  const bool last = has_quorum &&")
 
 add_library(redlock_mutated_world OBJECT ${world_sources})
@@ -115,6 +118,9 @@ redlock_sim_must_find(every_node_waited_for 300 --agents --break 27 --expect A4)
 # Too few seeds have these histories.
 redlock_sim_must_find(poller_stays_in_the_queue 1 --agents --from 200008520 --calls 8 --until 1500 --break 28 --expect A2)
 redlock_sim_must_find(partial_release_answers_0 1 --agents --from 190803644705960 --break 29 --expect A2)
+redlock_sim_must_find(released_lock_outlives_settling 1 --agents --from 420141812 --calls 8 --until 1500 --break 30 --expect A2)
+redlock_sim_must_find(withdrawal_not_repeated 1 --agents --from 400330878 --break 31 --expect A4)
+redlock_sim_must_find(refusal_remembered 1 --agents --from 420225505 --calls 8 --until 1500 --break 32 --expect A2)
 # The correct core without a guard, and a script that lets nodes settle for only half the time.
 redlock_sim_must_find(half_a_settling 2000 --settle-percent 50 --expect-two-holders)
 redlock_sim_must_find(no_guard 500 --unguarded --expect-two-holders)

@@ -22,6 +22,7 @@ class ServerValues : public QueueFixture {
     if (request.step == Ask::Step::read) request.token = {};
     request.shortens = below(2) == 0;
     request.sets_key = below(3) != 0;
+    request.unconfirmed = below(2) == 0;
     request.tombstone = below(2) == 0;
     request.version = {{below(3), 4'000'000'000U, below(2)}, 1 + below(3)};
     request.ttl = kLongLife * (1 + below(3));
@@ -35,7 +36,7 @@ class ServerValues : public QueueFixture {
   record::ValueResult in_model(const Ask& request) {
     const Token owner = lock_.key ? lock_.key->owner : Token{};
     record::Beside beside{records_[request.token == Token{} ? owner : request.token],
-                          records_[owner].has_value(), "note"};
+                          records_[owner].has_value(), "note", settling_};
     auto result = record::execute(lock_, beside, request, core::Micros{clock()});
     if (result.stores) records_[request.token] = beside.record;
     return result;
@@ -59,6 +60,7 @@ class ServerValues : public QueueFixture {
   }
 
   std::mt19937 dice_{1};
+  bool settling_ = false;
   core::ValueTexts texts_;
   record::LockRecord lock_;
   std::map<Token, std::optional<core::ValueRecord>> records_;
@@ -70,6 +72,8 @@ TEST_F(ServerValues, AnswerAsTheModelDoes) {
       wire_.command({"FLUSHALL"});
       lock_ = {};
       records_.clear();
+      settling_ = step % 36 == 0;
+      if (settling_) wire_.command({"SET", "redlock:settling", "1"});
     } else if (dice_() % 10 == 0) {  // as a client releases that knows no records
       wire_.command({"DEL", key_});
       lock_ = {};
