@@ -9,7 +9,7 @@
 #   ENVIRONMENT x=y...
 #   SECONDS n             about how long it takes, if that is long: ctest starts the longest tests first
 find_package(GTest REQUIRED)
-find_package(Python3 3.9 COMPONENTS Interpreter REQUIRED)
+find_package(Python3 3.11 COMPONENTS Interpreter REQUIRED)
 # Debian's packages for Python, such as Selenium, are for Debian's own Python, which may not be the first one in PATH.
 find_program(REDLOCK_DEBIAN_PYTHON python3 HINTS /usr/bin)
 mark_as_advanced(REDLOCK_DEBIAN_PYTHON)

@@ -1,4 +1,4 @@
-"""Makes a copy of a built program with a patch applied. It compiles only the units that the patch changes, with the
+"""Makes a copy of a built program from changed sources. It compiles only the units that have these, with the
 commands of an existing build, and links them in front of that build's libraries. The build itself is not changed."""
 
 from __future__ import annotations
@@ -9,6 +9,7 @@ import subprocess
 from pathlib import Path
 
 FOLDERS = ("src", "include")
+INCLUDES = "-include random -include thread"  # so that a change may delay something by chance
 
 
 class Failed(Exception):
@@ -31,8 +32,8 @@ def uses(compiler: str, source: Path, files: list[Path], build: Path) -> bool:
     return any(str(file) in named for file in files)
 
 
-def patched_program(root: Path, build: Path, target: str, patch: Path, work: Path) -> tuple[Path, Path]:
-    """Returns the path of the target's program in `build`, and that of the patched copy in `work`."""
+def patched_program(root: Path, build: Path, target: str, texts: dict[str, str], work: Path) -> tuple[Path, Path]:
+    """Returns the path of the target's program in `build`, and that of its copy in `work`. `texts` are the changed files."""
 
     def in_work(text: str) -> str:
         return re.sub(rf"{re.escape(str(root))}/({'|'.join(FOLDERS)})\b", lambda found: str(work / found[1]), text)
@@ -40,8 +41,9 @@ def patched_program(root: Path, build: Path, target: str, patch: Path, work: Pat
     shutil.rmtree(work, ignore_errors=True)
     for folder in FOLDERS:
         shutil.copytree(root / folder, work / folder)
-    output(["git", "apply", "-p1", str(patch)], work)
-    changed = [root / name for name in re.findall(r"^\+\+\+ b/(\S+)", patch.read_text(encoding="utf-8"), re.MULTILINE)]
+    for name, text in texts.items():
+        (work / name).write_text(text, encoding="utf-8")
+    changed = [root / name for name in texts]
 
     *steps, link = output(["ninja", "-t", "commands", target], build).splitlines()
     objects: list[str] = []
@@ -57,10 +59,10 @@ def patched_program(root: Path, build: Path, target: str, patch: Path, work: Pat
         else:
             beside = source.parent
         objects.append(str(work / f"unit{len(objects)}.o"))
-        output(f"{in_work(found[1])} -iquote {beside} -o {objects[-1]} -c {source}", build)
+        output(f"{in_work(found[1])} -iquote {beside} {INCLUDES} -o {objects[-1]} -c {source}", build)
         link = link.replace(f" {found[2]} ", " ")
     if not objects:
-        raise Failed(f"no unit of {target} contains a file that {patch.name} changes")
+        raise Failed(f"no unit of {target} contains {' or '.join(texts)}")
 
     before, name, libraries = re.split(r" -o (\S+) ", re.sub(r" -Wl,--dependency-file=\S+", "", link), maxsplit=1)
     copy = work / Path(name).name

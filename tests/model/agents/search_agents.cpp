@@ -1,7 +1,7 @@
 // Searches all runs of stage.h with up to a number of deviations, for each pair of commands that two agents may get at the
 // same time. See docs/internals/simulation.md.
 //
-//   search_agents DEVIATIONS [MUTANT]     with a mutant, the search must find a fault
+//   search_agents DEVIATIONS [--break MUTANT]     with a mutant, the search must find a fault
 #include <chrono>
 #include <cstdio>
 #include <string>
@@ -74,7 +74,7 @@ int main(int argc, char** argv) {
   }
   bool must_find = false;
 #ifdef REDLOCK_SIM_BREAKS
-  broken = keeper::read_number<int>(words.back()).value_or(0);
+  if (!activate_mutant(words.back())) return 64;
   must_find = true;
 #endif
   agents::Search search{*most};

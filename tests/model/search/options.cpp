@@ -148,9 +148,8 @@ bool parse(int argc, char** argv, Options& options) {
       ++i;
 #ifdef REDLOCK_SIM_BREAKS
     } else if (word == "--break") {
-      std::uint64_t which = 0;
-      if (value == nullptr || !read(value, 99, which)) return wrong(word, "needs a number");
-      redlock::broken = static_cast<int>(which);
+      if (value == nullptr || !redlock::activate_mutant(value))
+        return wrong(word, "needs the name of a mutant");
       ++i;
 #endif
     } else if (word == "--plain") {

@@ -105,17 +105,18 @@ class Parser {
       s.until = core::Millis{ms};
       return true;
     }
-#ifdef REDLOCK_SIM_BREAKS
-    if (flag == "--break") {
-      number(flag, 1, broken);
-      args_.program += " --break " + std::to_string(broken);
-      return true;
-    }
-#endif
     return false;
   }
 
   bool is_list(std::string_view flag) {
+#ifdef REDLOCK_SIM_BREAKS
+    if (flag == "--break") {
+      const std::string name = at_ < argc_ ? argv_[at_++] : "?";
+      if (!activate_mutant(name)) complaint_ = "--break needs the name of a mutant";
+      args_.program += " --break " + name;
+      return true;
+    }
+#endif
     if (flag != "--without" && flag != "--only" && flag != "--expect") return false;
     if (at_ >= argc_) return !(complaint_ = std::string(flag) + " needs a value").empty();
     const std::string_view value = argv_[at_++];

@@ -1,0 +1,106 @@
+"""Reads the mutants of tests/model/mutants/*.toml, and makes the sources that have their faults.
+
+A mutant is a table under its name:
+
+    what, rule   the fault in one sentence, and the rules that it breaks
+    edits        pairs of an old and a new text. The old one occurs exactly once in FOLDERS, so it names no file
+    sim, search, search_agents
+                 options with which that program must find the fault in `scripts/test mutants`. These mutants share one
+                 copy of the sources, so their edits must change nothing unless the word MUTATED is true
+    tests        entries of ctest that must fail, for a fault that only real time or a real database can show
+    units        further unit tests for scripts/mutants, as PROGRAM or PROGRAM:FILTER
+    seeds        how many seeds scripts/mutants gives the simulator
+
+As a program, it writes that shared copy and its tests for CMake:  mutants.py ROOT TARGET LAYER...
+"""
+
+from __future__ import annotations
+
+import sys
+import tomllib
+from dataclasses import dataclass, field
+from pathlib import Path
+
+FOLDERS = ("src", "tests/model/sim", "tests/model/search")
+Sources = dict[str, str]  # texts by their paths below the root
+
+
+class Stale(Exception):
+    pass
+
+
+@dataclass
+class Mutant:
+    name: str
+    file: str
+    what: str
+    rule: str
+    edits: list[list[str]]
+    sim: str | None = None
+    search: str | None = None
+    search_agents: str | None = None
+    tests: list[str] = field(default_factory=list)
+    units: list[str] = field(default_factory=list)
+    seeds: int = 6000
+
+    def finders(self) -> dict[str, str]:
+        named = {"sim": self.sim, "search": self.search, "search_agents": self.search_agents}
+        return {program: options for program, options in named.items() if options is not None}
+
+    def changed(self, sources: Sources, condition: str = "true") -> Sources:
+        """Returns the files that differ. `condition` replaces the word MUTATED."""
+        result: Sources = {}
+        for old, new in self.edits:
+            texts = {**sources, **result}
+            places = [path for path, text in texts.items() for _ in range(text.count(old))]
+            if len(places) != 1:
+                raise Stale(f"{self.file}: {self.name}: {old!r} must occur once, but is in {', '.join(places) or 'no file'}")
+            result[places[0]] = texts[places[0]].replace(old, new.replace("MUTATED", condition))
+        return result
+
+
+def read_mutants(root: Path) -> list[Mutant]:
+    mutants: list[Mutant] = []
+    for path in sorted((root / "tests/model/mutants").glob("*.toml")):
+        file = str(path.relative_to(root))
+        try:
+            mutants += [Mutant(name, file, **table) for name, table in tomllib.loads(path.read_text("utf-8")).items()]
+        except (tomllib.TOMLDecodeError, TypeError) as why:
+            raise Stale(f"{file}: {why}") from None
+    return mutants
+
+
+def read_sources(root: Path) -> Sources:
+    paths = (path for folder in FOLDERS for path in (root / folder).rglob("*") if path.suffix in (".h", ".cpp", ".lua"))
+    return {str(path.relative_to(root)): path.read_text("utf-8") for path in sorted(paths)}
+
+
+def write(sources: Sources, folder: Path) -> None:
+    """Files that have their text already keep their times, so that they are not built again."""
+    for name, text in sources.items():
+        path = folder / name
+        if not path.exists() or path.read_text("utf-8") != text:
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_text(text, "utf-8")
+
+
+def shared_copy(root: Path, layers: list[str]) -> Sources:
+    """These folders of src with the faults of all mutants that have a finder, the names of these, and their tests."""
+    sources = {path: text for path, text in read_sources(root).items() if path.split("/")[1] in layers}
+    mutants = [mutant for mutant in read_mutants(root) if mutant.finders()]
+    for number, mutant in enumerate(mutants, 1):
+        sources |= mutant.changed(sources, f"::redlock::is_mutant({number})")
+    sources["mutant_names.inc"] = "".join(f'"{mutant.name}",\n' for mutant in mutants)
+    sources["tests.cmake"] = "".join(
+        f"redlock_must_find({program} {mutant.name} {options})\n"
+        for mutant in mutants
+        for program, options in mutant.finders().items()
+    )
+    return sources
+
+
+if __name__ == "__main__":
+    try:
+        write(shared_copy(Path(sys.argv[1]), sys.argv[3:]), Path(sys.argv[2]))
+    except Stale as stale:
+        sys.exit(str(stale))
