@@ -1,4 +1,4 @@
-// See dialect.h. Everything is in one table, in which the library's own rows have names that no lock may have:
+// Everything is in one table, in which the library's own rows have names that no lock may have:
 //
 //   redlock:guard       more: the guard's mark; expires: until when the node settles; owner: a name of the data.
 //                       If somebody deletes all rows, the mark is gone as well, and the node settles.
@@ -12,16 +12,14 @@
 // another one changes, they are in the past: a lock counts as held for longer, and never as free too early.
 #include "mariadb/dialect.h"
 
-#include <array>
-#include <string_view>
 #include <utility>
+
+#include "sql/statements.h"
 
 namespace redlock::mariadb {
 namespace {
 
-// Expressions that many statements share. The texts below have their names in braces. An expression may contain
-// those that follow it.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 22> kShared = {{
+constexpr sql::Word kWords[] = {
     // `g` is the guard's row.
     {"{facts}", "{us}, {server}, '', {primary}, g.more, NULLIF(g.expires, 0)"},
     // Each subquery costs as much as a third of a simple UPDATE, so there is only one.
@@ -69,14 +67,10 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 22> kShared 
     {"{lock}",
      "IF(LENGTH($1) <= 64 AND CONVERT(CAST($1 AS BINARY) USING latin1) COLLATE latin1_bin NOT REGEXP "
      "'[^-a-z0-9:._/]',"
-     " CONVERT(CAST($1 AS BINARY) USING latin1), CONCAT('redlock:', SHA2(CAST($1 AS BINARY), 224)))"},
-}};
+     " CONVERT(CAST($1 AS BINARY) USING latin1), CONCAT('redlock:', SHA2(CAST($1 AS BINARY), 224)))"}};
 
 std::string text(std::string written) {
-  for (const auto& [name, meaning] : kShared)
-    for (auto at = written.find(name); at != std::string::npos; at = written.find(name, at + meaning.size()))
-      written.replace(at, name.size(), meaning);
-  return written;
+  return sql::expanded(std::move(written), kWords);
 }
 
 void add_tables(sql::Dialect& d) {

@@ -1,5 +1,3 @@
-// See dialect.h.
-//
 // `name` is a column of bytes, since the name of a lock may be any bytes. To read the table in psql:
 //
 //   SELECT encode(name, 'escape') AS name, owner, to_timestamp(expires / 1000.0) AS expires, fence
@@ -15,61 +13,66 @@
 #include <string>
 #include <string_view>
 
+#include "sql/statements.h"
+
 namespace redlock::postgresql {
 namespace {
 
 using sql::Statement;
 
-// Statements are written with these short names in braces. A later entry may use earlier ones.
-struct Part {
-  std::string_view name;
-  std::string_view text;
-};
-constexpr std::array kParts = {
-    Part{"{clock}", "(date_part('epoch', now()) * 1000000)::bigint"}, Part{"{ms}", "({clock} / 1000)"},
-    // The system identifier is that of the cluster, and also that of its replicas and of copies of its files. A
-    // database that was restored from a dump has other object ids.
-    Part{"{database}", "(SELECT d.oid FROM pg_database d WHERE d.datname = current_database())"},
-    Part{"{identity}", "(SELECT c.system_identifier FROM pg_control_system() c) || '.' || {database}"},
-    // pg_control_checkpoint() still has the old timeline right after a promotion, but a replica has no other source.
-    Part{"{timeline}",
-         "CASE WHEN pg_is_in_recovery()"
-         " THEN lpad(upper(to_hex((pg_control_checkpoint()).timeline_id)), 8, '0')"
-         " ELSE left(pg_walfile_name(pg_current_wal_insert_lsn()), 8) END"},
-    Part{"{started}", "extract(epoch FROM pg_postmaster_start_time())"},
+constexpr sql::Word kWords[] = {
+    {"{old row}", "used < {ms} - 86400000 AND {old note}"},
+    {"{old note}", "expires < {ms} - 86400000"},
+    {"{with lock}", "(SELECT) one LEFT JOIN redlock_locks l ON l.name = $1::bytea"},
+    {"{returned facts}", "{facts}"},
+    {"{facts}",
+     "{us}, {tables}, {history}, {writable},"
+     " (SELECT mark FROM redlock_guard), (SELECT settles FROM redlock_guard)"},
+    // Also 0 if the administrator has made the database read-only.
+    {"{writable}", "CASE current_setting('transaction_read_only') WHEN 'on' THEN 0 ELSE 1 END"},
+    // Only a promotion changes the history while a session lasts. A crash empties an unlogged table.
+    {"{tables}",
+     "CASE WHEN current_setting('redlock.standby')::boolean AND NOT pg_is_in_recovery()"
+     " THEN '!it was promoted'"
+     " WHEN (SELECT relpersistence FROM pg_class WHERE oid = 'redlock_locks'::regclass) <> 'p'"
+     " THEN '!a crash would empty its table of locks; run ALTER TABLE redlock_locks SET LOGGED'"
+     " ELSE {server} || '.' || 'redlock_locks'::regclass::oid END"},
     // The connection reads identity and history once, and stores them in settings of the session or, behind a pooler, of
     // the transaction. With fsync=off, a crash of the machine loses commits. So each start counts as another server.
-    Part{"{server}",
-         "current_setting('redlock.server') || CASE current_setting('fsync') WHEN 'on' THEN ''"
-         " ELSE '.' || {started} END"},
-    Part{"{history}", "current_setting('redlock.history')"},
-    // Only a promotion changes the history while a session lasts. A crash empties an unlogged table.
-    Part{"{tables}",
-         "CASE WHEN current_setting('redlock.standby')::boolean AND NOT pg_is_in_recovery() THEN '!it was "
-         "promoted'"
-         " WHEN (SELECT relpersistence FROM pg_class WHERE oid = 'redlock_locks'::regclass) <> 'p'"
-         " THEN '!a crash would empty its table of locks; run ALTER TABLE redlock_locks SET LOGGED'"
-         " ELSE {server} || '.' || 'redlock_locks'::regclass::oid END"},
-    // Also 0 if the administrator has made the database read-only.
-    Part{"{writable}", "CASE current_setting('transaction_read_only') WHEN 'on' THEN 0 ELSE 1 END"},
-    Part{"{facts}",
-         "{clock}, {tables}, {history}, {writable},"
-         " (SELECT mark FROM redlock_guard), (SELECT settles FROM redlock_guard)"},
+    {"{server}",
+     "current_setting('redlock.server') || CASE current_setting('fsync') WHEN 'on' THEN ''"
+     " ELSE '.' || {started} END"},
+    {"{history}", "current_setting('redlock.history')"},
+    {"{started}", "extract(epoch FROM pg_postmaster_start_time())"},
+    // pg_control_checkpoint() still has the old timeline right after a promotion, but a replica has no other source.
+    {"{timeline}",
+     "CASE WHEN pg_is_in_recovery()"
+     " THEN lpad(upper(to_hex((pg_control_checkpoint()).timeline_id)), 8, '0')"
+     " ELSE left(pg_walfile_name(pg_current_wal_insert_lsn()), 8) END"},
+    // The system identifier is that of the cluster, and also that of its replicas and of copies of its files. A
+    // database that was restored from a dump has other object ids.
+    {"{identity}", "(SELECT c.system_identifier FROM pg_control_system() c) || '.' || {database}"},
+    {"{database}", "(SELECT d.oid FROM pg_database d WHERE d.datname = current_database())"},
+    {"{ms}", "({us} / 1000)"},
+    {"{us}", "(date_part('epoch', now()) * 1000000)::bigint"},
     // Sends messages when the change is committed. It is part of RETURNING, so that nothing is sent if no row was
     // changed. Leaves out what the server would refuse: nobody can listen to such a channel.
-    Part{"{notify}",
-         "(SELECT count(pg_notify(message->>0, message->>1)) FROM json_array_elements({messages}::json)"
-         " AS m(message) WHERE octet_length(message->>0) BETWEEN 1 AND 63 AND octet_length(message->>1) < "
-         "8000)"},
+    {"{notify}",
+     "(SELECT count(pg_notify(message->>0, message->>1)) FROM json_array_elements({messages}::json)"
+     " AS m(message) WHERE octet_length(message->>0) BETWEEN 1 AND 63"
+     " AND octet_length(message->>1) < 8000)"},
     // The number of the advisory lock for a key: the first 64 bits of its MD5 hash. People can compute it as well:
     // SELECT ('x' || left(md5('lock:NAME'), 16))::bit(64)::bigint
-    Part{"{number}", "('x' || left(md5($1::bytea), 16))::bit(64)::bigint"}};
+    {"{number}", "('x' || left(md5($1::bytea), 16))::bit(64)::bigint"},
+    {"{bytes}", "::bytea"},
+    {"{text}", "::text"},
+    {"{bigint}", "::bigint"},
+    {"{integer}", "::integer"},
+    {"{greatest}", "greatest"},
+    {"{note}", "note"}};
 
 Statement make(std::string text) {
-  for (auto part = kParts.rbegin(); part != kParts.rend(); ++part)
-    for (auto at = text.find(part->name); at != std::string::npos; at = text.find(part->name, at))
-      text.replace(at, part->name.size(), part->text);
-  return {std::move(text)};
+  return {sql::expanded(std::move(text), kWords)};
 }
 
 Statement make(std::string text, std::string_view messages) {
@@ -95,8 +98,8 @@ void add_simple_case(sql::Dialect& d) {
   // that the server syncs to disk.
   d.acquire = make(
       "INSERT INTO redlock_locks AS l (name, version, owner, expires, fence, used) "
-      "SELECT $1::bytea, {clock}, $2::text, {ms} + $3::bigint, CASE $4::bigint WHEN 0 THEN 0 "
-      "ELSE greatest(1, least(greatest($4::bigint, {clock} - $5::bigint), {clock} + $5::bigint)) END, {ms} "
+      "SELECT $1::bytea, {us}, $2::text, {ms} + $3::bigint, CASE $4::bigint WHEN 0 THEN 0 "
+      "ELSE greatest(1, least(greatest($4::bigint, {us} - $5::bigint), {us} + $5::bigint)) END, {ms} "
       "WHERE NOT EXISTS (SELECT FROM redlock_locks h WHERE h.name = $1::bytea"
       " AND (h.more IS NOT NULL OR h.owner IS NOT NULL AND h.expires >= {ms})) "
       "ON CONFLICT (name) DO UPDATE SET version = l.version + 1, owner = excluded.owner, "
@@ -104,26 +107,14 @@ void add_simple_case(sql::Dialect& d) {
       "fence = CASE excluded.fence WHEN 0 THEN l.fence ELSE greatest(l.fence + 1, excluded.fence) END "
       "WHERE l.more IS NULL AND (l.owner IS NULL OR l.expires < excluded.used) "
       "RETURNING {facts}, l.fence");
-  d.extend = make(
-      "UPDATE redlock_locks SET version = version + 1, used = {ms}, expires = greatest(expires, {ms} + "
-      "$3::bigint), "
-      "fence = CASE WHEN $4::bigint > fence AND $4::bigint <= {clock} + $5::bigint THEN $4::bigint ELSE "
-      "fence END "
-      "WHERE name = $1::bytea AND owner = $2::text AND more IS NULL AND expires >= {ms} RETURNING {facts}");
-  d.release = make(
-      "UPDATE redlock_locks SET version = version + 1, owner = NULL, expires = 0, used = {ms} "
-      "WHERE name = $1::bytea AND owner = $2::text AND more IS NULL AND expires >= {ms}");
 }
 
 void add_any_request(sql::Dialect& d) {
   d.facts = make("SELECT {facts}");
   d.bare_facts = session_dialect().facts;
-  d.read = make(
-      "SELECT {facts}, l.version, l.owner, l.expires, l.fence, l.more "
-      "FROM (SELECT) one LEFT JOIN redlock_locks l ON l.name = $1::bytea");
   d.insert = make(
       "INSERT INTO redlock_locks (name, version, owner, expires, fence, more, used) "
-      "VALUES ($1::bytea, {clock}, $2::text, coalesce($3::bigint, 0), $4::bigint, $5::text, {ms}) "
+      "VALUES ($1::bytea, {us}, $2::text, coalesce($3::bigint, 0), $4::bigint, $5::text, {ms}) "
       "ON CONFLICT (name) DO NOTHING RETURNING {notify}",
       "$6");
   d.write = make(
@@ -133,7 +124,7 @@ void add_any_request(sql::Dialect& d) {
       "$7");
 }
 
-void add_guard_and_notes(sql::Dialect& d) {
+void add_guard(sql::Dialect& d) {
   d.remark = make("UPDATE redlock_guard SET mark = $2::text WHERE mark = $1::text");
   d.settle = make(
       "INSERT INTO redlock_guard AS g (id, mark, settles) SELECT 1, $2::text, {ms} + $3::bigint "
@@ -146,23 +137,9 @@ void add_guard_and_notes(sql::Dialect& d) {
       "ON CONFLICT (id) DO UPDATE SET mark = excluded.mark, settles = NULL "
       "WHERE g.mark IS NOT DISTINCT FROM $1::text"};
   d.settled = make("UPDATE redlock_guard SET settles = NULL WHERE settles < {ms}");
-  d.note = make(
-      "INSERT INTO redlock_notes (token, note, expires) VALUES ($1::text, $2::text, {ms} + $3::bigint) "
-      "ON CONFLICT (token) DO UPDATE SET note = excluded.note, expires = excluded.expires");
-  d.prolong =
-      make("UPDATE redlock_notes SET expires = greatest(expires, {ms} + $2::bigint) WHERE token = $1::text");
-  d.forget = make("DELETE FROM redlock_notes WHERE token = $1::text");
-  d.notes = make("SELECT note FROM redlock_notes WHERE token = $1::text AND expires >= {ms}");
 }
 
 void add_values(sql::Dialect& d) {
-  d.read_value = make(
-      "SELECT {facts}, l.version, l.owner, l.expires, l.fence, l.more,"
-      " (SELECT note FROM redlock_notes WHERE token = 'value1:' || coalesce($2::text, l.owner) AND expires "
-      ">= {ms}),"
-      " (SELECT 1 FROM redlock_notes WHERE token = 'value1:' || l.owner AND expires >= {ms}),"
-      " (SELECT note FROM redlock_notes WHERE token = l.owner AND expires >= {ms}) "
-      "FROM (SELECT) one LEFT JOIN redlock_locks l ON l.name = $1::bytea");
   d.write_value = make(
       "WITH changed AS (UPDATE redlock_locks SET version = version + 1, owner = $3::text,"
       " expires = coalesce($4::bigint, 0), fence = $5::bigint, more = $6::text, used = {ms}"
@@ -171,28 +148,16 @@ void add_values(sql::Dialect& d) {
       "changed "
       "ON CONFLICT (token) DO UPDATE SET note = excluded.note, expires = excluded.expires RETURNING {notify}",
       "$10");
-  d.overdue = make(
-      "SELECT note FROM redlock_notes WHERE token > 'long' AND token < 'lonh'"
-      " AND expires BETWEEN {ms} AND {ms} + $1::bigint LIMIT 1000");
 }
 
 void add_administration(sql::Dialect& d) {
   // A row must not go while somebody holds or waits for the lock. SKIP LOCKED: such a row is in use.
-  const std::string is_old = "used < {ms} - 86400000 AND expires < {ms} - 86400000";
-  d.old_rows = {make("SELECT name, (" + is_old +
-                     ")::integer FROM redlock_locks WHERE name > $1::bytea ORDER BY name LIMIT $2::bigint"),
-                make("DELETE FROM redlock_locks WHERE name IN (SELECT name FROM redlock_locks"
-                     " WHERE name BETWEEN $1::bytea AND $2::bytea AND " +
-                     is_old + " FOR UPDATE SKIP LOCKED)")};
-  d.old_notes = {
-      make("SELECT token, (expires < {ms} - 86400000)::integer FROM redlock_notes WHERE token > $1::text"
-           " ORDER BY token LIMIT $2::bigint"),
-      make("DELETE FROM redlock_notes WHERE token IN (SELECT token FROM redlock_notes"
-           " WHERE token BETWEEN $1::text AND $2::text AND expires < {ms} - 86400000 FOR UPDATE SKIP "
-           "LOCKED)")};
-  d.list = make(
-      "SELECT name FROM redlock_locks WHERE name > $1::bytea AND "
-      "(more IS NOT NULL OR owner IS NOT NULL AND expires >= {ms}) ORDER BY name LIMIT $2::bigint");
+  d.old_rows.remove = make(
+      "DELETE FROM redlock_locks WHERE name IN (SELECT name FROM redlock_locks"
+      " WHERE name BETWEEN $1::bytea AND $2::bytea AND {old row} FOR UPDATE SKIP LOCKED)");
+  d.old_notes.remove = make(
+      "DELETE FROM redlock_notes WHERE token IN (SELECT token FROM redlock_notes"
+      " WHERE token BETWEEN $1::text AND $2::text AND {old note} FOR UPDATE SKIP LOCKED)");
   d.about = {"SELECT 'PostgreSQL', split_part(current_setting('server_version'), ' ', 1)"};
 }
 
@@ -205,7 +170,7 @@ sql::SessionDialect make_session_dialect() {
       "SELECT CASE WHEN set_config('lock_timeout', greatest($2::bigint, 1)::text, true) IS NOT NULL "
       "THEN 1 + length(pg_advisory_lock({number})::text) END");
   d.give = make("SELECT pg_advisory_unlock({number})::integer");
-  d.facts = make("SELECT {clock}, {server}, {history}, {writable}, NULL::text, NULL::bigint");
+  d.facts = make("SELECT {us}, {server}, {history}, {writable}, NULL::text, NULL::bigint");
   // Without idle_session_timeout, which is new in PostgreSQL 14, a process that hangs would keep its locks. The
   // keepalives end the connection of a machine that is gone. They must not do so while a lease is valid.
   d.limit = {
@@ -268,11 +233,11 @@ Statement make_set_up_transaction(Identity identity) {
 
 const sql::Dialect& dialect() {
   static const auto& texts = *new sql::Dialect([] {
-    sql::Dialect made;
+    sql::Dialect made = sql::common_statements(kWords);
     made.create = create();
     add_any_request(made);
     add_simple_case(made);
-    add_guard_and_notes(made);
+    add_guard(made);
     add_values(made);
     add_administration(made);
     return made;

@@ -1,0 +1,78 @@
+// What the dialects share: how their statements are written, and those that differ only in single words. A driver may be
+// a library of its own, so all of this is inline.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "sql/driver.h"
+
+namespace redlock::sql {
+
+// A name in braces, and what it stands for in one dialect. That may contain the names that follow it in their list.
+struct Word {
+  std::string_view name;
+  std::string_view meaning;
+};
+using Words = std::span<const Word>;
+
+inline std::string expanded(std::string text, Words words) {
+  for (const auto& [name, meaning] : words)
+    for (auto at = text.find(name); at != std::string::npos; at = text.find(name, at + meaning.size()))
+      text.replace(at, name.size(), meaning);
+  return text;
+}
+
+// The statements of a database that has a table for notes. They need these words:
+//
+//   {bytes} {text} {bigint} {integer}   stand behind a value whose type the database must be told
+//   {us} {ms}                           the server's clock
+//   {greatest}                          the function that returns the larger of two values
+//   {note}                              the column with the text of a note
+//   {facts} {with lock}                 the facts, and where they come from; `l` is the row of the key $1, or NULL
+//   {returned facts}                    the facts behind RETURNING
+//   {old row} {old note}                whether nobody has used it for a day
+inline Dialect common_statements(Words words) {
+  const auto make = [words](const std::string& text) { return Statement{expanded(text, words)}; };
+  const std::string if_ours =
+      " WHERE name = $1{bytes} AND owner = $2{text} AND more IS NULL AND expires >= {ms}";
+  const std::string row = "SELECT {facts}, l.version, l.owner, l.expires, l.fence, l.more";
+  const std::string live_note = " FROM redlock_notes WHERE expires >= {ms} AND token = ";
+  Dialect d;
+  d.read = make(row + " FROM {with lock}");
+  d.extend = make(
+      "UPDATE redlock_locks SET version = version + 1, used = {ms},"
+      " expires = {greatest}(expires, {ms} + $3{bigint}),"
+      " fence = CASE WHEN $4{bigint} > fence AND $4{bigint} <= {us} + $5{bigint} THEN $4{bigint} ELSE fence "
+      "END" +
+      if_ours + " RETURNING {returned facts}");
+  d.release = make("UPDATE redlock_locks SET version = version + 1, owner = NULL, expires = 0, used = {ms}" +
+                   if_ours);
+  d.note = make(
+      "INSERT INTO redlock_notes (token, {note}, expires) VALUES ($1{text}, $2{text}, {ms} + $3{bigint})"
+      " ON CONFLICT (token) DO UPDATE SET {note} = excluded.{note}, expires = excluded.expires");
+  d.prolong = make(
+      "UPDATE redlock_notes SET expires = {greatest}(expires, {ms} + $2{bigint})"
+      " WHERE token = $1{text} AND expires >= {ms}");
+  d.forget = make("DELETE FROM redlock_notes WHERE token = $1{text}");
+  d.notes = make("SELECT {note}" + live_note + "$1{text}");
+  d.read_value =
+      make(row + ", (SELECT {note}" + live_note + "'value1:' || coalesce($2{text}, l.owner)), (SELECT 1" +
+           live_note + "'value1:' || l.owner), (SELECT {note}" + live_note + "l.owner) FROM {with lock}");
+  d.overdue = make(
+      "SELECT {note} FROM redlock_notes WHERE token > 'long' AND token < 'lonh'"
+      " AND expires BETWEEN {ms} AND {ms} + $1{bigint} LIMIT 1000");
+  d.old_rows.page = make(
+      "SELECT name, ({old row}){integer} FROM redlock_locks WHERE name > $1{bytes} ORDER BY name LIMIT "
+      "$2{bigint}");
+  d.old_notes.page = make(
+      "SELECT token, ({old note}){integer} FROM redlock_notes WHERE token > $1{text}"
+      " ORDER BY token LIMIT $2{bigint}");
+  d.list = make(
+      "SELECT name FROM redlock_locks WHERE name > $1{bytes}"
+      " AND (more IS NOT NULL OR owner IS NOT NULL AND expires >= {ms}) ORDER BY name LIMIT $2{bigint}");
+  return d;
+}
+
+}  // namespace redlock::sql
