@@ -99,7 +99,7 @@ void take_password(const Settings& settings, ClientOptions& client, Values& valu
   if (inherited != nullptr && (!file || file->source != Source::command_line)) {
     client.password = inherited;
   } else if (file) {
-    auto password = values.take(read_password_file(file->where, file->text));
+    auto password = values.take(read_password(file->where, file->text));
     std::error_code ignored;
     if (password && std::filesystem::is_regular_file(file->text, ignored))
       client.password_file = file->text;

@@ -116,7 +116,7 @@ std::optional<std::string> fault_in_context(const Settings& settings, const Raw&
     const bool once =
         std::filesystem::exists(given.text, error) && !std::filesystem::is_regular_file(given.text, error);
     if (once || environment("REDLOCK_PASSWORD") != nullptr) return std::nullopt;
-    const auto password = read_password_file(given.where, given.text);
+    const auto password = read_password(given.where, given.text);
     return password ? std::nullopt : std::optional(password.error());
   }
   if (setting.kind != Kind::duration) return std::nullopt;

@@ -234,7 +234,7 @@ class Interpreter {
     for (const std::string& text : texts)
       agent.listen.push_back(values_.take(parse_agent_address("--listen", text)).value_or(AgentAddress{}));
     if (const auto file = raw_.options.text("client-password-file"))
-      agent.password = values_.take(read_password_file("--client-password-file", *file)).value_or("");
+      agent.password = values_.take(read_password("--client-password-file", *file)).value_or("");
     for (const AgentAddress& address : agent.listen)
       if (address.path.empty() && !is_loopback(address.network) && agent.password.empty())
         values_.reject(

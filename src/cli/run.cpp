@@ -11,6 +11,7 @@
 #include <thread>
 
 #include "cli/child.h"
+#include "cli/command_environment.h"
 #include "cli/commands.h"
 #include "cli/databases.h"
 #include "cli/give_back.h"
@@ -19,7 +20,6 @@
 #include "cli/metrics_file.h"
 #include "cli/not_started.h"
 #include "cli/outer_locks.h"
-#include "cli/secrets.h"
 #include "cli/standard_error.h"
 #include "cli/stay.h"
 #include "cli/supervisor.h"

@@ -1,23 +1,14 @@
-// Reads and hides passwords; see secrets.h. Error messages may quote invalid URLs, and passwords in those
+// Error messages may quote invalid URLs, and passwords in those
 // must be hidden, too. So this file finds passwords without the URL parser.
 #include "cli/secrets.h"
 
-#include <fcntl.h>
-#include <fmt/format.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <cctype>
-#include <cerrno>
 #include <cstddef>
 #include <cstring>
-#include <filesystem>
-#include <iterator>
-#include <system_error>
+#include <vector>
 
-#include "cli/outer_locks.h"
-#include "cli/text.h"
-#include "redlock/options.h"
+#include "options/password_file.h"
 
 namespace redlock::cli {
 
@@ -105,6 +96,10 @@ std::string mask_passwords(std::string_view text) {
   return masked.append(text.substr(done));
 }
 
+bool has_password(std::string_view text) {
+  return !find_passwords(text).empty();
+}
+
 void scrub_arguments(int argc, char** argv) {
   for (int i = 1; i < argc && std::strcmp(argv[i], "--") != 0; ++i) {
     for (const Range& range : find_passwords(argv[i]))
@@ -112,67 +107,9 @@ void scrub_arguments(int argc, char** argv) {
   }
 }
 
-expected<std::string, std::string> read_password_file(std::string_view where, const std::string& path) {
-  const auto failed = [&](std::string_view why) {
-    return unexpected<std::string>(fmt::format("{}: cannot read '{}': {}", where, path, why));
-  };
-  // The library will read a regular file by itself later. So let the library check the file now, and return
-  // its error.
-  std::error_code ignored;
-  if (std::filesystem::is_regular_file(path, ignored)) {
-    ClientOptions client;
-    client.nodes = {"redis://localhost"};
-    client.password_file = path;
-    constexpr std::string_view kOption = "password_file: ";
-    if (const auto error = validate(client); error && error->detail.starts_with(kOption))
-      return unexpected<std::string>(fmt::format("{}: {}", where, error->detail.substr(kOption.size())));
-  }
-  const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (file < 0) return failed(std::strerror(errno));
-  char buffer[4096];  // no password of a Redis user is that long; a longer line is a mistake
-  std::size_t size = 0;
-  ssize_t got = 0;
-  while (size < sizeof buffer && (got = ::read(file, buffer + size, sizeof buffer - size)) > 0)
-    size += static_cast<std::size_t>(got);
-  const int error = got < 0 ? errno : 0;
-  ::close(file);
-  if (error != 0) return failed(std::strerror(error));
-  // Decode the file only if it has a byte-order mark. Otherwise the password consists of the bytes as they
-  // are.
-  const std::string_view bytes(buffer, size);
-  const bool marked =
-      bytes.starts_with("\xff\xfe") || bytes.starts_with("\xfe\xff") || bytes.starts_with("\xef\xbb\xbf");
-  const auto text = marked ? decoded(bytes) : std::string(bytes);
-  ::explicit_bzero(buffer, sizeof buffer);
-  if (!text) return failed(text.error());
-  std::string line = text->substr(0, text->find('\n'));
-  if (size == sizeof buffer && line.size() == text->size())
-    return failed("its first line is longer than 4095 bytes");
-  if (!line.empty() && line.back() == '\r') line.pop_back();
-  if (line.empty()) return failed("its first line, the password, is empty");
-  return line;
-}
-
-std::vector<std::string> command_environment(const char* const* environment,
-                                             const std::vector<OuterLock>& locks,
-                                             std::optional<std::uint64_t> fence) {
-  std::vector<std::string> result;
-  for (; *environment != nullptr; ++environment) {
-    const std::string_view entry = *environment;
-    const std::string_view key = entry.substr(0, entry.find('='));
-    if (key == "REDLOCK_PASSWORD" || key == "REDLOCK_NAME" || key == "REDLOCK_TOKEN") continue;
-    if (key == "REDLOCK_FENCE" || key == "REDLOCK_OUTER") continue;
-    if ((key == "REDLOCK_NODES" || key == "REDLOCK_ALSO") && !find_passwords(entry).empty()) continue;
-    result.emplace_back(entry);
-  }
-  result.push_back(fmt::format("REDLOCK_NAME={}", locks.front().name));
-  result.push_back(fmt::format("REDLOCK_TOKEN={}", locks.front().token));
-  std::vector<OuterLock> others = outer_locks();
-  others.insert(others.end(), locks.begin() + 1, locks.end());
-  if (const std::string outer = format_outer(others, locks.size() - 1); !outer.empty())
-    result.push_back("REDLOCK_OUTER=" + outer);
-  if (fence) result.push_back(fmt::format("REDLOCK_FENCE={}", *fence));
-  return result;
+expected<std::string, std::string> read_password(std::string_view where, const std::string& path) {
+  return options::read_password_once(path).map_error(
+      [where](const std::string& why) { return std::string(where) + ": " + why; });
 }
 
 }  // namespace redlock::cli

@@ -2,7 +2,6 @@
 #include "cli/text.h"
 
 #include <fmt/format.h>
-#include <iconv.h>
 
 #include <algorithm>
 #include <array>
@@ -55,23 +54,6 @@ bool is_invisible(std::uint32_t code) {
                      [code](const auto& range) { return code >= range.first && code <= range.second; });
 }
 
-// Returns an empty text if `bytes` is not valid UTF-16.
-std::string from_utf16(std::string_view bytes, bool little) {
-  iconv_t converter = ::iconv_open("UTF-8", little ? "UTF-16LE" : "UTF-16BE");
-  if (converter == reinterpret_cast<iconv_t>(-1)) return {};
-  std::string text(bytes.size() * 2, '\0');  // two bytes of UTF-16 become at most three of UTF-8
-  std::string source(bytes);
-  char* from = source.data();
-  char* to = text.data();
-  std::size_t left = source.size();
-  std::size_t room = text.size();
-  const bool whole =
-      ::iconv(converter, &from, &left, &to, &room) != static_cast<std::size_t>(-1) && left == 0;
-  ::iconv_close(converter);
-  text.resize(whole ? text.size() - room : 0);
-  return text;
-}
-
 }  // namespace
 
 std::optional<std::size_t> first_unprintable(std::string_view text) {
@@ -99,33 +81,11 @@ std::string visible(std::string_view text) {
   return shown;
 }
 
-expected<std::string, std::string> decoded(std::string_view bytes) {
-  const bool little = bytes.starts_with("\xff\xfe");
-  const bool utf16 = little || bytes.starts_with("\xfe\xff");
-  if (bytes.starts_with("\xef\xbb\xbf")) bytes.remove_prefix(3);
-  std::string text = utf16 ? from_utf16(bytes.substr(2), little) : std::string(bytes);
-  if (utf16 && text.empty() && bytes.size() > 2)
-    return unexpected<std::string>("it is UTF-16 with a fault in it; save it as UTF-8");
-  std::string lines;
-  lines.reserve(text.size());
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const bool before_newline = text[i] == '\r' && i + 1 < text.size() && text[i + 1] == '\n';
-    if (!before_newline) lines += text[i] == '\r' ? '\n' : text[i];
-  }
-  return lines;
-}
-
 std::string clock_of_wall() {
   const std::time_t now = std::time(nullptr);
   std::tm local{};
   ::localtime_r(&now, &local);
   return fmt::format("{:02}:{:02}:{:02}", local.tm_hour, local.tm_min, local.tm_sec);
-}
-
-std::string_view trimmed(std::string_view text) {
-  const std::size_t first = text.find_first_not_of(" \t\r\n");
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t\r\n") - first + 1);
 }
 
 }  // namespace redlock::cli

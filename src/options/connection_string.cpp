@@ -8,6 +8,7 @@
 
 #include "core/hex.h"
 #include "options/database_parameters.h"
+#include "options/text_file.h"
 #include "options/url_parts.h"
 
 namespace redlock::options {
@@ -15,12 +16,6 @@ namespace {
 
 using Keys = std::map<std::string, std::string>;  // by their plain names
 using Names = std::initializer_list<const char*>;
-constexpr auto kSpace = " \t\r\n";
-
-std::string_view trimmed(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(kSpace), text.size()));
-  return text.substr(0, text.find_last_not_of(kSpace) + 1);
-}
 
 bool is_key(std::string_view key) {
   const auto fits = [](unsigned char c) { return std::isalnum(c) != 0 || c == ' ' || c == '-' || c == '_'; };

@@ -1,4 +1,4 @@
-// See password_file.h. The file is read without a C++ stream, since the stream's buffer would keep a copy of
+// The file is read without a C++ stream, since the stream's buffer would keep a copy of
 // the password.
 #include "options/password_file.h"
 
@@ -9,7 +9,7 @@
 #include <memory>
 #include <system_error>
 
-#include "options/utf8.h"
+#include "options/text_file.h"
 #include "redlock/name.h"
 
 namespace redlock::options {
@@ -52,15 +52,11 @@ expected<std::string, std::string> first_line(std::string_view bytes) {
   while (end < bytes.size() && bytes.substr(end, unit) != newline) end += unit;
   if (end >= bytes.size() && bytes.size() > kMaxPassword)
     return fault("its first line is longer than 4095 bytes");
-  bytes = bytes.substr(0, end);
-  if (utf16) {
-    auto text = to_utf8(bytes.substr(2), little ? "UTF-16LE" : "UTF-16BE");
-    if (!text) return fault("it is UTF-16 with a fault in its first line; save it as UTF-8");
-    return std::move(*text);
-  }
-  if (bytes.starts_with("\xef\xbb\xbf")) bytes.remove_prefix(3);
-  if (seems_utf16(bytes)) return fault("it seems to be UTF-16 without a byte-order mark; save it as UTF-8");
-  return std::string(bytes);
+  auto line = without_mark(bytes.substr(0, end));
+  if (!line) return fault("it is UTF-16 with a fault in its first line; save it as UTF-8");
+  if (!utf16 && seems_utf16(*line))
+    return fault("it seems to be UTF-16 without a byte-order mark; save it as UTF-8");
+  return std::move(*line);
 }
 
 }  // namespace
@@ -76,15 +72,19 @@ std::optional<std::string> file_fault(const std::string& path) {
 
 expected<std::string, std::string> read_password_file(const std::string& path) {
   if (auto fault = file_fault(path)) return unexpected<std::string>(std::move(*fault));
+  return read_password_once(path);
+}
+
+expected<std::string, std::string> read_password_once(const std::string& path) {
   const File file = open_file(path);
   if (!file) return unexpected<std::string>(cannot_read(path, std::strerror(errno)));
   char buffer[kMaxPassword + 1];
   std::setbuf(file.get(), nullptr);
   const std::size_t size = std::fread(buffer, 1, sizeof buffer, file.get());
-  const bool failed = std::ferror(file.get()) != 0;
+  const int error = std::ferror(file.get()) != 0 ? errno : 0;
   auto line = first_line({buffer, size});
   ::explicit_bzero(buffer, sizeof buffer);
-  if (failed) return unexpected<std::string>(cannot_read(path, "an error on reading"));
+  if (error != 0) return unexpected<std::string>(cannot_read(path, std::strerror(error)));
   if (!line) return unexpected<std::string>(cannot_read(path, line.error()));
   if (line->size() > kMaxPassword)
     return unexpected<std::string>(cannot_read(path, "its first line is longer than 4095 bytes"));
@@ -96,7 +96,6 @@ expected<std::string, std::string> read_password_file(const std::string& path) {
 
 std::string doubt_about_password(std::string_view password) {
   if (password.empty()) return {};
-  constexpr std::string_view kBlanks = " \t\r\n";
   if (kBlanks.find(password.front()) != std::string_view::npos ||
       kBlanks.find(password.back()) != std::string_view::npos)
     return "; the password begins or ends with a blank, which counts";

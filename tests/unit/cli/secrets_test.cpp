@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "cli/command_environment.h"
+
 #include <algorithm>
 
 namespace redlock::cli {

@@ -1,0 +1,29 @@
+// Reads text as people save it, also with a Windows program.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "redlock/result.h"
+
+namespace redlock::options {
+
+inline constexpr std::string_view kBlanks = " \t\r\n";
+
+// Returns `text` without blanks and line ends at its ends.
+std::string_view trimmed(std::string_view text);
+
+// `encoding` is a name that iconv_open(3) knows, such as "UTF-16LE". Returns nothing if `bytes` are not valid
+// in that encoding.
+std::optional<std::string> to_utf8(std::string_view bytes, const char* encoding);
+
+// Returns the bytes of a file without their byte-order mark, and converts them from UTF-16 if the mark says so.
+// Returns nothing if that fails.
+std::optional<std::string> without_mark(std::string_view bytes);
+
+// Returns the text of a file as UTF-8, with "\n" at the end of each line. The error says how to save the file. It
+// begins with "it", to follow the name of the file.
+expected<std::string, std::string> decoded(std::string_view bytes);
+
+}  // namespace redlock::options
