@@ -2,31 +2,27 @@
 // too. The text around a comma shows whether a new URL begins there.
 //
 // People also write lists with semicolons, blanks or line ends between the URLs, with quotes around them, or
-// with a comma in a password. If a part of the list is no valid URL, these forms are tried. A form is
-// accepted only if it gives valid URLs.
+// with a comma in a password. If a part of the list is no valid URL, these forms are tried.
+#include "options/node_url_list.h"
+
 #include <algorithm>
 #include <cctype>
-#include <iterator>
 
 #include "options/connection_string.h"
 #include "options/database_parameters.h"
 #include "options/database_url.h"
+#include "options/text_file.h"
 #include "redlock/node_url.h"
 
-namespace redlock {
+namespace redlock::options {
 namespace {
 
-constexpr auto kBlanks = " \t\r\n";
 constexpr std::string_view kQuotes = "\"'";
-
-std::string_view without_blanks(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(kBlanks), text.size()));
-  return text.substr(0, text.find_last_not_of(kBlanks) + 1);
-}
+constexpr std::string_view kSeparators = ",; \t\r\n\"'";
 
 // Returns the scheme in lower case, without "://". Empty if `text` does not begin with one.
 std::string scheme_of(std::string_view text) {
-  if (options::lower(text.substr(0, 5)) == "jdbc:") text.remove_prefix(5);
+  if (lower(text.substr(0, 5)) == "jdbc:") text.remove_prefix(5);
   std::string scheme(text.substr(0, std::min(text.find("://"), text.size())));
   const auto fits = [](unsigned char c) { return std::isalnum(c) != 0 || c == '+' || c == '-' || c == '.'; };
   if (scheme.size() == text.size() || !std::all_of(scheme.begin(), scheme.end(), fits)) return {};
@@ -39,7 +35,7 @@ std::string scheme_of(std::string_view text) {
 bool goes_on_with_schemas(std::string_view list, std::size_t comma) {
   const auto name = list.substr(0, comma).find_last_of("?&");
   if (name == std::string_view::npos || comma + 1 >= list.size()) return false;
-  const auto plain = options::plain_name(list.substr(name + 1, list.find('=', name) - name - 1));
+  const auto plain = plain_name(list.substr(name + 1, list.find('=', name) - name - 1));
   return (plain == "searchpath" || plain == "currentschema") &&
          std::isalpha(static_cast<unsigned char>(list[comma + 1])) != 0;
 }
@@ -51,29 +47,31 @@ std::size_t end_of_first(std::string_view list) {
   auto comma = std::min(list.find(','), list.size());
   // The URL of a database goes on at least to the '/' before the database, so a comma before it may be in the
   // password.
-  const bool has_path = scheme.ends_with("+sentinel") ||
-                        options::database_of(list.substr(begin)).value_or(NodeUrl::Transport::sqlite) !=
-                            NodeUrl::Transport::sqlite;
+  const bool has_path =
+      scheme.ends_with("+sentinel") ||
+      database_of(list.substr(begin)).value_or(NodeUrl::Transport::sqlite) != NodeUrl::Transport::sqlite;
   if (!has_path) return comma;
   const auto hosts_end = std::min(list.find_first_of("/?#", list.find("://") + 3), list.size());
   while ((comma < hosts_end || goes_on_with_schemas(list, comma)) &&
-         scheme_of(without_blanks(list.substr(comma + 1))).empty())
+         scheme_of(trimmed(list.substr(comma + 1))).empty())
     comma = std::min(list.find(',', comma + 1), list.size());
   return comma;
 }
 
-std::vector<std::string> split_at_commas(std::string_view list) {
-  std::vector<std::string> parts;
+std::vector<std::string_view> split_at_commas(std::string_view list) {
+  std::vector<std::string_view> parts;
   while (true) {
     const auto end = end_of_first(list);
-    parts.emplace_back(without_blanks(list.substr(0, end)));
+    parts.emplace_back(trimmed(list.substr(0, end)));
     if (end == list.size()) return parts;
     list.remove_prefix(end + 1);
   }
 }
 
+// In a list, a semicolon or a quote is no part of a host.
 bool is_url(std::string_view text) {
-  return parse_node_url(text).has_value();
+  const auto url = parse_node_url(text);
+  return url && (url->host.starts_with('/') || url->host.find_first_of(";'") == std::string::npos);
 }
 
 // Removes quotes from either end of a URL. They need not match: if somebody quoted the whole list, only the
@@ -81,33 +79,55 @@ bool is_url(std::string_view text) {
 std::string_view without_quotes(std::string_view text) {
   while (!text.empty() && kQuotes.find(text.front()) != std::string_view::npos) text.remove_prefix(1);
   while (!text.empty() && kQuotes.find(text.back()) != std::string_view::npos) text.remove_suffix(1);
-  return without_blanks(text);
+  return trimmed(text);
 }
 
 // Whether one pair of quotes encloses the whole text.
 bool is_quoted(std::string_view text) {
-  text = without_blanks(text);
+  text = trimmed(text);
   return text.find_first_of(kQuotes) == 0 && text.find(text.front(), 1) == text.size() - 1;
 }
 
-// Splits a part of the list whose URLs are separated by semicolons, blanks or line ends. Returns nothing if
-// any item is not a valid URL.
-std::vector<std::string> split_at_others(std::string_view part) {
-  constexpr std::string_view kSeparators = "; \t\r\n";
-  std::vector<std::string> urls;
-  while (!part.empty()) {
-    const auto end = std::min(part.find_first_of(kSeparators), part.size());
-    const auto url = without_quotes(part.substr(0, end));
-    if (!is_url(url)) return {};
-    urls.emplace_back(url);
-    part.remove_prefix(end);
-    const auto next = std::min(part.find_first_not_of(kSeparators), part.size());
-    // Refuse an empty item between two semicolons: it may come from a variable that was not set.
-    const auto between = part.substr(0, next);
-    if (std::count(between.begin(), between.end(), ';') > (next < part.size() ? 1 : 0)) return {};
-    part.remove_prefix(next);
+std::size_t end_of_word(std::string_view text, std::size_t from) {
+  return std::min(text.find_first_of(kSeparators, from), text.size());
+}
+
+// Returns where the entry ends with which `text` begins. A password may contain separators, so a URL is the shortest
+// text that is valid, apart from quotes within a word. An invalid one goes on if an '@' follows, or if its hosts do. No password contains "://".
+std::size_t end_of_entry(std::string_view text) {
+  const std::size_t word = end_of_word(text, 0);
+  const std::size_t scheme = text.substr(0, word).find("://");
+  if (scheme == std::string_view::npos && !text.starts_with("sqlite:")) return word;
+  if (const auto url = without_quotes(text.substr(0, text.find_first_of(",; \t\r\n"))); is_url(url))
+    return url.size();
+  if (const std::size_t next = text.find("://", word); next != std::string_view::npos)
+    text = text.substr(0, text.find_last_not_of(kSeparators, text.find_last_of(kSeparators, next)) + 1);
+  for (std::size_t end = word;; end = end_of_word(text, end + 1)) {
+    if (is_url(text.substr(0, end))) return end;
+    if (end >= text.size()) break;
   }
-  return urls;
+  if (const std::size_t sign = text.rfind('@'); sign != std::string_view::npos && sign > word)
+    return end_of_word(text, sign);
+  return text.substr(word).starts_with(',') ? end_of_first(text) : word;
+}
+
+// Splits a text at any separator. An empty entry between two of them stays: it may come from a variable that was not
+// set. Returns where it stopped, which is at the end, or at the first comma that is part of no entry.
+std::size_t split_at_others(std::string_view text, std::vector<ListEntry>& entries) {
+  const std::size_t first = entries.size();
+  std::size_t at = 0;
+  for (bool is_last = false; !is_last;) {
+    const std::size_t next = std::min(text.find_first_not_of(kSeparators.substr(1), at), text.size());
+    is_last = next == text.size() || text[next] == ',';
+    const auto gap = text.substr(at, next - at);
+    const auto empty = std::count(gap.begin(), gap.end(), ';') - (at > 0 && !is_last ? 1 : 0);
+    if (empty > 0) entries.emplace_back();
+    at = next + (is_last ? 0 : end_of_entry(text.substr(next)));
+    if (!is_last) entries.push_back({std::string(text.substr(next, at - next)), false});
+  }
+  if (entries.size() == first) entries.emplace_back();
+  entries.back().between_commas = entries.size() == first + 1;
+  return at;
 }
 
 // Writes commas as %2C if the text before them is a URL, too. So `url` stays one URL without its quotes.
@@ -121,13 +141,13 @@ std::string unambiguous(std::string url) {
 
 // If a password or a quoted path contains commas, its URL was split into several parts. Joins the parts from
 // parts[first] on into `url`, and returns their number. Returns 0 if they do not form a valid URL.
-std::size_t joined(const std::vector<std::string>& parts, std::size_t first, std::string& url) {
+std::size_t joined(const std::vector<std::string_view>& parts, std::size_t first, std::string& url) {
   const auto start = without_quotes(parts[first]);
   const bool may_go_on = is_url(start) ? !is_quoted(parts[first]) : !scheme_of(start).empty();
   if (!may_go_on) return 0;
   url = parts[first];
   for (auto i = first + 1; i < parts.size() && scheme_of(without_quotes(parts[i])).empty(); ++i) {
-    url += ',' + parts[i];
+    (url += ',') += parts[i];
     const auto read = parse_node_url(without_quotes(url));
     if (!read) continue;
     // An empty entry or another URL must not become part of a path. That would name another file, with other locks.
@@ -142,29 +162,35 @@ std::size_t joined(const std::vector<std::string>& parts, std::size_t first, std
 
 }  // namespace
 
-std::vector<std::string> split_node_urls(std::string_view list) {
-  const auto bare = without_blanks(list);
+std::vector<ListEntry> list_entries(std::string_view list) {
+  const auto bare = trimmed(list);
   if (const auto whole = is_quoted(bare) && bare.size() > 1 ? bare.substr(1, bare.size() - 2) : bare;
-      options::is_connection_string(whole))
-    return {is_url(whole) ? *options::url_of_connection_string(whole) : std::string(whole)};
+      is_connection_string(whole))
+    return {{is_url(whole) ? *url_of_connection_string(whole) : std::string(whole)}};
   auto parts = split_at_commas(list);
   // The last URL may be valid with the closing quote, which would then become part of its host or path.
-  if (parts.size() > 1 && is_quoted(list)) parts.back() = std::string(without_quotes(parts.back()));
-  std::vector<std::string> urls;
+  if (parts.size() > 1 && is_quoted(list)) parts.back() = without_quotes(parts.back());
+  std::vector<ListEntry> entries;
   for (std::size_t i = 0; i < parts.size(); ++i) {
     std::string url;
     if (parts[i].empty() || is_url(parts[i])) {
-      urls.push_back(parts[i]);
+      entries.push_back({std::string(parts[i])});
     } else if (const auto number = joined(parts, i, url); number > 0) {
-      urls.push_back(std::move(url));
+      entries.push_back({std::move(url)});
       i += number - 1;
-    } else if (auto several = split_at_others(without_quotes(parts[i])); !several.empty()) {
-      std::move(several.begin(), several.end(), std::back_inserter(urls));
     } else {
-      urls.push_back(parts[i]);
+      const auto rest = list.substr(static_cast<std::size_t>(parts[i].data() - list.data()));
+      const char* const end = rest.data() + split_at_others(rest, entries);
+      while (i + 1 < parts.size() && parts[i + 1].data() <= end) ++i;
     }
   }
-  return urls;
+  return entries;
 }
 
-}  // namespace redlock
+}  // namespace redlock::options
+
+std::vector<std::string> redlock::split_node_urls(std::string_view list) {
+  std::vector<std::string> urls;
+  for (auto& entry : options::list_entries(list)) urls.push_back(std::move(entry.text));
+  return urls;
+}

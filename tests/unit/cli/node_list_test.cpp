@@ -15,6 +15,8 @@ TEST(ParseNodes, ListsOfUrls) {
   const std::pair<const char*, Nodes> lists[] = {
       {"redis://a, redis://b:1 ,unix:///c", {"redis://a", "redis://b:1", "unix:///c"}},
       {"redis+sentinel://a,b:1/m,redis://c", {"redis+sentinel://a,b:1/m", "redis://c"}},
+      {"\"sqlite:/o'neil/db\"", {"sqlite:/o'neil/db"}},
+      {"redis://a;b:1", {"redis://a", "redis://b:1"}},
       {"redis://a;redis://b", {"redis://a", "redis://b"}},
       {"redis://a,\n  redis://b\n", {"redis://a", "redis://b"}},
       {"redis://a\n  redis://b\n", {"redis://a", "redis://b"}},
