@@ -62,7 +62,7 @@ class Sessions {
   // Returns the error if a call for this name cannot begin now, otherwise nothing.
   [[nodiscard]] std::optional<Error> refusal(const LockName& name) const;
 
-  // ---- a *part*: one of several locks that a call takes together; defined in session_parts.cpp
+  // ---- a *part*: one of several locks that a call takes together
   struct Part {
     PartId id;
     std::uint64_t order = 0;                   // when the call began: earlier calls have smaller numbers
@@ -132,8 +132,6 @@ class Sessions {
  private:
   using Entry = Slots<SessionSlot>::Entry;
 
-  // Defined in sessions.cpp, except let_precede() and hand_on() (session_parts.cpp) and leave_local_queue()
-  // (session_steps.cpp):
   [[nodiscard]] Entry* find(CallId call) { return slots_.find(call.slot, call.generation); }
   [[nodiscard]] std::string_view name_of(const Entry& entry) const {
     return std::string_view(entry.value.key).substr(config_.prefix.size());
@@ -149,7 +147,6 @@ class Sessions {
   void begin_beside_the_queue(Entry& entry);
   void leave_local_queue(const Entry& entry);
 
-  // Defined in session_steps.cpp:
   void step(Entry& entry, const core::Event& event);
   void attempt(Entry& entry);
   // Carry out what the session's last step decided: either all of actions_, or the single `action`. `now` is

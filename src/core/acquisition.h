@@ -110,7 +110,6 @@ class Acquisition {
     return round != nullptr ? *round : none;
   }
 
-  // Defined in acquisition.cpp:
   void on_reply(const Event& event, Instant now, Actions& out);
   void on_wake(Instant now, Actions& out);
   [[nodiscard]] bool gives_up(Instant now);
@@ -124,12 +123,10 @@ class Acquisition {
   void fail(ErrorCode why, Instant now, Actions& out);
   void pause(ErrorCode why, Millis time_left, Instant now);
 
-  // Defined in acquisition_refused.cpp:
   [[nodiscard]] bool waits_for_more_answers(Instant now);
   void fail_attempt(ErrorCode why, Instant now, Actions& out);
   [[nodiscard]] HandOver removal() const;
 
-  // Defined in acquisition_queue.cpp:
   void join_queue(const Event& event, Instant now, Actions& out);
   void after_queue(Instant now, Actions& out);
   void after_hand_over(Instant now, Actions& out);
