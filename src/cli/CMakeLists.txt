@@ -2,8 +2,8 @@
 # others use the shared one, so that a single file is enough.
 #
 # All sources but main.cpp are a library, so that tests can call functions without starting the program.
-file(GLOB sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.cpp")
-list(REMOVE_ITEM sources "${CMAKE_CURRENT_SOURCE_DIR}/main.cpp")
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" *.cpp)
+list(FILTER sources EXCLUDE REGEX "^(main.cpp$|agent/|exporter/|pages/)")
 if(redlock_with_prometheus)
   file(GLOB exporter CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/exporter/*.cpp")
   list(REMOVE_ITEM exporter "${CMAKE_CURRENT_SOURCE_DIR}/exporter/left_out.cpp")
@@ -23,7 +23,7 @@ add_library(redlock_cli STATIC ${sources} ${exporter} ${agent})
 set_target_properties(redlock_cli PROPERTIES UNITY_BUILD_MODE GROUP)
 set(index 0)
 foreach(source IN LISTS sources exporter agent)
-  file(STRINGS "${source}" heavy REGEX "^#include \"cli/(grammar|json_values).h" LIMIT_COUNT 1)
+  file(STRINGS "${source}" heavy REGEX "^#include \"cli/.*(grammar|json_values).h" LIMIT_COUNT 1)
   if(heavy MATCHES "grammar|json")
     set(unit ${CMAKE_MATCH_0})
   else()
