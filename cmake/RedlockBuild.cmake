@@ -40,7 +40,7 @@ function(redlock_layer name)
   file(GLOB sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/${name}/*.cpp"
     "${CMAKE_CURRENT_SOURCE_DIR}/${name}/*/*.cpp")
   add_library(redlock_${name} STATIC ${sources})
-  # A project that adds this one sees only the public headers. Otherwise our core/time.h could hide a file of the same name
+  # A project that adds this one sees only the public headers. Otherwise our core/base/time.h could hide a file of the same name
   # there.
   set(inside PRIVATE)
   if(PROJECT_IS_TOP_LEVEL)

@@ -1,9 +1,9 @@
 // Times the state machines of src/core alone, that is, the cost of a decision without any network.
 #include <benchmark/benchmark.h>
 
-#include "core/acquire.h"
+#include "core/acquire/attempt.h"
 #include "core/session.h"
-#include "core/votes.h"
+#include "core/vote/votes.h"
 #include "counting.h"
 
 namespace redlock::bench {
@@ -67,7 +67,7 @@ void attempt(benchmark::State& state) {
   const CountAllocations counting(state);
   for (auto _ : state) {
     actions.clear();
-    core::Acquire machine({nodes, kTtl, Millis{0}, false}, Token{1, 2}, core::Round{1}, kStart, actions);
+    core::Attempt machine({nodes, kTtl, Millis{0}, false}, Token{1, 2}, core::Round{1}, kStart, actions);
     for (int i = 0; i < core::quorum_of(nodes); ++i)
       machine.on_reply(core::node_at(i), core::Round{1}, kGranted, kStart, actions);
     benchmark::DoNotOptimize(machine);

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "admin/one_shot.h"
-#include "core/time.h"
+#include "core/base/time.h"
 #include "uv/uv_host.h"
 
 namespace redlock::admin {

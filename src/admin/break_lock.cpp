@@ -28,7 +28,7 @@
 #include "admin/one_shot.h"
 #include "admin/unanswered.h"
 #include "admin/verdict.h"
-#include "core/validity.h"
+#include "core/vote/validity.h"
 #include "redlock/admin.h"
 #include "redlock/node_url.h"
 

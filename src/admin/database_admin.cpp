@@ -12,7 +12,7 @@
 #include "admin/key_probe.h"
 #include "admin/pattern.h"
 #include "admin/verdict.h"
-#include "core/holder_note.h"
+#include "core/messages/holder_note.h"
 #include "record/lock_record.h"
 #include "redlock/name.h"
 #include "sql/facts.h"

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "admin/doctor_facts.h"
-#include "core/duration_text.h"
+#include "core/base/duration_text.h"
 #include "redlock/duration.h"
 
 namespace redlock::admin {

@@ -1,4 +1,4 @@
-// Reads the notes that holders have stored about themselves (core/holder_note.h), and the wait queues. Each
+// Reads the notes that holders have stored about themselves (core/messages/holder_note.h), and the wait queues. Each
 // node is asked once, about all locks.
 #include "admin/holders.h"
 
@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "admin/node_admin.h"
-#include "core/quorum.h"
+#include "core/vote/quorum.h"
 
 namespace redlock::admin {
 namespace {

@@ -12,8 +12,8 @@
 #include "admin/node_admin.h"
 #include "admin/node_probe.h"
 #include "admin/one_shot.h"
-#include "core/duration_text.h"
-#include "core/voter_list.h"
+#include "core/base/duration_text.h"
+#include "core/guard/voter_list.h"
 #include "redlock/guard_admin.h"
 #include "redlock/name.h"
 #include "redlock/node_url.h"
@@ -189,7 +189,7 @@ MarkOrder InitCall::order(std::size_t i) const {
   return order;
 }
 
-// The copy of the list of nodes that this node gets (core/voter_list.h).
+// The copy of the list of nodes that this node gets (core/guard/voter_list.h).
 std::string InitCall::list_for(std::size_t i) const {
   return core::format_voters(
       {probes_[i].found.server, i, core::Deployment(options_.guard.deployment), list_});

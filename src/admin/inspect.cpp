@@ -12,7 +12,7 @@
 #include "admin/key_probe.h"
 #include "admin/node_admin.h"
 #include "admin/one_shot.h"
-#include "core/quorum.h"
+#include "core/vote/quorum.h"
 #include "redlock/admin.h"
 
 namespace redlock::admin {

@@ -7,7 +7,7 @@
 #include "admin/node_admin.h"
 #include "admin/node_probe.h"
 #include "admin/one_shot.h"
-#include "core/hex.h"
+#include "core/base/hex.h"
 #include "redlock/node_url.h"
 
 namespace redlock::admin {

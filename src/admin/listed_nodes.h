@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/voter_list.h"
+#include "core/guard/voter_list.h"
 #include "redlock/error.h"
 #include "redlock/options.h"
 #include "redlock/result.h"

@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "admin/node_probe.h"
-#include "core/guard_facts.h"
-#include "core/time.h"
-#include "core/voters.h"
+#include "core/base/time.h"
+#include "core/guard/guard_facts.h"
+#include "core/guard/voters.h"
 #include "redlock/admin.h"
 #include "redlock/token.h"
 

@@ -1,5 +1,5 @@
 // Finds the state of each node, such as `ready` or `settling`; see node_probe.h. To agree with a client's
-// guard, state_of() applies the rules of core/guard.cpp in the same order. But this file checks a node only
+// guard, state_of() applies the rules of core/guard/guard.cpp in the same order. But this file checks a node only
 // once. The guard checks every vote, so it may detect more.
 #include "admin/node_probe.h"
 
@@ -8,7 +8,7 @@
 
 #include "admin/key_probe.h"
 #include "admin/node_admin.h"
-#include "core/voters.h"
+#include "core/guard/voters.h"
 #include "redlock/duration.h"
 #include "redlock/name.h"
 

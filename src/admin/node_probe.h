@@ -10,7 +10,7 @@
 
 #include "admin/one_shot.h"
 #include "admin/server_version.h"
-#include "core/guard_facts.h"
+#include "core/guard/guard_facts.h"
 #include "redlock/guard_admin.h"
 
 namespace redlock::admin {

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/time.h"
+#include "core/base/time.h"
 #include "redlock/error.h"
 #include "redlock/options.h"
 #include "redlock/result.h"

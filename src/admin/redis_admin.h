@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "admin/node_admin.h"
-#include "core/node.h"
+#include "core/base/node.h"
 #include "redlock/options.h"
 #include "uv/uv_host.h"
 

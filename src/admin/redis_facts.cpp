@@ -11,7 +11,7 @@
 
 #include "admin/acl_rules.h"
 #include "admin/ask.h"
-#include "core/holder_note.h"
+#include "core/messages/holder_note.h"
 #include "redis/codec.h"
 #include "redis/holder_note.h"
 #include "redis/info.h"

@@ -1,4 +1,4 @@
-// Carries out the steps of core/replacement.h on real nodes.
+// Carries out the steps of core/guard/replacement.h on real nodes.
 #include "redlock/replace.h"
 
 #include <algorithm>
@@ -9,7 +9,7 @@
 #include "admin/node_admin.h"
 #include "admin/node_probe.h"
 #include "admin/one_shot.h"
-#include "core/replacement.h"
+#include "core/guard/replacement.h"
 #include "redlock/name.h"
 #include "redlock/node_url.h"
 

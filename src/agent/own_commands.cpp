@@ -5,7 +5,7 @@
 #include <optional>
 #include <utility>
 
-#include "core/holder_note.h"
+#include "core/messages/holder_note.h"
 
 namespace redlock::agent {
 namespace {

@@ -5,8 +5,8 @@
 
 #include <string>
 
-#include "core/lock_names.h"
-#include "core/sharing.h"
+#include "core/api/lock_names.h"
+#include "core/base/sharing.h"
 
 namespace redlock::detail {
 namespace {

@@ -13,7 +13,7 @@
 
 #include "blocking/mailbox.h"
 #include "client/client.h"
-#include "core/time.h"
+#include "core/base/time.h"
 #include "redlock/error.h"
 #include "redlock/name.h"
 #include "redlock/token.h"

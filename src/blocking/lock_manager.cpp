@@ -7,7 +7,7 @@
 
 #include "blocking/lease_state.h"
 #include "blocking/manager_core.h"
-#include "core/sharing.h"
+#include "core/base/sharing.h"
 #include "redlock/name.h"
 
 namespace redlock {

@@ -6,7 +6,7 @@
 
 #include "blocking/lease_state.h"
 #include "blocking/manager_core.h"
-#include "core/lock_names.h"
+#include "core/api/lock_names.h"
 #include "redlock/lock_manager.h"
 
 namespace redlock {

@@ -18,9 +18,9 @@
 #include "client/host.h"
 #include "client/key_fate.h"
 #include "client/reports.h"
-#include "core/guard.h"
-#include "core/request.h"
-#include "core/time.h"
+#include "core/base/time.h"
+#include "core/guard/guard.h"
+#include "core/messages/request.h"
 #include "redlock/error.h"
 #include "redlock/lease.h"
 #include "redlock/name.h"
@@ -90,7 +90,7 @@ struct LeaseEvents {
 
 struct ClientConfig {
   std::vector<std::string> node_labels;
-  std::string machine;  // its name, for the list of nodes (core/voter_list.h)
+  std::string machine;  // its name, for the list of nodes (core/guard/voter_list.h)
   std::string prefix;
   core::Millis max_ttl{30000};
   core::Guard::Setup guard;   // without `nodes` and `max_ttl`, which the client fills in
@@ -160,7 +160,7 @@ class Client {
   Hosting admit(Guest& guest);
   // A lock stays on the nodes for this long without a lease of this client. Until then, the guard does not rest.
   void stay_in_use(core::Millis time);
-  // Call this right after acquire(): the call waits for a client that polls, and marks its tokens (core/value.h).
+  // Call this right after acquire(): the call waits for a client that polls, and marks its tokens (core/messages/value.h).
   void mark_for_poller(CallId call);
   // Forgets a lease at once, and leaves its keys to the guest. Call this only from inside an event.
   // Returns false if the lease is lost.

@@ -19,7 +19,7 @@
 #include "client/sessions.h"
 #include "client/subscriptions.h"
 #include "client/token_extensions.h"
-#include "core/validity.h"
+#include "core/vote/validity.h"
 
 namespace redlock::client {
 

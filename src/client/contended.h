@@ -9,7 +9,7 @@
 #include <string_view>
 #include <unordered_map>
 
-#include "core/time.h"
+#include "core/base/time.h"
 
 namespace redlock::client {
 

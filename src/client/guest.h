@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "client/host.h"
-#include "core/reply.h"
+#include "core/messages/reply.h"
 
 namespace redlock::client {
 

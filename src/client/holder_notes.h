@@ -1,4 +1,4 @@
-// Stores the notes that tell other people who holds a lock (core/holder_note.h). It sends them only to nodes
+// Stores the notes that tell other people who holds a lock (core/messages/holder_note.h). It sends them only to nodes
 // that are connected, and ignores the answers.
 #pragma once
 
@@ -7,9 +7,9 @@
 #include "client/client.h"
 #include "client/host.h"
 #include "client/session_slot.h"
-#include "core/holder_note.h"
-#include "core/node.h"
-#include "core/time.h"
+#include "core/base/node.h"
+#include "core/base/time.h"
+#include "core/messages/holder_note.h"
 
 namespace redlock::client {
 

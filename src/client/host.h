@@ -32,10 +32,10 @@
 #include <optional>
 #include <string_view>
 
-#include "core/guard_facts.h"
-#include "core/request.h"
-#include "core/time.h"
-#include "core/voters.h"
+#include "core/base/time.h"
+#include "core/guard/guard_facts.h"
+#include "core/guard/voters.h"
+#include "core/messages/request.h"
 
 namespace redlock::core {
 struct HolderNote;
@@ -81,13 +81,13 @@ class Host {
   // Makes the node settle, or stores a new mark on it, as `order` says. The host answers once through
   // Client::on_mended, and never from inside the call. The client uses this only if the guard is on.
   virtual void mend(core::Node node, const core::GuardOrder& order) = 0;
-  // Replaces the node's list of the nodes that vote (core/voters.h). The host answers once through
+  // Replaces the node's list of the nodes that vote (core/guard/voters.h). The host answers once through
   // Client::on_voters, and never from inside the call. Only nodes that report a list get this request.
   virtual void write_voters(core::Node /*node*/, const core::Voters::Write& /*write*/) {}
   // Makes a lock's key expire after `longest` at the latest. The client needs this if a node's clock was set
   // back, because keys then live too long. The client does not wait for an answer.
   virtual void trim(core::Node node, std::string_view key, core::Millis longest) = 0;
-  // Stores, prolongs or deletes the note that says who holds a lock; see core/holder_note.h. `note` is valid
+  // Stores, prolongs or deletes the note that says who holds a lock; see core/messages/holder_note.h. `note` is valid
   // only during the call. The client does not wait for an answer.
   virtual void note_holder(core::Node node, const core::HolderNote& note) = 0;
   // Subscribes to hand-over messages on every node, and renews subscriptions that end. In such a message, the
@@ -97,7 +97,7 @@ class Host {
   // the messages to Client::on_hand_over.
   virtual void subscribe(core::Waiter waiter) = 0;
   // Asks the host to call Client::on_wake at the time `at`. `at` has one value for CLOCK_BOOTTIME and one for
-  // CLOCK_MONOTONIC_RAW (core/time.h). The host wakes the client as soon as either clock has reached its
+  // CLOCK_MONOTONIC_RAW (core/base/time.h). The host wakes the client as soon as either clock has reached its
   // value. Each call replaces the previous one.
   virtual void wake_at(std::optional<core::Instant> at) = 0;
   // Asks the host to call Client::on_iteration_end once, at the end of this loop iteration.

@@ -6,7 +6,7 @@
 #include <atomic>
 #include <cstdint>
 
-#include "core/detach.h"
+#include "core/lease/detach.h"
 
 namespace redlock::client {
 

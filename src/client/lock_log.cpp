@@ -4,7 +4,7 @@
 #include <chrono>
 #include <string_view>
 
-#include "core/duration_text.h"
+#include "core/base/duration_text.h"
 
 namespace redlock::client {
 

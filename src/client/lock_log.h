@@ -13,8 +13,8 @@
 #include "client/client.h"
 #include "client/reporter.h"
 #include "client/session_slot.h"
-#include "core/action.h"
-#include "core/time.h"
+#include "core/base/time.h"
+#include "core/messages/action.h"
 
 namespace redlock::client {
 

@@ -1,4 +1,4 @@
-// Manages calls for several locks, and the common leases that they win. core/multi_acquisition.h decides for
+// Manages calls for several locks, and the common leases that they win. core/acquire/multi_acquisition.h decides for
 // which locks a call tries, waits or gives up. Each of these locks is a *part* of the call. It has an
 // ordinary session, the state machine of a call for one lock. So nodes and other clients see only calls for
 // single locks.
@@ -21,8 +21,8 @@
 #include "client/scheduler.h"
 #include "client/sessions.h"
 #include "client/slots.h"
-#include "core/counter_raise.h"
-#include "core/multi_acquisition.h"
+#include "core/acquire/multi_acquisition.h"
+#include "core/vote/counter_raise.h"
 
 namespace redlock::client {
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "client/multi_calls.h"
-#include "core/validity.h"
+#include "core/vote/validity.h"
 
 namespace redlock::client {
 
@@ -107,7 +107,7 @@ void MultiCalls::grant(CallEntry& entry) {
 // ---- while the common lease is held ----------------------------------------------------------------------
 
 // Finds the end of the common lease: it ends as soon as any of its locks does. Each end has one value for
-// CLOCK_BOOTTIME and one for CLOCK_MONOTONIC_RAW (core/time.h). So this takes the earliest value for each
+// CLOCK_BOOTTIME and one for CLOCK_MONOTONIC_RAW (core/base/time.h). So this takes the earliest value for each
 // clock.
 void MultiCalls::find_end(Call& call) {
   std::optional<core::Instant> first;

@@ -4,8 +4,8 @@
 #include <string_view>
 #include <utility>
 
-#include "core/duration_text.h"
-#include "core/quorum.h"
+#include "core/base/duration_text.h"
+#include "core/vote/quorum.h"
 #include "redlock/duration.h"
 
 namespace redlock::client {

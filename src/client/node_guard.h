@@ -1,8 +1,8 @@
-// Decides whether a node's votes count, by the rules of core/guard.h. When the client asks a node for votes,
+// Decides whether a node's votes count, by the rules of core/guard/guard.h. When the client asks a node for votes,
 // it also reads a *check*: what the node reports about itself. This class passes checks and other events to
 // the guard, and applies the guard's verdicts to votes. It also carries out the guard's commands: to read all
 // facts about a node, or to make it settle. It also ignores votes of servers that are not on the list of nodes
-// (core/voters.h). It knows nothing about calls and leases.
+// (core/guard/voters.h). It knows nothing about calls and leases.
 #pragma once
 
 #include <array>
@@ -12,10 +12,10 @@
 #include "client/client.h"
 #include "client/host.h"
 #include "client/scheduler.h"
-#include "core/guard.h"
-#include "core/request.h"
-#include "core/time.h"
-#include "core/voters.h"
+#include "core/base/time.h"
+#include "core/guard/guard.h"
+#include "core/guard/voters.h"
+#include "core/messages/request.h"
 
 namespace redlock::client {
 

@@ -13,7 +13,7 @@
 #include "client/client.h"
 #include "client/host.h"
 #include "client/slots.h"
-#include "core/time.h"
+#include "core/base/time.h"
 #include "redlock/observer.h"
 
 namespace redlock::client {

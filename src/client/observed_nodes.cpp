@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/quorum.h"
+#include "core/vote/quorum.h"
 #include "redlock/observer.h"
 
 namespace redlock::client {

@@ -6,8 +6,8 @@
 #include <optional>
 
 #include "client/client.h"
-#include "core/node.h"
-#include "core/time.h"
+#include "core/base/node.h"
+#include "core/base/time.h"
 
 namespace redlock::client {
 

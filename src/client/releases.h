@@ -1,5 +1,5 @@
 // Removes the keys of tokens that are no longer needed, after a lease was released or an attempt failed. Each
-// removal continues in the background until no node can have a key (core/release.h), even if the call that
+// removal continues in the background until no node can have a key (core/lease/release.h), even if the call that
 // used the token has ended.
 //
 // Replies to earlier requests of that call may still arrive. They are passed to the removal, because they may
@@ -18,8 +18,8 @@
 #include "client/request_sender.h"
 #include "client/scheduler.h"
 #include "client/slots.h"
-#include "core/action.h"
-#include "core/release.h"
+#include "core/lease/release.h"
+#include "core/messages/action.h"
 
 namespace redlock::client {
 

@@ -2,7 +2,7 @@
 
 #include <chrono>
 
-#include "core/duration_text.h"
+#include "core/base/duration_text.h"
 
 namespace redlock::client {
 

@@ -4,9 +4,9 @@
 #include <memory>
 
 #include "client/reports.h"
+#include "core/base/time.h"
 #include "core/session.h"
-#include "core/time.h"
-#include "core/votes.h"
+#include "core/vote/votes.h"
 #include "redlock/error.h"
 
 namespace redlock::client {

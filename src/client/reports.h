@@ -1,4 +1,4 @@
-// Stores the nodes' answers to the latest requests of a call, in the compact form of core/votes.h. They are
+// Stores the nodes' answers to the latest requests of a call, in the compact form of core/vote/votes.h. They are
 // converted to text only on demand. After a success hardly any caller reads that text, and it takes more
 // memory than the lease.
 #pragma once
@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/votes.h"
+#include "core/vote/votes.h"
 #include "redlock/error.h"
 
 namespace redlock::client {

@@ -1,8 +1,8 @@
 // Adds settings and ids to the requests of the state machines in src/core. See request_sender.h.
 #include "client/request_sender.h"
 
-#include "core/fencing.h"
-#include "core/validity.h"
+#include "core/vote/fencing.h"
+#include "core/vote/validity.h"
 
 namespace redlock::client {
 

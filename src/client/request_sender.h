@@ -8,8 +8,8 @@
 #include "client/client.h"
 #include "client/host.h"
 #include "client/subscriptions.h"
-#include "core/action.h"
-#include "core/request.h"
+#include "core/messages/action.h"
+#include "core/messages/request.h"
 
 namespace redlock::client {
 

@@ -8,9 +8,9 @@
 
 #include "client/client.h"
 #include "client/reports.h"
-#include "core/node.h"
+#include "core/base/node.h"
+#include "core/base/time.h"
 #include "core/session.h"
-#include "core/time.h"
 
 namespace redlock::client {
 
@@ -33,7 +33,7 @@ struct SessionSlot {
   std::uint64_t order = 0;         // calls that began earlier have smaller numbers
   bool hands_on = false;           // the release may hand the lock to another call of this client
   bool detached = false;           // the holder has called detach(), which runs at the end of the iteration
-  bool for_poller = false;         // its tokens are marked; see core/value.h
+  bool for_poller = false;         // its tokens are marked; see core/messages/value.h
   PartId part;                     // set if this is one of several locks that a call takes together
   std::string note;                // AcquireOptions::note
   std::string value;               // AcquireOptions::value

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "core/guard_facts.h"
+#include "core/guard/guard_facts.h"
 
 namespace redlock::client {
 

@@ -28,7 +28,7 @@
 #include "client/slots.h"
 #include "client/subscriptions.h"
 #include "client/work_list.h"
-#include "core/arrival_clock.h"
+#include "core/queue/arrival_clock.h"
 
 namespace redlock::client {
 

@@ -14,7 +14,7 @@
 #include <optional>
 #include <utility>
 
-#include "core/time.h"
+#include "core/base/time.h"
 
 namespace redlock::client {
 

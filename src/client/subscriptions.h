@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "client/host.h"
-#include "core/request.h"
+#include "core/messages/request.h"
 
 namespace redlock::client {
 

@@ -13,8 +13,8 @@
 #include "client/request_sender.h"
 #include "client/scheduler.h"
 #include "client/slots.h"
-#include "core/action.h"
-#include "core/extend.h"
+#include "core/lease/extend.h"
+#include "core/messages/action.h"
 
 namespace redlock::client {
 

@@ -10,9 +10,9 @@
 #include <optional>
 #include <variant>
 
-#include "core/acquisition.h"
-#include "core/held_lease.h"
-#include "core/session_input.h"
+#include "core/acquire/acquisition.h"
+#include "core/lease/held_lease.h"
+#include "core/messages/session_input.h"
 
 namespace redlock::core {
 

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "core/time.h"
+#include "core/base/time.h"
 #include "redlock/result.h"
 #include "redlock/token.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/validity.h"
+#include "core/vote/validity.h"
 
 namespace redlock::keeper {
 namespace {

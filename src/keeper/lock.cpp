@@ -4,7 +4,7 @@
 #include <chrono>
 #include <utility>
 
-#include "core/holder_note.h"
+#include "core/messages/holder_note.h"
 #include "keeper/changing.h"
 
 namespace redlock::keeper {

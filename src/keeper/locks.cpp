@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/hex.h"
+#include "core/base/hex.h"
 #include "keeper/changing.h"
 #include "keeper/taking.h"
 

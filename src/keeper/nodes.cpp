@@ -6,7 +6,7 @@
 
 #include "client/reporter.h"
 #include "client/scheduler.h"
-#include "core/validity.h"
+#include "core/vote/validity.h"
 
 namespace redlock::keeper {
 namespace {

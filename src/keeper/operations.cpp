@@ -5,8 +5,8 @@
 #include <set>
 #include <utility>
 
-#include "core/guard_facts.h"
-#include "core/lock_names.h"
+#include "core/api/lock_names.h"
+#include "core/guard/guard_facts.h"
 #include "keeper/value.h"
 #include "redlock/duration.h"
 

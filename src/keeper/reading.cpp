@@ -4,7 +4,7 @@
 #include <memory>
 #include <utility>
 
-#include "core/holder_note.h"
+#include "core/messages/holder_note.h"
 #include "keeper/changing.h"
 #include "redlock/name.h"
 

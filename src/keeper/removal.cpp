@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/fencing.h"
+#include "core/vote/fencing.h"
 
 namespace redlock::keeper {
 

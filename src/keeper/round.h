@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "core/quorum.h"
-#include "core/request.h"
+#include "core/messages/request.h"
+#include "core/vote/quorum.h"
 #include "keeper/key_state.h"
 
 namespace redlock::keeper {

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "core/validity.h"
+#include "core/vote/validity.h"
 
 namespace redlock::keeper {
 namespace {

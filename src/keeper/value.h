@@ -1,4 +1,4 @@
-// What agents store with a lock: the body of its record (core/value.h). It is a line, and the client's value behind it:
+// What agents store with a lock: the body of its record (core/messages/value.h). It is a line, and the client's value behind it:
 //
 //   KIND REST SLACK SINCE CHANGES ID...\nVALUE
 #pragma once

@@ -6,7 +6,7 @@
 #include <map>
 #include <utility>
 
-#include "core/hex.h"
+#include "core/base/hex.h"
 #include "options/database_parameters.h"
 #include "options/text_file.h"
 #include "options/url_parts.h"

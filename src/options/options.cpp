@@ -10,9 +10,9 @@
 #include <system_error>
 #include <utility>
 
-#include "core/guard_facts.h"
-#include "core/request.h"
-#include "core/validity.h"
+#include "core/guard/guard_facts.h"
+#include "core/messages/request.h"
+#include "core/vote/validity.h"
 #include "options/database_parameters.h"
 #include "options/password_file.h"
 #include "options/url_parts.h"

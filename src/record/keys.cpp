@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <chrono>
 
-#include "core/fencing.h"
-#include "core/guard_facts.h"
+#include "core/guard/guard_facts.h"
+#include "core/vote/fencing.h"
 #include "record/execution.h"
 
 namespace redlock::record {

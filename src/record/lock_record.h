@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/request.h"
+#include "core/messages/request.h"
 
 namespace redlock::record {
 

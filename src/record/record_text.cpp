@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/fencing.h"
+#include "core/vote/fencing.h"
 
 namespace redlock::record {
 namespace {

@@ -1,9 +1,9 @@
 // Requests for shared locks: several readers have the lock, or several clients with a numbered permit each.
-// src/core/share.h explains shares.
+// src/core/base/share.h explains shares.
 #include <algorithm>
 #include <utility>
 
-#include "core/guard_facts.h"
+#include "core/guard/guard_facts.h"
 #include "record/execution.h"
 
 namespace redlock::record {

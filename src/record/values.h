@@ -1,12 +1,12 @@
-// How a core::ValueRequest changes a lock and the agent's record for it (core/value.h). Redis does the same in the
+// How a core::ValueRequest changes a lock and the agent's record for it (core/messages/value.h). Redis does the same in the
 // scripts src/redis/scripts/value_*.lua.
 #pragma once
 
 #include <optional>
 #include <string>
 
-#include "core/request.h"
-#include "core/value.h"
+#include "core/messages/request.h"
+#include "core/messages/value.h"
 #include "record/lock_record.h"
 
 namespace redlock::record {

@@ -3,7 +3,7 @@
 // the other nodes.
 #include "redis/codec.h"
 
-#include "core/assert.h"
+#include "core/base/assert.h"
 #include "redis/requests/request_codec.h"
 
 namespace redlock::redis {

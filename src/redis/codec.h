@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/request.h"
+#include "core/messages/request.h"
 
 namespace redlock::redis {
 

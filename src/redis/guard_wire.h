@@ -1,4 +1,4 @@
-// The guard's commands, and how to read the replies to them. core/guard_facts.h explains what they mean. Each
+// The guard's commands, and how to read the replies to them. core/guard/guard_facts.h explains what they mean. Each
 // write that asks a node for votes ends with a *check*: commands that read whether the node may have
 // forgotten locks. Their bytes are always the same, so they are made only once.
 #pragma once
@@ -8,9 +8,9 @@
 #include <string>
 #include <string_view>
 
-#include "core/guard.h"
-#include "core/guard_facts.h"
-#include "core/voters.h"
+#include "core/guard/guard.h"
+#include "core/guard/guard_facts.h"
+#include "core/guard/voters.h"
 #include "redis/codec.h"
 #include "redis/scripts.h"
 
@@ -18,7 +18,7 @@ namespace redlock::redis {
 
 inline constexpr std::string_view kGuardKey = "redlock:guard";
 inline constexpr std::string_view kSettlingKey = "redlock:settling";
-// The node's copy of the list of the nodes that vote (core/voter_list.h).
+// The node's copy of the list of the nodes that vote (core/guard/voter_list.h).
 inline constexpr std::string_view kVotersKey = "redlock:voters";
 // The version of the format. The guard's mark and hand-over messages begin with it.
 inline constexpr std::string_view kWireVersion = "redlock1";

@@ -4,7 +4,7 @@
 #include <array>
 #include <vector>
 
-#include "core/fencing.h"
+#include "core/vote/fencing.h"
 #include "redis/codec.h"
 #include "redis/guard_wire.h"
 #include "redis/info.h"

@@ -13,8 +13,8 @@
 #include <string>
 #include <string_view>
 
-#include "core/guard_facts.h"
-#include "core/request.h"
+#include "core/guard/guard_facts.h"
+#include "core/messages/request.h"
 
 namespace redlock::redis {
 

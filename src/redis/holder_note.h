@@ -1,11 +1,11 @@
 // The commands that store, prolong, delete and read the note that says who holds a lock; see
-// core/holder_note.h.
+// core/messages/holder_note.h.
 #pragma once
 
 #include <string>
 #include <string_view>
 
-#include "core/holder_note.h"
+#include "core/messages/holder_note.h"
 
 namespace redlock::redis {
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/request.h"
+#include "core/messages/request.h"
 #include "redis/hand_over_message.h"
 
 namespace redlock::redis {

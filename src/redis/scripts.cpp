@@ -5,7 +5,7 @@
 
 #include <array>
 
-#include "core/assert.h"
+#include "core/base/assert.h"
 #include "redis/guard_wire.h"
 #include "redis/script_texts.h"
 

@@ -100,7 +100,7 @@ inline constexpr std::string_view kSharedLock = "shared1\n";
 const Script& join_script();
 const Script& extend_share_script();
 
-// ---- the agent's records (core/value.h). These scripts write several keys, the lock's own first.
+// ---- the agent's records (core/messages/value.h). These scripts write several keys, the lock's own first.
 const Script& value_read_script();
 const Script& value_write_script();
 const Script& value_release_script();

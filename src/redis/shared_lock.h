@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "core/share.h"
-#include "core/time.h"
+#include "core/base/share.h"
+#include "core/base/time.h"
 #include "redlock/token.h"
 
 namespace redlock::redis {

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/time.h"
+#include "core/base/time.h"
 
 namespace redlock::redis {
 

@@ -4,9 +4,9 @@
 
 #include <memory>
 
-#include "core/reply.h"
-#include "core/request.h"
-#include "core/time.h"
+#include "core/base/time.h"
+#include "core/messages/reply.h"
+#include "core/messages/request.h"
 #include "sql/driver.h"
 #include "sql/link.h"
 #include "sql/sweep.h"

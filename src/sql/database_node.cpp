@@ -5,7 +5,7 @@
 #include <chrono>
 #include <utility>
 
-#include "core/needless.h"
+#include "core/messages/needless.h"
 #include "sql/facts.h"
 #include "sql/lock_table.h"
 #include "uv/clocks.h"

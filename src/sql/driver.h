@@ -92,7 +92,7 @@ class Connection {
 
 // The statements for lock nodes that keep locks in a table, in the language of one database.
 //
-// Most of them return *facts* first, which the guard needs (core/guard_facts.h):
+// Most of them return *facts* first, which the guard needs (core/guard/guard_facts.h):
 //
 //   clock      the server's wall clock, in microseconds since 1970
 //   server     a text that identifies the server's data; another server, or another copy, has another one.

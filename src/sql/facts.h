@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "core/guard_facts.h"
-#include "core/time.h"
+#include "core/base/time.h"
+#include "core/guard/guard_facts.h"
 #include "sql/driver.h"
 
 namespace redlock::sql {

@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "core/hex.h"
+#include "core/base/hex.h"
 #include "redlock/token.h"
 #include "sql/words.h"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/request.h"
+#include "core/messages/request.h"
 
 namespace redlock::sql {
 

@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
-#include "core/guard_facts.h"
-#include "core/request.h"
-#include "core/time.h"
+#include "core/base/time.h"
+#include "core/guard/guard_facts.h"
+#include "core/messages/request.h"
 #include "sql/inquiries.h"
 #include "sql/link.h"
 #include "sql/lock_table.h"

@@ -14,9 +14,9 @@
 #include <utility>
 #include <vector>
 
-#include "core/reply.h"
-#include "core/request.h"
-#include "core/time.h"
+#include "core/base/time.h"
+#include "core/messages/reply.h"
+#include "core/messages/request.h"
 
 namespace redlock::sql {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "core/time.h"
+#include "core/base/time.h"
 #include "sql/connections.h"
 #include "sql/driver.h"
 

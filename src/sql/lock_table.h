@@ -11,8 +11,8 @@
 
 #include <string>
 
-#include "core/request.h"
-#include "core/time.h"
+#include "core/base/time.h"
+#include "core/messages/request.h"
 #include "sql/driver.h"
 #include "sql/locks.h"
 

@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
-#include "core/guard_facts.h"
-#include "core/request.h"
+#include "core/guard/guard_facts.h"
+#include "core/messages/request.h"
 #include "sql/driver.h"
 
 namespace redlock::sql {

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "core/time.h"
+#include "core/base/time.h"
 #include "record/lock_record.h"
 #include "sql/driver.h"
 

@@ -18,8 +18,8 @@
 #include <string>
 #include <vector>
 
-#include "core/request.h"
-#include "core/time.h"
+#include "core/base/time.h"
+#include "core/messages/request.h"
 #include "sql/connections.h"
 #include "sql/driver.h"
 #include "sql/lock_connection.h"

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/hex.h"
+#include "core/base/hex.h"
 #include "sql/words.h"
 
 namespace redlock::sql {

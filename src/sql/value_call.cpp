@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/hex.h"
+#include "core/base/hex.h"
 #include "record/values.h"
 #include "sql/facts.h"
 #include "sql/hand_over_text.h"

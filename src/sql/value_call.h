@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "core/request.h"
+#include "core/messages/request.h"
 #include "sql/driver.h"
 #include "sql/locks.h"
 

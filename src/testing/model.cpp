@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "core/validity.h"
+#include "core/vote/validity.h"
 
 namespace redlock::testing::detail {
 namespace {

@@ -20,8 +20,8 @@
 #include <utility>
 #include <vector>
 
-#include "core/share.h"
-#include "core/time.h"
+#include "core/base/share.h"
+#include "core/base/time.h"
 #include "redlock/error.h"
 #include "redlock/lease.h"
 #include "redlock/options.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/lock_names.h"
+#include "core/api/lock_names.h"
 #include "redlock/testing.h"
 #include "testing/model.h"
 

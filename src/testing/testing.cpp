@@ -2,7 +2,7 @@
 // to the simulated nodes in testing/model.h.
 #include "redlock/testing.h"
 
-#include "core/sharing.h"
+#include "core/base/sharing.h"
 #include "redlock/name.h"
 #include "testing/model.h"
 

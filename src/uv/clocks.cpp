@@ -5,7 +5,7 @@
 #include <time.h>
 #include <uv.h>
 
-#include "core/assert.h"
+#include "core/base/assert.h"
 
 namespace redlock::uv {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-#include "core/time.h"
+#include "core/base/time.h"
 
 namespace redlock::uv {
 

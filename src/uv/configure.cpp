@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/holder_note.h"
+#include "core/messages/holder_note.h"
 #include "redlock/node_url.h"
 #include "uv/components.h"
 #include "uv/process_id.h"

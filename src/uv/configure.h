@@ -2,7 +2,7 @@
 #pragma once
 
 #include "client/client.h"
-#include "core/time.h"
+#include "core/base/time.h"
 #include "redlock/error.h"
 #include "redlock/options.h"
 #include "redlock/result.h"

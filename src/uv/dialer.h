@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "core/time.h"
+#include "core/base/time.h"
 #include "process/lookup.h"
 #include "redlock/node_url.h"
 #include "uv/lifetime.h"

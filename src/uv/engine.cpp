@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/assert.h"
+#include "core/base/assert.h"
 #include "process/descriptors.h"
 #include "uv/configure.h"
 

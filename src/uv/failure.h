@@ -5,8 +5,8 @@
 #include <string>
 #include <utility>
 
-#include "core/request.h"
-#include "core/time.h"
+#include "core/base/time.h"
+#include "core/messages/request.h"
 
 namespace redlock::uv {
 

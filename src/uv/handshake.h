@@ -5,7 +5,7 @@
 // read yet, and execute them late. To prevent that, the next connection makes the server close the old one.
 //
 // If the guard is on, the handshake also asks for the facts that show whether the node may have forgotten
-// locks. These facts are a *verification* (core/guard_facts.h).
+// locks. These facts are a *verification* (core/guard/guard_facts.h).
 //
 // This class does no I/O: it returns the bytes to send, takes the replies, and decides whether the connection
 // can be used.
@@ -18,8 +18,8 @@
 #include <utility>
 #include <vector>
 
-#include "core/guard_facts.h"
-#include "core/request.h"
+#include "core/guard/guard_facts.h"
+#include "core/messages/request.h"
 #include "redis/codec.h"
 #include "redis/guard_wire.h"
 #include "redlock/node_url.h"

@@ -18,7 +18,7 @@
 #include <optional>
 
 #include "client/client.h"
-#include "core/time.h"
+#include "core/base/time.h"
 #include "uv/configure.h"
 #include "uv/uv_host.h"
 

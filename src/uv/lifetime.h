@@ -5,7 +5,7 @@
 #include <functional>
 #include <utility>
 
-#include "core/assert.h"
+#include "core/base/assert.h"
 
 namespace redlock::uv {
 

@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "core/time.h"
+#include "core/base/time.h"
 #include "redlock/node_url.h"
 #include "uv/failure.h"
 #include "uv/node_log.h"

@@ -8,10 +8,10 @@
 #include <string_view>
 
 #include "client/host.h"
-#include "core/guard.h"
-#include "core/holder_note.h"
-#include "core/request.h"
-#include "core/time.h"
+#include "core/base/time.h"
+#include "core/guard/guard.h"
+#include "core/messages/holder_note.h"
+#include "core/messages/request.h"
 #include "redlock/node_url.h"
 #include "redlock/options.h"
 #include "uv/shared.h"

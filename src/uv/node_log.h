@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include "core/time.h"
+#include "core/base/time.h"
 #include "redlock/options.h"
 
 namespace redlock::uv {

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "client/host.h"
-#include "core/request.h"
-#include "core/time.h"
+#include "core/base/time.h"
+#include "core/messages/request.h"
 #include "uv/raw_answer.h"
 
 namespace redlock::uv {

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/assert.h"
-#include "core/guard.h"
-#include "core/needless.h"
+#include "core/base/assert.h"
+#include "core/guard/guard.h"
+#include "core/messages/needless.h"
 #include "uv/clocks.h"
 
 namespace redlock::uv {

@@ -17,9 +17,9 @@
 #include <vector>
 
 #include "client/host.h"
-#include "core/request.h"
-#include "core/rtt.h"
-#include "core/time.h"
+#include "core/base/time.h"
+#include "core/messages/request.h"
+#include "core/vote/rtt.h"
 #include "redis/codec.h"
 #include "redis/guard_wire.h"
 #include "uv/pending.h"

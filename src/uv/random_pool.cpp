@@ -7,7 +7,7 @@
 
 #include <cstring>
 
-#include "core/assert.h"
+#include "core/base/assert.h"
 #include "uv/process_id.h"
 
 namespace redlock::uv {

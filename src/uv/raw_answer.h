@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "core/time.h"
+#include "core/base/time.h"
 #include "redis/codec.h"
 #include "redlock/error.h"
 

@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "core/time.h"
+#include "core/base/time.h"
 
 namespace redlock::uv {
 

@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "core/guard.h"
+#include "core/guard/guard.h"
 #include "redis/guard_wire.h"
 #include "redis/holder_note.h"
 #include "uv/clocks.h"

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/time.h"
+#include "core/base/time.h"
 #include "redlock/error.h"
 #include "redlock/node_url.h"
 #include "uv/dialer.h"

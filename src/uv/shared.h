@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/time.h"
+#include "core/base/time.h"
 #include "redis/codec.h"
 #include "redlock/options.h"
 #include "uv/iteration_end.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/assert.h"
+#include "core/base/assert.h"
 #include "uv/clocks.h"
 
 namespace redlock::uv {

@@ -16,8 +16,8 @@
 #include <string>
 #include <string_view>
 
-#include "core/request.h"
-#include "core/time.h"
+#include "core/base/time.h"
+#include "core/messages/request.h"
 #include "redis/codec.h"
 #include "redis/hand_over_message.h"
 #include "redlock/options.h"

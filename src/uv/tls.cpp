@@ -11,7 +11,7 @@
 #include <climits>
 #include <new>
 
-#include "core/assert.h"
+#include "core/base/assert.h"
 #include "redis/codec.h"
 #include "uv/tls_messages.h"
 

@@ -11,7 +11,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/assert.h"
+#include "core/base/assert.h"
 #include "uv/clocks.h"
 #include "uv/components.h"
 #include "uv/iteration_end.h"

@@ -9,7 +9,7 @@
 #include <functional>
 #include <optional>
 
-#include "core/time.h"
+#include "core/base/time.h"
 #include "uv/lifetime.h"
 
 namespace redlock::uv {

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/request.h"
+#include "core/messages/request.h"
 #include "uv/connection.h"
 
 namespace redlock::test {

@@ -1,7 +1,7 @@
 // Sends the script that extends a lock, and reads its reply. If the client has a share of the lock, or knows
 // only the token, that is extend_share.lua. Otherwise it is extend_fenced.lua for a lock with a fencing
 // token, and extend.lua for one without.
-#include "core/guard_facts.h"
+#include "core/guard/guard_facts.h"
 #include "redis/requests/reading.h"
 #include "redis/requests/request_codec.h"
 

@@ -1,5 +1,5 @@
 // Sends join.lua, which takes a share of a lock, and reads its reply.
-#include "core/fencing.h"
+#include "core/vote/fencing.h"
 #include "redis/requests/reading.h"
 #include "redis/requests/request_codec.h"
 

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <limits>
 
-#include "core/fencing.h"
+#include "core/vote/fencing.h"
 #include "redis/requests/reading.h"
 #include "redis/requests/request_codec.h"
 

@@ -1,5 +1,5 @@
 // Sends raise.lua, which raises the fencing counter of a lock, and reads its reply.
-#include "core/fencing.h"
+#include "core/vote/fencing.h"
 #include "redis/requests/reading.h"
 #include "redis/requests/request_codec.h"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/fencing.h"
+#include "core/vote/fencing.h"
 #include "redis/scripts.h"
 
 namespace redlock::redis {

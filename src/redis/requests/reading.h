@@ -4,7 +4,7 @@
 // as a vote that no node gave. So it is a protocol error, and the connection ends.
 #pragma once
 
-#include "core/reply.h"
+#include "core/messages/reply.h"
 #include "redis/codec.h"
 
 namespace redlock::redis {
@@ -18,7 +18,7 @@ Interpreted protocol_error(const Value& value);
 
 // Makes the reply for an error. After an error, the lock's key is unchanged, since scripts write it last.
 // Only enter.lua may fail half way. So the client always removes the key that enter.lua may have left
-// (core/write_set.h).
+// (core/messages/write_set.h).
 Interpreted refused(const Value& value, bool is_script);
 
 // Makes the reply for a granted lock with a fencing counter. `value` is the counter, or the error why there

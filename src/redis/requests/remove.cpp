@@ -1,6 +1,6 @@
 // Sends release.lua to release a lock, or remove.lua if the token never had an entry in the wait queue. Reads
 // the reply.
-#include "core/assert.h"
+#include "core/base/assert.h"
 #include "redis/requests/reading.h"
 #include "redis/requests/request_codec.h"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/request.h"
+#include "core/messages/request.h"
 #include "redis/codec.h"
 #include "redis/resp.h"
 #include "redis/scripts.h"

@@ -1,8 +1,8 @@
 // Sends the scripts value_*.lua, with which the agent reads and changes its locks, and reads their replies.
 #include <string>
 
-#include "core/guard_facts.h"
-#include "core/hex.h"
+#include "core/base/hex.h"
+#include "core/guard/guard_facts.h"
 #include "redis/requests/reading.h"
 #include "redis/requests/request_codec.h"
 

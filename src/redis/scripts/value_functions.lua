@@ -1,4 +1,4 @@
--- The beginning of the scripts for the agent's records (core/value.h has their format).
+-- The beginning of the scripts for the agent's records (core/messages/value.h has their format).
 --
 -- KEYS[1]  the lock
 -- ARGV[1]  token; empty: the one that has the lock

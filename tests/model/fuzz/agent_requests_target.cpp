@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "agent/request_parser.h"
-#include "core/value.h"
+#include "core/messages/value.h"
 #include "keeper/transaction.h"
 #include "keeper/value.h"
 #include "model/fuzz/check.h"

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "core/fencing.h"
+#include "core/vote/fencing.h"
 #include "model/fuzz/check.h"
 #include "model/fuzz/targets.h"
 #include "redis/codec.h"

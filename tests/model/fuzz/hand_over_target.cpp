@@ -1,7 +1,7 @@
 // Parses the input as a hand-over message: any client may publish any bytes on a waiter's channel.
 #include <string>
 
-#include "core/fencing.h"
+#include "core/vote/fencing.h"
 #include "model/fuzz/check.h"
 #include "model/fuzz/targets.h"
 #include "redis/hand_over_message.h"

@@ -10,8 +10,8 @@
 #include <array>
 #include <cstdint>
 
-#include "core/guard.h"
-#include "core/request.h"
+#include "core/guard/guard.h"
+#include "core/messages/request.h"
 #include "model/search/bounds.h"
 
 namespace redlock::search {

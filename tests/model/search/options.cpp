@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/assert.h"
+#include "core/base/assert.h"
 
 namespace redlock::search {
 namespace {

@@ -6,9 +6,9 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "core/assert.h"
-#include "core/guard.h"
-#include "core/release.h"
+#include "core/base/assert.h"
+#include "core/guard/guard.h"
+#include "core/lease/release.h"
 #include "core/session.h"
 #include "model/search/node.h"
 

@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/time.h"
+#include "core/base/time.h"
 
 namespace redlock::sim {
 

@@ -11,9 +11,9 @@
 #include <optional>
 #include <string>
 
-#include "core/guard.h"
-#include "core/request.h"
-#include "core/voters.h"
+#include "core/guard/guard.h"
+#include "core/guard/voters.h"
+#include "core/messages/request.h"
 #include "model/sim/redis_model.h"
 #include "model/sim/world.h"
 

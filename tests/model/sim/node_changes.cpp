@@ -5,7 +5,7 @@
 #include <chrono>
 #include <utility>
 
-#include "core/quorum.h"
+#include "core/vote/quorum.h"
 
 namespace redlock::sim {
 

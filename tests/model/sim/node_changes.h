@@ -1,5 +1,5 @@
 // Clients with different lists of nodes, and nodes that are replaced while locks are in use (rule S11). Plays the
-// person who runs `redlock replace`: takes the steps of core/replacement.h, and may stop after any of them. Also
+// person who runs `redlock replace`: takes the steps of core/guard/replacement.h, and may stop after any of them. Also
 // gives each new process its list: the present nodes, those of an earlier time, or a list with a wrong server.
 #pragma once
 
@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "core/replacement.h"
+#include "core/guard/replacement.h"
 #include "model/sim/server.h"
 #include "model/sim/world.h"
 

@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/validity.h"
+#include "core/vote/validity.h"
 #include "model/sim/process.h"
 #include "model/sim/server.h"
 #include "support/verify/fencing_order.h"

@@ -21,7 +21,7 @@
 #include "client/client.h"
 #include "client/host.h"
 #include "client/silence.h"
-#include "core/rtt.h"
+#include "core/vote/rtt.h"
 #include "model/sim/clock.h"
 #include "model/sim/observer.h"
 #include "model/sim/server.h"

@@ -6,7 +6,7 @@
 #include <chrono>
 #include <functional>
 
-#include "core/hex.h"
+#include "core/base/hex.h"
 
 namespace redlock::sim {
 namespace {

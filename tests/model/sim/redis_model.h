@@ -14,9 +14,9 @@
 #include <utility>
 #include <vector>
 
-#include "core/guard.h"
-#include "core/request.h"
-#include "core/voters.h"
+#include "core/guard/guard.h"
+#include "core/guard/voters.h"
+#include "core/messages/request.h"
 #include "model/sim/clock.h"
 #include "record/lock_record.h"
 #include "record/values.h"

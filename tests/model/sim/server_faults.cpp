@@ -3,7 +3,7 @@
 // cannot see these records.
 #include <utility>
 
-#include "core/replacement.h"
+#include "core/guard/replacement.h"
 #include "model/sim/server.h"
 
 namespace redlock::sim {

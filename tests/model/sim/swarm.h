@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
-#include "core/guard_facts.h"
-#include "core/time.h"
+#include "core/base/time.h"
+#include "core/guard/guard_facts.h"
 #include "record/lock_record.h"
 
 namespace redlock::sim {

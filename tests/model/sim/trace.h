@@ -10,7 +10,7 @@
 #include <type_traits>
 #include <vector>
 
-#include "core/time.h"
+#include "core/base/time.h"
 #include "support/verify/history.h"
 
 namespace redlock::sim {

@@ -20,7 +20,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/replacement.h"
+#include "core/guard/replacement.h"
 
 namespace redlock::core {
 namespace {

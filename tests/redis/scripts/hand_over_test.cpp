@@ -2,7 +2,7 @@
 // and what happens if there is no subscription, counter or permission.
 #include <thread>
 
-#include "core/guard.h"
+#include "core/guard/guard.h"
 #include "redis/guard_wire.h"
 #include "redis/scripts/queue_fixture.h"
 #include "redis/scripts/values.h"

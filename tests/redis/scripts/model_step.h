@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "core/action.h"
-#include "core/guard.h"
+#include "core/guard/guard.h"
+#include "core/messages/action.h"
 #include "redis/codec.h"
 
 namespace redlock::sim {

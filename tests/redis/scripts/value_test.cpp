@@ -3,7 +3,7 @@
 #include <map>
 #include <random>
 
-#include "core/hex.h"
+#include "core/base/hex.h"
 #include "record/values.h"
 #include "redis/scripts/queue_fixture.h"
 

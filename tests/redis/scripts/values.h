@@ -3,7 +3,7 @@
 
 #include <chrono>
 
-#include "core/request.h"
+#include "core/messages/request.h"
 
 namespace redlock::redis {
 

@@ -13,7 +13,7 @@ import unittest
 
 SOURCE = pathlib.Path(sys.argv.pop()).resolve()
 
-MAIN = """#include <core/time.h>
+MAIN = """#include <core/base/time.h>
 #include <redlock/redlock.h>
 int main() { return own_time() + (redlock::parse_duration("1s") ? 0 : 1); }
 """
@@ -33,7 +33,7 @@ class Added(unittest.TestCase):
         blocks = re.findall(r"```cmake\n(.*?)```", (SOURCE / "docs/use/install.md").read_text(encoding="utf-8"), re.DOTALL)
         (lines,) = [block for block in blocks if "FetchContent" in block]
         (self.place / "own/core").mkdir(parents=True, exist_ok=True)
-        # The library has a file core/time.h of its own. If main.cpp includes core/time.h, it must get this one.
+        # The library has a file core/base/time.h of its own. If main.cpp includes core/base/time.h, it must get this one.
         (self.place / "own/core/time.h").write_text("inline int own_time() { return 0; }\n", encoding="utf-8")
         (self.place / "main.cpp").write_text(MAIN, encoding="utf-8")
         (self.place / "CMakeLists.txt").write_text(

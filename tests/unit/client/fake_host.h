@@ -18,7 +18,7 @@
 
 #include "client/client.h"
 #include "client/host.h"
-#include "core/holder_note.h"
+#include "core/messages/holder_note.h"
 
 namespace redlock::client::test {
 
@@ -165,7 +165,7 @@ class FakeHost final : public Host {
     time = until;
   }
   // Lets time pass as if the process were stopped: no timer wakes the client. Meanwhile `boot` passes on
-  // CLOCK_BOOTTIME, and `raw` on CLOCK_MONOTONIC_RAW (core/time.h).
+  // CLOCK_BOOTTIME, and `raw` on CLOCK_MONOTONIC_RAW (core/base/time.h).
   void stop(core::Micros boot, core::Micros raw) { time = {time.boot + boot, time.raw + raw}; }
   void wake() {
     wake_.reset();

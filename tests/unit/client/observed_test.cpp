@@ -1,5 +1,5 @@
 // What an observer learns (redlock/observer.h), and which notes about the holder the client stores on the
-// nodes (core/holder_note.h).
+// nodes (core/messages/holder_note.h).
 #include <gtest/gtest.h>
 
 #include <memory>
@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "core/holder_note.h"
+#include "core/messages/holder_note.h"
 #include "redlock/observer.h"
 #include "unit/client/caller.h"
 

@@ -1,7 +1,7 @@
 // One attempt to get a lock, which is one request to each node (docs/internals/protocol.md, "Acquire", steps 1 to 3).
 // The tests try every order of all answers of up to five nodes, and clocks that disagree. The quorum is q. T0
 // is the time before the first request. Tags such as `// S2` name rules of docs/internals/protocol.md.
-#include "core/acquire.h"
+#include "core/acquire/attempt.h"
 
 #include <gtest/gtest.h>
 
@@ -17,15 +17,15 @@ using test::at;
 constexpr Round kAttemptRound{4};
 Actions sink;  // stays empty: without a fencing token, an attempt sends nothing after its first requests
 
-Acquire attempt(int n, Millis ttl, Actions& out, Millis min_validity = 0ms) {
+Attempt attempt(int n, Millis ttl, Actions& out, Millis min_validity = 0ms) {
   return {{n, ttl, min_validity, false}, test::token(9), kAttemptRound, at(0us), out};
 }
 
-TEST(Acquire, AsksEveryNodeAtOnce) {
+TEST(Attempt, AsksEveryNodeAtOnce) {
   Actions out;
   static_cast<void>(attempt(5, 10s, out));
   EXPECT_EQ(test::take(out), (test::Lines{"send {0,1,2,3,4} round=4 acquire token=9 ttl=10000ms"}));
-  const Acquire asks_time({3, 1s, 0ms, true}, test::token(1), Round{1}, at(0us), out);
+  const Attempt asks_time({3, 1s, 0ms, true}, test::token(1), Round{1}, at(0us), out);
   EXPECT_EQ(test::take(out), (test::Lines{"send {0,1,2} round=1 acquire token=1 ttl=1000ms time_left"}));
 }
 
@@ -45,7 +45,7 @@ class EveryOrder {
  public:
   explicit EveryOrder(int n) : n_(n) {}
 
-  void walk(const Acquire& machine, Known known, int next, std::vector<int> late, Micros time) {
+  void walk(const Attempt& machine, Known known, int next, std::vector<int> late, Micros time) {
     if (known.verdict(n_) != Verdict::pending) {
       after_decision(machine, known, next, late, time);
       return;
@@ -82,7 +82,7 @@ class EveryOrder {
   [[nodiscard]] int decisions() const { return decisions_; }
 
  private:
-  void go(Acquire machine, int node, const Reply& reply, const Known& known, int next, std::vector<int> late,
+  void go(Attempt machine, int node, const Reply& reply, const Known& known, int next, std::vector<int> late,
           Micros time) {
     time += 1ms;
     machine.on_reply(node_at(node), kAttemptRound, reply, at(time), sink);
@@ -90,7 +90,7 @@ class EveryOrder {
     walk(machine, known, next, std::move(late), time);
   }
 
-  void after_decision(const Acquire& machine, const Known& known, int next, const std::vector<int>& late,
+  void after_decision(const Attempt& machine, const Known& known, int next, const std::vector<int>& late,
                       Micros time) {
     ++decisions_;
     if (known.verdict(n_) == Verdict::won) {
@@ -98,7 +98,7 @@ class EveryOrder {
       ASSERT_EQ(machine.valid_until(), vote_end(at(0us), 1s));
     }
     // Answers that come after the decision change nothing.
-    Acquire same = machine;
+    Attempt same = machine;
     if (next < n_) same.on_reply(node_at(next), kAttemptRound, test::granted(), at(time + 1ms), sink);
     if (!late.empty())
       same.on_reply(node_at(late.front()), kAttemptRound, test::granted(), at(time + 1ms), sink);
@@ -110,7 +110,7 @@ class EveryOrder {
   int decisions_ = 0;
 };
 
-TEST(Acquire, DecidesAsEarlyAsTheVotesAllowInEveryOrder) {
+TEST(Attempt, DecidesAsEarlyAsTheVotesAllowInEveryOrder) {
   for (int n = 1; n <= 5; ++n) {
     Actions out;
     EveryOrder orders(n);
@@ -120,26 +120,26 @@ TEST(Acquire, DecidesAsEarlyAsTheVotesAllowInEveryOrder) {
   }
 }
 
-TEST(Acquire, AHungNodeDelaysNothing) {  // L1
+TEST(Attempt, AHungNodeDelaysNothing) {  // L1
   Actions out;
-  Acquire machine = attempt(5, 10s, out);
+  Attempt machine = attempt(5, 10s, out);
   for (const int node : {4, 2, 0})
     machine.on_reply(node_at(node), kAttemptRound, test::granted(), at(2ms), sink);
   EXPECT_EQ(machine.verdict(), Verdict::won);
 }
 
-TEST(Acquire, VotesOfOtherRoundsDoNotCount) {
+TEST(Attempt, VotesOfOtherRoundsDoNotCount) {
   Actions out;
-  const Acquire before = attempt(1, 10s, out);
+  const Attempt before = attempt(1, 10s, out);
   for (const Round other : {Round{0}, Round{3}, Round{5}}) {
-    Acquire machine = before;
+    Attempt machine = before;
     machine.on_reply(node_at(0), other, test::granted(), at(1ms), sink);
     EXPECT_EQ(machine, before);
   }
 }
 
 // The q-th grant arrives at `now`. The lock is won only if both clocks leave more than min_validity (S2).
-TEST(Acquire, GrantsOnlyWithEnoughValidityLeft) {
+TEST(Attempt, GrantsOnlyWithEnoughValidityLeft) {
   struct Row {
     Instant now;
     Millis min_validity;
@@ -154,7 +154,7 @@ TEST(Acquire, GrantsOnlyWithEnoughValidityLeft) {
                          Row{apart(10ms, 0us, 87ms), 0ms, Verdict::lost},  // the boot clock lags
                          Row{apart(10ms, 86999us, 0us), 0ms, Verdict::won}}) {
     Actions out;
-    Acquire machine = attempt(3, 100ms, out, row.min_validity);
+    Attempt machine = attempt(3, 100ms, out, row.min_validity);
     machine.on_reply(node_at(0), kAttemptRound, test::granted(), at(1ms), sink);
     machine.on_reply(node_at(1), kAttemptRound, test::granted(), row.now, sink);
     EXPECT_EQ(machine.verdict(), row.verdict) << testing::PrintToString(row.now);
@@ -166,17 +166,17 @@ TEST(Acquire, GrantsOnlyWithEnoughValidityLeft) {
   }
 }
 
-TEST(Acquire, ValidityCountsFromT0AndNotFromTheAnswers) {  // S2
+TEST(Attempt, ValidityCountsFromT0AndNotFromTheAnswers) {  // S2
   Actions out;
-  Acquire machine = attempt(3, 10s, out);
+  Attempt machine = attempt(3, 10s, out);
   machine.on_reply(node_at(0), kAttemptRound, test::granted(), at(2s), sink);
   machine.on_reply(node_at(1), kAttemptRound, test::granted(), at(4s), sink);
   EXPECT_EQ(machine.valid_until(), at(10s - 102ms));
 }
 
-TEST(Acquire, EndsWhenItsVotesWouldHaveEnded) {
+TEST(Attempt, EndsWhenItsVotesWouldHaveEnded) {
   Actions out;
-  Acquire machine = attempt(3, 100ms, out);
+  Attempt machine = attempt(3, 100ms, out);
   EXPECT_EQ(machine.deadline(), at(97ms));
   machine.on_reply(node_at(0), kAttemptRound, test::granted(), at(1ms), sink);
   machine.on_wake(at(96ms));

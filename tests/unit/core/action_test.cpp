@@ -1,5 +1,5 @@
 // Actions, requests and replies print as text, so that a failing test shows what happened.
-#include "core/action.h"
+#include "core/messages/action.h"
 
 #include <gtest/gtest.h>
 

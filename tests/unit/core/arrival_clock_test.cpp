@@ -1,6 +1,6 @@
 // How a client estimates the time from the clocks of a majority of the nodes. It sends this time when it
 // enters a wait queue. The nodes order the queue by it.
-#include "core/arrival_clock.h"
+#include "core/queue/arrival_clock.h"
 
 #include <gtest/gtest.h>
 

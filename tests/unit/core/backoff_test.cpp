@@ -1,7 +1,7 @@
 // The random pause between two attempts to get a lock. Its upper limit doubles with every failure, but it
 // ends soon after the holder's key expires. It is never so short that the client runs in a busy loop. This
 // serves rule L5 of docs/internals/protocol.md.
-#include "core/backoff.h"
+#include "core/acquire/backoff.h"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // How a client notices that a node's clock was set (clock_offset.h). Clocks that only drift are never
 // reported. A clock that is set in many small steps is reported, too.
-#include "core/clock_offset.h"
+#include "core/guard/clock_offset.h"
 
 #include <gtest/gtest.h>
 

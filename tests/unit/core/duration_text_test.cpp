@@ -1,5 +1,5 @@
 // Durations in messages for people: rounded, and in units that are easy to read.
-#include "core/duration_text.h"
+#include "core/base/duration_text.h"
 
 #include <gtest/gtest.h>
 

@@ -4,8 +4,8 @@
 
 #include <numeric>
 
-#include "core/acquire.h"
-#include "core/fencing.h"
+#include "core/acquire/attempt.h"
+#include "core/vote/fencing.h"
 #include "unit/core/shorthand.h"
 
 namespace redlock::core {
@@ -40,7 +40,7 @@ Fencing raise(Counter& node, Fencing now, Fencing value) {
 // answer. Returns the fencing token, or kNoFencing if the client did not get the lock.
 Fencing hold(Nodes& nodes, Fencing now, Fencing proposal, const std::vector<int>& order) {
   Actions out;
-  Acquire machine({static_cast<int>(nodes.size()), 10s, 0ms, false, proposal, kTinyMaxTtl}, test::token(9),
+  Attempt machine({static_cast<int>(nodes.size()), 10s, 0ms, false, proposal, kTinyMaxTtl}, test::token(9),
                   kOrderedRound, at(0us), out);
   out.clear();
   for (const int node : order) {

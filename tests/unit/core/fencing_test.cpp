@@ -1,13 +1,13 @@
 // How an attempt to get a lock chooses its fencing token (docs/internals/protocol.md, "Fencing tokens"). Each node that
 // grants the lock returns the value of its counter. The token is the q-th smallest of these values, where q
 // is the quorum. If fewer than q nodes have stored at least the token, a second round raises their counters.
-#include "core/fencing.h"
+#include "core/vote/fencing.h"
 
 #include <gtest/gtest.h>
 
 #include <numeric>
 
-#include "core/acquire.h"
+#include "core/acquire/attempt.h"
 #include "unit/core/shorthand.h"
 
 namespace redlock::core {
@@ -20,7 +20,7 @@ using test::counted;
 constexpr Round kFencedRound{4};
 constexpr Millis kMaxTtl{1};
 
-Acquire fenced_attempt(int n, Fencing proposal, Actions& out, Millis min_validity = 0ms) {
+Attempt fenced_attempt(int n, Fencing proposal, Actions& out, Millis min_validity = 0ms) {
   return {{n, 10s, min_validity, false, proposal, kMaxTtl}, test::token(9), kFencedRound, at(0us), out};
 }
 
@@ -78,7 +78,7 @@ struct Expected {
 void one_vector(const std::vector<Fencing>& values, const std::vector<int>& order) {
   const int n = static_cast<int>(values.size());
   Actions out;
-  Acquire machine = fenced_attempt(n, 1, out);
+  Attempt machine = fenced_attempt(n, 1, out);
   out.clear();
   Expected expected{quorum_of(n), {}, {}};
   Fencing raised = kNoFencing;
@@ -138,7 +138,7 @@ TEST(FencedAcquire, EveryVectorOfSmallCountersInEveryOrder) {
 
 TEST(FencedAcquire, AVoteWithoutACounterDoesNotCount) {
   Actions out;
-  Acquire machine = fenced_attempt(3, 5, out);
+  Attempt machine = fenced_attempt(3, 5, out);
   for (const int node : {0, 1}) machine.on_reply(node_at(node), kFencedRound, test::granted(), at(1ms), out);
   EXPECT_EQ(machine.verdict(), Verdict::lost);
   EXPECT_EQ(machine.reason(), ErrorCode::no_quorum);
@@ -147,7 +147,7 @@ TEST(FencedAcquire, AVoteWithoutACounterDoesNotCount) {
 
 TEST(FencedAcquire, AnUncountedGrantBringsNoValue) {
   Actions out;
-  Acquire machine = fenced_attempt(3, 5, out);
+  Attempt machine = fenced_attempt(3, 5, out);
   Reply settling = counted(90);
   settling.counted = false;
   settling.cause = Cause::settling;
@@ -170,7 +170,7 @@ struct SecondRound {
     return machine.verdict();
   }
   Actions out;
-  Acquire machine;
+  Attempt machine;
 };
 
 TEST(FencedAcquire, TheSecondRoundIsWonOnceAMajorityHasStoredTheToken) {
@@ -237,7 +237,7 @@ TEST(FencedAcquire, TheSecondRoundDoesNotExtendTheValidity) {
 
 TEST(FencedAcquire, TheSecondRoundSkipsNodesThatRefusedOrWereNotReached) {
   Actions out;
-  Acquire machine = fenced_attempt(5, 5, out);
+  Attempt machine = fenced_attempt(5, 5, out);
   machine.on_reply(node_at(0), kFencedRound, test::not_connected(), at(1ms), out);
   machine.on_reply(node_at(1), kFencedRound, test::timed_out(), at(1ms), out);
   out.clear();

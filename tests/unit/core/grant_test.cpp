@@ -1,6 +1,6 @@
 // The last check before a client has a lock: votes of a majority (S6), a fencing token that a majority has
 // stored (S5), and enough validity (S2). Tags such as S2 name rules of docs/internals/protocol.md.
-#include "core/grant.h"
+#include "core/vote/grant.h"
 
 #include <gtest/gtest.h>
 

@@ -7,7 +7,7 @@
 #include <array>
 #include <vector>
 
-#include "core/guard.h"
+#include "core/guard/guard.h"
 #include "unit/core/shorthand.h"
 
 namespace redlock::core {

@@ -1,7 +1,7 @@
 // Which votes count (guard.h), and when a node must settle because it may have forgotten votes. The client
 // checks a node with each vote, and verifies it in more detail every second. Tags such as `// S6` name rules
 // of docs/internals/protocol.md.
-#include "core/guard.h"
+#include "core/guard/guard.h"
 
 #include "unit/core/guard_driver.h"
 

@@ -1,5 +1,5 @@
 // The notes that say who holds a lock. Their format is stored on nodes, so it must never change.
-#include "core/holder_note.h"
+#include "core/messages/holder_note.h"
 
 #include <gtest/gtest.h>
 

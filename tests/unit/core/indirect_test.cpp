@@ -1,5 +1,5 @@
 // An Indirect behaves like a direct member: it is copied, moved and compared by value.
-#include "core/indirect.h"
+#include "core/base/indirect.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // The names of a call for several locks: duplicates, one name, none, too many.
-#include "core/lock_names.h"
+#include "core/api/lock_names.h"
 
 #include <gtest/gtest.h>
 

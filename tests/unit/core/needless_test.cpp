@@ -1,5 +1,5 @@
 // Which unsent requests a client may drop when it ends.
-#include "core/needless.h"
+#include "core/messages/needless.h"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // What a waiting client learns from the nodes' answers: who has the lock, when it is free, and who waits
 // before it. This serves rule L5 of docs/internals/protocol.md.
-#include "core/queue_view.h"
+#include "core/queue/queue_view.h"
 
 #include <gtest/gtest.h>
 

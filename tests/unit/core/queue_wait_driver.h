@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "core/queue_wait.h"
+#include "core/queue/queue_wait.h"
 #include "unit/core/shorthand.h"
 
 namespace redlock::core::test {

@@ -1,7 +1,7 @@
 // One client's wait in the queue (docs/internals/waiting.md): which votes count, for how long, and when the next
 // heartbeat is due. A heartbeat is a request to all nodes that keeps the client in the queue. T0 is the time
 // before it was sent. Tags such as `// S2` name rules of docs/internals/protocol.md.
-#include "core/queue_wait.h"
+#include "core/queue/queue_wait.h"
 
 #include <gtest/gtest.h>
 

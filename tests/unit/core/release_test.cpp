@@ -1,7 +1,7 @@
 // Releases, and the removal of keys after a failed attempt (docs/internals/protocol.md, "Acquire", step 4, and "Hold").
 // The caller gets a result after q answers, where q is the quorum. The removal goes on until no node can have
 // a key of the token. Tags such as `// L3` name rules of docs/internals/protocol.md.
-#include "core/release.h"
+#include "core/lease/release.h"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // The estimate of the round trip time, and the node timeout that follows from it (docs/internals/protocol.md,
 // "Acquire", step 2).
-#include "core/rtt.h"
+#include "core/vote/rtt.h"
 
 #include <gtest/gtest.h>
 

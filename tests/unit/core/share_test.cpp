@@ -1,12 +1,12 @@
 // Which votes count together for a lock that several clients may hold. A client needs a majority for the same
 // share: a reader's share, or one permit.
-#include "core/share.h"
+#include "core/base/share.h"
 
 #include <gtest/gtest.h>
 
 #include <vector>
 
-#include "core/acquire.h"
+#include "core/acquire/attempt.h"
 #include "unit/core/shorthand.h"
 
 namespace redlock::core {
@@ -56,7 +56,7 @@ Reply permit(int number) {
 
 TEST(AcquireAPermit, NeedsAMajorityForOneOfThem) {
   Actions out;
-  Acquire attempt({.nodes = 5, .ttl = 10s, .sharing = permits(3)}, test::token(1), Round{1}, test::at(0us),
+  Attempt attempt({.nodes = 5, .ttl = 10s, .sharing = permits(3)}, test::token(1), Round{1}, test::at(0us),
                   out);
   EXPECT_EQ(test::take(out), (test::Lines{"send {0,1,2,3,4} round=1 join token=1 ttl=10000ms sharing=3"}));
   const int first[] = {1, 2, 1, 2};
@@ -69,7 +69,7 @@ TEST(AcquireAPermit, NeedsAMajorityForOneOfThem) {
 
 TEST(AcquireAPermit, IsContendedIfNoPermitCanGetAMajority) {
   Actions out;
-  Acquire attempt({.nodes = 3, .ttl = 10s, .sharing = permits(3)}, test::token(1), Round{1}, test::at(0us),
+  Attempt attempt({.nodes = 3, .ttl = 10s, .sharing = permits(3)}, test::token(1), Round{1}, test::at(0us),
                   out);
   for (int i = 0; i < 3; ++i) attempt.on_reply(node_at(i), Round{1}, permit(i + 1), test::at(1ms), out);
   EXPECT_EQ(attempt.verdict(), Verdict::lost);

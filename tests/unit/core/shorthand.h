@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
-#include "core/action.h"
-#include "core/request.h"
-#include "core/time.h"
-#include "core/votes.h"
+#include "core/base/time.h"
+#include "core/messages/action.h"
+#include "core/messages/request.h"
+#include "core/vote/votes.h"
 
 namespace redlock::core {
 

@@ -1,6 +1,6 @@
 // An instant is the time of two clocks. It is over when either clock has passed it. The later or the sooner
 // of two instants is always one of the two, never a mixture (rule S2 of docs/internals/protocol.md).
-#include "core/time.h"
+#include "core/base/time.h"
 
 #include <gtest/gtest.h>
 

@@ -1,13 +1,13 @@
 // How long votes and leases are valid: until T0 + ttl - drift, on both clocks of the holder. T0 is the time
 // before the request was sent. This is rule S2 of docs/internals/protocol.md.
-#include "core/validity.h"
+#include "core/vote/validity.h"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 #include <vector>
 
-#include "core/detach.h"
+#include "core/lease/detach.h"
 #include "unit/core/shorthand.h"
 
 namespace redlock::core {

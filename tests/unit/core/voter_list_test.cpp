@@ -1,5 +1,5 @@
 // The text of the list of nodes, which old and new clients read for years, and which copy of it counts.
-#include "core/voter_list.h"
+#include "core/guard/voter_list.h"
 
 #include <gtest/gtest.h>
 

@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "core/replacement.h"
-#include "core/voters.h"
+#include "core/guard/replacement.h"
+#include "core/guard/voters.h"
 
 namespace redlock::core {
 

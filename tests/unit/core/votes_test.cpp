@@ -1,6 +1,6 @@
 // The answers to one round, which is one request to each node. The tests check how each answer counts, and
 // which error a lost round gives, for every combination of answers.
-#include "core/votes.h"
+#include "core/vote/votes.h"
 
 #include <gtest/gtest.h>
 

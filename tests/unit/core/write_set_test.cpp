@@ -1,6 +1,6 @@
 // Where a token may have left a key: on every node that got a request, unless it definitely refused. See
 // docs/internals/protocol.md, "Acquire", step 4, and rule L3.
-#include "core/write_set.h"
+#include "core/messages/write_set.h"
 
 #include <gtest/gtest.h>
 

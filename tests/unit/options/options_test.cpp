@@ -10,8 +10,8 @@
 #include <stdexcept>
 #include <string>
 
-#include "core/request.h"
-#include "core/validity.h"
+#include "core/messages/request.h"
+#include "core/vote/validity.h"
 #include "options/password_file.h"
 #include "redlock/node_url.h"
 

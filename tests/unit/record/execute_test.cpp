@@ -4,7 +4,7 @@
 
 #include <numeric>
 
-#include "core/fencing.h"
+#include "core/vote/fencing.h"
 #include "unit/record/lock_driver.h"
 
 namespace redlock::record {

@@ -1,7 +1,7 @@
 // Shared locks: who gets a share beside whom, and who gets one when another client leaves.
 #include <gtest/gtest.h>
 
-#include "core/guard_facts.h"
+#include "core/guard/guard_facts.h"
 #include "unit/record/lock_driver.h"
 
 namespace redlock::record {

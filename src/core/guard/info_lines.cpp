@@ -1,0 +1,16 @@
+// See info_lines.h.
+#include "core/guard/info_lines.h"
+
+namespace redlock::core {
+
+std::string missing_in_words(InfoLines missing) {
+  std::string names;
+  for (std::size_t i = 0; i < kInfoLines.size(); ++i) {
+    if (!missing.has(static_cast<InfoLine>(i))) continue;
+    names += names.empty() ? "" : ", ";
+    names += kInfoLines[i];
+  }
+  return "its INFO gives no " + names + ", so the guard cannot tell whether this server lost a lock";
+}
+
+}  // namespace redlock::core

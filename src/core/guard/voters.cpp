@@ -1,0 +1,180 @@
+// See voters.h. It is specified in docs/internals/protocol.md: "Which nodes vote"; rule S11.
+#include "core/guard/voters.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/vote/quorum.h"
+
+namespace redlock::core {
+
+void Voters::read(Node node, ServerId server, const std::optional<std::string>& text, bool writable) {
+  if (setup_.names.size() < 2) return;
+  Copy& copy = copies_[static_cast<std::size_t>(index(node))];
+  if (!text) {
+    copy.fresh = true;  // more will not be known
+    return count_fresh();
+  }
+  const bool same = copy.known && copy.server == server && copy.text == *text;
+  copy.writable = writable;
+  copy.known = copy.fresh = true;
+  count_fresh();
+  if (same) return;
+  copy.server = server;
+  copy.text = *text;
+  copy.record = parse_voters(*text);
+  copy.later = !copy.record && !text->empty();
+  // Another deployment may have used the server before.
+  if (copy.record &&
+      (copy.record->deployment != setup_.deployment || copy.record->list.nodes.size() != setup_.names.size()))
+    copy.record.reset();
+  find_list();
+}
+
+void Voters::expire(Node node) {
+  if (std::exchange(copies_[static_cast<std::size_t>(index(node))].fresh, false)) count_fresh();
+}
+
+void Voters::count_fresh() {
+  const bool any = !where([](const Copy& copy) { return copy.known; }).empty();
+  undecided_ = any && fresh().count() < quorum_of(all().count());
+}
+
+bool Voters::has_list(const Copy& copy) const {
+  return copy.record && copy.record->list.id == list_->id;
+}
+
+// True if the copy was written for this run of the server, and since the last change of the list.
+bool Voters::is_current(const Copy& copy) const {
+  return has_list(copy) && copy.record->server == copy.server && copy.record->list.changes == list_->changes;
+}
+
+void Voters::find_list() {
+  std::array<const VoterRecord*, kMaxNodes> records{};
+  all().each([&](Node node) {
+    if (at(node).record) records[static_cast<std::size_t>(index(node))] = &*at(node).record;
+  });
+  // Nodes may lose their copies, or get old ones back. So remember the newest list.
+  const VoterList* const newest = newest_list(records);
+  if (newest != nullptr && (!list_ || newest->id != list_->id || *newest > *list_)) list_ = *newest;
+  unlisted_ = {};
+  if (!list_) return;
+  all().each([&](Node node) {
+    if (!at(node).known) return;
+    const auto here = place(node);
+    // Such a client cannot tell whether a server without a list is one of the nodes, so it is not refused.
+    if (!here && !at(node).record && has_other_names()) return;
+    if (!here || list_->nodes[*here].leaving) unlisted_.add(node);
+    Copy& copy = copies_[static_cast<std::size_t>(index(node))];
+    if (is_current(copy) && here) copy.was = list_->nodes[*here];
+  });
+}
+
+// Which node of the list this one is.
+std::optional<std::size_t> Voters::place(Node node) const {
+  if (is_current(at(node))) return at(node).record->place;
+  const auto found = place_after_restart(node);
+  const NodeSet others = where([&](const Copy& other) {
+    return &other != &at(node) && is_current(other) && other.record->place == found;
+  });
+  return others.empty() ? found : std::nullopt;
+}
+
+// Which node of the list this one should be, although its copy of the list is missing or out of date.
+std::optional<std::size_t> Voters::place_after_restart(Node node) const {
+  const Copy& copy = at(node);
+  const bool same_run = has_list(copy) && copy.record->server == copy.server;
+  auto found = same_run ? place_of_record(copy) : std::nullopt;
+  if (!found && copy.was) found = place_of(*copy.was);
+  if (!found) found = place_by_name(node);
+  // The copy of an earlier run may come from another node, whose data the server was started with. So trust it only
+  // if this client has other names for all nodes.
+  if (!found && has_list(copy) && has_other_names()) found = place_of_record(copy);
+  return found;
+}
+
+// A name may lead to different servers on different hosts. So a further name of a node does not count if this client
+// has another name for the same node.
+std::optional<std::size_t> Voters::place_by_name(Node node) const {
+  const auto found = list_->find(name(node));
+  if (!found) return std::nullopt;
+  const VoterNode& there = list_->nodes[*found];
+  const bool twice = std::any_of(setup_.names.begin(), setup_.names.end(), [&](const std::string& other) {
+    return other != name(node) && there.has(other);
+  });
+  return twice && there.names.front() != name(node) ? std::nullopt : found;
+}
+
+// Which node of the list the server was when its copy was written, if that node is still on the list.
+std::optional<std::size_t> Voters::place_of_record(const Copy& copy) const {
+  return copy.record->place ? place_of(copy.record->list.nodes[*copy.record->place]) : std::nullopt;
+}
+
+std::optional<std::size_t> Voters::place_of(const VoterNode& then) const {
+  for (std::size_t i = 0; i < list_->nodes.size(); ++i)
+    if (list_->nodes[i].is_same_as(then)) return i;
+  return std::nullopt;
+}
+
+// True if this client knows all nodes under names that are not on the list.
+bool Voters::has_other_names() const {
+  return std::none_of(setup_.names.begin(), setup_.names.end(),
+                      [&](const std::string& name) { return list_->find(name).has_value(); });
+}
+
+std::optional<Voters::Write> Voters::write(Node node) const {
+  const Copy& copy = at(node);
+  if (!copy.known || !copy.writable || copy.later) return std::nullopt;
+  if (!list_) return first_write(node);
+  if (copy.record && !has_list(copy)) return std::nullopt;
+  const auto here = place(node);
+  // A server that was never on the list stays as it is: it may belong to somebody else. So does a node that only other
+  // clients know by name.
+  if (!here && (!copy.record || place_of_record(copy))) return std::nullopt;
+  if (!in_turn(node)) return std::nullopt;
+  Write write{copy.text, format_voters({copy.server, here, setup_.deployment, with_our_names()})};
+  if (write.text == write.expected) return std::nullopt;
+  return write;
+}
+
+// The list with the names that this client has for its nodes. If all of them are new, it adds all or none: while none
+// is on the list, the client can use restarted nodes by their older copies.
+VoterList Voters::with_our_names() const {
+  VoterList list = *list_;
+  bool all_fit = true;
+  all().each([&](Node node) {
+    const auto here = place(node);
+    const bool replaced = is_current(at(node)) && !here;
+    if (replaced || list.find(name(node))) return;
+    if (here && !list.nodes[*here].leaving && list.nodes[*here].names.size() < VoterList::kMostNames) {
+      list.nodes[*here].names.push_back(name(node));
+    } else {
+      all_fit = false;
+    }
+  });
+  if (list == *list_ || (!all_fit && has_other_names())) return *list_;
+  ++list.additions;
+  return list;
+}
+
+// Writes the first copy of a new list. If two clients with different lists do this at once, only one list may
+// spread. So everybody writes the nodes in the order of their server ids, and a client stops where it finds
+// another list. The first node that both clients have decides.
+std::optional<Voters::Write> Voters::first_write(Node node) const {
+  if (where([](const Copy& copy) { return copy.known; }) != all() || !in_turn(node)) return std::nullopt;
+  VoterRecord record{at(node).server, static_cast<std::size_t>(index(node)), setup_.deployment, {}};
+  record.list.id = at(node).server.high ^ at(node).server.low;  // random, like all ids of servers
+  for (const std::string& name : setup_.names) record.list.nodes.push_back({{name}, false});
+  return Write{at(node).text, format_voters(record)};
+}
+
+// True if all nodes before this one have the list, or if most nodes have it. See first_write().
+bool Voters::in_turn(Node node) const {
+  const NodeSet have = where([&](const Copy& copy) { return list_ && has_list(copy); });
+  if (have.count() >= quorum_of(all().count())) return true;
+  const NodeSet before =
+      where([&](const Copy& copy) { return !copy.known || copy.server < at(node).server; });
+  return (before - have).empty();
+}
+
+}  // namespace redlock::core
