@@ -6,19 +6,19 @@
 #include <string>
 #include <utility>
 
+#include "client/calls/holder_notes.h"
+#include "client/calls/releases.h"
+#include "client/calls/sessions.h"
+#include "client/calls/token_extensions.h"
 #include "client/client.h"
-#include "client/holder_notes.h"
-#include "client/multi_calls.h"
-#include "client/node_guard.h"
-#include "client/observed_calls.h"
-#include "client/observed_nodes.h"
-#include "client/releases.h"
-#include "client/reporter.h"
-#include "client/request_sender.h"
-#include "client/scheduler.h"
-#include "client/sessions.h"
-#include "client/subscriptions.h"
-#include "client/token_extensions.h"
+#include "client/loop/scheduler.h"
+#include "client/multi/multi_calls.h"
+#include "client/nodes/node_guard.h"
+#include "client/nodes/reporter.h"
+#include "client/nodes/request_sender.h"
+#include "client/nodes/subscriptions.h"
+#include "client/observe/observed_calls.h"
+#include "client/observe/observed_nodes.h"
 #include "core/vote/validity.h"
 
 namespace redlock::client {

@@ -2,7 +2,7 @@
 // an Acquisition (acquisition.h) until the lock is won, then a HeldLease (held_lease.h) until the lease is
 // released or lost. The session passes each event to the current machine.
 //
-// The *driver*, client/sessions.h, sends the events and carries out the actions. A *round* is one request to
+// The *driver*, client/calls/sessions.h, sends the events and carries out the actions. A *round* is one request to
 // every node, with the answers. T0 is the time just before the first request is sent.
 #pragma once
 

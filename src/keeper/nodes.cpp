@@ -4,8 +4,8 @@
 #include <chrono>
 #include <utility>
 
-#include "client/reporter.h"
-#include "client/scheduler.h"
+#include "client/loop/scheduler.h"
+#include "client/nodes/reporter.h"
 #include "core/vote/validity.h"
 
 namespace redlock::keeper {

@@ -10,7 +10,7 @@
 #include <string>
 
 #include "client/client.h"
-#include "client/slots.h"
+#include "client/loop/slots.h"
 #include "keeper/round.h"
 
 namespace redlock::keeper {

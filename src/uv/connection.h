@@ -8,7 +8,7 @@
 //                    +------------backoff----------- waiting         (closed, from everywhere, for good)
 //
 // MasterLocator finds the address, from the URL or from Sentinels. The connection is also replaced if nothing
-// arrives on it while the server answers on a new one (client/silence.h).
+// arrives on it while the server answers on a new one (client/nodes/silence.h).
 //
 // Until the first attempt to connect has ended, requests are kept. After that, requests are sent if the
 // connection is up. If it is down, they fail at once with the reason, and nothing is queued.
@@ -24,7 +24,7 @@
 #include <string_view>
 #include <vector>
 
-#include "client/silence.h"
+#include "client/nodes/silence.h"
 #include "redlock/node_url.h"
 #include "uv/dialer.h"
 #include "uv/failure.h"

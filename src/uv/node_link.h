@@ -1,13 +1,13 @@
 // What a node is to the host (uv_host.h): it takes typed requests in order, answers each of them, and says when it
 // is up. A connection to a Redis server is one kind of node (redis_node.h), a database is another (src/sql).
 //
-// client/host.h specifies the order of replies, checks and other events.
+// client/interface/host.h specifies the order of replies, checks and other events.
 #pragma once
 
 #include <functional>
 #include <string_view>
 
-#include "client/host.h"
+#include "client/interface/host.h"
 #include "core/base/time.h"
 #include "core/guard/guard.h"
 #include "core/messages/holder_note.h"

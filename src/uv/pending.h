@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "client/host.h"
+#include "client/interface/host.h"
 #include "core/base/time.h"
 #include "core/messages/request.h"
 #include "uv/raw_answer.h"

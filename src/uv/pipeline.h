@@ -16,7 +16,7 @@
 #include <string_view>
 #include <vector>
 
-#include "client/host.h"
+#include "client/interface/host.h"
 #include "core/base/time.h"
 #include "core/messages/request.h"
 #include "core/vote/rtt.h"

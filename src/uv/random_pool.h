@@ -9,7 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "client/host.h"
+#include "client/interface/host.h"
 
 namespace redlock::uv {
 

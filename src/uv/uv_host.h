@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "client/client.h"
-#include "client/host.h"
+#include "client/interface/host.h"
 #include "redlock/node_url.h"
 #include "redlock/options.h"
 #include "uv/clocks.h"  // IWYU pragma: export

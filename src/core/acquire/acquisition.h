@@ -1,6 +1,6 @@
 // One call of acquire or adopt, until the lock is won or the call has failed. This state machine makes
 // attempts and waits in the queue. Once the lock is won, held_lease.h takes over. The *driver*,
-// client/sessions.h, sends the events and carries out the actions. A *round* is one request to every node,
+// client/calls/sessions.h, sends the events and carries out the actions. A *round* is one request to every node,
 // with the answers.
 //
 //   state            | event                        | next state     | function: what it does

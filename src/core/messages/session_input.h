@@ -1,5 +1,5 @@
 // The input of a session, which is one call for a lock and the lease that it wins (session.h). It consists of
-// the settings of the call, and of events. The *driver* of the session, client/sessions.h, sends the events
+// the settings of the call, and of events. The *driver* of the session, client/calls/sessions.h, sends the events
 // and carries out the actions that the session returns.
 //
 // A *round* is one request to every node, with the answers. T0 is the time just before the first request is

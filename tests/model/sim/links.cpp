@@ -1,5 +1,5 @@
 // The connections of a simulated process: connecting, sending in order, timeouts, and the end of a
-// connection. They follow the contract of client::Host (client/host.h), through which the client under test
+// connection. They follow the contract of client::Host (client/interface/host.h), through which the client under test
 // sends its requests.
 #include <algorithm>
 #include <utility>

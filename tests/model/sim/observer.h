@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "client/client.h"
-#include "client/host.h"
+#include "client/interface/host.h"
 #include "model/sim/clock.h"
 #include "model/sim/world.h"
 #include "support/verify/calls.h"

@@ -19,8 +19,8 @@
 #include <vector>
 
 #include "client/client.h"
-#include "client/host.h"
-#include "client/silence.h"
+#include "client/interface/host.h"
+#include "client/nodes/silence.h"
 #include "core/vote/rtt.h"
 #include "model/sim/clock.h"
 #include "model/sim/observer.h"

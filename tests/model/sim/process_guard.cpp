@@ -4,7 +4,7 @@
 //
 // Every second, the guard asks for a verification: a check that also reads the server's run id, and whether
 // the server may evict keys. The guard may then ask for a script that makes the node settle or replaces the
-// guard's mark. client/host.h describes these functions.
+// guard's mark. client/interface/host.h describes these functions.
 #include <algorithm>
 #include <utility>
 

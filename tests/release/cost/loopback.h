@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "client/client.h"
-#include "client/host.h"
+#include "client/interface/host.h"
 #include "redis/codec.h"
 #include "uv/pipeline.h"
 

@@ -1,5 +1,5 @@
 // The client remembers for a second for which locks it had to wait, and only for a limited number of them.
-#include "client/contended.h"
+#include "client/calls/contended.h"
 
 #include <gtest/gtest.h>
 

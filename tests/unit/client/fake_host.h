@@ -1,5 +1,5 @@
 // A Host whose nodes answer, and whose time passes, only when a test says so. It keeps the contract of
-// client/host.h. It never answers from inside send(), and each node answers in order. If a connection breaks,
+// client/interface/host.h. It never answers from inside send(), and each node answers in order. If a connection breaks,
 // all its requests fail before the node is up again. It also checks that the client sends nothing from inside
 // a call.
 #pragma once
@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "client/client.h"
-#include "client/host.h"
+#include "client/interface/host.h"
 #include "core/messages/holder_note.h"
 
 namespace redlock::client::test {

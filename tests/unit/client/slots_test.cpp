@@ -1,5 +1,5 @@
 // The slot and generation of a removed object find nothing, and the memory of the slot is used again.
-#include "client/slots.h"
+#include "client/loop/slots.h"
 
 #include <gtest/gtest.h>
 

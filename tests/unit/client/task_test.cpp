@@ -1,5 +1,5 @@
 // A task keeps its function object when it moves, calls it in place, and destroys it once.
-#include "client/task.h"
+#include "client/loop/task.h"
 
 #include <gtest/gtest.h>
 

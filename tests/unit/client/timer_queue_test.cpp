@@ -2,7 +2,7 @@
 // has passed its deadline (core/base/time.h). Timers that were set, moved and cleared before must not matter.
 //
 // Comments such as S2 behind a test name the rule of docs/internals/protocol.md that it checks.
-#include "client/timer_queue.h"
+#include "client/loop/timer_queue.h"
 
 #include <gtest/gtest.h>
 

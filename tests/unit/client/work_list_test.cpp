@@ -1,5 +1,5 @@
 // Each piece of work is done once, and in order. Work that is added during a run waits for the next run.
-#include "client/work_list.h"
+#include "client/loop/work_list.h"
 
 #include <gtest/gtest.h>
 

@@ -1,0 +1,650 @@
+// Long, since all its functions work on the same slots and queue: no part is a class of its own.
+#include "client/calls/sessions.h"
+
+#include <limits>
+#include <string>
+#include <utility>
+
+#include "core/guard/guard_facts.h"
+
+namespace redlock::client {
+
+using core::ActionKind;
+using core::EventKind;
+using Phase = core::Session::Phase;
+
+// ---- calls -----------------------------------------------------------------------------------------------
+
+std::optional<Error> Sessions::refusal(const LockName& name) const {
+  if (config_.prefix.empty() && name.str().starts_with(core::kOwnKeys))
+    return Error{ErrorCode::invalid,
+                 "the name begins with " + std::string(core::kOwnKeys) +
+                     ", and there is no prefix: its key could be one of the guard's",
+                 {},
+                 {}};
+  if (closed_) return Error{ErrorCode::closed, "", {}, {}};
+  if (pending_ < config_.max_pending_calls) return std::nullopt;
+  return Error{
+      ErrorCode::overloaded, "as many calls as max_pending_calls allows await their answer already", {}, {}};
+}
+
+Sessions::Entry& Sessions::add(const LockName& name, const AcquireOptions& options, core::Sharing sharing,
+                               AcquireCallback done, LeaseEvents events) {
+  core::Session::Setup setup;
+  setup.nodes = requests_.nodes();
+  setup.ttl = options.ttl;
+  setup.min_validity = options.min_validity;
+  setup.once = options.wait && options.wait->count() == 0;
+  if (options.wait && !setup.once) setup.give_up_at = scheduler_.now() + core::Micros{*options.wait};
+  setup.max_hold = options.max_hold;
+  setup.min_hold = options.min_hold;
+  setup.watchdog = options.watchdog;
+  setup.want_time_left = options.want_time_left;
+  setup.fenced = options.fencing;
+  setup.queue = subscriptions_.waiter() != core::kNobody;
+  setup.max_ttl = config_.max_ttl;
+  setup.sharing = sharing;
+
+  Entry& entry = slots_.add();
+  SessionSlot& slot = entry.value;
+  slot.session = core::Session(setup);
+  slot.key.assign(config_.prefix).append(name.str());
+  slot.acquired = std::move(done);
+  slot.events = std::move(events);
+  slot.give_up_at = setup.give_up_at;
+  slot.order = next_order();
+  slot.note = options.note;
+  slot.value = options.value;
+  ++pending_;
+  return entry;
+}
+
+expected<CallId, Error> Sessions::acquire(const LockName& name, const AcquireOptions& options,
+                                          core::Sharing sharing, bool patient, AcquireCallback done,
+                                          LeaseEvents events) {
+  if (auto why = refusal(name)) return unexpected<Error>(std::move(*why));
+  Entry& entry = add(name, options, sharing, std::move(done), std::move(events));
+  if (patient) {
+    core::Session::Setup setup = entry.value.session.setup();
+    setup.patience = options.wait;
+    entry.value.session = core::Session(setup);
+  }
+  const CallId call{entry.slot, entry.generation};
+  const bool once = entry.value.session.setup().once;
+  switch (queue_.enter(name_of(entry), call, once ? 0 : config_.max_waiters_per_name)) {
+    case LocalQueue::Admission::head:
+      heads_.add(call);
+      scheduler_.wake_at_iteration_end();
+      break;
+    case LocalQueue::Admission::waiting:
+      if (entry.value.give_up_at) {
+        scheduler_.set_timer({Machine::session, call.slot}, entry.value.give_up_at);
+        scheduler_.arm();
+      }
+      break;
+    case LocalQueue::Admission::full:
+      if (!once) {
+        --pending_;
+        slots_.remove(entry);
+        return unexpected<Error>(
+            Error{ErrorCode::overloaded,
+                  "as many callers as max_waiters_per_name allows wait for this name already",
+                  {},
+                  {}});
+      }
+      try_again(call);
+      break;
+  }
+  return call;
+}
+
+// Called for a call with `wait` = 0 while another caller in this process has the lock. That caller may have
+// called release() in this loop iteration, but a release begins only at the end of the iteration. So the call
+// tries once more at that time.
+void Sessions::try_again(CallId call) {
+  scheduler_.begin_later([this, call] {
+    Entry* entry = find(call);
+    if (entry == nullptr) return;
+    if (queue_.enter(name_of(*entry), call, 0) == LocalQueue::Admission::head) {
+      heads_.add(call);
+    } else if (entry->value.session.setup().sharing != core::Sharing::exclusive) {
+      begin_beside_the_queue(*entry);
+    } else {
+      expire_in_queue(*entry);
+    }
+  });
+}
+
+expected<CallId, Error> Sessions::adopt(const LockName& name, Token token, core::Fencing fencing,
+                                        const AcquireOptions& options, AcquireCallback done,
+                                        LeaseEvents events) {
+  if (auto why = refusal(name)) return unexpected<Error>(std::move(*why));
+  const Entry& entry = add(name, options, core::Sharing::exclusive, std::move(done), std::move(events));
+  const CallId call{entry.slot, entry.generation};
+  scheduler_.begin_later([this, call, token, fencing] {
+    if (Entry* entry = find(call))
+      step(*entry, {.kind = EventKind::adopt, .token = token, .fencing = fencing});
+  });
+  return call;
+}
+
+void Sessions::cancel(CallId call) {
+  scheduler_.begin_later([this, call] {
+    if (Entry* entry = find(call)) step(*entry, {.kind = EventKind::cancel});
+  });
+}
+
+expected<void, Error> Sessions::extend(CallId lease, std::optional<core::Millis> ttl, ExtendCallback done) {
+  if (closed_) return unexpected<Error>(Error{ErrorCode::closed, "", {}, {}});
+  Entry* now_held = find(lease);
+  if (now_held && now_held->value.extended)
+    return unexpected<Error>(
+        Error{ErrorCode::overloaded, "an extension of this lease is under way already", {}, {}});
+  // Give the callback to the session now. If the lease ends before the extension starts, the session can then
+  // still answer the caller.
+  if (now_held) now_held->value.extended = std::exchange(done, nullptr);
+  scheduler_.begin_later([this, lease, ttl, done = std::move(done)]() mutable {
+    if (Entry* entry = find(lease)) {
+      const core::Millis wanted = ttl.value_or(entry->value.session.setup().ttl);
+      step(*entry, {.kind = EventKind::extend, .ttl = wanted});
+    } else if (done) {
+      scheduler_.call_back([done = std::move(done)] {
+        done(unexpected<Error>(Error{ErrorCode::lost, "", {}, {}}));
+      });
+    }
+  });
+  return {};
+}
+
+void Sessions::release(CallId lease, ReleaseCallback done, bool at_once) {
+  scheduler_.begin_later([this, lease, at_once, done = std::move(done)]() mutable {
+    Entry* entry = find(lease);
+    if (entry && entry->value.session.phase() == Phase::held) {
+      release_done_ = std::move(done);
+      step(*entry, {.kind = EventKind::release, .flag = at_once});
+      // If the lease was still valid, step() has taken the callback, and `done` becomes empty. Otherwise the
+      // lease was lost, and the callback gets already_gone below.
+      done = std::exchange(release_done_, nullptr);
+    }
+    if (done) scheduler_.call_back([done = std::move(done)] { done(Released::already_gone, {}); });
+  });
+}
+
+void Sessions::close() {
+  closed_ = true;
+  scheduler_.begin_later([this] {
+    slots_.each([&](Entry& entry) {
+      if (entry.value.session.phase() == Phase::held) {
+        step(entry, {.kind = EventKind::release});
+      } else {
+        answer(entry, unexpected<Error>(Error{ErrorCode::closed, "", {}, {}}));
+        step(entry, {.kind = EventKind::cancel});
+      }
+    });
+  });
+}
+
+const SessionSlot* Sessions::held(CallId lease) {
+  const Entry* entry = find(lease);
+  return entry && entry->value.session.phase() == Phase::held ? &entry->value : nullptr;
+}
+
+void Sessions::leave_keys(CallId lease) {
+  if (held(lease) != nullptr) find(lease)->value.detached = true;
+}
+
+void Sessions::forget(CallId lease) {
+  Entry* entry = find(lease);
+  if (entry == nullptr) return;
+  // A note with a value is there already. Meanwhile another process may have stored a newer one.
+  if (entry->value.value.empty())
+    notes_.store(entry->value, scheduler_.now(), entry->value.session.setup().ttl);
+  drop(*entry);
+}
+
+// ---- the local queue: calls of this client for the same lock ---------------------------------------------
+
+void Sessions::begin_heads() {
+  while (!heads_.empty())
+    heads_.work_off([this](CallId call) {
+      Entry* head = find(call);
+      if (head && head->value.session.phase() == Phase::idle) begin(*head);
+    });
+}
+
+void Sessions::begin(Entry& entry) {
+  core::Session::Setup setup = entry.value.session.setup();
+  if (setup.patience) {
+    setup.give_up_at = scheduler_.now() + core::Micros{*setup.patience};
+    entry.value.session = core::Session(setup);
+  } else if (entry.value.give_up_at && core::passed(*entry.value.give_up_at, scheduler_.now())) {
+    expire_in_queue(entry);
+    return;
+  }
+  const bool wait_at_once = !contended_.empty() && contended_.has(name_of(entry), scheduler_.now());
+  step(entry, {.kind = EventKind::begin, .flag = wait_at_once});
+}
+
+// Starts a call with `wait` = 0 that wants a share of the lock, while another caller in this process asks for
+// the lock. Both may get a share. The nodes' wait queues have only one entry for each client, so this call
+// must not use them.
+void Sessions::begin_beside_the_queue(Entry& entry) {
+  core::Session::Setup setup = entry.value.session.setup();
+  setup.queue = false;
+  entry.value.session = core::Session(setup);
+  begin(entry);
+}
+
+// Called when a call ran out of time before it asked any node, because another caller in this process holds
+// the lock or is ahead in the local queue. Ends the call, unless it is a patient one that goes on.
+void Sessions::expire_in_queue(Entry& entry) {
+  Error why{ErrorCode::contended, "another caller in this process holds or awaits the lock", {}, {}};
+  const auto head = queue_.head(name_of(entry));
+  const Entry* first = head ? find(*head) : nullptr;
+  // The first caller in the local queue may wait because nodes fail, not because another client has the lock.
+  // Then report that failure, since it also kept this call waiting.
+  const bool failing =
+      first && first != &entry &&
+      (first->value.session.phase() == Phase::backing_off || first->value.awaits_hand_over) &&
+      first->value.session.last_error() != ErrorCode::contended;
+  if (waits_on_in_queue(entry, failing)) return;
+  if (failing)
+    why = reporter_.error(first->value.session.last_error(), first->value.session.votes(),
+                          first->value.messages);
+  answer(entry, unexpected<Error>(std::move(why)));
+  drop(entry);
+}
+
+// Returns true if the call goes on after its deadline. Only a `patient` call (client.h) does so. Even such a
+// call ends if nodes were missing or too slow at two deadlines in a row. This function is for calls behind
+// the first one in the local queue. For the first one, core::Acquisition::gives_up() decides in the same way.
+bool Sessions::waits_on_in_queue(Entry& entry, bool nodes_failed) {
+  const auto& patience = entry.value.session.setup().patience;
+  if (!patience || (nodes_failed && entry.value.nodes_failed)) return false;
+  entry.value.nodes_failed = nodes_failed;
+  entry.value.give_up_at = scheduler_.now() + core::Micros{*patience};
+  scheduler_.set_timer({Machine::session, entry.slot}, entry.value.give_up_at);
+  return true;
+}
+
+// ---- events ----------------------------------------------------------------------------------------------
+
+void Sessions::on_timer(std::uint32_t slot) {
+  slots_.each_at(slot, [&](Entry& entry) {
+    if (entry.value.session.phase() != Phase::idle) return step(entry, {});
+    // This call still waits in the local queue, so only its deadline matters.
+    if (entry.value.give_up_at && core::passed(*entry.value.give_up_at, scheduler_.now()))
+      expire_in_queue(entry);
+  });
+}
+
+const std::string* Sessions::key_of(RequestTag tag) {
+  const Entry* entry = slots_.find(tag.slot, tag.generation);
+  return entry ? &entry->value.key : nullptr;
+}
+
+void Sessions::on_reply(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text) {
+  Entry* entry = slots_.find(tag.slot, tag.generation);
+  if (entry == nullptr || !entry->value.session.concerned_by(tag.round))
+    releases_.on_reply_to_origin(node, tag, reply);
+  if (entry == nullptr) return;
+  SessionSlot& slot = entry->value;
+  if (reply.node_time != core::Micros{0})
+    if (const auto t0 = slot.session.t0_of(tag.round))
+      node_clocks_.sample(node, *t0, scheduler_.now(), reply.node_time);
+  if (tag.round == slot.session.round()) note(slot.messages, node, text);
+  core::Event event;
+  event.kind = EventKind::reply;
+  event.node = node;
+  event.round = tag.round;
+  event.reply = reply;
+  step(*entry, event);
+}
+
+void Sessions::on_subscription(core::Node node, bool subscribed) {
+  slots_.each([&](Entry& entry) {
+    if (entry.value.awaits_hand_over)
+      step(entry, {.kind = EventKind::subscribed, .node = node, .flag = subscribed});
+  });
+}
+
+// Called when this machine's clock stood still, as in a paused virtual machine. Votes and leases are then
+// unreliable. Calls that wait only in the local queue have neither, so they go on as before.
+void Sessions::invalidate() {
+  slots_.each([&](Entry& entry) {
+    const core::Session& session = entry.value.session;
+    if (session.phase() == Phase::held || session.waits_in_queue())
+      step(entry, {.kind = EventKind::invalidate});
+  });
+}
+
+void Sessions::on_lost(core::Node node, std::string_view key, Token token, std::string_view why) {
+  slots_.each([&](Entry& entry) {
+    const core::Session& session = entry.value.session;
+    if (session.phase() != Phase::held || session.token() != token || entry.value.key != key) return;
+    note(entry.value.messages, node, why);
+    step(entry, {.kind = EventKind::invalidate});
+  });
+}
+
+// ---- hand-over messages ----------------------------------------------------------------------------------
+
+std::optional<CallId> Sessions::awaiting(std::string_view key, Token token) {
+  if (!key.starts_with(config_.prefix)) return std::nullopt;
+  const auto head = queue_.head(key.substr(config_.prefix.size()));
+  const Entry* entry = head ? find(*head) : nullptr;
+  if (entry == nullptr || !entry->value.session.waits_in_queue()) return std::nullopt;
+  if (entry->value.session.token() != token) return std::nullopt;
+  return head;
+}
+
+std::optional<core::Instant> Sessions::t0_of(CallId call, core::Round heartbeat) {
+  const Entry* entry = find(call);
+  return entry ? entry->value.session.t0_of(heartbeat) : std::nullopt;
+}
+
+void Sessions::on_hand_over(CallId call, core::Node node, const core::HandOverMessage& message,
+                            const core::Reply& vote) {
+  if (Entry* entry = find(call))
+    step(*entry, {.kind = EventKind::hand_over,
+                  .node = node,
+                  .round = message.heartbeat,
+                  .reply = vote,
+                  .token = message.token});
+}
+
+// ---- carrying out the actions of a session's step
+
+void Sessions::step(Entry& entry, const core::Event& event) {
+  const core::Instant now = scheduler_.now();
+  actions_.clear();
+  entry.value.session.step(event, now, actions_);
+  run(entry, now);
+}
+
+// Starts an attempt to get the lock. The lease counts from T0, which step() reads before it sends anything
+// (rule S2 in docs/internals/protocol.md). Getting random bits takes time. Do it before T0, since after T0 it would
+// shorten the lease.
+void Sessions::attempt(Entry& entry) {
+  notes_.on_ended(entry.value);  // an earlier attempt had another token
+  const Random random = host_.random();
+  core::Event event;
+  event.kind = core::EventKind::attempt;
+  event.token = entry.value.for_poller ? core::for_poller(random.token) : random.token;
+  event.jitter = random.jitter;
+  if (entry.value.session.setup().fenced) event.wall = host_.wall();
+  event.nodes = subscriptions_.nodes();
+  if (entry.value.session.queued()) event.arrival = node_clocks_.now(requests_.nodes(), scheduler_.now());
+  entry.value.messages.clear();
+  step(entry, event);
+}
+
+void Sessions::run(Entry& entry, core::Instant now) {
+  for (const core::Action& action : actions_) {
+    if (log_.enabled()) log_.trace(entry.value, action);
+    // attempt() overwrites actions_. This is safe, because want_attempt is always the last action. attempt()
+    // may also end the session, so do not use `entry` afterwards.
+    if (action.kind == ActionKind::want_attempt) return attempt(entry);
+    run(entry, action, now);
+  }
+  if (log_.enabled()) log_.check(entry.value, now);
+  if (entry.value.session.phase() == Phase::ended) return drop(entry);
+  if (entry.value.events.watchdog) report_watchdog(entry.value, now, false);
+  entry.value.awaits_hand_over = entry.value.session.waits_in_queue();
+  if (entry.value.awaits_hand_over) subscriptions_.start();
+  scheduler_.set_timer({Machine::session, entry.slot}, entry.value.session.deadline(now));
+}
+
+void Sessions::run(Entry& entry, const core::Action& action, core::Instant now) {
+  SessionSlot& slot = entry.value;
+  switch (action.kind) {
+    case ActionKind::send:
+      if (std::holds_alternative<core::ExtendRequest>(action.request)) slot.messages.clear();
+      if (std::holds_alternative<core::AcquireRequest>(action.request)) notes_.on_attempt(slot, now);
+      requests_.send(action, slot.key, {entry.slot, entry.generation, {}, Machine::session},
+                     subscriptions_.waiter());
+      break;
+    case ActionKind::granted:
+      log_.granted();
+      slot.granted_at = now.boot;
+      if (slot.session.adopted()) notes_.on_extended(slot, now);
+      notes_.on_granted(slot, now);
+      answer(entry, Granted{{entry.slot, entry.generation},
+                            slot.session.token(),
+                            action.end,
+                            slot.session.fencing(),
+                            reporter_.reports(slot.session.votes(), slot.messages)});
+      if (slot.session.setup().sharing != core::Sharing::exclusive) leave_local_queue(entry);
+      break;
+    case ActionKind::failed:
+      notes_.on_ended(slot);
+      answer(entry, unexpected<Error>(reporter_.error(action.error, slot.session.votes(), slot.messages)));
+      break;
+    case ActionKind::extended:
+      notes_.on_extended(slot, now);
+      answer_extension(slot, action.end);
+      break;
+    case ActionKind::extend_failed:
+      slot.failed_extension = slot.session.extension().round();
+      answer_extension(
+          slot, unexpected<Error>(
+                    action.error == ErrorCode::lost
+                        ? reporter_.loss(slot.session, slot.messages, now)
+                        : reporter_.error(action.error, slot.session.extension().votes(), slot.messages)));
+      break;
+    case ActionKind::renewed:
+      notes_.on_extended(slot, now);
+      if (slot.events.watchdog) report_watchdog(slot, now, true);
+      if (slot.events.extended)
+        scheduler_.call_back([this, call = CallId{entry.slot, entry.generation}, end = action.end] {
+          if (const Entry* held = find(call); held && held->value.events.extended)
+            held->value.events.extended(end);
+        });
+      break;
+    case ActionKind::lost:
+      if (slot.begin_removal() && slot.events.lost)
+        scheduler_.call_back([lost = std::move(slot.events.lost),
+                              why = reporter_.loss(slot.session, slot.messages, now)] { lost(why); });
+      break;
+    case ActionKind::clean:
+      if (slot.session.phase() != Phase::ended || slot.begin_removal()) remove_keys(entry, action);
+      break;
+    case ActionKind::want_attempt:
+    case ActionKind::released:
+      break;
+  }
+}
+
+// Tells the user's observer about the latest extension by the watchdog: that it has succeeded, or once that
+// too few nodes answered.
+void Sessions::report_watchdog(SessionSlot& slot, core::Instant now, bool extended) {
+  const core::Session& session = slot.session;
+  if (session.phase() != Phase::held) return;
+  const core::Extend& extension = session.extension();
+  std::optional<ErrorCode> failure;
+  if (!extended) {
+    const bool failed =
+        extension.outcome() == core::Extend::Outcome::unknown && extension.round() > session.first_round();
+    if (!failed || slot.failed_extension == extension.round()) return;
+    slot.failed_extension = extension.round();
+    failure = extension.reason();
+  }
+  const WatchdogExtension report{slot.key, session.valid_until(), core::elapsed(extension.t0(), now),
+                                 failure};
+  slot.events.watchdog(report);
+}
+
+void Sessions::remove_keys(Entry& entry, const core::Action& action) {
+  // If the nodes keep the lock until min_hold is over, they also keep the note about its holder.
+  if (action.end == core::Instant{}) {
+    notes_.on_ended(entry.value);
+  } else {
+    const core::Instant now = scheduler_.now();
+    notes_.store(entry.value, now, std::chrono::ceil<core::Millis>(core::remaining(action.end, now)));
+  }
+  const core::Session& session = entry.value.session;
+  const RequestTag acquired{entry.slot, entry.generation, session.first_round(), Machine::session};
+  // The nodes never hand the lock to the client `waiter`. Normally that is this client, because the next
+  // caller in its local queue asks for the lock anyway. But an adopted lease, a share, or a lease after
+  // hand_on() is not in the local queue. Another call of this client may then wait on the nodes. So `waiter`
+  // is kNobody, and that call can get the lock.
+  const bool others_may_wait =
+      session.adopted() || entry.value.hands_on || session.setup().sharing != core::Sharing::exclusive;
+  const core::Waiter waiter = others_may_wait ? core::kNobody : subscriptions_.waiter();
+  // `release_done_` is the callback of the user's release(). Pass it on only if the lease was still valid. If
+  // it had expired, its keys are removed as after a failed attempt, and release() reports already_gone.
+  const bool released = action.hand_over == core::HandOver::ours_or_free;
+  releases_.start({acquired, session.raise_round()}, entry.value.key, action, waiter,
+                  released ? std::exchange(release_done_, nullptr) : nullptr);
+}
+
+// Answers the user's call. The callback is cleared, so that it runs only once.
+void Sessions::answer(Entry& entry, expected<Granted, Error> result) {
+  auto done = std::exchange(entry.value.acquired, nullptr);
+  if (!done) return;
+  --pending_;
+  scheduler_.call_back(
+      [done = std::move(done), result = std::move(result)]() mutable { done(std::move(result)); });
+}
+
+void Sessions::answer_extension(SessionSlot& slot, expected<core::Instant, Error> result) {
+  if (auto done = std::exchange(slot.extended, nullptr))
+    scheduler_.call_back([done = std::move(done), result = std::move(result)] { done(result); });
+}
+
+// Ends a session. The next caller for the same lock starts in this loop iteration. Its requests reach each
+// node after those that remove the keys of this session.
+void Sessions::drop(Entry& entry) {
+  scheduler_.clear_timer({Machine::session, entry.slot});
+  if (entry.value.extended)
+    answer_extension(entry.value, unexpected<Error>(Error{ErrorCode::lost, "", {}, {}}));
+  const core::Session& session = entry.value.session;
+  // note() makes the next call for this name join the nodes' wait queues at once, where it may also take free
+  // keys. Do not call note() if this call never got the lock. A key may then be free only because its node
+  // restarted and lost it, while its holder still has the lock. In this case, the next call starts with a
+  // normal attempt.
+  if (session.queued() && session.was_held() && !session.queue_was_empty()) {
+    contended_.note(name_of(entry), scheduler_.now());
+  } else if (session.phase() != Phase::idle) {
+    contended_.forget(name_of(entry));
+  }
+  leave_local_queue(entry);
+  slots_.remove(entry);
+}
+
+void Sessions::leave_local_queue(const Entry& entry) {
+  const auto next = queue_.leave(name_of(entry), {entry.slot, entry.generation});
+  if (!next || closed_) return;
+  heads_.add(*next);
+  scheduler_.wake_at_iteration_end();
+}
+
+// ---- parts of a call for several locks
+
+core::Arrival Sessions::arrival_at(core::Instant then) const {
+  const core::Instant now = scheduler_.now();
+  const core::Arrival time = node_clocks_.now(requests_.nodes(), now);
+  return time == core::kNoArrival ? time
+                                  : std::max<core::Arrival>(time - core::elapsed(then, now).count(), 1);
+}
+
+CallId Sessions::acquire_part(const LockName& name, const AcquireOptions& options, const Part& part,
+                              AcquireCallback done, LeaseEvents events) {
+  Entry& entry = add(name, options, core::Sharing::exclusive, std::move(done), std::move(events));
+  SessionSlot& slot = entry.value;
+  core::Session::Setup setup = slot.session.setup();
+  setup.give_up_at = part.give_up_at;
+  setup.attempt_only = part.attempt_only;
+  setup.contended = part.contended;
+  setup.arrival = part.arrival;
+  slot.session = core::Session(setup);
+  slot.give_up_at = part.give_up_at;
+  slot.order = part.order;
+  slot.part = part.id;
+
+  const CallId call{entry.slot, entry.generation};
+  const std::size_t limit = setup.once ? 0 : std::numeric_limits<std::size_t>::max();
+  switch (queue_.enter(name_of(entry), call, limit)) {
+    case LocalQueue::Admission::head:
+      heads_.add(call);
+      scheduler_.wake_at_iteration_end();
+      break;
+    case LocalQueue::Admission::waiting:
+      queue_.move_forward(name_of(entry),
+                          [&](CallId other) { return find(other)->value.order > part.order; });
+      let_precede(entry, part.arrival);
+      if (part.give_up_at) {
+        scheduler_.set_timer({Machine::session, call.slot}, part.give_up_at);
+        scheduler_.arm();
+      }
+      break;
+    case LocalQueue::Admission::full:
+      try_again(call);
+      break;
+  }
+  return call;
+}
+
+// `waiting` is a call in the local queue, and `arrival` is when it arrived. Only the first call in that queue
+// also waits on the nodes. If this first call began later than `waiting`, it uses `arrival` as its own time
+// there. Otherwise a client of another process could get the lock before `waiting`, although it came later.
+void Sessions::let_precede(const Entry& waiting, core::Arrival arrival) {
+  if (arrival == core::kNoArrival) return;
+  scheduler_.begin_later([this, call = CallId{waiting.slot, waiting.generation}, arrival] {
+    const Entry* entry = find(call);
+    const auto head = entry ? queue_.head(name_of(*entry)) : std::nullopt;
+    if (!head || *head == call) return;
+    Entry& first = *find(*head);
+    if (first.value.order > entry->value.order)
+      step(first, {.kind = core::EventKind::precede, .arrival = arrival});
+  });
+}
+
+void Sessions::give_up(CallId call) {
+  scheduler_.begin_later([this, call] {
+    Entry* entry = find(call);
+    if (entry == nullptr) return;
+    const bool held = entry->value.session.phase() == Phase::held;
+    if (held && entry->value.session.setup().queue && earlier_waits(call)) return hand_on(*entry);
+    step(*entry, {.kind = held ? core::EventKind::release : core::EventKind::cancel, .flag = true});
+  });
+}
+
+// Releases the lock so that an earlier call of this client gets it. That call enters the nodes' wait queues
+// before the release is sent. So it gets the lock, unless a client of another process came even earlier.
+void Sessions::hand_on(Entry& entry) {
+  const CallId call{entry.slot, entry.generation};
+  contended_.note(name_of(entry), scheduler_.now());
+  if (const auto next = queue_.leave(name_of(entry), call)) heads_.add(*next);
+  entry.value.hands_on = true;
+  scheduler_.begin_later([this, call] {
+    if (Entry* held = find(call)) step(*held, {.kind = core::EventKind::release, .flag = true});
+  });
+}
+
+core::Instant Sessions::join(CallId lease, const core::CommonLease& common, std::shared_ptr<KeyFate> keys) {
+  Entry& entry = *find(lease);
+  const core::Instant now = scheduler_.now();
+  entry.value.events.keys = std::move(keys);
+  entry.value.session.join(common, now);
+  scheduler_.set_timer({Machine::session, entry.slot}, entry.value.session.deadline(now));
+  return entry.value.session.valid_until();
+}
+
+bool Sessions::earlier_waits(CallId lease) {
+  const Entry* entry = find(lease);
+  if (entry == nullptr) return false;
+  const auto next = queue_.first_waiting(name_of(*entry));
+  return next && find(*next)->value.order < entry->value.order;
+}
+
+std::optional<PartId> Sessions::later_part_before(CallId waiting) {
+  const Entry* entry = find(waiting);
+  const auto head = queue_.head(name_of(*entry));
+  if (!head || *head == waiting) return std::nullopt;
+  const SessionSlot& before = find(*head)->value;
+  if (before.part.generation == 0 || before.order < entry->value.order) return std::nullopt;
+  return before.part;
+}
+
+}  // namespace redlock::client

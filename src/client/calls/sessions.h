@@ -1,0 +1,184 @@
+// Manages the calls for locks, and the leases that they win. Each call has a *session*, a state machine that
+// makes the decisions (core/session.h). This class passes events to the sessions, and carries out their
+// actions.
+//
+// Calls for the same name wait in a local queue, and only the first of them sends requests (local_queue.h).
+// So a process competes for each lock only once, however many of its threads want it. A call that has won
+// only a share of the lock leaves the local queue, since the next one may get a share, too.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "client/calls/contended.h"
+#include "client/calls/holder_notes.h"
+#include "client/calls/local_queue.h"
+#include "client/calls/lock_log.h"
+#include "client/calls/releases.h"
+#include "client/calls/session_slot.h"
+#include "client/interface/host.h"
+#include "client/interface/types.h"
+#include "client/loop/scheduler.h"
+#include "client/loop/slots.h"
+#include "client/loop/work_list.h"
+#include "client/nodes/reporter.h"
+#include "client/nodes/request_sender.h"
+#include "client/nodes/subscriptions.h"
+#include "core/queue/arrival_clock.h"
+
+namespace redlock::client {
+
+class Sessions {
+ public:
+  Sessions(Host& host, const ClientConfig& config, Scheduler& scheduler, Subscriptions& subscriptions,
+           const RequestSender& requests, const Reporter& reporter, Releases& releases, HolderNotes& notes)
+      : host_(host),
+        config_(config),
+        scheduler_(scheduler),
+        subscriptions_(subscriptions),
+        requests_(requests),
+        reporter_(reporter),
+        releases_(releases),
+        notes_(notes),
+        log_(config, reporter) {}
+
+  // ---- calls; client.h describes them
+  expected<CallId, Error> acquire(const LockName& name, const AcquireOptions& options, core::Sharing sharing,
+                                  bool patient, AcquireCallback done, LeaseEvents events);
+  expected<CallId, Error> adopt(const LockName& name, Token token, core::Fencing fencing,
+                                const AcquireOptions& options, AcquireCallback done, LeaseEvents events);
+  void cancel(CallId call);
+  expected<void, Error> extend(CallId lease, std::optional<core::Millis> ttl, ExtendCallback done);
+  void release(CallId lease, ReleaseCallback done, bool at_once);
+  void close();
+  void mark_for_poller(CallId call) {
+    if (Entry* entry = find(call)) entry->value.for_poller = true;
+  }
+
+  // Returns the error if a call for this name cannot begin now, otherwise nothing.
+  [[nodiscard]] std::optional<Error> refusal(const LockName& name) const;
+
+  // ---- a *part*: one of several locks that a call takes together
+  struct Part {
+    PartId id;
+    std::uint64_t order = 0;                   // when the call began: earlier calls have smaller numbers
+    core::Arrival arrival = core::kNoArrival;  // its position in wait queues, if the nodes' time is known
+    std::optional<core::Instant> give_up_at{};
+    bool attempt_only = false;  // with options.wait = 0: do not join a queue even if the votes are split
+    bool contended = false;     // another client is known to have the lock
+  };
+  [[nodiscard]] std::uint64_t next_order() { return ++orders_; }
+  // Returns what the nodes' clocks showed at the time `then`, or none if that is not known. A call that began
+  // at `then` uses the result as its position in the nodes' wait queues.
+  [[nodiscard]] core::Arrival arrival_at(core::Instant then) const;
+  // Works like acquire(), but the call may wait however many others wait already. In the local queue, calls
+  // with a larger `order` wait behind this one.
+  CallId acquire_part(const LockName& name, const AcquireOptions& options, const Part& part,
+                      AcquireCallback done, LeaseEvents events);
+  // Cancels the call, or releases its lease.
+  void give_up(CallId call);
+  // Makes the lease a part of a common lease of several locks. Returns the end of the lease, which may be
+  // earlier than before because of the common max_hold.
+  core::Instant join(CallId lease, const core::CommonLease& common, std::shared_ptr<KeyFate> keys);
+  // True if another call of this client waits for the lock of this lease, and began before the lease's own
+  // call.
+  [[nodiscard]] bool earlier_waits(CallId lease);
+  // `waiting` is a call in the local queue. The first call in that queue may have begun later, and take
+  // several locks. If so, this returns that call's part for this lock.
+  [[nodiscard]] std::optional<PartId> later_part_before(CallId waiting);
+
+  // Returns the lease, or null if it is lost, released or was never granted.
+  [[nodiscard]] const SessionSlot* held(CallId lease);
+  // From now on, the keys of this lease stay on the nodes even if it is lost. Call forget() later.
+  void leave_keys(CallId lease);
+  // Forgets a lease that is held, but leaves its keys on the nodes, with a note about the holder.
+  void forget(CallId lease);
+
+  // ---- events
+  // Starts the calls that have become the first in the local queue for their name.
+  void begin_heads();
+  void on_timer(std::uint32_t slot);
+  // `reply` must come from NodeGuard::check_vote(), which marks votes that do not count.
+  void on_reply(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text);
+  // The key that the request was about. Null if the session that sent it has ended.
+  [[nodiscard]] const std::string* key_of(RequestTag tag);
+  // Stores that the node's clock showed `node_time` at some moment between `sent` and `received`.
+  // arrival_at() estimates the nodes' time from such samples.
+  void on_node_time(core::Node node, core::Instant sent, core::Instant received, core::Micros node_time) {
+    node_clocks_.sample(node, sent, received, node_time);
+  }
+  void on_subscription(core::Node node, bool subscribed);
+  // Call this if this machine's clock stood still, as in a paused virtual machine. All leases become lost,
+  // and calls that wait in the nodes' queues discard the votes that they have.
+  void invalidate();
+  // Call this if the only node has freed this lock before its time.
+  void on_lost(core::Node node, std::string_view key, Token token, std::string_view why);
+
+  // ---- hand-over messages
+  // The call that waits for `key` under this token, if there is one.
+  [[nodiscard]] std::optional<CallId> awaiting(std::string_view key, Token token);
+  // Returns when `call` sent this heartbeat, or none if that is no longer stored.
+  [[nodiscard]] std::optional<core::Instant> t0_of(CallId call, core::Round heartbeat);
+  // `vote` is the vote that the message represents, after the guard has checked it.
+  void on_hand_over(CallId call, core::Node node, const core::HandOverMessage& message,
+                    const core::Reply& vote);
+
+  [[nodiscard]] bool empty() const { return slots_.size() == 0; }
+
+ private:
+  using Entry = Slots<SessionSlot>::Entry;
+
+  [[nodiscard]] Entry* find(CallId call) { return slots_.find(call.slot, call.generation); }
+  [[nodiscard]] std::string_view name_of(const Entry& entry) const {
+    return std::string_view(entry.value.key).substr(config_.prefix.size());
+  }
+  Entry& add(const LockName& name, const AcquireOptions& options, core::Sharing sharing, AcquireCallback done,
+             LeaseEvents events);
+  void try_again(CallId call);
+  void let_precede(const Entry& waiting, core::Arrival arrival);
+  void hand_on(Entry& entry);
+  void begin(Entry& entry);
+  void expire_in_queue(Entry& entry);
+  bool waits_on_in_queue(Entry& entry, bool nodes_failed);
+  void begin_beside_the_queue(Entry& entry);
+  void leave_local_queue(const Entry& entry);
+
+  void step(Entry& entry, const core::Event& event);
+  void attempt(Entry& entry);
+  // Carry out what the session's last step decided: either all of actions_, or the single `action`. `now` is
+  // the time of that step.
+  void run(Entry& entry, core::Instant now);
+  void run(Entry& entry, const core::Action& action, core::Instant now);
+  void remove_keys(Entry& entry, const core::Action& action);
+  void answer(Entry& entry, expected<Granted, Error> result);
+  void answer_extension(SessionSlot& slot, expected<core::Instant, Error> result);
+  void report_watchdog(SessionSlot& slot, core::Instant now, bool extended);
+  void drop(Entry& entry);
+
+  Host& host_;
+  const ClientConfig& config_;
+  Scheduler& scheduler_;
+  Subscriptions& subscriptions_;
+  const RequestSender& requests_;
+  const Reporter& reporter_;
+  Releases& releases_;
+  HolderNotes& notes_;
+  LockLog log_;
+
+  Slots<SessionSlot> slots_;
+  LocalQueue queue_;
+  WorkList<CallId> heads_;  // calls that became the first for their name, and have not started yet
+  Contended contended_;
+  core::ArrivalClock node_clocks_;
+  core::Actions actions_;         // the actions of the current step
+  ReleaseCallback release_done_;  // the user's callback for the release that the current step starts
+  std::uint64_t orders_ = 0;
+  std::size_t pending_ = 0;  // number of calls for a lease that have not been answered
+  bool closed_ = false;
+};
+
+}  // namespace redlock::client

@@ -1,0 +1,117 @@
+// Decides whether a node's votes count, by the rules of core/guard/guard.h. When the client asks a node for votes,
+// it also reads a *check*: what the node reports about itself. This class passes checks and other events to
+// the guard, and applies the guard's verdicts to votes. It also carries out the guard's commands: to read all
+// facts about a node, or to make it settle. It also ignores votes of servers that are not on the list of nodes
+// (core/guard/voters.h). It knows nothing about calls and leases.
+#pragma once
+
+#include <array>
+#include <optional>
+#include <string>
+
+#include "client/interface/host.h"
+#include "client/interface/types.h"
+#include "client/loop/scheduler.h"
+#include "core/base/time.h"
+#include "core/guard/guard.h"
+#include "core/guard/voters.h"
+#include "core/messages/request.h"
+
+namespace redlock::client {
+
+class NodeGuard {
+ public:
+  // `config` must outlive this object. Its guard settings must include the number of nodes and max_ttl.
+  NodeGuard(Host& host, Scheduler& scheduler, const ClientConfig& config)
+      : host_(host), scheduler_(scheduler), config_(config), guard_(config.guard) {
+    if (config.guard.on)
+      voters_ = core::Voters(
+          {config.guard.settings.deployment, core::names_on_list(config.node_labels, config.machine)});
+  }
+
+  // ---- events from the host; see client.h
+  // After on_verified(), on_mended(), on_check(), on_clock_read() and on_timer(), call run_commands().
+  void on_identified(core::Node node, core::ServerId server);
+  void on_node_down(core::Node node);
+  void on_verified(core::Node node, const core::Verification* found);
+  void on_mended(core::Node node, core::MendResult result);
+  void on_check(core::Node node, const core::Reading& reading);
+  // `reading` has only times, or is null if the node did not answer.
+  void on_clock_read(core::Node node, const core::Reading* reading);
+  // `stored` is the list of nodes that the node has now, or null if it did not answer.
+  void on_voters(core::Node node, const std::string* stored);
+  void on_timer(core::Instant now, bool in_use);
+  // The client is used again.
+  void end_rest() {
+    if (!guard_.rests()) return;
+    guard_.end_rest(scheduler_.now());
+    set_timer();
+  }
+
+  // ---- verdicts
+  // Whether the node's votes would count if they had been requested together with this reading.
+  [[nodiscard]] bool votes(core::Node node, const core::Reading& reading) const {
+    return !voters_.unlisted().has(node) &&
+           guard_.judge(node, reading, scheduler_.now()).cause == Cause::none;
+  }
+  // True if it is not known yet whether this reply counts, because most nodes have not told which nodes vote.
+  [[nodiscard]] bool must_wait(const core::Reply& reply) const {
+    return !closed_ && reply.counted && is_vote(reply) && undecided();
+  }
+  [[nodiscard]] bool undecided() const;
+  // Returns `reply`. If it is a vote and the latest check of the node failed, the reply is marked as not
+  // counted (rule S7 in docs/internals/protocol.md).
+  [[nodiscard]] core::Reply check_vote(core::Node node, const core::Reply& reply) const;
+  // Returns the vote that a hand-over message stands for: the node gave its key to a waiting call. `reading`
+  // is the check that came with the message, or null. The message names the last heartbeat that the node got
+  // from the call. `t0` is when the call sent this heartbeat, or none if that is no longer known.
+  [[nodiscard]] core::Reply check_hand_over(core::Node node, const core::HandOverMessage& message,
+                                            const core::Reading* reading, std::optional<core::Instant> t0);
+  // Returns a text for error messages that says why a vote does not count. Empty if `cause` says enough.
+  [[nodiscard]] std::string why_uncounted(core::Node node, Cause cause) const;
+  // Shortens the life of a key if it is longer than any client requests.
+  void trim(core::Node node, const std::string& key, const core::Reply& reply);
+
+  // ---- commands
+  [[nodiscard]] bool has_commands() const { return !commands_.empty(); }
+  // Carries out the guard's commands. Calls `invalidate_leases` if this machine's clock stood still, as in a
+  // paused virtual machine. Every lease may then be over.
+  template <class Fn>
+  void run_commands(Fn&& invalidate_leases) {
+    for (const core::GuardCommand& command : commands_) {
+      run(command);
+      if (command.kind == core::GuardCommand::Kind::clock_stopped) invalidate_leases();
+    }
+    commands_.clear();
+    set_timer();
+  }
+  // Stops the regular verification of nodes, so that a closed client can finish.
+  void close() { closed_ = true; }
+
+ private:
+  [[nodiscard]] static bool is_vote(const core::Reply& reply);
+  void expire_lists(core::Instant now);
+  void write_lists();
+  void log_unlisted();
+  void run(const core::GuardCommand& command);
+  void log(const core::GuardCommand& command) const;
+  [[nodiscard]] std::optional<core::NodeVerdict> second_vote(core::Node node) const;
+  void set_timer();
+
+  Host& host_;
+  Scheduler& scheduler_;
+  const ClientConfig& config_;
+  core::Guard guard_;
+  std::array<core::NodeVerdict, core::kMaxNodes> verdicts_{};  // the result of each node's latest check
+  core::GuardCommands commands_;
+  core::Voters voters_;
+  std::array<std::optional<std::string>, core::kMaxNodes>
+      writing_;                                           // lists that nodes have not confirmed yet
+  std::array<core::Instant, core::kMaxNodes> read_at_{};  // when each node's list was asked for
+  core::NodeSet emptied_;   // nodes that had no list and settled, so that another client may yet restore it
+  core::NodeSet rereads_;   // those of them that have settled, and whose list is read again now
+  core::NodeSet reported_;  // unlisted nodes that the log mentions
+  bool closed_ = false;
+};
+
+}  // namespace redlock::client

@@ -1,0 +1,30 @@
+// Creates the errors and reports that users get. They list each node by its label, with its answer.
+#pragma once
+
+#include <memory>
+
+#include "client/interface/reports.h"
+#include "core/base/time.h"
+#include "core/session.h"
+#include "core/vote/votes.h"
+#include "redlock/error.h"
+
+namespace redlock::client {
+
+class Reporter {
+ public:
+  explicit Reporter(const Labels& labels) : labels_(std::make_shared<const Labels>(labels)) {}
+
+  [[nodiscard]] Reports reports(const core::Votes& votes, const Messages& messages) const {
+    return {labels_, votes, messages};
+  }
+  // If no node was asked, the error lists none.
+  [[nodiscard]] Error error(ErrorCode code, const core::Votes& votes, const Messages& messages) const;
+  // Explains why a lease was lost. `session` is its state machine.
+  [[nodiscard]] Error loss(const core::Session& session, const Messages& messages, core::Instant now) const;
+
+ private:
+  std::shared_ptr<const Labels> labels_;
+};
+
+}  // namespace redlock::client
