@@ -8,7 +8,7 @@
 #include "admin/node_admin.h"
 #include "admin/redis_admin.h"
 #include "sql/database_node.h"
-#include "uv/node_link.h"
+#include "uv/link/node_link.h"
 
 namespace redlock::admin {
 namespace {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "admin/node_probe.h"
-#include "uv/raw_answer.h"
+#include "uv/link/raw_answer.h"
 
 namespace redlock::admin {
 

@@ -21,7 +21,7 @@
 #include "redlock/name.h"
 #include "uv/configure.h"
 #include "uv/hosted_client.h"
-#include "uv/process_id.h"
+#include "uv/loop/process_id.h"
 
 namespace redlock::detail {
 

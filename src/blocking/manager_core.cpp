@@ -17,7 +17,7 @@
 #include "blocking/loop_side.h"
 #include "blocking/observer_thread.h"
 #include "uv/engine.h"
-#include "uv/process_id.h"
+#include "uv/loop/process_id.h"
 
 namespace redlock::detail {
 namespace {

@@ -4,7 +4,7 @@
 #include <utility>
 #include <variant>
 
-#include "uv/clocks.h"
+#include "uv/loop/clocks.h"
 
 namespace redlock::sql {
 namespace {
@@ -24,7 +24,7 @@ bool may_add_rows(const core::Request& request, const core::Reply& reply, bool h
   return takes && (has_tables || reply.fencing != core::kNoFencing);
 }
 
-Cleaner::Cleaner(uv::Shared& shared, Link& link, const Driver& driver)
+Cleaner::Cleaner(uv::HostContext& shared, Link& link, const Driver& driver)
     : link_(link),
       driver_(driver),
       debt_(shared.random.bits()),

@@ -10,8 +10,8 @@
 #include "sql/driver.h"
 #include "sql/link.h"
 #include "sql/sweep.h"
-#include "uv/shared.h"
-#include "uv/wake_timer.h"
+#include "uv/link/host_context.h"
+#include "uv/loop/wake_timer.h"
 
 namespace redlock::sql {
 
@@ -20,7 +20,7 @@ bool may_add_rows(const core::Request& request, const core::Reply& reply, bool h
 
 class Cleaner {
  public:
-  Cleaner(uv::Shared& shared, Link& link, const Driver& driver);
+  Cleaner(uv::HostContext& shared, Link& link, const Driver& driver);
 
   void on_new_row();
   // The client ends, so what is due is done now.

@@ -10,7 +10,7 @@
 
 namespace redlock::sql {
 
-Connections::Connections(uv::Shared& shared, const NodeUrl& url, const Driver& driver)
+Connections::Connections(uv::HostContext& shared, const NodeUrl& url, const Driver& driver)
     : shared_(shared),
       url_(url),
       driver_(driver),

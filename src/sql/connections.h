@@ -9,13 +9,13 @@
 #include "redlock/node_url.h"
 #include "redlock/result.h"
 #include "sql/driver.h"
-#include "uv/shared.h"
+#include "uv/link/host_context.h"
 
 namespace redlock::sql {
 
 class Connections {
  public:
-  Connections(uv::Shared& shared, const NodeUrl& url, const Driver& driver);
+  Connections(uv::HostContext& shared, const NodeUrl& url, const Driver& driver);
 
   // Begins to connect. Fails if the password file cannot be read.
   expected<std::unique_ptr<Connection>, std::string> open(Connection::Events events);
@@ -37,7 +37,7 @@ class Connections {
     bool closed = false;
   };
 
-  uv::Shared& shared_;
+  uv::HostContext& shared_;
   NodeUrl url_;
   const Driver& driver_;
   std::vector<NodeUrl::Endpoint> hosts_;  // the first one is the present one

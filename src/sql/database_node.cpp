@@ -8,8 +8,8 @@
 #include "core/messages/needless.h"
 #include "sql/facts.h"
 #include "sql/lock_table.h"
-#include "uv/clocks.h"
-#include "uv/failure.h"
+#include "uv/link/failure.h"
+#include "uv/loop/clocks.h"
 
 namespace redlock::sql {
 
@@ -32,7 +32,7 @@ constexpr const char* kReplaced = "its tables were replaced, or the way in which
 
 }  // namespace
 
-DatabaseNode::DatabaseNode(uv::Shared& shared, const NodeUrl& url, Events events, const Driver& driver)
+DatabaseNode::DatabaseNode(uv::HostContext& shared, const NodeUrl& url, Events events, const Driver& driver)
     : shared_(shared),
       events_(std::move(events)),
       driver_(driver),

@@ -1,4 +1,4 @@
-// A database as a lock node; see uv/node_link.h. It keeps the order of requests for each lock, applies their
+// A database as a lock node; see uv/link/node_link.h. It keeps the order of requests for each lock, applies their
 // timeouts, and delivers what the database answers.
 #pragma once
 
@@ -20,14 +20,14 @@
 #include "sql/lock_table.h"
 #include "sql/locks.h"
 #include "sql/session_locks.h"
-#include "uv/node_link.h"
-#include "uv/wake_timer.h"
+#include "uv/link/node_link.h"
+#include "uv/loop/wake_timer.h"
 
 namespace redlock::sql {
 
 class DatabaseNode final : public uv::NodeLink {
  public:
-  DatabaseNode(uv::Shared& shared, const NodeUrl& url, Events events, const Driver& driver);
+  DatabaseNode(uv::HostContext& shared, const NodeUrl& url, Events events, const Driver& driver);
 
   void start() override { link_.start(); }
   void send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
@@ -98,7 +98,7 @@ class DatabaseNode final : public uv::NodeLink {
   void later(std::function<void()> event);
   void arm(std::optional<core::Micros> at);
 
-  uv::Shared& shared_;
+  uv::HostContext& shared_;
   Events events_;
   const Driver& driver_;
   const bool tables_;  // otherwise the locks belong to connections

@@ -11,7 +11,7 @@
 #include <mutex>
 
 #include "sql/database_node.h"
-#include "uv/components.h"
+#include "uv/link/components.h"
 
 namespace redlock::sql {
 namespace {
@@ -29,7 +29,8 @@ struct Drivers {
   }
 };
 
-std::unique_ptr<uv::NodeLink> make_node(uv::Shared& shared, const NodeUrl& url, uv::NodeLink::Events events) {
+std::unique_ptr<uv::NodeLink> make_node(uv::HostContext& shared, const NodeUrl& url,
+                                        uv::NodeLink::Events events) {
   const Driver* driver = find_driver(url.transport);  // configure() has checked that there is one
   return std::make_unique<DatabaseNode>(shared, url, std::move(events), *driver);
 }

@@ -4,7 +4,7 @@
 #include <variant>
 
 #include "sql/hand_over_text.h"
-#include "uv/clocks.h"
+#include "uv/loop/clocks.h"
 
 namespace redlock::sql {
 

@@ -7,7 +7,7 @@
 #include "redlock/name.h"
 #include "sql/facts.h"
 #include "sql/tables.h"
-#include "uv/clocks.h"
+#include "uv/loop/clocks.h"
 
 namespace redlock::sql {
 
@@ -30,7 +30,7 @@ std::string one_line(std::string text) {
 
 }  // namespace
 
-Link::Link(uv::Shared& shared, const NodeUrl& url, const Driver& driver, Events events)
+Link::Link(uv::HostContext& shared, const NodeUrl& url, const Driver& driver, Events events)
     : shared_(shared),
       driver_(driver),
       events_(std::move(events)),

@@ -15,9 +15,9 @@
 #include "redlock/node_url.h"
 #include "sql/connections.h"
 #include "sql/driver.h"
-#include "uv/node_log.h"
-#include "uv/reconnect.h"
-#include "uv/shared.h"
+#include "uv/link/host_context.h"
+#include "uv/link/node_log.h"
+#include "uv/link/reconnect.h"
 
 namespace redlock::sql {
 
@@ -31,7 +31,7 @@ class Link {
     std::function<void()> moved;  // deadline() has changed
   };
 
-  Link(uv::Shared& shared, const NodeUrl& url, const Driver& driver, Events events);
+  Link(uv::HostContext& shared, const NodeUrl& url, const Driver& driver, Events events);
 
   void start() { attempt(); }
   void close();
@@ -64,7 +64,7 @@ class Link {
   void go_down(Cause cause, const std::string& text);
   void drop_connection();
 
-  uv::Shared& shared_;
+  uv::HostContext& shared_;
   const Driver& driver_;
   Events events_;
   uv::NodeLog log_;

@@ -12,7 +12,7 @@
 #include "sql/hand_over_text.h"
 #include "sql/row.h"
 #include "sql/value_call.h"
-#include "uv/clocks.h"
+#include "uv/loop/clocks.h"
 
 namespace redlock::sql {
 namespace {

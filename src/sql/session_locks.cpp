@@ -10,7 +10,7 @@
 
 #include "sql/facts.h"
 #include "sql/tables.h"
-#include "uv/clocks.h"
+#include "uv/loop/clocks.h"
 
 namespace redlock::sql {
 namespace {
@@ -54,7 +54,7 @@ Answer refused(std::string text) {
 
 }  // namespace
 
-SessionLocks::SessionLocks(uv::Shared& shared, const NodeUrl& url, const Driver& driver, Events events)
+SessionLocks::SessionLocks(uv::HostContext& shared, const NodeUrl& url, const Driver& driver, Events events)
     : events_(std::move(events)),
       driver_(driver),
       dialect_(*driver.sessions),

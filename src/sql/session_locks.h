@@ -25,8 +25,8 @@
 #include "sql/lock_connection.h"
 #include "sql/lock_table.h"
 #include "sql/locks.h"
-#include "uv/shared.h"
-#include "uv/wake_timer.h"
+#include "uv/link/host_context.h"
+#include "uv/loop/wake_timer.h"
 
 namespace redlock::sql {
 
@@ -41,7 +41,7 @@ class SessionLocks {
     std::function<void(const std::string& key, Token, const std::string& why)> lost;
   };
 
-  SessionLocks(uv::Shared& shared, const NodeUrl& url, const Driver& driver, Events events);
+  SessionLocks(uv::HostContext& shared, const NodeUrl& url, const Driver& driver, Events events);
 
   // Calls `done` once, never from inside the call. After close() it is not called.
   void execute(const core::Request& request, const std::string& key, Answered done);

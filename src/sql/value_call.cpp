@@ -10,7 +10,7 @@
 #include "sql/facts.h"
 #include "sql/hand_over_text.h"
 #include "sql/row.h"
-#include "uv/clocks.h"
+#include "uv/loop/clocks.h"
 
 namespace redlock::sql {
 namespace {

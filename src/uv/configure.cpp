@@ -16,9 +16,9 @@
 
 #include "core/messages/holder_note.h"
 #include "redlock/node_url.h"
-#include "uv/components.h"
-#include "uv/process_id.h"
-#include "uv/tls_context.h"
+#include "uv/link/components.h"
+#include "uv/loop/process_id.h"
+#include "uv/net/tls_context.h"
 
 namespace redlock::uv {
 namespace {

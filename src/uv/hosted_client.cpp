@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "uv/clocks.h"
+#include "uv/loop/clocks.h"
 
 namespace redlock::uv {
 namespace {

@@ -12,12 +12,12 @@
 #include <utility>
 
 #include "core/base/assert.h"
-#include "uv/clocks.h"
-#include "uv/components.h"
-#include "uv/iteration_end.h"
-#include "uv/node_link.h"
-#include "uv/redis_node.h"
-#include "uv/wake_timer.h"
+#include "uv/link/components.h"
+#include "uv/link/node_link.h"
+#include "uv/loop/clocks.h"
+#include "uv/loop/iteration_end.h"
+#include "uv/loop/wake_timer.h"
+#include "uv/redis/redis_node.h"
 
 namespace redlock::uv {
 
@@ -31,7 +31,7 @@ struct UvHost::Impl {
   Lifetime lifetime;
   IterationEnd iteration_end;
   WakeTimer wake;
-  Shared shared;
+  HostContext shared;
   std::vector<std::unique_ptr<NodeLink>> nodes;
   std::size_t connected = 0;  // number of nodes
   client::Client* client = nullptr;

@@ -17,8 +17,8 @@
 #include "client/interface/host.h"
 #include "redlock/node_url.h"
 #include "redlock/options.h"
-#include "uv/clocks.h"  // IWYU pragma: export
-#include "uv/raw_answer.h"
+#include "uv/link/raw_answer.h"
+#include "uv/loop/clocks.h"  // IWYU pragma: export
 
 namespace redlock::uv {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "support/transport.h"
-#include "uv/subscription.h"
+#include "uv/redis/subscription.h"
 
 namespace redlock::test {
 

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "core/messages/request.h"
-#include "uv/connection.h"
+#include "uv/redis/connection.h"
 
 namespace redlock::test {
 
@@ -81,7 +81,7 @@ class Transport {
 
   uv::Lifetime lifetime_;
   uv::IterationEnd iteration_end_;
-  uv::Shared shared_;
+  uv::HostContext shared_;
   std::uint32_t next_slot_ = 0;
   bool closed_ = false;
 

@@ -1,5 +1,5 @@
 // What a node's link sends for the guard. The server is a fake one.
-#include "uv/redis_node.h"
+#include "uv/redis/redis_node.h"
 
 #include <gtest/gtest.h>
 #include <uv.h>
@@ -29,7 +29,7 @@ TEST(RedisNode, TheNextVotesBringWhatAFailedVerificationDidNot) {
   uv::Lifetime lifetime;
   std::function<void(bool)> end = [](bool) {};
   uv::IterationEnd iteration_end(&loop, lifetime, [&](bool after_poll) { end(after_poll); });
-  uv::Shared shared;
+  uv::HostContext shared;
   shared.loop = &loop;
   shared.lifetime = &lifetime;
   shared.iteration_end = &iteration_end;

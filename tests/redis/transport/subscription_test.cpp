@@ -1,7 +1,7 @@
 // A waiting client subscribes on every node, to learn at once that it got the lock. One connection carries
 // its requests and these messages. The tests use real servers, and also take away the connection, the server
 // or the permission.
-#include "uv/subscription.h"
+#include "uv/redis/subscription.h"
 
 #include <algorithm>
 #include <string>

@@ -13,8 +13,8 @@
 #include "support/redis_server.h"
 #include "support/relay.h"
 #include "support/transport.h"
-#include "uv/tls.h"
-#include "uv/tls_context.h"
+#include "uv/net/tls.h"
+#include "uv/net/tls_context.h"
 
 namespace redlock::test {
 namespace {

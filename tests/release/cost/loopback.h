@@ -12,7 +12,7 @@
 #include "client/client.h"
 #include "client/interface/host.h"
 #include "redis/codec.h"
-#include "uv/pipeline.h"
+#include "uv/redis/pipeline.h"
 
 namespace redlock::cost {
 

@@ -1,6 +1,6 @@
 // The look-up of a node's name while the name server hangs. This program has its own getaddrinfo(), which answers
 // when the test says so.
-#include "uv/dialer.h"
+#include "uv/net/dialer.h"
 
 #include <gtest/gtest.h>
 #include <netdb.h>
@@ -10,7 +10,7 @@
 #include <string>
 
 #include "redlock/node_url.h"
-#include "uv/clocks.h"
+#include "uv/loop/clocks.h"
 
 namespace {
 

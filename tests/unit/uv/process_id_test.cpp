@@ -1,6 +1,6 @@
 // process_id() stores the id of the process. A forked child must get its own id instead of the stored one. So
 // must a child of that child.
-#include "uv/process_id.h"
+#include "uv/loop/process_id.h"
 
 #include <gtest/gtest.h>
 #include <sys/wait.h>

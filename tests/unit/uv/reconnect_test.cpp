@@ -1,5 +1,5 @@
 // The pauses between attempts to connect.
-#include "uv/reconnect.h"
+#include "uv/link/reconnect.h"
 
 #include <gtest/gtest.h>
 

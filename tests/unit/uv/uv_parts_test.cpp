@@ -12,12 +12,12 @@
 #include <string>
 #include <string_view>
 
-#include "uv/clocks.h"
-#include "uv/iteration_end.h"
-#include "uv/random_pool.h"
-#include "uv/stream.h"
+#include "uv/loop/clocks.h"
+#include "uv/loop/iteration_end.h"
+#include "uv/loop/random_pool.h"
+#include "uv/loop/wake_timer.h"
+#include "uv/net/stream.h"
 #include "uv/uv_host.h"
-#include "uv/wake_timer.h"
 
 namespace redlock::uv {
 namespace {

@@ -1,0 +1,40 @@
+// What all connections of one UvHost (uv_host.h) share: those to nodes and those to Sentinels.
+#pragma once
+
+#include <uv.h>
+
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "core/base/time.h"
+#include "redis/codec.h"
+#include "redlock/options.h"
+#include "uv/loop/iteration_end.h"
+#include "uv/loop/lifetime.h"
+#include "uv/loop/random_pool.h"
+#include "uv/net/stream.h"
+#include "uv/net/tls_context.h"
+
+namespace redlock::uv {
+
+struct HostContext {
+  uv_loop_t* loop = nullptr;
+  Lifetime* lifetime = nullptr;
+  IterationEnd* iteration_end = nullptr;
+  core::Millis connect_timeout{1000};
+  core::Millis min_node_timeout{50};
+  // How often the client asks the Sentinels whether the master has changed. After a failover, it may request
+  // locks from the old master until it asks again. The new master must not vote before these locks have
+  // expired. So it settles longer, by GuardOptions::grace, and this interval must be well below the grace.
+  core::Millis ask_again{5000};
+  std::function<void(LogLevel, std::string_view)> log;
+  TlsContext tls{TlsOptions{}};
+  std::string password_file;  // for nodes whose URL has no password; may be empty
+  bool only_looks = false;    // see HostConfig
+  redis::Encoder encoder;
+  RandomPool random;
+  ReadBuffer read_buffer{};
+};
+
+}  // namespace redlock::uv

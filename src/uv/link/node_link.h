@@ -1,0 +1,79 @@
+// What a node is to the host (uv_host.h): it takes typed requests in order, answers each of them, and says when it
+// is up. A connection to a Redis server is one kind of node (redis_node.h), a database is another (src/sql).
+//
+// client/interface/host.h specifies the order of replies, checks and other events.
+#pragma once
+
+#include <functional>
+#include <string_view>
+
+#include "client/interface/host.h"
+#include "core/base/time.h"
+#include "core/guard/guard.h"
+#include "core/messages/holder_note.h"
+#include "core/messages/request.h"
+#include "redlock/node_url.h"
+#include "redlock/options.h"
+#include "uv/link/host_context.h"
+
+namespace redlock::uv {
+
+class NodeLink {
+ public:
+  // Called at the end of a loop iteration, never from inside a call of the link.
+  struct Events {
+    std::function<void(const client::RequestTag&, const core::Reply&, std::string_view text)> reply;
+    // The result of the guard's check of the votes that follow. Empty if the guard is off.
+    std::function<void(const core::Reading&)> check;
+    // The node is up. All requests of the time before have got their answers. `server` identifies it. The second
+    // argument is what it reported for the guard, or null if the guard is off.
+    std::function<void(core::ServerId server, const core::Verification*)> up;
+    std::function<void()> down;
+    std::function<void(const core::Verification*)> verified;  // the answer to verify(); null if there is none
+    std::function<void(core::MendResult)> mended;             // the answer to mend()
+    std::function<void(const std::string* stored)>
+        voters;  // the answer to write_voters(); null if there is none
+    std::function<void(const core::Reading*)> clock_read;  // the answer to read_clock(): only times, or null
+    // A lock was handed to a waiting call of this client. `reading` is the guard's check, or null.
+    std::function<void(std::string_view key, const core::HandOverMessage&, const core::Reading* reading)>
+        hand_over;
+    std::function<void(bool subscribed)> subscribed;
+    // The node has freed a lock before its time, since the connection to which the lock belonged has ended.
+    std::function<void(std::string_view key, Token token, std::string_view why)> lost;
+  };
+
+  NodeLink() = default;
+  NodeLink(const NodeLink&) = delete;
+  NodeLink& operator=(const NodeLink&) = delete;
+  virtual ~NodeLink() = default;
+
+  virtual void start() = 0;
+  virtual void send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
+                    core::Micros timeout_cap) = 0;
+  virtual void verify() = 0;
+  // Reads the node's clock, or verifies the node.
+  virtual void read_clock() { verify(); }
+  virtual void mend(const core::GuardOrder& order) = 0;
+  // Only for nodes whose verifications contain a list of the nodes that vote.
+  virtual void write_voters(const core::Voters::Write& /*write*/) {}
+  virtual void trim(std::string_view key, core::Millis longest) = 0;
+  virtual void note_holder(const core::HolderNote& note) = 0;
+  // Asks for hand-over messages to this client, now and after each new connection.
+  virtual void subscribe(core::Waiter waiter) = 0;
+  // Drops requests that wait for the first connection, if together they would leave the node unchanged.
+  virtual void drop_needless() = 0;
+  [[nodiscard]] virtual bool idle() const = 0;  // no request awaits an answer
+  // Whether the node deletes what old locks have left. A client that ends gives it a moment for that.
+  [[nodiscard]] virtual bool is_cleaning() const { return false; }
+  // After this call, no event is delivered. libuv still uses the object's memory, so keep it until the host's
+  // Lifetime (lifetime.h) is over.
+  virtual void close() = 0;
+
+  // The host calls these functions at the end of each loop iteration, in this order. It leaves out check_timers()
+  // if libuv has not read the sockets in this iteration.
+  virtual void check_timers() = 0;
+  virtual void deliver() = 0;
+  virtual void flush() = 0;
+};
+
+}  // namespace redlock::uv

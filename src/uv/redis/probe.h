@@ -1,0 +1,57 @@
+// Checks whether a server still answers, after nothing has arrived on its connection for some time. The probe
+// opens a second connection, performs the handshake (handshake.h) and closes it again.
+//
+// If the server answers the probe, the first connection is dead, and the client replaces it. If not, the
+// server itself hangs or has too many clients, and the client keeps the first connection.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "core/base/time.h"
+#include "redlock/node_url.h"
+#include "uv/link/host_context.h"
+#include "uv/net/dialer.h"
+#include "uv/net/stream.h"
+
+namespace redlock::uv {
+
+class Probe {
+ public:
+  using Done = std::function<void(bool answers)>;
+
+  // `moved` is called when deadline() may have become earlier, so that the owner can set its timer again.
+  Probe(HostContext& shared, const NodeUrl& url, std::function<void()> moved);
+  ~Probe();
+
+  // Probes `server`. It must accept the connection until `limit`, a time of transport_clock(), and may then
+  // take `patience` for the handshake. Calls `done` once, perhaps before ask() returns, but not after
+  // cancel(). The owner must call expire() at deadline().
+  void ask(const NodeUrl& server, core::Micros limit, core::Millis patience, Done done);
+  [[nodiscard]] bool is_asking() const { return static_cast<bool>(done_); }
+  [[nodiscard]] core::Micros deadline() const { return stream_ ? limit_ : dialer_.deadline(); }
+  void expire(core::Micros now);
+  void cancel();
+
+ private:
+  struct Dialogue;
+
+  void on_dialed(Dialed dialed);
+  void log_in();
+  void on_bytes(std::string_view bytes);
+  void finish(bool answers);
+
+  HostContext& shared_;
+  const NodeUrl url_;
+  Dialer dialer_;
+  std::string host_;
+  core::Micros limit_{0};
+  core::Millis patience_{0};
+  Done done_;
+  std::unique_ptr<Dialogue> dialogue_;
+  StreamPtr stream_;
+};
+
+}  // namespace redlock::uv

@@ -1,0 +1,129 @@
+// See redis_node.h.
+#include "uv/redis/redis_node.h"
+
+#include <utility>
+
+#include "core/guard/guard.h"
+#include "redis/guard_wire.h"
+#include "redis/holder_note.h"
+#include "uv/loop/clocks.h"
+
+namespace redlock::uv {
+
+RedisNode::RedisNode(HostContext& shared, const NodeUrl& url, Events events)
+    : events_(std::move(events)),
+      subscription_(url.label(), subscription_events(shared)),
+      connection_(shared, url, connection_events()) {}
+
+Connection::Events RedisNode::connection_events() {
+  Connection::Events events;
+  events.reply = std::move(events_.reply);
+  events.check = std::move(events_.check);
+  events.verified = [this](const core::Verification& found) { events_.verified(&found); };
+  events.heard = [this](const redis::Value& value) { return subscription_.on_push(value); };
+  events.up = [this](core::ServerId run_id, const core::Verification* found) {
+    subscription_.on_up();
+    events_.up(run_id, found);
+  };
+  events.down = [this] {
+    subscription_.on_down();
+    events_.down();
+  };
+  return events;
+}
+
+Subscription::Events RedisNode::subscription_events(const HostContext& shared) {
+  Subscription::Events events;
+  events.ask = [this](const std::string& resp, core::Micros timeout, std::function<void(RawAnswer)> done) {
+    connection_.raw(resp, 1, timeout, std::move(done));
+  };
+  events.hand_over = [this](redis::HeardHandOver heard) {
+    if (heard.reading) heard.reading->received = read_clocks();
+    events_.hand_over(heard.key, heard.hand_over, heard.reading ? &*heard.reading : nullptr);
+  };
+  events.changed = [this](bool subscribed) { events_.subscribed(subscribed); };
+  events.log = shared.log;
+  return events;
+}
+
+void RedisNode::send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
+                     core::Micros timeout_cap) {
+  if (std::holds_alternative<core::EnterRequest>(request)) subscription_.on_enter();
+  connection_.send(tag, request, key, timeout_cap);
+}
+
+// Asks the node for everything that the guard needs to know about it. If this fails, the guard tries again
+// after a second, or with the next votes.
+void RedisNode::verify() {
+  const core::Instant sent = read_clocks();
+  connection_.verified_at(sent);
+  raw(std::string(redis::verification_commands()), redis::kVerificationReplies, core::Guard::kVerifyEvery,
+      [this, sent](const RawAnswer& answer) {
+        auto found =
+            answer.cause == Cause::none ? redis::read_verification(answer.values.data()) : std::nullopt;
+        if (!found) {
+          connection_.verified_at({});
+          return events_.verified(nullptr);
+        }
+        if (found->reading.failed == Cause::none && !found->reading.master) connection_.on_replica();
+        found->reading.sent = sent;
+        found->reading.received = read_clocks();
+        events_.verified(&*found);
+      });
+}
+
+void RedisNode::read_clock() {
+  std::string resp;
+  redis::append_command(resp, {"TIME"});
+  core::Reading reading;
+  reading.sent = read_clocks();
+  raw(resp, 1, core::Guard::kVerifyEvery, [this, reading](const RawAnswer& answer) mutable {
+    const auto time = answer.cause == Cause::none ? redis::read_time(answer.values.front()) : std::nullopt;
+    reading.received = read_clocks();
+    reading.node_time = time.value_or(core::Micros{0});
+    events_.clock_read(time ? &reading : nullptr);
+  });
+}
+
+void RedisNode::mend(const core::GuardOrder& order) {
+  std::string resp;
+  redis::append_mend(resp, order);
+  raw(resp, 1, core::Guard::kVerifyEvery, [this](const RawAnswer& answer) {
+    const auto result = answer.cause == Cause::none ? redis::read_mend(answer.values.front()) : std::nullopt;
+    events_.mended(result.value_or(core::MendResult::failed));
+  });
+}
+
+void RedisNode::write_voters(const core::Voters::Write& write) {
+  std::string resp;
+  redis::append_voters(resp, write);
+  raw(resp, 1, core::Guard::kVerifyEvery, [this](const RawAnswer& answer) {
+    const auto stored =
+        answer.cause == Cause::none ? redis::read_voters(answer.values.front()) : std::nullopt;
+    events_.voters(stored ? &*stored : nullptr);
+  });
+}
+
+void RedisNode::trim(std::string_view key, core::Millis longest) {
+  std::string resp;
+  redis::append_trim(resp, key, longest);
+  raw(resp, 1, core::Guard::kVerifyEvery, [](const RawAnswer&) {});
+}
+
+void RedisNode::note_holder(const core::HolderNote& note) {
+  std::string resp;
+  redis::append_holder_note(resp, note);
+  raw(resp, 1, core::Guard::kVerifyEvery, [](const RawAnswer&) {});
+}
+
+void RedisNode::deliver() {
+  connection_.deliver();
+  if (!closed_) subscription_.end_iteration();
+}
+
+void RedisNode::close() {
+  closed_ = true;
+  connection_.close();
+}
+
+}  // namespace redlock::uv

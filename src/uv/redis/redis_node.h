@@ -1,0 +1,51 @@
+// A Redis server as a node: its connection, and the subscription to its hand-over messages. See node_link.h.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "redlock/node_url.h"
+#include "uv/link/node_link.h"
+#include "uv/redis/connection.h"
+#include "uv/redis/subscription.h"
+
+namespace redlock::uv {
+
+class RedisNode final : public NodeLink {
+ public:
+  RedisNode(HostContext& shared, const NodeUrl& url, Events events);
+
+  void start() override { connection_.start(); }
+  void send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
+            core::Micros timeout_cap) override;
+  void verify() override;
+  void read_clock() override;
+  void mend(const core::GuardOrder& order) override;
+  void write_voters(const core::Voters::Write& write) override;
+  void trim(std::string_view key, core::Millis longest) override;
+  void note_holder(const core::HolderNote& note) override;
+  void subscribe(core::Waiter waiter) override { subscription_.want(waiter); }
+  // Sends commands, for administration. `done` is called exactly once.
+  void raw(const std::string& resp, int replies, core::Micros timeout, std::function<void(RawAnswer)> done) {
+    connection_.raw(resp, replies, timeout, std::move(done));
+  }
+  void drop_needless() override { connection_.drop_needless(); }
+  [[nodiscard]] bool idle() const override { return connection_.unanswered() == 0; }
+  void close() override;
+
+  void check_timers() override { connection_.check_timers(); }
+  void deliver() override;
+  void flush() override { connection_.flush(); }
+
+ private:
+  Connection::Events connection_events();
+  Subscription::Events subscription_events(const HostContext& shared);
+
+  Events events_;
+  bool closed_ = false;
+  Subscription subscription_;
+  Connection connection_;
+};
+
+}  // namespace redlock::uv

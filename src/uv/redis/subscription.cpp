@@ -1,0 +1,109 @@
+// See subscription.h. HELLO asks the server for RESP3, and SUBSCRIBE is sent only after the reply. A server
+// without RESP3 would accept SUBSCRIBE, and then refuse all other requests on this connection.
+#include "uv/redis/subscription.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/assert.h"
+#include "uv/loop/clocks.h"
+
+namespace redlock::uv {
+namespace {
+
+constexpr core::Millis kAskAgain{10000};
+// A node sends at most one hand-over message for each request to enter the wait queue. It may send this many
+// more before the client ends the connection. Without this limit, anybody who may publish on the node could
+// flood the client.
+constexpr std::int64_t kUnexpected = 1000;
+
+std::string command(const std::vector<std::string_view>& words) {
+  std::string resp;
+  redis::append_command(resp, words);
+  return resp;
+}
+
+// Some servers accept HELLO 3 and still reply in RESP2, so the reply is checked.
+bool is_resp3(const redis::Value& hello) {
+  for (std::size_t i = 0; i + 1 < hello.items.size(); i += 2)
+    if (hello.items[i].text == "proto") return hello.items[i + 1].integer == 3;
+  return false;
+}
+
+}  // namespace
+
+void Subscription::want(core::Waiter waiter) {
+  const std::string channel = redis::channel_of(waiter);
+  REDLOCK_ASSERT(channel_.empty() || channel_ == channel);
+  if (!channel_.empty()) return;
+  channel_ = channel;
+  ask();
+}
+
+// Switches the connection to RESP3, then subscribes.
+void Subscription::ask() {
+  if (!up_ || subscribed_ || asked_) return;
+  asked_ = true;
+  events_.ask(command({"HELLO", "3"}), kAskAgain, [this](const RawAnswer& answer) {
+    if (answer.cause == Cause::none && is_resp3(answer.values.front())) return subscribe();
+    on_refusal(answer, "no RESP3");
+  });
+}
+
+void Subscription::subscribe() {
+  events_.ask(command({"SUBSCRIBE", channel_}), kAskAgain, [this](const RawAnswer& answer) {
+    if (answer.cause != Cause::none || answer.values.front().type != redis::Value::Type::push)
+      return on_refusal(answer, "no SUBSCRIBE");
+    asked_ = false;
+    refusal_.clear();
+    set(true);
+  });
+}
+
+// Handles a refused or failed command, and plans the next try. If the connection has ended, on_up() of the
+// next connection tries again.
+void Subscription::on_refusal(const RawAnswer& answer, std::string_view what) {
+  asked_ = false;
+  if (!ask_again_at_) ask_again_at_ = transport_clock() + kAskAgain;
+  if (answer.cause != Cause::none) return;
+  const redis::Value& said = answer.values.front();
+  const bool is_error = said.type == redis::Value::Type::error;
+  const auto why =
+      std::string(what) + " (" + (is_error ? redis::clean_text(said.text) : "a strange answer") + ")";
+  if (std::exchange(refusal_, why) == why || !events_.log) return;
+  events_.log(LogLevel::warning,
+              "node " + label_ + ": callers that wait learn late that they have a lock: " + why);
+}
+
+void Subscription::on_up() {
+  up_ = true;
+  hand_overs_left_ = std::max(hand_overs_left_, kUnexpected);
+  if (!channel_.empty()) ask();
+}
+
+void Subscription::on_down() {
+  up_ = false;
+  set(false);
+}
+
+// Returns false if the message is invalid, or if the node has sent too many (kUnexpected).
+bool Subscription::on_push(const redis::Value& value) {
+  const auto& items = value.items;
+  if (items.size() != 3 || items[0].text != "message" || channel_.empty() || items[1].text != channel_)
+    return false;
+  if (--hand_overs_left_ < 0) return false;
+  if (auto hand_over = redis::read_hand_over(items[2].text)) events_.hand_over(std::move(*hand_over));
+  return true;
+}
+
+void Subscription::end_iteration() {
+  if (!ask_again_at_ || transport_clock() < *ask_again_at_) return;
+  ask_again_at_.reset();
+  ask();
+}
+
+void Subscription::set(bool subscribed) {
+  if (std::exchange(subscribed_, subscribed) != subscribed) events_.changed(subscribed);
+}
+
+}  // namespace redlock::uv
