@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "admin/acl_rules.h"
-#include "admin/doctor_facts.h"
+#include "admin/doctor/acl_rules.h"
+#include "admin/doctor/doctor_facts.h"
 #include "redlock/guard_admin.h"
 #include "redlock/lock_manager.h"
 #include "support/five_masters.h"

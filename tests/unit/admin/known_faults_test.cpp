@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "admin/doctor_facts.h"
+#include "admin/doctor/doctor_facts.h"
 #include "redlock/guard_admin.h"
 #include "redlock/node_url.h"
 

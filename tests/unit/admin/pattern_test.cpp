@@ -1,5 +1,5 @@
 // Databases search by the patterns of Redis, which redlock then applies itself.
-#include "admin/pattern.h"
+#include "admin/base/pattern.h"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // Tests the verdict on a lock: whether it is held, who has it, for how long, and any faults. The verdict
 // follows from the keys on the nodes alone, so the tests need no servers.
-#include "admin/verdict.h"
+#include "admin/base/verdict.h"
 
 #include <gtest/gtest.h>
 

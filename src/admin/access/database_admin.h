@@ -1,0 +1,14 @@
+// Administration of one database: reads and writes the rows of locks.
+#pragma once
+
+#include <memory>
+
+#include "admin/access/node_admin.h"
+#include "sql/database_node.h"
+
+namespace redlock::admin {
+
+// `node` must exist as long as requests are on their way.
+std::unique_ptr<NodeAdmin> make_database_admin(sql::DatabaseNode& node);
+
+}  // namespace redlock::admin

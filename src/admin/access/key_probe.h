@@ -1,0 +1,22 @@
+// Reads the keys of locks on every node. `redlock inspect` and `redlock break` begin with this.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "admin/access/one_shot.h"
+#include "redlock/admin.h"
+
+namespace redlock::admin {
+
+// For each node: what to report instead of asking it. If that is not set, or the list is empty, the node is asked.
+using LeftOut = std::vector<std::optional<NodeKey>>;
+
+std::vector<Inspection> probe_keys(OneShot& shot, const ClientOptions& options,
+                                   std::span<const LockName> names, const LeftOut& left_out = {});
+
+// Returns the state to show for a key if the node did not answer. `cause` is the reason why it did not.
+KeyState state_without_answer(Cause cause);
+
+}  // namespace redlock::admin

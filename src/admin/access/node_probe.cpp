@@ -1,0 +1,187 @@
+// Finds the state of each node, such as `ready` or `settling`; see node_probe.h. To agree with a client's
+// guard, state_of() applies the rules of core/guard/guard.cpp in the same order. But this file checks a node only
+// once. The guard checks every vote, so it may detect more.
+#include "admin/access/node_probe.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "admin/access/key_probe.h"
+#include "admin/access/node_admin.h"
+#include "core/guard/voters.h"
+#include "redlock/duration.h"
+#include "redlock/name.h"
+
+namespace redlock::admin {
+namespace {
+
+bool is_duplicate(const std::vector<NodeProbe>& probes, const NodeProbe& probe) {
+  return std::count_if(probes.begin(), probes.end(), [&](const NodeProbe& other) {
+           return other.known() && other.found.server.known() && other.found.server == probe.found.server;
+         }) > 1;
+}
+
+// Finds nodes that are not on the list of those that vote.
+void find_unlisted(std::vector<NodeProbe>& probes, const ClientOptions& options, const uv::Engine& engine) {
+  const std::string& machine = engine.machine();
+  core::Voters voters(
+      {core::Deployment(options.guard.deployment), core::names_on_list(engine.labels(), machine)});
+  for (std::size_t i = 0; i < probes.size(); ++i)
+    if (probes[i].known())
+      voters.read(core::node_at(static_cast<int>(i)), probes[i].found.server, probes[i].found.voters, false);
+  if (voters.list() == nullptr || voters.undecided()) return;
+  const core::VoterList& list = *voters.list();
+  const auto shown = [&](std::string text) { return core::without_host(std::move(text), machine); };
+  std::string leaving, joining;
+  for (const core::VoterNode& node : list.nodes) {
+    if (!node.leaving) continue;
+    leaving = shown(node.label());
+    joining = shown(printable(node.successor));
+  }
+  const std::vector<std::string> names = core::names_on_list(engine.labels(), machine);
+  const auto place = [&](std::size_t i) { return list.find(names[i]); };
+  bool any_listed = false;
+  for (std::size_t i = 0; i < probes.size(); ++i) any_listed = any_listed || place(i);
+  std::size_t unlisted = 0;
+  for (std::size_t i = 0; i < probes.size(); ++i) {
+    NodeProbe& probe = probes[i];
+    probe.leaving = leaving;
+    probe.joining = joining;
+    const bool leaves = place(i) && list.nodes[*place(i)].leaving;
+    if (leaves) probe.successor = joining;
+    probe.stranger = any_listed && !place(i);
+    probe.joins = !place(i) && shown(names[i]) == joining;
+    const bool gone = probe.state == GuardState::unreachable && probe.stranger;
+    const bool fit = probe.state == GuardState::ready || probe.state == GuardState::settling ||
+                     probe.state == GuardState::unmarked || probe.state == GuardState::changed;
+    if (!gone && !(fit && voters.unlisted().has(core::node_at(static_cast<int>(i))))) continue;
+    ++unlisted;
+    probe.unlisted = true;
+    probe.list_text =
+        leaves        ? "it is being replaced by " + joining
+        : probe.joins ? "it takes the place of " + leaving + ", and votes when 'redlock replace' has ended"
+                      : "the nodes that vote are " + shown(core::names_of(list));
+    if (gone) continue;
+    probe.state = GuardState::not_listed;
+    probe.text = probe.list_text;
+  }
+  for (NodeProbe& probe : probes) probe.too_few_listed = unlisted > (probes.size() - 1) / 2;
+}
+
+}  // namespace
+
+GuardState state_of(const NodeProbe& probe, bool duplicate, const ClientOptions& options) {
+  const core::Verification& found = probe.found;
+  const core::Reading& reading = found.reading;
+  if (duplicate) return GuardState::same_server;
+  if (probe.role == "replica") return GuardState::replica;
+  if (!probe.full.empty()) return GuardState::refused;
+  if (!options.guard.enabled || probe.unguarded) return GuardState::off;
+  if (reading.mark_state == core::MarkState::garbled) return GuardState::mismatched;
+  const bool present = reading.mark_state == core::MarkState::present;
+  if (present && reading.mark.settings != settings_of(options)) return GuardState::mismatched;
+  if (found.evicts) return GuardState::evicting;
+  if (!present) return GuardState::unmarked;
+  // A new replication id does not prove that the node was promoted: a master also gets one when a replica is
+  // attached. So also check whether the node was a replica before. Only a promoted replica may lack locks.
+  const bool promoted = reading.mark.history != reading.history && reading.was_replica;
+  const std::int64_t evicted = reading.lost, before = reading.mark.lost;
+  if (reading.mark.server != found.server || promoted || evicted > before ||
+      (evicted < before && evicted > 0))
+    return GuardState::changed;
+  return reading.settling ? GuardState::settling : GuardState::ready;
+}
+
+std::vector<NodeProbe> probe_nodes(OneShot& shot, const ClientOptions& options) {
+  auto probes = shot.ask_all<NodeProbe>(
+      [&](std::size_t i, auto done) { shot.node(i).probe(options.guard.enabled, std::move(done)); });
+  for (std::size_t i = 0; i < probes.size(); ++i) probes[i].node = shot.engine().labels()[i];
+  for (NodeProbe& probe : probes)
+    if (probe.known()) probe.state = state_of(probe, is_duplicate(probes, probe), options);
+  if (options.guard.enabled) find_unlisted(probes, options, shot.engine());
+  return probes;
+}
+
+void NodeProbe::fail(Cause why, std::string said) {
+  cause = why;
+  text = std::move(said);
+  const bool unreachable = state_without_answer(why) == KeyState::unreachable;
+  state = unreachable ? GuardState::unreachable : GuardState::refused;
+}
+
+core::DeploymentSettings settings_of(const ClientOptions& options) {
+  return {static_cast<std::uint8_t>(options.nodes.size()), options.max_ttl,
+          core::Deployment(options.guard.deployment)};
+}
+
+std::string text_of(const core::DeploymentSettings& settings) {
+  return std::to_string(settings.nodes) + (settings.nodes == 1 ? " node" : " nodes") + ", max_ttl " +
+         format_duration(settings.max_ttl) + ", deployment " + std::string(settings.deployment.view());
+}
+
+bool is_healable(const NodeProbe& probe, const std::vector<NodeProbe>& all) {
+  const auto ours = std::count_if(all.begin(), all.end(), [](const NodeProbe& one) {
+    return one.state == GuardState::ready || one.state == GuardState::settling ||
+           one.state == GuardState::changed;
+  });
+  return probe.state == GuardState::mismatched && !probe.stranger &&
+         static_cast<std::size_t>(ours) > all.size() / 2;
+}
+
+std::string mismatch_text(const NodeProbe& probe, const core::DeploymentSettings& ours) {
+  const core::Reading& reading = probe.found.reading;
+  if (reading.mark_state == core::MarkState::garbled)
+    return "its " + probe.mark_name + " holds what no guard wrote";
+  return "it is marked for " + text_of(reading.mark.settings) + "; we are " + text_of(ours) +
+         (probe.stranger ? "; it is not on the list of the nodes that vote" : "");
+}
+
+core::Millis settling_of(const NodeProbe& probe, const ClientOptions& options) {
+  const core::Reading& reading = probe.found.reading;
+  const bool replicated = reading.replicas > 0 || reading.was_replica;
+  const core::Millis max_ttl = reading.mark_state == core::MarkState::present
+                                   ? std::max(reading.mark.settings.max_ttl, options.max_ttl)
+                                   : options.max_ttl;
+  const core::Millis anew = core::settle_time(max_ttl, replicated ? options.guard.grace : core::Millis{0});
+  return reading.settling ? std::max(anew, reading.settling_left) : anew;
+}
+
+std::string message_of(Cause cause, std::string_view text) {
+  // Do not add the server's own message: it says the same.
+  if (cause == Cause::loading) return "it still loads its data";
+  std::string words(to_string(cause));
+  std::replace(words.begin(), words.end(), '_', ' ');
+  return text.empty() ? words : words.append(": ").append(text);
+}
+
+std::string_view to_string(GuardState state) {
+  switch (state) {
+    case GuardState::ready:
+      return "ready";
+    case GuardState::settling:
+      return "settling";
+    case GuardState::unmarked:
+      return "unmarked";
+    case GuardState::changed:
+      return "changed";
+    case GuardState::mismatched:
+      return "mismatched";
+    case GuardState::evicting:
+      return "evicting";
+    case GuardState::replica:
+      return "replica";
+    case GuardState::same_server:
+      return "same server";
+    case GuardState::off:
+      return "off";
+    case GuardState::refused:
+      return "refused";
+    case GuardState::unreachable:
+      return "unreachable";
+    case GuardState::not_listed:
+      return "not listed";
+  }
+  return "?";
+}
+
+}  // namespace redlock::admin

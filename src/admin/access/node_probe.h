@@ -1,0 +1,73 @@
+// Asks each node for its state, and finds out how a client's guard treats the node. `redlock init`, `status`
+// and `doctor` begin with this.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "admin/access/one_shot.h"
+#include "admin/base/server_version.h"
+#include "core/guard/guard_facts.h"
+#include "redlock/guard_admin.h"
+
+namespace redlock::admin {
+
+struct NodeProbe {
+  // Says that the node could not be read.
+  void fail(Cause why, std::string said);
+
+  std::string node;
+  Cause cause = Cause::none;  // why the node could not be read; if set, the facts below are not known
+  std::string text;
+  bool answered = false;  // the node replied, perhaps with an error
+  // The fields that the guard needs and that this server's INFO lacks. If there are any, only clients without
+  // the guard can use the node.
+  core::InfoLines missing;
+  core::Verification found;
+  std::string mark;       // the guard's mark as it is stored on the node; empty if there is none
+  std::string mark_name;  // what people call the place where the node stores it
+  std::string run_id;     // empty for a database, like `uptime`
+  std::optional<std::chrono::seconds> uptime;
+  Product product;
+  std::string role;  // "master" or "replica"
+  // The full text of these INFO sections of a Redis server.
+  std::string server, replication;
+  std::string full;  // why the node lacks memory for a new lock; empty if it has enough
+  GuardState state = GuardState::unreachable;  // how a client with the same options treats the node
+  bool database = false;                       // the node is a database, not a Redis server
+  bool lacks_tables = false;
+  bool unguarded = false;  // it cannot have a mark, since its locks belong to connections
+  bool unlisted = false;   // it is none of the nodes that vote
+  bool stranger = false;   // the list has other nodes of these settings, but not this name
+  bool joins = false;      // it votes when a replacement has ended
+  std::string list_text;   // if unlisted: which nodes vote
+  bool too_few_listed =
+      false;              // so many nodes of these settings are unlisted that nobody with them gets a lock
+  std::string successor;  // the node that takes its place, if it is being replaced
+  std::string leaving, joining;  // the node of the deployment that is being replaced, and its successor
+  [[nodiscard]] bool known() const { return cause == Cause::none; }
+};
+
+std::vector<NodeProbe> probe_nodes(OneShot& shot, const ClientOptions& options);
+// How a client's guard treats a node that answered, if the node is on the list of those that vote. `duplicate`:
+// another node is the same server.
+GuardState state_of(const NodeProbe& probe, bool duplicate, const ClientOptions& options);
+
+core::DeploymentSettings settings_of(const ClientOptions& options);
+// Returns a text such as "5 nodes, max_ttl 30s, deployment default".
+std::string text_of(const core::DeploymentSettings& settings);
+// Whether the node has other settings than ours, while a majority of `all` has ours.
+bool is_healable(const NodeProbe& probe, const std::vector<NodeProbe>& all);
+// Returns one line that says why the node's deployment settings do not match ours.
+std::string mismatch_text(const NodeProbe& probe, const core::DeploymentSettings& ours);
+// Returns how long the node will settle after `redlock init --reconfigure`. This includes the guard's grace
+// if the node has replicas, or was a replica.
+core::Millis settling_of(const NodeProbe& probe, const ClientOptions& options);
+
+// Returns the cause and the server's message as one line. `text` must be printable.
+std::string message_of(Cause cause, std::string_view text);
+
+}  // namespace redlock::admin

@@ -1,0 +1,16 @@
+// Administration of one Redis server: sends commands, and reads their replies.
+#pragma once
+
+#include <memory>
+
+#include "admin/access/node_admin.h"
+#include "core/base/node.h"
+#include "redlock/options.h"
+#include "uv/uv_host.h"
+
+namespace redlock::admin {
+
+// `host` must exist as long as requests are on their way.
+std::unique_ptr<NodeAdmin> make_redis_admin(uv::UvHost& host, core::Node node, const ClientOptions& options);
+
+}  // namespace redlock::admin

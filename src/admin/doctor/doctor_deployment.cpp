@@ -1,0 +1,145 @@
+// Checks for `redlock doctor`: the list of nodes, and the versions of the servers. run_checks() at the end
+// runs these and all other checks.
+#include "admin/doctor/doctor_checks.h"
+
+#include <cstddef>
+#include <string_view>
+
+#include "admin/doctor/known_faults.h"
+#include "redis/info.h"
+#include "redlock/name.h"
+#include "redlock/node_url.h"
+
+namespace redlock::admin {
+namespace {
+
+using redis::parse_number;
+
+std::string list(const std::vector<std::string_view>& names) {
+  std::string text;
+  for (const std::string_view name : names) (text += text.empty() ? "" : ", ") += name;
+  return text;
+}
+
+bool speaks_tls(const Findings& out, const NodeFacts& node) {
+  return std::any_of(out.options.nodes.begin(), out.options.nodes.end(), [&](const std::string& text) {
+    const auto url = parse_node_url(text);
+    return url && url->tls && url->label() == node.probe.node;
+  });
+}
+
+// Reports known security faults of the server's version. Linux distributions fix faults without changing the
+// version number. So for a version that they ship, the finding is only a note: the fault may be fixed.
+void check_faults(const NodeFacts& node, Way way, const std::string& what, Findings& out) {
+  const Product& product = node.probe.product;
+  const auto faults = known_faults(product, way);
+  if (faults.empty()) return;
+  const std::string text = product.label() + ": " + what + " (" + list(faults) + ")";
+  if (!is_shipped_by_distributions(product))
+    return out.add(Severity::warning, "version-faulty", node, text,
+                   "take the last patch of a line that is still maintained");
+  out.add(Severity::note, "version-faulty", node,
+          text + ", unless its package has mended that: Debian and Ubuntu do so under the same number",
+          "see on its machine whether it has: cd /usr/share/doc/" + product.name + "-server && zgrep " +
+              std::string(faults.back()) + " changelog.Debian.gz");
+}
+
+}  // namespace
+
+void check_options(Findings& out) {
+  const auto n = out.options.nodes.size();
+  if (!out.options.guard.enabled)
+    out.add(Severity::warning, "guard-off",
+            "the guard is switched off: nodes vote that may have forgotten a lock, and two can hold it then",
+            "leave --no-guard out");
+  const auto only = parse_node_url(n == 1 ? out.options.nodes[0] : "");
+  const bool is_one_database =
+      only && only->is_database();  // which is usual, and keeps what it has confirmed
+  if (n < 3 && !is_one_database)
+    out.add(Severity::warning, "few-nodes",
+            n == 1 ? "there is a single node: while it is down no lock can be had"
+                   : "there are two nodes: while either is down no lock can be had",
+            "take three, or five");
+  else if (n > 2 && n % 2 == 0)
+    out.add(Severity::warning, "even-number",
+            std::to_string(n) + " nodes bear the loss of " + std::to_string((n - 1) / 2) + ", as " +
+                std::to_string(n - 1) + " do",
+            "take an odd number");
+  if (!out.options.tls.verify)
+    out.add(Severity::warning, "tls-unverified",
+            "certificates are not verified: anybody on the way can pass for a node and read the password",
+            "name the authority (--tls-ca) and leave --tls-no-verify out");
+}
+
+void check_hosts(const std::vector<NodeFacts>& nodes, Findings& out) {
+  // Find nodes on the same host, because they fail together. A URL with Sentinels names the master, but not
+  // the master's host. So compare the names of such masters instead.
+  const auto host = [&](std::size_t i) {
+    const auto url = parse_node_url(out.options.nodes[i]);
+    if (url && url->transport == NodeUrl::Transport::sentinel) return url->label();
+    const bool remote = url && (url->transport == NodeUrl::Transport::tcp || url->is_database());
+    return remote && !url->host.empty() && url->host.front() != '/' ? url->host : std::string("localhost");
+  };
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    bool shared = false;
+    for (std::size_t j = 0; j < nodes.size(); ++j) shared = shared || (i != j && host(i) == host(j));
+    if (shared)
+      out.add(Severity::warning, "same-host", nodes[i],
+              "several nodes are on " + printable(host(i)) + ": they fail together",
+              "give each node a machine of its own");
+  }
+}
+
+void check_version(const NodeFacts& node, Findings& out) {
+  if (!node.probe.known()) return;
+  const Product& product = node.probe.product;
+  const Version version = read_version(product.version);
+  const bool is_redis = product.name == "redis";
+  if (is_redis && version < Version{{6, 2, 0}})
+    out.add(Severity::warning, "version-old", node,
+            "version " + product.version + " is older than 6.2, and gets no corrections any more",
+            "take a newer one");
+  if (product.preview)
+    out.add(Severity::warning, "version-faulty", node,
+            product.label() + " is a release candidate or a development build", "take a release");
+  check_faults(node, Way::script, "a script can take over the server, and whoever may lock may run scripts",
+               out);
+  if (speaks_tls(out, node))
+    check_faults(node, Way::tls, "a client can take over the server by its TLS port", out);
+  // Before Redis 7.0, a server with I/O threads could grant a lock before storing it on disk. This happened
+  // even with `appendfsync always`. After a crash, the server had forgotten the lock.
+  const bool threaded = parse_number<int>(node.setting("io-threads")).value_or(1) > 1;
+  if (is_redis && threaded && version < Version{{7, 0, 0}} && node.setting("appendfsync") == "always")
+    out.add(
+        Severity::warning, "version-faulty", node,
+        "version " + product.version +
+            ": with io-threads a grant may be answered before it is on disk, in spite of appendfsync always",
+        "set io-threads 1, or take 7.0 or newer");
+}
+
+void check_versions(const std::vector<NodeFacts>& nodes, Findings& out) {
+  std::string first;
+  for (const NodeFacts& node : nodes) {
+    if (!node.probe.known()) continue;
+    const std::string version = node.probe.product.label();
+    if (first.empty()) first = version;
+    if (version == first) continue;
+    return out.add(Severity::warning, "versions-differ", node, "it runs " + version + ", others " + first,
+                   "run the same on all nodes once an upgrade is done");
+  }
+}
+
+std::vector<Finding> run_checks(const ClientOptions& options, const std::vector<NodeFacts>& nodes) {
+  Findings out(options);
+  check_options(out);
+  for (const NodeFacts& node : nodes)
+    for (const auto check : {check_state, check_replicas, check_backlog, check_persistence, check_distance,
+                             check_connections, check_access, check_keys, check_version, check_unknown})
+      check(node, out);
+  check_clocks(nodes, out);
+  check_hosts(nodes, out);
+  check_versions(nodes, out);
+  return out.sorted();
+}
+
+}  // namespace redlock::admin

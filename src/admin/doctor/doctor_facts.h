@@ -1,0 +1,55 @@
+// The facts that `redlock doctor` reads from the nodes. gather_facts() reads them and run_checks() evaluates
+// them, so that each can be tested without the other.
+#pragma once
+
+#include <chrono>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "admin/access/node_clock.h"
+#include "admin/access/node_probe.h"
+#include "admin/access/scan.h"
+#include "redlock/guard_admin.h"
+#include "redlock/options.h"
+
+namespace redlock::admin {
+
+struct KeyLife {
+  std::string key;
+  std::optional<core::Millis> left;  // empty if the key never expires
+  Token owner{};
+  std::optional<core::Millis> renewed_for{};  // the age of an agent's lock without an end
+};
+
+struct NodeFacts {
+  NodeProbe probe;
+  std::optional<NodeClock> clock;
+  Scan scan;
+  std::vector<KeyLife> lives;
+  std::map<std::string, std::string, std::less<>> config;
+  std::string config_refusal;  // why CONFIG GET was refused
+  std::string user;            // the Redis user whose rights were checked
+  // The harmful commands that `user` may run, although locks do not need them. Not set if the rights of
+  // `user` are unknown; `rights_refusal` then says why.
+  std::optional<std::vector<std::string>> dangerous;
+  std::string rights_refusal;
+  bool open = false;  // the node serves clients without a password
+  int connections = 0;
+  int most_connections = 0;  // 0: not known
+
+  // Returns the value of this server setting, as CONFIG GET reported it; empty if it is not known.
+  [[nodiscard]] std::string setting(std::string_view name) const {
+    const auto found = config.find(name);
+    return found == config.end() ? std::string() : found->second;
+  }
+};
+
+std::vector<NodeFacts> gather_facts(const ClientOptions& options, OneShot& shot, const DoctorOptions& call);
+
+// Evaluates the facts, without I/O. The most severe findings come first. If several nodes have the same
+// finding, it is listed once.
+std::vector<Finding> run_checks(const ClientOptions& options, const std::vector<NodeFacts>& nodes);
+
+}  // namespace redlock::admin

@@ -1,0 +1,82 @@
+// The table of security faults in Redis and Valkey; see known_faults.h. To add a fault, add an entry to
+// kFaults. The entry has the fault's name and the first fixed version of each release line, such as 7.2. A
+// release line without a fixed version has the fault if it is older than the newest fixed version.
+//
+// Some faults are left out on purpose. To use them, an attacker needs a replica, or a command that
+// docs/operate/acl.md grants to no user.
+#include "admin/doctor/known_faults.h"
+
+#include <algorithm>
+#include <array>
+
+namespace redlock::admin {
+namespace {
+
+constexpr std::size_t kMostLines = 8;
+// The first version with the fix in each release line, in any order. Unused elements are 0.
+using Fixes = std::array<Version, kMostLines>;
+
+struct Fault {
+  std::string_view name;
+  std::string_view product;
+  Way way;
+  Fixes fixes;
+};
+
+constexpr Version v(int major, int minor, int patch) {
+  return {{major, minor, patch}};
+}
+
+constexpr std::array<Fault, 9> kFaults = {{
+    {"CVE-2022-24834", "redis", Way::script, {v(6, 0, 20), v(6, 2, 13), v(7, 0, 12)}},
+    {"CVE-2024-31449", "redis", Way::script, {v(6, 2, 16), v(7, 2, 6), v(7, 4, 1)}},
+    {"CVE-2024-31449", "valkey", Way::script, {v(7, 2, 7), v(8, 0, 1)}},
+    {"CVE-2024-46981", "redis", Way::script, {v(6, 2, 17), v(7, 2, 7), v(7, 4, 2)}},
+    {"CVE-2024-46981", "valkey", Way::script, {v(7, 2, 8), v(8, 0, 2)}},
+    {"CVE-2025-49844", "redis", Way::script, {v(6, 2, 20), v(7, 2, 11), v(7, 4, 6), v(8, 0, 4), v(8, 2, 2)}},
+    {"CVE-2025-49844", "valkey", Way::script, {v(7, 2, 11), v(8, 0, 6), v(8, 1, 4)}},
+    {"CVE-2026-81934",
+     "redis",
+     Way::tls,
+     {v(6, 2, 24), v(7, 2, 16), v(7, 4, 11), v(8, 2, 9), v(8, 4, 6), v(8, 6, 6), v(8, 8, 2), v(8, 10, 1)}},
+    {"CVE-2026-56684", "valkey", Way::tls, {v(7, 2, 14), v(8, 0, 10), v(8, 1, 9), v(9, 0, 5), v(9, 1, 1)}},
+}};
+
+// A version that Linux distributions ship, and in which they fix faults without changing the version number.
+struct Shipped {
+  std::string_view product;
+  Version version;
+};
+constexpr std::array<Shipped, 4> kShipped = {{
+    {"redis", v(6, 0, 16)},  // Debian 11, Ubuntu 22.04
+    {"redis", v(7, 0, 15)},  // Debian 12, Ubuntu 24.04
+    {"redis", v(8, 0, 2)},   // Debian 13, Ubuntu 25.10
+    {"valkey", v(8, 1, 1)},  // Debian 13
+}};
+
+bool is_affected(const Fixes& fixes, const Version& version) {
+  const auto& [major, minor, patch] = version.number;
+  for (const Version& fix : fixes)
+    if (fix.number[0] == major && fix.number[1] == minor) return version < fix;
+  return version < *std::max_element(fixes.begin(), fixes.end());
+}
+
+}  // namespace
+
+std::vector<std::string_view> known_faults(const Product& product, Way way) {
+  const Version version = read_version(product.version);
+  std::vector<std::string_view> found;
+  for (const Fault& fault : kFaults)
+    if (fault.product == product.name && fault.way == way && is_affected(fault.fixes, version))
+      found.push_back(fault.name);
+  return found;
+}
+
+bool is_shipped_by_distributions(const Product& product) {
+  const Version version = read_version(product.version);
+  return std::any_of(kShipped.begin(), kShipped.end(), [&](const Shipped& each) {
+    return each.product == product.name && each.version == version;
+  });
+}
+
+}  // namespace redlock::admin

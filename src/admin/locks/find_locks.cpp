@@ -1,0 +1,177 @@
+// Finds the locks that clients hold, by their keys on some of the nodes.
+//
+// A held lock has a key on q of N nodes. So any N - q + 1 nodes have at least one key of each, and the others
+// are not searched. The nodes that answer first are taken. If one of them fails, another takes its place, and
+// is searched from the beginning.
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "admin/access/key_probe.h"
+#include "admin/access/node_admin.h"
+#include "admin/access/one_shot.h"
+#include "admin/base/pattern.h"
+#include "redlock/admin.h"
+
+namespace redlock::admin {
+namespace {
+
+using Clock = std::chrono::steady_clock;
+
+// How long it may take until a request to stop is noticed, and the time between two reports of the progress.
+constexpr core::Millis kProgressEvery{100};
+
+enum class Phase : std::uint8_t {
+  greeted,    // was asked how many keys it has, and has not answered yet
+  up,         // has answered, and can be searched
+  searching,  // is searched now
+  searched,
+  failed
+};
+
+struct SearchedNode {
+  Phase phase = Phase::greeted;
+  NodeReport report;
+  Clock::time_point since;  // the start of the search
+  std::size_t read = 0;     // about how many keys have been read
+  std::size_t keys = 0;     // how many keys the node has; 0: unknown
+  std::vector<std::string> found;
+};
+
+class Search {
+ public:
+  Search(OneShot& shot, const ClientOptions& options, const FindOptions& call)
+      : shot_(shot),
+        options_(options),
+        call_(call),
+        pattern_(key_pattern(options.prefix, call.pattern)),
+        nodes_(options.nodes.size()),
+        needed_(nodes_.size() - nodes_.size() / 2) {}
+
+  FoundLocks run();
+
+ private:
+  void greet(std::size_t i);
+  void begin(std::size_t i);
+  void step(std::size_t i, const std::string& from);
+  void fail(std::size_t i, Cause cause, const std::string& text);
+  bool is_over();
+  void report_progress() const;
+  [[nodiscard]] std::size_t count(Phase phase) const;
+  [[nodiscard]] FoundLocks result();
+
+  OneShot& shot_;
+  const ClientOptions& options_;
+  const FindOptions& call_;
+  std::string pattern_;
+  std::vector<SearchedNode> nodes_;
+  std::size_t needed_;           // N - q + 1
+  std::vector<std::size_t> up_;  // in the order of their answers
+  std::size_t next_up_ = 0;      // the first of `up_` that was not searched yet
+};
+
+std::size_t Search::count(Phase phase) const {
+  return static_cast<std::size_t>(std::count_if(
+      nodes_.begin(), nodes_.end(), [phase](const SearchedNode& node) { return node.phase == phase; }));
+}
+
+void Search::fail(std::size_t i, Cause cause, const std::string& text) {
+  const bool silent = state_without_answer(cause) == KeyState::unreachable;
+  nodes_[i].phase = Phase::failed;
+  nodes_[i].report.vote = silent ? Vote::unknown : Vote::refused;
+  nodes_[i].report.cause = cause;
+  nodes_[i].report.text = text;
+}
+
+void Search::greet(std::size_t i) {
+  nodes_[i].report.node = shot_.engine().labels()[i];
+  nodes_[i].since = Clock::now();
+  shot_.node(i).count_keys([this, i](const NodeAdmin::Size& size) {
+    nodes_[i].report.elapsed = size.elapsed;
+    if (size.cause != Cause::none) return fail(i, size.cause, size.text);
+    nodes_[i].keys = size.keys;
+    nodes_[i].phase = Phase::up;
+    up_.push_back(i);
+  });
+}
+
+void Search::begin(std::size_t i) {
+  nodes_[i].phase = Phase::searching;
+  nodes_[i].since = Clock::now();
+  step(i, {});
+}
+
+// Asks for some keys, and for the next ones when they are here. So the node serves other clients in between.
+void Search::step(std::size_t i, const std::string& from) {
+  shot_.node(i).find_keys(pattern_, from, [this, i](KeyPage page) {
+    SearchedNode& node = nodes_[i];
+    node.report.elapsed = std::chrono::duration_cast<core::Micros>(Clock::now() - node.since);
+    if (page.cause != Cause::none) return fail(i, page.cause, page.text);
+    node.found.insert(node.found.end(), std::make_move_iterator(page.keys.begin()),
+                      std::make_move_iterator(page.keys.end()));
+    node.read += kKeysPerPage;
+    if (!page.next.empty()) return step(i, page.next);
+    node.phase = Phase::searched;
+    node.report.vote = Vote::granted;
+  });
+}
+
+// Begins to search further nodes if they are needed. Returns true if no node is left that could help.
+bool Search::is_over() {
+  if (call_.stop.stop_requested()) return true;
+  std::size_t useful = count(Phase::searching) + count(Phase::searched);
+  for (; useful < needed_ && next_up_ < up_.size(); ++useful) begin(up_[next_up_++]);
+  if (count(Phase::searched) >= needed_) return true;
+  return count(Phase::searching) == 0 && count(Phase::greeted) == 0;
+}
+
+// Reports the node that has most keys left, since the others will be ready before it.
+void Search::report_progress() const {
+  if (!call_.progress) return;
+  const auto left = [](const SearchedNode& node) { return node.keys - std::min(node.read, node.keys); };
+  const SearchedNode* last = nullptr;
+  for (const SearchedNode& node : nodes_)
+    if (node.phase == Phase::searching && (last == nullptr || left(node) > left(*last))) last = &node;
+  if (last == nullptr) return call_.progress(0, 0);
+  call_.progress(last->keys == 0 ? last->read : std::min(last->read, last->keys), last->keys);
+}
+
+FoundLocks Search::result() {
+  FoundLocks found;
+  found.complete = count(Phase::searched) >= needed_;
+  std::vector<std::string> keys;
+  for (SearchedNode& node : nodes_) {
+    if (node.phase != Phase::greeted && node.phase != Phase::up)
+      found.nodes.push_back(std::move(node.report));
+    keys.insert(keys.end(), std::make_move_iterator(node.found.begin()),
+                std::make_move_iterator(node.found.end()));
+  }
+  std::sort(keys.begin(), keys.end());
+  keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
+  for (const std::string& key : keys)
+    if (auto name = LockName::make(key.substr(options_.prefix.size())))
+      found.names.push_back(std::move(*name));
+  return found;
+}
+
+FoundLocks Search::run() {
+  for (std::size_t i = 0; i < nodes_.size(); ++i) greet(i);
+  while (!shot_.engine().run_until([this] { return is_over(); }, kProgressEvery)) report_progress();
+  return result();
+}
+
+}  // namespace
+
+expected<FoundLocks, Error> find_locks(const ClientOptions& options, const FindOptions& call) {
+  if (call.pattern.empty())
+    return unexpected<Error>(
+        Error{ErrorCode::invalid, "the pattern is empty; `*` stands for all locks", {}, {}});
+  auto shot = OneShot::open_to_look(options);
+  if (!shot) return unexpected<Error>(std::move(shot.error()));
+  return Search(*shot, options, call).run();
+}
+
+}  // namespace redlock::admin

@@ -1,0 +1,340 @@
+// The library's part of `redlock init`: marks nodes as ready at once, without settling. The operator asserts
+// that these nodes have forgotten no lock. All nodes are checked before anything is written. If another
+// client changes the mark of a node after this check, the script that writes the new mark leaves that node
+// alone.
+#include <algorithm>
+#include <cstddef>
+#include <numeric>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "admin/access/node_admin.h"
+#include "admin/access/node_probe.h"
+#include "admin/access/one_shot.h"
+#include "core/base/duration_text.h"
+#include "core/guard/voter_list.h"
+#include "redlock/guard_admin.h"
+#include "redlock/name.h"
+#include "redlock/node_url.h"
+
+namespace redlock::admin {
+namespace {
+
+// The deployment's name in the marks while nodes are reconfigured. init() refuses it as a real name.
+constexpr std::string_view kBeingReconfigured = "being-reconfigured";
+
+// Returns for each node whether `names` lists it. If `names` is empty, that means all nodes. It is an error
+// if a name is not one of the nodes.
+expected<std::vector<bool>, Error> named(const std::vector<std::string>& names,
+                                         const std::vector<std::string>& labels) {
+  std::vector<bool> meant(labels.size(), names.empty());
+  for (const std::string& name : names) {
+    const auto url = parse_node_url(name);
+    const std::string label = url ? url->label() : name;
+    const auto found = std::find(labels.begin(), labels.end(), label);
+    if (found == labels.end()) {
+      std::string all;
+      for (const auto& each : labels) (all += all.empty() ? "" : ", ") += each;
+      return invalid("'" + printable(label) + "' is none of the nodes; they are " + all);
+    }
+    meant[static_cast<std::size_t>(found - labels.begin())] = true;
+  }
+  return meant;
+}
+
+class InitCall {
+ public:
+  InitCall(const ClientOptions& options, const InitOptions& call, std::vector<bool> meant, bool heals = false)
+      : options_(options), call_(call), meant_(std::move(meant)), heals_(heals) {}
+
+  Init run(OneShot& shot) {
+    probes_ = probe_nodes(shot, options_);
+    list_.id = shot.engine().host().random().token.low;
+    for (const std::string& name : core::names_on_list(shot.engine().labels(), shot.engine().machine()))
+      list_.nodes.push_back({{name}, false});
+    result_.nodes.resize(probes_.size());
+    bool refused = false;
+    for (std::size_t i = 0; i < probes_.size(); ++i) {
+      NodeInit& node = result_.nodes[i];
+      node.node = probes_[i].node;
+      node.found = probes_[i].state;
+      node.cause = probes_[i].cause;
+      node.text = heals_ ? objection_to_healing(i) : objection(i);
+      if (node.text.empty()) continue;
+      node.outcome = InitOutcome::refused;
+      refused = true;
+    }
+    if (!refused) heals_ ? heal(shot) : write(shot);
+    return std::move(result_);
+  }
+
+ private:
+  [[nodiscard]] bool forced() const { return call_.force || !call_.force_nodes.empty(); }
+  [[nodiscard]] std::string objection(std::size_t i) const;
+  [[nodiscard]] std::string objection_to_mark(const NodeProbe& probe) const;
+  [[nodiscard]] std::string objection_to_healing(std::size_t i) const;
+  [[nodiscard]] MarkOrder order(std::size_t i) const;
+  [[nodiscard]] std::string list_for(std::size_t i) const;
+  void store_lists(OneShot& shot);
+  bool close(OneShot& shot);
+  void write(OneShot& shot);
+  void heal(OneShot& shot);
+  void read(std::size_t i, const MarkAnswer& answer);
+
+  const ClientOptions& options_;
+  const InitOptions& call_;
+  std::vector<bool> meant_;
+  bool heals_;
+  std::vector<NodeProbe> probes_;
+  std::vector<core::Millis> settling_;  // with reconfigure: how long each node settles
+  core::VoterList list_;                // which this call stores
+  Init result_;
+};
+
+// Returns why node `i` is not fit for this call, or an empty text if it is. If one node is not fit, init
+// writes to none.
+std::string InitCall::objection(std::size_t i) const {
+  const NodeProbe& probe = probes_[i];
+  if (!probe.known()) {
+    if (!meant_[i]) return {};
+    if (!probe.missing.empty()) return probe.text;
+    return message_of(probe.cause, probe.text) + (probe.cause == Cause::loading
+                                                      ? "; run redlock init again when that has ended"
+                                                      : "; every node that is to be marked has to answer");
+  }
+  if (probe.state == GuardState::same_server)
+    return "it is the same server as another node of the list; name each server once";
+  if (meant_[i] && probe.state == GuardState::not_listed && !call_.reconfigure)
+    return "it does not vote: " + probe.text + "; to exchange one: redlock replace";
+  if (probe.unguarded) return "its locks belong to connections (lock=session), so there is nothing to mark";
+  if (!meant_[i])
+    return probe.state == GuardState::mismatched ? mismatch_text(probe, settings_of(options_))
+                                                 : std::string();
+  if (probe.state == GuardState::replica)
+    return probe.database ? "it is a replica, or read-only, and does not vote; name the primary server"
+                          : "it is a replica; only masters vote (REPLICAOF NO ONE makes it one)";
+  if (!probe.full.empty()) return probe.full + "; raise maxmemory there first";
+  if (probe.found.evicts)
+    return "it evicts keys when its memory is full; set maxmemory-policy noeviction there first";
+  return call_.reconfigure ? std::string() : objection_to_mark(probe);
+}
+
+std::string InitCall::objection_to_mark(const NodeProbe& probe) const {
+  const core::DeploymentSettings ours = settings_of(options_);
+  switch (probe.state) {
+    case GuardState::mismatched:
+      return mismatch_text(probe, ours) + (is_healable(probe, probes_)
+                                               ? "; most nodes have our settings, so heal this one (--heal)"
+                                               : "; to change these, reconfigure all nodes (--reconfigure)");
+    case GuardState::ready:
+      return forced() ? "" : "it is marked and ready already; nothing is to be done for it";
+    case GuardState::settling:
+      return forced() ? ""
+                      : "it is marked already and settles for another " +
+                            core::duration_text(probe.found.reading.settling_left) + "; wait for that";
+    case GuardState::changed:
+      return forced() ? ""
+                      : "it is marked already, and was restarted or promoted since; clients let it settle";
+    default:
+      return {};
+  }
+}
+
+std::string InitCall::objection_to_healing(std::size_t i) const {
+  const NodeProbe& probe = probes_[i];
+  if (!meant_[i]) return {};
+  if (!probe.known()) return message_of(probe.cause, probe.text) + "; it has to answer";
+  if (probe.state != GuardState::mismatched)
+    return "it is not marked for other settings, so there is nothing to heal";
+  if (probe.stranger)
+    return "it is not on the list of the nodes that vote, and may belong to another deployment";
+  if (is_healable(probe, probes_)) return {};
+  return mismatch_text(probe, settings_of(options_)) +
+         "; no majority of the nodes is known to have our settings, so check those, or reconfigure all nodes "
+         "(--reconfigure)";
+}
+
+// Afterwards the node is like one that restarted empty: it settles, and clients give it their list of the nodes that vote.
+// It settles for the longer max_ttl, so the leases of the clients that marked it are over as well.
+void InitCall::heal(OneShot& shot) {
+  for (const NodeProbe& probe : probes_) settling_.push_back(settling_of(probe, options_));
+  const auto answers = shot.ask_all<MarkAnswer>([&](std::size_t i, auto done) {
+    if (!meant_[i]) return done({});
+    MarkOrder anew = order(i);
+    anew.reconfigure = true;
+    shot.node(i).write_mark(anew, std::move(done));
+  });
+  result_.done = true;
+  for (std::size_t i = 0; i < probes_.size(); ++i) {
+    if (!meant_[i]) continue;
+    read(i, answers[i]);
+    if (result_.nodes[i].outcome != InitOutcome::untouched) continue;
+    result_.nodes[i].outcome = InitOutcome::failed;
+    result_.nodes[i].text = "somebody else changed it meanwhile; look with 'redlock status'";
+    result_.done = false;
+  }
+}
+
+MarkOrder InitCall::order(std::size_t i) const {
+  const NodeProbe& probe = probes_[i];
+  const core::Reading& reading = probe.found.reading;
+  MarkOrder order;
+  order.mark = {probe.found.server, reading.history, reading.lost, settings_of(options_)};
+  order.expected = probe.mark;
+  order.reconfigure = call_.reconfigure;
+  order.grace = reading.replicas > 0 || reading.was_replica ? options_.guard.grace : core::Millis{0};
+  order.settling = settling_of(probe, options_);
+  if (call_.reconfigure) order.voters = list_for(i);
+  return order;
+}
+
+// The copy of the list of nodes that this node gets (core/guard/voter_list.h).
+std::string InitCall::list_for(std::size_t i) const {
+  return core::format_voters(
+      {probes_[i].found.server, i, core::Deployment(options_.guard.deployment), list_});
+}
+
+// Stores the list of the nodes of a new deployment, so that nobody takes one of them for another deployment. Clients may
+// do the same at this moment. So this keeps to their order (Voters::first_write), and stops if one was faster.
+void InitCall::store_lists(OneShot& shot) {
+  const auto is_new = [](const NodeProbe& probe) { return probe.known() && probe.found.voters == ""; };
+  if (probes_.size() < 2 || !std::all_of(probes_.begin(), probes_.end(), is_new)) return;
+  std::vector<std::size_t> order(probes_.size());
+  std::iota(order.begin(), order.end(), std::size_t{0});
+  std::sort(order.begin(), order.end(),
+            [&](std::size_t a, std::size_t b) { return probes_[a].found.server < probes_[b].found.server; });
+  for (const std::size_t next : order) {
+    const auto written = shot.ask_all<Written>([&](std::size_t i, auto done) {
+      if (i != next) return done({});
+      shot.node(i).write_voters({"", list_for(i)}, std::move(done));
+    });
+    if (!written[next].done) return;
+  }
+}
+
+// The first step of reconfigure: gives all nodes a mark that fits no client. Returns whether all have it.
+// Without this step, a call that stops half-way would leave old marks. A client that was idle for hours could
+// find a majority of them, and another client a majority of the new ones.
+bool InitCall::close(OneShot& shot) {
+  for (const NodeProbe& probe : probes_) settling_.push_back(settling_of(probe, options_));
+  const auto answers = shot.ask_all<MarkAnswer>([&](std::size_t i, auto done) {
+    MarkOrder closed = order(i);
+    closed.mark.settings.deployment = core::Deployment(kBeingReconfigured);
+    shot.node(i).write_mark(closed, std::move(done));
+  });
+  bool all = true;
+  for (std::size_t i = 0; i < probes_.size(); ++i) {
+    read(i, answers[i]);
+    all = all && result_.nodes[i].outcome == InitOutcome::marked;
+  }
+  if (all) {
+    for (NodeInit& node : result_.nodes) node.outcome = InitOutcome::untouched;
+    probes_ = probe_nodes(shot, options_);
+    return true;
+  }
+  for (NodeInit& node : result_.nodes) {
+    if (node.outcome == InitOutcome::failed) continue;
+    node.text = node.outcome == InitOutcome::marked
+                    ? "it waits for the other nodes, and serves no client; reconfigure all nodes again"
+                    : "somebody else changed it meanwhile; look with 'redlock status'";
+    node.outcome = InitOutcome::failed;
+  }
+  result_.done = false;
+  return false;
+}
+
+void InitCall::write(OneShot& shot) {
+  if (call_.reconfigure && !close(shot)) return;
+  const auto answers = shot.ask_all<MarkAnswer>([&](std::size_t i, auto done) {
+    if (!meant_[i]) return done({});
+    shot.node(i).write_mark(order(i), std::move(done));
+  });
+  result_.done = true;
+  for (std::size_t i = 0; i < probes_.size(); ++i)
+    if (meant_[i]) read(i, answers[i]);
+  if (!call_.reconfigure) store_lists(shot);
+  // If a node that this call should mark is still `untouched`, another client changed its mark after the
+  // check. Then this call wrote nothing there. The other client may have written the mark that this call
+  // wanted. So read the marks again.
+  const auto unneeded = [](const NodeInit& node) { return node.outcome == InitOutcome::untouched; };
+  const bool look_again = std::any_of(result_.nodes.begin(), result_.nodes.end(), unneeded);
+  const auto again = look_again ? probe_nodes(shot, options_) : std::vector<NodeProbe>();
+  for (std::size_t i = 0; i < probes_.size(); ++i) {
+    NodeInit& node = result_.nodes[i];
+    if (!meant_[i] || !unneeded(node)) continue;
+    if (again[i].state == GuardState::ready) {
+      node.outcome = InitOutcome::marked;
+      continue;
+    }
+    node.outcome = InitOutcome::failed;
+    node.text = "somebody else changed it meanwhile; look with 'redlock status'";
+    result_.done = false;
+  }
+}
+
+void InitCall::read(std::size_t i, const MarkAnswer& answer) {
+  NodeInit& node = result_.nodes[i];
+  if (answer.result == core::MendResult::done) {
+    node.outcome = InitOutcome::marked;
+    if (call_.reconfigure || heals_) node.settling = settling_[i];
+    result_.written = true;
+    return;
+  }
+  if (answer.result) return;  // somebody else changed the node; write() checks it again
+  node.outcome = InitOutcome::failed;
+  result_.done = false;
+  node.cause = answer.cause;
+  node.text = message_of(node.cause, answer.text) +
+              (answer.answered ? "" : ", and whether it was marked is not known") +
+              (heals_ ? "; when that is mended, heal it again"
+               : call_.reconfigure
+                   ? "; when that is mended, reconfigure all nodes again"
+                   : "; when that is mended, look with 'redlock status': a node without a mark settles by "
+                     "itself, or is marked with --force-node " +
+                         node.node);
+}
+
+}  // namespace
+
+expected<Init, Error> init(const ClientOptions& options, const InitOptions& call) {
+  if (!options.guard.enabled) return invalid("the guard is switched off; there is nothing to mark");
+  if (call.reconfigure && (call.force || !call.force_nodes.empty()))
+    return invalid("reconfigure and force exclude each other: nodes that are reconfigured settle");
+  if (options.guard.deployment == kBeingReconfigured)
+    return invalid("'" + options.guard.deployment +
+                   "' is what nodes are called while they are reconfigured; choose another name");
+  auto shot = OneShot::open(without_guard(options));
+  if (!shot) return unexpected<Error>(std::move(shot.error()));
+  const bool all = call.force || call.force_nodes.empty();
+  auto meant = named(all ? std::vector<std::string>{} : call.force_nodes, shot->engine().labels());
+  if (!meant) return unexpected<Error>(std::move(meant.error()));
+  return InitCall(options, call, std::move(*meant)).run(*shot);
+}
+
+expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes) {
+  if (!options.guard.enabled) return invalid("the guard is switched off; there is nothing to mark");
+  if (nodes.empty()) return invalid("no node is named");
+  auto shot = OneShot::open(without_guard(options));
+  if (!shot) return unexpected<Error>(std::move(shot.error()));
+  auto meant = named(nodes, shot->engine().labels());
+  if (!meant) return unexpected<Error>(std::move(meant.error()));
+  const InitOptions plain;
+  return InitCall(options, plain, std::move(*meant), true).run(*shot);
+}
+
+std::string_view to_string(InitOutcome outcome) {
+  switch (outcome) {
+    case InitOutcome::marked:
+      return "marked";
+    case InitOutcome::untouched:
+      return "untouched";
+    case InitOutcome::refused:
+      return "refused";
+    case InitOutcome::failed:
+      return "failed";
+  }
+  return "?";
+}
+
+}  // namespace redlock::admin

@@ -1,0 +1,95 @@
+// The library's part of `redlock status`: finds out the state of all nodes, and whether enough of them vote.
+#include <algorithm>
+#include <cstddef>
+#include <utility>
+
+#include "admin/access/node_clock.h"
+#include "admin/access/node_probe.h"
+#include "admin/access/scan.h"
+#include "redlock/guard_admin.h"
+
+namespace redlock::admin {
+namespace {
+
+using std::chrono::milliseconds;
+
+bool votes(GuardState state) {
+  return state == GuardState::ready || state == GuardState::off;
+}
+
+NodeStatus status_of(const NodeProbe& probe, const ClientOptions& options) {
+  NodeStatus node;
+  node.node = probe.node;
+  node.state = probe.state;
+  node.cause = probe.cause;
+  node.text = probe.text;
+  if (!probe.known()) return node;
+  node.version = probe.product.version;
+  node.product = probe.product.name;
+  node.role = probe.role;
+  node.run_id = probe.run_id;
+  node.uptime = probe.uptime;
+  if (probe.state == GuardState::settling) node.settling_left = probe.found.reading.settling_left;
+  if (probe.state == GuardState::mismatched) node.text = mismatch_text(probe, settings_of(options));
+  if (probe.state == GuardState::refused) {
+    node.cause = Cause::out_of_memory;
+    node.text = probe.full;
+  }
+  return node;
+}
+
+// Counts the nodes that vote. If they are too few for a quorum, also computes when enough settling nodes will
+// vote. If there are too few settling nodes, nobody can tell when there will be a quorum.
+void sum_up(Status& status) {
+  status.quorum = static_cast<int>(status.nodes.size() / 2 + 1);
+  std::vector<milliseconds> waits;
+  bool client_refused = false;  // one node with other settings, or named twice, makes every call fail
+  for (const NodeStatus& node : status.nodes) {
+    if (votes(node.state)) ++status.voting;
+    if (node.settling_left) waits.push_back(*node.settling_left);
+    client_refused =
+        client_refused || node.state == GuardState::mismatched || node.state == GuardState::same_server;
+  }
+  if (client_refused) status.voting = 0;
+  status.ready = status.voting >= status.quorum;
+  const auto missing = static_cast<std::size_t>(std::max(status.quorum - status.voting, 0));
+  if (status.ready || client_refused || waits.size() < missing) return;
+  std::sort(waits.begin(), waits.end());
+  status.ready_in = waits[missing - 1];
+}
+
+}  // namespace
+
+expected<Status, Error> status(const ClientOptions& options) {
+  return status(options, StatusOptions{});
+}
+
+expected<Status, Error> status(const ClientOptions& options, const StatusOptions& call) {
+  auto shot = OneShot::open_to_look(options);
+  if (!shot) return unexpected<Error>(std::move(shot.error()));
+  const auto probes = probe_nodes(*shot, options);
+  std::vector<bool> known;
+  for (const NodeProbe& probe : probes) known.push_back(probe.known());
+  const auto clocks = read_clocks_of_nodes(*shot, known);
+  const auto scans =
+      scan_locks(*shot, options, call.count_locks ? known : std::vector<bool>(known.size(), false));
+  Status result;
+  for (std::size_t i = 0; i < probes.size(); ++i) {
+    NodeStatus& node = result.nodes.emplace_back(status_of(probes[i], options));
+    if (clocks[i]) {
+      node.clock_offset = clocks[i]->offset;
+      node.clock_uncertainty = clocks[i]->uncertainty;
+      node.round_trip = clocks[i]->round_trip;
+    }
+    if (scans[i].permitted || (call.count_locks && probes[i].lacks_tables)) node.locks = scans[i].keys.size();
+    node.more_locks = scans[i].permitted && scans[i].cut;
+  }
+  if (!probes.empty()) {
+    result.leaving = probes.front().leaving;
+    result.joining = probes.front().joining;
+  }
+  sum_up(result);
+  return result;
+}
+
+}  // namespace redlock::admin
