@@ -6,7 +6,7 @@
 
 #include <memory>
 
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 
 namespace redlock::mariadb {
 

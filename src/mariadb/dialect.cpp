@@ -14,7 +14,7 @@
 
 #include <utility>
 
-#include "sql/statements.h"
+#include "sql/driver/statements.h"
 
 namespace redlock::mariadb {
 namespace {

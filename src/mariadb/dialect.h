@@ -1,4 +1,4 @@
-// The statements for lock nodes in MariaDB and MySQL (sql/driver.h says what each of them does).
+// The statements for lock nodes in MariaDB and MySQL (sql/driver/driver.h says what each of them does).
 //
 // Both have the same texts. What is only for MariaDB stands in /*M! */, and what is only for MySQL in /*!80000 */. MySQL
 // returns no rows from a statement that writes. So to take or extend a lock, the client reads the row and then writes it.
@@ -15,7 +15,7 @@
 #include <string>
 
 #include "mariadb/product.h"
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 
 namespace redlock::mariadb {
 

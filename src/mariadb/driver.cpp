@@ -1,5 +1,5 @@
 // Makes MariaDB known to the library when the program starts.
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 #include "mariadb/connection.h"
 #include "mariadb/dialect.h"
 

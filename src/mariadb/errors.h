@@ -5,7 +5,7 @@
 #include <string>
 
 #include "redlock/error.h"
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 
 namespace redlock::mariadb {
 

@@ -1,7 +1,7 @@
 // See parameters.h. The library has checked the parameters of the URL, and has given them the names of the program mariadb.
 #include "mariadb/parameters.h"
 
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 
 namespace redlock::mariadb {
 

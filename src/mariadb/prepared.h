@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "mariadb/product.h"
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 
 namespace redlock::mariadb {
 

@@ -5,7 +5,7 @@
 
 #include <memory>
 
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 
 namespace redlock::postgresql {
 

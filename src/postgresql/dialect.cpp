@@ -13,7 +13,7 @@
 #include <string>
 #include <string_view>
 
-#include "sql/statements.h"
+#include "sql/driver/statements.h"
 
 namespace redlock::postgresql {
 namespace {

@@ -1,9 +1,9 @@
-// The statements for lock nodes in PostgreSQL (sql/driver.h says what each of them does).
+// The statements for lock nodes in PostgreSQL (sql/driver/driver.h says what each of them does).
 #pragma once
 
 #include <cstdint>
 
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 
 namespace redlock::postgresql {
 

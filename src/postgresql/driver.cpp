@@ -1,5 +1,5 @@
 // Makes PostgreSQL known to the library when the program starts.
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 #include "postgresql/connection.h"
 #include "postgresql/dialect.h"
 

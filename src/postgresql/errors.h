@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "redlock/error.h"
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 
 namespace redlock::postgresql {
 

@@ -8,7 +8,7 @@
 #include <memory>
 #include <string_view>
 
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 
 namespace redlock::postgresql {
 namespace {

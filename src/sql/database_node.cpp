@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "core/messages/needless.h"
-#include "sql/facts.h"
-#include "sql/lock_table.h"
+#include "sql/access/facts.h"
+#include "sql/table/lock_table.h"
 #include "uv/link/failure.h"
 #include "uv/loop/clocks.h"
 

@@ -13,13 +13,13 @@
 #include <utility>
 #include <vector>
 
-#include "sql/cleaner.h"
-#include "sql/driver.h"
-#include "sql/hand_overs.h"
-#include "sql/link.h"
-#include "sql/lock_table.h"
-#include "sql/locks.h"
-#include "sql/session_locks.h"
+#include "sql/access/link.h"
+#include "sql/access/locks.h"
+#include "sql/driver/driver.h"
+#include "sql/session/session_locks.h"
+#include "sql/table/cleaner.h"
+#include "sql/table/hand_overs.h"
+#include "sql/table/lock_table.h"
 #include "uv/link/node_link.h"
 #include "uv/loop/wake_timer.h"
 

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "process/bell.h"
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 #include "sqlite/messages.h"
 #include "sqlite/worker.h"
 

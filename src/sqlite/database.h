@@ -15,7 +15,7 @@
 #include <string>
 #include <unordered_map>
 
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 #include "sqlite/file.h"
 #include "sqlite/prepared.h"
 #include "sqlite/watch.h"

@@ -3,7 +3,7 @@
 #include <string>
 #include <utility>
 
-#include "sql/statements.h"
+#include "sql/driver/statements.h"
 
 namespace redlock::sqlite {
 namespace {

@@ -1,5 +1,5 @@
 // Makes SQLite known to the library when the program starts.
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 
 #include <memory>
 #include <utility>

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 
 namespace redlock::sqlite {
 

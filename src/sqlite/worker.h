@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "process/bell.h"
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 #include "sqlite/database.h"
 
 namespace redlock::sqlite {

@@ -1,5 +1,5 @@
 // See database_admin.h. Each statement is a transaction of its own. What depends on a row writes it only if nobody
-// has changed it since, and otherwise starts again (sql/lock_table.h).
+// has changed it since, and otherwise starts again (sql/table/lock_table.h).
 #include "admin/access/database_admin.h"
 
 #include <algorithm>
@@ -15,9 +15,9 @@
 #include "core/messages/holder_note.h"
 #include "record/lock_record.h"
 #include "redlock/name.h"
-#include "sql/facts.h"
-#include "sql/lock_table.h"
-#include "sql/row.h"
+#include "sql/access/facts.h"
+#include "sql/table/lock_table.h"
+#include "sql/table/row.h"
 
 namespace redlock::admin {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "redlock/guard_admin.h"
 #include "redlock/node_url.h"
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 
 namespace redlock::admin {
 namespace {

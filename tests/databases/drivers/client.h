@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 
 namespace redlock::test {
 

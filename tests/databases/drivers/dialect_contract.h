@@ -1,4 +1,4 @@
-// The tests that the dialect of every database must pass: what sql/driver.h says about each statement. To run them,
+// The tests that the dialect of every database must pass: what sql/driver/driver.h says about each statement. To run them,
 // add dialect_contract.cpp to the sources of a test, and write there:
 //
 //   const Backend& my_database() {
@@ -21,7 +21,7 @@
 #include <vector>
 
 #include "databases/drivers/client.h"
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 
 namespace redlock::test {
 

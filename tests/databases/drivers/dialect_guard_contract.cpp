@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "databases/drivers/dialect_contract.h"
-#include "sql/sweep.h"
+#include "sql/table/sweep.h"
 
 namespace redlock::test {
 namespace {

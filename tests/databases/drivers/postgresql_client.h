@@ -13,7 +13,7 @@
 
 #include "postgresql/connection.h"
 #include "postgresql/dialect.h"
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 #include "support/own_loop.h"
 #include "support/postgres.h"
 

@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "sql/sweep.h"
+#include "sql/table/sweep.h"
 #include "sqlite/dialect.h"
 #include "sqlite/prepared.h"
 

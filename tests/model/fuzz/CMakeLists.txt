@@ -29,7 +29,7 @@ get_target_property(options_sources redlock_options SOURCES)
 get_target_property(record_sources redlock_record SOURCES)
 get_target_property(redis_sources redlock_redis SOURCES)
 add_library(redlock_fuzzed STATIC ${core_sources} ${options_sources} ${record_sources} ${redis_sources}
-  "${PROJECT_SOURCE_DIR}/src/sql/facts.cpp" "${PROJECT_SOURCE_DIR}/src/sql/hand_over_text.cpp" ${target_sources})
+  "${PROJECT_SOURCE_DIR}/src/sql/access/facts.cpp" "${PROJECT_SOURCE_DIR}/src/sql/table/hand_over_text.cpp" ${target_sources})
 set_target_properties(redlock_fuzzed PROPERTIES UNITY_BUILD_BATCH_SIZE 8) # its layers use the same names
 target_link_libraries(redlock_fuzzed PUBLIC tl::expected PkgConfig::libuv PkgConfig::hiredis OpenSSL::Crypto redlock_flags)
 if(redlock_with_agent)

@@ -5,8 +5,8 @@
 
 #include "model/fuzz/check.h"
 #include "model/fuzz/targets.h"
-#include "sql/facts.h"
-#include "sql/hand_over_text.h"
+#include "sql/access/facts.h"
+#include "sql/table/hand_over_text.h"
 
 namespace redlock::fuzz {
 

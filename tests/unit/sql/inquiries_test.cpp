@@ -1,5 +1,5 @@
 // Tests when a database is asked again whether it has handed a lock to this client. Time is virtual.
-#include "sql/inquiries.h"
+#include "sql/table/inquiries.h"
 
 #include <gtest/gtest.h>
 

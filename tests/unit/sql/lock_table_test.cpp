@@ -1,5 +1,5 @@
 // Tests who gives way when many clients change one row of a slow database.
-#include "sql/lock_table.h"
+#include "sql/table/lock_table.h"
 
 #include <gtest/gtest.h>
 

@@ -5,9 +5,9 @@
 #include <string>
 
 #include "record/record_text.h"
-#include "sql/facts.h"
-#include "sql/hand_over_text.h"
-#include "sql/row.h"
+#include "sql/access/facts.h"
+#include "sql/table/hand_over_text.h"
+#include "sql/table/row.h"
 
 namespace redlock::sql {
 namespace {

@@ -12,10 +12,10 @@
 #include "core/base/time.h"
 #include "core/guard/guard_facts.h"
 #include "core/messages/request.h"
-#include "sql/inquiries.h"
-#include "sql/link.h"
-#include "sql/lock_table.h"
-#include "sql/locks.h"
+#include "sql/access/link.h"
+#include "sql/access/locks.h"
+#include "sql/table/inquiries.h"
+#include "sql/table/lock_table.h"
 
 namespace redlock::sql {
 

@@ -1,5 +1,5 @@
 // See lock_table.h.
-#include "sql/lock_table.h"
+#include "sql/table/lock_table.h"
 
 #include <chrono>
 #include <cstddef>
@@ -8,10 +8,10 @@
 #include <variant>
 
 #include "record/lock_record.h"
-#include "sql/facts.h"
-#include "sql/hand_over_text.h"
-#include "sql/row.h"
-#include "sql/value_call.h"
+#include "sql/access/facts.h"
+#include "sql/table/hand_over_text.h"
+#include "sql/table/row.h"
+#include "sql/table/value_call.h"
 #include "uv/loop/clocks.h"
 
 namespace redlock::sql {

@@ -9,7 +9,7 @@
 
 #include "core/base/time.h"
 #include "core/guard/guard_facts.h"
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 
 namespace redlock::sql {
 

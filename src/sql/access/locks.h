@@ -8,7 +8,7 @@
 
 #include "core/guard/guard_facts.h"
 #include "core/messages/request.h"
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 
 namespace redlock::sql {
 

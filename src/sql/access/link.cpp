@@ -1,12 +1,12 @@
 // See link.h.
-#include "sql/link.h"
+#include "sql/access/link.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "redlock/name.h"
-#include "sql/facts.h"
-#include "sql/tables.h"
+#include "sql/access/facts.h"
+#include "sql/access/tables.h"
 #include "uv/loop/clocks.h"
 
 namespace redlock::sql {

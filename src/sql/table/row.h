@@ -6,7 +6,7 @@
 
 #include "core/base/time.h"
 #include "record/lock_record.h"
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 
 namespace redlock::sql {
 

@@ -7,9 +7,9 @@
 #include "core/base/time.h"
 #include "core/messages/reply.h"
 #include "core/messages/request.h"
-#include "sql/driver.h"
-#include "sql/link.h"
-#include "sql/sweep.h"
+#include "sql/access/link.h"
+#include "sql/driver/driver.h"
+#include "sql/table/sweep.h"
 #include "uv/link/host_context.h"
 #include "uv/loop/wake_timer.h"
 

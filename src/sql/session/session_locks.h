@@ -20,11 +20,11 @@
 
 #include "core/base/time.h"
 #include "core/messages/request.h"
-#include "sql/connections.h"
-#include "sql/driver.h"
-#include "sql/lock_connection.h"
-#include "sql/lock_table.h"
-#include "sql/locks.h"
+#include "sql/access/connections.h"
+#include "sql/access/locks.h"
+#include "sql/driver/driver.h"
+#include "sql/session/lock_connection.h"
+#include "sql/table/lock_table.h"
 #include "uv/link/host_context.h"
 #include "uv/loop/wake_timer.h"
 

@@ -1,5 +1,5 @@
 // See tables.h.
-#include "sql/tables.h"
+#include "sql/access/tables.h"
 
 #include <cstddef>
 #include <utility>

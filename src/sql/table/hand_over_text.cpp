@@ -1,11 +1,11 @@
 // See hand_over_text.h.
-#include "sql/hand_over_text.h"
+#include "sql/table/hand_over_text.h"
 
 #include <cstdint>
 
 #include "core/base/hex.h"
 #include "redlock/token.h"
-#include "sql/words.h"
+#include "sql/access/words.h"
 
 namespace redlock::sql {
 std::string channel_of(core::Waiter waiter) {

@@ -1,4 +1,4 @@
-#include "sql/value_call.h"
+#include "sql/table/value_call.h"
 
 #include <chrono>
 #include <memory>
@@ -7,9 +7,9 @@
 
 #include "core/base/hex.h"
 #include "record/values.h"
-#include "sql/facts.h"
-#include "sql/hand_over_text.h"
-#include "sql/row.h"
+#include "sql/access/facts.h"
+#include "sql/table/hand_over_text.h"
+#include "sql/table/row.h"
 #include "uv/loop/clocks.h"
 
 namespace redlock::sql {

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <functional>
 
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 
 namespace redlock::sql {
 

@@ -1,6 +1,6 @@
 // See session_locks.h. A callback of a connection gets its lock by reference. That is safe, since the connection is
 // closed when the lock is destroyed, and calls back no more.
-#include "sql/session_locks.h"
+#include "sql/session/session_locks.h"
 
 #include <algorithm>
 #include <chrono>
@@ -8,8 +8,8 @@
 #include <utility>
 #include <variant>
 
-#include "sql/facts.h"
-#include "sql/tables.h"
+#include "sql/access/facts.h"
+#include "sql/access/tables.h"
 #include "uv/loop/clocks.h"
 
 namespace redlock::sql {

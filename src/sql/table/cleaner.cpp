@@ -1,4 +1,4 @@
-#include "sql/cleaner.h"
+#include "sql/table/cleaner.h"
 
 #include <string>
 #include <utility>

@@ -1,10 +1,10 @@
 // See facts.h.
-#include "sql/facts.h"
+#include "sql/access/facts.h"
 
 #include <chrono>
 
 #include "redlock/token.h"
-#include "sql/words.h"
+#include "sql/access/words.h"
 
 namespace redlock::sql {
 namespace {

@@ -3,7 +3,7 @@
 // Components add their drivers while static objects are initialised, in any order. So the table here is constant
 // initialised: it exists before the first of them. It is never destroyed, since a lock manager in a static object
 // may still use a driver when the program ends.
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 
 #include <algorithm>
 #include <array>

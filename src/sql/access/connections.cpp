@@ -1,5 +1,5 @@
 // See connections.h.
-#include "sql/connections.h"
+#include "sql/access/connections.h"
 
 #include <algorithm>
 #include <utility>

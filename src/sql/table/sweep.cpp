@@ -1,4 +1,4 @@
-#include "sql/sweep.h"
+#include "sql/table/sweep.h"
 
 #include <algorithm>
 #include <array>
@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/base/hex.h"
-#include "sql/words.h"
+#include "sql/access/words.h"
 
 namespace redlock::sql {
 namespace {

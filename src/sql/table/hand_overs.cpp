@@ -1,9 +1,9 @@
 // See hand_overs.h.
-#include "sql/hand_overs.h"
+#include "sql/table/hand_overs.h"
 
 #include <variant>
 
-#include "sql/hand_over_text.h"
+#include "sql/table/hand_over_text.h"
 #include "uv/loop/clocks.h"
 
 namespace redlock::sql {

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "core/messages/request.h"
-#include "sql/driver.h"
-#include "sql/locks.h"
+#include "sql/access/locks.h"
+#include "sql/driver/driver.h"
 
 namespace redlock::sql {
 

@@ -8,7 +8,7 @@
 
 #include "redlock/node_url.h"
 #include "redlock/result.h"
-#include "sql/driver.h"
+#include "sql/driver/driver.h"
 #include "uv/link/host_context.h"
 
 namespace redlock::sql {

@@ -1,5 +1,5 @@
 // See lock_connection.h.
-#include "sql/lock_connection.h"
+#include "sql/session/lock_connection.h"
 
 #include <utility>
 

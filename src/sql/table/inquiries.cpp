@@ -1,5 +1,5 @@
 // See inquiries.h.
-#include "sql/inquiries.h"
+#include "sql/table/inquiries.h"
 
 #include <algorithm>
 #include <variant>

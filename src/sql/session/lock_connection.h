@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "core/base/time.h"
-#include "sql/connections.h"
-#include "sql/driver.h"
+#include "sql/access/connections.h"
+#include "sql/driver/driver.h"
 
 namespace redlock::sql {
 

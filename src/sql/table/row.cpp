@@ -1,12 +1,12 @@
 // See row.h.
-#include "sql/row.h"
+#include "sql/table/row.h"
 
 #include <chrono>
 #include <utility>
 
 #include "record/record_text.h"
 #include "redlock/token.h"
-#include "sql/facts.h"
+#include "sql/access/facts.h"
 
 namespace redlock::sql {
 

@@ -13,8 +13,8 @@
 
 #include "core/base/time.h"
 #include "core/messages/request.h"
-#include "sql/driver.h"
-#include "sql/locks.h"
+#include "sql/access/locks.h"
+#include "sql/driver/driver.h"
 
 namespace redlock::sql {
 
