@@ -1,8 +1,8 @@
 // The names of src/keeper that the whole agent uses.
 #pragma once
 
-#include "keeper/number.h"
-#include "keeper/operations.h"
+#include "keeper/commands/operations.h"
+#include "keeper/state/number.h"
 
 namespace redlock::agent {
 

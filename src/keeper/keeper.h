@@ -6,9 +6,9 @@
 #include <string>
 #include <utility>
 
-#include "keeper/leases.h"
-#include "keeper/locks.h"
-#include "keeper/nodes.h"
+#include "keeper/locks/leases.h"
+#include "keeper/locks/locks.h"
+#include "keeper/nodes/nodes.h"
 
 namespace redlock::keeper {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "keeper/number.h"
+#include "keeper/state/number.h"
 #include "model/agents/stage.h"
 
 namespace redlock::agents {

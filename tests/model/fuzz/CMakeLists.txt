@@ -33,7 +33,8 @@ add_library(redlock_fuzzed STATIC ${core_sources} ${options_sources} ${record_so
 set_target_properties(redlock_fuzzed PROPERTIES UNITY_BUILD_BATCH_SIZE 8) # its layers use the same names
 target_link_libraries(redlock_fuzzed PUBLIC tl::expected PkgConfig::libuv PkgConfig::hiredis OpenSSL::Crypto redlock_flags)
 if(redlock_with_agent)
-  foreach(file keeper/lock_place keeper/reply keeper/transaction keeper/value agent/request_parser agent/lua_values agent/script)
+  foreach(file keeper/commands/lock_place keeper/commands/reply keeper/commands/transaction keeper/state/value
+      agent/request_parser agent/lua_values agent/script)
     target_sources(redlock_fuzzed PRIVATE "${PROJECT_SOURCE_DIR}/src/${file}.cpp")
   endforeach()
   target_link_libraries(redlock_fuzzed PUBLIC PkgConfig::lua)

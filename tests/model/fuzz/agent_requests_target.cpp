@@ -6,8 +6,8 @@
 
 #include "agent/request_parser.h"
 #include "core/messages/value.h"
-#include "keeper/transaction.h"
-#include "keeper/value.h"
+#include "keeper/commands/transaction.h"
+#include "keeper/state/value.h"
 #include "model/fuzz/check.h"
 #include "model/fuzz/targets.h"
 

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "keeper/commands/operations.h"
 #include "keeper/keeper.h"
-#include "keeper/operations.h"
 #include "model/sim/agent_history.h"
 #include "model/sim/bare_majority.h"
 #include "model/sim/process.h"

@@ -1,5 +1,5 @@
 // Tests that each key has a lock of its own.
-#include "keeper/lock_place.h"
+#include "keeper/commands/lock_place.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Tests what commands on locks answer, change, and need to know.
-#include "keeper/transaction.h"
+#include "keeper/commands/transaction.h"
 
 #include <gtest/gtest.h>
 

@@ -1,0 +1,278 @@
+#include "keeper/commands/operations.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "core/api/lock_names.h"
+#include "core/guard/guard_facts.h"
+#include "keeper/state/value.h"
+#include "redlock/duration.h"
+
+namespace redlock::keeper {
+namespace {
+
+using Kind = KeyState::Kind;
+
+// How often a program may run. Each time somebody else has changed one of its locks.
+constexpr int kMostRuns = 40;
+// If a lock is refused so often although nobody has it, it is kept for another agent's client, or keys are in the way.
+constexpr int kMostRefusals = 2;
+// So many programs run, and for so long, before the loop turns to renewals and other clients.
+constexpr int kRunsAtOnce = 128;
+constexpr Micros kTurn{2'000};
+constexpr Millis kStrictMargin{50};
+
+}  // namespace
+
+struct Operations::Operation {
+  Program program;
+  Done done;
+  std::uint64_t number = 0;
+  std::set<std::string> names{};
+  std::size_t behind = 0;  // in how many queues others are before this one
+  int runs = 0;
+  int refusals = 0;
+  bool trusts_memory = true;
+  States states{};  // what the nodes have said
+
+  // ---- while the nodes are asked
+  std::size_t missing = 0;  // answers
+  std::optional<std::string> error{};
+  bool is_refused = false;
+  Reply reply{};
+  std::map<std::string, Change> made{};  // a take has the token and id that it got
+  std::optional<Instant> good_until{};
+};
+
+void Operations::start(Program program, Done done) {
+  const auto one = std::make_shared<Operation>(Operation{std::move(program), std::move(done), ++operations_});
+  if (one->program.keys.size() > core::kMostNames) {
+    one->error = "ERR a command may name " + std::to_string(core::kMostNames) + " keys at most";
+    return make_ready(one);
+  }
+  for (const std::string& key : one->program.keys)
+    one->names.insert(LockPlace{one->program.database, key}.name());
+  for (const std::string& name : one->names) {
+    auto& queue = queues_[name].operations;
+    if (!queue.empty()) ++one->behind;
+    queue.push_back(one);
+  }
+  if (one->behind == 0) make_ready(one);
+}
+
+bool Operations::would_take(const Program& program) const {
+  const States free;
+  Transaction transaction(free, program.database, nodes_.wall());
+  program.run(transaction);
+  return !transaction.changes().empty();
+}
+
+void Operations::make_ready(const Shared& one) {
+  ready_.push_back(one);
+  if (!is_running_ && !std::exchange(is_planned_, true)) nodes_.later([this] { run_ready(); });
+}
+
+void Operations::run_ready() {
+  is_planned_ = false;
+  is_running_ = true;
+  const Instant end = nodes_.now() + kTurn;
+  for (int runs = 0; runs < kRunsAtOnce && !ready_.empty(); ++runs) {
+    if (runs > 0 && core::passed(end, nodes_.now())) break;
+    const Shared one = std::move(ready_.front());
+    ready_.pop_front();
+    advance(one);
+  }
+  is_running_ = false;
+  if (!ready_.empty() && !std::exchange(is_planned_, true)) nodes_.later([this] { run_ready(); });
+}
+
+void Operations::advance(const Shared& one) {
+  if (++one->runs > kMostRuns) one->error = "ERR others change this lock all the time; try again";
+  if (one->error) return finish(one, Reply::error(*one->error));
+  States states = one->states;
+  // Several locks are read first. Otherwise some of them could be changed before it shows that memory is wrong.
+  if (std::exchange(one->trusts_memory, false) && one->names.size() == 1)
+    if (KeyState known = store_.known(*one->names.begin()); known.remembered)
+      states.emplace(*one->names.begin(), std::move(known));
+  Transaction transaction(states, one->program.database, nodes_.wall());
+  one->reply = one->program.run(transaction);
+  const auto changes = transaction.changes();
+  if (const auto wanted = transaction.wanted(); !wanted.empty()) return look(one, wanted);
+  // What this agent remembers may be over by now. So it only counts if a change checks it on the nodes.
+  const auto checks_it = [&](const Change& change) { return change.name == *one->names.begin(); };
+  if (states.size() != one->states.size() && std::none_of(changes.begin(), changes.end(), checks_it))
+    return advance(one);
+  one->error = transaction.fault() ? transaction.fault() : refusal(changes);
+  for (const auto& [name, made] : one->made) {
+    const auto is_same = [&made = made](const Change& change) {
+      return change.name == made.name && change.kind == made.kind && change.value == made.value;
+    };
+    const bool is_harmless =
+        made.kind == Change::Kind::extend && made.value == made.before && made.life >= states[name].left;
+    if (!is_harmless && std::none_of(changes.begin(), changes.end(), is_same))
+      one->error = "ERR another client or an expiry came between the changes of these locks; '" +
+                   printable(name) + "' was changed";
+  }
+  if (one->error) return finish(one, Reply::error(*one->error));
+  make(one, changes, states);
+}
+
+std::optional<std::string> Operations::refusal(const std::string& name) const {
+  if (const auto made = LockName::make(name); !made) return error_text(made.error());
+  if (nodes_.config().prefix.empty() && name.starts_with(core::kOwnKeys))
+    return "ERR the name begins with " + std::string(core::kOwnKeys) + ", and there is no prefix";
+  return std::nullopt;
+}
+
+std::optional<std::string> Operations::refusal(const std::vector<Change>& changes) const {
+  const Millis max_ttl = nodes_.config().max_ttl;
+  if (changes.size() > core::kMostNames)
+    return "ERR a script may change " + std::to_string(core::kMostNames) + " keys at most";
+  for (const Change& change : changes) {
+    if (auto why = refusal(change.name)) return why;
+    if (!strict_ttl_ || change.keeps_life) continue;
+    if (change.life == kEndless)
+      return "ERR a lock needs an end with --strict-ttl; add PX and a time in ms to SET";
+    Value value;
+    value.plan(change.life, kStrictMargin, max_ttl);
+    if (value.is_long())
+      return "ERR '" + printable(change.name) + "' was to last " + format_duration(change.life) + ", and " +
+             format_duration((max_ttl - kStrictMargin - Millis{3}) * 99 / 100) +
+             " is the most with --strict-ttl; ask for less, or raise max_ttl of the whole deployment";
+  }
+  return std::nullopt;
+}
+
+// ---- what the nodes say
+
+const expected<KeyState, std::string>* Operations::said(const Operation& one, const std::string& name) const {
+  const auto queue = queues_.find(name);
+  const bool is_first = queue != queues_.end() && queue->second.operations.front().get() == &one;
+  return is_first && one.number <= queue->second.said_for && one.runs <= 3 ? &queue->second.said : nullptr;
+}
+
+void Operations::hear(const std::string& name, std::uint64_t asked_for,
+                      expected<KeyState, std::string> said) {
+  const auto queue = queues_.find(name);
+  if (queue == queues_.end()) return;
+  queue->second.said_for = queue->second.operations.size() > 1 ? asked_for : 0;
+  if (queue->second.said_for != 0) queue->second.said = std::move(said);
+}
+
+void Operations::see(Operation& one, const std::string& name, const expected<KeyState, std::string>& found) {
+  if (!found) {
+    one.error = found.error();
+    return;
+  }
+  KeyState& state = one.states[name];
+  const bool is_kept =
+      state.kind == Kind::taken && found->kind == Kind::missing && one.refusals >= kMostRefusals;
+  state = is_kept ? KeyState{.kind = Kind::held, .left = Millis{1}} : *found;
+}
+
+void Operations::look(const Shared& one, const std::vector<std::string>& names) {
+  if (names.size() > core::kMostNames)
+    one->error = "ERR a script may read " + std::to_string(core::kMostNames) + " keys at most";
+  for (const std::string& name : names) {
+    if (!one->error) one->error = refusal(name);
+    if (one->error) break;
+    if (const auto* const known = said(*one, name);
+        known != nullptr && (!*known || (*known)->kind != Kind::taken)) {
+      see(*one, name, *known);
+      continue;
+    }
+    ++one->missing;
+    store_.look(name, [this, one, name, asked_for = operations_](expected<KeyState, std::string> found) {
+      see(*one, name, found);
+      hear(name, asked_for, std::move(found));
+      if (--one->missing == 0) make_ready(one);
+    });
+  }
+  if (one->missing == 0) advance(one);
+}
+
+// ---- changes
+
+void Operations::make(const Shared& one, const std::vector<Change>& changes, const States& states) {
+  one->is_refused = false;
+  for (const Change& change : changes) {
+    if (one->made.contains(change.name)) continue;
+    const auto* const known = changes.size() == 1 ? said(*one, change.name) : nullptr;
+    if (known != nullptr &&
+        (!*known || (change.kind == Change::Kind::take && (*known)->kind != Kind::missing))) {
+      see(*one, change.name, *known);
+      return advance(one);
+    }
+    const auto state = states.find(change.name);
+    ++one->missing;
+    store_.make(change, [this, one, change,
+                         before = changes.size() > 1 && state != states.end() ? state->second : KeyState{},
+                         asked_for = operations_](expected<Outcome, std::string> outcome) {
+      const bool is_taken = outcome && !outcome->made && change.kind == Change::Kind::take;
+      const bool is_down = !outcome && outcome.error().starts_with("NOQUORUM");
+      hear(change.name, is_taken || is_down ? asked_for : 0,
+           outcome.map([](const Outcome&) { return KeyState{Kind::taken}; }));
+      on_made(*one, change, before, outcome);
+      if (--one->missing == 0) settle(one);
+    });
+  }
+  if (one->missing == 0) finish(one, std::move(one->reply));
+}
+
+void Operations::on_made(Operation& one, const Change& change, const KeyState& before,
+                         const expected<Outcome, std::string>& outcome) {
+  if (!outcome) {
+    one.error = outcome.error();
+  } else if (!outcome->made) {
+    one.is_refused = true;
+    one.states.erase(change.name);
+    if (change.kind == Change::Kind::take) one.states[change.name].kind = Kind::taken;
+  } else {
+    one.states[change.name] = before;  // if the program runs again, it must see the same
+    Change& made = one.made.emplace(change.name, change).first->second;
+    made.token = outcome->token;
+    made.change = outcome->change;
+    // A long lock is renewed meanwhile, so it is good for as long as it was asked for.
+    const bool promises_time = change.kind != Change::Kind::release && !change.keeps_life;
+    if (promises_time && outcome->valid_until != Instant{} && !outcome->is_long)
+      one.good_until = core::within_both(one.good_until.value_or(outcome->valid_until), outcome->valid_until);
+  }
+}
+
+// If not all locks were taken, gives the others back. One that a client has extended meanwhile must stay.
+void Operations::settle(const Shared& one) {
+  if (!one->error && !one->is_refused) return finish(one, std::move(one->reply));
+  ++one->refusals;
+  std::erase_if(one->made, [&](const auto& entry) {
+    const Change& change = entry.second;
+    if (change.kind != Change::Kind::take) return false;
+    store_.make({.kind = Change::Kind::release,
+                 .name = change.name,
+                 .token = change.token,
+                 .change = change.change,
+                 .before = change.value},
+                [](const auto&) {});
+    one->states[change.name].kind = Kind::missing;
+    return true;
+  });
+  one->good_until.reset();
+  make_ready(one);
+}
+
+void Operations::finish(const Shared& one, Reply reply) {
+  for (const std::string& name : one->names) {
+    const auto queue = queues_.find(name);
+    auto& waiting = queue->second.operations;
+    waiting.pop_front();
+    if (waiting.empty()) {
+      queues_.erase(queue);
+    } else if (--waiting.front()->behind == 0) {
+      make_ready(waiting.front());
+    }
+  }
+  one->done(std::move(reply), one->error ? std::nullopt : one->good_until);
+}
+
+}  // namespace redlock::keeper

@@ -1,0 +1,68 @@
+// Something that the agent does for one lock, in one or more rounds. This class decides how long a round may take, and
+// when a job gives up. What the answers mean is decided by reading.h, taking.h and changing.h.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "keeper/locks/lock.h"
+
+namespace redlock::keeper {
+
+class Job : public std::enable_shared_from_this<Job> {
+ public:
+  // A read that takes no longer than this sees all nodes as if at one moment.
+  static constexpr Micros kQuickRead{10'000};
+
+  explicit Job(Lock& lock)
+      : lock_(lock), nodes_(lock.nodes()), alarm_(lock.nodes()), began_(lock.nodes().now()) {}
+  Job(const Job&) = delete;
+  Job& operator=(const Job&) = delete;
+  virtual ~Job() { leave_round(); }
+
+  virtual void begin() = 0;
+
+ protected:
+  // Gets the round after each answer, and returns whether it is decided. With `last`, a majority has answered, and the
+  // others are not waited for: it must decide. If too few nodes answer, the job fails.
+  using Judge = std::function<bool(const Round& round, bool last)>;
+
+  void ask(SharedRound round, Judge judge, const Nodes::Setting& setting = {});
+  // Waits for a round that was sent already.
+  void await(SharedRound round, Judge judge);
+  // Calls `again` after a random pause, or fails if the job has tried for too long.
+  void retry(std::function<void()> again);
+  [[nodiscard]] int retries() const { return retries_; }
+  // Too few answers count, since the guard is finding out whose clock is wrong. Returns false if the job cannot ask again.
+  virtual bool ask_again() = 0;
+  // `error` is an answer for a client.
+  virtual void fail(std::string error) = 0;
+  // Lets the next job begin, and calls `report`.
+  void end(const std::function<void()>& report);
+  // Runs another job as a part of this one.
+  void include(const std::shared_ptr<Job>& part);
+  // Whether the nodes still know what became of a write that was sent at this time.
+  [[nodiscard]] bool is_on_record(Instant sent) const {
+    return core::elapsed(sent, nodes_.now()) < nodes_.config().max_ttl * 99 / 100;
+  }
+
+  Lock& lock_;
+  Nodes& nodes_;
+
+ private:
+  void judge();
+  void leave_round();
+
+  Nodes::Alarm alarm_;
+  Instant began_;
+  int retries_ = 0;
+  SharedRound round_;
+  Judge judge_;
+  std::optional<Instant> last_at_;  // set once a majority has answered
+  std::shared_ptr<Job> part_;
+  bool is_part_ = false;
+};
+
+}  // namespace redlock::keeper

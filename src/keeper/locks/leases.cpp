@@ -1,0 +1,126 @@
+#include "keeper/locks/leases.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/vote/validity.h"
+
+namespace redlock::keeper {
+namespace {
+
+// Each costs about 2 KB.
+constexpr std::size_t kMostLeases = 50'000;
+
+}  // namespace
+
+void Leases::acquire(std::uint64_t client, const LockName& name, AcquireOptions options,
+                     const Acquired& done) {
+  if (leases_.size() >= kMostLeases)
+    return done(
+        unexpected<std::string>("ERR this agent holds " + std::to_string(kMostLeases) + " leases already"));
+  options.watchdog = false;
+  const std::uint64_t number = ++calls_;
+  const Change extension{Change::Kind::extend, name.str(), std::string(options.note.view()), options.ttl};
+  const auto granted = [=, this](expected<client::Granted, Error> lease) {
+    const auto holder = holders_.find(client);
+    if (holder == holders_.end()) {
+      if (lease) nodes_.client().release(lease->call, nullptr);
+      return;
+    }
+    holder->second.calls.erase(number);
+    if (!lease && lease.error().code == ErrorCode::contended) return done(std::nullopt);
+    if (!lease) return done(unexpected<std::string>(error_text(lease.error())));
+    if (!nodes_.client().abandon(lease->call))
+      return done(unexpected<std::string>("NOQUORUM the lock was lost at once"));
+    locks_.adopt(extension.name, *lease, extension.value);
+    holder->second.tokens.insert(lease->token);
+    Lease& held = leases_.try_emplace(lease->token, nodes_).first->second;
+    held.client = client;
+    held.change = extension;
+    held.change.token = lease->token;
+    hold(lease->token, lease->valid_until);
+    done(std::move(*lease));
+  };
+  const auto call = nodes_.client().acquire(name, options, granted, {});
+  if (!call) return done(unexpected<std::string>(error_text(call.error())));
+  holders_[client].calls.emplace(number, *call);
+}
+
+void Leases::hold(Token token, Instant valid_until) {
+  Lease& lease = leases_.at(token);
+  lease.extension.set(valid_until - Micros{lease.change.life} * 2 / 3, [this, token] { extend(token); });
+  lease.end.set(valid_until - core::kSignalMargin, [this, token] {
+    const std::string name = leases_.at(token).change.name;
+    lose(token, "no majority of the nodes confirmed its extension in time");
+    remove(name, token, {});
+  });
+}
+
+void Leases::extend(Token token) {
+  locks_.change_lease(leases_.at(token).change, [this, token](const expected<Outcome, std::string>& outcome) {
+    const auto lease = leases_.find(token);
+    if (lease == leases_.end()) return;
+    if (outcome && outcome->made) return hold(token, outcome->valid_until);
+    if (outcome) return lose(token, "it was released or broken elsewhere");
+    const Micros pause = std::min(Micros{lease->second.change.life} / 20, Micros{250'000});
+    lease->second.extension.set(nodes_.now() + pause, [this, token] { extend(token); });
+  });
+}
+
+std::string Leases::drop(Token token) {
+  const auto lease = leases_.extract(token);
+  if (const auto holder = holders_.find(lease.mapped().client); holder != holders_.end())
+    holder->second.tokens.erase(token);
+  return lease.mapped().change.name;
+}
+
+void Leases::lose(Token token, std::string_view why) {
+  lost_(drop(token), token, why);
+}
+
+void Leases::lose_all(std::string_view why) {
+  while (!leases_.empty()) lose(leases_.begin()->first, why);
+}
+
+void Leases::lose_all_of(std::uint64_t client, std::string_view why) {
+  const auto holder = holders_.find(client);
+  while (holder != holders_.end() && !holder->second.tokens.empty())
+    lose(*holder->second.tokens.begin(), why);
+}
+
+void Leases::remove(const std::string& name, Token token, const Released& done) {
+  locks_.change_lease({.kind = Change::Kind::release, .name = name, .token = token},
+                      [done](const expected<Outcome, std::string>& outcome) {
+                        if (done) done(outcome.map([](const Outcome& one) { return one.made; }));
+                      });
+}
+
+void Leases::release(const LockName& name, Token token, Released done) {
+  nodes_.later([this, name, token, done = std::move(done)] {
+    const auto lease = leases_.find(token);
+    if (lease != leases_.end() && lease->second.change.name == name.str())
+      return remove(drop(token), token, done);
+    locks_.look(name.str(), [this, name, token, done](const expected<KeyState, std::string>& state) {
+      if (!state) return done(unexpected<std::string>(state.error()));
+      if (state->token == token) return remove(name.str(), token, done);
+      if (state->token != core::kOtherOwner) return done(false);
+      // The token may have a share of the lock.
+      nodes_.client().release_by_token(name, token, [done](redlock::Released result, const auto&) {
+        if (result != redlock::Released::unknown) return done(result == redlock::Released::released);
+        done(unexpected<std::string>("NOQUORUM too few nodes confirmed the release"));
+      });
+    });
+  });
+}
+
+void Leases::end(std::uint64_t client) {
+  const auto holder = holders_.extract(client);
+  if (!holder) return;
+  nodes_.later([this, calls = std::move(holder.mapped().calls)] {
+    for (const auto& [number, call] : calls) nodes_.client().cancel(call);
+  });
+  for (const Token token : holder.mapped().tokens)
+    nodes_.later([this, name = drop(token), token] { remove(name, token, {}); });
+}
+
+}  // namespace redlock::keeper

@@ -1,0 +1,178 @@
+#include "keeper/locks/lock.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "core/messages/holder_note.h"
+#include "keeper/locks/changing.h"
+
+namespace redlock::keeper {
+namespace {
+
+// Beyond this, the agent remembers no further locks. Changing them takes more rounds, and long ones are renewed when
+// they are overdue.
+constexpr std::size_t kMostKnownBytes = 96U << 20U;
+constexpr std::size_t kBytesOfALock = 1536;
+constexpr Micros kFirstRepair{5'000};
+constexpr Micros kSeldomRepair{1'000'000};
+
+}  // namespace
+
+Lock::Lock(Keeping& keeping, std::string name)
+    : keeping_(keeping), name_(std::move(name)), alarm_(keeping.nodes) {}
+
+Lock::~Lock() {
+  known.reset();
+  count();
+}
+
+void Lock::add(std::shared_ptr<Job> job) {
+  jobs_.push_back(std::move(job));
+  if (jobs_.size() == 1) begin_next();
+}
+
+void Lock::begin_next() {
+  const auto job = jobs_.front();
+  job->begin();
+}
+
+void Lock::on_job_ended() {
+  jobs_.pop_front();
+  if (jobs_.empty()) return plan();
+  nodes().later([self = shared_from_this()] { self->begin_next(); });
+}
+
+bool Lock::leads(Token token) const {
+  return known && known->token == token && !core::passed(known->valid_until, nodes().now());
+}
+
+void Lock::forget(std::string_view why) {
+  const auto was = std::exchange(known, std::nullopt);
+  next_repair_.reset();
+  if (was && was->value.is_long() && !why.empty() && keeping_.lost) keeping_.lost(name_, was->token, why);
+}
+
+void Lock::lapse() {
+  if (known && !leads(known->token))
+    forget(known->blocked.empty() ? "no majority of the nodes confirmed its renewal in time" : kBlocked);
+}
+
+// ---- requests
+
+SharedRound Lock::request(core::ValueRequest::Step step, Token token, core::Version version) const {
+  auto round = std::make_shared<Round>(
+      Round{nodes().config().prefix + name_, {.token = token, .step = step, .version = version}});
+  round->t0 = nodes().now();
+  return round;
+}
+
+SharedRound Lock::write(Token token, core::Version version, const Value& value, Millis ttl) const {
+  SharedRound round = request(core::ValueRequest::Step::write, token, version);
+  round->request.ttl = std::clamp(ttl, Millis{1}, nodes().config().max_ttl);
+  if (value.is_long()) round->request.listing = core::ValueRequest::Listing::add;
+  round->texts.body = body_of(value);
+  const std::string& holder = nodes().config().holder;
+  if (value.kind == Value::Kind::lease)
+    round->texts.note = core::holder_text(holder, value.since, value.text);
+  if (value.kind == Value::Kind::stored)
+    round->texts.note =
+        core::holder_text(holder, value.since, value.rest == kEndless ? core::kWithoutEnd : "",
+                          keeping_.noted_value(value.text));
+  return round;
+}
+
+SharedRound Lock::write_known() {
+  const auto ttl = std::chrono::ceil<Millis>(core::remaining(known->key_end, nodes().now()));
+  SharedRound round = write(known->token, known->version, known->value, ttl);
+  round->request.shortens = known->shortens;
+  round->request.unconfirmed = !known->confirmed;
+  if (known->listed && !known->value.is_long()) round->request.listing = core::ValueRequest::Listing::remove;
+  round->watch = [weak = weak_from_this()](const Round& answered, Node node) {
+    if (const auto self = weak.lock()) self->on_written(answered, node);
+  };
+  return round;
+}
+
+// The other keys must outlast the new ones' arrival by a quick read, or that could miss both (reading.cpp).
+Nodes::Setting Lock::healing() const {
+  return {known->free | known->blocked, known->valid_until - Job::kQuickRead};
+}
+
+void Lock::on_written(const Round& round, Node node) {
+  const Answer& answer = round.at(node);
+  if (!known || known->token != round.request.token || !answer.reply.final()) return;
+  if (answer.reply.kind == core::ReplyKind::unknown && !answer.reply.never_sent()) known->stray = true;
+  if (known->version != std::max(round.request.version, kSeen)) return;
+  known->free.remove(node);
+  if (!round.owned_by({}).has(node)) known->blocked.remove(node);
+  if (round.granted().has(node)) return known->lacking.remove(node);
+  known->lacking.add(node);
+  const auto& record = answer.found.record;
+  const bool was_deleted = record && record->outlasts_key(std::chrono::floor<Millis>(answer.reply.node_time));
+  if ((round.owned_by({}) - round.ahead()).has(node) && !was_deleted) known->free.add(node);
+  if ((round.counted - round.owned_by({}) - round.owned_by(known->token)).has(node)) known->blocked.add(node);
+  if (jobs_.empty()) plan();
+}
+
+// ---- between the jobs
+
+std::optional<Instant> Lock::renewal() const {
+  if (!known->value.is_long()) return std::nullopt;
+  // If the rest is short, one renewal covers it as soon as that much time has passed.
+  const Millis due = core::renewal_due(nodes().config().max_ttl);
+  const Instant at = known->written + (known->value.rest < due ? known->value.rest + Millis{2} : due);
+  return core::later(known->confirmed ? at : known->written, not_before_, at);
+}
+
+void Lock::count() {
+  keeping_.known_bytes -= bytes_;
+  bytes_ = known ? kBytesOfALock + name_.size() + known->value.text.size() : 0;
+  keeping_.known_bytes += bytes_;
+  keeping_.long_locks -= is_renewed_ ? 1 : 0;
+  is_renewed_ = known && known->value.is_long();
+  keeping_.long_locks += is_renewed_ ? 1 : 0;
+}
+
+void Lock::plan() {
+  if (bytes_ == 0 && keeping_.known_bytes > kMostKnownBytes) forget();
+  count();
+  if (!known) {
+    alarm_.clear();
+    if (jobs_.empty()) keeping_.idle(name_);
+    return;
+  }
+  const Instant now = nodes().now();
+  if (known->lacking.empty()) {
+    next_repair_.reset();
+  } else if (!next_repair_) {
+    next_repair_ = now + std::min(kFirstRepair * (1 << std::min(known->repairs, 8)), kSeldomRepair);
+  }
+  Instant next = known->valid_until;
+  for (const auto& at : {renewal(), next_repair_})
+    if (at) next = core::sooner(next, *at, now);
+  alarm_.set(next, [this] { care(); });
+}
+
+void Lock::care() {
+  if (!jobs_.empty()) return;  // plan() follows
+  const auto self = shared_from_this();
+  const Instant now = nodes().now();
+  lapse();
+  if (!known) return plan();
+  if (const auto due = renewal(); due && core::passed(*due, now)) {
+    not_before_ = now + std::min(Micros{nodes().config().max_ttl} / 30, kSeldomRepair);
+    return add(std::make_shared<Changing>(*this, Changing::Aim::renew, known->token));
+  }
+  if (next_repair_ && core::passed(*next_repair_, now)) {
+    next_repair_.reset();
+    ++known->repairs;
+    if (!known->free.empty() || !known->confirmed)
+      return add(std::make_shared<Changing>(*this, Changing::Aim::repair, known->token));
+    // These nodes are down or settle, or another token has their key. Only they are asked whether that is over.
+    nodes().ask(write_known(), std::exchange(known->lacking, {}));
+  }
+  plan();
+}
+
+}  // namespace redlock::keeper

@@ -1,0 +1,150 @@
+#include "keeper/locks/locks.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+#include <vector>
+
+#include "core/base/hex.h"
+#include "keeper/locks/changing.h"
+#include "keeper/locks/taking.h"
+
+namespace redlock::keeper {
+namespace {
+
+// A lock is found at most this part of max_ttl after it is overdue, so within a third of max_ttl after its renewal.
+constexpr int kSearchesInMaxTtl = 15;
+// A list with so many locks may have been cut, so the next search follows soon.
+constexpr std::size_t kManyOverdue = 500;
+constexpr Micros kSoon{100'000};
+
+}  // namespace
+
+Locks::Locks(Keeping keeping)
+    : keeping_(std::move(keeping)), nodes_(keeping_.nodes), polling_(nodes_), alarm_(nodes_) {
+  keeping_.idle = [this](const std::string& name) {
+    if (const auto found = locks_.find(name); found != locks_.end()) locks_.erase(found);
+  };
+  nodes_.later([this] { find_overdue(); });
+}
+
+Lock& Locks::at(const std::string& name) {
+  auto& lock = locks_[name];
+  if (!lock) lock = std::make_shared<Lock>(keeping_, name);
+  return *lock;
+}
+
+KeyState Locks::known(const std::string& name) {
+  const auto found = locks_.find(name);
+  if (found == locks_.end() || !found->second->known) return {};
+  const Known& known = *found->second->known;
+  if (!known.confirmed || known.value.kind != Value::Kind::stored || !found->second->leads(known.token))
+    return {};
+  const auto life = std::chrono::floor<Millis>(core::remaining(known.key_end, nodes_.now()));
+  return {KeyState::Kind::held,
+          known.token,
+          known.value.text,
+          known.value.left(life),
+          known.value.id(),
+          false,
+          true};
+}
+
+void Locks::read(const std::string& name, Reading::Done done) {
+  Lock& lock = at(name);
+  lock.add(std::make_shared<Reading>(lock, std::move(done)));
+}
+
+void Locks::look(const std::string& name, Looked done) {
+  read(name, [done = std::move(done)](expected<Seen, std::string> seen) {
+    done(std::move(seen).map([](Seen&& one) { return std::move(one.state); }));
+  });
+}
+
+void Locks::make(const Change& change, Made done) {
+  Lock& lock = at(change.name);
+  if (change.kind != Change::Kind::take)
+    return lock.add(std::make_shared<Changing>(lock, change, false, std::move(done)));
+  const auto taken = [this, name = change.name,
+                      done = std::move(done)](expected<Outcome, std::string> outcome) {
+    if (outcome) outcome->made ? polling_.forget(name) : polling_.on_refusal(name, outcome->contested);
+    done(std::move(outcome));
+  };
+  lock.add(std::make_shared<Taking>(lock, change, polling_.take(change.name), taken));
+}
+
+void Locks::adopt(const std::string& name, const client::Granted& lease, std::string note) {
+  Lock& lock = at(name);
+  if (lock.is_busy())
+    return;  // its job relies on what is known. The lease's first extension gets an epoch instead
+  lock.forget();
+  Known& known = lock.known.emplace(Known{lease.token, kSeen});
+  known.value = {.kind = Value::Kind::lease,
+                 .since = std::chrono::floor<Millis>(nodes_.wall()),
+                 .text = std::move(note)};
+  known.key_end = known.valid_until = lease.valid_until;
+  known.confirmed = true;
+  known.stray = true;  // what became of the library's requests is not known
+  known.touched = nodes_.all();
+  lock.plan();
+}
+
+void Locks::change_lease(const Change& change, Made done) {
+  Lock& lock = at(change.name);
+  lock.add(std::make_shared<Changing>(lock, change, true, std::move(done)));
+}
+
+void Locks::distrust() {
+  std::vector<std::shared_ptr<Lock>> all;
+  all.reserve(locks_.size());
+  for (const auto& [name, lock] : locks_) all.push_back(lock);
+  for (const auto& lock : all) {
+    lock->forget("the clock of this machine stood still");
+    lock->plan();
+  }
+}
+
+// ---- long locks of other agents
+
+void Locks::find_overdue() {
+  const Instant now = nodes_.now();
+  alarm_.set(now + Micros{nodes_.config().max_ttl} / kSearchesInMaxTtl, [this] { find_overdue(); });
+  const auto search =
+      std::make_shared<Round>(Round{nodes_.config().prefix, {.step = core::ValueRequest::Step::overdue}});
+  search->t0 = now;
+  search->watch = [this](Round& round, Node node) {
+    const std::string list =
+        std::exchange(round.answers[static_cast<std::size_t>(core::index(node))].text, {});
+    if (round.at(node).reply.kind != core::ReplyKind::granted) return;
+    const std::string& prefix = nodes_.config().prefix;
+    std::size_t found = 0;
+    for (std::size_t begin = 0, end = 0; (end = list.find('\n', begin)) != std::string::npos;
+         begin = end + 1) {
+      const auto key = core::unhex(std::string_view(list).substr(begin, end - begin));
+      if (key && key->starts_with(prefix) && take_over(key->substr(prefix.size()))) ++found;
+    }
+    if (found >= kManyOverdue) alarm_.set(nodes_.now() + kSoon, [this] { find_overdue(); });
+  };
+  nodes_.ask(search, nodes_.all());
+}
+
+// A node that has missed a renewal or a release lists the lock, too. So the lock is read first. Returns whether it is.
+bool Locks::take_over(const std::string& name) {
+  const auto found = locks_.find(name);
+  const bool is_renewed =
+      found != locks_.end() && found->second->known && found->second->known->value.is_long();
+  if (is_renewed || !overdue_.insert(name).second) return false;
+  read(name, [this, name](const expected<Seen, std::string>& seen) {
+    const Millis max_ttl = nodes_.config().max_ttl;
+    if (!seen || !seen->is_long || seen->key_life > max_ttl - core::renewal_due(max_ttl)) {
+      overdue_.erase(name);
+      return;
+    }
+    Lock& lock = at(name);
+    lock.add(std::make_shared<Changing>(lock, Changing::Aim::take_over, seen->state.token,
+                                        [this, name](const auto&) { overdue_.erase(name); }));
+  });
+  return true;
+}
+
+}  // namespace redlock::keeper

@@ -1,0 +1,41 @@
+// Finds out who has a lock. Usually that is one round. An answer is only given once no later read can contradict it
+// (rules A2 and A3).
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "keeper/locks/job.h"
+
+namespace redlock::keeper {
+
+struct Seen {
+  KeyState state;
+  Millis key_life{0};
+  bool is_long = false;
+  std::uint32_t waiting = 0;  // clients in the queue
+  std::string note;           // the holder's
+};
+
+class Reading final : public Job {
+ public:
+  using Done = std::function<void(expected<Seen, std::string>)>;
+
+  Reading(Lock& lock, Done done) : Job(lock), done_(std::move(done)) {}
+  void begin() override;
+
+ private:
+  bool on_read(const Round& round, bool last);
+  void on_held(const Round& round, Token token);
+  void spread(const Round& read, NodeSet newest, Seen seen);
+  void let_write(Token token, bool as_leader);
+  void answer(Seen seen);
+  bool ask_again() override;
+  void fail(std::string error) override;
+
+  Done done_;
+  bool seemed_free_ = false;
+};
+
+}  // namespace redlock::keeper

@@ -1,0 +1,144 @@
+#include "keeper/locks/taking.h"
+
+#include <utility>
+
+#include "core/vote/validity.h"
+
+namespace redlock::keeper {
+namespace {
+
+// A token that stays in the way for so many attempts is no attempt of another client, which would have been withdrawn.
+// It has the lock with the help of nodes that do not answer, or its process has died.
+constexpr int kMostObstructed = 4;
+
+constexpr const char* kMayBeTaken =
+    "NOQUORUM the nodes answered too late; the lock may be taken until its end";
+
+// Before a take is repeated, a reader may have made it firm. Those nodes refuse its version, but they have its key.
+NodeSet votes(const Round& take) {
+  return take.granted() | (take.owned_by(take.request.token) & take.with(kSeen));
+}
+
+}  // namespace
+
+void Taking::begin() {
+  const Token token = kept_ != Token{} ? std::exchange(kept_, {}) : nodes_.random().token;
+  value_ = {.since = std::chrono::floor<Millis>(nodes_.wall()), .text = change_.value};
+  value_.add(nodes_.next_change());
+  const Millis ttl = value_.plan(change_.life, nodes_.margin(), nodes_.config().max_ttl);
+  is_repeated_ = false;
+  first_sent_ = nodes_.now();
+  send(token, ttl);
+}
+
+void Taking::send(Token token, Millis ttl) {
+  attempt_ = lock_.write(token, kTaken, value_, ttl);
+  attempt_->request.shortens = true;  // the key of a lock that was kept may live for longer
+  ask(attempt_, [this](const Round& round, bool last) { return on_take(round, last); },
+      {nodes_.all(), core::vote_end(first_sent_, ttl)});
+}
+
+// Nodes that have taken the attempt simply confirm it. It sets no key later than the first time, since the lock may have
+// been seen and released meanwhile.
+bool Taking::ask_again() {
+  if (withdrawal_) retry([this] { send_withdrawal(); });
+  if (!attempt_) return withdrawal_ != nullptr;
+  is_repeated_ = true;
+  retry([this] {
+    const core::ValueRequest first = attempt_->request;
+    if (!core::passed(core::vote_end(first_sent_, first.ttl), nodes_.now()))
+      return send(first.token, first.ttl);
+    fail(kMayBeTaken);
+  });
+  return true;
+}
+
+bool Taking::on_take(const Round& round, bool last) {
+  const bool has_votes = round.is_quorum(votes(round));
+  if (has_votes && !core::passed(round.valid_until(votes(round)), nodes_.now())) {
+    win();
+    return true;
+  }
+  const Token other = round.commonest(round.request.token);
+  const bool is_held = other != Token{} && round.is_quorum(round.owned_by(other));
+  if (!has_votes && !is_held && !last) return false;
+  const bool is_same = obstacle_ != Token{} && !round.owned_by(obstacle_).empty();
+  if (!is_same) obstacle_ = other;
+  obstructed_ = has_votes ? 0 : is_same ? obstructed_ + 1 : 1;
+  Outcome refusal;
+  refusal.contested = !round.counted.where([&](Node node) { return round.at(node).found.contested; }).empty();
+  const bool gives_up = is_held || obstructed_ >= kMostObstructed;
+  withdraw([this, gives_up, refusal] { gives_up ? answer(refusal) : retry([this] { begin(); }); });
+  return true;
+}
+
+// A token that was kept has keys from before the take.
+NodeSet Taking::untouched(const Round& take) const {
+  return is_repeated_ || core::is_for_poller(take.request.token) ? NodeSet() : take.untouched();
+}
+
+void Taking::win() {
+  Round& round = *attempt_;
+  lock_.lapse();
+  lock_.forget();
+  Known& known = lock_.known.emplace(Known{round.request.token, kSeen, std::move(value_)});
+  known.listed = known.value.is_long();
+  known.written = known.affirmed = round.t0;
+  known.key_end = round.t0 + round.request.ttl;
+  known.valid_until = round.valid_until(votes(round));
+  known.confirmed = true;
+  known.stray = is_repeated_;
+  known.touched = round.all() - untouched(round);
+  (round.all() - round.open).each([&](Node node) { lock_.on_written(round, node); });
+  round.watch = [weak = lock_.weak_from_this()](const Round& answered, Node node) {
+    if (const auto lock = weak.lock()) lock->on_written(answered, node);
+  };
+  answer({true, known.token, known.valid_until, known.value.is_long(), false, known.value.id()});
+}
+
+// If the attempt may have a majority, a reader may have told a client of it, and made it firm. Calls `withdrawn` once
+// that is ruled out. It may be empty.
+void Taking::withdraw(std::function<void()> withdrawn) {
+  const SharedRound take = std::exchange(attempt_, nullptr);
+  const SharedRound release = release_of(lock_, take->request.token, kWithdrawn, value_, value_.is_long());
+  const bool is_lost = take->blocks(untouched(*take));
+  // Free keys beside a holder are for that holder to set, also if its own nodes do not answer.
+  if (is_lost || !core::is_for_poller(take->request.token))
+    release->request.hand_over = core::HandOver::nobody;
+  release->request.tombstone = !is_lost;
+  const auto removal = std::make_shared<Removal>(nodes_, *release, take->all() - untouched(*take));
+  if (is_lost) {
+    removal->follow(*take);
+    if (withdrawn) withdrawn();
+    return;
+  }
+  if (!withdrawn) return void(removal->send(nodes_.all()));
+  withdrawal_ = removal;
+  withdrawn_ = std::move(withdrawn);
+  send_withdrawal();
+}
+
+void Taking::send_withdrawal() {
+  await(withdrawal_->send(nodes_.all()), [this](const Round& round, bool last) {
+    if (round.blocks(round.counted - round.ahead()) && is_on_record(first_sent_)) {
+      withdrawal_.reset();
+      std::exchange(withdrawn_, nullptr)();
+    } else if (last) {
+      fail(kMayBeTaken);
+    } else {
+      return false;
+    }
+    return true;
+  });
+}
+
+void Taking::answer(Outcome outcome) {
+  end([&] { done_(outcome); });
+}
+
+void Taking::fail(std::string error) {
+  if (attempt_) withdraw({});
+  end([&] { done_(unexpected<std::string>(std::move(error))); });
+}
+
+}  // namespace redlock::keeper

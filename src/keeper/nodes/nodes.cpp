@@ -1,0 +1,182 @@
+#include "keeper/nodes/nodes.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "client/loop/scheduler.h"
+#include "client/nodes/reporter.h"
+#include "core/vote/validity.h"
+
+namespace redlock::keeper {
+namespace {
+
+using core::ReplyKind;
+
+// A node that hangs gets no further requests once this much waits for it.
+constexpr std::size_t kMostWaitingBytes = 32U << 20U;
+
+constexpr std::uint32_t kNoSlot = UINT32_MAX;
+
+std::size_t size_of(const Round& round) {
+  return round.key.size() + round.texts.body.size() + round.texts.note.size();
+}
+
+}  // namespace
+
+std::string error_text(const Error& error) {
+  const bool is_final = error.code == ErrorCode::invalid || error.code == ErrorCode::overloaded;
+  return (is_final ? "ERR " : "NOQUORUM ") + error.message();
+}
+
+// Follows slower rounds at once, and faster ones within some tens.
+void Nodes::sample(Micros round_trip) {
+  round_trip_ = std::max(std::min(round_trip, Micros{1'000'000}), round_trip_ - round_trip_ / 4);
+}
+
+Millis Nodes::margin() const {
+  return std::max(std::chrono::ceil<Millis>(2 * round_trip_), Millis{50});
+}
+
+// When the lower half is used up, the agent takes another name.
+std::uint64_t Nodes::next_change() {
+  if ((change_ & UINT32_MAX) == 0 || (change_ & UINT32_MAX) == UINT32_MAX)
+    change_ = random().token.low << 32U;
+  return ++change_;
+}
+
+void Nodes::later(std::function<void()> work) {
+  if (closed_) return;
+  hosting_.scheduler.begin_later([this, work = std::move(work)] {
+    if (!closed_) work();
+  });
+}
+
+// The node's clock shows at least this at the time `at`.
+Millis Nodes::on_clock_of(Node node, Instant at) const {
+  const Link& known = links_.at(static_cast<std::size_t>(core::index(node)));
+  if (known.clock == Micros{0}) return Millis{0};
+  const Micros ahead = core::remaining(at, known.received);
+  return std::max(std::chrono::floor<Millis>(known.clock + ahead - std::chrono::abs(ahead) / 100), Millis{1});
+}
+
+void Nodes::ask(const SharedRound& round, NodeSet nodes, const Setting& setting) {
+  if (closed_ || nodes.empty()) return;
+  const bool votes = round->request.step != core::ValueRequest::Step::overdue;
+  if (votes) client_.stay_in_use(config().max_ttl);
+  round->request.max_ttl = config().max_ttl;
+  round->request.texts = &round->texts;
+  round->answers.resize(config().node_labels.size());
+  round->silent = round->open = nodes;
+  auto& entry = rounds_.add();
+  entry.value = round;
+  const client::RequestTag tag{entry.slot, entry.generation, votes ? core::Round{1} : kNoVote,
+                               client::Machine::guest};
+  core::ValueRequest request = round->request;
+  nodes.each([&](Node node) {
+    if ((link(node).bytes += size_of(*round)) > kMostWaitingBytes)
+      return later([=, this] { on_reply(node, tag, {ReplyKind::unknown, Cause::backlog}, {}); });
+    request.sets_key = setting.nodes.has(node);
+    request.sets_until = request.sets_key ? on_clock_of(node, setting.until) : Millis{0};
+    hosting_.host.send(node, tag, request, round->key, core::longest_node_timeout(config().max_ttl));
+  });
+}
+
+void Nodes::remove_key(const Round& release, Node node) {
+  if (closed_) return;
+  const core::ValueRequest& of = release.request;
+  const core::RemoveRequest request{of.token, of.hand_over, core::kNobody, of.proposal, config().max_ttl};
+  hosting_.host.send(node, {kNoSlot, 0, kNoVote, client::Machine::guest}, request, release.key,
+                     core::longest_node_timeout(config().max_ttl));
+}
+
+void Nodes::record(Round& round, Node node, const core::Reply& reply, std::string_view text) {
+  Answer& answer = round.answers[static_cast<std::size_t>(core::index(node))];
+  answer = {reply};
+  if (reply.node_time != Micros{0}) {
+    link(node).clock = reply.node_time;
+    link(node).received = now();
+  }
+  const bool is_list = round.request.step == core::ValueRequest::Step::overdue;
+  if (reply.kind == ReplyKind::unknown || reply.kind == ReplyKind::failed || !reply.counted || is_list) {
+    answer.text = text;
+    return;
+  }
+  auto found = reply.kind == ReplyKind::granted ? core::Found{round.request.token} : core::read_found(text);
+  if (!found) {
+    answer = {{ReplyKind::failed, Cause::wrong_type}, {}, "the lock's record is none that redlock wrote"};
+    return;
+  }
+  answer.found = std::move(*found);
+  round.counted.add(node);
+  client_.trim(node, round.key, reply);
+}
+
+void Nodes::on_reply(Node node, client::RequestTag tag, const core::Reply& reply, std::string_view text) {
+  auto* const entry = closed_ ? nullptr : rounds_.find(tag.slot, tag.generation);
+  if (entry == nullptr) return;
+  const SharedRound round = entry->value;
+  record(*round, node, reply, text);
+  round->silent.remove(node);
+  if (reply.final()) {
+    round->open.remove(node);
+    link(node).bytes -= size_of(*round);
+    if (round->open.empty()) rounds_.remove(*entry);
+  }
+  if (const auto judge = round->judge) judge();
+  if (round->watch) round->watch(*round, node);
+  if (round->judge) return;
+  // A node that hangs keeps the round for long. So free the values that nobody needs any more.
+  for (Answer& answer : round->answers)
+    if (answer.found.record) std::string().swap(answer.found.record->body);
+}
+
+std::string Nodes::failure(const Round& round) const {
+  const Instant time = now();
+  core::Votes votes(all().count(), {}, round.t0);
+  client::Messages messages;
+  (all() - round.silent).each([&](Node node) {
+    votes.record(node, round.at(node).reply, round.counted.has(node), time);
+    client::note(messages, node, round.at(node).text);
+  });
+  return error_text(hosting_.reporter.error(votes.reason(), votes, messages));
+}
+
+void Nodes::on_timer(std::uint32_t slot) {
+  std::function<void()> ring;
+  alarms_.each_at(slot, [&](auto& entry) { ring = std::exchange(entry.value, nullptr); });
+  if (ring && !closed_) ring();
+}
+
+void Nodes::on_clock_stopped() {
+  for (Link& one : links_) one.clock = Micros{0};
+  if (clock_stopped && !closed_) clock_stopped();
+}
+
+// The rounds stay, since the host may still read their texts.
+void Nodes::close() {
+  closed_ = true;
+  rounds_.each([](auto& entry) {
+    entry.value->judge = nullptr;
+    entry.value->watch = nullptr;
+  });
+  alarms_.each([](auto& entry) { std::exchange(entry.value, nullptr); });
+}
+
+Nodes::Alarm::~Alarm() {
+  clear();
+  nodes_.alarms_.remove(entry_);
+}
+
+void Nodes::Alarm::set(Instant at, std::function<void()> ring) {
+  if (nodes_.closed_) return;
+  entry_.value = std::move(ring);
+  nodes_.hosting_.scheduler.set_timer({client::Machine::guest, entry_.slot}, at);
+}
+
+void Nodes::Alarm::clear() {
+  if (!nodes_.closed_) nodes_.hosting_.scheduler.clear_timer({client::Machine::guest, entry_.slot});
+  std::exchange(entry_.value, nullptr);
+}
+
+}  // namespace redlock::keeper

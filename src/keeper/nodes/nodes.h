@@ -1,0 +1,102 @@
+// The agent's way to the nodes and to time. It is a guest of a client::Client, whose connections and guard it uses.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "client/client.h"
+#include "client/loop/slots.h"
+#include "keeper/nodes/round.h"
+
+namespace redlock::keeper {
+
+using SharedRound = std::shared_ptr<Round>;
+
+// An answer for a client.
+std::string error_text(const Error& error);
+
+class Nodes final : public client::Guest {
+ public:
+  // This object must exist until the client's host has closed.
+  explicit Nodes(client::Client& client) : client_(client), hosting_(client.admit(*this)) {}
+
+  [[nodiscard]] client::Client& client() { return client_; }
+  [[nodiscard]] const client::ClientConfig& config() const { return hosting_.config; }
+  [[nodiscard]] NodeSet all() const { return NodeSet::first(static_cast<int>(config().node_labels.size())); }
+  [[nodiscard]] Instant now() const { return hosting_.host.now(); }
+  [[nodiscard]] Micros wall() const { return hosting_.host.wall(); }
+  [[nodiscard]] client::Random random() const { return hosting_.host.random(); }
+  // A new id for a change; see Value::ids.
+  [[nodiscard]] std::uint64_t next_change();
+  // How long a majority has lately taken to answer.
+  [[nodiscard]] Micros round_trip() const { return round_trip_; }
+  void sample(Micros round_trip);
+  // How much longer than it must the agent lets a key live, so that the lock lasts its time from the answer, too.
+  [[nodiscard]] Millis margin() const;
+
+  // Runs `work` at the end of this loop iteration. That is an event of the client, so it may ask the nodes.
+  void later(std::function<void()> work);
+
+  // Where a write may set a missing key, and until when. A node that executes it later sets none.
+  struct Setting {
+    NodeSet nodes;
+    Instant until;
+  };
+  // Sends the round's request to these nodes. They answer later, never from inside the call.
+  void ask(const SharedRound& round, NodeSet nodes, const Setting& setting = {});
+  // Deletes the key of this release whatever the node's record says, as the library would. Nobody waits for the answer.
+  void remove_key(const Round& release, Node node);
+  // Why too few nodes of this round count, as an answer for a client.
+  [[nodiscard]] std::string failure(const Round& round) const;
+
+  std::function<void()> clock_stopped;  // see client::Guest
+
+  // Calls a function at a time. Destroy it before the Nodes.
+  class Alarm {
+   public:
+    explicit Alarm(Nodes& nodes) : nodes_(nodes), entry_(nodes.alarms_.add()) {}
+    Alarm(const Alarm&) = delete;
+    Alarm& operator=(const Alarm&) = delete;
+    ~Alarm();
+    // Replaces what was set before. `ring` may destroy the alarm.
+    void set(Instant at, std::function<void()> ring);
+    void clear();
+
+   private:
+    Nodes& nodes_;
+    client::Slots<std::function<void()>>::Entry& entry_;
+  };
+
+  // Call this when the client is about to be destroyed. Nothing is sent or called back afterwards.
+  void close();
+
+ private:
+  struct Link {
+    Micros clock{0};  // what the node's clock showed before `received`; 0: not known
+    Instant received{};
+    std::size_t bytes = 0;  // of requests without a final reply
+  };
+
+  void on_reply(Node node, client::RequestTag tag, const core::Reply& reply, std::string_view text) override;
+  void on_timer(std::uint32_t slot) override;
+  void on_clock_stopped() override;
+  void record(Round& round, Node node, const core::Reply& reply, std::string_view text);
+  [[nodiscard]] Millis on_clock_of(Node node, Instant at) const;
+  Link& link(Node node) { return links_.at(static_cast<std::size_t>(core::index(node))); }
+
+  client::Client& client_;
+  client::Hosting hosting_;
+  bool closed_ = false;
+  client::Slots<std::function<void()>> alarms_;
+  client::Slots<SharedRound> rounds_;
+  std::array<Link, core::kMaxNodes> links_{};
+  Micros round_trip_{0};
+  std::uint64_t change_ = 0;
+};
+
+}  // namespace redlock::keeper

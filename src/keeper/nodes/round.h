@@ -1,0 +1,75 @@
+// One request of the agent to the nodes, their answers, and what follows from these.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/messages/request.h"
+#include "core/vote/quorum.h"
+#include "keeper/state/key_state.h"
+
+namespace redlock::keeper {
+
+using core::Node;
+using core::NodeSet;
+
+// The versions with which a lock begins. All have the smallest epoch.
+inline constexpr core::Version kTaken{{}, 1};
+inline constexpr core::Version kWithdrawn{{}, 2};  // the take has failed, and its agent removes the keys
+inline constexpr core::Version kSeen{{}, 3};  // some agent has told a client of the lock, so it must stay
+
+struct Answer {
+  core::Reply reply{};
+  core::Found found{};
+  std::string text{};  // why the answer does not count; for `overdue`, the list
+};
+
+struct Round {
+  std::string key;
+  core::ValueRequest request;
+  core::ValueTexts texts{};
+  Instant t0{};  // before the first request was sent
+  std::vector<Answer> answers{};
+  NodeSet silent{};   // nodes that have neither answered nor timed out
+  NodeSet open{};     // nodes whose final reply is missing
+  NodeSet counted{};  // nodes that have executed the request, and whose answer counts
+  // Both are called for each reply, the first only while the round is not decided.
+  std::function<void()> judge{};
+  std::function<void(Round&, Node)> watch{};
+
+  [[nodiscard]] const Answer& at(Node node) const {
+    return answers[static_cast<std::size_t>(core::index(node))];
+  }
+  [[nodiscard]] NodeSet all() const { return NodeSet::first(static_cast<int>(answers.size())); }
+  [[nodiscard]] bool is_quorum(NodeSet nodes) const {
+    return nodes.count() >= core::quorum_of(all().count());
+  }
+  // Whether the other nodes are too few for a majority.
+  [[nodiscard]] bool blocks(NodeSet nodes) const { return !is_quorum(all() - nodes); }
+
+  // ---- parts of `counted`
+  [[nodiscard]] NodeSet granted() const;
+  [[nodiscard]] NodeSet owned_by(Token token) const;
+  [[nodiscard]] NodeSet with(const core::Version& version) const;
+  // These know a larger epoch or version than that of the request.
+  [[nodiscard]] NodeSet ahead() const;
+  // These have neither the key, nor a record of this or a later write.
+  [[nodiscard]] NodeSet behind() const;
+
+  // Nodes that certainly did not set the key in this round.
+  [[nodiscard]] NodeSet untouched() const;
+  // The token that most counted nodes have, apart from `except`; {} if there is none.
+  [[nodiscard]] Token commonest(Token except = {}) const;
+  [[nodiscard]] core::Version version_at(Node node) const;
+  // The node with the newest record. `nodes` must not be empty.
+  [[nodiscard]] Node newest(NodeSet nodes) const;
+  // How long a majority of these nodes keeps the key, and how long one of them does.
+  [[nodiscard]] Millis life_on_quorum(NodeSet nodes) const;
+  [[nodiscard]] Millis longest_life(NodeSet nodes) const;
+  // Until when a majority of these nodes certainly keeps the key (rule S2).
+  [[nodiscard]] Instant valid_until(NodeSet nodes) const;
+};
+
+}  // namespace redlock::keeper

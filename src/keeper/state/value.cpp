@@ -1,0 +1,74 @@
+#include "keeper/state/value.h"
+
+#include <algorithm>
+
+#include "keeper/state/number.h"
+
+namespace redlock::keeper {
+
+bool Value::has(std::uint64_t change) const {
+  return std::find(ids.begin(), ids.end(), change) != ids.end();
+}
+
+void Value::add(std::uint64_t change) {
+  std::erase_if(ids, [change](std::uint64_t id) { return id >> 32U == change >> 32U; });
+  ids.insert(ids.begin(), change);
+  if (ids.size() > kMostIds) ids.pop_back();
+  ++changes;
+}
+
+Millis Value::left(Millis key_life) const {
+  return rest == kEndless ? kEndless : std::max(key_life + rest - slack, Millis{1});
+}
+
+// A node's clock may be 1 % faster than the client's (rule A1).
+Millis Value::plan(Millis life, Millis margin, Millis max_ttl) {
+  slack = life == kEndless ? Millis{0} : life / 99 + Millis{3} + margin;
+  rest = life == kEndless ? kEndless : life + slack;
+  return renew(Millis{0}, max_ttl);
+}
+
+Millis Value::renew(Millis key_life, Millis max_ttl) {
+  if (rest == kEndless) return max_ttl;
+  const Millis whole = key_life + rest;
+  rest = std::max(whole - max_ttl, Millis{0});
+  return whole - rest;
+}
+
+std::string body_of(const Value& value) {
+  std::string body(1, static_cast<char>(value.kind));
+  for (const Millis time : {value.rest, value.slack, std::max(value.since, Millis{0})})
+    (body += ' ') += std::to_string(time.count());
+  (body += ' ') += std::to_string(value.changes);
+  for (const std::uint64_t id : value.ids) (body += ' ') += std::to_string(id);
+  return (body += '\n') += value.text;
+}
+
+std::optional<Value> read_body(std::string_view body) {
+  constexpr std::size_t kFixed = 4;
+  constexpr std::uint64_t kLongest = std::uint64_t{1} << 54U;  // so that sums of times cannot overflow
+  const std::size_t end = body.find('\n');
+  if (end == std::string_view::npos || std::string_view("snlr").find(body.front()) == std::string_view::npos)
+    return std::nullopt;
+  std::vector<std::uint64_t> numbers;
+  for (std::size_t at = 1; at < end;) {
+    const std::size_t next = std::min(body.find(' ', at + 1), end);
+    const auto number = read_number<std::uint64_t>(body.substr(at + 1, next - at - 1));
+    if (!number || body[at] != ' ') return std::nullopt;
+    numbers.push_back(*number);
+    at = next;
+  }
+  if (numbers.size() < kFixed || numbers.size() > kFixed + Value::kMostIds) return std::nullopt;
+  const auto time = [&](std::size_t at) { return Millis{static_cast<std::int64_t>(numbers[at])}; };
+  if ((numbers[0] > kLongest && time(0) != kEndless) || numbers[1] > kLongest || numbers[2] > kLongest / 1000)
+    return std::nullopt;
+  return Value{static_cast<Value::Kind>(body.front()),
+               time(0),
+               time(1),
+               time(2),
+               numbers[3],
+               {numbers.begin() + kFixed, numbers.end()},
+               std::string(body.substr(end + 1))};
+}
+
+}  // namespace redlock::keeper

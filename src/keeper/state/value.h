@@ -1,0 +1,55 @@
+// What agents store with a lock: the body of its record (core/messages/value.h). It is a line, and the client's value behind it:
+//
+//   KIND REST SLACK SINCE CHANGES ID...\nVALUE
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "keeper/state/key_state.h"
+
+namespace redlock::keeper {
+
+struct Value {
+  enum class Kind : char {
+    stored = 's',    // `text` is the client's value
+    noted = 'n',     // the value is in the holder's note, where an agent of version 0.2 may change it
+    lease = 'l',     // of REDLOCK.ACQUIRE; `text` is its note
+    released = 'r',  // a tombstone
+  };
+  static constexpr std::size_t kMostBytes = 64 * 1024;  // of `text`
+  static constexpr std::size_t kMostIds = 16;
+
+  Kind kind = Kind::stored;
+  Millis rest{0};   // of a long lock: how much longer it lasts than its key; or kEndless
+  Millis slack{0};  // how much longer the lock lasts than its client may rely on it
+  Millis since{0};  // when it was taken, as the time since 1970
+  // How many commands have changed the lock, and the id of each agent's latest one, newest first. By these an agent finds
+  // out whether its own change was made, after another one has interrupted it. An id's upper half names the agent.
+  std::uint64_t changes = 0;
+  std::vector<std::uint64_t> ids{};
+  std::string text{};
+
+  [[nodiscard]] bool is_long() const { return rest != Millis{0}; }
+  [[nodiscard]] std::uint64_t id() const { return ids.empty() ? 0 : ids.front(); }
+  [[nodiscard]] bool has(std::uint64_t change) const;
+  void add(std::uint64_t change);
+  // How long the client may rely on the lock, if its key lives for this time.
+  [[nodiscard]] Millis left(Millis key_life) const;
+
+  // Sets `rest` and `slack` for a lock that a client relies on for `life`. Returns the life of its key.
+  Millis plan(Millis life, Millis margin, Millis max_ttl);
+  // Moves as much of `rest` to a key with this life as max_ttl allows. Returns the key's new life.
+  Millis renew(Millis key_life, Millis max_ttl);
+
+  friend bool operator==(const Value&, const Value&) = default;
+};
+
+std::string body_of(const Value& value);
+std::optional<Value> read_body(std::string_view body);
+
+}  // namespace redlock::keeper
