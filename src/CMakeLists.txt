@@ -16,8 +16,8 @@ if(redlock_with_prometheus)
   redlock_layer(prometheus LINK redlock_core PkgConfig::prometheus)
 endif()
 if(redlock_with_agent)
-  redlock_layer(plain LINK redlock_uv)
-  redlock_layer(agent LINK redlock_keeper redlock_plain PkgConfig::libuv PkgConfig::lua OpenSSL::Crypto)
+  redlock_layer(plain_redis LINK redlock_uv)
+  redlock_layer(agent LINK redlock_keeper redlock_plain_redis PkgConfig::libuv PkgConfig::lua OpenSSL::Crypto)
 endif()
 # The drivers of databases. Nothing refers to a driver, so its target makes the linker keep it. It is a library's flag and
 # no link option, since CMake drops the options of private dependencies in projects for versions before 3.17.

@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/names.h"
-#include "plain/redis_server.h"
+#include "agent/base/names.h"
+#include "plain_redis/redis_server.h"
 #include "redlock/error.h"
 #include "redlock/options.h"
 #include "redlock/result.h"

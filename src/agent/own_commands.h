@@ -14,7 +14,7 @@
 #include <string>
 #include <unordered_map>
 
-#include "agent/names.h"
+#include "agent/base/names.h"
 #include "keeper/keeper.h"
 #include "redlock/options.h"
 

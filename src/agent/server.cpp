@@ -8,8 +8,8 @@
 #include <system_error>
 #include <utility>
 
+#include "agent/base/digest.h"
 #include "agent/connection.h"
-#include "agent/digest.h"
 #include "redlock/node_url.h"
 
 namespace redlock::agent {

@@ -12,9 +12,9 @@
 #include <unordered_map>
 #include <vector>
 
+#include "agent/base/statistics.h"
 #include "agent/moving_locks.h"
 #include "agent/session.h"
-#include "agent/statistics.h"
 #include "redlock/options.h"
 #include "redlock/result.h"
 #include "uv/hosted_client.h"

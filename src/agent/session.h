@@ -13,10 +13,10 @@
 #include <string>
 #include <vector>
 
-#include "agent/journal.h"
-#include "agent/names.h"
+#include "agent/base/journal.h"
+#include "agent/base/names.h"
+#include "agent/lua/scripts.h"
 #include "agent/own_commands.h"
-#include "agent/scripts.h"
 
 namespace redlock::agent {
 

@@ -3,7 +3,7 @@
 #include <span>
 #include <utility>
 
-#include "agent/digest.h"
+#include "agent/base/digest.h"
 #include "agent/session.h"
 
 namespace redlock::agent {

@@ -4,7 +4,7 @@
 #include <memory>
 #include <string>
 
-#include "agent/statistics.h"
+#include "agent/base/statistics.h"
 #include "cli/arguments.h"
 #include "redlock/result.h"
 

@@ -34,7 +34,7 @@ set_target_properties(redlock_fuzzed PROPERTIES UNITY_BUILD_BATCH_SIZE 8) # its 
 target_link_libraries(redlock_fuzzed PUBLIC tl::expected PkgConfig::libuv PkgConfig::hiredis OpenSSL::Crypto redlock_flags)
 if(redlock_with_agent)
   foreach(file keeper/commands/lock_place keeper/commands/reply keeper/commands/transaction keeper/state/value
-      agent/request_parser agent/lua_values agent/script)
+      agent/request_parser agent/lua/lua_values agent/lua/script)
     target_sources(redlock_fuzzed PRIVATE "${PROJECT_SOURCE_DIR}/src/${file}.cpp")
   endforeach()
   target_link_libraries(redlock_fuzzed PUBLIC PkgConfig::lua)

@@ -1,7 +1,7 @@
 // Compiles any text as a script of a client of the agent, and runs it on a lock in each state.
 #include <string>
 
-#include "agent/script.h"
+#include "agent/lua/script.h"
 #include "model/fuzz/check.h"
 #include "model/fuzz/targets.h"
 

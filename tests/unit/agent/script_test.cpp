@@ -1,12 +1,12 @@
 // Tests the scripts of clients: their values, their errors, and what they cannot do.
-#include "agent/script.h"
+#include "agent/lua/script.h"
 
 #include <gtest/gtest.h>
 
 #include <string>
 #include <vector>
 
-#include "agent/scripts.h"
+#include "agent/lua/scripts.h"
 
 namespace redlock::agent {
 namespace {

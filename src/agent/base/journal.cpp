@@ -1,4 +1,4 @@
-#include "agent/journal.h"
+#include "agent/base/journal.h"
 
 #include <utility>
 

@@ -9,8 +9,8 @@
 #include <string>
 #include <string_view>
 
-#include "agent/names.h"
-#include "agent/statistics.h"
+#include "agent/base/names.h"
+#include "agent/base/statistics.h"
 #include "redlock/options.h"
 
 namespace redlock::agent {

@@ -1,11 +1,11 @@
-#include "agent/scripts.h"
+#include "agent/lua/scripts.h"
 
 #include <openssl/evp.h>
 
 #include <algorithm>
 #include <utility>
 
-#include "agent/digest.h"
+#include "agent/base/digest.h"
 
 namespace redlock::agent {
 

@@ -1,4 +1,4 @@
-#include "agent/digest.h"
+#include "agent/base/digest.h"
 
 #include <array>
 

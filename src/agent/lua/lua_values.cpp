@@ -1,4 +1,4 @@
-#include "agent/lua_values.h"
+#include "agent/lua/lua_values.h"
 
 #include <cmath>
 #include <cstddef>

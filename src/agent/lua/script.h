@@ -9,7 +9,7 @@
 #include <span>
 #include <string>
 
-#include "agent/names.h"
+#include "agent/base/names.h"
 #include "redlock/result.h"
 
 struct lua_State;

@@ -7,7 +7,7 @@
 #include <string>
 #include <unordered_map>
 
-#include "agent/script.h"
+#include "agent/lua/script.h"
 #include "redlock/result.h"
 
 namespace redlock::agent {

@@ -1,6 +1,6 @@
 // See script.h. An error of Lua leaves a function by longjmp(), which runs no destructor. So the functions that Lua calls
 // keep their objects in Input.
-#include "agent/script.h"
+#include "agent/lua/script.h"
 
 #include <time.h>
 
@@ -12,7 +12,7 @@
 #include <string_view>
 #include <utility>
 
-#include "agent/lua_values.h"
+#include "agent/lua/lua_values.h"
 
 namespace redlock::agent {
 

@@ -1,4 +1,4 @@
-#include "plain/redis_server.h"
+#include "plain_redis/redis_server.h"
 
 #include <string_view>
 #include <utility>

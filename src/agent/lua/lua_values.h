@@ -5,7 +5,7 @@
 
 #include <lua.hpp>
 
-#include "agent/names.h"
+#include "agent/base/names.h"
 
 namespace redlock::agent {
 
