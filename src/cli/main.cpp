@@ -12,11 +12,11 @@
 #include <variant>
 #include <vector>
 
-#include "cli/command_line.h"
-#include "cli/commands.h"
-#include "cli/log.h"
-#include "cli/secrets.h"
-#include "cli/standard_error.h"
+#include "cli/output/commands.h"
+#include "cli/output/log.h"
+#include "cli/parse/command_line.h"
+#include "cli/settings/secrets.h"
+#include "cli/system/standard_error.h"
 #include "process/descriptors.h"
 #include "process/thread.h"
 #include "redlock/name.h"

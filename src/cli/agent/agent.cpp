@@ -11,9 +11,9 @@
 #include "agent/server.h"
 #include "cli/agent/metrics.h"
 #include "cli/agent/own_node.h"
-#include "cli/commands.h"
-#include "cli/service_manager.h"
-#include "cli/waiting.h"
+#include "cli/output/commands.h"
+#include "cli/system/service_manager.h"
+#include "cli/take/waiting.h"
 
 namespace redlock::cli {
 

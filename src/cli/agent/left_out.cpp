@@ -1,5 +1,5 @@
 // `redlock agent` of a program that was built without Lua.
-#include "cli/commands.h"
+#include "cli/output/commands.h"
 
 namespace redlock::cli {
 

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "agent/base/statistics.h"
-#include "cli/arguments.h"
+#include "cli/settings/arguments.h"
 #include "redlock/result.h"
 
 namespace redlock::cli {

@@ -3,7 +3,7 @@
 #include <cstdlib>
 #include <system_error>
 
-#include "cli/databases.h"
+#include "cli/settings/databases.h"
 #include "redlock/guard_admin.h"
 
 namespace redlock::cli {

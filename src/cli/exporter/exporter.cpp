@@ -9,11 +9,11 @@
 #include <utility>
 #include <vector>
 
-#include "cli/commands.h"
 #include "cli/exporter/deployment_metrics.h"
 #include "cli/exporter/exposer.h"
 #include "cli/exporter/survey.h"
-#include "cli/waiting.h"
+#include "cli/output/commands.h"
+#include "cli/take/waiting.h"
 
 namespace redlock::cli {
 

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "cli/listen.h"
+#include "cli/system/listen.h"
 
 namespace redlock::cli {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "cli/arguments.h"
+#include "cli/settings/arguments.h"
 #include "redlock/result.h"
 
 namespace redlock::cli {

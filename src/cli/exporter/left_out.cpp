@@ -1,5 +1,5 @@
 // `redlock exporter` of a program that was built without prometheus-cpp.
-#include "cli/commands.h"
+#include "cli/output/commands.h"
 
 namespace redlock::cli {
 

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "cli/list_locks.h"
+#include "cli/locks/list_locks.h"
 #include "redlock/name.h"
 #include "redlock/prometheus.h"
 

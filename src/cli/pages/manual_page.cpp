@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "cli/commands_table.h"
-#include "cli/option_text.h"
-#include "cli/options_table.h"
 #include "cli/pages/pages.h"
+#include "cli/settings/commands_table.h"
+#include "cli/settings/option_text.h"
+#include "cli/settings/options_table.h"
 
 namespace redlock::cli {
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "cli/option_text.h"
-#include "cli/options_table.h"
 #include "cli/pages/pages.h"
+#include "cli/settings/option_text.h"
+#include "cli/settings/options_table.h"
 
 namespace redlock::cli {
 

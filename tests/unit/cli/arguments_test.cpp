@@ -1,9 +1,9 @@
 // How single values on the command line are parsed, and how times are written.
-#include "cli/arguments.h"
+#include "cli/settings/arguments.h"
 
 #include <gtest/gtest.h>
 
-#include "cli/table.h"
+#include "cli/display/lock_table.h"
 
 namespace redlock::cli {
 namespace {

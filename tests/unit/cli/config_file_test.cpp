@@ -1,5 +1,5 @@
 // How settings files are read, and the one-line error for each mistake.
-#include "cli/config_file.h"
+#include "cli/settings/config_file.h"
 
 #include <gtest/gtest.h>
 
@@ -7,8 +7,8 @@
 #include <random>
 #include <string>
 
-#include "cli/settings.h"
-#include "cli/text.h"
+#include "cli/settings/settings.h"
+#include "cli/system/text.h"
 
 namespace redlock::cli {
 namespace {

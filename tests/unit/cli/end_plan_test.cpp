@@ -1,5 +1,5 @@
 // Checks when a command gets SIGTERM and SIGKILL, and which options are refused.
-#include "cli/end_plan.h"
+#include "cli/settings/end_plan.h"
 
 #include <gtest/gtest.h>
 

@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "cli/grid.h"
-#include "cli/list_locks.h"
-#include "cli/list_text.h"
+#include "cli/display/table.h"
+#include "cli/locks/list_locks.h"
+#include "cli/locks/list_text.h"
 
 namespace redlock::cli {
 namespace {

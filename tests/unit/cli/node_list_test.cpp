@@ -1,6 +1,6 @@
 // Reads lists of nodes as people write them. A list with two meanings must be an error: a wrong node costs
 // votes.
-#include "cli/node_list.h"
+#include "cli/settings/node_list.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Each kind of error gives one line with a remedy.
-#include "cli/output.h"
+#include "cli/output/output.h"
 
 #include <gtest/gtest.h>
 

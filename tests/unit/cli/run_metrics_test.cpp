@@ -1,6 +1,6 @@
 // The text of --metrics-file continues the counters of a former text, and never takes a damaged one for
 // whole.
-#include "cli/run_metrics.h"
+#include "cli/run/run_metrics.h"
 
 #include <gtest/gtest.h>
 

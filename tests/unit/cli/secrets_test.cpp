@@ -1,9 +1,9 @@
 // Finds passwords in URLs inside any text, even if the URL is invalid.
-#include "cli/secrets.h"
+#include "cli/settings/secrets.h"
 
 #include <gtest/gtest.h>
 
-#include "cli/command_environment.h"
+#include "cli/run/command_environment.h"
 
 #include <algorithm>
 

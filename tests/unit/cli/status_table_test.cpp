@@ -1,5 +1,5 @@
 // The line below the table of `redlock status` says what to do if too few nodes vote.
-#include "cli/status_table.h"
+#include "cli/display/status_table.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // The table of `redlock top`: which rows are on the screen, and how later results change them.
-#include "cli/top_rows.h"
+#include "cli/locks/top_rows.h"
 
 #include <gtest/gtest.h>
 

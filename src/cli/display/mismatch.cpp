@@ -1,0 +1,23 @@
+#include "cli/display/mismatch.h"
+
+namespace redlock::cli {
+
+std::optional<std::string> command_to_heal(const admin::Status& status) {
+  using admin::GuardState;
+  std::string options;
+  int ours = 0;
+  for (const admin::NodeStatus& node : status.nodes) {
+    // A shell would take the brackets of an IPv6 address, or a question mark, for a pattern.
+    const char* const quote = node.node.find_first_of("[? ") == std::string::npos ? "" : "'";
+    if (node.text.ends_with("not on the list of the nodes that vote"))
+      return std::nullopt;  // our list is wrong
+    if (node.state == GuardState::mismatched) options += " --heal " + (quote + node.node) + quote;
+    if (node.state == GuardState::ready || node.state == GuardState::settling ||
+        node.state == GuardState::changed)
+      ++ours;
+  }
+  if (options.empty() || ours < status.quorum) return std::nullopt;
+  return "redlock init" + options;
+}
+
+}  // namespace redlock::cli

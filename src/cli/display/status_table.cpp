@@ -1,0 +1,180 @@
+// Formats the table of `redlock status`; see status_table.h. Each node has a row. Its error text is printed
+// below the table, where there is room for it.
+#include "cli/display/status_table.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <cstdlib>
+#include <utility>
+
+#include "cli/display/lock_table.h"
+#include "cli/display/mismatch.h"
+#include "cli/display/table.h"
+
+namespace redlock::cli {
+
+namespace {
+
+using admin::GuardState;
+using admin::NodeStatus;
+using std::chrono::microseconds;
+
+Paint paint(GuardState state) {
+  switch (state) {
+    case GuardState::ready:
+      return Paint::green;
+    case GuardState::settling:
+    case GuardState::unmarked:
+    case GuardState::changed:
+    case GuardState::off:
+      return Paint::yellow;
+    default:
+      return Paint::red;
+  }
+}
+
+// Returns a time with about three digits: 84us, 1.20ms, 340ms, 12.1s.
+std::string short_time(microseconds time) {
+  const auto us = time.count();
+  if (us < 1000) return fmt::format("{}us", us);
+  if (us < 10000) return fmt::format("{:.2f}ms", static_cast<double>(us) / 1e3);
+  if (us < 100000) return fmt::format("{:.1f}ms", static_cast<double>(us) / 1e3);
+  return time_text(std::chrono::duration_cast<std::chrono::milliseconds>(time));
+}
+
+std::string clock_text(const NodeStatus& node) {
+  if (!node.clock_offset) return "-";
+  const microseconds offset = *node.clock_offset;
+  // If the offset is smaller than its uncertainty, nobody knows which clock is ahead. Then show only how far
+  // the clocks may be apart.
+  if (std::chrono::abs(offset) <= node.clock_uncertainty)
+    return fmt::format("±{}", short_time(std::chrono::abs(offset) + node.clock_uncertainty));
+  return fmt::format("{}{} ±{}", offset.count() < 0 ? '-' : '+', short_time(std::chrono::abs(offset)),
+                     short_time(node.clock_uncertainty));
+}
+
+bool joins(const NodeStatus& node, const admin::Status& status) {
+  return node.state == GuardState::not_listed && node.node == status.joining;
+}
+
+Paint paint(const NodeStatus& node, const admin::Status& status) {
+  return joins(node, status) ? Paint::yellow : paint(node.state);
+}
+
+std::string guard_text(const NodeStatus& node, const admin::Status& status) {
+  if (joins(node, status)) return "joining";
+  std::string text(to_string(node.state));
+  if (node.settling_left) text += " " + time_text(*node.settling_left);
+  return text;
+}
+
+std::string locks_text(const NodeStatus& node) {
+  if (!node.locks) return "-";
+  return fmt::format("{}{}", node.more_locks ? "≥" : "", *node.locks);
+}
+
+// Returns the server's own error text if there is one, because it says more than the name of the cause.
+std::string error_text(const NodeStatus& node) {
+  if (!node.text.empty() || node.cause == Cause::none) return node.text;
+  std::string words(to_string(node.cause));
+  std::replace(words.begin(), words.end(), '_', ' ');
+  return words;
+}
+
+std::string or_dash(const std::string& text) {
+  return text.empty() ? "-" : text;
+}
+
+std::string summary(const admin::Status& status, bool colored) {
+  const std::string leaving =
+      status.leaving.empty() ? ""
+                             : fmt::format("; {} is being replaced by {}", status.leaving, status.joining);
+  const auto counts = fmt::format("{} of {} nodes vote, {} are needed{}", status.voting, status.nodes.size(),
+                                  status.quorum, leaving);
+  if (status.ready) return fmt::format("{}: {}", painted("ready", Paint::green, colored), counts);
+  const std::string not_ready = painted("not ready", Paint::red, colored);
+  if (status.ready_in)
+    return fmt::format("{}: {}; ready in {}", not_ready, counts, time_text(*status.ready_in));
+  if (const auto command = command_to_heal(status))
+    return fmt::format("{}: {}; no client is served while nodes have different settings: {}", not_ready,
+                       counts, *command);
+  const auto any = [&](GuardState state) {
+    return std::any_of(status.nodes.begin(), status.nodes.end(),
+                       [&](const NodeStatus& node) { return node.state == state && !joins(node, status); });
+  };
+  const bool loading = std::any_of(status.nodes.begin(), status.nodes.end(),
+                                   [](const NodeStatus& node) { return node.cause == Cause::loading; });
+  const char* hint = any(GuardState::same_server)  ? "; name each server once"
+                     : any(GuardState::mismatched) ? "; no client of these settings is served: use the "
+                                                     "nodes' settings, or redlock init --reconfigure"
+                     : any(GuardState::not_listed) ? "; name the nodes that vote in the settings"
+                     : loading                     ? "; wait for the nodes that still load their data"
+                     : any(GuardState::unmarked)
+                         ? "; the first client makes them settle. Only new nodes: redlock init"
+                     : any(GuardState::changed) ? "; the next client makes them settle"
+                                                : "";
+  return fmt::format("{}: {}{}", not_ready, counts, hint);
+}
+
+std::string summary_lines(const admin::Status& status, std::size_t width, bool colored) {
+  std::string text;
+  for (const std::string& line : wrapped(summary(status, colored), width > 20 ? width - 2 : SIZE_MAX))
+    text += "  " + line + "\n";
+  return text;
+}
+
+}  // namespace
+
+std::string long_time(std::chrono::seconds time) {
+  const auto seconds = time.count();
+  if (seconds >= 86400) return fmt::format("{}d {}h", seconds / 86400, seconds / 3600 % 24);
+  return seconds < 60 ? fmt::format("{}s", seconds) : time_text(time);
+}
+
+std::string short_status(const admin::Status& status, std::size_t width, bool colored, NodeLines nodes) {
+  constexpr std::size_t kGap = 2;
+  const auto cell = [&](const NodeStatus& node, bool in_color) {
+    const std::string state = painted(guard_text(node, status), paint(node, status), in_color);
+    return fmt::format("{} {}{}", node.node, state,
+                       node.round_trip ? " " + short_time(*node.round_trip) : std::string());
+  };
+  std::size_t widest = 0;
+  for (const NodeStatus& node : status.nodes) widest = std::max(widest, columns_of(cell(node, false)));
+  const std::size_t in_a_line = std::max<std::size_t>(width / (widest + kGap), 1);
+  std::string text = summary_lines(status, width, colored);
+  if (nodes == NodeLines::hidden) return text;
+  for (std::size_t i = 0; i < status.nodes.size(); ++i) {
+    const bool last = (i + 1) % in_a_line == 0 || i + 1 == status.nodes.size();
+    const std::string fill(widest - columns_of(cell(status.nodes[i], false)), ' ');
+    text += std::string(kGap, ' ') + cell(status.nodes[i], colored) + (last ? "\n" : fill);
+  }
+  return text;
+}
+
+std::string status_table(const admin::Status& status, std::size_t width, bool colored, VerdictAt verdict) {
+  const std::vector<Column> columns = {{"NODE"},          {"GUARD"},           {"ROLE", 3},
+                                       {"VERSION", 5},    {"RUN", 6},          {"CLOCK", 1},
+                                       {"TRIP", 2, true}, {"UPTIME", 4, true}, {"LOCKS", 1, true}};
+  std::vector<std::vector<Cell>> rows;
+  for (const NodeStatus& node : status.nodes)
+    rows.push_back({{node.node},
+                    {guard_text(node, status), paint(node, status)},
+                    {or_dash(node.role), node.role == "replica" ? Paint::red : Paint::none},
+                    {or_dash(node.version)},
+                    {or_dash(node.run_id.substr(0, 8)), Paint::dim},
+                    {clock_text(node)},
+                    {node.round_trip ? short_time(*node.round_trip) : "-"},
+                    {node.uptime ? long_time(*node.uptime) : "-"},
+                    {locks_text(node)}});
+  const std::string verdict_text = summary_lines(status, width, colored);
+  std::string text = grid(columns, std::move(rows), width, colored);
+  std::vector<std::pair<std::string, std::string>> said;
+  for (const NodeStatus& node : status.nodes) said.emplace_back(node.node, error_text(node));
+  text += grouped(said, width);
+  return verdict == VerdictAt::start ? verdict_text + "\n" + text : text + verdict_text;
+}
+
+}  // namespace redlock::cli

@@ -1,0 +1,73 @@
+// The locks that `list` and `top` show: finds out who holds them, selects and sorts them.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <stop_token>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cli/output/output.h"
+#include "cli/settings/arguments.h"
+#include "redlock/admin.h"
+
+namespace redlock::cli {
+
+// A lock that one client holds, or several together.
+struct HeldLock {
+  std::string name;
+  // Of a shared lock, these are about the client that has held it longest.
+  std::string token;
+  std::optional<admin::HolderInfo> holder{};       // empty: not known yet, or the client is an old version
+  std::vector<admin::Holder> holders{};            // only of a shared lock: all that hold it
+  std::optional<std::chrono::milliseconds> age{};  // empty if `holder` is
+  std::optional<std::chrono::milliseconds> left{};
+  std::optional<std::size_t> waiting{};  // empty: unknown
+  std::string_view
+      state{};  // for `top`: if the lock is no longer known to be held, a word to show instead of the holder
+};
+
+// What is known about locks that were searched for.
+struct HeldLocks {
+  std::vector<HeldLock> locks;
+  std::vector<std::string> faulty;   // names whose keys have a fault, as `inspect` shows it
+  std::vector<std::string> unclear;  // names of locks that may be held: too few nodes answered
+  std::string refusal;               // why a node did not permit to look at `unclear`; empty: no node refused
+};
+
+// Returns what `seen` says about a lock; empty if nobody holds it. `now` is the time for its age.
+std::optional<HeldLock> held_lock(const admin::Inspection& seen, std::chrono::system_clock::time_point now);
+
+// `top` and the exporter read up to this many locks as often as they are asked to.
+inline constexpr std::size_t kFewLocks = 2000;
+
+// Returns how long to rest after a search, and after reading more locks: ten times as long as that `took`. `unclear`
+// is the number of names for which too few nodes answered. If most answers were missing, the time was spent waiting,
+// and the result must be corrected soon.
+inline std::chrono::steady_clock::duration rest_after(std::chrono::steady_clock::duration took,
+                                                      const admin::FoundLocks& found, std::size_t unclear) {
+  return found.complete && 2 * unclear <= found.names.size() ? 10 * took : took;
+}
+
+// Gets some of the locks, and how many percent of the names are done. Different threads call it, one at a time.
+using TakeLocks = std::function<void(HeldLocks some, int percent)>;
+
+// Asks the nodes who holds these locks, and passes the results to `take`. After `stop`, the rest is left out.
+expected<void, Error> read_locks_in_steps(const ClientOptions& client, const std::vector<LockName>& names,
+                                          const TakeLocks& take, const std::stop_token& stop = {});
+
+// The same with all results at once. `progress` gets each new percentage.
+expected<HeldLocks, Error> look_at_locks(const ClientOptions& client, const std::vector<LockName>& names,
+                                         const std::function<void(int percent)>& progress = {},
+                                         const std::stop_token& stop = {});
+
+// Removes the locks that the user does not want to see, and sorts the others.
+void arrange(std::vector<HeldLock>& locks, const ListArguments& wanted);
+
+// Returns a failure if `found` does not have all locks. It says which permission is missing, or which nodes.
+std::optional<Failure> incomplete_search(const admin::FoundLocks& found);
+
+}  // namespace redlock::cli

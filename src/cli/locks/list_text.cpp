@@ -1,0 +1,121 @@
+// Formats locks; see list_text.h. Names and notes come from other clients, so they may have any bytes.
+#include "cli/locks/list_text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+#include "cli/display/lock_table.h"
+#include "cli/display/status_table.h"
+#include "cli/display/table.h"
+#include "cli/system/text.h"
+
+namespace redlock::cli {
+
+namespace {
+
+// Shorter than the text that `inspect` shows, since the table has little room.
+std::string who(const HeldLock& lock) {
+  if (!lock.state.empty()) return std::string(lock.state);
+  std::string text = lock.holder ? fmt::format("{} {}[{}]", visible(lock.holder->host),
+                                               visible(lock.holder->program), lock.holder->process_id)
+                                 : fmt::format("token {}", visible(lock.token.substr(0, 8)));
+  return lock.holders.empty() ? text : holders_text(lock.holders) + ": " + text;
+}
+
+std::string waiting_text(const HeldLock& lock) {
+  return lock.waiting ? fmt::format("{}", *lock.waiting) : "-";
+}
+
+std::string clients_wait(const std::vector<HeldLock>& locks) {
+  std::size_t waiting = 0;
+  for (const HeldLock& lock : locks) waiting += lock.waiting.value_or(0);
+  if (waiting == 0) return "nobody waits";
+  return waiting == 1 ? "1 client waits" : fmt::format("{} clients wait", waiting);
+}
+
+std::string some_of(const std::vector<std::string>& names) {
+  constexpr std::size_t kMost = 5;
+  std::string text;
+  for (std::size_t i = 0; i < std::min(names.size(), kMost); ++i)
+    text += (text.empty() ? "" : ", ") + visible(names[i]);
+  return names.size() > kMost ? fmt::format("{} and {} more", text, names.size() - kMost) : text;
+}
+
+}  // namespace
+
+std::string locks_table(const std::vector<HeldLock>& locks, std::size_t width, bool colored) {
+  // Who holds which lock, and since when, is never left out.
+  std::vector<Column> columns = {{.title = "NAME", .least = 20},
+                                 {.title = "HOLDER", .least = 18},
+                                 {.title = "AGE", .right = true},
+                                 {.title = "LEFT", .rank = 2, .right = true},
+                                 {.title = "WAIT", .rank = 1, .right = true}};
+  const bool notes = std::any_of(locks.begin(), locks.end(), [](const HeldLock& lock) {
+    return lock.holder && !lock.holder->note.empty();
+  });
+  if (notes) columns.push_back({.title = "NOTE", .rank = 3, .least = 10, .loses_end = true});
+  std::vector<std::vector<Cell>> rows;
+  for (const HeldLock& lock : locks) {
+    auto& row = rows.emplace_back();
+    row = {{visible(lock.name)},
+           {who(lock), lock.holder ? Paint::none : Paint::dim},
+           {lock.age ? long_time(std::chrono::duration_cast<std::chrono::seconds>(*lock.age)) : "-"},
+           {lock.left ? time_text(*lock.left) : "-"},
+           {waiting_text(lock), lock.waiting.value_or(0) > 0 ? Paint::yellow : Paint::none}};
+    if (notes) row.push_back({lock.holder ? visible(lock.holder->note) : ""});
+  }
+  return grid(std::move(columns), std::move(rows), width, colored);
+}
+
+std::string locks_summary(const std::vector<HeldLock>& shown, std::size_t held, const ListArguments& wanted) {
+  const std::string which =
+      wanted.pattern == "*" ? "" : fmt::format(" whose name fits '{}'", visible(wanted.pattern));
+  if (held == 0) return fmt::format("no lock{} is held", which);
+  const std::string all = fmt::format("{}{} {} held", held == 1 ? "1 lock" : fmt::format("{} locks", held),
+                                      which, held == 1 ? "is" : "are");
+  if (shown.empty()) return all + ", but none that you asked for";
+  if (shown.size() < held)
+    return fmt::format("{}; of the {} shown, {}", all, shown.size(), clients_wait(shown));
+  return fmt::format("{}, and {}", all, clients_wait(shown));
+}
+
+std::string doubts_text(const HeldLocks& seen, std::size_t width) {
+  std::string text;
+  const auto add = [&](const std::string& paragraph) {
+    for (const std::string& line : wrapped(paragraph, width > 20 ? width - 2 : SIZE_MAX))
+      text += "  " + line + "\n";
+  };
+  if (!seen.faulty.empty())
+    add(fmt::format("faults, which 'redlock inspect NAME' explains: {}", some_of(seen.faulty)));
+  if (!seen.unclear.empty())
+    add(fmt::format("too few nodes answered to say who holds: {}", some_of(seen.unclear)));
+  return text;
+}
+
+std::string search_text(std::size_t read, std::size_t keys) {
+  if (keys == 0) return fmt::format("searching for locks ({} keys read)", read);
+  return fmt::format("searching for locks ({} % of {} keys read)", read * 100 / keys, keys);
+}
+
+std::string asking_text(std::size_t locks, int percent) {
+  return fmt::format("asking who holds {} {} ({} %)", locks, locks == 1 ? "lock" : "locks", percent);
+}
+
+std::string_view to_string(ListOrder order) {
+  switch (order) {
+    case ListOrder::age:
+      return "age";
+    case ListOrder::left:
+      return "left";
+    case ListOrder::waiting:
+      return "waiting";
+    case ListOrder::name:
+      return "name";
+  }
+  return "?";
+}
+
+}  // namespace redlock::cli

@@ -1,0 +1,197 @@
+// `redlock top`: the nodes, and below them the locks that are held, live. Each look asks for the state of the
+// nodes and of the locks whose names are known. New names come from a search that runs less often. If there are
+// many locks, only the search reads all of them, and a look reads those on the screen.
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <future>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "cli/display/status_table.h"
+#include "cli/display/table.h"
+#include "cli/display/watch.h"
+#include "cli/locks/list_locks.h"
+#include "cli/locks/list_text.h"
+#include "cli/locks/top_keys.h"
+#include "cli/locks/top_rows.h"
+#include "cli/locks/top_search.h"
+#include "cli/output/commands.h"
+#include "cli/system/text.h"
+#include "redlock/duration.h"
+
+namespace redlock::cli {
+
+namespace {
+
+using std::chrono::milliseconds;
+
+// How long a look waits for a search, so that the picture has the names of now. Most searches are shorter.
+constexpr milliseconds kPatience{300};
+
+// What the latest search has found.
+struct Known {
+  bool complete = false;
+  std::vector<LockName> names;           // if there are few locks
+  std::optional<std::string> read_at{};  // set if there are many: the time of day when all were read
+};
+
+// What one look has found.
+struct Seen {
+  std::optional<admin::Status> status;
+  std::optional<Known> known;  // set if a search has ended
+  std::optional<HeldLocks> all;
+  std::vector<LockName> asked;  // if `all` is not set: the locks that were looked at
+  HeldLocks some;
+  std::optional<Failure> failure;  // ends the program
+};
+
+class Top final : public Watched {
+ public:
+  Top(const ClientOptions& client, const TopArguments& arguments, Screen& screen, Output& output)
+      : client_(client),
+        every_(arguments.every),
+        screen_(screen),
+        output_(output),
+        search_(client, arguments.list.pattern),
+        rows_(arguments.list) {}
+
+  void look() override {
+    found_ = {};
+    auto status = std::async(std::launch::async, [this] {
+      return admin::status(client_, {.count_locks = false});  // the search counts them
+    });
+    if (auto searched = search_.next(kPatience)) take(std::move(*searched));
+    if (!found_.failure && !found_.all) look_at_known();
+    auto nodes = status.get();
+    if (nodes)
+      found_.status = std::move(*nodes);
+    else
+      found_.failure = failure(nodes.error());
+  }
+
+  std::optional<int> show() override {
+    if (found_.failure) {
+      screen_.leave();
+      return output_.fail(*found_.failure);
+    }
+    status_ = std::move(found_.status);
+    if (found_.known) known_ = std::move(found_.known);
+    if (found_.all)
+      rows_.replace(std::move(*found_.all));
+    else
+      rows_.update(found_.asked, std::move(found_.some));
+    seen_at_ = clock_of_wall();
+    repaint();
+    return std::nullopt;
+  }
+
+  void repaint() override {
+    screen_.paint(picture());
+    const std::lock_guard lock(mutex_);
+    on_screen_ = rows_.shown();
+  }
+
+  std::optional<int> type(std::string_view bytes) override {
+    for (const Key key : keys_.read(bytes)) {
+      if (key == Key::quit) {
+        screen_.leave();
+        return number(Exit::ok);
+      }
+      rows_.press(key);
+    }
+    repaint();
+    return std::nullopt;
+  }
+
+ private:
+  void take(expected<Searched, Error> searched) {
+    if (!searched) {
+      found_.failure = failure(searched.error());
+      return;
+    }
+    if (auto missing = incomplete_search(searched->found); missing && missing->exit == number(Exit::denied))
+      found_.failure = std::move(missing);
+    found_.all = std::move(searched->locks);
+    found_.known = {searched->found.complete, std::move(searched->found.names)};
+    if (found_.all) found_.known->read_at = clock_of_wall();
+  }
+
+  void look_at_known() {
+    const std::optional<Known>& known = found_.known ? found_.known : known_;
+    if (!known) return;
+    const bool many = known->read_at.has_value();
+    if (many) {
+      const std::lock_guard lock(mutex_);
+      found_.asked = on_screen_;
+    }
+    auto locks = look_at_locks(client_, many ? found_.asked : known->names);
+    if (!locks)
+      found_.failure = failure(locks.error());
+    else if (many)
+      found_.some = std::move(*locks);
+    else
+      found_.all = std::move(*locks);
+  }
+
+  static std::string remarks(const Known& known, bool colored) {
+    const auto line = [colored](const std::string& text, Paint paint) {
+      return "  " + painted(text, paint, colored) + "\n";
+    };
+    std::string text;
+    if (!known.complete)
+      text += line("too few nodes could be searched, so locks may be missing here", Paint::red);
+    if (known.read_at)
+      text += line("list of " + *known.read_at + "; only the rows on the screen are read again", Paint::dim);
+    return text;
+  }
+
+  std::string picture() {
+    const std::size_t width = terminal_width(STDOUT_FILENO);
+    const std::size_t height = terminal_height(STDOUT_FILENO);
+    const bool colored = output_.colored(STDOUT_FILENO);
+    const std::string title = fmt::format("redlock top  {}  every {}, by {}", seen_at_,
+                                          format_duration(every_), to_string(rows_.order()));
+    std::string text = fmt::format("{:<42}q: quit  s: sort  space: scroll\n", title);
+    if (!status_) return text + "\n  asking the nodes\n";
+    // In a low window, the locks need the room more than the nodes do.
+    text += short_status(*status_, width, colored, height < 16 ? NodeLines::hidden : NodeLines::shown) + "\n";
+    if (!known_) return text + "  " + search_.progress() + "\n";
+    return text + rows_.text(remarks(*known_, colored), width, height - std::min(height, count_lines(text)),
+                             colored);
+  }
+
+  const ClientOptions& client_;
+  const milliseconds every_;
+  Screen& screen_;
+  Output& output_;
+  LockSearch search_;
+  Keys keys_;
+  Seen found_;                  // belongs to the thread that looks, until show()
+  std::optional<Known> known_;  // changes only in show(), so both threads may read it
+  std::optional<admin::Status> status_;
+  LockRows rows_;
+  std::string seen_at_ = clock_of_wall();
+  std::mutex mutex_;  // protects on_screen_
+  std::vector<LockName> on_screen_;
+};
+
+}  // namespace
+
+int top(const ClientOptions& client, const TopArguments& arguments, Signals& signals, Output& output) {
+  ClientOptions silent = client;
+  silent.log = nullptr;  // the picture shows which nodes fail, and lines of the log would spoil it
+  Screen screen(true);
+  screen.enter();
+  Top top(silent, arguments, screen, output);
+  top.repaint();
+  return watch(top, screen, arguments.every, signals);
+}
+
+}  // namespace redlock::cli

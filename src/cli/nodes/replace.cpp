@@ -1,0 +1,118 @@
+// `redlock replace`: shows what it waits for, until the new node votes or a signal ends the program.
+#include <fmt/format.h>
+
+#include <mutex>
+#include <optional>
+#include <stop_token>
+#include <string>
+
+#include "cli/display/lock_table.h"
+#include "cli/output/commands.h"
+#include "cli/output/json.h"
+#include "cli/output/progress.h"
+#include "cli/settings/node_list.h"
+#include "cli/take/waiting.h"
+#include "redlock/replace.h"
+
+namespace redlock::cli {
+namespace {
+
+using Stage = admin::ReplaceProgress::Stage;
+
+std::string line_of(const ReplaceArguments& arguments, const admin::ReplaceProgress& progress) {
+  if (!progress.missing.empty()) {
+    std::string names;
+    for (const std::string& name : progress.missing) (names += names.empty() ? "" : ", ") += name;
+    return fmt::format("waits for an answer of {}", names);
+  }
+  switch (progress.stage) {
+    case Stage::leaving:
+      return fmt::format("{} stops to vote", label_of(arguments.old_node));
+    case Stage::waiting:
+      return fmt::format("{} votes no more; its last locks end within {}", label_of(arguments.old_node),
+                         time_text(progress.left));
+    case Stage::joining:
+      return fmt::format("{} joins the nodes", label_of(arguments.new_node));
+  }
+  return {};
+}
+
+std::string text_of(const ReplaceArguments& arguments, const admin::Replaced& replaced) {
+  const std::string old_node = label_of(arguments.old_node), new_node = label_of(arguments.new_node);
+  if (!replaced.changed)
+    return fmt::format("Nothing to do: {} votes already, and {} does not.\n", new_node, old_node);
+  return fmt::format(
+      "{0} votes instead of {1}.\nChange the settings of all hosts, in any order, and switch {1} off.\n",
+      new_node, old_node);
+}
+
+// What the thread that replaces the node has last reported.
+class Latest {
+ public:
+  void set(admin::ReplaceProgress progress) {
+    const std::lock_guard lock(mutex_);
+    progress_ = std::move(progress);
+  }
+  [[nodiscard]] std::optional<admin::ReplaceProgress> get() const {
+    const std::lock_guard lock(mutex_);
+    return progress_;
+  }
+
+ private:
+  mutable std::mutex mutex_;
+  std::optional<admin::ReplaceProgress> progress_;
+};
+
+// Shows progress in a line that is overwritten. Where that is not possible, prints each new stage once.
+class Reporter {
+ public:
+  Reporter(const ReplaceArguments& arguments, Output& output)
+      : arguments_(arguments), output_(output), progress_(output) {}
+
+  void report(const admin::ReplaceProgress& now) {
+    const std::string line = line_of(arguments_, now);
+    if (progress_.seen()) return progress_.show(line + " (^C pauses)");
+    const bool news = !last_ || last_->stage != now.stage || last_->missing != now.missing;
+    last_ = now;
+    if (news && !output_.json) output_.note(line);
+  }
+
+ private:
+  const ReplaceArguments& arguments_;
+  Output& output_;
+  Progress progress_;
+  std::optional<admin::ReplaceProgress> last_;
+};
+
+}  // namespace
+
+int replace(const ClientOptions& client, const ReplaceArguments& arguments, Signals& signals,
+            Output& output) {
+  Latest latest;
+  std::optional<expected<admin::Replaced, Error>> result;
+  std::optional<Reporter> reporter(std::in_place, arguments, output);
+  const int signal = run_until_signal(
+      signals,
+      [&](const std::stop_token& stop) {
+        result = admin::replace(client, {arguments.old_node, arguments.new_node, arguments.old_is_off, stop,
+                                         [&latest](const admin::ReplaceProgress& now) { latest.set(now); }});
+      },
+      [&] {
+        if (const auto progress = latest.get()) reporter->report(*progress);
+      });
+  reporter.reset();  // removes its line
+  if (!*result) {
+    Error& error = result->error();
+    constexpr std::string_view kTheirs = "set old_is_off";  // the library's words for --old-is-off
+    if (const auto at = error.detail.find(kTheirs); at != std::string::npos)
+      error.detail.replace(at, kTheirs.size(), "repeat this with --old-is-off");
+    Failure failed = failure(error);
+    if (signal != 0) failed.exit = kSignalBase + signal;
+    return output.fail(failed);
+  }
+  const std::string text = output.json ? replace_json(arguments, **result) : text_of(arguments, **result);
+  if ((output.json || !output.quiet) && !output.print(text)) return number(Exit::internal);
+  return number(Exit::ok);
+}
+
+}  // namespace redlock::cli

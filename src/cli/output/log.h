@@ -1,0 +1,14 @@
+// The log of the program. The library logs on the thread that extends leases, so nobody waits for a line to be written
+// (standard_error.h).
+#pragma once
+
+#include "cli/output/output.h"
+#include "redlock/options.h"
+
+namespace redlock::cli {
+
+// Sets ClientOptions::log, and ClientOptions::observer if the log is in JSON. `verbosity` is the number of -v.
+// Without -v only errors are logged, which say why no lock can be had.
+void set_log(ClientOptions& client, int verbosity, bool json, const Output& output);
+
+}  // namespace redlock::cli

@@ -1,0 +1,199 @@
+// Prints results and errors; see output.h. Uses write(2) without a buffer, so that an error shows at once.
+// `acquire` needs that: without the printed token nobody can release the lock.
+#include "cli/output/output.h"
+
+#include <fmt/format.h>
+#include <poll.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <climits>
+#include <csignal>
+#include <cstdlib>
+#include <cstring>
+
+#include "cli/output/json.h"
+#include "cli/settings/databases.h"
+#include "cli/settings/option_names.h"
+#include "cli/settings/secrets.h"
+#include "cli/system/standard_error.h"
+#include "process/thread.h"
+
+namespace redlock::cli {
+
+namespace {
+
+// Whether a signal has asked the program to end. Commands that hold or wait for something block these signals.
+bool end_is_pending() {
+  sigset_t pending;
+  ::sigpending(&pending);
+  constexpr std::array kEnding{SIGHUP, SIGINT, SIGQUIT, SIGTERM};
+  return std::any_of(kEnding.begin(), kEnding.end(),
+                     [&](int signal) { return ::sigismember(&pending, signal) == 1; });
+}
+
+// Returns errno, or 0 if all was written. It waits for a full pipe until the program is asked to end.
+int write_out(std::string_view text) {
+  struct stat file {};
+  const bool is_pipe =
+      ::fstat(STDOUT_FILENO, &file) == 0 && (S_ISFIFO(file.st_mode) || S_ISSOCK(file.st_mode));
+  while (!text.empty()) {
+    pollfd event{STDOUT_FILENO, POLLOUT, 0};
+    while (is_pipe && ::poll(&event, 1, 100) <= 0)
+      if (end_is_pending()) return EINTR;
+    const ssize_t written = ::write(STDOUT_FILENO, text.data(),
+                                    is_pipe ? std::min<std::size_t>(text.size(), PIPE_BUF) : text.size());
+    if (written < 0 && errno != EINTR && (errno != EAGAIN || !is_pipe)) return errno;
+    if (written > 0) text.remove_prefix(static_cast<std::size_t>(written));
+  }
+  return 0;
+}
+
+// Whether the library could not start a thread. Its text then says what to do.
+bool lacks_threads(const Error& error) {
+  const auto says_so = [](const std::string& text) {
+    return text.find(process::kThreadLimit) != std::string::npos;
+  };
+  return says_so(error.detail) || (error.code == ErrorCode::no_quorum &&
+                                   std::any_of(error.nodes.begin(), error.nodes.end(),
+                                               [&](const NodeReport& node) { return says_so(node.text); }));
+}
+
+// Whether a majority of the nodes could be used if the problem `cause` were solved on all nodes that have it.
+bool lacks_only(const std::vector<NodeReport>& nodes, Cause cause) {
+  const auto count = [&](auto&& fits) {
+    return static_cast<std::size_t>(std::count_if(nodes.begin(), nodes.end(), fits));
+  };
+  const auto mended = count([cause](const NodeReport& node) { return node.cause == cause; });
+  const auto usable = count([](const NodeReport& node) {
+    return node.cause == Cause::none || node.cause == Cause::held || node.cause == Cause::missing;
+  });
+  return mended > 0 && mended + usable > nodes.size() / 2;
+}
+
+// Whether there are nodes with this problem, and all of them are databases.
+bool is_of_databases(const std::vector<NodeReport>& nodes, Cause cause) {
+  const auto has_it = [cause](const NodeReport& node) { return node.cause == cause; };
+  return std::any_of(nodes.begin(), nodes.end(), has_it) &&
+         std::all_of(nodes.begin(), nodes.end(), [&](const NodeReport& node) {
+           return !has_it(node) || is_remembered_database(node.node);
+         });
+}
+
+// Returns what to do if too few nodes could be used. The advice to check the addresses comes last: if a node
+// answers, its address is probably right.
+std::string_view remedy_without_quorum(const std::vector<NodeReport>& nodes) {
+  static constexpr std::pair<Cause, std::string_view> kRemedies[] = {
+      {Cause::loading, "wait: nodes that load their data can be used when that has ended"},
+      {Cause::out_of_memory,
+       "no lock can be given while nodes are out of memory: raise maxmemory there, or delete what else they "
+       "keep"},
+      {Cause::max_clients,
+       "end some clients, since these nodes let in nobody now; then raise maxclients, or see who keeps so "
+       "many connections open (CLIENT LIST)"},
+      {Cause::read_only, "replicas have no vote: name their masters, or promote them (REPLICAOF NO ONE)"}};
+  static constexpr std::pair<Cause, std::string_view> kForDatabases[] = {
+      {Cause::out_of_memory, "see why the database lacks memory"},
+      {Cause::max_clients,
+       "end some clients, or raise the database's limit of connections (max_connections)"},
+      {Cause::read_only, "name the server that takes writes"}};
+  for (const auto& [cause, remedy] : kForDatabases)
+    if (lacks_only(nodes, cause) && is_of_databases(nodes, cause)) return remedy;
+  for (const auto& [cause, remedy] : kRemedies)
+    if (lacks_only(nodes, cause)) return remedy;
+  return "check that these nodes run and are the right ones (--nodes, REDLOCK_NODES, 'redlock config')";
+}
+
+// Returns what to do about an error of the library. Empty if there is nothing to do, or if the error's own
+// text says it.
+std::string_view remedy(const Error& error) {
+  const bool foreign = std::any_of(error.nodes.begin(), error.nodes.end(),
+                                   [](const NodeReport& node) { return node.cause == Cause::mismatch; });
+  switch (error.code) {
+    case ErrorCode::invalid:
+      return foreign ? "write the --nodes, --max-ttl and --deployment of the others ('redlock init "
+                       "--reconfigure' changes them for everybody, and ends all locks; 'redlock status' "
+                       "tells if less will do)"
+                     : "";
+    case ErrorCode::cancelled:
+    case ErrorCode::closed:
+    case ErrorCode::wrong_thread:
+      return "";
+    case ErrorCode::contended:
+      return error.detail.empty() ? "wait for it (--wait), or see whose it is with 'redlock inspect'" : "";
+    case ErrorCode::settling:
+      return "wait: this ends by itself, and 'redlock status' shows when; new nodes need no wait if "
+             "'redlock init' comes before their first client";
+    case ErrorCode::denied:
+      if (is_of_databases(error.nodes, Cause::permission))
+        return "give the user the rights that docs/operate/databases.md lists";
+      if (is_of_databases(error.nodes, Cause::authentication))
+        return "check the user and the password (--password-file, REDLOCK_PASSWORD)";
+      return "check the password (--password-file, REDLOCK_PASSWORD) and the rights of the user (ACL)";
+    case ErrorCode::too_slow:
+      return "give them time with a longer --ttl or --wait; 'redlock status' shows which nodes are slow or "
+             "silent";
+    case ErrorCode::no_quorum:
+      return remedy_without_quorum(error.nodes);
+    case ErrorCode::lost:
+      return "acquire it anew; others may have had it meanwhile";
+    case ErrorCode::overloaded:
+      return "allow more open files (ulimit -n)";
+  }
+  return "";
+}
+
+}  // namespace
+
+Failure usage(std::string message) {
+  return {number(Exit::usage), std::string(to_string(ErrorCode::invalid)), std::move(message), {}};
+}
+
+Failure internal(std::string message) {
+  return {number(Exit::internal), "internal", std::move(message), {}};
+}
+
+Failure failure(const Error& error, std::string_view name) {
+  std::string message = name.empty() ? error.message() : fmt::format("'{}': {}", name, error.message());
+  if (lacks_threads(error))
+    return {number(Exit::internal), std::string(to_string(ErrorCode::overloaded)), message, error.nodes};
+  if (const auto what_to_do = remedy(error); !what_to_do.empty()) message += fmt::format("; {}", what_to_do);
+  return {number(exit_code(error.code)), std::string(to_string(error.code)), message, error.nodes};
+}
+
+int Output::fail(const Failure& failure) {
+  const std::string message = in_our_words(mask_passwords(failure.message));
+  const bool red = colored(STDERR_FILENO);
+  write_error(fmt::format("{}redlock:{} {}\n", red ? "\033[31m" : "", red ? "\033[0m" : "", message));
+  if (json && stdout_is_ours_) write_out(error_json(failure, message));
+  return failure.exit;
+}
+
+void Output::note(std::string_view line) const {
+  if (!quiet) write_error(fmt::format("redlock: {}\n", in_our_words(mask_passwords(line))));
+}
+
+void Output::prompt(std::string_view text) {
+  write_error(std::string(text));
+}
+
+bool Output::print(std::string_view text) {
+  const int error = write_out(text);
+  if (error == 0) return true;
+  stdout_is_ours_ = false;
+  fail(internal(fmt::format("cannot write to standard output: {}", std::strerror(error))));
+  return false;
+}
+
+bool Output::colored(int descriptor) const {
+  if (color != Color::automatic) return color == Color::always;
+  const char* no_color = std::getenv("NO_COLOR");
+  const char* term = std::getenv("TERM");
+  return ::isatty(descriptor) == 1 && (no_color == nullptr || *no_color == '\0') && term != nullptr &&
+         std::strcmp(term, "dumb") != 0;
+}
+
+}  // namespace redlock::cli

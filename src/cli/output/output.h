@@ -1,0 +1,54 @@
+// Prints everything that the program itself says. Results go to standard output, errors to standard error as
+// one line. With --json the error is printed to standard output as well, always in this form:
+//   {"error": {"code": "contended", "message": "...", "nodes": [{"node", "vote", "ms", "error"}, ...]}}
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cli/system/exit_code.h"
+#include "redlock/error.h"
+
+namespace redlock::cli {
+
+enum class Color { automatic, always, never };
+
+struct Failure {
+  int exit = number(Exit::internal);
+  std::string code = "internal";  // for --json
+  std::string message;            // one line, without "redlock: "
+  std::vector<NodeReport> nodes;
+};
+
+Failure usage(std::string message);
+Failure internal(std::string message);
+// Describes an error of the library. `name` is that of the lock, if the call was about one.
+Failure failure(const Error& error, std::string_view name = {});
+
+class Output {
+ public:
+  bool json = false;
+  bool quiet = false;
+  bool verbose = false;
+  Color color = Color::automatic;
+
+  // Prints the failure and returns the exit code.
+  int fail(const Failure& failure);
+  // Call this when standard output belongs to the command of `run`, or already has the result. Errors then go
+  // to standard error only.
+  void leave_stdout() { stdout_is_ours_ = false; }
+  // Prints one line to standard error, unless -q is given.
+  void note(std::string_view line) const;
+  // Prints a question to standard error.
+  static void prompt(std::string_view text);
+  // Prints all of `text`. If that fails, prints the error and returns false.
+  [[nodiscard]] bool print(std::string_view text);
+
+  [[nodiscard]] bool colored(int descriptor) const;
+
+ private:
+  bool stdout_is_ours_ = true;
+};
+
+}  // namespace redlock::cli

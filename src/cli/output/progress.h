@@ -1,0 +1,30 @@
+// Shows progress in one line that is overwritten each time. It only writes to a terminal that this program
+// has in the foreground.
+#pragma once
+
+#include <string_view>
+
+#include "cli/output/output.h"
+#include "cli/system/terminal.h"
+
+namespace redlock::cli {
+
+class Progress {
+ public:
+  explicit Progress(const Output& output);
+  Progress(const Progress&) = delete;
+  Progress& operator=(const Progress&) = delete;
+  // Wipes the line.
+  ~Progress();
+
+  void show(std::string_view line);
+  // Whether progress can be shown: standard error is a terminal, and neither -q nor --json was given.
+  [[nodiscard]] bool seen() const { return enabled_; }
+
+ private:
+  bool enabled_;
+  bool shown_ = false;
+  Terminal terminal_;
+};
+
+}  // namespace redlock::cli

@@ -1,0 +1,173 @@
+// Checks environment variables; see environment.h. Clients of version 0.1.0 may run in the same environment,
+// and they ignore some of these variables. This has two consequences:
+// - No variable can set the prefix or switch the guard off, because old and new clients would treat locks
+//   differently.
+// - A bad value in a variable that version 0.1.0 ignores is only a warning. Otherwise it would stop commands
+//   that work with that version.
+#include "cli/parse/environment.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <string_view>
+#include <system_error>
+
+#include "cli/settings/end_plan.h"
+#include "cli/settings/secrets.h"
+#include "cli/system/suggest.h"
+#include "redlock/duration.h"
+#include "redlock/name.h"
+#include "redlock/options.h"
+
+namespace redlock::cli {
+
+namespace {
+
+constexpr std::string_view kOurs = "REDLOCK_";
+
+constexpr const char* kPassword = "REDLOCK_PASSWORD";  // no option, since other users can see command lines
+// Give no warning about these variables: `run` sets them for its command.
+constexpr std::array<std::string_view, 4> kOfCommands{"REDLOCK_NAME", "REDLOCK_TOKEN", "REDLOCK_FENCE",
+                                                      "REDLOCK_OUTER"};
+// Give no warning about variables that begin like this: the project's own scripts and tests use them.
+constexpr std::array<std::string_view, 11> kForeign{"REDLOCK_BENCH",   "REDLOCK_CHAOS_", "REDLOCK_CLOCK_",
+                                                    "REDLOCK_DEBIAN_", "REDLOCK_FUZZ_",  "REDLOCK_NODES_DIR",
+                                                    "REDLOCK_PROGRAM", "REDLOCK_SIM_",   "REDLOCK_TEST_",
+                                                    "REDLOCK_TIDY_",   "REDLOCK_TRUTH_"};
+// Give no warning about variables with these parts in their names. Kubernetes sets them for every service,
+// and a service may be called redlock-something.
+constexpr std::array<std::string_view, 3> kOfServices{"_SERVICE_HOST", "_SERVICE_PORT", "_PORT"};
+
+bool is_foreign(std::string_view name) {
+  return std::any_of(kForeign.begin(), kForeign.end(),
+                     [&](std::string_view prefix) { return name.starts_with(prefix); }) ||
+         std::any_of(kOfServices.begin(), kOfServices.end(),
+                     [&](std::string_view part) { return name.find(part) != std::string_view::npos; }) ||
+         std::find(kOfCommands.begin(), kOfCommands.end(), name) != kOfCommands.end();
+}
+
+// Returns the name of the environment variable for a setting, such as REDLOCK_NO_GUARD for no-guard. For some
+// settings there is no such variable, but a user may have tried it.
+std::string variable_of(std::string_view setting) {
+  std::string name(kOurs);
+  for (const char c : setting) name += c == '-' ? '_' : static_cast<char>(c - 'a' + 'A');
+  return name;
+}
+
+// For an option that no variable can set: returns what to write instead of the variable. Returns nothing if
+// the value would not switch the option on, as in REDLOCK_NO_GUARD=0.
+std::optional<std::string> instead_of_variable(const Option& setting, std::string_view value) {
+  if (setting.kind != Kind::flag)
+    return fmt::format("--{0} '{1}', or {0} = {1} in a settings file", setting.name, printable(value));
+  if (value != "true" && value != "1") return std::nullopt;
+  return fmt::format("--{0}, or {0} = true in a settings file", setting.name);
+}
+
+std::string without_underscores(std::string_view name) {
+  std::string letters(name);
+  std::erase_if(letters, [](char c) { return c == '_' || c == '-'; });
+  return letters;
+}
+
+// Returns the name among `known` that the user probably meant.
+std::optional<std::string> variable_meant(std::string_view name, const std::vector<std::string>& known) {
+  const auto same = std::find_if(known.begin(), known.end(), [&](const std::string& each) {
+    return without_underscores(each) == without_underscores(name);
+  });
+  if (same != known.end()) return *same;
+  return name.starts_with(kOurs) ? nearest(name, known) : std::nullopt;
+}
+
+std::optional<std::string> warning_about(std::string_view name, std::string_view value) {
+  std::vector<std::string> known = {kPassword};
+  for (const Option& option : kOptions)
+    if (option.variable != nullptr) known.emplace_back(option.variable);
+  if (std::find(known.begin(), known.end(), name) != known.end() || is_foreign(name)) return std::nullopt;
+  for (const Option& option : kOptions)
+    if (option.in_file && option.variable == nullptr) known.push_back(variable_of(option.name));
+  const auto meant = variable_meant(name, known);
+  if (!meant && !name.starts_with(kOurs)) return std::nullopt;  // a variable of another program
+  if (!meant)
+    return fmt::format("there is no variable {}; 'redlock --help' names those that there are",
+                       printable(name));
+  for (const Option& option : kOptions) {
+    if (!option.in_file || option.variable != nullptr || *meant != variable_of(option.name)) continue;
+    const auto instead = instead_of_variable(option, value);
+    if (!instead) return std::nullopt;
+    return name == *meant
+               ? fmt::format("{} has no effect, since clients of version 0.1.0 ignore it; write {}", name,
+                             *instead)
+               : fmt::format("there is no variable {}; did you mean {}?", printable(name), *instead);
+  }
+  return fmt::format("there is no variable {}; did you mean {}?", printable(name), *meant);
+}
+
+// Returns an error that value_fault() in settings.h cannot find, because it depends on other settings or on
+// files.
+std::optional<std::string> fault_in_context(const Settings& settings, const Raw& raw, const Option& setting,
+                                            const Given& given) {
+  if (setting.kind == Kind::path) {
+    // Do not read a pipe: it yields its password only once, and take_password() needs that later. If
+    // REDLOCK_PASSWORD is set, the file is not used, so its faults do not matter.
+    std::error_code error;
+    const bool once =
+        std::filesystem::exists(given.text, error) && !std::filesystem::is_regular_file(given.text, error);
+    if (once || environment("REDLOCK_PASSWORD") != nullptr) return std::nullopt;
+    const auto password = read_password(given.where, given.text);
+    return password ? std::nullopt : std::optional(password.error());
+  }
+  if (setting.kind != Kind::duration) return std::nullopt;
+  const auto duration = parse_duration(given.text);
+  ClientOptions client;
+  client.nodes = {"redis://localhost"};
+  if (const auto limit = settings.find("max-ttl"))
+    client.max_ttl = parse_duration(limit->text).value_or(client.max_ttl);
+  AcquireOptions acquire;
+  acquire.ttl = setting.name == "ttl" ? *duration : std::min(acquire.ttl, client.max_ttl);
+  if (setting.name == "connect-timeout") client.connect_timeout = *duration;
+  if (setting.name == "node-timeout") client.min_node_timeout = *duration;
+  const auto error = setting.name == "ttl" ? validate(acquire, client) : validate(client);
+  if (error) return fmt::format("{}: {}", given.where, error->detail);
+  if (setting.name != "ttl" || raw.command != "run") return std::nullopt;
+  const auto said = [](const std::optional<std::string>& text) {
+    const auto duration = parse_duration(text.value_or(""));
+    return duration ? std::optional(*duration) : std::nullopt;
+  };
+  const auto plan =
+      make_end_plan(*duration, said(raw.options.text("max-hold")), said(raw.options.text("grace")));
+  return plan ? std::nullopt : std::optional(fmt::format("{}: {}", given.where, plan.error()));
+}
+
+}  // namespace
+
+std::vector<std::string> unknown_variables() {
+  std::vector<std::string> warnings;
+  for (const char* const* variable = environ; *variable != nullptr; ++variable) {
+    const std::string_view entry = *variable;
+    const auto name = entry.substr(0, entry.find('='));
+    if (!name.starts_with("REDLOCK") || entry.size() <= name.size() + 1) continue;
+    if (auto warning = warning_about(name, entry.substr(name.size() + 1)))
+      warnings.push_back(std::move(*warning));
+  }
+  return warnings;
+}
+
+std::vector<std::string> ignore_bad_variables(Settings& settings, const Raw& raw) {
+  std::vector<std::string> warnings;
+  for (const Option& option : kOptions) {
+    if (!option.bad_variable_warns) continue;
+    const auto given = settings.find(option);
+    if (!given || given->source != Source::environment) continue;
+    auto fault = value_fault(option, given->where, given->text);
+    if (!fault) fault = fault_in_context(settings, raw, option, *given);
+    if (!fault) continue;
+    settings.ignore_variable(option);
+    warnings.push_back(*fault + "; it is ignored");
+  }
+  return warnings;
+}
+
+}  // namespace redlock::cli

@@ -1,0 +1,48 @@
+#include "cli/run/loss.h"
+
+#include <algorithm>
+#include <initializer_list>
+#include <vector>
+
+namespace redlock::cli {
+
+Loss explain_loss(const std::optional<Error>& error) {
+  const std::vector<NodeReport> nodes = error ? error->nodes : std::vector<NodeReport>();
+  const auto count = [&](std::initializer_list<Cause> causes) {
+    return static_cast<std::size_t>(std::count_if(nodes.begin(), nodes.end(), [&](const NodeReport& node) {
+      return std::find(causes.begin(), causes.end(), node.cause) != causes.end();
+    }));
+  };
+  // Whether these causes alone leave no majority.
+  const auto decide = [&](std::initializer_list<Cause> causes) {
+    return !nodes.empty() && nodes.size() - count(causes) <= nodes.size() / 2;
+  };
+  const auto lost = [](const std::string& why, const char* remedy) {
+    return Loss{"the lease was lost: " + why, remedy};
+  };
+  constexpr const char* kStatus = "'redlock status' shows the nodes";
+
+  if (count({Cause::mismatch}) > 0)
+    return lost("a node was marked for other settings, by another client or 'redlock init --reconfigure'",
+                "'redlock status' shows what to do");
+  if (decide({Cause::held}))
+    return lost("its keys were taken away, as by 'redlock break'",
+                "'redlock inspect' shows who has the lock now");
+  if (count({Cause::own_clock}) > 0)
+    return lost("the clock of this machine stood still, as in a paused virtual machine", "avoid such pauses");
+  if (count({Cause::settling}) > 0 && decide({Cause::settling, Cause::held}))
+    return lost("most nodes settle, after a restart or 'redlock init --reconfigure'", kStatus);
+  if (decide({Cause::authentication, Cause::permission}))
+    return lost("the nodes no longer accept this user", "check the password and the rights of the user");
+  if (decide({Cause::timed_out, Cause::connecting, Cause::backlog}))
+    return lost("the nodes did not answer in time", "if they are only slow, a longer --ttl helps");
+  const std::size_t fine = count({Cause::none});
+  if (!nodes.empty() && fine <= nodes.size() / 2)
+    return lost("too few nodes could be used to extend it", kStatus);
+  const bool only_names_lock = error && error->detail.ends_with('\'');  // one of several
+  if (error && !error->detail.empty() && !only_names_lock) return lost(error->detail, kStatus);
+  return lost("it was not extended in time, since this process was stopped or the nodes were slow",
+              "a longer --ttl allows for longer delays");
+}
+
+}  // namespace redlock::cli

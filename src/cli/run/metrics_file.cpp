@@ -1,0 +1,105 @@
+// Replaces the metrics file as a whole; see metrics_file.h. Runs on one host often end at the same time, for
+// instance when cron starts a job that still runs. So each run reads the former metrics just before it
+// writes, under a lock of the folder.
+#include "cli/run/metrics_file.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/file.h>
+
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <random>
+#include <thread>
+
+#include "cli/system/descriptor.h"
+#include "redlock/name.h"
+
+namespace redlock::cli {
+
+namespace {
+
+std::string folder_of(const std::string& path) {
+  const auto folder = std::filesystem::path(path).parent_path();
+  return folder.empty() ? "." : folder.string();
+}
+
+// Returns a new name in the same folder, which node_exporter ignores: it reads only *.prom.
+std::string temporary_name(const std::string& path) {
+  std::random_device random;
+  return fmt::format("{}.{:08x}.tmp", path, random());
+}
+
+// Creates a file with this text. Returns errno, and leaves no file if that is not 0.
+int create_file(const std::string& path, std::string_view text) {
+  std::FILE* file = std::fopen(path.c_str(), "wxe");  // x: fail if it exists; e: the command inherits nothing
+  if (file == nullptr) return errno;
+  int error = std::fwrite(text.data(), 1, text.size(), file) == text.size() ? 0 : errno;
+  if (std::fclose(file) != 0 && error == 0) error = errno;
+  if (error != 0) std::remove(path.c_str());
+  return error;
+}
+
+// Returns errno.
+int replace_file(const std::string& path, std::string_view text) {
+  const std::string temporary = temporary_name(path);
+  if (const int error = create_file(temporary, text); error != 0) return error;
+  if (std::rename(temporary.c_str(), path.c_str()) == 0) return 0;
+  const int error = errno;
+  std::remove(temporary.c_str());
+  return error;
+}
+
+// Locks the folder until the result is closed. Gives up after about 1 s: another program may keep the folder
+// locked, and then a lost count is better than a job that hangs.
+Descriptor lock_folder(const std::string& path) {
+  Descriptor folder(::open(folder_of(path).c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  constexpr int kTries = 100;
+  for (int i = 0; i < kTries && folder.valid() && ::flock(folder.number(), LOCK_EX | LOCK_NB) != 0; ++i) {
+    if (errno != EWOULDBLOCK) break;  // some file systems have no locks
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  }
+  return folder;
+}
+
+}  // namespace
+
+std::optional<std::string> metrics_file_fault(const std::string& path) {
+  const std::string shown = printable(path);
+  if (!path.ends_with(".prom"))
+    return fmt::format("--metrics-file: '{}' must end in .prom, since node_exporter reads no other files",
+                       shown);
+  std::error_code ignored;
+  if (std::filesystem::exists(path, ignored) && !std::filesystem::is_regular_file(path, ignored))
+    return fmt::format("--metrics-file: '{}' is not a regular file", shown);
+  const std::string probe = temporary_name(path);
+  if (const int error = create_file(probe, ""); error != 0)
+    return fmt::format("--metrics-file: no file can be written in '{}': {}", printable(folder_of(path)),
+                       std::strerror(error));
+  std::remove(probe.c_str());
+  return std::nullopt;
+}
+
+void update_metrics_file(const std::string& path, const std::string& lock, const RunRecord& run,
+                         const Output& output) {
+  const Descriptor folder = lock_folder(path);
+  std::ifstream file(path, std::ios::binary);
+  const std::string former{std::istreambuf_iterator<char>(file), {}};
+  auto metrics = RunMetrics::parse(former);
+  if (!metrics)
+    output.note(
+        fmt::format("--metrics-file: '{}' was damaged or had other metrics, and is replaced; the counters "
+                    "begin at 0 again",
+                    printable(path)));
+  if (!metrics) metrics.emplace();
+  metrics->add(lock, run);
+  if (const int error = replace_file(path, metrics->text()); error != 0)
+    output.note(
+        fmt::format("--metrics-file: '{}' could not be written: {}", printable(path), std::strerror(error)));
+}
+
+}  // namespace redlock::cli

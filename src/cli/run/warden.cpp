@@ -1,0 +1,145 @@
+// The warden is forked from a process with several threads, so it may only make system calls.
+#include "cli/run/warden.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <sys/timerfd.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <csignal>
+
+#include "cli/system/fork.h"
+#include "process/thread.h"
+
+namespace redlock::cli {
+
+namespace {
+
+using std::chrono::milliseconds;
+
+// No event reports that a process group has ended.
+constexpr int kGroupPollMs = 5;
+// How long a killed group may take to end. Its dead processes stay in it if nobody reaps them.
+constexpr int kLooksAfterKill = 1000;
+
+// A time of 0 stops the timer.
+void set_timer(const Descriptor& timer, milliseconds time, int flags) {
+  itimerspec spec{};
+  spec.it_value.tv_sec = time.count() / 1000;
+  spec.it_value.tv_nsec = time.count() % 1000 * 1000000;
+  ::timerfd_settime(timer.number(), flags, &spec, nullptr);
+}
+
+// Returns 0 if the timer is stopped or has fired.
+milliseconds left_on(const Descriptor& timer) {
+  itimerspec spec{};
+  ::timerfd_gettime(timer.number(), &spec);
+  return std::chrono::ceil<milliseconds>(std::chrono::seconds(spec.it_value.tv_sec) +
+                                         std::chrono::nanoseconds(spec.it_value.tv_nsec));
+}
+
+bool group_lives(pid_t group) {
+  return ::kill(-group, 0) == 0 || errno != ESRCH;
+}
+
+}  // namespace
+
+expected<std::unique_ptr<Warden>, int> Warden::start(pid_t group, const Setup& setup, int unwanted) {
+  std::unique_ptr<Warden> warden(new Warden);
+  for (Descriptor* timer : {&warden->term_timer_, &warden->kill_timer_}) {
+    *timer = Descriptor(::timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC));
+    if (!timer->valid()) return unexpected<int>(errno);
+  }
+  int ends[2];
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends) != 0)
+    return unexpected<int>(errno);
+  for (const int end : {0, 1}) warden->line_[end] = Descriptor(ends[end]);
+  if (::pipe2(ends, O_CLOEXEC) != 0) return unexpected<int>(errno);
+  // Whichever end is closed first, the kernel signals the owner of the other one.
+  for (const int end : {0, 1}) {
+    warden->fuse_[end] = Descriptor(ends[end]);
+    ::fcntl(ends[end], F_SETOWN, -group);
+    ::fcntl(ends[end], F_SETSIG, SIGKILL);
+    ::fcntl(ends[end], F_SETFL, O_ASYNC);
+  }
+  const process::SignalsBlocked blocked;
+  warden->pid_ = fork_at_once();
+  if (warden->pid_ < 0) return unexpected<int>(errno);
+  if (warden->pid_ == 0) {
+    ::close(unwanted);
+    warden->watch(group, setup);
+  }
+  ::setpgid(warden->pid_, warden->pid_);  // `timeout` and shells signal the whole group of `run`
+  warden->line_[1].close();
+  return warden;
+}
+
+Warden::~Warden() {
+  for (const Descriptor& end : fuse_)
+    if (end.valid()) ::fcntl(end.number(), F_SETFL, 0);
+  if (pid_ <= 0) return;
+  ::kill(pid_, SIGKILL);
+  while (::waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
+  }
+}
+
+void Warden::set(std::optional<milliseconds> term_at, milliseconds kill_at) const {
+  set_timer(kill_timer_, std::max(kill_at, milliseconds(1)), TFD_TIMER_ABSTIME);
+  set_timer(term_timer_, term_at ? std::max(*term_at, milliseconds(1)) : milliseconds(0), TFD_TIMER_ABSTIME);
+}
+
+Warden::Sent Warden::sent() {
+  for (char signal = 0; ::read(line_[0].number(), &signal, 1) == 1;)
+    (signal == SIGKILL ? sent_.kill : sent_.term) = true;
+  return sent_;
+}
+
+// ---- in the warden
+
+void Warden::close_other_descriptors(bool keeps_connections) const {
+  const std::array own{term_timer_.number(), kill_timer_.number(), line_[1].number(), fuse_[0].number(),
+                       fuse_[1].number()};
+  ::close(line_[0].number());
+  const int last = keeps_connections ? STDERR_FILENO : *std::max_element(own.begin(), own.end());
+  for (int number = 0; number <= last; ++number)
+    if (std::find(own.begin(), own.end(), number) == own.end()) ::close(number);
+#ifdef SYS_close_range
+  if (!keeps_connections) ::syscall(SYS_close_range, last + 1, ~0U, 0);
+#endif
+}
+
+void Warden::watch(pid_t group, const Setup& setup) {
+  ::prctl(PR_SET_NAME, "lease-warden");  // so that `killall redlock` does not hit it
+  close_other_descriptors(setup.keeps_connections);
+  std::array<pollfd, 3> events{
+      {{term_timer_.number(), POLLIN, 0}, {kill_timer_.number(), POLLIN, 0}, {line_[1].number(), POLLIN, 0}}};
+  auto& [term, kill, line] = events;
+  // Each signal is sent once. `run` is told first, so that it knows why its command has ended.
+  const auto send = [group, to_run = line.fd](pollfd& timer, char signal) {
+    if (timer.fd < 0) return;
+    timer.fd = -1;
+    ::send(to_run, &signal, 1, MSG_NOSIGNAL);
+    ::kill(-group, signal);
+    ::kill(-group, SIGCONT);  // a stopped process handles SIGTERM only once it continues
+  };
+  for (int looks = 0; line.fd >= 0 || (group_lives(group) && looks < kLooksAfterKill);) {
+    if (::poll(events.data(), events.size(), line.fd >= 0 ? -1 : kGroupPollMs) < 0) continue;
+    if (line.fd < 0 && kill.fd < 0) ++looks;
+    if (kill.revents != 0) send(kill, SIGKILL);
+    if (term.revents != 0 && kill.fd >= 0) send(term, SIGTERM);
+    if (kill.fd < 0) term.fd = -1;
+    if (line.revents == 0) continue;
+    line.fd = -1;
+    if (left_on(term_timer_) > milliseconds(0)) send(term, SIGTERM);
+    if (left_on(kill_timer_) > setup.grace) set_timer(kill_timer_, std::max(setup.grace, milliseconds(1)), 0);
+  }
+  ::_exit(0);
+}
+
+}  // namespace redlock::cli

@@ -1,0 +1,29 @@
+#include "cli/settings/agent_address.h"
+
+#include <fmt/format.h>
+
+#include "redlock/name.h"
+
+namespace redlock::cli {
+
+expected<AgentAddress, std::string> parse_agent_address(std::string_view where, std::string_view text) {
+  constexpr std::string_view kUnix = "unix:";
+  constexpr std::size_t kLongest = 107;  // the kernel's limit
+  if (text.starts_with('/'))
+    return unexpected<std::string>(
+        fmt::format("{}: a path needs unix: before it, as in unix:{}", where, printable(text)));
+  if (!text.starts_with(kUnix)) {
+    auto network = parse_listen(where, text);
+    if (!network) return unexpected<std::string>(std::move(network.error()));
+    return AgentAddress{{}, std::move(*network)};
+  }
+  std::string_view path = text.substr(kUnix.size());
+  if (path.starts_with("//")) path.remove_prefix(2);  // unix:///path, as in the URL of a node
+  if (path.starts_with('/') && path.size() <= kLongest) return AgentAddress{std::string(path)};
+  return unexpected<std::string>(
+      fmt::format("{}: '{}' needs the whole path of a socket, of at most {} bytes, as in "
+                  "unix:/run/redlock/agent.sock",
+                  where, printable(text), kLongest));
+}
+
+}  // namespace redlock::cli

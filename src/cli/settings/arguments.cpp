@@ -1,0 +1,53 @@
+// Checks the arguments of commands; see arguments.h. The library takes any bytes for a lock's name. The
+// program takes only UTF-8 without control characters, so that terminals, logs and shells can show the name
+// without harm.
+#include "cli/settings/arguments.h"
+
+#include <fmt/format.h>
+
+#include <charconv>
+
+#include "cli/system/text.h"
+
+namespace redlock::cli {
+
+std::string AcquireArguments::title() const {
+  std::string all;
+  for (const LockName& name : names) all += (all.empty() ? "" : ", ") + name.str();
+  return all;
+}
+
+expected<LockName, std::string> parse_name(std::string text) {
+  if (text.empty()) return unexpected<std::string>("NAME is empty; write 1 to 1024 bytes of printable UTF-8");
+  if (text.size() > LockName::kMaxBytes)
+    return unexpected<std::string>(
+        fmt::format("NAME has {} bytes; write at most {}", text.size(), LockName::kMaxBytes));
+  if (const auto at = first_unprintable(text))
+    return unexpected<std::string>(
+        fmt::format("NAME '{}' has a byte at position {} that is not printable UTF-8; write it without",
+                    printable(text), *at + 1));
+  auto name = LockName::make(std::move(text));
+  if (!name) return unexpected<std::string>(name.error().message());
+  return std::move(*name);
+}
+
+expected<int, std::string> parse_exit_code(std::string_view option, std::string_view text) {
+  int code = -1;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), code);
+  if (error != std::errc() || end != text.data() + text.size() || code < 0 || code > 255)
+    return unexpected<std::string>(
+        fmt::format("{}: '{}' is no exit code; write a number from 0 to 255", option, printable(text)));
+  return code;
+}
+
+expected<int, std::string> parse_permits(std::string_view option, std::string_view text) {
+  constexpr int kMost = 999;
+  int permits = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), permits);
+  if (error != std::errc() || end != text.data() + text.size() || permits < 1 || permits > kMost)
+    return unexpected<std::string>(
+        fmt::format("{}: '{}' is no number of permits; write 1 to {}", option, printable(text), kMost));
+  return permits;
+}
+
+}  // namespace redlock::cli

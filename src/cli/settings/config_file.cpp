@@ -1,0 +1,251 @@
+// Reads the settings file; see config_file.h. Clients of version 0.1.0 may read the same file. They must find
+// the same prefix in it: with different prefixes, two clients could get the same lock.
+#include "cli/settings/config_file.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+
+#include "cli/settings/databases.h"
+#include "cli/settings/option_names.h"
+#include "cli/settings/secrets.h"
+#include "cli/settings/settings.h"
+#include "cli/system/descriptor.h"
+#include "cli/system/suggest.h"
+#include "cli/system/text.h"
+#include "redlock/name.h"
+
+namespace redlock::cli {
+
+namespace {
+
+constexpr std::size_t kMaxBytes = 64U << 10;  // a hundred times the size of a file with all settings
+constexpr const char* kSystemFile = "/etc/redlock/redlock.conf";
+
+unexpected<std::string> fault(std::string text) {
+  return unexpected<std::string>(std::move(text));
+}
+
+std::string unknown(std::string_view name) {
+  constexpr std::size_t kShown = 40;
+  const std::string shown = printable(name.substr(0, kShown)) + (name.size() > kShown ? "..." : "");
+  if (name == "password") return "a password has a file of its own; write password-file = FILE";
+  std::vector<std::string> names;
+  for (const Option& option : kOptions)
+    if (option.in_file) names.emplace_back(option.name);
+  if (const auto meant = nearest(name, names))
+    return fmt::format("there is no setting '{}'; write {} = ...", shown, *meant);
+  std::string all;
+  for (const std::string& each : names) (all += all.empty() ? "" : ", ") += each;
+  return fmt::format("there is no setting '{}'; there are {}", shown, all);
+}
+
+// Removes double quotes around the whole value. Users need them for values with blanks at the ends. Version
+// 0.1.0 reads values in the same way: it removes neither single quotes nor comments.
+std::string_view without_double_quotes(std::string_view value) {
+  const bool quoted = value.size() >= 2 && value.front() == '"' && value.back() == '"';
+  return quoted ? value.substr(1, value.size() - 2) : value;
+}
+
+// Returns the value that the user meant, without quotes of either kind and without a comment behind it. One of `marks`
+// begins a comment only at the start or behind a blank.
+std::string_view meant(std::string_view value, std::string_view marks = "#;") {
+  if (const auto inner = without_double_quotes(value); inner.size() != value.size()) return inner;
+  if (value.starts_with('"') || value.starts_with('\'')) {
+    const std::size_t end = value.find(value.front(), 1);
+    const auto rest = end == std::string_view::npos ? value : trimmed(value.substr(end + 1));
+    if (rest.empty() || rest.find_first_of(marks) == 0) return value.substr(1, end - 1);
+  }
+  for (auto at = value.find_first_of(marks); at != std::string_view::npos;
+       at = value.find_first_of(marks, at + 1))
+    if (at == 0 || value[at - 1] == ' ' || value[at - 1] == '\t') return trimmed(value.substr(0, at));
+  return value;
+}
+
+// Returns a line for the settings file that sets `prefix`. This version and version 0.1.0 read the same
+// prefix from it.
+std::string prefix_line(std::string_view prefix) {
+  const bool plain = !prefix.empty() && trimmed(prefix) == prefix && meant(prefix) == prefix;
+  return plain ? fmt::format("prefix = {}", prefix) : fmt::format("prefix = \"{}\"", prefix);
+}
+
+// Whether a message shows `text` unchanged, so that a user can copy it from there. Messages mask passwords.
+// They also replace tabs, invisible characters, and the library's names of options.
+bool survives_copying(std::string_view text) {
+  return in_our_words(mask_passwords(visible(text))) == text;
+}
+
+// Returns an error if version 0.1.0 reads another prefix from this value: it takes comments and single quotes
+// for a part of the prefix. `value` is the text behind the '='.
+std::optional<std::string> prefix_fault(std::string_view value) {
+  const std::string_view today = without_double_quotes(value);
+  const std::string_view wanted = meant(value);
+  if (today == wanted) return std::nullopt;
+  const std::string other = survives_copying(wanted) ? prefix_line(wanted) : "what is left without them";
+  if (survives_copying(today))
+    return fmt::format(
+        "prefix: clients of version 0.1.0 take all of it for the prefix, quotes and comments too; write "
+        "prefix = \"{}\" to share locks with them, or {} if that was meant and all clients get it",
+        today, other);
+  return fmt::format(
+      "prefix: clients of version 0.1.0 take all of it for the prefix, quotes and comments too; to share "
+      "locks "
+      "with them, put double quotes around all that is behind the '=' on this line ({}); or write {} if that "
+      "was meant and all clients get it",
+      visible(today) == today ? "it is not repeated here, since messages show no passwords"
+                              : "do not copy it from here, where it would change: " + visible(today),
+      other);
+}
+
+// Returns an error if `value` is invalid only because of a semicolon and the text behind it. The user
+// probably meant that text as a comment.
+std::optional<std::string> semicolon_fault(const Option& setting, std::string_view value) {
+  const std::size_t semicolon = value.find(';');
+  if (semicolon == std::string_view::npos || value.find("://", semicolon) != std::string_view::npos ||
+      value_fault(setting, setting.name, trimmed(value.substr(0, semicolon))))
+    return std::nullopt;
+  return fmt::format("{}: a ';' begins no comment there; write # instead, with a blank before it",
+                     setting.name);
+}
+
+// Text that is copied from a web page may contain no-break spaces. Replaces them by blanks if a valid value
+// cannot contain them.
+std::string with_plain_blanks(const Option& setting, std::string_view value) {
+  constexpr std::string_view kNoBreakSpace = "\u00a0";
+  std::string plain(value);
+  if (setting.kind != Kind::text && setting.kind != Kind::path)
+    for (auto at = plain.find(kNoBreakSpace); at != std::string::npos; at = plain.find(kNoBreakSpace, at))
+      plain.replace(at, kNoBreakSpace.size(), " ");
+  return plain;
+}
+
+// Returns an error if the line has a byte that is not printable UTF-8, since messages could not show it. Tabs
+// are allowed.
+std::optional<std::string> wrong(std::string_view line) {
+  std::string text(line);
+  std::replace(text.begin(), text.end(), '\t', ' ');
+  if (const auto bad = first_unprintable(text))
+    return fmt::format("byte {} is not printable UTF-8; write it without, or save the file as UTF-8",
+                       *bad + 1);
+  return std::nullopt;
+}
+
+bool is_there(const std::string& path) {
+  struct stat status {};
+  return ::stat(path.c_str(), &status) == 0;
+}
+
+// Reads one line into `file`. The caller puts the names of the file and the line before the error.
+expected<void, std::string> parse_line(std::string_view line, int number, ConfigFile& file) {
+  const std::string_view text = trimmed(line);
+  if (text.empty() || text.front() == '#' || text.front() == ';') return {};
+  if (auto bad = wrong(line)) return fault(std::move(*bad));
+  if (text.front() == '[') return fault("there are no sections; write NAME = VALUE");
+  const std::size_t equals = text.find('=');
+  if (equals == std::string_view::npos) return fault("no '=' on this line; write NAME = VALUE");
+  const std::string_view name = trimmed(text.substr(0, equals));
+  const Option* setting = find_setting(name);
+  if (name.empty()) return fault("no name before '='; write NAME = VALUE");
+  if (setting == nullptr) return fault(unknown(name));
+  const std::string plain = with_plain_blanks(*setting, text.substr(equals + 1));
+  const std::string_view written = trimmed(plain);
+  std::string_view value =
+      meant(written, setting->kind == Kind::nodes ? "#" : "#;");  // a ';' separates nodes
+  if (const auto former = file.entries.find(name); former != file.entries.end())
+    return fault(fmt::format("{} was set on line {} already; keep one of them", name, former->second.line));
+  // Version 0.1.0 reads " #" and " ;" as a part of a path, and not as the start of a comment. Do the same if the file
+  // with that longer path exists.
+  const std::string_view literal = without_double_quotes(written);
+  if (setting->kind == Kind::path && literal != value &&
+      is_there((std::filesystem::path(file.path).parent_path() / literal).string()))
+    value = literal;
+  if (name == "prefix")
+    if (auto bad = prefix_fault(written)) return fault(std::move(*bad));
+  if (value.empty() && name != "prefix")
+    return fault(fmt::format("{} has no value; write one, or leave the line out", name));
+  const std::string nodes = setting->kind == Kind::nodes ? with_file_beside(file.path, value) : "";
+  if (!nodes.empty()) value = nodes;
+  if (auto bad = value_fault(*setting, name, value))
+    return fault(semicolon_fault(*setting, value).value_or(std::move(*bad)));
+  file.entries[std::string(name)] = {std::string(value), number};
+  return {};
+}
+
+// Returns the whole file; the error is the reason why it cannot be read.
+expected<std::string, std::string> read_all(const std::string& path, struct stat& status) {
+  const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!file.valid() || ::fstat(file.number(), &status) != 0) return fault(std::strerror(errno));
+  if (S_ISDIR(status.st_mode)) return fault("it is a directory; name a file");
+  std::string text(kMaxBytes + 1, '\0');
+  std::size_t size = 0;
+  ssize_t got = 0;
+  while (size < text.size() && (got = ::read(file.number(), text.data() + size, text.size() - size)) > 0)
+    size += static_cast<std::size_t>(got);
+  if (got < 0) return fault(std::strerror(errno));
+  if (size > kMaxBytes) return fault("it is longer than 64 KiB; is it the right file?");
+  text.resize(size);
+  return text;
+}
+
+expected<std::optional<ConfigFile>, std::string> load(const std::string& path, std::string_view where) {
+  struct stat status {};
+  const auto text = read_all(path, status);
+  if (!text) return fault(fmt::format("{}: cannot read '{}': {}", where, printable(path), text.error()));
+  auto file = parse_config(path, *text);
+  if (!file) return fault(file.error());
+  // Warn if every user of this machine can read a password in the file, and so take every lock. This is no
+  // error, because an error would stop all jobs that use the file.
+  const bool secret = std::any_of(file->entries.begin(), file->entries.end(), [](const auto& entry) {
+    return mask_passwords(entry.second.value) != entry.second.value;
+  });
+  if (secret && (status.st_mode & S_IROTH) != 0)
+    file->warnings.push_back(fmt::format(
+        "'{0}' holds a password and everybody can read it; chmod o-r '{0}', or use password-file", path));
+  return std::optional(std::move(*file));
+}
+
+std::optional<std::string> usual_place() {
+  std::string folder;
+  if (const char* config = environment("XDG_CONFIG_HOME"))
+    folder = config;
+  else if (const char* home = environment("HOME"))
+    folder = std::string(home) + "/.config";
+  if (const std::string path = folder + "/redlock/redlock.conf"; !folder.empty() && is_there(path))
+    return path;
+  if (is_there(kSystemFile)) return kSystemFile;
+  return std::nullopt;
+}
+
+}  // namespace
+
+expected<ConfigFile, std::string> parse_config(const std::string& path, std::string_view bytes) {
+  ConfigFile file;
+  file.path = path;
+  const auto whole = decoded(bytes);
+  if (!whole) return fault(fmt::format("{}: {}", printable(path), whole.error()));
+  const std::string_view text = *whole;
+  int number = 0;
+  for (std::size_t at = 0; at < text.size();) {
+    const std::size_t end = std::min(text.find('\n', at), text.size());
+    if (auto read = parse_line(text.substr(at, end - at), ++number, file); !read)
+      return fault(fmt::format("{}:{}: {}", printable(path), number, read.error()));
+    at = end + 1;
+  }
+  return file;
+}
+
+expected<std::optional<ConfigFile>, std::string> load_config(const std::optional<std::string>& said) {
+  if (said && said->empty())
+    return fault("--config: the name of the file is empty; /dev/null is a file without settings");
+  if (said) return load(*said, "--config");
+  if (const char* inherited = environment("REDLOCK_CONFIG")) return load(inherited, "REDLOCK_CONFIG");
+  if (const auto path = usual_place()) return load(*path, "settings file (--config /dev/null does without)");
+  return std::optional<ConfigFile>();
+}
+
+}  // namespace redlock::cli

@@ -1,0 +1,83 @@
+// See databases.h. The build defines REDLOCK_DRIVERS, the databases with a driver, such as "postgresql sqlite".
+#include "cli/settings/databases.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <filesystem>
+#include <string_view>
+#include <system_error>
+
+#include "redlock/node_url.h"
+
+namespace redlock::cli {
+namespace {
+
+struct Database {
+  NodeUrl::Transport transport;
+  std::string_view name;
+  std::string_view driver;
+  std::string_view package;  // on Debian
+};
+
+constexpr Database kDatabases[] = {
+    {NodeUrl::Transport::postgresql, "PostgreSQL", "postgresql", "libpq-dev"},
+    {NodeUrl::Transport::mariadb, "MariaDB", "mariadb", "libmariadb-dev"},
+    {NodeUrl::Transport::sqlite, "SQLite", "sqlite", "libsqlite3-dev"},
+};
+
+std::vector<std::string>& remembered_labels() {
+  static auto& labels = *new std::vector<std::string>;
+  return labels;
+}
+
+}  // namespace
+
+void remember_databases(const std::vector<std::string>& nodes) {
+  remembered_labels().clear();
+  for (const auto& node : nodes)
+    if (const auto url = parse_node_url(node); url && url->is_database())
+      remembered_labels().push_back(url->label());
+}
+
+bool is_remembered_database(const std::string& label) {
+  return std::find(remembered_labels().begin(), remembered_labels().end(), label) !=
+         remembered_labels().end();
+}
+
+std::string with_file_beside(const std::string& config, std::string_view nodes) {
+  constexpr std::string_view kScheme = "sqlite:";
+  const auto file = nodes.substr(std::min(kScheme.size(), nodes.size()));
+  const bool is_relative = nodes.starts_with(kScheme) && !file.empty() &&
+                           std::string_view("/~:").find(file.front()) == std::string_view::npos;
+  std::error_code error;
+  const auto folder = std::filesystem::absolute(config, error).parent_path().string();
+  if (!is_relative || error) return std::string(nodes);
+  std::string url(kScheme);
+  for (const unsigned char c : folder) {
+    const bool plain =
+        std::isalnum(c) != 0 || std::string_view("/._-").find(static_cast<char>(c)) != std::string_view::npos;
+    url += plain ? std::string(1, static_cast<char>(c)) : fmt::format("%{:02X}", c);
+  }
+  return url.append("/").append(file);
+}
+
+std::optional<std::string> left_out_database(const std::vector<std::string>& nodes) {
+  constexpr std::string_view kDrivers = REDLOCK_DRIVERS;
+  for (const auto& node : nodes)
+    for (const auto& [transport, name, driver, package] : kDatabases)
+      if (parse_node_url(node)->transport == transport && kDrivers.find(driver) == std::string_view::npos)
+        return fmt::format("this program was built without {}; install {}, and build redlock again", name,
+                           package);
+  return std::nullopt;
+}
+
+bool has_session_locks(const std::vector<std::string>& nodes) {
+  return std::any_of(nodes.begin(), nodes.end(), [](const auto& node) {
+    const auto url = parse_node_url(node);
+    return url && url->session_locks;
+  });
+}
+
+}  // namespace redlock::cli

@@ -1,0 +1,43 @@
+// Computes when the command of `redlock run` must be ended; see end_plan.h. Reads no clock, so that tests can
+// check each bound.
+#include "cli/settings/end_plan.h"
+
+#include <fmt/format.h>
+
+#include "redlock/duration.h"
+
+namespace redlock::cli {
+
+namespace {
+
+using std::chrono::milliseconds;
+
+// The least and the largest time between SIGKILL and the end of the lease. Even a loaded machine ends a
+// process within some milliseconds, so more than half a second would be wasted.
+constexpr milliseconds kLeastMargin{10};
+constexpr milliseconds kLargestMargin{500};
+// The shortest lease for `redlock run`. With a shorter one, a busy machine cannot end the command in time.
+constexpr milliseconds kLeastLife{100};
+
+}  // namespace
+
+expected<EndPlan, std::string> make_end_plan(milliseconds ttl, std::optional<milliseconds> max_hold,
+                                             std::optional<milliseconds> grace) {
+  const bool held_shorter = max_hold && *max_hold < ttl;
+  const milliseconds life = held_shorter ? *max_hold : ttl;
+  const char* option = held_shorter ? "--max-hold" : "--ttl";
+  if (life < kLeastLife)
+    return unexpected<std::string>(fmt::format("{}: {} is too short for run; write at least {}", option,
+                                               format_duration(life), format_duration(kLeastLife)));
+  EndPlan plan;
+  plan.kill_margin = std::clamp(life / 20, kLeastMargin, kLargestMargin);
+  plan.grace = grace.value_or(life / 10);
+  const milliseconds most = life / 2 - plan.kill_margin;
+  if (plan.grace > most)
+    return unexpected<std::string>(fmt::format("--grace: {} is too long for {} {}; write at most {}",
+                                               format_duration(plan.grace), option, format_duration(life),
+                                               format_duration(most)));
+  return plan;
+}
+
+}  // namespace redlock::cli

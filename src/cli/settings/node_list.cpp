@@ -1,0 +1,125 @@
+// Hosts without redis:// are accepted only if they can have just one meaning: a wrong node is worse than an error.
+#include "cli/settings/node_list.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+
+#include "options/connection_string.h"
+#include "options/node_url_list.h"
+#include "redlock/node_url.h"
+
+namespace redlock::cli {
+
+namespace {
+
+constexpr std::string_view kForm = "redis://host:port,redis://host:port,...";
+
+// Whether `word` is host, host:port, 10.0.0.1:6379 or [::1]:6379. Accepts ::1 too, so that the user gets the
+// error about missing brackets. A bare number is no host: it may be a count of nodes.
+bool is_host(std::string_view word) {
+  const auto fits = [](unsigned char c) {
+    return std::isalnum(c) != 0 ||
+           std::string_view(".-_:[]").find(static_cast<char>(c)) != std::string_view::npos;
+  };
+  const auto names = [](unsigned char c) { return std::isalpha(c) != 0 || c == '.' || c == '['; };
+  const bool named =
+      std::any_of(word.begin(), word.end(), names) || word.find("::") != std::string_view::npos;
+  return std::all_of(word.begin(), word.end(), fits) && named;
+}
+
+bool has_port(std::string_view word) {
+  const std::size_t colon = word.find_last_not_of("0123456789");
+  return colon != std::string_view::npos && word[colon] == ':';
+}
+
+// Whether the URL has only a host and a port. In a list of such URLs, the entry 10.0.0.1 can only mean
+// redis://10.0.0.1. If another URL has more, such as a password, this entry may need it, too. So it is an
+// error then.
+bool is_plain(const NodeUrl& url) {
+  NodeUrl plain;
+  plain.host = url.host;
+  plain.port = url.port;
+  return url == plain;
+}
+
+// Returns the URL for an entry that has no scheme. The word may mean something else than a host:
+// - Without a port, it is one only between commas. In "redis://a ; ours" the last word is a comment, not a second node.
+// - If it is the whole list, it must look like an address. Otherwise it may be the next argument of the command
+//   line, or a word such as "none".
+expected<std::string, std::string> url_of_host(const options::ListEntry& entry, bool is_alone) {
+  const std::string& word = entry.text;
+  if (word.find('@') != std::string::npos)
+    return unexpected<std::string>(
+        "it does not begin with redis:// or rediss://; if it belongs to a password, write , as %2C and ; as "
+        "%3B there");
+  const bool is_clear = is_alone ? word == "localhost" || word.find_first_of(".[:") != std::string::npos
+                                 : has_port(word) || entry.between_commas;
+  if (is_host(word) && is_clear) return "redis://" + word;
+  return unexpected<std::string>(fmt::format(
+      "it does not begin with redis://, rediss://, unix://, redis+sentinel://, postgresql://, mariadb:// "
+      "or sqlite:/; write {}",
+      kForm));
+}
+
+bool is_written_in_full(const std::string& node) {
+  return node.find("://") != std::string::npos || node.starts_with("sqlite:") ||
+         options::is_connection_string(node) || parse_node_url(node);
+}
+
+}  // namespace
+
+expected<std::vector<std::string>, std::string> parse_nodes(std::string_view where, std::string_view text) {
+  const auto fault = [where](const std::string& what) {
+    return unexpected<std::string>(fmt::format("{}: {}", where, what));
+  };
+  const auto entries = options::list_entries(text);
+  const auto named =
+      std::count_if(entries.begin(), entries.end(), [](const auto& one) { return !one.text.empty(); });
+  if (named == 0) return fault(fmt::format("it names no node; write {}", kForm));
+  std::vector<std::string> nodes;
+  std::size_t first_host = 0;  // without redis://, counted from 1
+  bool all_plain = true;
+  for (const options::ListEntry& entry : entries) {
+    const std::size_t number = nodes.size() + 1;
+    // If it were skipped, one client could use three nodes and another only two of them, and both could get the lock.
+    if (entry.text.empty())
+      return fault(fmt::format("URL {} of the list is empty: is a variable unset? Else take a separator away",
+                               number));
+    const bool is_full = is_written_in_full(entry.text);
+    const auto node = is_full ? entry.text : url_of_host(entry, named == 1);
+    const auto url = node.and_then(parse_node_url);
+    if (!url) return fault(named == 1 ? url.error() : fmt::format("URL {}: {}", number, url.error()));
+    if (!is_full && first_host == 0) first_host = number;
+    all_plain = all_plain && is_plain(*url);
+    nodes.push_back(*node);
+  }
+  if (first_host > 0 && !all_plain)
+    return fault(
+        fmt::format("URL {}: it does not begin with redis:// or rediss://, and others in the list say more "
+                    "than host and port; write it in full",
+                    first_host));
+  return nodes;
+}
+
+expected<std::string, std::string> with_user(const std::string& node, std::string_view user) {
+  if (user.empty()) return unexpected<std::string>("the name is empty");
+  if (parse_node_url(node)->transport == NodeUrl::Transport::sqlite) return node;
+  const std::size_t begin = node.find("://") + 3;
+  const std::size_t at = node.find_first_of("@/?", begin);
+  std::string url = node.substr(0, begin);
+  for (const char c : user) url += fmt::format("%{:02X}", static_cast<unsigned char>(c));
+  url += "@" + node.substr(at != std::string::npos && node[at] == '@' ? at + 1 : begin);
+  const auto parsed = parse_node_url(url);
+  if (parsed && !parsed->has_password) return url;
+  return unexpected<std::string>(label_of(node) +
+                                 " has its login behind the '?'; write it before an '@' instead");
+}
+
+std::string label_of(const std::string& node) {
+  const auto url = parse_node_url(node.find("://") == std::string::npos ? "redis://" + node : node);
+  return url ? url->label() : node;
+}
+
+}  // namespace redlock::cli

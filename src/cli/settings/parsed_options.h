@@ -1,0 +1,54 @@
+// The options of the command line, as text that is not checked yet.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cli/settings/options_table.h"
+
+namespace redlock::cli {
+
+class ParsedOptions {
+ public:
+  // The parser fills the member that fits the option.
+  struct Value {
+    bool set = false;                   // a flag
+    int count = 0;                      // a repeatable flag
+    std::optional<std::string> text{};  // an option with a value; empty if the value was left out
+    std::vector<std::string> texts{};   // a repeatable option with a value
+  };
+
+  // The reference stays valid for as long as this object lives.
+  Value& operator[](OptionName option) { return values_[option->name]; }
+
+  [[nodiscard]] bool has(OptionName flag) const { return value(flag).set; }
+  [[nodiscard]] int count(OptionName flag) const { return value(flag).count; }
+  // Returns the value of the option, or "true" for a flag that is set. Returns nothing if it was not given.
+  [[nodiscard]] std::optional<std::string> text(OptionName option) const {
+    const Value& given = value(option);
+    return given.set ? std::optional<std::string>("true") : given.text;
+  }
+  [[nodiscard]] const std::vector<std::string>& texts(OptionName option) const { return value(option).texts; }
+
+ private:
+  [[nodiscard]] const Value& value(OptionName option) const {
+    static const Value none;
+    const auto found = values_.find(option->name);
+    return found == values_.end() ? none : found->second;
+  }
+
+  std::map<std::string_view, Value> values_;
+};
+
+// The words of a command line, split into options and arguments. Their values are not checked yet.
+struct Raw {
+  std::string command;
+  ParsedOptions options;
+  std::string name, token, shell, old_node, new_node;
+  std::vector<std::string> names;
+};
+
+}  // namespace redlock::cli

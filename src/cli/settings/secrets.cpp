@@ -1,0 +1,115 @@
+// Error messages may quote invalid URLs, and passwords in those
+// must be hidden, too. So this file finds passwords without the URL parser.
+#include "cli/settings/secrets.h"
+
+#include <algorithm>
+#include <cctype>
+#include <cstddef>
+#include <cstring>
+#include <vector>
+
+#include "options/password_file.h"
+
+namespace redlock::cli {
+
+namespace {
+
+struct Range {
+  std::size_t begin;
+  std::size_t end;
+};
+
+// Returns where a URL ends: at a blank, or at the separators before the next URL. Other separators and quotes
+// do not end it, since they may belong to its password.
+std::size_t end_of_url(std::string_view text, std::size_t begin) {
+  const std::size_t next = text.find("://", begin);
+  std::size_t end = std::min(next, text.size());
+  if (next != std::string_view::npos) {
+    const auto in_scheme = [](unsigned char c) { return std::isalnum(c) != 0 || c == '+'; };
+    while (end > begin && in_scheme(static_cast<unsigned char>(text[end - 1]))) --end;
+    while (end > begin && std::string_view(",;'\"").find(text[end - 1]) != std::string_view::npos) --end;
+  }
+  return std::min(end, text.find_first_of(" \t\r\n", begin));
+}
+
+// Returns where the first password begins that has a key, as in Host=db;Password=x or ?sslPassword=x, and is not yet `found`.
+// Returns the end of the text if there is none.
+std::size_t password_behind_key(std::string_view text, const std::vector<Range>& found) {
+  if (text.find_first_of(";?") == std::string_view::npos) return text.size();
+  for (auto equals = text.find('='); equals != std::string_view::npos; equals = text.find('=', equals + 1)) {
+    const auto has_it = [equals](const Range& range) {
+      return range.begin <= equals + 1 && equals < range.end;
+    };
+    if (std::any_of(found.begin(), found.end(), has_it)) continue;
+    const std::string_view before = text.substr(0, equals);
+    std::string key;
+    for (const unsigned char c : before.substr(before.find_last_of(";?&=:'\"") + 1))
+      if (std::isalnum(c) != 0) key += static_cast<char>(std::tolower(c));
+    if (key == "password" || key == "pwd" || key == "psw" || key == "sslpassword" ||
+        key == "certificatepassword")
+      return equals + 1;
+  }
+  return text.size();
+}
+
+// Finds the passwords in `text`. A '@' or '/' in a password should be encoded. If it is not, everything up
+// to the last '@' counts as the password. If the URL has a parameter with a password (password,
+// sslpassword, sentinel_password), everything behind the parameter's name counts as a password.
+std::vector<Range> find_passwords(std::string_view text) {
+  std::vector<Range> found;
+  for (auto at = text.find("://"); at != std::string_view::npos; at = text.find("://", at + 3)) {
+    const std::size_t begin = at + 3;
+    const std::size_t end = end_of_url(text, begin);
+    const std::string_view url = text.substr(begin, end - begin);
+    const std::size_t colon = url.find(':');
+    const std::size_t sign = url.rfind('@');
+    const bool has_login =
+        colon != std::string_view::npos && sign != std::string_view::npos && colon + 1 < sign;
+    if (has_login) found.push_back({begin + colon + 1, begin + sign});
+    const std::size_t parameter = url.find("passw", std::min(url.find('?'), url.size()));
+    const std::size_t equals = url.find('=', std::min(parameter, url.size()));
+    if (equals == std::string_view::npos) continue;
+    const std::size_t behind = begin + equals + 1;
+    if (has_login && behind < found.back().end)
+      found.back().end = end;
+    else if (behind < end)
+      found.push_back({behind, end});
+  }
+  // Such a password may have any character, so everything behind its key counts.
+  if (const std::size_t begin = password_behind_key(text, found); begin < text.size()) {
+    std::erase_if(found, [begin](const Range& range) { return range.begin >= begin; });
+    if (found.empty() || found.back().end < begin) found.push_back({begin, begin});
+    found.back().end = text.size();
+  }
+  return found;
+}
+
+}  // namespace
+
+std::string mask_passwords(std::string_view text) {
+  std::string masked;
+  std::size_t done = 0;
+  for (const Range& range : find_passwords(text)) {
+    masked.append(text.substr(done, range.begin - done)).append("***");
+    done = range.end;
+  }
+  return masked.append(text.substr(done));
+}
+
+bool has_password(std::string_view text) {
+  return !find_passwords(text).empty();
+}
+
+void scrub_arguments(int argc, char** argv) {
+  for (int i = 1; i < argc && std::strcmp(argv[i], "--") != 0; ++i) {
+    for (const Range& range : find_passwords(argv[i]))
+      std::fill(argv[i] + range.begin, argv[i] + range.end, '*');
+  }
+}
+
+expected<std::string, std::string> read_password(std::string_view where, const std::string& path) {
+  return options::read_password_once(path).map_error(
+      [where](const std::string& why) { return std::string(where) + ": " + why; });
+}
+
+}  // namespace redlock::cli

@@ -1,0 +1,75 @@
+// Checks the address before the HTTP server gets it; see listen.h. The server itself only says that it cannot
+// start.
+#include "cli/system/listen.h"
+
+#include <fmt/format.h>
+#include <netdb.h>
+#include <sys/socket.h>
+
+#include <cerrno>
+#include <charconv>
+#include <cstring>
+#include <memory>
+
+#include "cli/system/descriptor.h"
+#include "redlock/name.h"
+
+namespace redlock::cli {
+
+namespace {
+
+using Resolved = std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)>;
+
+// Returns nullptr if the host is no IP address.
+Resolved resolve(const ListenAddress& address) {
+  addrinfo hints{};
+  hints.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV;
+  hints.ai_socktype = SOCK_STREAM;
+  addrinfo* found = nullptr;
+  if (::getaddrinfo(address.host.c_str(), std::to_string(address.port).c_str(), &hints, &found) != 0)
+    found = nullptr;
+  return {found, &::freeaddrinfo};
+}
+
+}  // namespace
+
+std::string ListenAddress::text() const {
+  const bool v6 = host.find(':') != std::string::npos;
+  return fmt::format("{}{}{}:{}", v6 ? "[" : "", host, v6 ? "]" : "", port);
+}
+
+expected<ListenAddress, std::string> parse_listen(std::string_view where, std::string_view text) {
+  const auto colon = text.rfind(':');
+  std::string_view host = text.substr(0, colon);
+  const std::string_view port = colon == std::string_view::npos ? "" : text.substr(colon + 1);
+  const bool bracketed = host.starts_with('[') && host.ends_with(']');
+  if (bracketed) host = host.substr(1, host.size() - 2);
+  ListenAddress address{std::string(host)};
+  const auto [end, error] = std::from_chars(port.data(), port.data() + port.size(), address.port);
+  const bool valid = !port.empty() && error == std::errc() && end == port.data() + port.size() &&
+                     bracketed == (host.find(':') != std::string_view::npos) && resolve(address) != nullptr;
+  if (valid) return address;
+  return unexpected<std::string>(
+      fmt::format("{}: '{}' is not an IP address and a port; write 127.0.0.1:PORT, or 0.0.0.0:PORT for all "
+                  "addresses of this machine",
+                  where, printable(text)));
+}
+
+bool is_loopback(const ListenAddress& address) {
+  return address.host.starts_with("127.") || address.host == "::1";
+}
+
+std::optional<std::string> listen_fault(const ListenAddress& address) {
+  const Resolved resolved = resolve(address);
+  if (!resolved) return "not an IP address";
+  const Descriptor socket(::socket(resolved->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  // As every server does, so that connections of a server that has just ended do not matter.
+  const int yes = 1;
+  if (socket.valid() && ::setsockopt(socket.number(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) == 0 &&
+      ::bind(socket.number(), resolved->ai_addr, resolved->ai_addrlen) == 0 &&
+      ::listen(socket.number(), 1) == 0)
+    return std::nullopt;
+  return std::strerror(errno);
+}
+
+}  // namespace redlock::cli

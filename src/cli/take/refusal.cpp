@@ -1,0 +1,89 @@
+#include "cli/take/refusal.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "cli/display/holder.h"
+#include "cli/display/mismatch.h"
+#include "cli/take/foreign_key.h"
+#include "redlock/admin.h"
+
+namespace redlock::cli {
+
+namespace {
+
+using Inspections = std::vector<admin::Inspection>;
+
+Inspections inspect_after(const ClientOptions& client, const AcquireArguments& arguments,
+                          const Error& error) {
+  if (error.code != ErrorCode::contended && error.code != ErrorCode::no_quorum) return {};
+  return admin::inspect(client, arguments.names).value_or(Inspections());
+}
+
+std::optional<Failure> first_blocked(const ClientOptions& client, const Inspections& locks) {
+  for (const admin::Inspection& lock : locks)
+    if (auto failure = blocked_by_foreign_key(client, lock)) return failure;
+  return std::nullopt;
+}
+
+// If another client holds one of several locks, `error.detail` names that lock.
+Failure held_by_another(Error error, const AcquireArguments& arguments, const Inspections& locks,
+                        bool verbose) {
+  const std::string which =
+      arguments.names.size() == 1 ? "'" + arguments.title() + "'" : std::exchange(error.detail, {});
+  const std::vector<NodeReport> nodes = error.nodes;
+  const bool alike = std::all_of(nodes.begin(), nodes.end(), [](const NodeReport& node) {
+    return node.vote == Vote::pending || node.cause == Cause::held;
+  });
+  if (alike && !verbose) error.nodes.clear();
+  const auto lock = std::find_if(locks.begin(), locks.end(), [&](const admin::Inspection& one) {
+    return which.find("'" + one.name + "'") != std::string::npos;
+  });
+  const auto who = lock == locks.end() || !error.detail.empty() ? std::nullopt : who_holds(*lock);
+  if (who) {
+    error.detail = *who;
+    error.time_left.reset();  // says little, since that holder extends the lock
+  }
+  Failure failed = failure(error);
+  failed.message = fmt::format("{}: {}{}", which, failed.message, who ? "; wait for it (--wait)" : "");
+  failed.nodes = nodes;
+  return failed;
+}
+
+// One node with other settings stops all clients. That needs another remedy than a client with wrong settings.
+Failure with_other_settings(const ClientOptions& client, const std::string& title, const Error& error) {
+  Failure failed = failure(error, title);
+  const auto status = admin::status(client, {.count_locks = false});
+  const auto command = status ? command_to_heal(*status) : std::nullopt;
+  if (!command) return failed;
+  failed.message = fmt::format("'{}': no lock is given while nodes have different settings", title);
+  for (const admin::NodeStatus& node : status->nodes)
+    if (node.state == admin::GuardState::mismatched)
+      failed.message += fmt::format("; {}: {}", node.node, node.text);
+  failed.message += "; most nodes have our settings, so run: " + *command;
+  return failed;
+}
+
+}  // namespace
+
+std::optional<Failure> blocked(const ClientOptions& client, const AcquireArguments& arguments,
+                               const Error& error) {
+  return first_blocked(client, inspect_after(client, arguments, error));
+}
+
+Refusal explain_refusal(const ClientOptions& client, const AcquireArguments& arguments, const Error& error,
+                        bool verbose) {
+  const Inspections locks = inspect_after(client, arguments, error);
+  if (auto failure = first_blocked(client, locks)) return {std::move(*failure)};
+  if (error.code == ErrorCode::contended) return {held_by_another(error, arguments, locks, verbose), true};
+  const bool mismatch = std::any_of(error.nodes.begin(), error.nodes.end(),
+                                    [](const NodeReport& node) { return node.cause == Cause::mismatch; });
+  return {mismatch ? with_other_settings(client, arguments.title(), error)
+                   : failure(error, arguments.title())};
+}
+
+}  // namespace redlock::cli
