@@ -93,7 +93,7 @@ const Script& look_script();
 
 // ---- shared locks: readers, and permits
 //
-// The key of a shared lock has kSharedLock and then one record for each holder (scripts/shared_lock.lua).
+// The key of a shared lock has kSharedLock and then one record for each holder (scripts/parts/shared_lock.lua).
 // Clients of versions without shared locks see a key that has another owner, and wait for it as usual.
 inline constexpr std::string_view kSharedLock = "shared1\n";
 

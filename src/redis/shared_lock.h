@@ -1,4 +1,4 @@
-// Reads the key of a shared lock, as scripts/shared_lock.lua writes it. Only the commands for operators
+// Reads the key of a shared lock, as scripts/parts/shared_lock.lua writes it. Only the commands for operators
 // (src/admin) need this. Scripts on the nodes decide who gets a share.
 #pragma once
 

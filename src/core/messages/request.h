@@ -34,7 +34,7 @@ enum class Waiter : std::uint64_t {};
 inline constexpr Waiter kNobody{0};
 
 // The first 16 bits of the number are 0 if the client finds its entry behind the queue's own key, too
-// (scripts/later_waiters.lua). In older versions, all bits are random.
+// (scripts/parts/later_waiters.lua). In older versions, all bits are random.
 constexpr Waiter waiter_of(std::uint64_t random) {
   return Waiter{random >> 16U | 1U};
 }

@@ -1,4 +1,4 @@
-// The texts of value.h. src/redis/scripts/value_functions.lua writes the same ones.
+// The texts of value.h. src/redis/scripts/parts/value_functions.lua writes the same ones.
 #include "core/messages/value.h"
 
 #include <algorithm>

@@ -53,11 +53,11 @@ if at then
   old = string.sub(line, at + 1, at + 16)
 end
 
---include queue_functions
+--include parts/queue_functions
 
---include later_waiters
+--include parts/later_waiters
 
---include shared_lock
+--include parts/shared_lock
 
 local ms = math.floor(now / 1000)
 local all = read_shares(owner, ms)
@@ -79,7 +79,7 @@ if owner == ARGV[1] or mine then
     line = string.format('%016.0f %s', ARGV[6], own) .. string.sub(line, 34)
   end
 
---include store_queue
+--include parts/store_queue
 
   return {1, value, mine and share_at(all, mine) or 0}
 end
@@ -114,7 +114,7 @@ local sharing = sharing_of(ARGV[4])
 local joins = all and (sharing == 65535 or sharing > 0 and ARGV[11] == '1')
 if joins or not owner and ARGV[11] == '1' then
 
---include hand_over
+--include parts/hand_over
 end
 if #line < 3531 and (was_later or #read >= 3531) then move_up() end
 local rank = string.find(line, ' ' .. own .. ' ', 108, true)

@@ -27,7 +27,7 @@ if owner ~= ARGV[1] or ARGV[5] ~= '65534' or ARGV[6] ~= '0' then
 end
 local ttl, longest, wanted = tonumber(ARGV[2]), tonumber(ARGV[4]), tonumber(ARGV[5])
 
---include shared_lock
+--include parts/shared_lock
 
 local function extended(ends)
   if ends < ms + ttl then return ms + ttl end

@@ -21,9 +21,9 @@ local ms = math.floor(now / 1000)
 local sharing = tonumber(ARGV[3])
 local line = ''
 
---include queue_functions
+--include parts/queue_functions
 
---include shared_lock
+--include parts/shared_lock
 
 local all = ''
 if owner then

@@ -18,7 +18,7 @@ if owner and not ours and string.sub(owner, 1, 8) == 'shared1\n' then
   local time = redis.call('TIME')
   local ms = time[1] * 1000 + math.floor(time[2] / 1000)
 
---include shared_lock
+--include parts/shared_lock
 
   local all = read_shares(owner, ms)
   local at = string.find(all, ARGV[1], 1, true)
@@ -34,12 +34,12 @@ if type(line) ~= 'string' or #line < 214 or #line % 107 ~= 0 then
 end
 local read = line
 
---include queue_functions
+--include parts/queue_functions
 
---include later_waiters
+--include parts/later_waiters
 
---include leave_queue
+--include parts/leave_queue
 
---include store_queue
+--include parts/store_queue
 
 return ours and redis.call('PEXPIRE', KEYS[1], ARGV[2]) or answer

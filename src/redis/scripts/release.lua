@@ -32,11 +32,11 @@ end
 local own, proposal, max_ttl = ARGV[2], ARGV[3], ARGV[4]
 local read, given, entering, all, own_counter, own_share = line, false, false, nil, nil, 0
 
---include queue_functions
+--include parts/queue_functions
 
---include later_waiters
+--include parts/later_waiters
 
---include shared_lock
+--include parts/shared_lock
 
 if shared then
   local time = redis.call('TIME')
@@ -52,15 +52,15 @@ if shared then
   end
 end
 
---include leave_queue
+--include parts/leave_queue
 local others = all and all ~= ''
 if ours and ARGV[5] ~= '0' or not owner and ARGV[5] == '1' or not ours and others then
   local time = redis.pcall('TIME')
   local now = not time.err and time[1] * 1000000 + time[2]
 
---include hand_over
+--include parts/hand_over
 end
---include store_queue
+--include parts/store_queue
 
 if not ours then return answer end
 return owner and not given and not others and redis.call('DEL', KEYS[1]) or 1

@@ -16,7 +16,7 @@ if string.sub(owner, 1, 8) == 'shared1\n' then
   local time = redis.call('TIME')
   local ms = time[1] * 1000 + math.floor(time[2] / 1000)
 
---include shared_lock
+--include parts/shared_lock
 
   local all = read_shares(owner, ms)
   local at = string.find(all, ARGV[1], 1, true)

@@ -11,7 +11,7 @@ if redis.call('PTTL', KEYS[1]) > tonumber(ARGV[1]) then
     local time = redis.call('TIME')
     local ms = time[1] * 1000 + math.floor(time[2] / 1000)
 
---include shared_lock
+--include parts/shared_lock
 
     local all = read_shares(owner, ms)
     for at = 1, #all, 53 do all = set_end(all, at, math.min(ends_at(all, at), ms + ARGV[1])) end

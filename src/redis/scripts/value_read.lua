@@ -7,7 +7,7 @@
 --
 -- Returns found(true) of value_functions.lua.
 
---include value_functions
+--include parts/value_functions
 
 if ARGV[2] ~= '' and (not record or string.sub(record, 1, 30) < ARGV[2]) then
   record = ARGV[2] .. (record and string.sub(record, 31) or string.rep('0', 53))

@@ -9,7 +9,7 @@
 --
 -- Returns {1, 0, clock} if the key had our token; otherwise found() of value_functions.lua, as it was before.
 
---include value_functions
+--include parts/value_functions
 
 if refuses(ARGV[6]) then return found() end
 local reply = holder == ARGV[1] and {1, 0, clock} or found()
@@ -26,6 +26,6 @@ else
 end
 local list, entry, wait, stay = ARGV[9], '', 0, ARGV[8]
 
---include value_list
+--include parts/value_list
 
 return reply

@@ -19,7 +19,7 @@
 --
 -- A token that waited for a polling client leaves the queue. A hand-over to it would bring the lock back after its end.
 
---include value_functions
+--include parts/value_functions
 
 if refuses(ARGV[2]) or holder and holder ~= ARGV[1] then return found() end
 local left = tonumber(ARGV[3])
@@ -46,16 +46,16 @@ local line = place and redis.pcall('GET', place)
 if type(line) == 'string' and #line >= 214 and #line % 107 == 0 then
   local read = line
 
---include queue_functions
+--include parts/queue_functions
 
---include later_waiters
+--include parts/later_waiters
 
---include leave_queue
+--include parts/leave_queue
 
---include store_queue
+--include parts/store_queue
 end
 local list, entry, wait, stay = ARGV[9], ARGV[10], ARGV[11], ARGV[6]
 
---include value_list
+--include parts/value_list
 
 return {1, left, clock}
