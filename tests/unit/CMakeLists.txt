@@ -1,7 +1,7 @@
 # Tests that need no server. Each folder tests the folder of src with the same name.
 
 # The layers without input and output, with a program of their own: mutants of the core then compile nothing else.
-redlock_test(core_test GROUP quick FOLDERS core client record verify LINK redlock_client redlock_record redlock_verify)
+redlock_test(core_test GROUP quick FOLDERS core/* client record verify LINK redlock_client redlock_record redlock_verify)
 
 # Layers with threads.
 redlock_test(threads_test GROUP quick LABELS threads FOLDERS uv blocking testing

@@ -1,4 +1,4 @@
-// Which votes a client counts while it learns which nodes vote. See tests/unit/core/voters_test.cpp for the lists themselves.
+// Which votes a client counts while it learns which nodes vote. See tests/unit/core/guard/voters_test.cpp for the lists themselves.
 //
 // Comments such as S11 behind a test name the rule of docs/internals/protocol.md that it checks.
 #include <array>

@@ -2,7 +2,7 @@
 // one of them gets it (docs/internals/protocol.md, "Acquire", step 5, and rule L2).
 #include <gtest/gtest.h>
 
-#include "unit/core/session_driver.h"
+#include "unit/core/session/session_driver.h"
 
 namespace redlock::core {
 namespace {

@@ -3,7 +3,7 @@
 // token again.
 #include <gtest/gtest.h>
 
-#include "unit/core/session_driver.h"
+#include "unit/core/session/session_driver.h"
 
 namespace redlock::core {
 namespace {

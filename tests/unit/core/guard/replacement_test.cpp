@@ -1,6 +1,6 @@
 // How one node is exchanged for another while clients use their lists (rule S11 in docs/internals/protocol.md). At no time may more
 // servers vote than there are nodes.
-#include "unit/core/voters_driver.h"
+#include "unit/core/guard/voters_driver.h"
 
 namespace redlock::core {
 namespace {

@@ -2,7 +2,7 @@
 // a lock, and each of its attempts has a new token. Tags such as `// L5` name rules of docs/internals/protocol.md.
 #include <gtest/gtest.h>
 
-#include "unit/core/session_driver.h"
+#include "unit/core/session/session_driver.h"
 
 namespace redlock::core {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-#include "unit/core/queue_wait_driver.h"
+#include "unit/core/queue/queue_wait_driver.h"
 
 namespace redlock::core {
 namespace {

@@ -3,7 +3,7 @@
 // rules of docs/internals/protocol.md.
 #include <gtest/gtest.h>
 
-#include "unit/core/session_driver.h"
+#include "unit/core/session/session_driver.h"
 
 namespace redlock::core {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <functional>
 
-#include "unit/core/session_driver.h"
+#include "unit/core/session/session_driver.h"
 
 namespace redlock::core {
 namespace {

@@ -1,6 +1,6 @@
 // How the guard finds out whose clock jumped (guard_clock.cpp): that of one node, of several nodes, or the
 // client's own. If the client's own clock stood still, the clocks of all nodes seem to jump ahead.
-#include "unit/core/guard_driver.h"
+#include "unit/core/guard/guard_driver.h"
 
 namespace redlock::core::test {
 namespace {

@@ -3,7 +3,7 @@
 // of docs/internals/protocol.md.
 #include "core/guard/guard.h"
 
-#include "unit/core/guard_driver.h"
+#include "unit/core/guard/guard_driver.h"
 
 namespace redlock::core::test {
 namespace {

@@ -1,6 +1,6 @@
 // Which servers a client lets vote, and how a list of nodes spreads (rule S11 in docs/internals/protocol.md). Clients with other
 // lists and restarts must never let more servers vote than there are nodes.
-#include "unit/core/voters_driver.h"
+#include "unit/core/guard/voters_driver.h"
 
 namespace redlock::core {
 namespace {
