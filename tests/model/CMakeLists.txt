@@ -4,7 +4,7 @@ redlock_test(scenarios_test GROUP quick FOLDERS scenarios LINK redlock_client)
 target_compile_definitions(scenarios_test PRIVATE REDLOCK_SCENARIOS="${CMAKE_CURRENT_SOURCE_DIR}/scenarios")
 
 # The simulator.
-file(GLOB world_sources CONFIGURE_DEPENDS sim/*.cpp)
+file(GLOB_RECURSE world_sources CONFIGURE_DEPENDS sim/*.cpp)
 file(GLOB sim_tests CONFIGURE_DEPENDS sim/*_test.cpp)
 set(run_source "${CMAKE_CURRENT_SOURCE_DIR}/sim/sim_run.cpp")
 list(REMOVE_ITEM world_sources ${sim_tests} "${run_source}")
@@ -38,7 +38,7 @@ redlock_agent_seed(partial_release 190803644705960)
 redlock_agent_seed(unverified_withdrawal 400330878)
 redlock_agent_seed(change_outlives_its_refusal 420225505 --calls 8 --until 1500)
 redlock_agent_seed(release_forgotten 420141812 --calls 8 --until 1500)
-# Limits of docs/concepts/safety.md, which the checker must know (sim/bare_majority.h).
+# Limits of docs/concepts/safety.md, which the checker must know (sim/nodes/bare_majority.h).
 redlock_agent_seed(orphan_on_bare_majority 220009417)
 redlock_agent_seed(waiter_beside_bare_majority 410488498 --calls 8 --until 1500)
 redlock_agent_seed(read_on_bare_majority 210044733)

@@ -6,8 +6,8 @@
 #include <memory>
 #include <utility>
 
-#include "model/sim/agent_workload.h"
-#include "model/sim/redis_model.h"
+#include "model/sim/clients/agent_workload.h"
+#include "model/sim/nodes/redis_model.h"
 
 namespace redlock::agents {
 namespace {

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "model/sim/process.h"
-#include "model/sim/server.h"
-#include "model/sim/world.h"
+#include "model/sim/clients/process.h"
+#include "model/sim/nodes/server.h"
+#include "model/sim/world/world.h"
 
 namespace redlock::sim {
 

@@ -5,11 +5,11 @@
 #include <set>
 #include <vector>
 
-#include "model/sim/clock.h"
-#include "model/sim/event_queue.h"
-#include "model/sim/random.h"
-#include "model/sim/redis_model.h"
-#include "model/sim/world.h"
+#include "model/sim/nodes/redis_model.h"
+#include "model/sim/world/clock.h"
+#include "model/sim/world/event_queue.h"
+#include "model/sim/world/random.h"
+#include "model/sim/world/world.h"
 
 namespace redlock::sim {
 namespace {

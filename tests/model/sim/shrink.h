@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "model/sim/simulation.h"
-#include "model/sim/swarm.h"
+#include "model/sim/world/swarm.h"
 
 namespace redlock::sim {
 

@@ -5,15 +5,15 @@
 #include <functional>
 #include <memory>
 
-#include "model/sim/agent_workload.h"
+#include "model/sim/clients/agent_workload.h"
+#include "model/sim/clients/multi_workload.h"
+#include "model/sim/clients/observer.h"
+#include "model/sim/clients/process.h"
+#include "model/sim/clients/workload.h"
 #include "model/sim/faults.h"
-#include "model/sim/multi_workload.h"
-#include "model/sim/node_changes.h"
-#include "model/sim/observer.h"
-#include "model/sim/process.h"
-#include "model/sim/server.h"
-#include "model/sim/workload.h"
-#include "model/sim/world.h"
+#include "model/sim/nodes/node_changes.h"
+#include "model/sim/nodes/server.h"
+#include "model/sim/world/world.h"
 
 namespace redlock::sim {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "model/sim/swarm.h"
+#include "model/sim/world/swarm.h"
 
 namespace redlock::sim {
 

@@ -17,8 +17,8 @@
 #include <utility>
 #include <vector>
 
-#include "model/sim/random.h"
-#include "model/sim/redis_model.h"
+#include "model/sim/nodes/redis_model.h"
+#include "model/sim/world/random.h"
 #include "redis/guard_wire.h"
 #include "redis/hand_over_message.h"
 #include "redis/scripts/model_step.h"

@@ -9,8 +9,8 @@
 #include <string>
 #include <utility>
 
-#include "model/sim/random.h"
-#include "model/sim/redis_model.h"
+#include "model/sim/nodes/redis_model.h"
+#include "model/sim/world/random.h"
 #include "redis/codec.h"
 #include "redis/guard_wire.h"
 #include "redis/scripts.h"

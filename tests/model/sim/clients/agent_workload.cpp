@@ -1,0 +1,285 @@
+#include "model/sim/clients/agent_workload.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace redlock::sim {
+
+using namespace std::chrono_literals;
+using core::Micros;
+using core::Millis;
+using keeper::Reply;
+using Act = verify::Command::Kind;
+using Told = verify::Command::Answer;
+
+namespace {
+
+constexpr Millis kKeepsLife{-1};
+
+keeper::Words set_words(const std::string& name, const std::string& value, const char* condition,
+                        Millis life) {
+  if (life == keeper::kEndless) return {"SET", name, value, condition};
+  if (life == kKeepsLife) return {"SET", name, value, condition, "KEEPTTL"};
+  return {"SET", name, value, condition, "PX", std::to_string(life.count())};
+}
+
+}  // namespace
+
+keeper::Program program_for(const verify::Command& command, Millis life, bool looks_first) {
+  return {{command.name}, 0, [command, life, looks_first](keeper::Transaction& keys) {
+            if (command.kind == Act::take && !looks_first)
+              return keys.execute(set_words(command.name, command.value, "NX", life));
+            Reply value = keys.execute({"GET", command.name});
+            if (value.is_error() || command.kind == Act::get) return value;
+            if (value != (command.kind == Act::take ? Reply::nil() : Reply::bulk(command.value)))
+              return Reply::nil();
+            if (command.kind == Act::release) return keys.execute({"DEL", command.name});
+            const bool takes = command.kind == Act::take;
+            return keys.execute(
+                set_words(command.name, takes ? command.value : command.next, takes ? "NX" : "XX", life));
+          }};
+}
+
+void note_answer(AgentHistory::Entry& entry, const Reply& reply) {
+  constexpr std::size_t kTokenDigits = 32;
+  verify::Command& command = entry.command;
+  entry.open = false;
+  if (reply.is_error()) {
+    entry.error = reply.text;
+    return;
+  }
+  command.answer = reply == Reply::nil() || reply == Reply::integer(0) ? Told::no : Told::yes;
+  if (command.kind != Act::get || command.answer == Told::no) return;
+  command.value = reply.text;
+  if (reply.text.size() == kTokenDigits) command.answer = Told::foreign;
+}
+
+AgentWorkload::AgentWorkload(World& world, AgentHistory& history, BareMajority& nodes, Process& process)
+    : world_(world),
+      history_(history),
+      bare_majority_(nodes),
+      process_(process),
+      dice_(world.dice_for(World::Luck::callers, static_cast<std::uint64_t>(process.id()))),
+      keeper_(
+          process.client(), [](const std::string& value) { return value; },
+          [this](const std::string& name, Token token, std::string_view why) {
+            world_.trace(process_.truth(), process_.name(), "LOST", name, why);
+            if (why == keeper::kBlocked) history_.note_blocked(name, world_.swarm.max_ttl);
+            end_lease(token);
+          }),
+      operations_(keeper_.nodes, keeper_.locks, false),
+      actors_(static_cast<std::size_t>(world.swarm.actors)) {
+  process.before_death = [this] { on_death(); };
+}
+
+void AgentWorkload::on_death() {
+  bare_majority_.after_death([&history = history_, max_ttl = world_.swarm.max_ttl](const std::string& name) {
+    history.note_blocked(name, max_ttl);
+  });
+  keeper_.nodes.close();
+  history_.deaths.push_back(process_.truth());
+  for (const std::size_t at : open_) history_.entries[at].command.answered = process_.truth();
+  while (!leases_.empty()) end_lease(leases_.begin()->first);
+}
+
+void AgentWorkload::start() {
+  for (std::size_t who = 0; who < actors_.size(); ++who) think(who);
+}
+
+void AgentWorkload::think(std::size_t who) {
+  const Micros most = actors_[who].value.empty() ? world_.swarm.think_most : world_.swarm.hold_most;
+  process_.post(process_.truth() + dice_.skewed(most), [this, who] { act(who); });
+}
+
+Millis AgentWorkload::draw_life() {
+  const Swarm& swarm = world_.swarm;
+  if (!dice_.chance(swarm.long_per_million))
+    return Millis{dice_.between(swarm.ttl_low.count(), swarm.ttl_high.count())};
+  return dice_.chance(300000) ? keeper::kEndless : swarm.max_ttl * dice_.between(2, 6) / 2;
+}
+
+std::string AgentWorkload::draw_value() {
+  if (world_.swarm.reuses_values) return dice_.coin() ? "a" : "b";
+  return process_.name() + "." + std::to_string(++values_);
+}
+
+verify::Command AgentWorkload::draw(std::size_t who) {
+  Actor& actor = actors_[who];
+  verify::Command command{Act::take, process_.name(), actor.name, actor.value};
+  if (actor.value.empty()) {
+    if (actor.name.empty() || dice_.chance(300000))
+      actor.name = "n" + std::to_string(dice_.below(static_cast<std::uint64_t>(world_.swarm.names)));
+    command.name = actor.name;
+    if (!dice_.chance(world_.swarm.foreign_per_million) || !history_.latest.contains(actor.name)) {
+      command.kind = dice_.chance(250000) ? Act::get : Act::take;
+      if (command.kind == Act::take) command.value = draw_value();
+      return command;
+    }
+    command.value = history_.latest[actor.name];
+  }
+  const Act kinds[] = {Act::get, Act::extend, Act::extend, Act::extend, Act::release, Act::release};
+  command.kind = dice_.pick(kinds);
+  if (command.kind == Act::extend) command.next = dice_.chance(250000) ? draw_value() : command.value;
+  return command;
+}
+
+void AgentWorkload::act(std::size_t who) {
+  if (world_.calm() || ++actors_[who].calls > world_.swarm.calls_per_actor) return;
+  if (actors_[who].value.empty() && dice_.chance(world_.swarm.leases_per_million)) return acquire(who);
+  if (actors_[who].value.empty() && world_.swarm.names > 1 && dice_.chance(world_.swarm.scripts_per_million))
+    return use_two(who, Act::take, draw_value());
+  const verify::Command command = draw(who);
+  const bool waits = open_.size() >= 4 || !dice_.chance(world_.swarm.cancel_per_million);
+  const Millis life = command.kind == Act::extend && dice_.chance(100000) ? kKeepsLife : draw_life();
+  send(command, life, [this, who, waits](const verify::Command& answered) {
+    Actor& actor = actors_[who];
+    const std::string& value = answered.kind == Act::extend ? answered.next : answered.value;
+    const bool sets = answered.kind == Act::take || answered.kind == Act::extend;
+    if (sets && answered.answer != Told::no) history_.latest[answered.name] = value;
+    if (sets && answered.answer == Told::yes) actor = {answered.name, value, actor.calls};
+    const bool is_over =
+        answered.kind == Act::release ? answered.answer != Told::unknown : answered.answer == Told::no;
+    if (is_over || dice_.chance(world_.swarm.expire_per_million / 4)) actor.value.clear();
+    if (waits) think(who);
+  });
+  if (!waits) think(who);
+}
+
+void AgentWorkload::send(const verify::Command& command, Millis life, Then then) {
+  const bool may_watch = command.kind == Act::extend || command.kind == Act::release;
+  if (may_watch && dice_.chance(world_.swarm.scripts_per_million))
+    return watch(command, life, std::move(then));
+  run({command}, life, program_for(command, life, dice_.chance(200000)), false, std::move(then));
+}
+
+void AgentWorkload::run(std::vector<verify::Command> commands, Millis life, keeper::Program program,
+                        bool may_refuse, Then then) {
+  const Swarm& swarm = world_.swarm;
+  const std::size_t first = history_.entries.size();
+  // If a majority may fail, a long lock is only sure for as long as its first key.
+  const Millis sure = std::min(life, swarm.only_a_minority ? Millis{1h} : swarm.max_ttl * 99 / 100 - 3ms);
+  for (verify::Command& command : commands) {
+    command.sent = process_.truth();
+    if (command.kind == Act::take || command.kind == Act::extend) command.life = sure;
+    world_.trace(command.sent, process_.name(), "COMMAND", first, static_cast<int>(command.kind),
+                 command.name, command.value, command.next, life.count());
+    open_.insert(history_.entries.size());
+    history_.entries.push_back({command, {}, true, bare_majority_.is_undecided(command.name)});
+  }
+  operations_.start(std::move(program), [this, first, end = history_.entries.size(), may_refuse,
+                                         then = std::move(then)](const Reply& reply, auto good_until) {
+    const bool is_late = good_until && core::passed(*good_until, process_.now());
+    for (std::size_t at = first; at < end; ++at) {
+      note_answer(history_.entries[at], is_late ? Reply::error("NOQUORUM the lock was over") : reply);
+      verify::Command& command = history_.entries[at].command;
+      command.answered = process_.truth();
+      command.meets_keys = world_.key_met_at["lock:" + command.name] >= command.sent - 1ms;
+      open_.erase(at);
+    }
+    const verify::Command answered = history_.entries[first].command;
+    world_.trace(process_.truth(), process_.name(), "ANSWER", first, static_cast<int>(answered.answer),
+                 reply.text);
+    for (std::size_t at = first; at < end && may_refuse && answered.answer == Told::no; ++at) {
+      history_.entries[at].command.kind = Act::get;
+      history_.entries[at].command.answer = Told::unknown;
+    }
+    then(answered);
+  });
+}
+
+// ---- transactions and scripts
+
+// WATCH and GET, and then a transaction that does not look at the value.
+void AgentWorkload::watch(const verify::Command& command, Millis life, Then then) {
+  const auto seen = std::make_shared<std::optional<std::string>>();
+  const auto look = [seen, name = command.name](keeper::Transaction& keys) {
+    *seen = keys.watch(name);
+    return keys.execute({"GET", name});
+  };
+  const auto change = [seen, command, life](keeper::Transaction& keys) {
+    if (keys.watch(command.name) != *seen) return Reply::nil();
+    return keys.execute(command.kind == Act::release ? keeper::Words{"DEL", command.name}
+                                                     : set_words(command.name, command.next, "XX", life));
+  };
+  run({{Act::get, command.who, command.name}}, {}, {{command.name}, 0, look}, false,
+      [=, this](const verify::Command& found) {
+        if (found.answer == Told::yes && found.value == command.value)
+          return run({command}, life, {{command.name}, 0, change}, true, then);
+        verify::Command refused = command;
+        refused.answer = Told::no;
+        then(refused);
+      });
+}
+
+// One script takes two locks, and another one releases them.
+void AgentWorkload::use_two(std::size_t who, Act kind, const std::string& value) {
+  const Millis life = draw_life();
+  const auto script = [=](keeper::Transaction& keys) {
+    const Reply wanted = kind == Act::take ? Reply::nil() : Reply::bulk(value);
+    for (const char* name : {"n0", "n1"})
+      if (Reply found = keys.execute({"GET", name}); found != wanted)
+        return found.is_error() ? found : Reply::nil();
+    for (const char* name : {"n0", "n1"})
+      keys.execute(kind == Act::take ? set_words(name, value, "NX", life) : keeper::Words{"DEL", name});
+    return Reply::ok();
+  };
+  // The agent may take one of them for a moment, and give it back since it does not get the other.
+  for (const char* name : {"n0", "n1"})
+    if (kind == Act::take)
+      history_.entries.push_back(
+          {{kind, process_.name(), name, value, {}, {}, process_.truth(), process_.truth()}, {}, false});
+  run({{kind, process_.name(), "n0", value}, {kind, process_.name(), "n1", value}}, life,
+      {{"n0", "n1"}, 0, script}, true, [=, this](const verify::Command& answered) {
+        if (kind == Act::release || answered.answer != Told::yes) return think(who);
+        history_.latest["n0"] = history_.latest["n1"] = value;
+        process_.post(process_.truth() + dice_.skewed(world_.swarm.hold_most),
+                      [=, this] { world_.calm() ? void() : use_two(who, Act::release, value); });
+      });
+}
+
+// ---- REDLOCK.ACQUIRE
+
+void AgentWorkload::acquire(std::size_t who) {
+  const auto name =
+      *LockName::make("n" + std::to_string(dice_.below(static_cast<std::uint64_t>(world_.swarm.names))));
+  AcquireOptions options;
+  options.ttl = std::max(world_.swarm.ttl_high, 60ms);
+  options.wait = Millis{dice_.coin() ? 0 : dice_.between(1, 1000)};
+  ++waiting_;
+  keeper_.leases.acquire(who, name, options, [this, who, name](const auto& lease) {
+    --waiting_;
+    if (!lease || !*lease) return think(who);
+    const Token token = (*lease)->token;
+    world_.trace(process_.truth(), process_.name(), "LEASE", name.str(), token.high, token.low);
+    leases_[token] = {name.str(), process_.truth(), process_.clocks().when((*lease)->valid_until)};
+    process_.post(process_.truth() + dice_.skewed(world_.swarm.hold_most), [this, who, name, token] {
+      end_lease(token);
+      dice_.coin() ? keeper_.leases.end(who) : keeper_.leases.release(name, token, [](const auto&) {});
+      think(who);
+    });
+  });
+}
+
+// A paused agent reports a loss late. So where agents are paused, a lease only counts until its first validity ends.
+void AgentWorkload::end_lease(Token token) {
+  const auto lease = leases_.extract(token);
+  if (!lease) return;
+  const auto& [name, granted, sure] = lease.mapped();
+  const Micros end = world_.swarm.only_a_minority ? process_.truth() : std::min(process_.truth(), sure);
+  if (end > granted && world_.swarm.freeze_every == 0us)
+    history_.entries.push_back(
+        {{Act::hold, process_.name(), name, {}, {}, end - granted, granted, granted}, {}, false});
+}
+
+void AgentWorkload::tidy_up() {
+  if (is_stopped_) return;
+  for (int i = 0; i < world_.swarm.names && open_.size() < 8; ++i)
+    send({Act::get, process_.name(), "n" + std::to_string(i)}, {}, [this](verify::Command found) {
+      if (found.answer == Told::yes)
+        send({Act::release, found.who, found.name, found.value}, {}, [](const auto&) {});
+    });
+  process_.post(process_.truth() + std::max(Micros{world_.swarm.max_ttl} / 2, Micros{500ms}),
+                [this] { tidy_up(); });
+}
+
+}  // namespace redlock::sim

@@ -1,0 +1,84 @@
+// A simulated process as an agent, with the real code of src/keeper, and its clients. They take, read, extend, shorten
+// and release locks, also those that another agent has given. They reuse values, and go on without waiting for an answer.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "keeper/commands/operations.h"
+#include "keeper/keeper.h"
+#include "model/sim/clients/agent_history.h"
+#include "model/sim/clients/process.h"
+#include "model/sim/nodes/bare_majority.h"
+
+namespace redlock::sim {
+
+// The program with which a client sends this command. `looks_first`: a take is a script that begins with GET.
+keeper::Program program_for(const verify::Command& command, core::Millis life, bool looks_first = false);
+// Stores what the agent has answered.
+void note_answer(AgentHistory::Entry& entry, const keeper::Reply& reply);
+
+class AgentWorkload {
+ public:
+  AgentWorkload(World& world, AgentHistory& history, BareMajority& nodes, Process& process);
+  AgentWorkload(const AgentWorkload&) = delete;
+  AgentWorkload& operator=(const AgentWorkload&) = delete;
+  ~AgentWorkload() { process_.die(); }
+
+  void start();
+  // Releases whatever clients have left behind, again and again until stop().
+  void tidy_up();
+  void stop() { is_stopped_ = true; }
+  [[nodiscard]] bool idle() const {
+    return !process_.alive() || (open_.empty() && leases_.empty() && waiting_ == 0);
+  }
+
+ private:
+  struct Actor {
+    std::string name{};
+    std::string value{};  // empty: it believes that it has no lock
+    int calls = 0;
+  };
+  struct Lease {
+    std::string name;
+    core::Micros granted;
+    core::Micros sure;  // until when it holds even if the agent is paused
+  };
+
+  void think(std::size_t who);
+  void act(std::size_t who);
+  [[nodiscard]] verify::Command draw(std::size_t who);
+  [[nodiscard]] core::Millis draw_life();
+  [[nodiscard]] std::string draw_value();
+  using Then = std::function<void(const verify::Command& answered)>;
+  void send(const verify::Command& command, core::Millis life, Then then);
+  // The program stands for all the commands. With `may_refuse`, only its yes tells something about each key.
+  void run(std::vector<verify::Command> commands, core::Millis life, keeper::Program program, bool may_refuse,
+           Then then);
+  void watch(const verify::Command& command, core::Millis life, Then then);
+  void use_two(std::size_t who, verify::Command::Kind kind, const std::string& value);
+  void acquire(std::size_t who);
+  void end_lease(Token token);
+  void on_death();
+
+  World& world_;
+  AgentHistory& history_;
+  BareMajority& bare_majority_;
+  Process& process_;
+  Dice dice_;
+  keeper::Keeper keeper_;
+  keeper::Operations operations_;
+  std::vector<Actor> actors_;
+  std::set<std::size_t> open_;  // entries of the history
+  std::map<Token, Lease> leases_;
+  int waiting_ = 0;  // for leases
+  std::uint64_t values_ = 0;
+  bool is_stopped_ = false;
+};
+
+}  // namespace redlock::sim

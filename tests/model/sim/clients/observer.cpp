@@ -1,0 +1,267 @@
+// See observer.h. Records what happens in a simulated run, for the checkers of the rules.
+//
+// If a lock has a minimum hold, it stays taken for that time, even if the holder releases it earlier. The
+// release then asks the nodes to keep the key for the remaining time.
+#include "model/sim/clients/observer.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/vote/validity.h"
+#include "model/sim/clients/process.h"
+#include "model/sim/nodes/server.h"
+#include "support/verify/fencing_order.h"
+#include "support/verify/mutual_exclusion.h"
+
+namespace redlock::sim {
+
+using core::Instant;
+using core::Micros;
+
+namespace {
+
+verify::TokenId id(Token token) {
+  return {token.high, token.low};
+}
+
+verify::TwoClocks both(Instant at) {
+  return {at.boot, at.raw};
+}
+
+verify::Promises::RoundId id(const client::RequestTag& tag) {
+  return {tag.slot, tag.generation, static_cast<std::uint64_t>(tag.round)};
+}
+
+verify::Promises::Kind kind_of(const core::Request& request) {
+  using Kind = verify::Promises::Kind;
+  if (core::is_cleanup(request)) return Kind::clean_up;
+  if (std::holds_alternative<core::EnterRequest>(request)) return Kind::stand;
+  return core::is_vote(request) && !std::holds_alternative<core::RaiseRequest>(request) ? Kind::vote
+                                                                                        : Kind::confirm;
+}
+
+// A KeepRequest keeps the key for the rest of a minimum hold. If a node executes it late by up to this time,
+// the key remains longer, which is no fault.
+constexpr Micros kLateKeep{2000000};
+
+std::string brief(Token token) {
+  return verify::brief(id(token));
+}
+
+}  // namespace
+
+Observer::Observer(World& world)
+    : world_(world),
+      promises_(world.swarm.nodes, [this](std::string text) { fault(std::move(text)); }),
+      kept_(world.swarm.nodes) {}
+
+void Observer::fault(std::string text) {
+  world_.trace(world_.queue.now(), "FAULT", text);
+  if (faults_.size() < 20) faults_.push_back(std::move(text));
+}
+
+void Observer::sent(Process& process, int node, client::RequestTag tag, const core::Request& request,
+                    std::string_view key, Micros cap) {
+  const auto at = process.truth();
+  const Token token = core::token_of(request);
+  const core::Millis life = life_of(request);
+  world_.trace(at, process.name(), "sends to node", node, "kind", request.index(), key, "token", token.high,
+               token.low, "ttl", life.count(), "round", static_cast<std::uint32_t>(tag.round), "slot",
+               tag.slot, "cap", cap.count());
+  auto& lease = leases_[token];
+  if (lease.process == 0) lease.process = process.id() + 1;
+  // The minimum hold ends at `keep_end` if the node executes this request at once. If the node is late, the
+  // key may remain until `kept_late`, which is no fault. The first request has the time that was left when the holder
+  // released the lock. A process that stops in between sends it late.
+  if (std::holds_alternative<core::KeepRequest>(request)) {
+    const auto counted = lease.keep_end == Micros::max() ? lease.release_called.value_or(at) : at;
+    lease.keep_end = std::min(lease.keep_end, counted + Micros{life});
+    lease.kept_late = std::max(lease.kept_late, at + Micros{life} * 51 / 50 + kLateKeep);
+  }
+  if (const auto* enter = std::get_if<core::EnterRequest>(&request))
+    lease.heartbeats.emplace(enter->heartbeat, tag);
+  const bool begins =
+      promises_.sent(process.name(), id(token),
+                     {kind_of(request), id(tag), both(process.clocks().read(at)), Micros{life}, cap});
+  if (begins) lease.clocks.push_back(process.clocks());
+}
+
+void Observer::voted(int node, Token token, const client::RequestTag& tag, core::Fencing kept,
+                     bool may_count) {
+  promises_.voted(id(token), id(tag), node, may_count);
+  if (may_count) kept_.kept(id(token), node, static_cast<std::uint64_t>(kept));
+}
+
+void Observer::handed(int node, const core::HandOverMessage& hand_over, bool may_count) {
+  const auto lease = leases_.find(hand_over.token);
+  if (lease == leases_.end()) return fault("L5: a node handed a key to a token that no client sent");
+  const auto tag = lease->second.heartbeats.find(hand_over.heartbeat);
+  if (tag == lease->second.heartbeats.end())
+    return fault("L5: a hand-over message answers a heartbeat that was never sent: " +
+                 brief(hand_over.token));
+  voted(node, hand_over.token, tag->second, hand_over.fencing, may_count);
+}
+
+// Describes the end of a lease as the client reports it, for the checker in verify/promises.h. The client may
+// have decided this at any moment of the present loop iteration. So the checker counts the remaining validity
+// from the start of the iteration.
+//
+// `due` is when the holder must know that the lease is over. That is never before now, because the holder
+// learns of this end only now.
+verify::Promises::Word Observer::word(const Process& process, Instant end) const {
+  const auto at = process.truth();
+  const Instant read = process.clocks().read(world_.queue.now());
+  const auto due = std::max(process.clocks().when(end), at) + slack() - (at - process.own_time());
+  return {both(end), both(read), process.own_time(), due};
+}
+
+void Observer::learn_end(const Process& process, Lease& lease, Instant end,
+                         const verify::Promises::Source& source) {
+  if (source.in_force) return;
+  lease.true_end = (source.round ? lease.clocks.at(*source.round) : process.clocks()).when(end);
+}
+
+void Observer::granted(Process& process, const std::string& name, const client::Granted& grant,
+                       core::Millis min_validity, core::Sharing sharing) {
+  const auto at = process.truth();
+  world_.trace(at, process.name(), "GRANTED", name, brief(grant.token), "until",
+               verify::seconds(process.clocks().when(grant.valid_until)));
+  auto& lease = leases_[grant.token];
+  // An adopted lease has the token of the detached one. End the record of the detached lease here; claim()
+  // begins a new one.
+  if (!lease.adopted) lease.sharing = sharing;
+  if (lease.adopted) {
+    history_.ended(at, lease.claim, verify::Ending::released);
+    lease.claimed_until = Micros{0};
+    lease.abandoned = false;
+  }
+  const auto source = promises_.granted(process.name(), id(grant.token), word(process, grant.valid_until),
+                                        Micros{min_validity});
+  learn_end(process, lease, grant.valid_until, source);
+  lease.name = name;
+  claim(process, grant.token, lease);
+  // An adopted lease keeps its fencing token, which was recorded at the first grant.
+  if (grant.fencing == core::kNoFencing || lease.adopted) return;
+  const auto fencing = static_cast<std::uint64_t>(grant.fencing);
+  history_.fenced(lease.claim, fencing);
+  if (auto unkept = kept_.granted(process.name(), id(grant.token), fencing)) fault(std::move(*unkept));
+}
+
+// Records that the process has the lock until `true_end`. This is when the lease would end if the process's
+// clocks had never stopped. A process whose clocks stopped believes in a later end, and may extend the lease
+// after `true_end`. It did not have the lock in between, so the extension begins a new record.
+void Observer::claim(Process& process, Token token, Lease& lease) {
+  const auto at = process.truth();
+  if (lease.true_end <= at) return;
+  if (!lease.claim.empty() && lease.claimed_until >= at) {
+    history_.extended(lease.claim, lease.true_end);
+  } else {
+    lease.claim = lease.claim.empty() ? brief(token) : lease.claim + "'";
+    history_.granted(at, process.name(), lease.name, lease.claim, lease.true_end);
+    history_.shared(lease.claim, static_cast<std::uint16_t>(lease.sharing));
+  }
+  lease.claimed_until = std::max(lease.claimed_until, lease.true_end);
+}
+
+void Observer::extended(Process& process, Token token, Instant end) {
+  world_.trace(process.truth(), process.name(), "EXTENDED", brief(token), "until",
+               verify::seconds(process.clocks().when(end)));
+  const auto source = promises_.extended(process.name(), id(token), word(process, end));
+  if (!source) return;
+  auto& lease = leases_[token];
+  learn_end(process, lease, end, *source);
+  claim(process, token, lease);
+}
+
+void Observer::release_called(Process& process, Token token) {
+  world_.trace(process.truth(), process.name(), "RELEASES", brief(token));
+  promises_.let_go(process.name(), id(token));
+  history_.ended(process.truth(), leases_[token].claim, verify::Ending::released);
+  leases_[token].release_called = process.truth();
+}
+
+// Nobody may get a released lock while a quorum of nodes keeps the same share of it for the minimum hold. So record this
+// time as if a client called "nobody" had the lock. The checkers then report any client that gets it. The
+// clocks of node and process may each be wrong by 1 %, so the record ends a little earlier.
+void Observer::kept(const Process& process, int node, const Kept& what, Micros sent, core::Millis left) {
+  const auto at = process.truth();
+  auto& lease = leases_[what.token];
+  auto& kept_until = lease.kept_until[what.share];
+  const auto quorum = static_cast<std::size_t>(world_.swarm.nodes) / 2 + 1;
+  const bool known = kept_until.size() >= quorum;
+  kept_until[node] = std::min(sent + Micros{left}, lease.keep_end) - Micros{left} / 50 - Micros{5000};
+  if (known || kept_until.size() < quorum) return;
+  std::vector<Micros> ends;
+  for (const auto& [who, end] : kept_until) ends.push_back(end);
+  const auto end = *std::min_element(ends.begin(), ends.end());
+  world_.trace(at, process.name(), "KEPT", brief(what.token), "until", verify::seconds(end));
+  if (end <= at) return;
+  history_.granted(at, "nobody", lease.name, lease.claim + "/kept", end);
+  history_.shared(lease.claim + "/kept", static_cast<std::uint16_t>(lease.sharing));
+}
+
+void Observer::lost(Process& process, Token token) {
+  world_.trace(process.truth(), process.name(), "LOST", brief(token));
+  if (promises_.lost(process.name(), id(token), process.own_time()))
+    history_.ended(process.truth(), leases_[token].claim, verify::Ending::lost);
+}
+
+// The record of the lease does not end here: the process may use a detached lease until its validity ends.
+void Observer::detached(Process& process, Token token) {
+  promises_.let_go(process.name(), id(token));
+  history_.detached(leases_[token].claim, core::kSignalMargin);
+  leases_[token].abandoned = true;
+}
+
+void Observer::adopts(Process&, Token token) {
+  promises_.adopts(id(token));
+  auto& lease = leases_[token];
+  lease.adopted = true;
+  lease.clocks.clear();
+}
+
+void Observer::died(Process& process) {
+  calls_.died(process.name());
+  history_.died(process.truth(), process.name());
+  promises_.died(process.name());
+  for (auto& [token, lease] : leases_)
+    if (lease.process == process.id() + 1) lease.abandoned = true;
+}
+
+void Observer::check_leftovers(const std::vector<std::unique_ptr<Server>>& servers) {
+  verify::Leftovers leftovers;
+  // Locks of agents stay until they expire.
+  const auto is_known = [this](Token token) { return !world_.swarm.agents || leases_.contains(token); };
+  for (const auto& [token, lease] : leases_)
+    if (lease.abandoned || lease.kept_late > world_.queue.now()) leftovers.excuse(id(token));
+  for (const auto& token : world_.very_late) leftovers.excuse(id(token));
+  for (const auto& server : servers) {
+    for (const auto& [key, token] : server->redis().live_tokens(world_.queue.now()))
+      if (is_known(token)) leftovers.found("node" + std::to_string(server->index()), key, id(token));
+    for (const auto& [key, token] : server->redis().live_entries(world_.queue.now()))
+      if (is_known(token))
+        leftovers.found("node" + std::to_string(server->index()), "a queue entry for " + key, id(token));
+  }
+  for (auto& left : leftovers.faults()) fault(std::move(left));
+}
+
+void Observer::check_history() {
+  for (auto& stuck : progress_.faults()) fault(std::move(stuck));
+  if (world_.swarm.check_turns)
+    for (auto& unfair : turns_.faults()) fault(std::move(unfair));
+  // In a ring, each caller takes two neighbouring locks again and again. A call may be overtaken by at most
+  // as many later calls as there are callers (rule L6).
+  const int callers = world_.swarm.processes * world_.swarm.several;
+  if (world_.swarm.ring_sections > 0)
+    for (auto& unfair : crossings_.faults(static_cast<std::size_t>(callers))) fault(std::move(unfair));
+  promises_.finish();
+  for (const auto& late : calls_.faults()) fault("L2: " + late);
+  for (const auto& missing : calls_.unanswered()) fault("L2: " + missing);
+  for (const auto& overlap : verify::overlaps(history_)) {
+    two_holders_ = true;
+    fault("S1: " + verify::describe(overlap));
+  }
+  for (const auto& disorder : verify::disorders(history_)) fault("S5: " + verify::describe(disorder));
+}
+
+}  // namespace redlock::sim

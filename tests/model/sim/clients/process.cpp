@@ -1,0 +1,262 @@
+// The life of a simulated process: loop iterations, timers, pauses and death. This file also has most
+// functions of client::Host, through which the client under test reads clocks and sets timers. links.cpp has
+// the connections.
+#include "model/sim/clients/process.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace redlock::sim {
+
+using core::Micros;
+
+Process::Process(World& world, Observer& observer, std::vector<std::unique_ptr<Server>>& servers,
+                 std::vector<int> list, int id)
+    : world_(world),
+      observer_(observer),
+      servers_(servers),
+      list_(std::move(list)),
+      id_(id),
+      name_("p" + std::to_string(id)),
+      dice_(world.dice_for(World::Luck::process, static_cast<std::uint64_t>(id))) {
+  auto& dice = dice_;
+  const auto clock = [&] {
+    // The process's two clocks differ by up to two hours, so that code that confuses them fails.
+    return SkewedClock{Micros{dice.between(0, 7200000000)},
+                       dice.between(world.swarm.client_ppm_low, world.swarm.client_ppm_high)};
+  };
+  clocks_.boot = clock();
+  clocks_.raw = clock();
+  if (world.swarm.fenced_per_million > 0 && dice.coin())
+    wall_error_ = Micros{dice.between(-7200000000, 7200000000)};
+  links_.resize(list_.size());
+  subscriptions_.resize(list_.size());
+}
+
+bool Process::is_old(const World& world, int id) {
+  return world.dice_for(World::Luck::sharing, static_cast<std::uint64_t>(id), 1)
+      .chance(world.swarm.old_per_million);
+}
+
+void Process::start(std::vector<std::string> names) {
+  client::ClientConfig config;
+  config.node_labels = std::move(names);
+  config.prefix = "lock:";
+  config.guard = {world_.swarm.guard, world_.swarm.settings(), world_.swarm.grace};
+  config.max_ttl = config.guard.on || world_.swarm.agents ? config.guard.settings.max_ttl : config.max_ttl;
+  // In half of the processes, only two callers may wait for the same lock, and further calls fail. If some
+  // calls take several locks, more callers wait at the same time. So the limit is always high in such runs.
+  config.max_waiters_per_name = dice_.coin() || world_.swarm.several > 0 ? 10000 : 2;
+  is_agent_ = world_.swarm.is_agent(id_);
+  is_old_ = !is_agent_ && is_old(world_, id_);
+  Dice luck = world_.dice_for(World::Luck::subscription, static_cast<std::uint64_t>(id_));
+  if (world_.swarm.wait_queue && (world_.calm() || !luck.chance(world_.swarm.queue_off_per_million)))
+    config.waiter = is_old_ ? core::Waiter{luck.next() | 1ULL << 63U} : core::waiter_of(luck.next());
+  client_ = std::make_unique<client::Client>(*this, std::move(config));
+  for (std::size_t i = 0; i < links_.size(); ++i) {
+    links_[i].first_deadline = world_.queue.now() + world_.swarm.connect_timeout;
+    connect(static_cast<int>(i), Micros{0});
+  }
+  arm();
+}
+
+void Process::post(Micros time, std::function<void()> work) {
+  world_.queue.at(time, [this, work = std::move(work)]() mutable {
+    if (!alive()) return;
+    work_.push_back(std::move(work));
+    run();
+  });
+}
+
+void Process::pause(Micros how_long) {
+  const auto now = world_.queue.now();
+  if (!alive() || now < stopped_until_) return;
+  stopped_until_ = now + how_long;
+  stolen_ += how_long;
+  world_.trace(now, name_, "paused for us", how_long.count());
+  arm();
+}
+
+void Process::freeze(Micros how_long) {
+  const auto now = world_.queue.now();
+  if (!alive() || now < stopped_until_) return;
+  pause(how_long);
+  world_.trace(now, name_, "and its clocks stop");
+  clocks_.stand_still(now, how_long);
+  const auto later = [&](Micros& at) {
+    if (at > now && at < Micros::max()) at += how_long;
+  };
+  if (wake_) later(*wake_);
+  for (auto& link : links_) {
+    if (link.state == LinkState::first_connect) later(link.first_deadline);
+    for (auto& o : link.outstanding) later(o.due);
+  }
+}
+
+void Process::die() {
+  if (!alive()) return;
+  world_.trace(world_.queue.now(), name_, "dies");
+  observer_.died(*this);
+  if (before_death) before_death();
+  for (auto& link : links_) {
+    if (link.connection == nullptr) continue;
+    link.connection->detach_listener();
+    link.connection->sever(false);
+  }
+  for (auto& state : subscriptions_)
+    if (state.subscription != nullptr) std::exchange(state.subscription, nullptr)->leave();
+  client_.reset();
+  readable_.clear();
+  work_.clear();
+  wake_.reset();
+}
+
+core::Instant Process::now() {
+  preempt();
+  return read_clocks();
+}
+
+client::Random Process::random() {
+  // Clients in the wait queue compare only the low half of each other's tokens. So make that half unique, as
+  // it is in real random tokens.
+  const auto self = static_cast<std::uint64_t>(id_) + 1;
+  // The factor is odd: which permit a client prefers follows from the token's last bits.
+  return {Token{self, is_agent_ ? dice_.next() : ++next_token_ * 1001 + self}, dice_.next()};
+}
+
+void Process::wake_at(std::optional<core::Instant> at) {
+  if (!at) {
+    wake_.reset();
+    return;
+  }
+  wake_ = clocks_.when(*at);
+  if (world_.swarm.timer_late_most > Micros{0}) *wake_ += dice_.skewed(world_.swarm.timer_late_most);
+  if (!world_.calm() && dice_.chance(world_.swarm.timer_lost_per_million))
+    *wake_ += world_.swarm.timer_lost_most;
+}
+
+// At random, the process loses the processor for a while between two calls of the client.
+void Process::preempt() {
+  lag_ += Micros{1};
+  if (world_.calm() || !dice_.chance(world_.swarm.preempt_per_million)) return;
+  const auto gone = dice_.skewed(world_.swarm.preempt_most);
+  lag_ += gone;
+  stolen_ += gone;
+}
+
+// Schedules the next loop iteration, if there is anything to do.
+void Process::arm() {
+  if (!alive()) return;
+  bool wanted = !readable_.empty() || !work_.empty() || iteration_end_wanted_;
+  Micros next = wake_.value_or(Micros::max());
+  for (const auto& link : links_) {
+    next = std::min(next, silence_due(link));
+    wanted = wanted || (link.unsent > 0 && link.state == LinkState::up);
+    next = std::min(next, link.state == LinkState::first_connect ? link.first_deadline : link.next_due);
+  }
+  next = std::max(wanted ? Micros{0} : next, std::max(stopped_until_, world_.queue.now()));
+  if (next >= armed_) return;
+  armed_ = next;
+  world_.queue.at(next, [this, next] {
+    if (armed_ == next) armed_ = Micros::max();
+    run();
+  });
+}
+
+bool Process::timer_due() {
+  const auto now = world_.queue.now();
+  bool due = wake_ && *wake_ <= now;
+  for (auto& link : links_) {
+    due = due || (link.state == LinkState::first_connect && link.first_deadline <= now);
+    due = due || silence_due(link) <= now;
+    if (link.next_due > now) continue;
+    link.next_due = Micros::max();
+    for (const auto& o : link.outstanding)
+      if (!o.timed_out) link.next_due = std::min(link.next_due, o.due);
+    due = due || link.next_due <= now;
+  }
+  return due;
+}
+
+void Process::run() {
+  if (!alive() || running_) return;
+  if (world_.queue.now() >= stopped_until_) {
+    flush();
+    if (timer_due() || !readable_.empty() || !work_.empty() || iteration_end_wanted_) run_iteration();
+  }
+  arm();
+}
+
+// Runs one loop iteration. After a pause, both sockets and timers may be due. Which of them the loop handles
+// first depends on where it was paused, so the order is random.
+void Process::run_iteration() {
+  running_ = true;
+  lag_ = Micros{0};
+  const bool sockets_first = dice_.coin();
+  if (sockets_first) run_sockets();
+  run_timers();
+  if (!sockets_first) run_sockets();
+  auto work = std::exchange(work_, {});
+  for (auto& item : work)
+    if (alive()) item();
+  if (iteration_end_wanted_) {
+    iteration_end_wanted_ = false;
+    client_->on_iteration_end();
+  }
+  const auto end = truth();
+  running_ = false;
+  lag_ = Micros{0};
+  stopped_until_ = std::max(stopped_until_, end);
+}
+
+void Process::run_timers() {
+  const auto due = [&](Micros at) { return at <= world_.queue.now(); };
+  for (std::size_t i = 0; i < links_.size(); ++i) {
+    auto& link = links_[i];
+    if (link.state == LinkState::first_connect && due(link.first_deadline))
+      drop(static_cast<int>(i), Cause::connecting);
+    check_silence(static_cast<int>(i));
+    if (!due(link.next_due)) continue;
+    std::vector<std::pair<Ask, client::RequestTag>> late;
+    for (auto& o : link.outstanding) {
+      if (o.timed_out || !due(o.due)) continue;
+      o.timed_out = true;
+      late.emplace_back(o.ask, o.tag);
+    }
+    for (const auto& [ask, tag] : late)
+      unanswered(static_cast<int>(i), ask, tag, {core::ReplyKind::unknown, Cause::timed_out});
+  }
+  if (wake_ && due(*wake_)) {
+    wake_.reset();
+    client_->on_wake();
+  }
+}
+
+void Process::run_sockets() {
+  auto events = std::exchange(readable_, std::move(handled_));
+  // Handle the sockets in random order, but the events of each socket in the order of their arrival.
+  if (events.size() > 1) {
+    const auto first = dice_.below(links_.size());
+    const auto place = [&](const Readable& event) {
+      if (event.kind == Readable::Kind::unsent)
+        // First handle requests that could not be sent. They are older than all other events, and belong to
+        // no socket.
+        return std::size_t{0};
+      return 1 + (static_cast<std::size_t>(event.node) + first) % links_.size();
+    };
+    std::stable_sort(events.begin(), events.end(),
+                     [&](const Readable& a, const Readable& b) { return place(a) < place(b); });
+  }
+  for (const auto& event : events) handle(event);
+  events.clear();
+  handled_ = std::move(events);
+}
+
+void Process::answer(int node, const client::RequestTag& tag, const core::Reply& reply,
+                     std::string_view text) {
+  world_.trace(truth(), name_, "hears from node", node, "round", static_cast<std::uint32_t>(tag.round),
+               "slot", tag.slot, "reply", static_cast<int>(reply.kind), "cause", to_string(reply.cause));
+  client_->on_reply(core::node_at(node), tag, reply, text);
+}
+
+}  // namespace redlock::sim

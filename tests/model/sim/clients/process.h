@@ -1,0 +1,254 @@
+// One simulated process with one client object, which is the real code under test. The class is the
+// simulator's client::Host: the interface through which the client reads clocks, sets timers and sends
+// requests. The process has a connection to every server, two clocks, and an event loop. It can be paused,
+// lose the processor between any two calls of the client, and die.
+//
+// After each group of requests for votes, the process sends a guard check. The check reads whether the node
+// may have forgotten votes. Every second while the client is in use, the process sends a verification: a check
+// that also reads the server's run id, and whether the server may evict keys.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "client/client.h"
+#include "client/interface/host.h"
+#include "client/nodes/silence.h"
+#include "core/vote/rtt.h"
+#include "model/sim/clients/observer.h"
+#include "model/sim/nodes/server.h"
+#include "model/sim/nodes/subscription.h"
+#include "model/sim/world/clock.h"
+#include "model/sim/world/world.h"
+
+namespace redlock::sim {
+
+class Process final : public client::Host, public Listener, public Subscriber {
+ public:
+  // `list` has the servers of this process's settings, by their position in `servers`.
+  Process(World& world, Observer& observer, std::vector<std::unique_ptr<Server>>& servers,
+          std::vector<int> list, int id);
+
+  // `names`: how this process calls the nodes of its list.
+  void start(std::vector<std::string> names);
+  // Runs code of the client's user on the event loop, at `time` or as soon after it as the process runs.
+  void post(core::Micros time, std::function<void()> work);
+  void pause(core::Micros how_long);
+  // Pauses the whole machine, as a suspended virtual machine: the process and its clocks stand still.
+  void freeze(core::Micros how_long);
+  void die();
+  void partition(int node, core::Micros until, bool out, bool back);
+
+  // The servers of this process's settings.
+  [[nodiscard]] const std::vector<int>& list() const { return list_; }
+  // Returns when the process last read the server's clock, on any connection.
+  [[nodiscard]] std::optional<core::Micros> read_clock_of(int server) const {
+    const auto found = std::find(list_.begin(), list_.end(), server);
+    return links_[static_cast<std::size_t>(found - list_.begin())].clock_read_at;
+  }
+  [[nodiscard]] bool uses(int server) const {
+    return std::find(list_.begin(), list_.end(), server) != list_.end();
+  }
+  [[nodiscard]] bool alive() const { return client_ != nullptr; }
+  [[nodiscard]] int id() const { return id_; }
+  // Whether the process runs an older released version of the library, which knows no shared locks.
+  [[nodiscard]] bool is_old() const { return is_old_; }
+  // The observer follows only the library. What an agent does is judged by the answers that its clients get.
+  [[nodiscard]] bool is_agent() const { return is_agent_; }
+  std::function<void()> before_death;  // may be empty
+  [[nodiscard]] static bool is_old(const World& world, int id);
+  [[nodiscard]] Dice& dice() { return dice_; }
+  [[nodiscard]] const std::string& name() const { return name_; }
+  [[nodiscard]] client::Client& client() { return *client_; }
+  [[nodiscard]] const ClockPair& clocks() const { return clocks_; }
+  // The simulation's own time at the current call of the client.
+  [[nodiscard]] core::Micros truth() const { return world_.queue.now() + lag_; }
+  // The time for which the process has run: `truth()` less all its pauses.
+  [[nodiscard]] core::Micros own_time() const { return truth() - stolen_; }
+
+  // ---- client::Host
+  [[nodiscard]] core::Instant now() override;
+  [[nodiscard]] core::Micros wall() override { return truth() + wall_error_; }
+  void send(core::Node node, client::RequestTag tag, const core::Request& request, std::string_view key,
+            core::Micros timeout_cap) override;
+  void wake_at(std::optional<core::Instant> at) override;
+  void subscribe(core::Waiter waiter) override;
+  void wake_at_iteration_end() override { iteration_end_wanted_ = true; }
+  [[nodiscard]] client::Random random() override;
+  void verify(core::Node node) override;
+  void read_clock(core::Node node) override;
+  void mend(core::Node node, const core::GuardOrder& order) override;
+  void write_voters(core::Node node, const core::Voters::Write& write) override;
+  void trim(core::Node node, std::string_view key, core::Millis longest) override;
+  void note_holder(core::Node /*node*/, const core::HolderNote& /*note*/) override {}  // it decides nothing
+
+  // ---- Listener
+  void replied(std::uint64_t connection, std::uint64_t order, AnswerPtr answer) override;
+  void ended(std::uint64_t connection) override;
+
+  // ---- Subscriber
+  void heard(std::uint64_t subscription, HeardPtr what) override;
+  void subscription_ended(std::uint64_t subscription) override;
+  [[nodiscard]] std::vector<std::shared_ptr<Subscription>> subscriptions() const;
+
+ private:
+  struct Outstanding {
+    std::uint64_t order = 0;
+    Ask ask = Ask::request;
+    client::RequestTag tag;
+    core::Request request;
+    std::shared_ptr<const core::ValueTexts> texts;  // of the request; they outlive the process
+    core::Millis longest{0};                        // for trim: the longest life that the key may keep
+    std::string key;
+    core::GuardOrder mend;
+    core::Voters::Write voters;
+    core::Instant asked{};  // for a check or a verification: when the process sent it
+    core::Micros cap{0};
+    core::Micros wanted{0};  // when the client wanted to send it
+    core::Micros sent{0};
+    core::Micros due{0};
+    bool timed_out = false;
+    bool sent_yet = false;
+    bool verifies = false;  // for a check: it is a whole verification
+  };
+  // A node's reply to a request for a vote. The client gets the reply only after the result of the guard
+  // check that follows the vote.
+  struct Vote {
+    client::RequestTag tag;
+    Token token;
+    core::Reply reply;
+    core::Fencing kept = core::kNoFencing;
+    bool timed_out = false;
+    std::string text{};
+  };
+  enum class LinkState : std::uint8_t { first_connect, up, down };
+  struct Link {
+    LinkState state = LinkState::first_connect;
+    std::shared_ptr<Connection> connection;
+    std::deque<Outstanding> outstanding;  // requests without a final reply, in the order of sending
+    core::RttEstimator rtt;
+    core::Micros first_deadline{0};
+    core::Micros attempt_began{0};
+    core::Instant hello{};
+    core::Instant verified_at{};  // when the last verification was sent
+    std::vector<Vote> votes;
+    std::optional<core::Micros> clock_read_at;
+    std::size_t unsent = 0;  // how many requests at the end of `outstanding` are not sent yet
+    core::Micros next_due = core::Micros::max();  // no request times out before this
+    client::Silence silence;
+    Way way;
+  };
+  // An event that the process's event loop has not handled yet.
+  struct Readable {
+    enum class Kind : std::uint8_t {
+      reply,
+      ended,
+      connected,
+      refused,
+      answers,  // tells whether the server answered on a second connection
+      unsent,
+      hand_over,
+      subscribed,
+      unsubscribed
+    } kind = Kind::reply;
+    int node = 0;
+    std::uint64_t connection = 0;
+    std::uint64_t order = 0;
+    AnswerPtr answer;  // for `reply`; for `connected`: the verification with which a connection begins
+    client::RequestTag tag;
+    Ask ask = Ask::request;
+    Cause why = Cause::none;  // for `unsent`; for `answers`: `none` if the server answered
+    HeardPtr heard;           // for `hand_over`
+  };
+  // The subscription to the hand-over messages of one server.
+  struct SubscriptionState {
+    std::shared_ptr<Subscription> subscription;
+    bool reported = false;  // whether the client knows that it is subscribed
+    // Grows with each attempt to subscribe, so that events of earlier attempts are ignored.
+    std::uint64_t epoch = 0;
+  };
+
+  void run();
+  void arm();
+  [[nodiscard]] bool timer_due();
+  void run_iteration();
+  void preempt();
+  void run_sockets();
+  void run_timers();
+  void flush();
+  void handle(const Readable& event);
+  void on_reply(int node, const Readable& event);
+  void on_connected(int node, const Readable& made);
+  void drop(int node, Cause why);
+  void connect(int node, core::Micros delay);
+  void try_connect(int node);
+  [[nodiscard]] core::Micros until_next_attempt(const Server& server);
+  [[nodiscard]] core::Micros silence_due(const Link& link) const;
+  void check_silence(int node);
+  void ask_elsewhere(int node);
+  void answer(int node, const client::RequestTag& tag, const core::Reply& reply, std::string_view text = {});
+  [[nodiscard]] core::Instant read_clocks() const { return clocks_.read(truth()); }
+
+  // ---- in process_guard.cpp
+  void ask(core::Node node, Outstanding&& what);
+  // Asks the node about its state, for the guard. Returns when it asked.
+  core::Instant ask_for_facts(core::Node node, Ask what);
+  void enqueue(Link& link, Outstanding&& what);
+  void unanswered(int node, Ask ask, const client::RequestTag& tag, const core::Reply& why);
+  void append_check(Link& link);
+  void transmit(Link& link, const Outstanding& o);
+  void on_vote(int node, const Outstanding& o, const Answer& answer);
+  void on_check(int node, const Outstanding& o, const Answer& answer);
+  void on_verification(int node, core::Verification found, core::Instant asked);
+  void on_clock(int node, const core::Reading& found, core::Instant asked);
+  [[nodiscard]] core::Micros timeout_of(const Link& link, const Outstanding& what) const;
+
+  // ---- in process_subscriptions.cpp
+  void subscribe(int node, core::Micros delay);
+  void try_subscribe(int node);
+  void report_subscription(int node, bool subscribed);
+  void on_hand_over(int node, const Heard& heard);
+
+  World& world_;
+  Observer& observer_;
+  [[nodiscard]] Server& server(int node) const {
+    return *servers_[static_cast<std::size_t>(list_[static_cast<std::size_t>(node)])];
+  }
+
+  std::vector<std::unique_ptr<Server>>& servers_;
+  std::vector<int> list_;
+  int id_;
+  std::string name_;
+  Dice dice_;
+  ClockPair clocks_;
+  core::Micros wall_error_{0};
+  std::unique_ptr<client::Client> client_;
+  std::vector<Link> links_;
+  std::vector<SubscriptionState> subscriptions_;
+  bool is_old_ = false;
+  bool is_agent_ = false;
+  core::Waiter waiter_ = core::kNobody;
+  bool subscribes_ = false;
+  std::vector<Readable> readable_;
+  std::vector<Readable> handled_;  // empty; keeps its memory for the next loop iteration
+  std::vector<std::function<void()>> work_;
+  bool iteration_end_wanted_ = false;
+  bool running_ = false;
+  core::Micros stopped_until_{0};  // until when the process is paused, or busy with the last loop iteration
+  core::Micros lag_{0};            // how long the current loop iteration has run
+  core::Micros stolen_{0};         // for how long the process has not run, in total
+  std::optional<core::Micros> wake_;
+  core::Micros armed_ = core::Micros::max();  // when the next loop iteration is scheduled
+  std::uint64_t next_token_ = 0;
+  std::uint64_t next_order_ = 0;
+  std::uint64_t connections_ = 0;
+};
+
+}  // namespace redlock::sim

@@ -1,0 +1,161 @@
+// What a simulated process does for its client's guard. After each group of requests for votes, the process
+// sends a check. The check reads whether the node may have forgotten votes. The client gets the result of the
+// check before the votes.
+//
+// Every second, the guard asks for a verification: a check that also reads the server's run id, and whether
+// the server may evict keys. The guard may then ask for a script that makes the node settle or replaces the
+// guard's mark. client/interface/host.h describes these functions.
+#include <algorithm>
+#include <utility>
+
+#include "model/sim/clients/process.h"
+
+namespace redlock::sim {
+
+using core::Micros;
+using core::ReplyKind;
+
+void Process::verify(core::Node node) {
+  links_[static_cast<std::size_t>(core::index(node))].verified_at = ask_for_facts(node, Ask::verify);
+}
+
+void Process::read_clock(core::Node node) {
+  ask_for_facts(node, Ask::clock);
+}
+
+core::Instant Process::ask_for_facts(core::Node node, Ask what) {
+  preempt();
+  Outstanding o;
+  o.ask = what;
+  o.cap = core::Guard::kVerifyEvery;
+  const auto asked = o.asked = read_clocks();
+  ask(node, std::move(o));
+  return asked;
+}
+
+void Process::mend(core::Node node, const core::GuardOrder& order) {
+  preempt();
+  Outstanding o;
+  o.ask = Ask::mend;
+  o.cap = core::Guard::kVerifyEvery;
+  o.mend = order;
+  ask(node, std::move(o));
+}
+
+void Process::write_voters(core::Node node, const core::Voters::Write& write) {
+  preempt();
+  Outstanding o;
+  o.ask = Ask::voters;
+  o.cap = core::Guard::kVerifyEvery;
+  o.voters = write;
+  ask(node, std::move(o));
+}
+
+void Process::trim(core::Node node, std::string_view key, core::Millis longest) {
+  preempt();
+  Outstanding o;
+  o.ask = Ask::trim;
+  o.cap = core::Guard::kVerifyEvery;
+  o.key = std::string(key);
+  o.longest = longest;
+  ask(node, std::move(o));
+}
+
+// Adds a check after the requests that are sent now, if any of them asks for a vote. Does so even if too many
+// requests already wait for answers: without the check, the votes would not count.
+void Process::append_check(Link& link) {
+  Outstanding check;
+  check.ask = Ask::check;
+  check.cap = Micros::max();
+  for (auto i = link.outstanding.size() - link.unsent; i < link.outstanding.size(); ++i) {
+    const auto& o = link.outstanding[i];
+    if (o.ask == Ask::request && core::is_vote(o.request)) check.cap = std::min(check.cap, o.cap);
+  }
+  if (check.cap == Micros::max()) return;
+  check.asked = read_clocks();
+  check.verifies = core::elapsed(link.verified_at, check.asked) > core::Guard::kVerifyAgain;
+  if (check.verifies) link.verified_at = check.asked;
+  enqueue(link, std::move(check));
+}
+
+void Process::unanswered(int node, Ask ask, const client::RequestTag& tag, const core::Reply& why) {
+  const auto who = core::node_at(node);
+  switch (ask) {
+    case Ask::request:
+      return answer(node, tag, why);
+    case Ask::check: {
+      if (why.cause != Cause::timed_out) return;
+      std::vector<client::RequestTag> waiting;
+      for (auto& vote : links_[static_cast<std::size_t>(node)].votes)
+        if (!std::exchange(vote.timed_out, true)) waiting.push_back(vote.tag);
+      for (const auto& vote : waiting) answer(node, vote, why);
+      return;
+    }
+    case Ask::verify:
+      links_[static_cast<std::size_t>(node)].verified_at = {};
+      return client_->on_verified(who, nullptr);
+    case Ask::clock:
+      return client_->on_clock_read(who, nullptr);
+    case Ask::mend:
+      return client_->on_mended(who, core::MendResult::failed);
+    case Ask::trim:
+      return;
+    case Ask::voters:
+      return client_->on_voters(who, nullptr);
+  }
+}
+
+void Process::on_vote(int node, const Outstanding& o, const Answer& found) {
+  const bool vote = core::is_vote(o.request);
+  const Token token = core::token_of(o.request);
+  if (is_agent_ && found.reply.kind == ReplyKind::held) world_.key_met_at[o.key] = truth();
+  const auto* keep = std::get_if<core::KeepRequest>(&o.request);
+  // A server that is not on the list of nodes keeps nobody out.
+  if (keep != nullptr && found.reply.kind == ReplyKind::granted && server(node).is_listed())
+    observer_.kept(*this, node, {token, found.share}, o.sent, keep->life);
+  if (vote && world_.swarm.guard && found.reply.kind != ReplyKind::failed) {
+    links_[static_cast<std::size_t>(node)].votes.push_back(
+        {o.tag, token, found.reply, found.kept, o.timed_out, found.text});
+    return;
+  }
+  if (vote && !is_agent_ && found.reply.kind == ReplyKind::granted)
+    observer_.voted(node, token, o.tag, found.kept, true);
+  answer(node, o.tag, found.reply, found.text);
+}
+
+void Process::on_check(int node, const Outstanding& o, const Answer& found) {
+  auto& link = links_[static_cast<std::size_t>(node)];
+  const auto votes = std::exchange(link.votes, {});
+  core::Reading reading = found.found.reading;
+  reading.sent = o.asked;
+  reading.received = read_clocks();
+  if (reading.failed == Cause::none) link.clock_read_at = world_.queue.now();
+  if (o.verifies) on_verification(node, found.found, o.asked);
+  client_->on_check(core::node_at(node), reading);
+  for (const auto& vote : votes) {
+    if (!is_agent_ && vote.reply.kind == ReplyKind::granted)
+      observer_.voted(node, vote.token, vote.tag, vote.kept, found.may_vote && reading.failed == Cause::none);
+    answer(node, vote.tag, vote.reply, vote.text);
+  }
+}
+
+void Process::on_verification(int node, core::Verification found, core::Instant asked) {
+  found.reading.sent = asked;
+  found.reading.received = read_clocks();
+  if (is_old_) found.voters.reset();
+  if (found.reading.failed == Cause::none)
+    links_[static_cast<std::size_t>(node)].clock_read_at = world_.queue.now();
+  client_->on_verified(core::node_at(node), &found);
+}
+
+void Process::on_clock(int node, const core::Reading& found, core::Instant asked) {
+  if (found.failed != Cause::none) return client_->on_clock_read(core::node_at(node), nullptr);
+  core::Reading times;
+  times.sent = asked;
+  times.received = read_clocks();
+  times.node_time = found.node_time;
+  links_[static_cast<std::size_t>(node)].clock_read_at = world_.queue.now();
+  client_->on_clock_read(core::node_at(node), &times);
+}
+
+}  // namespace redlock::sim

@@ -1,0 +1,100 @@
+// The guard's commands and scripts in the model of a node. After each group of requests for votes, a client
+// sends a check. The check reads whether the node may have forgotten votes. Every second, the client sends a
+// verification: a check that also reads the server's run id, and whether the server may evict keys.
+//
+// If the node may have forgotten votes, the client runs a script that makes it settle. After other changes,
+// such as a new replica, the script only replaces the guard's mark.
+//
+// The model shares no code with the core, so that a mistake in the core cannot hide itself.
+#include <algorithm>
+#include <chrono>
+
+#include "model/sim/nodes/redis_model.h"
+
+namespace redlock::sim {
+
+using core::Millis;
+
+bool RedisModel::settling(core::Micros truth) const {
+  return data.settles_until && now(truth) <= *data.settles_until;
+}
+
+void RedisModel::read(core::Micros truth, Command from, Command to, core::Verification& found) const {
+  auto& reading = found.reading;
+  const auto has = [&](Command command) { return from <= command && command < to; };
+  if (has(mget)) {
+    if (data.mark) {
+      reading.mark_state = core::MarkState::present;
+      reading.mark = *data.mark;
+    }
+    // This command does not read the node's clock. So `settling_left` first gets the time when settling ends.
+    // The next command, TIME, subtracts the present time from it.
+    reading.settling = settling(truth);
+    if (reading.settling) reading.settling_left = *data.settles_until;
+  }
+  if (has(time)) {
+    reading.node_time = clock.read(truth);
+    if (reading.settling) reading.settling_left = std::max(reading.settling_left - now(truth), Millis{0});
+  }
+  if (has(info_replication)) {
+    reading.master = identity.master;
+    reading.history = identity.history;
+    reading.was_replica = identity.second_replid;
+    reading.replicas = identity.replicas;
+  }
+  if (has(info_rest)) {
+    reading.lost = identity.lost;
+    found.server = identity.run_id;
+    found.evicts = identity.evicts;
+    found.voters = data.voters;
+  }
+}
+
+core::Verification RedisModel::verify(core::Micros truth) const {
+  core::Verification found;
+  read(truth, mget, all_commands, found);
+  return found;
+}
+
+core::MendResult RedisModel::mend(core::Micros truth, const core::GuardOrder& order, int percent) {
+  using core::MendResult;
+  if (!identity.master) return MendResult::failed;
+  auto& mark = data.mark;
+  if (!order.settle) {
+    if (!mark || *mark != order.expected) return MendResult::unneeded;
+    mark = order.mark;
+    return MendResult::done;
+  }
+  const auto max_ttl = order.mark.settings.max_ttl;
+  if (mark) {
+    if (mark->settings != order.mark.settings) return MendResult::mismatched;
+    if (order.why == core::Why::lost && *mark == order.mark) return MendResult::unneeded;
+  }
+  const Millis life = ((max_ttl * 101 + Millis{99}) / 100 + Millis{2} + order.grace) * percent / 100;
+  const auto now = this->now(truth);
+  const auto left = settling(truth) ? *data.settles_until - now : Millis{-2};
+  if (order.why == core::Why::endless && left <= life) return MendResult::unneeded;
+  if (order.why == core::Why::endless || left < life) data.settles_until = now + life;
+  mark = order.mark;
+  return MendResult::done;
+}
+
+RedisModel::Data RedisModel::translated(const RedisModel& other, core::Micros truth) const {
+  Data copy = other.data;
+  const auto apart = now(truth) - other.now(truth);
+  for (auto& [key, entry] : copy.keys) entry.expires += apart;
+  for (auto& [key, queue] : copy.queues) {
+    queue.expires += apart;
+    for (auto* entries : {&queue.entries, &queue.later})
+      for (auto& [waiter, queued] : *entries) queued.expires += apart;
+  }
+  for (auto& [token, value] : copy.values) {
+    value.expires += apart;
+    value.record.key_end += apart;
+  }
+  for (auto& [token, lock] : copy.long_locks) lock.overdue += apart;
+  if (copy.settles_until) *copy.settles_until += apart;
+  return copy;
+}
+
+}  // namespace redlock::sim

@@ -1,0 +1,246 @@
+// See server.h: a simulated Redis master, which executes the requests of simulated clients.
+#include "model/sim/nodes/server.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace redlock::sim {
+
+using core::Micros;
+
+Server::Server(World& world, int index, SkewedClock clock)
+    : world_(world),
+      index_(index),
+      dice_(world.dice_for(World::Luck::server, static_cast<std::uint64_t>(index))),
+      redis_(clock) {
+  redis_.identity.run_id = new_id();
+  redis_.identity.history = new_id();
+  if (world_.swarm.guard && world_.swarm.initialised)
+    redis_.data.mark =
+        core::Mark{redis_.identity.run_id, redis_.identity.history, 0, world_.swarm.settings()};
+  if (world_.swarm.spares > 0) join_list();
+  saved_ = redis_.data;
+}
+
+// The first servers are the nodes of the deployment, and have a list of them. The others are new.
+void Server::join_list() {
+  if (index_ >= world_.swarm.nodes) {
+    redis_.data.mark.reset();
+    return;
+  }
+  core::VoterRecord record{
+      redis_.identity.run_id, static_cast<std::size_t>(index_), world_.swarm.settings().deployment, {}};
+  record.list.id = 1;
+  for (int i = 0; i < world_.swarm.nodes; ++i)
+    record.list.nodes.push_back({{"node" + std::to_string(i)}, false});
+  redis_.data.voters = core::format_voters(record);
+}
+
+void Server::accept(std::shared_ptr<Connection> connection) {
+  if (world_.swarm.kill_leftovers) {
+    for (auto& old : connections_)
+      if (old->severed() && old->process() == connection->process()) old->kill_leftovers();
+  }
+  std::erase_if(connections_, [](const auto& c) { return c->finished(); });
+  connections_.push_back(std::move(connection));
+}
+
+void Server::subscribe(std::shared_ptr<Subscription> subscription) {
+  std::erase_if(subscriptions_, [](const auto& s) { return !s->counted(); });
+  subscriptions_.push_back(std::move(subscription));
+}
+
+// Publishes a hand-over message to the new owner of a key. Also records whether the node may vote at this
+// moment, because only then the message counts as a vote. Returns whether the new owner is subscribed.
+bool Server::publish(core::Waiter waiter, const RedisModel::Message& message) {
+  HeardPtr what;
+  for (const auto& subscription : subscriptions_) {
+    if (subscription->waiter() != waiter || !subscription->counted()) continue;
+    if (what == nullptr) what = std::make_shared<const Heard>(Heard{message, may_vote()});
+    subscription->publish(what);
+  }
+  world_.trace(world_.queue.now(), "node", index_, "hands over", message.key, "token",
+               message.hand_over.token.high, message.hand_over.token.low,
+               what != nullptr ? "" : "(nobody is subscribed)");
+  return what != nullptr;
+}
+
+void Server::arrived(Connection& connection, Flight flight) {
+  switch (state_) {
+    case State::down:
+      return;
+    case State::stopped:
+      connection.unread.push_back(std::move(flight));
+      return;
+    case State::up:
+      execute(connection, flight);
+  }
+}
+
+core::Reply Server::refusal() {
+  constexpr Cause causes[] = {Cause::out_of_memory, Cause::misconfigured, Cause::read_only,
+                              Cause::wrong_type,    Cause::permission,    Cause::max_clients,
+                              Cause::master_down};
+  return {core::ReplyKind::failed, dice_.pick(causes)};
+}
+
+Answer Server::ask(Connection& connection, const Flight& flight) {
+  const auto now = world_.queue.now();
+  Answer answer;
+  const bool loading = now < loading_until_;
+  const bool refuses = !loading && !world_.calm() && dice_.chance(world_.swarm.refusal_per_million);
+  switch (flight.ask) {
+    case Ask::request:
+      if (loading) {
+        answer.reply = {core::ReplyKind::failed, Cause::loading};
+      } else if (refuses) {
+        answer.reply = refusal();
+      } else if (demoted() && !writable_replica_) {
+        answer.reply = {core::ReplyKind::failed, Cause::read_only};
+      } else if (const auto* value = std::get_if<core::ValueRequest>(&flight.request)) {
+        const auto tell = [this](core::Waiter waiter, const RedisModel::Message& message) {
+          return publish(waiter, message);
+        };
+        record::ValueResult result =
+            redis_.execute_value(now, *value, flight.key, tell, world_.swarm.scripts());
+        if (value->step != core::ValueRequest::Step::overdue)
+          world_.trace(now, "node", index_, "step", static_cast<int>(value->step), "epoch",
+                       value->version.epoch.round, "write", value->version.write, "ttl", value->ttl.count(),
+                       value->sets_key ? "sets" : "");
+        answer.reply = result.reply;
+        answer.text = std::move(result.text);
+      } else {
+        answer.reply = redis_.execute(
+            now, flight.request, flight.key,
+            [this](core::Waiter waiter, const RedisModel::Message& message) {
+              return publish(waiter, message);
+            },
+            flight.by_old_client ? world_.swarm.old_scripts() : world_.swarm.scripts());
+        answer.kept = redis_.kept_for(now, core::token_of(flight.request), flight.key);
+        answer.share = redis_.share_of(core::token_of(flight.request), flight.key);
+        note_lateness(connection, flight);
+      }
+      break;
+    case Ask::check:
+    case Ask::verify:
+    case Ask::clock:
+      answer = examine(connection, flight);
+      if (loading) answer.found.reading.failed = Cause::loading;
+      if (refuses) answer.found.reading.failed = refusal().cause;
+      break;
+    case Ask::mend:
+      if (loading || refuses) break;
+      answer.mended = redis_.mend(now, flight.mend, world_.swarm.settle_percent);
+      if (answer.mended == core::MendResult::done && flight.mend.settle) stepped_at_.reset();
+      break;
+    case Ask::trim:
+      if (!loading && !refuses && !demoted()) redis_.trim(now, flight.key, flight.longest);
+      break;
+    case Ask::voters:
+      if (!loading && !refuses && !demoted()) answer.voters = redis_.write_voters(flight.voters);
+      break;
+  }
+  return answer;
+}
+
+// Executes the guard's check of this node, or one half of it. The node has just executed the requests for
+// votes that the check follows. So the first command of the check records whether these votes may count.
+Answer Server::examine(const Connection& connection, const Flight& flight) {
+  const auto now = world_.queue.now();
+  Answer answer = connection.half;
+  if (flight.from == RedisModel::mget) {
+    answer = {};
+    answer.may_vote = may_vote();
+  }
+  redis_.read(now, flight.from, flight.to, answer.found);
+  return answer;
+}
+
+// Records the token of a request that is executed very late. The request may set a key or a queue entry after
+// the client has stopped removing it. That is no fault, so the check for leftovers (verify/rest.h) ignores
+// recorded tokens.
+void Server::note_lateness(const Connection& connection, const Flight& flight) {
+  const auto& request = flight.request;
+  const auto* enter = std::get_if<core::EnterRequest>(&request);
+  const bool sets = enter != nullptr || std::holds_alternative<core::AcquireRequest>(request) ||
+                    std::holds_alternative<core::JoinRequest>(request) ||
+                    std::holds_alternative<core::ExtendRequest>(request);
+  const core::Millis life = std::max(life_of(request), enter != nullptr ? enter->stay : core::Millis{0});
+  // A KeepRequest keeps the key for the rest of a minimum hold. If a stopped server executes it late, the key
+  // remains longer than the client asked for.
+  constexpr Micros kLate{1000000};
+  if (std::holds_alternative<core::KeepRequest>(request) && world_.queue.now() - flight.sent > kLate)
+    world_.very_late.insert(core::token_of(request));
+  if (sets && connection.severed() && world_.queue.now() - flight.asked > life)
+    world_.very_late.insert(core::token_of(request));
+}
+
+void Server::execute(Connection& connection, const Flight& flight) {
+  const auto answer = ask(connection, flight);
+  const auto now = world_.queue.now();
+  if (flight.to != RedisModel::all_commands) {
+    world_.trace(now, "node", index_, "has read half of a check by connection", connection.id());
+    connection.half = answer;
+    return;
+  }
+  switch (flight.ask) {
+    case Ask::request:
+      world_.trace(now, "node", index_, "executes", flight.request.index(), flight.key, "token",
+                   core::token_of(flight.request).high, core::token_of(flight.request).low, "of connection",
+                   connection.id(), connection.severed() ? "(ended)" : "", "answer",
+                   static_cast<int>(answer.reply.kind));
+      break;
+    case Ask::mend:
+      world_.trace(now, "node", index_, "is mended:", flight.mend.settle ? "settles" : "gets a new mark",
+                   "answer", static_cast<int>(answer.mended));
+      break;
+    case Ask::trim:
+      world_.trace(now, "node", index_, "trims", flight.key);
+      break;
+    case Ask::voters:
+      world_.trace(now, "node", index_, "has the list", answer.voters.value_or("(refused)"));
+      break;
+    case Ask::check:
+    case Ask::verify:
+    case Ask::clock:
+      world_.trace(now, "node", index_, flight.ask == Ask::check ? "is checked" : "is verified",
+                   "by connection", connection.id(), answer.may_vote ? "" : "(may not vote)",
+                   answer.found.reading.settling ? "(settling)" : "");
+      break;
+  }
+  connection.reply(flight.order, std::make_shared<const Answer>(answer));
+}
+
+void Server::stop(Micros how_long) {
+  if (state_ != State::up) return;
+  state_ = State::stopped;
+  world_.trace(world_.queue.now(), "node", index_, "stopped for us", how_long.count());
+  world_.queue.after(how_long, [this] { resume(); });
+}
+
+// Continues a stopped server, which then executes the requests that arrived meanwhile. It reads its sockets
+// in random order, and the requests of each socket in the order of their arrival.
+void Server::resume() {
+  if (state_ != State::stopped) return;
+  state_ = State::up;
+  world_.trace(world_.queue.now(), "node", index_, "resumed");
+  for (;;) {
+    std::vector<Connection*> readable;
+    for (auto& c : connections_)
+      if (!c->unread.empty()) readable.push_back(c.get());
+    if (readable.empty()) return;
+    Connection& next = *readable[dice_.below(readable.size())];
+    const Flight flight = std::move(next.unread.front());
+    next.unread.pop_front();
+    execute(next, flight);
+  }
+}
+
+std::vector<std::shared_ptr<Connection>> Server::connections() {
+  std::vector<std::shared_ptr<Connection>> open;
+  for (auto& c : connections_)
+    if (!c->severed()) open.push_back(c);
+  return open;
+}
+
+}  // namespace redlock::sim

@@ -1,0 +1,124 @@
+// A simulated Redis master as a process. It runs, is stopped (SIGSTOP), or is down. A stopped server later
+// executes the requests that arrived meanwhile, even if their connection has ended.
+//
+// When a server comes back after being down, it may first refuse requests, because it is loading its data. It
+// then has its keys, an old snapshot, or no data. The old snapshot also simulates a lagging replica that was
+// promoted and has taken over this address. A running server can lose its data, too.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "model/sim/nodes/network.h"
+#include "model/sim/nodes/redis_model.h"
+#include "model/sim/nodes/subscription.h"
+#include "model/sim/world/world.h"
+
+namespace redlock::sim {
+
+class Server {
+ public:
+  enum class State : std::uint8_t { up, stopped, down };
+
+  enum class Memory : std::uint8_t { kept, old, none };
+
+  Server(World& world, int index, SkewedClock clock);
+
+  [[nodiscard]] State state() const { return state_; }
+  [[nodiscard]] int index() const { return index_; }
+  RedisModel& redis() { return redis_; }
+
+  void accept(std::shared_ptr<Connection> connection);
+  void arrived(Connection& connection, Flight flight);
+  void subscribe(std::shared_ptr<Subscription> subscription);
+
+  void stop(core::Micros how_long);
+  void crash(core::Micros how_long, Memory memory);
+  // The server is replaced as a node. It settles for ever, which is all that clients of older versions know of that. So
+  // with such clients, no fault ends it.
+  void retire();
+  // The server never comes back.
+  void switch_off();
+  [[nodiscard]] bool is_off() const { return off_; }
+  // Takes the snapshot that the next crash with old data, or the next demotion, will restore.
+  void save();
+  void flush();
+  // Makes the node a replica of another master for a while, and then promotes it. Before that, it usually
+  // gets the data of `source`. If `source` is null, it gets its own old snapshot.
+  void demote(core::Micros how_long, Server* source);
+  void attach_replica();
+  // Lets the server evict some keys, by a policy that is switched on for `how_long`.
+  void evict_for(core::Micros how_long);
+  void step_clock(core::Micros by);
+  void slew_clock(std::int64_t ppm);
+  void slow_down(core::Micros how_long, core::Micros by);
+
+  // ---- facts for the simulation itself, which clients cannot know
+  // Whether votes of this node may count now. The node must be a master that does not settle. If it has
+  // forgotten votes, all leases that counted them must be over.
+  [[nodiscard]] bool may_vote();
+  // Whether a step of the node's clock still matters: a step forward lets keys expire too early. It matters
+  // until a client makes the node settle, or until all older keys would have expired. A process that starts
+  // in this time cannot detect the step, because it never read the clock before.
+  [[nodiscard]] bool stepped_unseen() const;
+  [[nodiscard]] bool clock_was_stepped() const { return last_step_.has_value(); }
+  // A process that got a reading after this time has certainly detected the last step of the clock. An
+  // earlier reading may be from before the step, since answers can be late.
+  [[nodiscard]] core::Micros clock_seen_from() const;
+  [[nodiscard]] bool is_listed() const {
+    const auto record = core::parse_voters(redis_.data.voters);
+    return world_.swarm.spares == 0 || (record && record->votes());
+  }
+  [[nodiscard]] bool evicts() const { return redis_.identity.evicts; }
+  [[nodiscard]] bool demoted() const { return !redis_.identity.master; }
+  [[nodiscard]] core::Micros slowness() const;
+  // What a client reads from the node when it connects.
+  core::Verification introduce();
+  // Returns the connections that have not ended, so that faults.cpp can break some of them.
+  std::vector<std::shared_ptr<Connection>> connections();
+
+ private:
+  void join_list();
+  void come_up(Memory memory);
+  void forget(std::string_view how);
+  void take(RedisModel::Data data);
+  void store(RedisModel::Data data);
+  void note_later_ends();
+  void promote();
+  void evict_some();
+  core::ServerId new_id();
+  [[nodiscard]] Answer ask(Connection& connection, const Flight& flight);
+  [[nodiscard]] Answer examine(const Connection& connection, const Flight& flight);
+  void note_lateness(const Connection& connection, const Flight& flight);
+  void execute(Connection& connection, const Flight& flight);
+  bool publish(core::Waiter waiter, const RedisModel::Message& message);
+  void resume();
+  [[nodiscard]] core::Reply refusal();
+
+  World& world_;
+  int index_;
+  Dice dice_;
+  RedisModel redis_;
+  State state_ = State::up;
+  core::Micros loading_until_{0};
+  bool writable_replica_ = false;
+  bool off_ = false;
+  bool settles_for_ever_ = false;
+  RedisModel::Data saved_;
+  std::optional<core::Micros> forgot_at_;
+  std::optional<core::Micros> stepped_at_;
+  std::optional<core::Micros> last_step_;
+  core::Micros slow_until_{0};
+  core::Micros slow_by_{0};
+  // Whether the server has a replication backlog. The first replica creates the backlog, which changes the
+  // server's replication id. Later replicas do not change it.
+  bool has_backlog_ = false;
+  std::vector<std::shared_ptr<Connection>> connections_;
+  std::vector<std::shared_ptr<Subscription>> subscriptions_;
+};
+
+}  // namespace redlock::sim

@@ -1,0 +1,71 @@
+// The state that all parts of one simulated run share.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+
+#include "model/sim/world/event_queue.h"
+#include "model/sim/world/random.h"
+#include "model/sim/world/swarm.h"
+#include "model/sim/world/trace.h"
+#include "redlock/token.h"
+
+namespace redlock::sim {
+
+struct World {
+  World(std::uint64_t seed, const Swarm& with, bool keep_trace)
+      : seed(seed), swarm(with), trace(keep_trace) {}
+
+  // Each part of a run has its own random numbers. So if one part is left out to shorten a history, the
+  // others do not change.
+  enum class Luck : std::uint8_t {
+    process,
+    callers,
+    server,
+    connection,
+    nodes,
+    fault,
+    subscription,
+    sharing,
+    several,
+    lists
+  };
+  [[nodiscard]] Dice dice_for(Luck what, std::uint64_t which, std::uint64_t nth = 0) const {
+    Dice mixed(seed ^ (static_cast<std::uint64_t>(what) + 1) * 0xD6E8FEB86659FD93ULL);
+    Dice again(mixed.next() ^ (which + 1) * 0xA5CB9243F0AEF1E5ULL);
+    return Dice(again.next() ^ (nth + 1) * 0xC2B2AE3D27D4EB4FULL);
+  }
+
+  EventQueue queue;
+  std::uint64_t seed;
+  Swarm swarm;
+  Trace trace;
+  std::uint64_t connections = 0;
+  std::uint64_t server_ids = 0;
+  // Tokens that may still have a key or a queue entry on a node, although their clients have removed it. That
+  // is no fault: the key or entry expires by itself. So the check for leftovers (verify/rest.h) ignores these
+  // tokens. The causes are:
+  //   - A node executed a request so late that the client no longer expected its effect.
+  //   - A node got its data from an old snapshot or from another node.
+  //   - A node's clock was stepped back, so its keys live longer.
+  std::set<Token> very_late;
+  std::map<std::string, core::Micros> key_met_at;  // when an agent last heard from a node that the key exists
+
+  // Whether the injected faults have stopped. After that nothing breaks, stops or is refused.
+  [[nodiscard]] bool calm() const { return queue.now() >= swarm.faults_stop; }
+  // After the injected faults have stopped, the network is fast, too. Otherwise a lease whose ttl is shorter
+  // than a round trip could never be granted.
+  core::Micros network_delay(Dice& dice) const {
+    const auto least = calm() ? std::min(swarm.delay_min, kCalmDelay) : swarm.delay_min;
+    const auto spread = (calm() ? std::min(swarm.delay_most, kCalmDelay) : swarm.delay_most) - least;
+    return least + (spread > core::Micros{0} ? dice.skewed(spread) : core::Micros{0});
+  }
+  [[nodiscard]] int backlog() const { return calm() ? 1000 : swarm.backlog; }
+
+  static constexpr core::Micros kCalmDelay{500};
+};
+
+}  // namespace redlock::sim
