@@ -17,13 +17,13 @@ from . import settings as figures
 from .adapters import install
 from .chaos import Chaos
 from .child import Broken, Failed, need, output, until_told
-from .containers import Containers
-from .database_servers import find_database
+from .nodes.containers import Containers
+from .nodes.database_servers import find_database
 from .faults import KINDS
 from .names import Names
-from .node import Node
+from .nodes.node import Node
 from .poller import Poller
-from .processes import Processes
+from .nodes.processes import Processes
 from .programs import find_old, find_programs
 from .resp import RedisError
 from .sentinels import Sentinels

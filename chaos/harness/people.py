@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 from .child import Broken, Failed, output, until_told
-from .containers import Containers
+from .nodes.containers import Containers
 from .watcher import act_on, start_of
 
 PROJECT = "redlock-chaos"

@@ -1,12 +1,12 @@
 """The scenarios of a run, each with a name. A fault (faults*.py) defines what happens to a node. A scenario decides on
 how many nodes, for how long, and what follows. After each scenario, all nodes can vote again."""
 from .faults import once
-from .faults_failover import failover, failover_stale
-from .faults_memory import (eviction, flushall, kill_restart_empty, kill_restart_kept, kill_restart_old, memory_full,
+from .faults.failover import failover, failover_stale
+from .faults.memory import (eviction, flushall, kill_restart_empty, kill_restart_kept, kill_restart_old, memory_full,
                             script_flush, take_snapshot)
-from .faults_network import (delay, half_open, jitter, loss, partition, replies_lost, requests_lost, reset, throttle,
+from .faults.network import (delay, half_open, jitter, loss, partition, replies_lost, requests_lost, reset, throttle,
                              truncation, unreachable)
-from .faults_pause import (client_killed, client_stopped, clock_back, clock_fast, clock_forward, clock_slow, pause, stop)
+from .faults.pause import (client_killed, client_stopped, clock_back, clock_fast, clock_forward, clock_slow, pause, stop)
 
 SCENARIOS = {}  # name -> (title, body)
 # Short runs leave these out, because other scenarios have the same kinds of fault.

@@ -7,8 +7,8 @@ from dataclasses import dataclass, field
 
 from .agents import AGENT_SCENARIOS
 from .child import Broken, output, spawn
-from .database_node import DatabaseNode
-from .faults_database import DATABASE_SCENARIOS, OF_A_FILE, OF_A_SERVER
+from .nodes.database_node import DatabaseNode
+from .faults.database import DATABASE_SCENARIOS, OF_A_FILE, OF_A_SERVER
 from .names import NAME_SCENARIOS
 from .sentinels import SENTINEL_SCENARIOS
 from .scenarios import CONTROLS, LONG_ONLY, SCENARIOS

@@ -15,7 +15,7 @@ sys.path.insert(0, str(CHAOS))
 
 from harness.chaos import Chaos  # noqa: E402
 from harness.faults import KINDS, fault  # noqa: E402
-from harness.node import Node  # noqa: E402
+from harness.nodes.node import Node  # noqa: E402
 from harness.resp import Redis, RedisError  # noqa: E402
 from harness.scenarios import CONTROLS  # noqa: E402
 from harness.series import ALL, EVERY_SCENARIO  # noqa: E402

@@ -1,7 +1,7 @@
 """Failovers to a replica, with and without loss of data."""
-from .faults import fault
-from .proxy import Proxy
-from .resp import Redis
+from . import fault
+from ..proxy import Proxy
+from ..resp import Redis
 
 
 @fault("failover_stale", "replication link cut, master killed, the stale replica promoted, the address moved to it")

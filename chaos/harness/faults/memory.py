@@ -4,8 +4,8 @@ import asyncio
 import shutil
 from contextlib import asynccontextmanager
 
-from .faults import fault
-from .resp import RedisError
+from . import fault
+from ..resp import RedisError
 
 
 async def take_snapshot(nodes):

@@ -5,8 +5,8 @@ import mmap
 import shutil
 import struct
 
-from .child import Broken
-from .resp import Redis
+from ..child import Broken
+from ..resp import Redis
 
 
 class Server:

@@ -2,8 +2,8 @@
 import asyncio
 from contextlib import asynccontextmanager
 
-from .faults import fault
-from .resp import Redis
+from . import fault
+from ..resp import Redis
 
 
 @fault("stop", "SIGSTOP: connections stand, nothing answers")

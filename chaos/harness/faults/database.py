@@ -4,9 +4,9 @@ import contextlib
 from collections.abc import AsyncIterator
 from typing import Any
 
-from .database_servers import MariaDB
-from .faults import fault, once
-from .faults_network import partition, reset, truncation, unreachable
+from ..nodes.database_servers import MariaDB
+from . import fault, once
+from .network import partition, reset, truncation, unreachable
 
 
 @fault("database_killed", "the database's server is killed (-9), and started again")

@@ -7,7 +7,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from .child import Failed, output
+from ..child import Failed, output
 
 REGISTRY_IMAGE = "redis:7-bookworm"  # must be the Debian version for which the clock shim is built
 OWN_IMAGE = "redlock-chaos-redis"

@@ -2,9 +2,9 @@
 knows which of the two servers clients reach, and whether they reach it."""
 import asyncio
 
-from .child import Broken
-from .proxy import Proxy
-from .resp import Redis, RedisError
+from ..child import Broken
+from ..proxy import Proxy
+from ..resp import Redis, RedisError
 
 PROBE = "chaos:probe"  # a key of the harness: shows whether a server has lost its data
 

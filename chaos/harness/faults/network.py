@@ -6,7 +6,7 @@ door of its own."""
 import asyncio
 from contextlib import asynccontextmanager
 
-from .faults import fault
+from . import fault
 
 
 def total(value):

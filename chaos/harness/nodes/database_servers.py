@@ -11,7 +11,7 @@ from typing import Any
 
 from shared.ports import free_port
 
-from .child import Broken, Failed, end, output, spawn, wait_state
+from ..child import Broken, Failed, end, output, spawn, wait_state
 
 ON_PATH = os.environ.get("PATH", "") + ":/usr/sbin"
 

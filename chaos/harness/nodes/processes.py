@@ -5,7 +5,7 @@ import signal
 
 from shared.ports import free_port
 
-from .child import spawn, wait_state
+from ..child import spawn, wait_state
 from .server import Server
 
 

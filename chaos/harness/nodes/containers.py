@@ -4,11 +4,11 @@ import os
 from pathlib import Path
 
 from . import image
-from .child import Failed, need, output
-from .house import House
+from ..child import Failed, need, output
+from ..house import House
 from .server import Server
 
-COMPOSE_FILE = Path(__file__).resolve().parents[1] / "compose.yaml"
+COMPOSE_FILE = Path(__file__).resolve().parents[2] / "compose.yaml"
 REDIS_PORT = 6379
 
 

@@ -6,9 +6,9 @@ import json
 import time
 from typing import Any
 
-from .child import spawn
+from ..child import spawn
 from .database_servers import Database
-from .proxy import Proxy
+from ..proxy import Proxy
 
 
 class DatabaseNode:
