@@ -1,6 +1,5 @@
-// Executes the commands of the program's threads. See loop_side.h. `waiting_` lists the calls that
-// have no answer yet. When the client ends, each of them gets `closed` or `unknown`. So no thread waits for
-// ever.
+// Executes the commands of the program's threads. `waiting_` lists the calls that have no answer yet. When the client
+// ends, each of them gets `closed` or `unknown`. So no thread waits for ever.
 #include "blocking/loop_side.h"
 
 #include <algorithm>

@@ -1,6 +1,5 @@
-// See loop_turns.h. A thread that gives the loop back and one that needs it could miss each other. So each of them
-// first writes, and then reads what the other has written. With sequentially consistent operations, at least one of
-// them sees the other.
+// A thread that gives the loop back and one that needs it could miss each other. So each of them first writes, and then
+// reads what the other has written. With sequentially consistent operations, at least one of them sees the other.
 #include "blocking/loop_turns.h"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// Passes commands to the thread that runs the event loop. See mailbox.h.
 #include "blocking/mailbox.h"
 
 #include <sys/eventfd.h>

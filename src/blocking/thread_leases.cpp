@@ -1,4 +1,3 @@
-// Keeps the leases of SharedMutex and Semaphore for each thread. See thread_leases.h.
 #include "blocking/thread_leases.h"
 
 #include <algorithm>

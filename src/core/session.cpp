@@ -1,4 +1,3 @@
-// Passes each event of a session to the state machine that is in use. See session.h.
 #include "core/session.h"
 
 namespace redlock::core {

@@ -1,6 +1,6 @@
-// See connector.h. The library calls two functions of this file from inside its own:
-// - on_wait() waits for the socket in its place (MARIADB_OPT_IO_WAIT). There, cancel() can interrupt it.
-// - on_transfer() gives it the name that the server's certificate must have, since it knows only an address.
+// The library calls two functions of this file from inside its own: - on_wait() waits for the socket in its place
+// (MARIADB_OPT_IO_WAIT). There, cancel() can interrupt it. - on_transfer() gives it the name that the server's
+// certificate must have, since it knows only an address.
 #include "mariadb/connector.h"
 
 #include <fcntl.h>

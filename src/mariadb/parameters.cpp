@@ -1,4 +1,4 @@
-// See parameters.h. The library has checked the parameters of the URL, and has given them the names of the program mariadb.
+// The library has checked the parameters of the URL, and has given them the names of the program mariadb.
 #include "mariadb/parameters.h"
 
 #include "sql/driver/driver.h"

@@ -1,5 +1,5 @@
-// See database_url.h. Parameters that say where the server is, and who logs in, are read here and not left to the
-// client library. Otherwise labels would name another server, and the same server could be listed twice.
+// Parameters that say where the server is, and who logs in, are read here and not left to the client library. Otherwise
+// labels would name another server, and the same server could be listed twice.
 #include "options/database_url.h"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See url_parts.h.
 #include "options/url_parts.h"
 
 #include <arpa/inet.h>

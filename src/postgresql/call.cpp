@@ -1,4 +1,3 @@
-// See call.h.
 #include "postgresql/call.h"
 
 #include <array>

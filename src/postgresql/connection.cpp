@@ -1,6 +1,6 @@
-// See connection.h. Statements are sent at once, without waiting for the results of earlier ones (libpq's pipeline
-// mode). Each is followed by a sync message, which makes it a transaction of its own. The server answers the sync
-// when the transaction is committed. The result of the statement comes before that, and proves nothing.
+// Statements are sent at once, without waiting for the results of earlier ones (libpq's pipeline mode). Each is
+// followed by a sync message, which makes it a transaction of its own. The server answers the sync when the transaction
+// is committed. The result of the statement comes before that, and proves nothing.
 //
 // A pooler, such as pgbouncer, may run each transaction in another session. So prepared statements, settings of
 // the session and LISTEN do not work there. The pooler is noticed by the process id: it names an invented one while

@@ -1,4 +1,3 @@
-// See connector.h.
 #include "postgresql/connector.h"
 
 #include <utility>

@@ -1,4 +1,3 @@
-// See errors.h.
 #include "postgresql/errors.h"
 
 #include <algorithm>

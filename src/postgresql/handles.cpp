@@ -1,4 +1,3 @@
-// See handles.h.
 #include "postgresql/handles.h"
 
 #include <utility>

@@ -1,4 +1,4 @@
-// See parameters.h. The library has checked the parameters of the URL, and has given them the names of libpq.
+// The library has checked the parameters of the URL, and has given them the names of libpq.
 #include "postgresql/parameters.h"
 
 #include <libpq-fe.h>

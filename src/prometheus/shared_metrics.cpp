@@ -1,4 +1,3 @@
-// Creates the metrics in the registry, and updates those of the nodes; see shared_metrics.h.
 #include "prometheus/shared_metrics.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// See guard_wire.h. The server is not trusted, so every field is checked. If a field in a guard check is
-// wrong, the votes that came with the check do not count.
+// The server is not trusted, so every field is checked. If a field in a guard check is wrong, the votes that came with
+// the check do not count.
 #include "redis/guard_wire.h"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See hand_over_message.h.
 #include "redis/hand_over_message.h"
 
 #include <array>

@@ -1,6 +1,5 @@
-// See reply_scanner.h. The scanner accepts everything that Redis sends after HELLO 3, the command that turns
-// on RESP3. RESP3 has more types (blob errors, attributes, streamed strings). These are refused, since no
-// release of Redis has sent them.
+// The scanner accepts everything that Redis sends after HELLO 3, the command that turns on RESP3. RESP3 has more types
+// (blob errors, attributes, streamed strings). These are refused, since no release of Redis has sent them.
 #include "redis/reply_scanner.h"
 
 #include <algorithm>

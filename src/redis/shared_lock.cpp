@@ -1,4 +1,3 @@
-// See shared_lock.h.
 #include "redis/shared_lock.h"
 
 #include <cstdint>

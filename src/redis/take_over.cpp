@@ -1,4 +1,4 @@
-// See take_over.h. A reply that take_over.lua cannot have sent is a protocol error.
+// A reply that take_over.lua cannot have sent is a protocol error.
 #include "redis/take_over.h"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See database_node.h.
 #include "sql/database_node.h"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See messages.h.
 #include "sqlite/messages.h"
 
 #include <sys/socket.h>

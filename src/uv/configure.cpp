@@ -1,4 +1,3 @@
-// See configure.h.
 #include "uv/configure.h"
 
 #include <errno.h>  // program_invocation_short_name

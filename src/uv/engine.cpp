@@ -1,5 +1,5 @@
-// See engine.h. If a handle is still open when finish() closes the loop, the library has a bug. The process
-// then ends, since the leak would otherwise go unnoticed.
+// If a handle is still open when finish() closes the loop, the library has a bug. The process then ends, since the leak
+// would otherwise go unnoticed.
 #include "uv/engine.h"
 
 #include <algorithm>

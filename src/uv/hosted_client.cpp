@@ -1,4 +1,3 @@
-// See hosted_client.h.
 #include "uv/hosted_client.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// See uv_host.h. At the end of a loop iteration, three things happen in this order:
+// At the end of a loop iteration, three things happen in this order:
 //
 //   1. Answers are delivered.
 //   2. The client creates its requests. For each new attempt to get or extend a lock, it first reads T0, the

@@ -1,4 +1,3 @@
-// See fake_server.h.
 #include "support/fake_server.h"
 
 #include <arpa/inet.h>

@@ -1,4 +1,4 @@
-// See front.h. All clients of the proxy share one connection to the server, logged in as the default user.
+// All clients of the proxy share one connection to the server, logged in as the default user.
 #include "support/front.h"
 
 #include <stdexcept>

@@ -1,5 +1,5 @@
-// See redis_server.h. Another program may take a free port before the server does. So a server that does not
-// start is tried on another port.
+// Another program may take a free port before the server does. So a server that does not start is tried on another
+// port.
 #include "support/redis_server.h"
 
 #include <arpa/inet.h>

@@ -1,5 +1,4 @@
-// See transport.h. At the end of each loop iteration, Transport delivers replies and writes requests, as
-// UvHost does in a real client.
+// At the end of each loop iteration, Transport delivers replies and writes requests, as UvHost does in a real client.
 #include "support/transport.h"
 
 #include <thread>

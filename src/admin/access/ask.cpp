@@ -1,4 +1,3 @@
-// Sends commands to the nodes; see ask.h.
 #include "admin/access/ask.h"
 
 #include <cstddef>

@@ -1,5 +1,5 @@
-// See database_admin.h. Each statement is a transaction of its own. What depends on a row writes it only if nobody
-// has changed it since, and otherwise starts again (sql/table/lock_table.h).
+// Each statement is a transaction of its own. What depends on a row writes it only if nobody has changed it since, and
+// otherwise starts again (sql/table/lock_table.h).
 #include "admin/access/database_admin.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// See key_probe.h. All nodes are asked at the same time.
+// All nodes are asked at the same time.
 #include "admin/access/key_probe.h"
 
 #include <utility>

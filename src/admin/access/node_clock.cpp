@@ -1,4 +1,3 @@
-// Measures the clocks of the nodes; see node_clock.h.
 #include "admin/access/node_clock.h"
 
 #include <algorithm>

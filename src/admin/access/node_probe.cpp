@@ -1,6 +1,6 @@
-// Finds the state of each node, such as `ready` or `settling`; see node_probe.h. To agree with a client's
-// guard, state_of() applies the rules of core/guard/guard.cpp in the same order. But this file checks a node only
-// once. The guard checks every vote, so it may detect more.
+// Finds the state of each node, such as `ready` or `settling`. To agree with a client's guard, state_of() applies the
+// rules of core/guard/guard.cpp in the same order. But this file checks a node only once. The guard checks every vote,
+// so it may detect more.
 #include "admin/access/node_probe.h"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// Starts and ends the client that serves one administration call; see one_shot.h.
 #include "admin/access/one_shot.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// See redis_admin.h. Commands that belong together are sent in one write.
+// Commands that belong together are sent in one write.
 //
 // A user with few permissions may be refused some of the commands. The answers then lack what they tell.
 #include "admin/access/redis_admin.h"

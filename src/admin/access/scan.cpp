@@ -1,4 +1,3 @@
-// Finds the keys of locks; see scan.h.
 #include "admin/access/scan.h"
 
 #include <algorithm>

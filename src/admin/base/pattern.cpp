@@ -1,4 +1,4 @@
-// See pattern.h. fnmatch() of the C library is no choice: it depends on the locale, and names may have zero bytes.
+// fnmatch() of the C library is no choice: it depends on the locale, and names may have zero bytes.
 #include "admin/base/pattern.h"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// Reads the product and version of a server; see server_version.h.
 #include "admin/base/server_version.h"
 
 #include <algorithm>

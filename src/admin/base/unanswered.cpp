@@ -1,4 +1,3 @@
-// Makes the error for a call that too few nodes answered; see unanswered.h.
 #include "admin/base/unanswered.h"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// Reads the ACL rules of a Redis user; see acl_rules.h.
 #include "admin/doctor/acl_rules.h"
 
 #include <algorithm>

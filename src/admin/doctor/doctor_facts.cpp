@@ -1,4 +1,3 @@
-// Reads the facts for `redlock doctor` from the nodes; see doctor_facts.h.
 #include "admin/doctor/doctor_facts.h"
 
 #include <cstddef>

@@ -1,6 +1,6 @@
-// The table of security faults in Redis and Valkey; see known_faults.h. To add a fault, add an entry to
-// kFaults. The entry has the fault's name and the first fixed version of each release line, such as 7.2. A
-// release line without a fixed version has the fault if it is older than the newest fixed version.
+// The table of security faults in Redis and Valkey. To add a fault, add an entry to kFaults. The entry has the fault's
+// name and the first fixed version of each release line, such as 7.2. A release line without a fixed version has the
+// fault if it is older than the newest fixed version.
 //
 // Some faults are left out on purpose. To use them, an attacker needs a replica, or a command that
 // docs/operate/acl.md grants to no user.

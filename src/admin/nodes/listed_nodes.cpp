@@ -1,4 +1,3 @@
-// See listed_nodes.h.
 #include "admin/nodes/listed_nodes.h"
 
 #include <algorithm>

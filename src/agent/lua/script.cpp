@@ -1,5 +1,5 @@
-// See script.h. An error of Lua leaves a function by longjmp(), which runs no destructor. So the functions that Lua calls
-// keep their objects in Input.
+// An error of Lua leaves a function by longjmp(), which runs no destructor. So the functions that Lua calls keep their
+// objects in Input.
 #include "agent/lua/script.h"
 
 #include <time.h>

@@ -1,4 +1,3 @@
-// Shows pictures on the terminal; see screen.h.
 #include "cli/display/screen.h"
 
 #include <fmt/format.h>

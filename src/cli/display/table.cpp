@@ -1,4 +1,3 @@
-// Formats tables; see table.h.
 #include "cli/display/table.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,3 @@
-// Runs the loop of commands that watch something; see watch.h.
 #include "cli/display/watch.h"
 
 #include <poll.h>

@@ -1,5 +1,5 @@
-// Turns a survey into metrics; see deployment_metrics.h. There is no registry: each scrape makes all metrics
-// anew, so nodes that are gone leave nothing behind.
+// Turns a survey into metrics. There is no registry: each scrape makes all metrics anew, so nodes that are gone leave
+// nothing behind.
 #include "cli/exporter/deployment_metrics.h"
 
 #include <chrono>

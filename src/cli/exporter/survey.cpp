@@ -1,4 +1,3 @@
-// Asks the nodes in a thread of its own; see survey.h.
 #include "cli/exporter/survey.h"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// Writes the result of `redlock list` as JSON; see list_json.h.
 #include "cli/locks/list_json.h"
 
 #include "cli/display/json_values.h"

@@ -1,4 +1,3 @@
-// Finds out who holds many locks; see list_locks.h.
 #include "cli/locks/list_locks.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// Formats locks; see list_text.h. Names and notes come from other clients, so they may have any bytes.
+// Formats locks. Names and notes come from other clients, so they may have any bytes.
 #include "cli/locks/list_text.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,3 @@
-// Reads keys; see top_keys.h.
 #include "cli/locks/top_keys.h"
 
 #include <algorithm>

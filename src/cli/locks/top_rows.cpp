@@ -1,4 +1,3 @@
-// See top_rows.h.
 #include "cli/locks/top_rows.h"
 
 #include <fmt/format.h>

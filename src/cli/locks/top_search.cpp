@@ -1,4 +1,3 @@
-// Searches for locks; see top_search.h.
 #include "cli/locks/top_search.h"
 
 #include <utility>

@@ -1,4 +1,3 @@
-// Writes the results of `init`, `status` and `doctor` as JSON; see guard_json.h.
 #include "cli/output/guard_json.h"
 
 #include <chrono>

@@ -1,4 +1,3 @@
-// Writes the results of commands as JSON; see json.h.
 #include "cli/output/json.h"
 
 #include <fmt/format.h>

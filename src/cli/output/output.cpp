@@ -1,5 +1,5 @@
-// Prints results and errors; see output.h. Uses write(2) without a buffer, so that an error shows at once.
-// `acquire` needs that: without the printed token nobody can release the lock.
+// Prints results and errors. Uses write(2) without a buffer, so that an error shows at once. `acquire` needs that:
+// without the printed token nobody can release the lock.
 #include "cli/output/output.h"
 
 #include <fmt/format.h>

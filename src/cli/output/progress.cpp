@@ -1,4 +1,3 @@
-// Shows progress on the terminal; see progress.h.
 #include "cli/output/progress.h"
 
 #include <fmt/format.h>

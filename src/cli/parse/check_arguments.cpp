@@ -1,5 +1,4 @@
-// Converts the words and options of one command; see check_arguments.h. To add a command or an option, add it to
-// Interpreter.
+// Converts the words and options of one command. To add a command or an option, add it to Interpreter.
 #include "cli/parse/check_arguments.h"
 
 #include <fmt/format.h>

@@ -1,6 +1,5 @@
-// Turns the words of the command line into checked values; see command_line.h. Each value keeps the place
-// that it came from, so that an error can name it. Words behind "--" belong to the command that `run` starts,
-// and are not parsed.
+// Turns the words of the command line into checked values. Each value keeps the place that it came from, so that an
+// error can name it. Words behind "--" belong to the command that `run` starts, and are not parsed.
 #include "cli/parse/command_line.h"
 
 #include <fmt/format.h>

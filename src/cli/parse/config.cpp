@@ -1,5 +1,4 @@
-// Collects and prints the settings; see config.h. Shows unset settings too: a user may be looking for one
-// that they forgot.
+// Collects and prints the settings. Shows unset settings too: a user may be looking for one that they forgot.
 #include "cli/parse/config.h"
 
 #include <fmt/format.h>

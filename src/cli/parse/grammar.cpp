@@ -1,7 +1,7 @@
-// Builds the parser of the command line; see grammar.h. The parser, CLI11, stores every value as text, and
-// the program converts it later. CLI11 could convert values, too, but its errors would not say what to write
-// instead. CLI11 also stores a text about the type of each value. Here this text is FILE or a list of the
-// valid words, and the shell completions offer files or these words.
+// Builds the parser of the command line. The parser, CLI11, stores every value as text, and the program converts it
+// later. CLI11 could convert values, too, but its errors would not say what to write instead. CLI11 also stores a text
+// about the type of each value. Here this text is FILE or a list of the valid words, and the shell completions offer
+// files or these words.
 #include "cli/parse/grammar.h"
 
 #include <fmt/format.h>

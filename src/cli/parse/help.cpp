@@ -1,4 +1,4 @@
-// Makes the texts of --help; see help.h. The manual, docs/man/redlock.1, explains the same at more length.
+// Makes the texts of --help. The manual, docs/man/redlock.1, explains the same at more length.
 #include "cli/parse/help.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,3 @@
-// Releases a lease, a second time if needed; see give_back.h.
 #include "cli/run/give_back.h"
 
 #include <algorithm>

@@ -1,6 +1,5 @@
-// Replaces the metrics file as a whole; see metrics_file.h. Runs on one host often end at the same time, for
-// instance when cron starts a job that still runs. So each run reads the former metrics just before it
-// writes, under a lock of the folder.
+// Replaces the metrics file as a whole. Runs on one host often end at the same time, for instance when cron starts a
+// job that still runs. So each run reads the former metrics just before it writes, under a lock of the folder.
 #include "cli/run/metrics_file.h"
 
 #include <fcntl.h>

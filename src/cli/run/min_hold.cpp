@@ -1,4 +1,3 @@
-// Keeps the lock after the command has ended; see min_hold.h.
 #include "cli/run/min_hold.h"
 
 #include <fmt/format.h>

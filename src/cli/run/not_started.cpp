@@ -1,5 +1,5 @@
-// Explains why a command could not be started; see not_started.h. exec() fails with ENOENT if the file is
-// missing, and also if the interpreter that its first line names is missing. This file finds out which.
+// Explains why a command could not be started. exec() fails with ENOENT if the file is missing, and also if the
+// interpreter that its first line names is missing. This file finds out which.
 #include "cli/run/not_started.h"
 
 #include <fmt/format.h>

@@ -1,6 +1,5 @@
-// Writes and reads the text format of Prometheus, as far as one label needs it; see run_metrics.h. The
-// program has this option even if it was built without prometheus-cpp, and that library cannot read the
-// format.
+// Writes and reads the text format of Prometheus, as far as one label needs it. The program has this option even if it
+// was built without prometheus-cpp, and that library cannot read the format.
 #include "cli/run/run_metrics.h"
 
 #include <fmt/format.h>

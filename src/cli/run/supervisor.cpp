@@ -1,6 +1,5 @@
-// Supervises the command of `redlock run`; see supervisor.h. One loop waits for signals, for the loss of the
-// lease and for a timer. It always checks the command before the lease, so that a command that ended in time
-// is not reported as late.
+// Supervises the command of `redlock run`. One loop waits for signals, for the loss of the lease and for a timer. It
+// always checks the command before the lease, so that a command that ended in time is not reported as late.
 #include "cli/run/supervisor.h"
 
 #include <poll.h>

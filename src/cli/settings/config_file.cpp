@@ -1,5 +1,5 @@
-// Reads the settings file; see config_file.h. Clients of version 0.1.0 may read the same file. They must find
-// the same prefix in it: with different prefixes, two clients could get the same lock.
+// Reads the settings file. Clients of version 0.1.0 may read the same file. They must find the same prefix in it: with
+// different prefixes, two clients could get the same lock.
 #include "cli/settings/config_file.h"
 
 #include <fcntl.h>

@@ -1,4 +1,4 @@
-// See databases.h. The build defines REDLOCK_DRIVERS, the databases with a driver, such as "postgresql sqlite".
+// The build defines REDLOCK_DRIVERS, the databases with a driver, such as "postgresql sqlite".
 #include "cli/settings/databases.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,3 @@
-// Translates names in the library's messages; see option_names.h.
 #include "cli/settings/option_names.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,3 @@
-// Writes the descriptions of command-line options for the help and the manual; see option_text.h.
 #include "cli/settings/option_text.h"
 
 #include <fmt/format.h>

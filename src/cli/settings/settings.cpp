@@ -1,4 +1,3 @@
-// Finds and checks the values of settings; see settings.h.
 #include "cli/settings/settings.h"
 
 #include <fmt/format.h>

@@ -1,5 +1,4 @@
-// Checks the address before the HTTP server gets it; see listen.h. The server itself only says that it cannot
-// start.
+// Checks the address before the HTTP server gets it. The server itself only says that it cannot start.
 #include "cli/system/listen.h"
 
 #include <fmt/format.h>

@@ -1,5 +1,4 @@
-// Reads signals and passes them on; see signals.h. Uses signalfd instead of handlers, so that no code runs at
-// an arbitrary time.
+// Reads signals and passes them on. Uses signalfd instead of handlers, so that no code runs at an arbitrary time.
 #include "cli/system/signals.h"
 
 #include <fmt/format.h>

@@ -1,5 +1,5 @@
-// Finds the most similar name; see suggest.h. Compares names by the Damerau-Levenshtein distance, in its
-// simple form (optimal string alignment).
+// Finds the most similar name. Compares names by the Damerau-Levenshtein distance, in its simple form (optimal string
+// alignment).
 #include "cli/system/suggest.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Hands the terminal to a command; see terminal.h. Without a terminal every function does nothing.
+// Hands the terminal to a command. Without a terminal every function does nothing.
 #include "cli/system/terminal.h"
 
 #include <fcntl.h>

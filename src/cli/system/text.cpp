@@ -1,4 +1,3 @@
-// Checks and converts text; see text.h.
 #include "cli/system/text.h"
 
 #include <fmt/format.h>

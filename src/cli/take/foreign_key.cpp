@@ -1,4 +1,3 @@
-// Finds keys of other programs; see foreign_key.h.
 #include "cli/take/foreign_key.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,3 @@
-// Takes locks and explains failures; see take_lock.h.
 #include "cli/take/take_lock.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// Waits for locks; see waiting.h. If a lock is granted and a signal arrives at the same time, the signal
-// wins, and the lock is released.
+// Waits for locks. If a lock is granted and a signal arrives at the same time, the signal wins, and the lock is
+// released.
 #include "cli/take/waiting.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,3 @@
-// Decides when a failure is worth a line in the log. See lock_log.h.
 #include "client/calls/lock_log.h"
 
 #include <chrono>

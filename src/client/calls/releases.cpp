@@ -1,4 +1,4 @@
-// Removes keys in the background. See releases.h. A session is the state machine of a call and its lease.
+// Removes keys in the background. A session is the state machine of a call and its lease.
 #include "client/calls/releases.h"
 
 #include <utility>

@@ -1,5 +1,4 @@
-// How a call for several locks gets them. Each of these locks is a *part* of the call, and has a session of
-// its own. See multi_calls.h.
+// How a call for several locks gets them. Each of these locks is a *part* of the call, and has a session of its own.
 #include "client/multi/multi_calls.h"
 
 #include <string>

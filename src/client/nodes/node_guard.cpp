@@ -1,4 +1,3 @@
-// Applies the guard's verdicts to votes, and carries out its commands. See node_guard.h.
 #include "client/nodes/node_guard.h"
 
 #include <string_view>

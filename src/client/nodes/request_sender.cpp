@@ -1,4 +1,3 @@
-// Adds settings and ids to the requests of the state machines in src/core. See request_sender.h.
 #include "client/nodes/request_sender.h"
 
 #include "core/vote/fencing.h"

@@ -1,6 +1,5 @@
-// How one call gets several locks: all of them or none. *Patience* is how long it keeps locks idle while it
-// waits for the others. See multi_acquisition.h. It is specified in docs/internals/protocol.md: "Several names at
-// once"; rules S9, L2 and L6.
+// How one call gets several locks: all of them or none. *Patience* is how long it keeps locks idle while it waits for
+// the others. It is specified in docs/internals/protocol.md: "Several names at once"; rules S9, L2 and L6.
 #include "core/acquire/multi_acquisition.h"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See duration_text.h.
 #include "core/base/duration_text.h"
 
 #include <cstdint>

@@ -1,7 +1,7 @@
-// Decides whether a node's vote counts. The client sends a *check* of the node behind each group of requests
-// for votes. A *verification* follows each connect, and is repeated every second while the client is in use. If
-// the verification shows that the node may have forgotten votes, the client orders the node to settle. See
-// guard.h. It is specified in docs/internals/protocol.md: "Guard"; rule S7.
+// Decides whether a node's vote counts. The client sends a *check* of the node behind each group of requests for votes.
+// A *verification* follows each connect, and is repeated every second while the client is in use. If the verification
+// shows that the node may have forgotten votes, the client orders the node to settle. It is specified in
+// docs/internals/protocol.md: "Guard"; rule S7.
 #include "core/guard/guard.h"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See info_lines.h.
 #include "core/guard/info_lines.h"
 
 namespace redlock::core {

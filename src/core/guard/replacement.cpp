@@ -1,4 +1,4 @@
-// See replacement.h. It is specified in docs/internals/protocol.md: "Which nodes vote".
+// This is specified in docs/internals/protocol.md: "Which nodes vote".
 #include "core/guard/replacement.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// See voter_list.h. The format is one line of words:
+// The format is one line of words:
 //
 //   voters1 SERVER PLACE ID CHANGES ADDITIONS DEPLOYMENT NODE...
 //

@@ -1,4 +1,4 @@
-// See voters.h. It is specified in docs/internals/protocol.md: "Which nodes vote"; rule S11.
+// This is specified in docs/internals/protocol.md: "Which nodes vote"; rule S11.
 #include "core/guard/voters.h"
 
 #include <algorithm>

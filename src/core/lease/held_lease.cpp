@@ -1,5 +1,4 @@
-// Extends, ends and releases a lease. See held_lease.h. It is specified in docs/internals/protocol.md: "Hold"; rules
-// S2, S3, S8 and L4.
+// Extends, ends and releases a lease. It is specified in docs/internals/protocol.md: "Hold"; rules S2, S3, S8 and L4.
 #include "core/lease/held_lease.h"
 
 #include <algorithm>

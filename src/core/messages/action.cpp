@@ -1,4 +1,3 @@
-// Prints actions, requests and replies. See action.h.
 #include "core/messages/action.h"
 
 #include <ostream>

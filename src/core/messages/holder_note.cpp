@@ -1,4 +1,4 @@
-// The format of holder notes; see holder_note.h. It is a text of lines:
+// The format of holder notes. It is a text of lines:
 //
 //   holder1
 //   SINCE       when the holder got the lock, in milliseconds since 1970

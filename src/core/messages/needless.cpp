@@ -1,4 +1,3 @@
-// See needless.h.
 #include "core/messages/needless.h"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// Records on which nodes a token may have left a key. See write_set.h.
 #include "core/messages/write_set.h"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
-// How a client waits for a lock in the queue on the nodes. Each second it sends a *heartbeat* to every node,
-// a request that renews its queue entry. T0 of a heartbeat is the time just before it is sent. Each vote
-// belongs to one heartbeat, and its validity counts from T0 of that heartbeat. See queue_wait.h. The wait is
-// specified in docs/internals/waiting.md, and in docs/internals/protocol.md: rules S1, S2 and L5.
+// How a client waits for a lock in the queue on the nodes. Each second it sends a *heartbeat* to every node, a request
+// that renews its queue entry. T0 of a heartbeat is the time just before it is sent. Each vote belongs to one
+// heartbeat, and its validity counts from T0 of that heartbeat. The wait is specified in docs/internals/waiting.md, and
+// in docs/internals/protocol.md: rules S1, S2 and L5.
 #include "core/queue/queue_wait.h"
 
 #include <algorithm>

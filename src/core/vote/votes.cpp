@@ -1,5 +1,4 @@
 // Records the replies to one request that was sent to every node, a *round*. Determines why a round was lost.
-// See votes.h.
 #include "core/vote/votes.h"
 
 #include <algorithm>

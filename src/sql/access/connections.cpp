@@ -1,4 +1,3 @@
-// See connections.h.
 #include "sql/access/connections.h"
 
 #include <algorithm>

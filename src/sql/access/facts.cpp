@@ -1,4 +1,3 @@
-// See facts.h.
 #include "sql/access/facts.h"
 
 #include <chrono>

@@ -1,4 +1,3 @@
-// See link.h.
 #include "sql/access/link.h"
 
 #include <algorithm>

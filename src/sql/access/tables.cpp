@@ -1,4 +1,3 @@
-// See tables.h.
 #include "sql/access/tables.h"
 
 #include <cstddef>

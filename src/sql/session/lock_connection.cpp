@@ -1,4 +1,3 @@
-// See lock_connection.h.
 #include "sql/session/lock_connection.h"
 
 #include <utility>

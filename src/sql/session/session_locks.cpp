@@ -1,5 +1,5 @@
-// See session_locks.h. A callback of a connection gets its lock by reference. That is safe, since the connection is
-// closed when the lock is destroyed, and calls back no more.
+// A callback of a connection gets its lock by reference. That is safe, since the connection is closed when the lock is
+// destroyed, and calls back no more.
 #include "sql/session/session_locks.h"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See hand_over_text.h.
 #include "sql/table/hand_over_text.h"
 
 #include <cstdint>

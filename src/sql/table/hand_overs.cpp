@@ -1,4 +1,3 @@
-// See hand_overs.h.
 #include "sql/table/hand_overs.h"
 
 #include <variant>

@@ -1,4 +1,3 @@
-// See inquiries.h.
 #include "sql/table/inquiries.h"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See lock_table.h.
 #include "sql/table/lock_table.h"
 
 #include <chrono>

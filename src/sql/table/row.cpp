@@ -1,4 +1,3 @@
-// See row.h.
 #include "sql/table/row.h"
 
 #include <chrono>

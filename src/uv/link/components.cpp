@@ -1,4 +1,3 @@
-// See components.h.
 #include "uv/link/components.h"
 
 #include <array>

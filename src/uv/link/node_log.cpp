@@ -1,4 +1,3 @@
-// See node_log.h.
 #include "uv/link/node_log.h"
 
 #include <cstdio>

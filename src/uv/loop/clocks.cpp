@@ -1,5 +1,5 @@
-// See clocks.h. No other file reads the clocks for leases, timeouts and fencing tokens. Linux needs no system
-// call for that, so each reading takes only about 20 ns.
+// No other file reads the clocks for leases, timeouts and fencing tokens. Linux needs no system call for that, so each
+// reading takes only about 20 ns.
 #include "uv/loop/clocks.h"
 
 #include <time.h>

@@ -1,6 +1,5 @@
-// See iteration_end.h. libuv calls prepare handles before it polls the sockets, and check handles after it.
-// The poll normally waits until data arrives. An active idle handle prevents that, so a requested call is not
-// delayed.
+// libuv calls prepare handles before it polls the sockets, and check handles after it. The poll normally waits until
+// data arrives. An active idle handle prevents that, so a requested call is not delayed.
 #include "uv/loop/iteration_end.h"
 
 #include <utility>

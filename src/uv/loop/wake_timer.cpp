@@ -1,6 +1,5 @@
-// See wake_timer.h. With nearly every call, a busy client asks to be woken later than before. The timer then
-// keeps its earlier time, since starting it again would cost work. When it fires too early, it is started
-// again for the remaining time.
+// With nearly every call, a busy client asks to be woken later than before. The timer then keeps its earlier time,
+// since starting it again would cost work. When it fires too early, it is started again for the remaining time.
 #include "uv/loop/wake_timer.h"
 
 #include <algorithm>

@@ -1,6 +1,5 @@
-// See stream.h. The callbacks are std::functions. They are called once per event, not once per request, so
-// their cost does not matter. They are destroyed in libuv's close callback, which never runs inside one of
-// them.
+// The callbacks are std::functions. They are called once per event, not once per request, so their cost does not
+// matter. They are destroyed in libuv's close callback, which never runs inside one of them.
 #include "uv/net/stream.h"
 
 #include <netinet/in.h>

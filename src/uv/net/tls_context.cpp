@@ -1,5 +1,5 @@
-// See tls_context.h. A file counts as changed if its inode, size or time differ. This also detects a symbolic
-// link that now points to another file, which is how orchestrators replace files.
+// A file counts as changed if its inode, size or time differ. This also detects a symbolic link that now points to
+// another file, which is how orchestrators replace files.
 //
 // If the certificate is replaced before its key, an attempt to connect in between fails. The next attempt
 // reads both new files.

@@ -1,4 +1,4 @@
-// See tls_messages.h. Common failures have messages of their own. For the others, OpenSSL's text is used.
+// Common failures have messages of their own. For the others, OpenSSL's text is used.
 #include "uv/net/tls_messages.h"
 
 #include <arpa/inet.h>

@@ -1,4 +1,3 @@
-// See master_locator.h.
 #include "uv/redis/master_locator.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// See pipeline.h. This code runs once for each request and each reply. So memory is allocated only when a
-// buffer grows, and the caller reads the clock once per batch.
+// This code runs once for each request and each reply. So memory is allocated only when a buffer grows, and the caller
+// reads the clock once per batch.
 #include "uv/redis/pipeline.h"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See redis_node.h.
 #include "uv/redis/redis_node.h"
 
 #include <utility>

@@ -1,5 +1,4 @@
-// See sentinel_dialogue.h. The client will request locks at the address that the Sentinel names. So a reply
-// without a valid address is an error.
+// The client will request locks at the address that the Sentinel names. So a reply without a valid address is an error.
 #include "uv/redis/sentinel_dialogue.h"
 
 #include <algorithm>

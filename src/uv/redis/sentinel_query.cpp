@@ -1,5 +1,5 @@
-// See sentinel_query.h. Each query opens new connections to the Sentinels. Queries are rare, and a connection
-// that stays open would have to be monitored.
+// Each query opens new connections to the Sentinels. Queries are rare, and a connection that stays open would have to
+// be monitored.
 #include "uv/redis/sentinel_query.h"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See backend.h.
 #include "databases/contract/backend.h"
 
 #include <unistd.h>

@@ -1,4 +1,3 @@
-// See lock_server.h.
 #include "databases/locks/lock_server.h"
 
 #include <stdexcept>

@@ -1,4 +1,3 @@
-// Reads a scenario from its file. See script.h.
 #include "model/scenarios/script.h"
 
 #include <fstream>

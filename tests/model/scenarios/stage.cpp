@@ -1,4 +1,3 @@
-// Carries out the steps of a scenario, which tests/model/scenarios/README.md describes. See stage.h.
 #include "model/scenarios/stage.h"
 
 #include <array>

@@ -1,5 +1,5 @@
-// See model.h. Finds the steps that are possible in a state, and applies them to the nodes. `reduced` stands
-// for client C, which is simplified to keep the search small.
+// Finds the steps that are possible in a state, and applies them to the nodes. `reduced` stands for client C, which is
+// simplified to keep the search small.
 #include "model/search/model.h"
 
 #include <algorithm>

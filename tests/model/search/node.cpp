@@ -1,4 +1,3 @@
-// See node.h: the scripts that a node of the search executes.
 #include "model/search/node.h"
 
 #include <algorithm>

@@ -1,5 +1,4 @@
-// See options.h. Each numeric bound is a row of a table, with its option, its field, its maximum and its help
-// text.
+// Each numeric bound is a row of a table, with its option, its field, its maximum and its help text.
 #include "model/search/options.h"
 
 #include <cstdio>

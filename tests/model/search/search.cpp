@@ -1,6 +1,6 @@
-// See search.h. A state takes some kilobytes, and there are millions of states. So for each state, the search
-// stores only the previous state and the step that led from it to this one. When a state is needed again, it
-// is computed by repeating the steps. Neighbouring states share most of these steps.
+// A state takes some kilobytes, and there are millions of states. So for each state, the search stores only the
+// previous state and the step that led from it to this one. When a state is needed again, it is computed by repeating
+// the steps. Neighbouring states share most of these steps.
 #include "model/search/search.h"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See arguments.h.
 #include "model/sim/arguments.h"
 
 #include <charconv>

@@ -1,5 +1,4 @@
-// See faults.h. Faults against which even the guard cannot protect are not simulated. docs/internals/simulation.md
-// lists them.
+// Faults against which even the guard cannot protect are not simulated. docs/internals/simulation.md lists them.
 #include "model/sim/faults.h"
 
 #include <algorithm>

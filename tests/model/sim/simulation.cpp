@@ -1,4 +1,4 @@
-// See simulation.h. Runs a seed: first with injected faults, then without, until all work has ended.
+// Runs a seed: first with injected faults, then without, until all work has ended.
 #include "model/sim/simulation.h"
 
 #include <algorithm>

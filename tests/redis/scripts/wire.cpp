@@ -1,4 +1,4 @@
-// See wire.h. Errors are thrown as exceptions, because a test cannot continue without its connection.
+// Errors are thrown as exceptions, because a test cannot continue without its connection.
 #include "redis/scripts/wire.h"
 
 #include <arpa/inet.h>

@@ -129,7 +129,7 @@ def main() -> int:
 
     # Imported late: the released tests must find their own package `shared`, not today's.
     from stalls import run_all  # pylint: disable=import-outside-toplevel
-    files = [file for folder in ("cli", "agent") for file in sorted((options.released / "tests").rglob(f"{folder}/test_*.py"))]
+    files = [file for folder in ("cli", "run", "agent") for file in sorted((options.released / "tests").rglob(f"{folder}/test_*.py"))]
     jobs = {file.stem: functools.partial(failures, file, options) for file in files if file.stem not in LEFT_OUT}
     if unknown := set(options.names) - set(jobs):
         parser.error(f"no such file of tests: {', '.join(sorted(unknown))}")

@@ -1,4 +1,3 @@
-// See calls.h.
 #include "support/verify/calls.h"
 
 #include <iterator>

@@ -1,4 +1,3 @@
-// See crossings.h.
 #include "support/verify/crossings.h"
 
 #include <algorithm>

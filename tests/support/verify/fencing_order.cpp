@@ -1,5 +1,4 @@
-// See fencing_order.h. Goes through the holders of each lock in the order of their grants, and remembers the
-// largest fencing token.
+// Goes through the holders of each lock in the order of their grants, and remembers the largest fencing token.
 #include "support/verify/fencing_order.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// See history.h. Records who had which lock and when, as the holders report it, and formats these records.
+// Records who had which lock and when, as the holders report it, and formats these records.
 #include "support/verify/history.h"
 
 #include <algorithm>

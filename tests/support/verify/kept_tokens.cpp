@@ -1,4 +1,3 @@
-// See kept_tokens.h.
 #include "support/verify/kept_tokens.h"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See registers.h.
 #include "support/verify/registers.h"
 
 namespace redlock::verify {

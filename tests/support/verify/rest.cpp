@@ -1,4 +1,3 @@
-// See rest.h.
 #include "support/verify/rest.h"
 
 namespace redlock::verify {

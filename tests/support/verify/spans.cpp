@@ -1,4 +1,4 @@
-// See spans.h. common() and without() go through both sorted sets at once, so they take linear time.
+// common() and without() go through both sorted sets at once, so they take linear time.
 #include "support/verify/spans.h"
 
 #include <algorithm>

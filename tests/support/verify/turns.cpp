@@ -1,4 +1,3 @@
-// See turns.h.
 #include "support/verify/turns.h"
 
 #include <algorithm>

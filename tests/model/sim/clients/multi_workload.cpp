@@ -1,4 +1,4 @@
-// See multi_workload.h. In a ring, each caller takes two neighbouring locks again and again.
+// In a ring, each caller takes two neighbouring locks again and again.
 #include "model/sim/clients/multi_workload.h"
 
 #include <algorithm>

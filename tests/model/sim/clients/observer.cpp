@@ -1,4 +1,4 @@
-// See observer.h. Records what happens in a simulated run, for the checkers of the rules.
+// Records what happens in a simulated run, for the checkers of the rules.
 //
 // If a lock has a minimum hold, it stays taken for that time, even if the holder releases it earlier. The
 // release then asks the nodes to keep the key for the remaining time.

@@ -1,4 +1,3 @@
-// See workload.h: the callers of one simulated process, which take and release locks with random options.
 #include "model/sim/clients/workload.h"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See network.h: simulated connections between a process and a server.
 #include "model/sim/nodes/network.h"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See node_changes.h.
 #include "model/sim/nodes/node_changes.h"
 
 #include <algorithm>

@@ -1,4 +1,3 @@
-// See server.h: a simulated Redis master, which executes the requests of simulated clients.
 #include "model/sim/nodes/server.h"
 
 #include <algorithm>

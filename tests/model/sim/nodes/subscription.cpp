@@ -1,4 +1,3 @@
-// See subscription.h.
 #include "model/sim/nodes/subscription.h"
 
 #include <algorithm>

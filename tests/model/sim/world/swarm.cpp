@@ -1,5 +1,5 @@
-// Draws the properties of a seed, from which a simulated run follows. See swarm.h. The ranges are wide on
-// purpose. Comments give the reasons for their limits.
+// Draws the properties of a seed, from which a simulated run follows. The ranges are wide on purpose. Comments give the
+// reasons for their limits.
 #include "model/sim/world/swarm.h"
 
 #include <sstream>
