@@ -1,8 +1,10 @@
-"""The set `choosing` of bench/run: what a lock costs in five Redis nodes, in one, and in a database, beside the bare
+"""The set `choosing` of bench/run: what a lock costs in five Redis nodes, in one, in etcd, and in a database, beside the bare
 statements that such a lock needs, and beside the row itself. Its table is the one of docs/reference/performance.md."""
 import itertools
 import json
+from typing import Any
 
+from . import etcd
 from .clients import Peer, by_turns, ready, settle, summary
 from .databases import MariaDB, PostgreSQL, SQLite
 from .nodes import Delay, Nodes
@@ -14,6 +16,7 @@ AWAY_MS = 0.5              # the round trip to a database on another machine
 
 # A bare client whose name has another client's behind `bare-` sends the statements that this one needs.
 TITLES = {"five": "five Redis nodes", "one": "one Redis node",
+          "etcd": "etcd, three members", "etcd-unsynced": "the same without syncing to disk",
           "table": "table in {}", "bare-table": "bare statements for a table in {}",
           "session": "session lock in {}", "bare-session": "bare statements for a session lock in {}",
           "bare-row": "`SELECT ... FOR UPDATE` in {}", "bare-condition": "`UPDATE ... WHERE` in {}"}
@@ -73,11 +76,24 @@ def library(run, name, **options):
                 timeout=run.timeout_ms, **options)
 
 
-def redis(run, name, count):
+def redis(run, name, count, others=()):
     nodes = Nodes(count)
-    rows = compare(run, TITLES[name], {name: library(run, name)}, nodes.ports)
+    rows = compare(run, TITLES[name], {name: library(run, name), **dict(others)}, nodes.ports)
     nodes.stop()
     return rows
+
+
+def beside_etcd(run: Any) -> tuple[list[dict[str, Any]], list[str]]:
+    """Five Redis nodes take turns with etcd. Returns the rows, and etcd's version."""
+    if not etcd.is_installed():
+        run.say("without etcd; 'scripts/setup etcd' installs it")
+        return redis(run, "five", 5), []
+    driver = etcd.built_driver(run.programs["bench_redlock"].parent / "etcd")
+    clusters = {"etcd": etcd.Etcd(syncs=True), "etcd-unsynced": etcd.Etcd(syncs=False)}
+    rows = redis(run, "five", 5, {name: Peer(name, name, [driver], node=one.url) for name, one in clusters.items()})
+    for cluster in clusters.values():
+        cluster.stop()
+    return rows, [etcd.version()]
 
 
 def clients(run, url, names):
@@ -122,8 +138,8 @@ def markdown(rows):
 
 
 def choosing(run):
-    rows = [*redis(run, "five", 5), *redis(run, "one", 1)]
-    versions = []
+    rows, versions = beside_etcd(run)
+    rows += redis(run, "one", 1)
     for kind in (PostgreSQL, MariaDB, SQLite):
         more, version = database(run, kind)
         rows += more

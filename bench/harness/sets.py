@@ -24,7 +24,7 @@ SETS = {
     "idle": ("5 000 clients that have nothing to do, and the processor time of the nodes", idle, 1),
     "storm": ("2 000 clients lose their connections, and all want a lock at once", storm, 1),
     "names": ("100 000 leases; list, top and doctor with a million locks", names, 1),
-    "choosing": ("a lock in Redis and in databases, beside bare statements; docs/reference/performance.md", choosing, 20),
+    "choosing": ("a lock in Redis, etcd and databases, beside bare statements; docs/reference/performance.md", choosing, 20),
     "agent": ("clients of other languages, with the nodes themselves and through redlock agent", agent, 15),
     "core": ("machines and codec without any node: ns, allocations, MB/s", core, 5),
     "promises": ("the promised ratios, with their bounds; the exit code is theirs", promises, 5),

@@ -1,0 +1,64 @@
+"""Starts three members of etcd on free ports, and builds the driver with etcd's own client for Go."""
+
+import contextlib
+import json
+import shutil
+import subprocess
+import time
+import urllib.request
+from pathlib import Path
+
+from shared.ports import free_port
+
+from .processes import Failed, end, folder, output, start
+
+SOURCE = Path(__file__).resolve().parents[1] / "peers" / "etcd" / "driver.go"
+LIBRARIES = Path("/usr/share/gocode")  # where Debian installs them
+MEMBERS = 3
+
+
+def is_installed() -> bool:
+    return bool(shutil.which("etcd") and shutil.which("go")) and (LIBRARIES / "src/go.etcd.io/etcd").is_dir()
+
+
+def built_driver(place: Path) -> Path:
+    go = ["env", "GO111MODULE=off", f"GOPATH={LIBRARIES}", f"GOCACHE={place / 'cache'}", "go"]
+    output([*go, "build", "-o", place / "etcd-driver", SOURCE], timeout=900)
+    return place / "etcd-driver"
+
+
+def version() -> str:
+    return "etcd " + str(output(["etcd", "--version"])).split()[2]
+
+
+class Etcd:
+    """`url` is that of the leader, which answers fastest."""
+
+    def __init__(self, syncs: bool) -> None:
+        place = folder()
+        clients, peers = ([f"http://127.0.0.1:{free_port()}" for _ in range(MEMBERS)] for _ in range(2))
+        common = ["--initial-cluster", ",".join(f"m{i}={url}" for i, url in enumerate(peers))]
+        common += [] if syncs else ["--unsafe-no-fsync"]
+        self._members = []
+        for i, (client, peer) in enumerate(zip(clients, peers)):
+            own = ["--name", f"m{i}", "--data-dir", place / f"m{i}"]
+            own += ["--listen-client-urls", client, "--advertise-client-urls", client]
+            own += ["--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer]
+            quiet = {stream: subprocess.DEVNULL for stream in ("stdin", "stdout", "stderr")}
+            self._members.append(start(["etcd", *own, *common], **quiet))
+        self.url = self._leader(clients)
+
+    @staticmethod
+    def _leader(urls: list[str]) -> str:
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        for url in urls * 100:
+            with contextlib.suppress(OSError), opener.open(f"{url}/v3/maintenance/status", b"{}", 5) as answer:
+                status = json.load(answer)
+                if status.get("leader") == status["header"]["member_id"]:
+                    return url
+            time.sleep(0.1)
+        raise Failed("etcd elects no leader; run it by hand to see why")
+
+    def stop(self) -> None:
+        for member in self._members:
+            end(member)
