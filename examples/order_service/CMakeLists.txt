@@ -17,7 +17,7 @@ if(NOT httplib_FOUND OR NOT sqlite3_FOUND OR NOT nlohmann_json_FOUND)
 endif()
 
 add_executable(order_service main.cpp options.cpp server.cpp routes.cpp page.cpp views.cpp metrics.cpp order.cpp shop.cpp
-  sale.cpp switches.cpp tables.cpp database.cpp sqlite.cpp)
+  sale.cpp switches.cpp tables.cpp database/database.cpp database/sqlite.cpp)
 
 # The files of the page become a part of the program, so that there is nothing to install beside it.
 file(GLOB page CONFIGURE_DEPENDS "page/*")
@@ -61,7 +61,7 @@ foreach(database postgresql mariadb)
   pkg_check_modules(${module} QUIET IMPORTED_TARGET ${module})
   if(${module}_FOUND)
     string(TOUPPER ${database} name)
-    target_sources(order_service PRIVATE ${database}.cpp)
+    target_sources(order_service PRIVATE database/${database}.cpp)
     target_compile_definitions(order_service PRIVATE ORDER_SERVICE_${name})
     target_link_libraries(order_service PRIVATE PkgConfig::${module})
   else()

@@ -8,7 +8,7 @@
 #include <stdexcept>
 #include <thread>
 
-#include "connections.h"
+#include "database/connections.h"
 #include "lock_log.h"
 #include "options.h"
 #include "redlock/lock_manager.h"

@@ -1,7 +1,7 @@
 // Which function answers which request.
 #pragma once
 
-#include "connections.h"
+#include "database/connections.h"
 #include "lock_log.h"
 #include "metrics.h"
 #include "redlock/options.h"

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "answer.h"
-#include "database.h"
+#include "database/database.h"
 #include "order.h"
 #include "redlock/multi_lease.h"
 #include "safeguards.h"

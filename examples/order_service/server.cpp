@@ -7,7 +7,7 @@
 #include <exception>
 #include <thread>
 
-#include "database.h"
+#include "database/database.h"
 #include "log.h"
 #include "redlock/name.h"
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "answer.h"
-#include "connections.h"
+#include "database/connections.h"
 #include "order.h"
 #include "redlock/lock_manager.h"
 #include "switches.h"

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "answer.h"
-#include "connections.h"
+#include "database/connections.h"
 #include "safeguards.h"
 
 namespace shop {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "database.h"
+#include "database/database.h"
 
 namespace shop {
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "answer.h"
-#include "database.h"
+#include "database/database.h"
 #include "redlock/options.h"
 
 namespace shop {

@@ -100,7 +100,7 @@ class RunTest(unittest.TestCase):
         self.assertEqual(processes_of(self.folder), [])
 
     def test_the_page_quotes_the_service(self) -> None:
-        sources = "".join(path.read_text(encoding="utf-8") for path in RUN.parent.glob("*.cpp"))
+        sources = "".join(path.read_text(encoding="utf-8") for path in RUN.parent.rglob("*.cpp"))
         explained = PAGE[PAGE.index("## The lines that prevent it"):]
         quotes = [line.strip() for block in re.findall(r"```cpp\n(.*?)```", explained, re.DOTALL)
                   for line in block.strip().splitlines()]
