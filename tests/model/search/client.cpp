@@ -1,6 +1,5 @@
 // The clients in the model: they send requests, nodes execute these, and the answers come back. The clients A
 // and B run the real code of the core. So does C, but its requests are simplified to keep the search small.
-// See model.h.
 #include <algorithm>
 #include <utility>
 

@@ -1,7 +1,6 @@
 // Connects the clients' guards to the model, as src/client/nodes/node_guard.cpp connects them to real nodes. A
 // guard is the real core::Guard. It gets what its client reads from the nodes, and decides whether their
 // votes count. It can also send commands to a node: to say whether it may have forgotten votes, or to settle.
-// See model.h.
 #include "model/search/model.h"
 
 namespace redlock::search {
