@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "keeper/state/value.h"
+
 namespace redlock::sim {
 namespace {
 
@@ -88,6 +90,18 @@ std::vector<std::string> AgentHistory::faults(const World& world, const verify::
   for (const verify::Hold& hold : library.holds())
     commands.push_back(
         {verify::Command::Kind::hold, hold.who, hold.name, {}, {}, hold.end() - hold.granted, hold.granted});
+  // A limit of docs/concepts/safety.md: such a lock may be back, as if its holder had taken it once more.
+  for (const auto& [token, lock] : world.revived)
+    if (const auto value = keeper::read_body(lock.body);
+        value && std::ssize(lock.nodes) > world.swarm.nodes / 2)
+      commands.push_back({verify::Command::Kind::take,
+                          "older data",
+                          lock.key.substr(lock.key.find(':') + 1),
+                          value->text,
+                          {},
+                          {},
+                          lock.at,
+                          lock.at});
   std::vector<std::string> found = verify::breaches(commands);
   const bool has_library = world.swarm.native_every > 0 || world.swarm.leases_per_million > 0;
   if (world.swarm.only_a_minority)
