@@ -90,7 +90,7 @@ std::vector<std::string> AgentHistory::faults(const World& world, const verify::
   for (const verify::Hold& hold : library.holds())
     commands.push_back(
         {verify::Command::Kind::hold, hold.who, hold.name, {}, {}, hold.end() - hold.granted, hold.granted});
-  // A limit of docs/concepts/safety.md: such a lock may be back, as if its holder had taken it once more.
+  // A limit of docs/reference/agent.md: such a lock may be back, as if its holder had taken it once more.
   for (const auto& [token, lock] : world.revived)
     if (const auto value = keeper::read_body(lock.body);
         value && std::ssize(lock.nodes) > world.swarm.nodes / 2)
