@@ -14,12 +14,12 @@ endforeach()
 
 # The same worker with a core that is broken on purpose (tests/model/mutants). A judge that accepts these proves nothing.
 # The whole broken core is linked first, so that the linker takes nothing from the correct one.
-function(chaos_broken_worker name number)
-  file(CONFIGURE OUTPUT ${name}.cpp CONTENT "const int kChosen = redlock::broken = ${number};\n")
+function(chaos_broken_worker name mutant)
+  file(CONFIGURE OUTPUT ${name}.cpp CONTENT "const bool kChosen = redlock::activate_mutant(\"${mutant}\");\n")
   add_executable(chaos_worker_${name} "${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp")
   target_link_libraries(chaos_worker_${name} PRIVATE "$<LINK_LIBRARY:WHOLE_ARCHIVE,redlock_mutated_core>" chaos_workload)
 endfunction()
 if(TARGET redlock_mutated_core)
-  chaos_broken_worker(q_minus_1 15)
-  chaos_broken_worker(no_drift 16)
+  chaos_broken_worker(q_minus_1 quorum-less-one)
+  chaos_broken_worker(no_drift drift-dropped)
 endif()
