@@ -24,8 +24,8 @@ if(REDLOCK_BUILD_EXAMPLES)
   set(service "${PROJECT_SOURCE_DIR}/examples/order_service")
   redlock_test(order_service_test GROUP outside SECONDS 30 LABELS redis postgresql mariadb FOLDERS order_service NEEDS order_service
     LINK redlock_fixtures PkgConfig::cpp-httplib PkgConfig::sqlite3 PkgConfig::libpq PkgConfig::libmariadb)
-  target_sources(order_service_test PRIVATE "${service}/database.cpp" "${service}/sqlite.cpp" "${service}/postgresql.cpp"
-    "${service}/mariadb.cpp")
+  file(GLOB sources CONFIGURE_DEPENDS "${service}/database/*.cpp")
+  target_sources(order_service_test PRIVATE ${sources})
   target_include_directories(order_service_test PRIVATE "${service}")
   target_compile_definitions(order_service_test PRIVATE ORDER_SERVICE_POSTGRESQL ORDER_SERVICE_MARIADB
     ORDER_SERVICE_HAS_METRICS=$<BOOL:${redlock_with_prometheus}>

@@ -2,7 +2,7 @@
 
 #include <cstdlib>
 
-#include "database.h"
+#include "database/database.h"
 #include "support/certificates.h"
 #include "support/mariadb.h"
 #include "support/postgres.h"
