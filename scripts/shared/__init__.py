@@ -1,1 +1,1 @@
-"""Code that the Python programs of bench and chaos share."""
+"""Code that the Python programs of bench, chaos and the tests share."""

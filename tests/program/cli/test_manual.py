@@ -9,16 +9,11 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from support import LIMIT, PROGRAM, ProgramTest, environment, eventually, free_port, main
+from support import LIMIT, PROGRAM, Cluster, ProgramTest, environment, eventually, free_port, main
+from shared import manual
 
 ROOT = Path(__file__).resolve().parents[3]
 PATH = f"{Path(PROGRAM).parent}:{os.environ['PATH']}"
-
-
-def blocks(page: str, *languages: str) -> list[tuple[str, str]]:
-    """Returns each block of code with the text that the page shows as its output."""
-    text = (ROOT / "docs" / page).read_text(encoding="utf-8")
-    return re.findall(rf"```(?:{'|'.join(languages)})\n([^`]*)```(?:\n```text\n([^`]*)```)?", text)
 
 
 def listens(port: int) -> bool:
@@ -32,7 +27,8 @@ class FirstLock(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         self.folder = Path(folder.name)
         self.ports = [free_port() for _ in range(3)]
-        self.steps = blocks("start.md", "sh")[1:]
+        installation = manual.FIRST_INSTALLATION.block()  # package_pages runs it
+        self.steps = [(block.code, block.output) for block in manual.FIRST_STEPS.blocks() if block != installation]
         env = environment(PATH=PATH, TMPDIR=folder.name)
         self.shell = subprocess.Popen(["bash"], stdin=subprocess.PIPE, text=True, bufsize=1, env=env, start_new_session=True)
         self.addCleanup(self.end_shell)
@@ -79,14 +75,25 @@ class Using(ProgramTest):
     patient = False
     COMMANDS = "report.sh job.sh scheduler prepare.sh deploy.sh move-goods.sh export-prices import-prices import-feed".split()
 
+    def write_programs(self, *names: str) -> None:
+        for name in names:
+            script = f'redlock inspect --held "${{REDLOCK_NAME:-deploy}}" >/dev/null && echo {name}'
+            manual.stand_in(Path(self.folder), name, script)
+
+    def test_the_readme_runs_its_programs_on_new_nodes(self) -> None:
+        nodes = Cluster(3)
+        self.addCleanup(nodes.close)
+        self.write_programs("report.sh", "move.sh")
+        command = ["sh", "-c", manual.strict(manual.with_nodes(manual.IN_A_SHELL.block().code, nodes.urls()).splitlines())]
+        env = environment(PATH=PATH, REDLOCK_NODE_TIMEOUT="5s")
+        done = subprocess.run(command, cwd=self.folder, env=env, capture_output=True, text=True, timeout=LIMIT)
+        self.assertEqual(self.expect(done, 0).stdout.splitlines()[-2:], ["report.sh", "move.sh"])
+
     def test_each_command_runs_its_program_under_a_lock(self) -> None:
-        for name in self.COMMANDS:
-            program = Path(self.folder, name)
-            program.write_text(f'#!/bin/sh\nredlock inspect --held "${{REDLOCK_NAME:-deploy}}" >/dev/null && echo {name}\n')
-            program.chmod(0o755)
+        self.write_programs(*self.COMMANDS)
         output = ""
-        for lines, _ in blocks("use/run.md", "sh", "cron") + blocks("use/several-and-shared.md", "sh"):
-            command = ["sh", "-ec", lines.removeprefix("0 * * * * ")]
+        for block in manual.RUN.blocks() + manual.SEVERAL_AND_SHARED.blocks():
+            command = ["sh", "-ec", block.code.removeprefix("0 * * * * ")]
             env = self.env(PATH=f"{self.folder}:{PATH}")
             done = subprocess.run(command, cwd=self.folder, env=env, capture_output=True, text=True, timeout=LIMIT)
             output += self.expect(done, 0).stdout
@@ -96,7 +103,8 @@ class Using(ProgramTest):
 class Quotes(unittest.TestCase):
     def test_the_page_on_event_loops_quotes_the_examples(self) -> None:
         sources = "".join((ROOT / "examples" / name).read_text(encoding="utf-8") for name in ("own_loop.cpp", "coroutine.cpp"))
-        quotes = [line.strip() for lines, _ in blocks("use/async.md", "cpp") for line in lines.splitlines()]
+        blocks = [block for block in manual.blocks("docs/use/async.md") if block.language == "cpp"]
+        quotes = [line.strip() for block in blocks for line in block.code.splitlines()]
         self.assertTrue(quotes)
         self.assertEqual([line for line in quotes if line not in sources], [])
 

@@ -5,13 +5,15 @@ usage: test_added.py SOURCE
 
 import os
 import pathlib
-import re
 import subprocess
 import sys
 import tempfile
 import unittest
 
 SOURCE = pathlib.Path(sys.argv.pop()).resolve()
+sys.path.append(str(SOURCE / "scripts"))
+
+from shared import manual  # noqa: E402
 
 MAIN = """#include <core/base/time.h>
 #include <redlock/redlock.h>
@@ -30,11 +32,10 @@ class Added(unittest.TestCase):
                               text=True, check=False, env={**os.environ, **variables})
 
     def add_to_a_project(self, *settings: str) -> None:
-        blocks = re.findall(r"```cmake\n(.*?)```", (SOURCE / "docs/use/install.md").read_text(encoding="utf-8"), re.DOTALL)
-        (lines,) = [block for block in blocks if "FetchContent" in block]
-        (self.place / "own/core").mkdir(parents=True, exist_ok=True)
+        lines = manual.FETCH_CONTENT.block().code
+        (self.place / "own/core/base").mkdir(parents=True, exist_ok=True)
         # The library has a file core/base/time.h of its own. If main.cpp includes core/base/time.h, it must get this one.
-        (self.place / "own/core/time.h").write_text("inline int own_time() { return 0; }\n", encoding="utf-8")
+        (self.place / "own/core/base/time.h").write_text("inline int own_time() { return 0; }\n", encoding="utf-8")
         (self.place / "main.cpp").write_text(MAIN, encoding="utf-8")
         (self.place / "CMakeLists.txt").write_text(
             "cmake_minimum_required(VERSION 3.25)\nproject(mine LANGUAGES CXX)\nadd_executable(my_program main.cpp)\n" + lines +

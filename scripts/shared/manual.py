@@ -1,0 +1,110 @@
+"""Reads the commands of the pages for starting and using, so that tests run them as printed.
+
+Each shell or CMake block of these pages belongs to a `Claim` below, and a test uses each claim by its name.
+tests/release/test_claims.py checks both. examples/CMakeLists.txt reads the C++ programs itself.
+"""
+
+import os
+import re
+import textwrap
+from collections.abc import Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+BLOCK = re.compile(
+    r"^ *(?P<fence>```|~~~)(?P<language>[^\n]*)\n(?P<code>.*?)^ *(?P=fence)\n(?:```text\n(?P<output>.*?)^```\n)?"
+    r"|(?<=\n\n)(?P<indented>(?: {4}[^\n]*\n)+)",
+    re.MULTILINE | re.DOTALL,
+)
+
+
+@dataclass(frozen=True)
+class Block:
+    language: str  # empty if the page names none
+    code: str
+    output: str  # the text block right behind it
+
+
+def text(page: str) -> str:
+    return (ROOT / page).read_text(encoding="utf-8")
+
+
+def blocks(page: str) -> list[Block]:
+    return [
+        Block(found["language"] or "", textwrap.dedent(found["indented"] or found["code"]), found["output"] or "")
+        for found in BLOCK.finditer(text(page))
+    ]
+
+
+def inline(page: str, beginning: str) -> list[str]:
+    """Returns the pieces of code in sentences and tables that begin so."""
+    pieces = (" ".join(piece.split()) for piece in re.findall(r"`([^`]+)`", BLOCK.sub("", text(page))))
+    return [piece for piece in pieces if piece.startswith(beginning)]
+
+
+def table(page: str, first_heading: str) -> list[list[str]]:
+    """Returns the cells of a table's rows, without its headings."""
+    (rows,) = re.findall(rf"^\| {re.escape(first_heading)} \|.*\n\|[-|]+\n((?:\|.*\n)+)", text(page), re.MULTILINE)
+    return [[cell.strip() for cell in row.strip("|").split("|")] for row in rows.splitlines()]
+
+
+@dataclass(frozen=True)
+class Claim:
+    """The one block of a page that contains `marker`. Without a marker, all its blocks in these languages."""
+
+    page: str
+    marker: str = ""
+    languages: tuple[str, ...] = ("sh",)
+
+    def blocks(self) -> list[Block]:
+        return [block for block in blocks(self.page) if block.language in self.languages and self.marker in block.code]
+
+    def block(self) -> Block:
+        (block,) = self.blocks()
+        return block
+
+    def lines(self) -> list[str]:
+        return self.block().code.splitlines()
+
+
+DEMO = Claim("README.md", "scripts/demo", ("",))
+IN_A_SHELL = Claim("README.md", "redlock run")
+FIRST_STEPS = Claim("docs/start.md")
+FIRST_INSTALLATION = Claim("docs/start.md", "cmake --build")
+RUN = Claim("docs/use/run.md", languages=("sh", "cron"))
+SEVERAL_AND_SHARED = Claim("docs/use/several-and-shared.md")
+FROM_THE_SOURCE = Claim("docs/use/install.md", "cmake --install")
+FIND_PACKAGE = Claim("docs/use/install.md", "find_package", ("cmake",))
+FETCH_CONTENT = Claim("docs/use/install.md", "FetchContent", ("cmake",))
+PKG_CONFIG = Claim("docs/use/install.md", "pkg-config")
+DEBIAN_PACKAGES = Claim("docs/use/install.md", "cpack")
+AGENT = Claim("docs/use/agent.md", "redlock agent")
+DOTNET_SHOP = Claim("docs/use/agent.md", "order_service_dotnet")
+SHOP = Claim("docs/use/order-service.md", "order_service/run")
+
+
+def strict(lines: Sequence[str]) -> str:
+    """Returns a shell script that ends at the first line that fails. `set -e` would go on after `false && true`."""
+    return "".join(f'{line}\n[ $? = 0 ] || {{ echo "line {n} failed" >&2; exit 1; }}\n' for n, line in enumerate(lines, 1))
+
+
+def with_nodes(code: str, urls: str) -> str:
+    """Replaces the page's nodes, which are addresses of other hosts."""
+    code, count = re.subn(r"(?<=REDLOCK_NODES=)\S+", urls, code)
+    assert count == 1 and "://" not in code.replace(urls, ""), f"only REDLOCK_NODES may name servers: {code}"
+    return code
+
+
+def stand_in(folder: Path, name: str, script: str) -> None:
+    """Writes a shell script that takes the place of a program, if the folder is first on PATH."""
+    folder.mkdir(exist_ok=True)
+    (folder / name).write_text(f"#!/bin/sh\n{script}\n", encoding="utf-8")
+    (folder / name).chmod(0o755)
+
+
+def without_installing(folder: Path) -> str:
+    """Returns a PATH with which scripts/setup checks its arguments, and then finds all packages installed."""
+    words = set(re.findall(r"[a-z0-9][a-z0-9+.-]+", text("scripts/setup")))
+    stand_in(folder, "dpkg-query", f"printf 'installed %s\\n' {' '.join(sorted(words))}")
+    return f"{folder}:{os.environ['PATH']}"
