@@ -20,4 +20,9 @@ if(TARGET redlock_program)
   redlock_python_test(package_installed GROUP packages SECONDS 100 FILE test_package.py ARGUMENTS ${parts}
     NEEDS redlock_shared redlock_static ${shipped} redlock_program redlock_man_page redlock_completions
     ENVIRONMENT "REDLOCK_SOURCE=${PROJECT_SOURCE_DIR}" "REDLOCK_BUILD=${PROJECT_BINARY_DIR}")
+  # It takes the object files of a unity build with all parts, as the preset dev configures it.
+  if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/dev")
+    redlock_python_test(package_pages GROUP packages SECONDS 100 FILE test_pages.py NEEDS redlock_shared ${shipped} redlock_program
+      ENVIRONMENT "REDLOCK_SOURCE=${PROJECT_SOURCE_DIR}" "REDLOCK_BUILD=${PROJECT_BINARY_DIR}")
+  endif()
 endif()
