@@ -49,6 +49,10 @@ if(REDLOCK_SANITIZE)
   return()
 endif()
 
+if(REDLOCK_BUILD_EXAMPLES)
+  redlock_python_test(demo GROUP outside SECONDS 20 FILE examples/test_demo.py NEEDS redlock_program example_sell
+    ENVIRONMENT "REDLOCK_BUILD=${PROJECT_BINARY_DIR}")
+endif()
 redlock_python_test(garnet GROUP outside FILE clients/test_garnet.py NEEDS redlock_program
   ENVIRONMENT "${program}" "REDLOCK_CLIENTS_DIR=${CMAKE_CURRENT_BINARY_DIR}/packages")
 if(redlock_with_agent)

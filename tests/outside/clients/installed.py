@@ -31,6 +31,8 @@ CLIENTS = {
 }
 # The oldest version of a program with which its clients work.
 OLDEST = {"node": 18, "dotnet": 10}
+# The restored packages must be those of packages.lock.json.
+DOTNET_OPTIONS = ["-c", "Release", "-v", "quiet", "--nologo", "--disable-build-servers", "-p:RestoreLockedMode=true"]
 
 
 def environment() -> dict[str, str]:
@@ -68,7 +70,5 @@ def install() -> None:
     if not left_out("npm-ioredis"):
         install_npm()
     if not left_out("dotnet-stackexchange"):
-        # The restored packages must be those of packages.lock.json.
-        options = ["-c", "Release", "-v", "quiet", "--nologo", "--disable-build-servers", "-p:RestoreLockedMode=true"]
         project, place = HERE / "dotnet/clients.csproj", PACKAGES / "dotnet"
-        registry.install("NuGet", ["dotnet", "build", project, *options, "--artifacts-path", place])
+        registry.install("NuGet", ["dotnet", "build", project, *DOTNET_OPTIONS, "--artifacts-path", place])

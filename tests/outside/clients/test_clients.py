@@ -22,9 +22,13 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE.parents[1] / "program" / "cli")]
 
+import connecting  # noqa: E402
 import support  # noqa: E402
 from client_process import LONG, TTL, Client  # noqa: E402
 from installed import CLIENTS, environment, install, left_out  # noqa: E402
+from shared import manual  # noqa: E402
+
+PAGE = "docs/use/agent.md"
 
 
 def setUpModule() -> None:
@@ -51,14 +55,34 @@ class ClientsTest(support.ProgramTest):
 
     def test_page_names_the_clients(self) -> None:
         """docs/use/agent.md promises what the tests here check."""
-        page = (HERE.parents[2] / "docs/use/agent.md").read_text(encoding="utf-8")
         versions = json.loads((HERE / "package.json").read_text(encoding="utf-8"))["dependencies"]
         project = (HERE / "dotnet/clients.csproj").read_text(encoding="utf-8")
         versions |= dict(re.findall(r'Include="(\S+)" Version="(\S+)"', project))
-        rows = [line for line in page.splitlines() if line.endswith("| yes | yes | yes | yes |")]
-        self.assertEqual(len(rows), len(CLIENTS))
-        for version in versions.values():
-            self.assertTrue(any(f" {version.split('@')[-1]}" in row for row in rows), version)
+        named = [library for _, libraries in manual.table(PAGE, "from") for library in libraries.split(", ")]
+        self.assertEqual(len(named), len(CLIENTS))
+        for name, version in versions.items():
+            package, _, number = version.removeprefix("npm:").rpartition("@")  # an alias is npm:PACKAGE@NUMBER
+            self.assertIn(f"`{package or name}` {number}", [library.split(" (")[0] for library in named])
+
+    def test_each_line_of_the_page_connects(self) -> None:
+        lines = {language: line.strip("`") for language, line in manual.table(PAGE, "language")}
+        del lines["a shell"]  # agent_manual runs it
+        self.assertEqual(set(lines), set(connecting.PROGRAMS))
+        for language, line in lines.items():
+            kind = connecting.PROGRAMS[language][0]
+            if kind not in self.each():
+                continue
+            with self.subTest(language=language):
+                socket = self.path(f"{kind}.sock")
+                agent = self.start(*support.PATIENT, "agent", "--listen", f"unix:{socket}")
+                self.assertIn("clients of Redis can connect to", agent.stderr.readline())
+                self.assertIn("/run/redlock/agent.sock", line)
+                command = connecting.command(language, line.replace("/run/redlock/agent.sock", socket), Path(self.path(kind)))
+                subprocess.run(command, env=support.environment(**environment()), timeout=support.LIMIT, check=True)
+                self.cluster.held_everywhere("report")
+                for node in self.cluster.nodes:
+                    node.command("DEL", "lock:report")
+                self.end(agent)
 
     def test_one_after_the_other(self) -> None:
         """Lock, wait, extend, release what is ours and what is not, and expiry."""

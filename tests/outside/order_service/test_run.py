@@ -1,7 +1,8 @@
-"""Runs a small sale of examples/order_service/run, with faults and without safeguards, as a user would."""
+"""Runs examples/order_service/run as a user would: the commands of its page, and small sales without safeguards."""
 import json
 import os
 import re
+import shlex
 import signal
 import subprocess
 import sys
@@ -17,9 +18,16 @@ RUN = Path(__file__).resolve().parents[3] / "examples" / "order_service" / "run"
 sys.path.insert(0, str(RUN.parent))
 from proof import arguments, main, safeguards  # noqa: E402  pylint: disable=C0413
 from proof.settings import DATABASES  # noqa: E402  pylint: disable=C0413
+from shared import manual  # noqa: E402  pylint: disable=C0413
 
 PAGE = (RUN.parents[2] / "docs/use/order-service.md").read_text(encoding="utf-8")
 LIMIT = 60  # seconds until a wait is a failure
+
+
+def in_the_text(beginning: str) -> list[str]:
+    """Returns the arguments of a command that a sentence of the page names."""
+    (command,) = manual.inline(manual.SHOP.page, beginning)
+    return command.split()[1:]
 
 
 def processes_of(folder: str) -> list[str]:
@@ -45,8 +53,9 @@ class RunTest(unittest.TestCase):
         self.env.pop("REDLOCK_NODES", None)
 
     def start(self, *words: str) -> subprocess.Popen[str]:
-        return subprocess.Popen([RUN, "--build", os.environ["REDLOCK_BUILD"], *words], env=self.env,
-                                stdout=subprocess.PIPE, text=True)
+        return subprocess.Popen(
+            [RUN, "--build", os.environ["REDLOCK_BUILD"], *words], env=self.env, stdout=subprocess.PIPE, text=True
+        )
 
     def sale(self, code: int, *words: str) -> dict[str, Any]:
         """Returns the result of one sale."""
@@ -56,40 +65,64 @@ class RunTest(unittest.TestCase):
         self.assertEqual(processes_of(self.folder), [])
         return json.loads(out)[0]
 
-    def test_sells_each_item_once_although_everything_fails(self) -> None:
-        result = self.sale(0, "--faults")
-        self.assertEqual(len(result["faults"]), 6, result["faults"])
-        self.assertEqual((result["findings"]["sold"], result["findings"]["left"]), (80, 0))
+    def type(self, line: str) -> subprocess.Popen[str]:
+        """Starts a line of the page in the repository's root. The shop gets the programs of this build."""
+        words = shlex.split(line, comments=True)
+        if manual.ROOT / words[0] == RUN:
+            words += ["--build", os.environ["REDLOCK_BUILD"]]
+        env = {**self.env, "PATH": manual.without_installing(Path(self.folder, "bin"))}
+        return subprocess.Popen(words, cwd=manual.ROOT, env=env, stdout=subprocess.PIPE, text=True)
+
+    def test_the_sales_of_the_page_sell_each_item_once_even_if_everything_fails(self) -> None:
+        printed = []
+        for line in manual.SHOP.lines()[:-1]:  # the last one stays open
+            with self.type(line) as run:
+                printed.append(run.communicate()[0])
+            self.assertEqual(run.returncode, 0, line + printed[-1])
+            self.assertEqual(processes_of(self.folder), [])
+        _, calm, with_faults = printed
+        (shown,) = (block.code for block in manual.blocks(manual.SHOP.page) if block.language == "text")
+        for output in (calm, with_faults):
+            self.assertIn(" ".join(shown.split()), " ".join(output.split()))
+        faults = with_faults.split("Faults meanwhile:\n")[1].split("\n\n")[0].splitlines()
+        self.assertEqual(len(faults), 6, faults)
+
+    def test_measures_the_speed_with_the_lock_and_without(self) -> None:
+        words = [word.replace("NAME", "sqlite") for word in in_the_text("run speed")]
+        with self.start(*words, "--customers", "100", "--json") as run:
+            speeds = json.loads(run.communicate()[0])
+        self.assertEqual([speed["way"] for speed in speeds if speed["answers_per_s"] > 0], ["with the lock", "without it"])
 
     def test_sells_each_item_once_with_the_locks_in_its_own_database(self) -> None:
         for database in DATABASES:
             with self.subTest(database=database):
-                result = self.sale(0, "--locks", "database", "--database", database, "--without", "condition",
-                                   "--pause", "5")
+                result = self.sale(0, "--locks", "database", "--database", database, "--without", "condition", "--pause", "5")
                 self.assertEqual((result["findings"]["sold"], result["findings"]["left"]), (80, 0))
 
     def test_finds_the_damage_where_safeguards_are_missing(self) -> None:
-        for database, missing in (("sqlite", "lock"), ("postgresql", "commit-before-release")):
-            with self.subTest(database=database, missing=missing):
-                result = self.sale(1, "--database", database, "--without", f"{missing},condition")
+        for words in (in_the_text("run --without"), ["--database", "postgresql", "--without", "commit-before-release,condition"]):
+            with self.subTest(words=words):
+                result = self.sale(1, *words)
                 self.assertGreater(result["findings"]["damage"]["oversold"], 0)
 
     def test_shows_each_safeguard_on_each_database(self) -> None:
-        args = arguments.read(["safeguards", "--database", "postgresql,mariadb"])
+        """The sales are left out: the page's command makes more than a hundred."""
+        args = arguments.read(in_the_text("run safeguards"))
         with mock.patch.object(safeguards, "show", return_value=()) as show:
             parts = list(main.explain(mock.Mock(), arguments.settings(args), args, Path(self.folder)))
-        self.assertEqual([part.text.split()[0] for part in parts], ["postgresql", "mariadb"])
-        self.assertEqual([(call.args[1].database, call.args[2]) for call in show.call_args_list],
-                         [(database, case) for database in args.database for case in safeguards.CASES])
+        self.assertEqual([part.text.split()[0] for part in parts], list(DATABASES))
+        self.assertEqual(
+            [(call.args[1].database, call.args[2]) for call in show.call_args_list],
+            [(database, case) for database in args.database for case in safeguards.CASES],
+        )
 
     def test_the_page_has_the_sets_of_safeguards_that_were_tried(self) -> None:
-        explained = PAGE[PAGE.index("## What each safeguard is for"):PAGE.index("## Why a lock")]
+        explained = PAGE[PAGE.index("## What each safeguard is for") : PAGE.index("## Why a lock")]
         rows = [line.split("|")[1] for line in explained.splitlines() if line.startswith("| `")]
-        self.assertEqual([tuple(re.findall(r"`(.+?)`", row)) for row in rows],
-                         [case.without for case in safeguards.CASES])
+        self.assertEqual([tuple(re.findall(r"`(.+?)`", row)) for row in rows], [case.without for case in safeguards.CASES])
 
     def test_leaves_no_process_behind_when_it_is_killed(self) -> None:
-        with self.start("open") as run:
+        with self.type(manual.SHOP.lines()[-1]) as run:
             url = next(word for word in run.stdout.readline().split() if word.startswith("http"))
             with urllib.request.urlopen(f"{url}api/stock", timeout=LIMIT) as answer:
                 self.assertEqual(json.load(answer), [{"product": "teapot", "quantity": 100, "sold": 0}])
@@ -101,9 +134,8 @@ class RunTest(unittest.TestCase):
 
     def test_the_page_quotes_the_service(self) -> None:
         sources = "".join(path.read_text(encoding="utf-8") for path in RUN.parent.rglob("*.cpp"))
-        explained = PAGE[PAGE.index("## The lines that prevent it"):]
-        quotes = [line.strip() for block in re.findall(r"```cpp\n(.*?)```", explained, re.DOTALL)
-                  for line in block.strip().splitlines()]
+        blocks = [block for block in manual.blocks(manual.SHOP.page) if block.language == "cpp"]
+        quotes = [line.strip() for block in blocks for line in block.code.splitlines()]
         self.assertTrue(quotes)
         for line in quotes:
             self.assertIn(line, sources)
