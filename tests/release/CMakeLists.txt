@@ -11,6 +11,7 @@ if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/dev")
   redlock_python_test(tiers GROUP main FILE test_tiers.py ARGUMENTS "${PROJECT_BINARY_DIR}")
 endif()
 redlock_python_test(steps GROUP quick FILE test_steps.py)
+redlock_python_test(manual_claims GROUP quick FILE test_claims.py)
 
 redlock_python_test(portable GROUP packages SECONDS 200 FILE test_portable.py ARGUMENTS "${PROJECT_SOURCE_DIR}")
 
