@@ -92,8 +92,8 @@ class Acquisition {
   friend bool operator==(const Acquisition&, const Acquisition&) = default;
 
  private:
-  // The round in progress. Its type T follows from the state: Acquire if attempting, and Extend if adopting
-  // or confirming.
+  // The round in progress. Its type T follows from the state: Attempt if attempting, and Extend if adopting or
+  // confirming.
   template <class T>
   [[nodiscard]] T& running() {
     return std::get<T>(round_);

@@ -1,4 +1,4 @@
-// ErrorCode as a std::error_code; see error.h.
+// Makes ErrorCode usable as a std::error_code.
 #include <string>
 
 #include "redlock/error.h"

@@ -1,4 +1,4 @@
-// The result of a release as text; see lease.h.
+// Converts the result of a release to text.
 #include "redlock/lease.h"
 
 namespace redlock {

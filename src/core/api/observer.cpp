@@ -1,4 +1,4 @@
-// Observer's functions that do nothing, and its events as text. See observer.h.
+// Defines the default member functions of Observer, which do nothing, and converts its events to text.
 #include "redlock/observer.h"
 
 #include "core/base/duration_text.h"

@@ -223,8 +223,8 @@ void Guard::on_wake(Instant now, bool in_use, GuardCommands& out) {
   resolve(now, out);
 }
 
-// This client may be the only one that knows that a node must settle, or that a clock jumped. Then it must not rest
-// before the node has been told.
+// This client may be the only one that knows that a node must settle, or that a clock jumped. So the guard rests
+// only when every connected node is verified, and none may need an order to settle.
 bool Guard::may_rest() const {
   return !doubt_ && where([](const NodeState& p) {
                       return p.up &&

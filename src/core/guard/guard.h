@@ -71,9 +71,10 @@ class Guard {
   static constexpr Micros kVerifiedFor{2000000};
   // If the last verification was sent longer ago, the next check must be a whole verification.
   static constexpr Micros kVerifyAgain{1500000};
-  // A client that is not in use only reads the nodes' clocks, and not more often than this. A step of a clock
-  // goes unseen if it is shorter than a thousandth of the time between two readings (clock_offset.h). So clients
-  // read more often if even the longest leases could not bear such a step.
+  // While the client is not in use, the guard *rests*: it does not verify the nodes, and only reads their clocks at
+  // this interval. A jump of a clock goes unnoticed if it is less than a thousandth of the interval
+  // (clock_offset.h). So the interval is at most ten times max_ttl, which keeps such a jump within the 1 % that
+  // leases allow for drift.
   static constexpr Micros rest_period(Millis max_ttl) {
     return std::clamp(Micros{max_ttl} * 10, kVerifyEvery, Micros{60000000});
   }
@@ -85,7 +86,7 @@ class Guard {
   // previous connection does not count any more.
   void connected(Node node, ServerId server, Instant now);
   void disconnected(Node node, Instant now);
-  // `listed`: the node is one of those that vote (voters.h).
+  // `listed` is true if the node is on the list of voting nodes (voters.h).
   void verified(Node node, const Verification& found, Instant now, GuardCommands& out, bool listed = false);
   void not_verified(Node node, Instant now);
   void mended(Node node, MendResult result, Instant now, GuardCommands& out);
@@ -96,10 +97,12 @@ class Guard {
   [[nodiscard]] NodeVerdict judge(Node node, const Reading& reading, Instant now) const;
   // The answer to the command read_clock. Only the times in `reading` are used.
   void clock_read(Node node, const Reading& reading, Instant now, GuardCommands& out);
-  // `in_use`: the client has a lease or a call, or removes keys. If it has not, the guard rests.
+  // `in_use` is true if the client has a lease or a call, or removes keys. Otherwise the guard may rest (see
+  // rest_period()).
   void on_wake(Instant now, bool in_use, GuardCommands& out);
   [[nodiscard]] bool rests() const { return rests_; }
-  // Call this when the client is used again. The first votes bring a verification, so none is sent now.
+  // Call this when the client is used again. It sends no verification, because one is sent with the next requests
+  // for votes.
   void end_rest(Instant now);
   [[nodiscard]] std::optional<Instant> deadline(Instant now) const;
 

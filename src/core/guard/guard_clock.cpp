@@ -2,8 +2,8 @@
 // moved, and then all nodes' clocks seem to jump forward.
 //
 // A jump on one node does not show whose clock it was, so the client asks the other nodes at once. Until they
-// answer, it does not count votes that depend on the result. If any node's clock still agrees with ours, our
-// clock is right, and the nodes whose clocks jumped must settle. See guard.h.
+// answer, it does not count votes that depend on the result. If any node's clock still agrees with ours, our clock
+// is right, and the nodes whose clocks jumped must settle.
 #include <algorithm>
 
 #include "core/guard/guard.h"

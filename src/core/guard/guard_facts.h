@@ -73,8 +73,8 @@ struct DeploymentSettings {
   friend constexpr bool operator==(const DeploymentSettings&, const DeploymentSettings&) = default;
 };
 
-// The guard's mark: the state of the node when it was last ready to vote. If any of the first three has changed
-// since, the node may have forgotten votes.
+// The guard's mark: the state of the node when it was last ready to vote. If `server`, `history` or `lost` has
+// changed since, the node may have forgotten votes.
 struct Mark {
   ServerId server;        // changes when the server loses its data in a restart
   ServerId history;       // changes when a replica is promoted, which may lack the latest data
@@ -99,9 +99,9 @@ struct Reading {
   Micros node_time{0};         // the node's wall clock
   bool master = false;
   ServerId history;
-  bool was_replica = false;  // it was promoted, so another `history` than the mark's means that data may lack
+  bool was_replica = false;  // it was promoted; if `history` differs from the mark's, data may be missing
   std::uint16_t replicas = 0;
-  std::int64_t lost = 0;  // since the server's counters were reset
+  std::int64_t lost = 0;  // how many keys the server has evicted since its counters were reset
   MarkState mark_state = MarkState::missing;
   Mark mark;
   bool settling = false;
@@ -140,8 +140,8 @@ enum class Why : std::uint8_t {
   lost,
   // The node lost keys, although its mark may look right. So it must settle whatever the mark says.
   again,
-  // The node settles for much longer than it must, and starts anew. Its data may be those of a node that was
-  // replaced and settles for ever, or its clock was set back.
+  // The node's remaining settling time is far too long, so the settling starts again with the normal time. Either
+  // its data were copied from a replaced node, which settles for ever (replacement.h), or its clock was set back.
   endless
 };
 

@@ -22,7 +22,7 @@ class Planner {
       if (record && record->deployment != deployment) record.reset();
       records_.push_back(std::move(record));
     }
-    // The new node may have been used elsewhere, so its list does not matter before it is in the others.
+    // Ignore the new node's copy when choosing the list: that server may have been used in another deployment.
     for (std::size_t i = 0; i < nodes.size(); ++i)
       if (i != new_ && records_[i]) copies.push_back(&*records_[i]);
     if (const VoterList* const newest = newest_list(copies)) {
@@ -60,12 +60,14 @@ class Planner {
       self.successor = nodes_[new_].name;
       ++list_.changes;
       ReplacementStep leaves = spread(size, StepKind::wait);
-      if (leaves.kind == StepKind::nodes) leaves.writes.clear();  // its vote is needed
+      if (leaves.kind == StepKind::nodes) leaves.writes.clear();  // no majority without the old node
       return leaves;
     }
     ReplacementStep left = spread(size, StepKind::wait);
-    // Clients end the settling of a node that is on their list. So most nodes must first say that it is not. That it
-    // settles for ever then shows that they did. So the new node can take its place even if another one fails meanwhile.
+    // Make the old node settle for ever only after a majority has marked it as leaving, because clients cut such a
+    // long settling short for a node that votes according to their list (Why::endless). If the old node settles for
+    // ever, that therefore proves that a majority had the mark. So the replacement can go on even if another node
+    // fails now.
     left.retire = left.kind == StepKind::wait && nodes_[old_].answers && !nodes_[old_].settles;
     if (left.retire) left.kind = StepKind::write;
     if (left.kind == StepKind::nodes && nodes_[old_].settles)
@@ -83,7 +85,8 @@ class Planner {
     return step;
   }
 
-  // For nodes that have no list yet, such as those of an older version.
+  // Makes a list from all nodes but the new one. That is needed if none stores a list, for example because only
+  // clients of an older version have used them.
   void make_list() {
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
       if (i == new_) continue;
@@ -97,8 +100,9 @@ class Planner {
     return has_list(i) && records_[i]->server == nodes_[i].server;
   }
 
-  // Which node of the list this one is. Its own copy knows that best, since clients may know a node under several
-  // names. The new node may have been used elsewhere, so its copy does not matter.
+  // Returns the position in the list of `nodes_[i]`. The node's own copy is the best source, since clients may know
+  // a node under several names. The new node is found only by its name, because its copy may come from another
+  // deployment.
   [[nodiscard]] std::optional<std::size_t> place_of(std::size_t i) const {
     if (is_of_this_run(i) && i != new_) {
       const VoterRecord& own = *records_[i];
@@ -109,8 +113,9 @@ class Planner {
     return list_.find(nodes_[i].name);
   }
 
-  // Writes the list to all nodes that do not have it. If enough nodes have it, the step is `then`. In the end, the new
-  // node must have it, too: clients with an old list may reach no other node that names it.
+  // Returns a step that writes the list to all answering nodes that lack it. Once they all have it and are a
+  // majority, the step has the kind `then` instead. Before `done`, the new node must have the list, too: a client
+  // with an outdated list may reach no other node that names the new one.
   ReplacementStep spread(std::size_t size, StepKind then) {
     ReplacementStep step{StepKind::write};
     step.list = {list_.id, list_.changes};

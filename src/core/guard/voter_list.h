@@ -2,12 +2,11 @@
 // settings name another server, and does not count that server's votes. Otherwise two clients with different
 // lists might both find a majority, and get the same lock.
 //
-// Each copy also says which node of the list the server itself is. That holds only until the server restarts,
-// since somebody may have started it from another node's data.
+// Each copy also says which node of the list the server itself is. That statement is valid only until the server
+// restarts, since somebody may have restarted it from another node's data.
 //
-// A list changes in two ways. `redlock replace` exchanges one node, and counts the change. And clients add a
-// name if they know a node under another one. Each name is of one node only. docs/internals/protocol.md has the rules: "Which
-// nodes vote".
+// A list changes in two ways: `redlock replace` exchanges one node, or a client adds the name under which it knows
+// a node. No two nodes have the same name. docs/internals/protocol.md has the rules: "Which nodes vote".
 #pragma once
 
 #include <cstddef>
@@ -52,7 +51,7 @@ struct VoterList {
 
 // What one node stores.
 struct VoterRecord {
-  ServerId server;                   // the run of the server for which `place` was written
+  ServerId server;                   // the server for which `place` was written; a restart changes this id
   std::optional<std::size_t> place;  // which node of the list the server is; nothing: none of them
   Deployment deployment;
   VoterList list;
@@ -66,8 +65,8 @@ std::string format_voters(const VoterRecord& record);
 // Returns nothing if the text is not what format_voters() returns.
 std::optional<VoterRecord> parse_voters(std::string_view text);
 
-// Returns the list of the deployment to which most of these copies belong: its newest one. A null pointer stands
-// for a node without a copy. Returns null if there are only such nodes.
+// Returns the newest version of the list whose id most of these copies have. A null pointer stands for a node
+// without a copy. Returns null if no node has one.
 const VoterList* newest_list(std::span<const VoterRecord* const> copies);
 
 // Returns how the list names a node that a client on `host` knows by this address. An address such as "localhost"
@@ -77,7 +76,8 @@ std::vector<std::string> names_on_list(std::span<const std::string> addresses, s
 
 // The names of all nodes, for error messages. In place of a leaving node, it has its successor.
 std::string names_of(const VoterList& list);
-// Removes the host's name that name_on_list() has put before names in this text, for people on this host.
+// Removes the prefix "`host`/", which name_on_list() adds, from the names in `text`. A user on this host then sees
+// the addresses as they are in the settings.
 std::string without_host(std::string text, std::string_view host);
 
 }  // namespace redlock::core

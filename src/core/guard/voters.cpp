@@ -12,7 +12,7 @@ void Voters::read(Node node, ServerId server, const std::optional<std::string>& 
   if (setup_.names.size() < 2) return;
   Copy& copy = copies_[static_cast<std::size_t>(index(node))];
   if (!text) {
-    copy.fresh = true;  // more will not be known
+    copy.fresh = true;  // this node will never report a list, so do not wait for one
     return count_fresh();
   }
   const bool same = copy.known && copy.server == server && copy.text == *text;
@@ -62,7 +62,8 @@ void Voters::find_list() {
   all().each([&](Node node) {
     if (!at(node).known) return;
     const auto here = place(node);
-    // Such a client cannot tell whether a server without a list is one of the nodes, so it is not refused.
+    // If none of this client's names is on the list, it cannot look up a server that has no copy. It then counts
+    // that server's votes.
     if (!here && !at(node).record && has_other_names()) return;
     if (!here || list_->nodes[*here].leaving) unlisted_.add(node);
     Copy& copy = copies_[static_cast<std::size_t>(index(node))];
@@ -70,7 +71,8 @@ void Voters::find_list() {
   });
 }
 
-// Which node of the list this one is.
+// Returns the position of this node in the list, or nothing if it is not on the list. A server without a current
+// copy never gets a position that another server's current copy claims.
 std::optional<std::size_t> Voters::place(Node node) const {
   if (is_current(at(node))) return at(node).record->place;
   const auto found = place_after_restart(node);
@@ -80,21 +82,21 @@ std::optional<std::size_t> Voters::place(Node node) const {
   return others.empty() ? found : std::nullopt;
 }
 
-// Which node of the list this one should be, although its copy of the list is missing or out of date.
+// Finds the position in the list for a node whose own copy is missing or out of date.
 std::optional<std::size_t> Voters::place_after_restart(Node node) const {
   const Copy& copy = at(node);
   const bool same_run = has_list(copy) && copy.record->server == copy.server;
   auto found = same_run ? place_of_record(copy) : std::nullopt;
   if (!found && copy.was) found = place_of(*copy.was);
   if (!found) found = place_by_name(node);
-  // The copy of an earlier run may come from another node, whose data the server was started with. So trust it only
-  // if this client has other names for all nodes.
+  // A copy from before a restart may belong to another node, if the server was started with that node's data. So
+  // trust it only as a last resort: if none of this client's names is on the list.
   if (!found && has_list(copy) && has_other_names()) found = place_of_record(copy);
   return found;
 }
 
-// A name may lead to different servers on different hosts. So a further name of a node does not count if this client
-// has another name for the same node.
+// The same name may lead to different servers on different hosts. So if two of this client's names belong to one
+// node of the list, only that node's first name counts.
 std::optional<std::size_t> Voters::place_by_name(Node node) const {
   const auto found = list_->find(name(node));
   if (!found) return std::nullopt;
@@ -128,8 +130,9 @@ std::optional<Voters::Write> Voters::write(Node node) const {
   if (!list_) return first_write(node);
   if (copy.record && !has_list(copy)) return std::nullopt;
   const auto here = place(node);
-  // A server that was never on the list stays as it is: it may belong to somebody else. So does a node that only other
-  // clients know by name.
+  // Do not write to a server that was never on the list: it may belong to somebody else. Nor write to a server
+  // whose old copy names a node of the list that this client cannot confirm. A client that knows its name will do
+  // that.
   if (!here && (!copy.record || place_of_record(copy))) return std::nullopt;
   if (!in_turn(node)) return std::nullopt;
   Write write{copy.text, format_voters({copy.server, here, setup_.deployment, with_our_names()})};
@@ -137,8 +140,9 @@ std::optional<Voters::Write> Voters::write(Node node) const {
   return write;
 }
 
-// The list with the names that this client has for its nodes. If all of them are new, it adds all or none: while none
-// is on the list, the client can use restarted nodes by their older copies.
+// Returns the list with this client's names for its nodes added. If none of these names is on the list yet, it adds
+// all or none. With only some of them on the list, the client could no longer identify the other nodes after a
+// restart, because place_after_restart() would stop trusting their old copies.
 VoterList Voters::with_our_names() const {
   VoterList list = *list_;
   bool all_fit = true;

@@ -2,9 +2,9 @@
 // nodes are on the list, and keeps the copies on the nodes up to date. It reads a node's copy with each
 // verification of the guard. So the list costs no request of its own.
 //
-// Whether a vote counts follows from the copy on the node that gave it. The other copies are needed only if the
-// server has none, because it was restarted or is new. Then it is the node of the list whose name the client's
-// settings give it.
+// The copy on a node decides whether that node's votes count. The other nodes' copies are needed only if the server
+// has no valid copy, because it was restarted or is new. The client then looks the server up in the list, by the
+// node that it last found at this address or by the name in its settings.
 #pragma once
 
 #include <array>
@@ -23,8 +23,8 @@ class Voters {
  public:
   struct Setup {
     Deployment deployment;
-    std::vector<std::string>
-        names;  // of the client's nodes, by name_on_list(); without names there are no lists
+    // The names of the client's nodes, from name_on_list(). With fewer than two names, no list is used.
+    std::vector<std::string> names;
   };
   // Replaces the copy on a node, if it is still `expected`. An empty text means that there is none.
   struct Write {
@@ -43,7 +43,7 @@ class Voters {
   // Call this with the answer to a write.
   void written(Node node, const std::string& text) { read(node, at(node).server, text, at(node).writable); }
 
-  // What this node stores may have changed since it was read.
+  // Marks the node's copy as expired: it was read so long ago that it may have changed.
   void expire(Node node);
 
   // True until a majority of the nodes was read, and again when their copies have expired. Meanwhile a vote must

@@ -1,5 +1,6 @@
-// How long the caller may use a lease that it has just detached. The client may have given it up already, and then
-// others get the lock shortly before its end.
+// Computes how long the caller may rely on a lease that it has just detached, if `left` of its validity remains.
+// The client gives a lease up kSignalMargin before its end, and may be doing so at this moment. Others can then get
+// the lock, so the margin is subtracted.
 #pragma once
 
 #include <algorithm>

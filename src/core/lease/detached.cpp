@@ -1,4 +1,4 @@
-// Converts a detached lease to text and back. See redlock/detached.h.
+// Converts a detached lease to text and back.
 #include "redlock/detached.h"
 
 #include <algorithm>

@@ -43,9 +43,10 @@ class Extend {
 
   [[nodiscard]] Outcome outcome() const { return outcome_; }
   [[nodiscard]] Instant deadline(Instant now) const;
-  // When a holder should stop waiting for this round, so that it can ask the nodes again that failed in it. Requests
-  // to a node that is being connected for the first time have no node timeout, and may be pending until the lease is
-  // over. None if no node has failed, since another round would wait for the same nodes.
+  // When the holder should stop waiting for this round and begin a new one, which asks the failed nodes again.
+  // Without this limit the round could be pending until the lease is over, because requests to a node that is being
+  // connected for the first time have no node timeout. None if no node has failed, since a new round would wait for
+  // the same nodes.
   [[nodiscard]] std::optional<Instant> give_up_at() const;
   [[nodiscard]] Instant valid_until() const { return valid_until_; }  // only if extended
   [[nodiscard]] ErrorCode reason() const;                             // only if unknown or lost

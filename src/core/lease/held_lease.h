@@ -10,7 +10,7 @@
 //   renewing, extending | too few nodes answer           | holding    | after_extension: soon tries again
 //   any                 | others have too many keys      | ended      | lose: has the keys removed
 //   any                 | validity is nearly over        | ended      | lose, whatever event came
-//   any                 | invalidate: the host had slept | ended      | lose
+//   any                 | invalidate (session_input.h)   | ended      | lose
 //   any                 | release                        | ended      | release: has the keys removed, or
 //                       |                                |            | kept until min_hold is over
 #pragma once

@@ -1,8 +1,8 @@
 // A *holder note* says who holds a lock: the process, since when, and what for. The holder stores it on the
 // nodes, under the lock's token. So it can never describe another client that got the lock later.
 //
-// The notes are for people. No decision of the protocol depends on them, and a node without one votes as well
-// as any other. To keep short locks cheap, a holder stores its note only when it extends the lock for the
+// The notes are for people. No decision of the protocol depends on them, and a node without one votes as well as
+// any other. To keep short locks cheap, a holder usually stores its note only when it extends the lock for the
 // first time, or when it detaches the lease.
 #pragma once
 
@@ -25,14 +25,14 @@ struct HolderNote {
   Millis life{0};           // how long the note lasts from now on; 0: delete it
 };
 
-// How long the note of a lease lasts that its holder extends. It is longer than needed, so that the holder need
-// not store it with each extension. Only a holder that died leaves a note behind.
+// How long the nodes keep the note of a lease that is extended. The time is long, so that the holder need not store
+// the note again with each extension. A release deletes the note, so only a holder that died leaves one behind.
 inline constexpr Millis kHolderNoteLife{300000};
 constexpr Millis holder_note_life(Millis ttl) {
   return std::max(kHolderNoteLife, 2 * ttl);
 }
 
-// The note of a lock that an agent renews until somebody releases it.
+// The agent stores this text as the note of a lock that has no expiry. It renews such a lock until it is released.
 inline constexpr std::string_view kWithoutEnd = "has no end";
 
 // The first part of the text, which is the same for all locks of a client.

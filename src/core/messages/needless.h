@@ -7,9 +7,9 @@
 
 namespace redlock::core {
 
-// Returns whether these requests would leave the node as it is, if it executed all of them: each has a token that
-// one of them brings to the node, and a later one removes. A request that only removes a token is needed, since the
-// node may have a key with that token.
+// Returns true if these requests to one node cancel each other out: for each token, the first request asks for the
+// lock or a queue entry, and the last one gives that up. A removal without such a first request is needed, since
+// the node may already have a key with that token.
 bool is_needless(std::span<const Request* const> requests);
 
 }  // namespace redlock::core

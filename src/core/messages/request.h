@@ -33,8 +33,9 @@ constexpr Round next(Round round) {
 enum class Waiter : std::uint64_t {};
 inline constexpr Waiter kNobody{0};
 
-// The first 16 bits of the number are 0 if the client finds its entry behind the queue's own key, too
-// (scripts/parts/later_waiters.lua). In older versions, all bits are random.
+// A Redis node stores the first 64 entries of a wait queue in one key, and the *later* entries in other keys
+// (redis/scripts/parts/later_waiters.lua). Clients of older versions do not know those keys, and all bits of their
+// numbers are random. A client that knows them shows this by a number whose first 16 bits are 0.
 constexpr Waiter waiter_of(std::uint64_t random) {
   return Waiter{random >> 16U | 1U};
 }
@@ -158,36 +159,37 @@ struct LookRequest {
   friend constexpr bool operator==(const LookRequest&, const LookRequest&) = default;
 };
 
-// The texts of a ValueRequest. They exist until each node has given its final reply.
+// The strings that a ValueRequest points to. They must exist until each node has given its final reply.
 struct ValueTexts {
-  std::string body{};  // of the record
+  std::string body{};  // the body of the record (value.h)
   std::string note{};  // the holder's note; empty: the stored one stays
 };
 
-// Reads or changes a lock together with the agent's record for it (value.h). Beside the reply comes a text, `Found`.
-// The reply is `granted` only for a write that the node has now, and for a release that has deleted the key.
+// Reads or changes a lock together with the agent's record for it (value.h). The reply is `granted` only for a
+// write that the node has stored, and for a release that has deleted the key. If the node answers `held` or
+// `missing`, a text comes with the reply and describes what the node has: `Found` in value.h.
 struct ValueRequest {
   enum class Step : std::uint8_t {
-    read,     // with the token {}: the record of whoever has the lock
+    read,     // reads the token's record; if the token is {}, the record of whoever has the lock
     promise,  // reads, and refuses smaller epochs than that of `version` from now on
     write,    // stores the record and sets the key's life, unless the record refuses `version`
     release,  // deletes the key, unless the record refuses `version`
-    overdue  // is about no lock. The text has the keys of long locks that need a renewal: in hexadecimal, a line each
+    // Lists the long locks (value.h) whose renewal is overdue. The text of the reply has their keys in hexadecimal
+    // digits, one per line.
+    overdue
   };
-  enum class Listing : std::uint8_t {
-    none,
-    add,
-    remove
-  };  // what becomes of the lock in the list of long locks
+  // Whether the node adds the lock to its list of long locks, or removes it from that list.
+  enum class Listing : std::uint8_t { none, add, remove };
 
   Token token{};
   Step step = Step::read;
   Listing listing = Listing::none;
-  HandOver hand_over = HandOver::ours;  // release: this or `nobody`
+  HandOver hand_over = HandOver::ours;  // release: `ours` or `nobody`
   bool shortens = false;                // write: the key's life may become shorter
   bool sets_key = false;                // write: a missing key is set
-  bool unconfirmed = false;             // write: a node that settles refuses to lengthen the key's life
-  bool tombstone = false;               // release: the record stays, and refuses earlier writes
+  // For a write that no majority has confirmed yet: a node that settles refuses to lengthen the key's life.
+  bool unconfirmed = false;
+  bool tombstone = false;  // release: the record stays, and refuses earlier writes
   Version version{};
   Millis ttl{0};
   Millis sets_until{0};           // write: no key is set after this time of the node's clock; 0: no limit

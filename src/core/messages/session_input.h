@@ -63,7 +63,7 @@ enum class EventKind : std::uint8_t {
   cancel,      // end the wait; has no effect on a lease that is held
   extend,      // the caller wants to extend the lease to `ttl`
   release,     // end the lease; `flag`: ignore min_hold
-  invalidate,  // our clock stood still, so all votes and leases are unreliable
+  invalidate,  // the votes and the lease are void: our clock stood still, or the only node freed the lock
   precede      // an earlier call of this process waits until this one ends. So wait at the earlier position,
                // `arrival`
 };

@@ -1,4 +1,5 @@
-// The texts of value.h. src/redis/scripts/parts/value_functions.lua writes the same ones.
+// Converts records and `Found` to and from text. src/redis/scripts/parts/value_functions.lua writes the same
+// formats.
 #include "core/messages/value.h"
 
 #include <algorithm>

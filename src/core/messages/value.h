@@ -1,6 +1,7 @@
-// What a node stores for a lock that a client of the agent has, beside the lock's key: a *record* under the lock's
-// token. Agents change it by Paxos, so that all of them see the same changes in the same order. The nodes only compare
-// epochs and versions; what the value means is the business of src/keeper. docs/internals/agent-protocol.md has the rules.
+// The *record* that a node stores beside the key if a lock was taken through the agent (`redlock agent`, which
+// serves locks to ordinary Redis clients). The record is stored under the lock's token. Agents change it by Paxos,
+// so that all of them see the same changes in the same order. The nodes only compare epochs and versions;
+// src/keeper interprets the body. docs/internals/agent-protocol.md has the rules.
 #pragma once
 
 #include <compare>
@@ -15,8 +16,8 @@
 
 namespace redlock::core {
 
-// The right to change a record. The agent that takes a lock has the smallest epoch, {}. Any other agent must first get
-// a majority's promise for a larger one.
+// The right to change a record, like a proposal number in Paxos. The agent that takes a lock has the smallest
+// epoch, {}. Any other agent must first get a majority's promise for a larger one.
 struct Epoch {
   std::uint32_t round = 0;
   std::uint32_t high = 0;  // random, so that no two agents have the same epoch
@@ -39,21 +40,25 @@ struct ValueRecord {
 
   // Whether the node refuses a write of this version.
   [[nodiscard]] bool refuses(const Version& write) const { return promised > write.epoch || version > write; }
-  // Whether a missing key was deleted before its time, by a client that knows no records.
+  // Whether the key should still exist at this time. If it is missing nevertheless, a client that does not use
+  // records has deleted it early.
   [[nodiscard]] bool outlasts_key(Millis node_time) const { return node_time + Millis{2} < key_end; }
   friend bool operator==(const ValueRecord&, const ValueRecord&) = default;
 };
 
-// A stored record is promise, key_end, version and body. The numbers have fixed widths, so scripts compare them as text.
+// The length of a stored record without its body: the fields `promised`, `key_end` and `version`, in this order.
+// The numbers have fixed widths, so that scripts can compare them as text.
 inline constexpr std::size_t kRecordHead = 30 + 13 + 40;
 std::string version_text(const Version& version);
 std::string record_text(const ValueRecord& record);
 std::optional<ValueRecord> read_record(std::string_view text);
 
-// What a node has found, unless it has simply done a write. It is the text beside the reply.
+// What a node has stored for a lock. The node sends this as text with its reply to a ValueRequest, unless it has
+// granted the request.
 struct Found {
   Token owner{};  // of the lock's key; {}: there is none
-  // A client that waits in the queues itself has the lock, or waits for it. Clients that poll would starve beside it.
+  // True if a client of the library, not of an agent, has the lock or waits for it. Such clients use the wait
+  // queue, so an agent's client that only polls would never get the lock.
   bool contested = false;
   std::uint32_t waiting = 0;  // entries of the wait queue
   std::optional<ValueRecord> record{};
@@ -65,7 +70,8 @@ inline constexpr Token kOtherOwner{UINT64_MAX, UINT64_MAX};
 std::string found_text(const Found& found);
 std::optional<Found> read_found(std::string_view text);
 
-// An agent that waits in the queue for a polling client marks its token with these first digits.
+// When an agent waits in the queue on behalf of a client that polls, its token begins with these hexadecimal
+// digits. So other agents can tell it from a client of the library (keeper/locks/polling.h).
 inline constexpr std::uint64_t kPollerMark = 0xa6e17000;
 constexpr Token for_poller(Token token) {
   return {kPollerMark << 32U | (token.high & UINT32_MAX), token.low};
@@ -74,7 +80,8 @@ constexpr bool is_for_poller(Token token) {
   return token.high >> 32U == kPollerMark;
 }
 
-// A lock that lasts longer than max_ttl is renewed after this time. Other agents take it over when it is overdue.
+// A *long lock* is one that must last longer than max_ttl, so an agent has to renew its key. The agent does so
+// after renewal_due(). If it has not done so after renewal_overdue(), another agent takes the lock over.
 constexpr Millis renewal_due(Millis max_ttl) {
   return max_ttl / 5;
 }

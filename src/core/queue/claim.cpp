@@ -1,4 +1,4 @@
-// Remembers on which nodes a token may have left a key, so that the client can remove it: see claim.h, and
+// Remembers on which nodes a token may have left a key, so that the client can remove it. It is specified in
 // docs/internals/protocol.md, "Acquire", step 4, and rule L3.
 #include "core/queue/claim.h"
 

@@ -86,7 +86,8 @@ void QueueWait::plan(Instant now) {
   const Instant asked = heartbeats_.front().t0;
   const Instant least = asked + kLeastBetween;
   const Micros patience = std::clamp(slowest_ * 4, kLeastProbe, kMostProbe);
-  // The latest heartbeat said how long our entry lasts. It may have expected an earlier position.
+  // The latest heartbeat set the life of our entry, perhaps for a position nearer the front and so for a shorter
+  // pause. The next heartbeat must not come later than that life allows.
   const Micros lasting = Micros{request_.stay - kEntryLife} + kHeartbeatEvery;
   next_heartbeat_ = asked + (mostly_unsubscribed() ? kHeartbeatUnsubscribed : std::min(pace(), lasting));
   const auto no_later_than = [&](Instant at) { next_heartbeat_ = sooner(next_heartbeat_, at, now); };

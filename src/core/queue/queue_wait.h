@@ -63,12 +63,13 @@ class QueueWait {
     friend constexpr bool operator==(const Setup&, const Setup&) = default;
   };
 
-  // How long a key that is handed over lives. So if a waiting client dies, it delays the others by at most
-  // this time. A queue entry lasts as long without a heartbeat, if the next one is due after a second.
+  // How long a key that is handed over lives. So if a waiting client dies, it delays the others by at most this
+  // time. It is also the life of a queue entry whose next heartbeat is due in a second. With a longer pause between
+  // heartbeats, the entry lives longer by the difference.
   static constexpr Millis kEntryLife{4000};
   static constexpr Micros kHeartbeatEvery{1000000};
-  // The longest time between heartbeats of a client that comes behind many others. An entry then lasts for ten
-  // seconds, as long as a node keeps a queue that nobody enters.
+  // The longest time between heartbeats, for a client far back in the queue. Its entry then lives for ten seconds.
+  // That is the limit, because a node deletes a queue that has had no heartbeat for so long.
   static constexpr Micros kHeartbeatSeldom{7000000};
   // The time between heartbeats while fewer than a majority of the nodes can send us hand-over messages. We
   // then find most keys that were handed to us only by asking.

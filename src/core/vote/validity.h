@@ -21,7 +21,7 @@ constexpr Micros drift(Millis ttl) {
 // validity ends (L4). The time covers the precision of timers, about 1 ms, and the callback.
 inline constexpr Micros kSignalMargin{2000};
 
-// The limit of the node timeout, for a request with this ttl.
+// The longest time that the client waits for a node's reply to a request with this ttl.
 constexpr Micros longest_node_timeout(Millis ttl) {
   return Micros{ttl} / 4;
 }
