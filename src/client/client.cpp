@@ -83,7 +83,7 @@ void Client::Impl::detach(CallId lease) {
   sessions.leave_keys(lease);
   scheduler.begin_later([this, lease] {
     const SessionSlot* held = sessions.held(lease);
-    if (held == nullptr) return stay_in_use(config.max_ttl);  // it may just have ended, and left its keys
+    if (held == nullptr) return stay_in_use(config.max_ttl);  // the lease ended, but its keys may remain
     const core::Session& session = held->session;
     stay_in_use(session.setup().ttl);
     // After a hand-over, the keys live for only a few seconds until the watchdog extends them. The watchdog
@@ -116,7 +116,8 @@ void Client::close() {
   impl_->sessions.close();
   impl_->multi.close();
   impl_->guard.close();
-  // Nothing verifies the nodes any more, so the votes that wait for that would wait for ever.
+  // A closed client no longer verifies the nodes. So deliver the votes that wait for a verification now, as not
+  // counted.
   impl_->scheduler.begin_later([this] { deliver_early_votes(false); });
 }
 
@@ -181,8 +182,9 @@ void Client::on_reply(core::Node node, RequestTag tag, core::Reply reply, std::s
   }
   if (tag.machine == Machine::guest) return on_guest_reply(node, tag, reply, text);
   const core::Reply checked = impl.guard.check_vote(node, reply);
-  // Until a majority of the nodes is verified, the client cannot win a lock. So a vote that waits for that is not
-  // late. Check it before it waits: a later check does not show whether the node had forgotten locks when it voted.
+  // Hold the vote back until a majority of the nodes is verified and has reported the list of voting nodes. That
+  // costs no time, since the client cannot win a lock earlier anyway. The vote was checked above, before it waits,
+  // because a later check would not show whether the node had forgotten locks when it voted.
   if (impl.guard.must_wait(checked)) return impl.early_votes.push_back({node, tag, checked, {}});
   std::string why;
   if (!checked.counted && text.empty()) text = why = impl.guard.why_uncounted(node, checked.cause);
@@ -251,7 +253,8 @@ void Client::on_verified(core::Node node, const core::Verification* found) {
   }
   impl_->run_guard_commands();
   impl_->scheduler.finish_event();
-  // If the verification failed, the next one may be a second away. So the votes do not wait for it.
+  // Deliver the votes that on_reply() held back. If this verification failed, the next one may be a second away, so
+  // deliver them now as not counted.
   const bool decided = !impl_->guard.undecided();
   if (decided || found == nullptr) deliver_early_votes(decided);
 }

@@ -66,11 +66,13 @@ class Client {
   [[nodiscard]] std::uint64_t confirmed_removals() const;
 
   // ---- for a guest (guest.h) ----
-  // There is one guest at most. It must exist as long as the host passes events.
+  // Registers the guest. There can be only one, and it must exist as long as the host passes events.
   Hosting admit(Guest& guest);
-  // A lock stays on the nodes for this long without a lease of this client. Until then, the guard does not rest.
+  // Call this if a lock remains on the nodes for `time` although this client has no lease for it. Until then, the
+  // guard keeps verifying the nodes as if the client were in use.
   void stay_in_use(core::Millis time);
-  // Call this right after acquire(): the call waits for a client that polls, and marks its tokens (core/messages/value.h).
+  // Call this right after acquire() if the agent makes the call on behalf of a client that polls. The call's tokens
+  // then get core::kPollerMark (core/messages/value.h).
   void mark_for_poller(CallId call);
   // Forgets a lease at once, and leaves its keys to the guest. Call this only from inside an event.
   // Returns false if the lease is lost.
@@ -98,8 +100,8 @@ class Client {
                     const core::Reading* reading);
   // Reports whether the client is now subscribed to hand-over messages of this node.
   void on_subscribed(core::Node node, bool listening);
-  // The only node has freed a lock of this client before its time. If the client holds it, the lease is lost. `why`
-  // is for the user.
+  // Reports that a deployment's only node has freed a lock early, as a database with lock=session does when the
+  // connection ends. If the client holds this lock, the lease is lost. `why` becomes part of the user's error.
   void on_lost(core::Node node, std::string_view key, Token token, std::string_view why);
   void on_node_up(core::Node node);
   void on_node_down(core::Node node);

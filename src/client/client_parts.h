@@ -36,7 +36,7 @@ struct Client::Impl {
     core::Node node{};
     RequestTag tag;
     core::Reply reply;
-    std::string text;  // for the guest
+    std::string text;  // the text of the reply; stored only for the guest's requests
   };
 
   Impl(Host& host, ClientConfig made)
@@ -61,7 +61,7 @@ struct Client::Impl {
   [[nodiscard]] bool allows(core::Millis ttl) const {
     return core::Micros{ttl} > core::drift(ttl) && ttl <= config.max_ttl;
   }
-  // Returns the error if the node has no locks of this kind.
+  // Returns an error if the call needs something that a database with lock=session cannot do.
   [[nodiscard]] std::optional<Error> refusal(const AcquireOptions& options, core::Sharing sharing) const {
     if (!config.session_locks) return std::nullopt;
     const char* const lacks = sharing != core::Sharing::exclusive ? "has no shared locks and no permits"
@@ -84,7 +84,8 @@ struct Client::Impl {
     return begun;
   }
   void detach(CallId lease);
-  // A lock stays on the nodes for this long without a lease of this client. Until then, its guard does not rest.
+  // Keeps the guard verifying the nodes for `time`, because a lock remains there for which this client has no
+  // lease.
   void stay_in_use(core::Millis time) {
     const core::Instant until = scheduler.now() + core::Micros{time};
     if (core::passed(in_use_until, until)) in_use_until = until;
@@ -111,8 +112,8 @@ struct Client::Impl {
   MultiCalls multi;                       // manages calls for several locks; uses `sessions` for each lock
   std::optional<ObservedCalls> observed;  // reports calls and leases to the user's observer and log
   std::optional<ObservedNodes> nodes;     // reports the state of the nodes to the user's observer
-  core::Instant in_use_until{};           // see stay_in_use()
-  std::vector<EarlyVote> early_votes;     // see on_reply()
+  core::Instant in_use_until{};           // the client counts as in use until then
+  std::vector<EarlyVote> early_votes;     // held back until the list of voting nodes is known
   Guest* guest = nullptr;
 };
 

@@ -1,4 +1,5 @@
-// What a Client does for its guest, such as the agent.
+// The functions of Client for its *guest*: a higher layer, such as the agent, that sends its own requests on the
+// client's connections.
 #include <string>
 
 #include "client/client_parts.h"

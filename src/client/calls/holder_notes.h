@@ -21,10 +21,12 @@ class HolderNotes {
   void on_node_up(core::Node node) { connected_.add(node); }
   void on_node_down(core::Node node) { connected_.remove(node); }
 
-  // The note of a lock with a value travels with the request for the lock.
+  // If the call has a value (AcquireOptions::value), stores the note together with the request for the lock. So the
+  // value can be read as soon as the lock is held.
   void on_attempt(SessionSlot& slot, core::Instant now);
-  // A lock that was handed over has no note yet, since the call only had an entry in the wait queue. Neither have nodes
-  // that were not connected at the attempt.
+  // Stores the note if a connected node lacks it, and the call has a value or is within ClientConfig::early_notes.
+  // The note is missing after a hand-over, because the call made no attempt, and on nodes that connected after the
+  // attempt.
   void on_granted(SessionSlot& slot, core::Instant now);
   // Call this when a lease was extended. Stores the note of the lease, unless the stored one still lasts long
   // enough.
@@ -46,7 +48,7 @@ class HolderNotes {
   Host& host_;
   const ClientConfig& config_;
   core::NodeSet connected_;
-  int early_ = 0;  // see ClientConfig::early_notes
+  int early_ = 0;  // how many of ClientConfig::early_notes are used up
 };
 
 }  // namespace redlock::client

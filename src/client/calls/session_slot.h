@@ -28,21 +28,27 @@ struct SessionSlot {
   ExtendCallback extended;
   Messages messages;
   std::optional<core::Instant> give_up_at;
-  bool awaits_hand_over = false;   // the call has entries in the nodes' wait queues
-  bool nodes_failed = false;       // for a `patient` call (client.h): nodes were missing at its last deadline
-  std::uint64_t order = 0;         // calls that began earlier have smaller numbers
-  bool hands_on = false;           // the release may hand the lock to another call of this client
-  bool detached = false;           // the holder has called detach(), which runs at the end of the iteration
-  bool for_poller = false;         // its tokens are marked; see core/messages/value.h
+  bool awaits_hand_over = false;  // the call waits in the nodes' queues
+  // Only for a `patient` call (Client::acquire()): nodes were missing or too slow when its deadline last passed.
+  bool nodes_failed = false;
+  std::uint64_t order = 0;  // calls that began earlier have smaller numbers
+  // The lease is being released so that an earlier call of this client gets the lock (Sessions::hand_on()).
+  bool hands_on = false;
+  // The holder has called detach(), so the keys must stay on the nodes. The slot is freed at the end of the loop
+  // iteration.
+  bool detached = false;
+  // The agent makes this call on behalf of a client that polls, so its tokens get core::kPollerMark.
+  bool for_poller = false;
   PartId part;                     // set if this is one of several locks that a call takes together
   std::string note;                // AcquireOptions::note
   std::string value;               // AcquireOptions::value
-  core::Micros granted_at{0};      // on CLOCK_BOOTTIME
-  core::Micros noted_at{0};        // when holder_notes.h last stored the note about the holder; 0: never
-  core::NodeSet noted_on{};        // the nodes that were connected then
-  core::Round failed_extension{};  // the latest extension whose failure was reported
+  core::Micros granted_at{0};      // when the lock was granted, on CLOCK_BOOTTIME
+  core::Micros noted_at{0};        // when the holder note was last stored, on the same clock; 0: never
+  core::NodeSet noted_on{};        // the nodes to which that note was sent
+  core::Round failed_extension{};  // the last extension whose failure was reported; avoids a second report
 
-  // Call this when a lease ends. Returns false if its holder has detached it, and so relies on the keys.
+  // Call this when a lease ends, before removing its keys. Returns false if the keys must stay, because the holder
+  // has detached the lease. After it has returned true, a detach on another thread reports no validity (KeyFate).
   [[nodiscard]] bool begin_removal() const {
     return !detached && (!events.keys || events.keys->begin_removal());
   }

@@ -196,7 +196,8 @@ void Sessions::leave_keys(CallId lease) {
 void Sessions::forget(CallId lease) {
   Entry* entry = find(lease);
   if (entry == nullptr) return;
-  // A note with a value is there already. Meanwhile another process may have stored a newer one.
+  // Do not store a note with a value again. The nodes have it already, and another process may have replaced it
+  // with a newer one.
   if (entry->value.value.empty())
     notes_.store(entry->value, scheduler_.now(), entry->value.session.setup().ttl);
   drop(*entry);
@@ -366,7 +367,7 @@ void Sessions::step(Entry& entry, const core::Event& event) {
 // (rule S2 in docs/internals/protocol.md). Getting random bits takes time. Do it before T0, since after T0 it would
 // shorten the lease.
 void Sessions::attempt(Entry& entry) {
-  notes_.on_ended(entry.value);  // an earlier attempt had another token
+  notes_.on_ended(entry.value);  // deletes the note of the previous attempt's token
   const Random random = host_.random();
   core::Event event;
   event.kind = core::EventKind::attempt;
@@ -455,8 +456,8 @@ void Sessions::run(Entry& entry, const core::Action& action, core::Instant now) 
   }
 }
 
-// Tells the user's observer about the latest extension by the watchdog: that it has succeeded, or once that
-// too few nodes answered.
+// Reports the watchdog's latest extension to the user's observer. With `extended`, reports its success. Otherwise
+// reports a failure if too few nodes answered, but only once for each extension.
 void Sessions::report_watchdog(SessionSlot& slot, core::Instant now, bool extended) {
   const core::Session& session = slot.session;
   if (session.phase() != Phase::held) return;

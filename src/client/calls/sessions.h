@@ -115,7 +115,8 @@ class Sessions {
   // Call this if this machine's clock stood still, as in a paused virtual machine. All leases become lost,
   // and calls that wait in the nodes' queues discard the votes that they have.
   void invalidate();
-  // Call this if the only node has freed this lock before its time.
+  // Call this if a deployment's only node has freed this lock early, as a database with lock=session does when the
+  // connection ends. The lease becomes lost.
   void on_lost(core::Node node, std::string_view key, Token token, std::string_view why);
 
   // ---- hand-over messages

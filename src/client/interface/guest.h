@@ -1,5 +1,6 @@
-// Lets a higher layer send requests of its own on a client's connections, with the guard's check behind them. The agent
-// does so (src/keeper). A guest tags its requests and timers with Machine::guest.
+// Lets a higher layer, the *guest*, send its own requests on a client's connections. The guard checks the replies
+// like the client's own votes. The agent (src/keeper) is such a guest. A guest tags its requests and timers with
+// Machine::guest.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +17,7 @@ class Scheduler;
 
 class Guest {
  public:
-  // The round in the tag of a request that asks for no vote. The guard does not judge its reply.
+  // Use this as RequestTag::round for a request that asks for no vote. The guard does not check its reply.
   static constexpr core::Round kNoVote{};
 
   virtual ~Guest() = default;

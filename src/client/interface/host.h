@@ -1,6 +1,5 @@
 // The interface between Client (client.h) and its environment: clocks, random numbers, timers and requests to
-// nodes. It is the only virtual interface of the library. There are implementations for libuv, the simulator
-// and unit tests.
+// nodes. There are implementations for libuv, the simulator and unit tests.
 //
 // Replies to send(): the host answers each request by calling Client::on_reply, but never from inside send():
 //   - at most once with {unknown, timed_out}, if the node did not reply within its timeout (at most
@@ -66,8 +65,8 @@ class Host {
 
   // Reads the clocks. Must not return a time that the event loop has cached, since that may be too old.
   [[nodiscard]] virtual core::Instant now() = 0;
-  // The wall clock, as the time since 1970. It is used only to propose fencing tokens, never to measure
-  // durations.
+  // The wall clock, as the time since 1970. It is used to propose fencing tokens and for timestamps, never to
+  // measure durations.
   [[nodiscard]] virtual core::Micros wall() = 0;
   // `key` is the prefix and the lock's name. It is valid only during the call.
   virtual void send(core::Node node, RequestTag tag, const core::Request& request, std::string_view key,

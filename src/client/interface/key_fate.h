@@ -1,6 +1,6 @@
-// Decides whether the keys of a lease stay on the nodes, if its holder detaches it just when the client ends it. The
-// holder hears of no loss afterwards. So either the keys stay, or the holder must learn at once that its lease is
-// over. Whoever asks first wins; any thread may ask.
+// Resolves a race between two threads: the holder detaches a lease just when the client ends it and wants to remove
+// its keys. After a detach, the holder is no longer notified of a loss. So either the keys must stay on the nodes,
+// or the detach must report that no validity is left. The first of the two calls decides. Both are thread-safe.
 #pragma once
 
 #include <atomic>
@@ -12,12 +12,14 @@ namespace redlock::client {
 
 class KeyFate {
  public:
-  // For the holder, whose lease seems valid for `left`. Returns how long it can rely on the keys.
+  // Called by the holder, whose lease seems valid for `left`. Returns how long the holder can rely on the keys: 0
+  // if the client has begun to remove them.
   [[nodiscard]] core::Millis detach(core::Millis left) {
     const core::Millis validity = core::validity_when_detached(left);
     return validity > core::Millis{0} && decide(Fate::stay) ? validity : core::Millis{0};
   }
-  // For the client. Returns false if it must leave the keys.
+  // Called by the client before it removes the keys. Returns false if the lease was detached, so that they must
+  // stay.
   [[nodiscard]] bool begin_removal() { return decide(Fate::removed); }
 
  private:

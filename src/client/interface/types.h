@@ -64,7 +64,7 @@ using MultiCallback = std::function<void(expected<MultiGranted, Error>)>;
 using ExtendCallback = std::function<void(expected<core::Instant, Error>)>;
 using ReleaseCallback = std::function<void(Released, const Reports&)>;
 using TokenExtendCallback = std::function<void(expected<core::Instant, Error>, std::vector<NodeReport>)>;
-// What became of an extension by the watchdog.
+// The result of an extension by the watchdog.
 struct WatchdogExtension {
   std::string_view key;  // valid only during the call
   core::Instant valid_until;
@@ -76,12 +76,12 @@ struct LeaseEvents {
   std::function<void(Error)> lost;              // called at most once
   // For the user's observer: called for each extension by the watchdog. It must not call the client.
   std::function<void(const WatchdogExtension&)> watchdog{};
-  std::shared_ptr<KeyFate> keys{};  // set if the holder may decide to detach before the client hears of it
+  std::shared_ptr<KeyFate> keys{};  // set if another thread may detach the lease while the client ends it
 };
 
 struct ClientConfig {
   std::vector<std::string> node_labels;
-  std::string machine;  // its name, for the list of nodes (core/guard/voter_list.h)
+  std::string machine;  // this host's name, for the list of voting nodes (core/guard/voter_list.h)
   std::string prefix;
   core::Millis max_ttl{30000};
   core::Guard::Setup guard;   // without `nodes` and `max_ttl`, which the client fills in
@@ -94,9 +94,10 @@ struct ClientConfig {
   std::shared_ptr<Observer> observer;                   // may be null
   // What core::holder_identity() returns for this process. Empty: store no notes about who holds a lock.
   std::string holder;
-  int early_notes =
-      0;  // for how many locks the note is stored with the grant, and not with the first extension
-  // The only node frees a lock when the client's connection ends (?lock=session), and can do less than others.
+  // For the first so many locks of this client, the holder note is stored at the grant, not at the first extension.
+  int early_notes = 0;
+  // The only node is a database with ?lock=session. It frees a lock when the client's connection ends, and supports
+  // neither shared locks nor min_hold nor adopting a lease.
   bool session_locks = false;
 };
 

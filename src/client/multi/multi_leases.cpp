@@ -1,5 +1,5 @@
-// The common lease of several locks, from the moment when all of them are held. Each of these locks is a
-// *part* of the call, and has a session of its own. See multi_calls.h.
+// The common lease of several locks, from the moment when all of them are held. Each of these locks is a *part* of
+// the call, and has a session of its own.
 #include <algorithm>
 #include <memory>
 #include <utility>

@@ -62,7 +62,8 @@ void NodeGuard::on_voters(core::Node node, const std::string* stored) {
   const auto wanted = std::exchange(writing_[static_cast<std::size_t>(core::index(node))], std::nullopt);
   if (stored == nullptr) return;
   voters_.written(node, *stored);
-  // If another client was faster, go on after the next verification. So two clients cannot keep each other busy.
+  // If the node has another list than we sent, another client wrote first. Then write again only after the next
+  // verification, so that two clients cannot overwrite each other in a tight loop.
   if (wanted == *stored) write_lists();
 }
 
@@ -102,12 +103,14 @@ void NodeGuard::on_clock_read(core::Node node, const core::Reading* reading) {
   if (reading != nullptr) guard_.clock_read(node, *reading, scheduler_.now(), commands_);
 }
 
-// An observer hears of each node every second, so a client with one does not rest.
+// An observer gets the state of each node every second, from its verification. So with an observer, the client
+// always counts as in use.
 void NodeGuard::on_timer(core::Instant now, bool in_use) {
   guard_.on_wake(now, in_use || config_.observer != nullptr, commands_);
 }
 
-// A client that was idle or paused has read no lists meanwhile. The next votes bring them.
+// Expires the copies of the list of voting nodes that were read too long ago, as after the client was idle or
+// paused. The verification that is sent with the next requests for votes reads them again.
 void NodeGuard::expire_lists(core::Instant now) {
   for (std::size_t i = 0; i < config_.node_labels.size(); ++i)
     if (core::elapsed(read_at_[i], now) > core::Guard::kVerifiedFor)
@@ -129,7 +132,9 @@ core::Reply NodeGuard::check_vote(core::Node node, const core::Reply& reply) con
   if (!config_.guard.on) return reply;
   const core::NodeVerdict& verdict = verdicts_[static_cast<std::size_t>(core::index(node))];
   if (undecided() || !voters_.unlisted().has(node)) return with_verdict(reply, verdict);
-  // A node that was emptied has lost its list, too. Other clients may know it, and restore the list while it settles.
+  // The node is not on the list as far as this client can tell. But a node that lost its data has lost its copy of
+  // the list, too, and another client may restore the copy while the node settles. So report `settling`, unless the
+  // node settles for ever because it was replaced.
   const bool waits =
       verdict.cause == Cause::settling && verdict.time_left <= 10 * core::longest_life(config_.max_ttl);
   return with_verdict(reply, waits ? verdict : kNotListed);
@@ -148,13 +153,15 @@ core::Reply NodeGuard::check_hand_over(core::Node node, const core::HandOverMess
     verdict.cause = Cause::unverified;
     const core::Instant now = scheduler_.now();
     expire_lists(now);
-    // If it is not known which nodes vote, the answer to the next heartbeat tells that the call has the key.
+    // If it is not known yet which nodes vote, this vote does not count. The reply to the next heartbeat brings a
+    // new one.
     if (reading != nullptr && t0 && !undecided()) {
       core::Reading checked = *reading;
       checked.sent = *t0;
       verdict = guard_.checked(node, checked, now, commands_);
     }
-    // What the node said long ago may be out of date. The call then asks again, instead of failing.
+    // If the node's copy of the list has expired, it may be out of date. Report `unverified` then, so that the call
+    // asks again instead of failing.
     if (voters_.unlisted().has(node)) verdict = voters_.fresh().has(node) ? kNotListed : kUnverified;
   }
   return with_verdict(vote, verdict);

@@ -41,7 +41,7 @@ class NodeGuard {
   // `stored` is the list of nodes that the node has now, or null if it did not answer.
   void on_voters(core::Node node, const std::string* stored);
   void on_timer(core::Instant now, bool in_use);
-  // The client is used again.
+  // Call this when the client may be in use again. If the guard rests, it resumes verifying the nodes.
   void end_rest() {
     if (!guard_.rests()) return;
     guard_.end_rest(scheduler_.now());
@@ -54,7 +54,8 @@ class NodeGuard {
     return !voters_.unlisted().has(node) &&
            guard_.judge(node, reading, scheduler_.now()).cause == Cause::none;
   }
-  // True if it is not known yet whether this reply counts, because most nodes have not told which nodes vote.
+  // True if it is not known yet whether this reply counts, because too few nodes have reported the list of voting
+  // nodes.
   [[nodiscard]] bool must_wait(const core::Reply& reply) const {
     return !closed_ && reply.counted && is_vote(reply) && undecided();
   }
@@ -105,12 +106,12 @@ class NodeGuard {
   std::array<core::NodeVerdict, core::kMaxNodes> verdicts_{};  // the result of each node's latest check
   core::GuardCommands commands_;
   core::Voters voters_;
-  std::array<std::optional<std::string>, core::kMaxNodes>
-      writing_;                                           // lists that nodes have not confirmed yet
+  // For each node, the list that was sent to it and is not confirmed yet.
+  std::array<std::optional<std::string>, core::kMaxNodes> writing_;
   std::array<core::Instant, core::kMaxNodes> read_at_{};  // when each node's list was asked for
-  core::NodeSet emptied_;   // nodes that had no list and settled, so that another client may yet restore it
-  core::NodeSet rereads_;   // those of them that have settled, and whose list is read again now
-  core::NodeSet reported_;  // unlisted nodes that the log mentions
+  core::NodeSet emptied_;   // settling nodes without a list; another client may still restore it
+  core::NodeSet rereads_;   // those of them whose settling is over, and whose list is being read again
+  core::NodeSet reported_;  // nodes that were already logged as not being on the list
   bool closed_ = false;
 };
 

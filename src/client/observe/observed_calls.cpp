@@ -1,5 +1,5 @@
-// An observed program takes locks as often as any other. So a record is reused, with the strings of its events,
-// and the callbacks capture only its id, which std::function stores without allocating memory.
+// Observing must not slow down a program that takes many locks. So records are reused, with the strings of their
+// events. The callbacks capture only a record's id, which std::function stores without allocating memory.
 #include "client/observe/observed_calls.h"
 
 #include <algorithm>
@@ -12,7 +12,7 @@
 namespace redlock::client {
 namespace {
 
-// So many digits of a token tell locks apart, and are too few to release one.
+// How many digits of a token an event shows: enough to tell locks apart, but too few to release one.
 constexpr std::size_t kShownDigits = 8;
 
 // Writes the first digits of Token::to_string().

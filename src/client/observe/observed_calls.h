@@ -22,7 +22,7 @@ class ObservedCalls {
  public:
   // `config` must outlive this object.
   ObservedCalls(Host& host, const ClientConfig& config);
-  // Reports the releases that too few nodes have answered.
+  // Reports the releases that still have no result, as Released::unknown.
   ~ObservedCalls();
   ObservedCalls(const ObservedCalls&) = delete;
   ObservedCalls& operator=(const ObservedCalls&) = delete;
@@ -52,7 +52,7 @@ class ObservedCalls {
   enum class State : std::uint8_t { waiting, held, releasing, over };
   struct Record {
     State state = State::waiting;
-    std::vector<LockEvent> locks;  // one for each lock; each is completed for every event, to save memory
+    std::vector<LockEvent> locks;  // one for each lock; reused for all its events, to save allocations
     AcquireCallback acquired;
     MultiCallback all_acquired;
     LeaseEvents events;

@@ -46,7 +46,7 @@ void ObservedNodes::report(core::Node node, std::optional<core::Micros> round_tr
   event.quorum = core::quorum_of(static_cast<int>(config_.node_labels.size()));
   try {
     config_.observer->on_node(event);
-  } catch (...) {  // NOLINT(bugprone-empty-catch): it must not pass through the client
+  } catch (...) {  // NOLINT(bugprone-empty-catch): the observer's exception must not reach the client
   }
 }
 
