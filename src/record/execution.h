@@ -19,11 +19,11 @@ class Execution {
         publish_(publish),
         scripts_(scripts) {}
 
-  // A request works on the whole queue. So the later entries join the others before it, and leave them
-  // afterwards.
+  // A request works on the whole wait queue. So gather_queue() moves WaitQueue::later into WaitQueue::entries
+  // before the request, and part_queue() moves the surplus back afterwards.
   void gather_queue();
   void part_queue();
-  // Removes the token's entry, and changes nothing else. This is a whole request.
+  // Removes the token's queue entry, and changes nothing else. It calls gather_queue() and part_queue() itself.
   void leave_queue(Token token);
 
   core::Reply answer(const core::AcquireRequest& request);
@@ -35,7 +35,7 @@ class Execution {
   core::Reply answer(const core::KeepRequest& request);
   core::Reply answer(const core::JoinRequest& request);
   core::Reply answer(const core::LookRequest& request);
-  // Such a request needs more than the lock's record; see values.h.
+  // Always fails: a ValueRequest needs more than the lock's record, so execute() in values.h handles it.
   static core::Reply answer(const core::ValueRequest& /*request*/) {
     return {core::ReplyKind::failed, Cause::other};
   }
@@ -64,7 +64,8 @@ class Execution {
   core::Reply renew(const core::EnterRequest& request, Entry& key);
   core::Reply position(const core::EnterRequest& request, const WaitQueue& queue, core::Arrival arrival);
   void limit(WaitQueue& queue) const;
-  // Removes entries of older clients for which the queue itself has no room.
+  // Removes the entries beyond the limit Scripts::entries that belong to clients of older versions. Those clients
+  // cannot use WaitQueue::later.
   void drop_older(WaitQueue& queue) const;
   static void remove_entry(WaitQueue& queue, Token token);
   // Hands the lock to the first clients in the queue. If the client whose request runs the hand-over gets the
@@ -77,7 +78,7 @@ class Execution {
   // ---- shares.cpp
   // The holders of a shared lock whose shares have not expired.
   Holders find_holders();
-  // When a share of the kind `sharing` could become free.
+  // The time until a share of the kind `sharing` could become free.
   [[nodiscard]] core::Millis time_left(const Entry& key, core::Sharing sharing, core::Millis max_ttl) const;
   static bool has_share(const Holders& holders, Token token);
   // Returns the share that the client of `token` can get beside `holders`, if any.

@@ -70,18 +70,19 @@ struct Successor {
 // expired.
 struct WaitQueue {
   std::map<core::Waiter, QueueEntry> entries;
-  // The entries that have no room in `entries` while the record is stored. They move up in order of arrival.
+  // Between requests, `entries` has at most Scripts::entries elements. The clients that arrived later are stored
+  // here, and move up in order of arrival.
   std::map<core::Waiter, QueueEntry> later{};
   std::optional<Successor> last;
   core::Millis expires{0};
   friend bool operator==(const WaitQueue&, const WaitQueue&) = default;
 };
-// How many entries a stored queue has, and how many later ones a Redis server keeps beside them. If there are
-// more, expired entries are removed. If there are still more, the client that arrived last gets no entry. It
-// asks again some seconds later.
+// The largest sizes of WaitQueue::entries and, on a Redis server, of WaitQueue::later. If both are full, expired
+// entries are removed. If there is still no room, the client that arrived last gets no entry. It asks again some
+// seconds later.
 inline constexpr std::size_t kQueueEntries = 64;
 inline constexpr std::size_t kLaterEntries = 1024;
-// Returns when each waiting client arrived, and which one it is, in this order.
+// Returns the arrival time and the id of each client in `queue.entries`, sorted by arrival.
 std::vector<std::pair<core::Arrival, core::Waiter>> in_order(const WaitQueue& queue);
 
 struct LockRecord {
@@ -99,12 +100,13 @@ struct LockRecord {
 // A node that may still fail to store the record must keep the messages back until it is stored.
 using Publish = std::function<bool(core::Waiter, const core::HandOverMessage&, bool with_check)>;
 
-// What the code knows that changes a record. The default is a Redis server's scripts. A database keeps no
-// later entries. The simulator also mixes releases, and makes the queue shorter.
+// Selects the features with which a request is executed. The defaults match the current scripts for Redis. A
+// database has no later entries. The simulator also imitates the scripts of older versions, and uses shorter
+// queues.
 struct Scripts {
-  bool shares = true;  // false: as for clients of releases that know no shared locks
+  bool shares = true;  // false: like the scripts of versions without shared locks
   std::size_t entries = kQueueEntries;
-  // 0: as for clients of releases that know no later entries, and neither see nor change them
+  // 0: like the scripts of versions without later entries, which neither read nor change them
   std::size_t later = kLaterEntries;
 };
 

@@ -16,7 +16,7 @@ using core::Waiter;
 namespace {
 
 constexpr Millis kQueueLife = std::chrono::seconds(10);
-// A client that is not subscribed so long after its arrival has probably ended.
+// If a client is still not subscribed this long after it joined the queue, its process has probably ended.
 constexpr core::Micros kTimeToSubscribe = std::chrono::seconds(2);
 
 }  // namespace

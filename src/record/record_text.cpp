@@ -1,5 +1,5 @@
-// The reader is lenient, and then compares the text with what the writer makes of the result. So it accepts
-// only texts of the writer, although no field needs a check of its own form.
+// read_more() parses leniently, writes the result as text again, and compares that with its input. So it accepts
+// only what more_text() can produce, without checking the form of each field.
 #include "record/record_text.h"
 
 #include <algorithm>

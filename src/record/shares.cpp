@@ -59,8 +59,9 @@ void Execution::store(Holders holders) {
   record_.key = Entry{{}, latest, std::move(holders)};
 }
 
-// A key that outlives max_ttl has dead permits from before the clock was set back. The client cuts them if it hears of
-// that life. So the permit of a live holder must not hide it.
+// For permits, returns the time until the first one expires. There is one exception. If the key outlives max_ttl,
+// the node's clock was set back, and the key contains permits of holders that are gone. Then return the key's whole
+// life, because the client shortens such a key only if a reply shows that life.
 Millis Execution::time_left(const Entry& key, Sharing sharing, Millis max_ttl) const {
   Millis left = key.expires - now_;
   if (!core::has_permits(sharing) || left > core::longest_life(max_ttl)) return left;

@@ -1,5 +1,5 @@
-// How a core::ValueRequest changes a lock and the agent's record for it (core/messages/value.h). Redis does the same in the
-// scripts src/redis/scripts/value_*.lua.
+// How a core::ValueRequest changes a lock and the agent's record for it (core/messages/value.h). Redis does the
+// same in the scripts src/redis/scripts/value_*.lua.
 #pragma once
 
 #include <optional>
@@ -11,21 +11,22 @@
 
 namespace redlock::record {
 
-// What a node has beside the lock.
+// The data outside the LockRecord that a ValueRequest needs. The node reads them before it calls execute().
 struct Beside {
-  // Of the request's token. If that is {}, of the token that has the lock.
+  // The record of the request's token. If that token is {}, the record of the token that has the lock.
   std::optional<core::ValueRecord> record{};
   bool owner_has_record = false;
-  std::string note{};  // about the token that has the lock
+  std::string note{};  // the holder note of the token that has the lock
   bool settling = false;
 };
 
 struct ValueResult {
   core::Reply reply{};
-  std::string text{};  // see core::Found
-  // `Beside::record` has changed. The node stores it together with the lock, for core::longest_life().
+  std::string text{};  // the result of core::found_text(); empty if the request was granted
+  // `Beside::record` has changed. The node must store it together with the lock, and keep it for
+  // core::longest_life().
   bool stores = false;
-  // The node has taken a write or a release. It also updates the holder's note and the list of long locks.
+  // A write or a release was accepted. The node must then also update the holder note and its list of long locks.
   bool applied = false;
 };
 
