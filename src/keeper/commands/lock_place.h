@@ -1,6 +1,6 @@
-// The lock of a client's key. Its name on the nodes is the key, so that `redlock run KEY` knows it, too. Other databases
-// than 0 put `db1:` and so on before the key. So does database 0 if a key itself begins like that, since two keys must
-// never have the same lock.
+// Maps a Redis database number and a key of an agent's client to the name of a lock. In database 0 the name is the
+// key, so `redlock run KEY` uses the same lock. Other databases put `db1:` and so on before the key. Database 0
+// adds `db0:` if the key itself begins with such a prefix, since two keys must never have the same lock.
 #pragma once
 
 #include <cstdint>

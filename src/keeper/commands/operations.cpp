@@ -15,11 +15,13 @@ namespace {
 
 using Kind = KeyState::Kind;
 
-// How often a program may run. Each time somebody else has changed one of its locks.
+// How often a program may run before it fails. It runs again whenever another client has changed one of its locks.
 constexpr int kMostRuns = 40;
-// If a lock is refused so often although nobody has it, it is kept for another agent's client, or keys are in the way.
+// After this many refusals of a lock that reads as free, the agent reports it as held. Either another agent keeps
+// it for a client that polls, or leftover keys prevent a majority.
 constexpr int kMostRefusals = 2;
-// So many programs run, and for so long, before the loop turns to renewals and other clients.
+// The most programs that run in one loop iteration, and the most time for them. Then the loop serves renewals and
+// other clients.
 constexpr int kRunsAtOnce = 128;
 constexpr Micros kTurn{2'000};
 constexpr Millis kStrictMargin{50};
@@ -31,18 +33,18 @@ struct Operations::Operation {
   Done done;
   std::uint64_t number = 0;
   std::set<std::string> names{};
-  std::size_t behind = 0;  // in how many queues others are before this one
+  std::size_t behind = 0;  // the number of queues in which this operation is not yet the first
   int runs = 0;
   int refusals = 0;
   bool trusts_memory = true;
   States states{};  // what the nodes have said
 
   // ---- while the nodes are asked
-  std::size_t missing = 0;  // answers
+  std::size_t missing = 0;  // how many answers are outstanding
   std::optional<std::string> error{};
   bool is_refused = false;
   Reply reply{};
-  std::map<std::string, Change> made{};  // a take has the token and id that it got
+  std::map<std::string, Change> made{};  // changes that were made, by lock name, with their token and id
   std::optional<Instant> good_until{};
 };
 
@@ -92,7 +94,8 @@ void Operations::advance(const Shared& one) {
   if (++one->runs > kMostRuns) one->error = "ERR others change this lock all the time; try again";
   if (one->error) return finish(one, Reply::error(*one->error));
   States states = one->states;
-  // Several locks are read first. Otherwise some of them could be changed before it shows that memory is wrong.
+  // Use the remembered state only on the first run, and only for a program with one lock. With several locks, some
+  // could already be changed when the nodes show that the remembered state of another is out of date.
   if (std::exchange(one->trusts_memory, false) && one->names.size() == 1)
     if (KeyState known = store_.known(*one->names.begin()); known.remembered)
       states.emplace(*one->names.begin(), std::move(known));
@@ -100,7 +103,8 @@ void Operations::advance(const Shared& one) {
   one->reply = one->program.run(transaction);
   const auto changes = transaction.changes();
   if (const auto wanted = transaction.wanted(); !wanted.empty()) return look(one, wanted);
-  // What this agent remembers may be over by now. So it only counts if a change checks it on the nodes.
+  // The remembered state may be out of date. A change of that lock verifies it on the nodes. If the program makes
+  // no such change, run it again without the remembered state.
   const auto checks_it = [&](const Change& change) { return change.name == *one->names.begin(); };
   if (states.size() != one->states.size() && std::none_of(changes.begin(), changes.end(), checks_it))
     return advance(one);
@@ -230,18 +234,20 @@ void Operations::on_made(Operation& one, const Change& change, const KeyState& b
     one.states.erase(change.name);
     if (change.kind == Change::Kind::take) one.states[change.name].kind = Kind::taken;
   } else {
-    one.states[change.name] = before;  // if the program runs again, it must see the same
+    one.states[change.name] = before;  // a rerun must see the state from before this change
     Change& made = one.made.emplace(change.name, change).first->second;
     made.token = outcome->token;
     made.change = outcome->change;
-    // A long lock is renewed meanwhile, so it is good for as long as it was asked for.
+    // The reply must reach the client while the lock is still valid. A long lock sets no such deadline, because the
+    // agent renews it.
     const bool promises_time = change.kind != Change::Kind::release && !change.keeps_life;
     if (promises_time && outcome->valid_until != Instant{} && !outcome->is_long)
       one.good_until = core::within_both(one.good_until.value_or(outcome->valid_until), outcome->valid_until);
   }
 }
 
-// If not all locks were taken, gives the others back. One that a client has extended meanwhile must stay.
+// Called when all changes have a result. If one has failed, releases the locks that this run has taken, and queues
+// the program again. Each release names the id of the take, so a lock that a client has extended meanwhile stays.
 void Operations::settle(const Shared& one) {
   if (!one->error && !one->is_refused) return finish(one, std::move(one->reply));
   ++one->refusals;

@@ -1,9 +1,11 @@
-// Carries out what clients ask for. A program runs on what is known about its keys, or on the assumption that they are
-// free. Its changes are then made on the nodes. If the nodes refuse one, it runs again on what they say. So taking a free
-// lock, and extending or releasing one that this agent wrote last, each cost one round trip.
+// Runs the *programs* of the agent's clients. A program is one command, the commands between MULTI and EXEC, or a
+// script. It first runs in memory, on what the agent knows about its keys, or on the assumption that they are free.
+// Its changes are then sent to the nodes. If the nodes refuse one, the program runs again on the state that they
+// report. So it takes one round trip to get a free lock, or to extend or release one that this agent wrote last.
 //
-// Programs for the same key run one after the other, in the order in which they came. What the nodes say to one of them
-// also answers those that were waiting when it asked. So a crowd costs the nodes little, and delays no holder.
+// Programs for the same key run one after the other, in order of arrival. The nodes' answer to one program is
+// reused for those that were already waiting when the request was sent. So many clients that ask for one lock cause
+// few requests, and do not delay its holder.
 #pragma once
 
 #include <cstddef>
@@ -23,9 +25,9 @@
 namespace redlock::keeper {
 
 struct Program {
-  std::vector<std::string> keys;           // of the client; it may use others as well
+  std::vector<std::string> keys;           // the keys that the client named; a script may use others as well
   std::uint32_t database;                  // of the keys
-  std::function<Reply(Transaction&)> run;  // may be called several times, so it must do nothing else
+  std::function<Reply(Transaction&)> run;  // may be called several times, so it must have no side effects
 };
 
 class Operations {
@@ -47,7 +49,8 @@ class Operations {
   using Shared = std::shared_ptr<Operation>;
   struct Queue {
     std::deque<Shared> operations;  // the first one runs
-    // What the nodes said last, and the number of the latest operation that had come when they were asked.
+    // The nodes' latest answer about this lock. It may be reused by the operations with numbers up to `said_for`,
+    // which had arrived before the request was sent.
     expected<KeyState, std::string> said{};
     std::uint64_t said_for = 0;
   };
@@ -74,7 +77,7 @@ class Operations {
   std::deque<Shared> ready_;
   bool is_running_ = false;
   bool is_planned_ = false;
-  std::uint64_t operations_ = 0;  // that have ever come
+  std::uint64_t operations_ = 0;  // counts all operations so far, and so numbers them
 };
 
 }  // namespace redlock::keeper

@@ -19,7 +19,7 @@ struct Reply {
   std::vector<Reply> parts{};  // for an array; for a map: each key, followed by its value
 
   static Reply nil() { return {}; }
-  static Reply nil_array() { return {Kind::nil_array}; }  // differs from nil in version 2 only
+  static Reply nil_array() { return {Kind::nil_array}; }  // differs from nil only in RESP2
   static Reply integer(std::int64_t number) { return {Kind::integer, number}; }
   static Reply status(std::string text) { return {Kind::status, 0, std::move(text)}; }
   static Reply ok() { return status("OK"); }
@@ -29,7 +29,7 @@ struct Reply {
   static Reply array(std::vector<Reply> parts) { return {Kind::array, 0, {}, std::move(parts)}; }
   static Reply map(std::vector<Reply> parts) { return {Kind::map, 0, {}, std::move(parts)}; }
 
-  // Not the answer to a command, but a message that the client has subscribed to. Only version 3 tells it from an array.
+  // A message that the client has subscribed to, not the answer to a command. RESP2 sends it as an array.
   static Reply push(std::vector<Reply> parts) { return {Kind::push, 0, {}, std::move(parts)}; }
 
   [[nodiscard]] bool is_error() const { return kind == Kind::error; }
@@ -39,7 +39,7 @@ struct Reply {
 // Appends the bytes of an answer. `version` is that of the protocol, 2 or 3.
 void append(std::string& out, const Reply& reply, int version);
 
-// About the memory that an answer needs.
+// Returns roughly how many bytes of memory an answer uses.
 std::size_t size_of(const Reply& reply);
 
 }  // namespace redlock::keeper

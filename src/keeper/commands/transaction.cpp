@@ -16,11 +16,11 @@ namespace {
 
 constexpr Millis kMillisecond{1};
 constexpr Millis kSecond{1000};
-// Redis has no longer lives either.
+// The longest life that a command may give a key, in ms. Redis refuses huge values, too.
 constexpr std::int64_t kLongest = std::int64_t{1} << 52;
 
-// How many words each command has, with its name: at least and at most. 0: any number. The key follows the name; the
-// last member says whether all further words are keys, too.
+// `least` and `most` limit the number of words of a command, including its name; 0 means no limit. The word after
+// the name is a key. With `many_keys`, all further words are keys, too.
 struct Command {
   std::string_view name;
   std::size_t least;
@@ -101,7 +101,8 @@ Reply Transaction::dispatch(const Words& words) {
   return value.is_error() ? value : Reply::integer(static_cast<std::int64_t>(value.text.size()));
 }
 
-// A lock that is only seen to be taken makes a program do less, so nothing rests on it.
+// Also records on which keys the program's later commands may depend: those that it found free, or whose value it
+// has read. A lock that it only found taken does not count, since that just makes a program do less.
 Reply Transaction::execute(const Words& words) {
   Reply reply = dispatch(words);
   for (const std::string& name : keys_of(words)) {
@@ -219,7 +220,8 @@ Reply Transaction::set(const Words& words) {
   if (key.exists) {
     if (!sees(words[1], key)) return wait();
     old = Reply::bulk(key.value);
-    // The lock of another program is none that a client of the agent can have meant.
+    // A lock without a value was not taken through an agent, but for example with the library. A client of the
+    // agent cannot own it, so it may not overwrite it.
     const bool is_foreign = !key.changed && !key.before.value;
     if (has_condition && is_foreign) return Reply::nil();
     if (options.expected && key.value != *options.expected) return options.wants_old ? old : Reply::nil();
@@ -319,7 +321,8 @@ Reply Transaction::time() const {
       {Reply::bulk(std::to_string(micros / 1000000)), Reply::bulk(std::to_string(micros % 1000000))});
 }
 
-// A program that has only looked must have looked at the true state.
+// A key that was assumed to be free must be read from the nodes, unless the program takes it. Taking it tests the
+// assumption anyway.
 std::vector<std::string> Transaction::wanted() const {
   std::set<std::string> names = wanted_;
   for (const auto& [name, key] : keys_)
@@ -357,7 +360,8 @@ std::vector<Change> Transaction::changes() {
   return changes;
 }
 
-// Each lock has a majority of its own, so no lock can be kept as it is while another one changes.
+// Fails the program if its changes cannot be made safely. Each lock is decided by its own majority, so the agent
+// cannot guarantee that one lock stays unchanged while it changes another.
 void Transaction::check(const std::vector<Change>& changes) {
   const auto kept = [this](bool Key::*use) {
     return std::find_if(keys_.begin(), keys_.end(),
@@ -377,7 +381,8 @@ void Transaction::check(const std::vector<Change>& changes) {
     if ((is_new_value || change.kind == Change::Kind::take) && other != keys_.end())
       fail("ERR this sets " + quoted(change.name) + " depending on " + quoted(other->first) +
            ", which could change meanwhile; take both locks, or use one");
-    // A program that compares each key may leave out those that it has lost.
+    // A change is allowed if the program has compared that lock's own value. So a script that compares each of its
+    // locks may skip those that it has lost.
     if (!keys_.at(change.name).compared && owned != keys_.end())
       fail("ERR this changes " + quoted(change.name) + " depending on " + quoted(owned->first) +
            ", which could change meanwhile; compare the value of each lock");

@@ -1,6 +1,7 @@
-// Executes commands such as SET and GET on keys whose states are known or assumed, and remembers what they change. A
-// program of a client - a command, the commands between MULTI and EXEC, or a script - runs here first. Then the changes
-// are made on the nodes (operations.h). If the states turn out to be others, the program runs once more.
+// Executes commands such as SET and GET in memory, on keys whose states are known or assumed, and records the
+// changes. Each *program* of a client runs here first: one command, the commands between MULTI and EXEC, or a
+// script. operations.h then makes the changes on the nodes. If the real states turn out to differ, the program runs
+// again.
 #pragma once
 
 #include <cstdint>
@@ -24,13 +25,13 @@ using States = std::map<std::string, KeyState>;  // by the name of the lock
 
 class Transaction {
  public:
-  // The commands mean keys of `database`. A key without a state counts as assumed. `states` must exist as long as this
-  // object. `now` is the time since 1970.
+  // The commands refer to keys of `database`. A key that is not in `states` is assumed to be free. `states` must
+  // outlive this object. `now` is the time since 1970.
   Transaction(const States& states, std::uint32_t database, Micros now)
       : states_(states), database_(database), now_(now) {}
 
-  // Commands that do not exist here, or would do something that no lock can do, are answered with an error. All errors
-  // end the whole program: see fault().
+  // Returns the reply to one command. A command that the agent does not support, or that would do something that a
+  // lock cannot do, fails the whole program: see fault().
   Reply execute(const Words& words);
   // Ends the whole program with this error.
   Reply fail(const std::string& text);
@@ -38,12 +39,12 @@ class Transaction {
   // For WATCH: returns a text that differs whenever the lock has changed; none if its holder is not known yet.
   std::optional<std::string> watch(const std::string& key);
 
-  // Of a long value, an agent of version 0.2 stores only a digest. `reveal` gets what is stored, and returns the value if
-  // the client's command has it.
+  // An agent of version 0.2 stores only a digest of a long value. `reveal` gets the stored text. It returns the
+  // argument of the client's command that has this digest, or else the stored text.
   void reveal_by(std::function<std::string(const std::string&)> reveal) { reveal_ = std::move(reveal); }
 
   // ---- when the program has ended
-  // An answer for the client instead of that of its program. Then nothing may be changed.
+  // If set, the client gets this error instead of the program's reply, and no change may be made.
   [[nodiscard]] const std::optional<std::string>& fault() const { return fault_; }
   // The locks whose states must be asked for before the program can be answered.
   [[nodiscard]] std::vector<std::string> wanted() const;
@@ -65,9 +66,9 @@ class Transaction {
 
   [[nodiscard]] std::string lock_of(const std::string& key) const { return LockPlace{database_, key}.name(); }
   Key& at(const std::string& name);
-  // Marks a key whose holder must be known. Returns whether it is known.
+  // Returns whether the key's holder is known. If not, adds the lock to wanted().
   bool sees(const std::string& name, const Key& key);
-  // The same for a key whose end must be known.
+  // Like sees(), but for the key's remaining life. A state that the agent only remembers is not enough for that.
   bool sees_life(const std::string& name, const Key& key);
   Reply wait();
   Reply dispatch(const Words& words);

@@ -11,7 +11,8 @@ namespace redlock::keeper {
 namespace {
 
 constexpr Micros kHalfAMargin{25'000};
-// The nodes may have forgotten a release through another agent, which came before ours.
+// The error for a release whose result is unknown: another agent may have released the lock first, and the nodes'
+// records of that may have expired.
 constexpr const char* kTooLate = "NOQUORUM the nodes answered too late";
 
 std::optional<Value> newest_value(const Round& round, NodeSet nodes) {
@@ -37,7 +38,9 @@ void Changing::begin() {
   promise();
 }
 
-// The lock has had its time, and only its margin is left. A write could find the key on too few nodes, and extend these.
+// True if the time that the client asked for is over, and the key is in the last moments of its margin. A write
+// could then arrive after the key has expired on most nodes. It would extend the key on the others, and block the
+// next holder.
 bool Changing::is_about_to_end() const {
   if (releases() || lease_ || id_ != 0 || lock_.known->value.is_long()) return false;
   const Micros write = std::min(4 * nodes_.round_trip() + Micros{1'000}, kHalfAMargin);
@@ -71,14 +74,15 @@ bool Changing::on_promise(const Round& round, bool last) {
   } else if (round.is_quorum(promised) && !round.is_quorum(round.owned_by(change_.token))) {
     on_few_keys(round, promised);
   } else if (round.request.version.epoch.round == 1 && retries() == 0 && round_ > 1) {
-    promise();  // the first epoch was a guess
+    promise();  // no pause: the first try only guessed the epoch
   } else {
     retry([this] { promise(); });
   }
   return true;
 }
 
-// Whether the record could no longer show our change, since it is long ago or many other agents have made theirs.
+// True if the record may no longer list our change even if it was made. Either the change was sent too long ago, or
+// changes of many other agents have pushed its id out.
 bool Changing::is_forgotten(const Value& value) const {
   const bool is_crowded = value.ids.size() == Value::kMostIds && value.changes >= number_ + Value::kMostIds;
   return id_ != 0 && (is_crowded || !is_on_record(sent_));
@@ -93,7 +97,8 @@ bool Changing::was_over(const Round& round) const {
          !is_forgotten({});
 }
 
-// A majority has promised, and the lock is held. From here on, the newest record of that majority is the truth.
+// Called when a majority has promised our epoch, and the lock is held. Takes the newest record of that majority as
+// the lock's state, and continues from it.
 void Changing::lead(const Round& round, NodeSet promised, Instant valid_until) {
   const NodeSet holders = promised & round.owned_by(change_.token);
   auto value = newest_value(round, holders);
@@ -132,7 +137,8 @@ void Changing::on_few_keys(const Round& round, NodeSet promised) {
   const bool is_ours = id_ != 0 && value.has(id_);
   if (releases() && id_ != 0 && !is_on_record(affirmed_)) return fail(kTooLate);
   if (releases() && id_ != 0 && (is_released || fits(value)) && (is_ours || !is_forgotten(value))) {
-    // Our release has deleted some keys. Of it and a release through another agent, only one may be reported as made.
+    // Our release has deleted some keys, so complete it. If another agent has released the lock as well, only one
+    // of the two releases may be reported as made.
     Value tombstone = value;
     if (!is_released) tombstone.add(id_);
     is_refused_ = is_released && !is_ours;
@@ -153,7 +159,8 @@ void Changing::on_few_keys(const Round& round, NodeSet promised) {
     // An agent with a later epoch may have found our change on one node, and built on it.
     const bool is_adopted = id_ != 0 && !(round.counted - promised - without).empty();
     const bool is_unseen = !is_adopted && (!is_ours || (!is_released && round.blocks(without & promised)));
-    // Even a change that no majority has taken may have ended the lock.
+    // Even a change that no majority accepted may have ended the lock, by shortening or deleting its key on some
+    // nodes.
     const bool has_cut = has_shortened_ && !round.blocks(without - holders);
     const bool has_ended_it = !is_released && (has_cut || !round.blocks(round.counted - holders - deleted()));
     if (!is_forgotten(value) && is_unseen && !has_ended_it) return answer(false);
@@ -169,7 +176,7 @@ void Changing::on_few_keys(const Round& round, NodeSet promised) {
 
 // ---- writing
 
-// Makes the change on what is known.
+// Applies the change to `lock_.known`, and sends the result to the nodes.
 void Changing::apply() {
   Known& known = *lock_.known;
   if (aim_ == Aim::change) {
@@ -242,7 +249,8 @@ void Changing::on_interrupted(const Round& round) {
   round.counted.each([&](Node node) {
     if (const auto& record = round.at(node).found.record) round_ = std::max(round_, record->promised.round);
   });
-  // Another agent has written, and renews the lock from now on. If it has died first, the lock will be overdue.
+  // If another agent has written a newer version, it renews the lock from now on. Should that agent die, the lock
+  // becomes overdue and is taken over.
   if (aim_ == Aim::renew || aim_ == Aim::repair) {
     const bool has_written =
         !round.ahead().empty() && round.version_at(round.newest(round.ahead())) > round.request.version;
@@ -275,7 +283,9 @@ void Changing::release(Known ended) {
   affirmed_ = ended.affirmed;
   const SharedRound release =
       release_of(lock_, change_.token, ended.version, std::move(ended.value), ended.listed);
-  // Only an agent with a larger epoch can have left another one behind that believes in the lock.
+  // A tombstone makes the nodes refuse later writes that would set the key again. It is needed if such a write of
+  // ours may still be under way. It is also needed if our epoch is not the first, because an agent with an earlier
+  // epoch may still believe that the lock is held.
   release->request.tombstone = ended.stray || ended.version.epoch != core::Epoch{};
   releases_.push_back(std::make_shared<Removal>(nodes_, *release, ended.touched)->send(nodes_.all()));
   await(releases_.back(), [this](const Round& round, bool last) { return on_release(round, last); });
@@ -313,14 +323,15 @@ void Changing::answer(bool made) {
   });
 }
 
-// The agent repeats its own jobs anyway.
+// Only a client's change is retried here. Renewals, repairs and the like are started again anyway.
 bool Changing::ask_again() {
   if (aim_ == Aim::change) retry([this] { promise(); });
   return aim_ == Aim::change;
 }
 
 void Changing::fail(std::string error) {
-  // What a promise has shown was not written yet, so there is nothing to repeat.
+  // If `known` comes only from a promise, this agent has written nothing under its epoch. So there is no write to
+  // repeat later.
   if (lock_.known && lock_.known->version.write == 0) lock_.forget();
   if (lock_.known) lock_.known->shortens = false;
   end([&] {

@@ -1,5 +1,6 @@
-// Changes a lock that somebody has: its value, its life, or its end. This is Paxos. The agent that wrote last writes again
-// in one round. Any other one first gets a majority's promise, learns the newest record from it, and builds on that.
+// Changes the value or the life of a lock that is held, or releases it. The protocol is Paxos. The agent that wrote
+// last can write again in one round. Any other agent first gets a majority's promise for a new epoch, learns the
+// newest record from that majority, and applies its change to that record.
 #pragma once
 
 #include <cstdint>
@@ -14,14 +15,15 @@ namespace redlock::keeper {
 class Changing final : public Job {
  public:
   enum class Aim : std::uint8_t {
-    change,     // of a client
-    renew,      // a long lock that this agent has written last
-    take_over,  // and renew a long lock that is overdue
+    change,     // make the change that a client asked for
+    renew,      // renew a long lock that this agent wrote last
+    take_over,  // renew a long lock that another agent has failed to renew
     repair,     // repeat this agent's latest write, and set missing keys
     settle      // make a majority agree on the newest record
   };
 
-  // `lease`: the change is that of a lease of REDLOCK.ACQUIRE, whose key gets exactly its life.
+  // `lease` is true for a lock of REDLOCK.ACQUIRE (leases.h). Its key gets exactly the requested life, without a
+  // margin.
   Changing(Lock& lock, Change change, bool lease, Made done)
       : Job(lock), change_(std::move(change)), lease_(lease), done_(std::move(done)) {}
   Changing(Lock& lock, Aim aim, Token token, Made done = {})
@@ -61,15 +63,15 @@ class Changing final : public Job {
   Change change_;
   bool lease_ = false;
   Made done_;
-  std::uint64_t id_ = 0;  // of the change; 0: it was not sent yet
+  std::uint64_t id_ = 0;  // the id of our change (Value::ids); 0: it was not sent yet
   Instant sent_{};
-  Instant affirmed_{};        // see Known
-  std::uint64_t number_ = 0;  // Value::changes with it
-  bool interrupted_ = false;  // it was sent under an earlier epoch, so another agent may have completed it
+  Instant affirmed_{};        // Known::affirmed at the time of our release
+  std::uint64_t number_ = 0;  // Value::changes after our change
+  bool interrupted_ = false;  // we sent our change in an earlier epoch; another agent may have completed it
   bool is_refused_ = false;   // the write under way only makes sure that the change is never made
   bool has_shortened_ = false;
   bool healed_ = false;
-  std::uint32_t round_ = 0;  // the largest of the epochs that were seen
+  std::uint32_t round_ = 0;  // the largest Epoch::round seen so far
   std::vector<SharedRound> releases_;
 };
 

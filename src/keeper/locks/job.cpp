@@ -9,10 +9,12 @@
 namespace redlock::keeper {
 namespace {
 
-// How long a majority is waited for, unless the nodes' own timeouts are longer. Retries end then, too.
+// How long a round waits for a majority, unless the nodes' own timeouts are longer. A job also stops retrying after
+// this time, once it has made kLeastRetries retries.
 constexpr Micros kPatience{1'000'000};
 constexpr int kLeastRetries = 8;
-// If a majority's answers decide nothing, the other nodes get as much time again, within these limits.
+// If the answers of a majority do not decide the round, the job waits for the other nodes as long as the majority
+// took, within these limits.
 constexpr Micros kLeastGrace{2'000};
 constexpr Micros kMostGrace{50'000};
 
@@ -60,7 +62,7 @@ void Job::judge() {
     if (may_pass && core::elapsed(began_, now) < kPatience / 2 && ask_again()) return;
     return fail(nodes_.failure(*round));
   }
-  // While enough nodes are silent, their answers or timeouts come by themselves.
+  // No alarm is needed if the round only waits for silent nodes: each answer or timeout calls this function again.
   if (has_quorum || (is_patient && round->open != round->silent))
     alarm_.set(last_at_.value_or(impatient), [this] { judge(); });
 }

@@ -1,5 +1,6 @@
-// Something that the agent does for one lock, in one or more rounds. This class decides how long a round may take, and
-// when a job gives up. What the answers mean is decided by reading.h, taking.h and changing.h.
+// The base class of what the agent does for one lock, in one or more rounds of requests. It decides how long a
+// round may take, and when a job gives up. The derived classes in reading.h, taking.h and changing.h interpret the
+// answers.
 #pragma once
 
 #include <functional>
@@ -13,7 +14,8 @@ namespace redlock::keeper {
 
 class Job : public std::enable_shared_from_this<Job> {
  public:
-  // A read that takes no longer than this sees all nodes as if at one moment.
+  // A read that is faster than this counts as a snapshot of all nodes. Lock::healing() ensures that it cannot miss
+  // a held lock.
   static constexpr Micros kQuickRead{10'000};
 
   explicit Job(Lock& lock)
@@ -25,8 +27,8 @@ class Job : public std::enable_shared_from_this<Job> {
   virtual void begin() = 0;
 
  protected:
-  // Gets the round after each answer, and returns whether it is decided. With `last`, a majority has answered, and the
-  // others are not waited for: it must decide. If too few nodes answer, the job fails.
+  // Called after each answer. Returns true if the round is decided. If `last` is true, a majority has answered and
+  // the job waits for no other node, so the function must decide. If too few nodes answer, the job fails.
   using Judge = std::function<bool(const Round& round, bool last)>;
 
   void ask(SharedRound round, Judge judge, const Nodes::Setting& setting = {});
@@ -35,15 +37,17 @@ class Job : public std::enable_shared_from_this<Job> {
   // Calls `again` after a random pause, or fails if the job has tried for too long.
   void retry(std::function<void()> again);
   [[nodiscard]] int retries() const { return retries_; }
-  // Too few answers count, since the guard is finding out whose clock is wrong. Returns false if the job cannot ask again.
+  // Called if too few answers count because nodes are unverified for the moment, as while the guard finds out whose
+  // clock jumped. Returns true if the job will ask again. Otherwise it fails.
   virtual bool ask_again() = 0;
-  // `error` is an answer for a client.
+  // Ends the job. `error` is the text of the error reply for the client.
   virtual void fail(std::string error) = 0;
   // Lets the next job begin, and calls `report`.
   void end(const std::function<void()>& report);
   // Runs another job as a part of this one.
   void include(const std::shared_ptr<Job>& part);
-  // Whether the nodes still know what became of a write that was sent at this time.
+  // Whether the nodes still have the record of a write that was sent at this time. They keep it for max_ttl; 1 % is
+  // subtracted for clock drift.
   [[nodiscard]] bool is_on_record(Instant sent) const {
     return core::elapsed(sent, nodes_.now()) < nodes_.config().max_ttl * 99 / 100;
   }

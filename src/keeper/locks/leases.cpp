@@ -8,7 +8,7 @@
 namespace redlock::keeper {
 namespace {
 
-// Each costs about 2 KB.
+// Limits the memory: each lease takes about 2 KB.
 constexpr std::size_t kMostLeases = 50'000;
 
 }  // namespace

@@ -1,6 +1,7 @@
-// The locks of REDLOCK.ACQUIRE. The library gets them, so they wait in the queue and can have a fencing token. From then
-// on they are locks of this agent, which extends them until they are released or their client has gone. So a release
-// through any agent ends them for good.
+// The locks of the agent's own command REDLOCK.ACQUIRE. They are acquired through client::Client, so they wait in
+// the nodes' queue and can have a fencing token. The agent then manages them like its other locks, and extends them
+// until they are released or their client disconnects. So any agent can release such a lock, and no extension
+// brings it back.
 #pragma once
 
 #include <cstdint>
@@ -19,18 +20,17 @@ namespace redlock::keeper {
 class Leases {
  public:
   using Lost = std::function<void(const std::string& name, Token token, std::string_view why)>;
-  // The errors are answers for a client.
-  using Acquired =
-      std::function<void(expected<std::optional<client::Granted>, std::string>)>;  // none: it is taken
+  // `Acquired` gets no lease if others hold the lock. An error is the text of the error reply for the client.
+  using Acquired = std::function<void(expected<std::optional<client::Granted>, std::string>)>;
   using Released = std::function<void(expected<bool, std::string>)>;  // whether the token had the lock
 
-  // `lost` is called no later than a lease ends (rule L4).
+  // If a lease is lost, `lost` is called before its validity ends (rule L4 in docs/internals/protocol.md).
   Leases(Nodes& nodes, Locks& locks, Lost lost) : nodes_(nodes), locks_(locks), lost_(std::move(lost)) {}
 
   // `client` identifies a connection. `options` must be valid. `done` is not called once the client has gone.
   void acquire(std::uint64_t client, const LockName& name, AcquireOptions options, const Acquired& done);
   void release(const LockName& name, Token token, Released done);
-  // The client has gone, so its locks are released.
+  // Call this when the client has disconnected. Cancels its calls, and releases its locks.
   void end(std::uint64_t client);
   // Reports all leases as lost, and leaves their keys to expire: their holders may still be at work.
   void lose_all(std::string_view why);
@@ -42,7 +42,7 @@ class Leases {
   struct Lease {
     explicit Lease(Nodes& nodes) : extension(nodes), end(nodes) {}
     std::uint64_t client = 0;
-    Change change;  // extends it
+    Change change;  // the change that extends this lease
     Nodes::Alarm extension;
     Nodes::Alarm end;
   };
@@ -54,14 +54,14 @@ class Leases {
   void hold(Token token, Instant valid_until);
   void extend(Token token);
   void lose(Token token, std::string_view why);
-  // Returns the name of the lock.
+  // Forgets the lease without releasing it. Returns the name of its lock.
   std::string drop(Token token);
   void remove(const std::string& name, Token token, const Released& done);
 
   Nodes& nodes_;
   Locks& locks_;
   Lost lost_;
-  std::uint64_t calls_ = 0;  // numbers them
+  std::uint64_t calls_ = 0;  // counts the calls of acquire(), and so numbers them
   std::map<Token, Lease> leases_;
   std::unordered_map<std::uint64_t, Holder> holders_;  // by client
 };

@@ -10,8 +10,8 @@
 namespace redlock::keeper {
 namespace {
 
-// Beyond this, the agent remembers no further locks. Changing them takes more rounds, and long ones are renewed when
-// they are overdue.
+// The most memory for remembered writes (Known). Further locks are not remembered. Changing them takes more rounds,
+// and long ones are renewed only when they are overdue.
 constexpr std::size_t kMostKnownBytes = 96U << 20U;
 constexpr std::size_t kBytesOfALock = 1536;
 constexpr Micros kFirstRepair{5'000};
@@ -94,7 +94,9 @@ SharedRound Lock::write_known() {
   return round;
 }
 
-// The other keys must outlast the new ones' arrival by a quick read, or that could miss both (reading.cpp).
+// A missing key may be set only until Job::kQuickRead before the existing keys expire. Otherwise a quick read could
+// reach one node before its key is set and another after its key has expired, and report the lock as free
+// (reading.cpp).
 Nodes::Setting Lock::healing() const {
   return {known->free | known->blocked, known->valid_until - Job::kQuickRead};
 }
@@ -119,7 +121,8 @@ void Lock::on_written(const Round& round, Node node) {
 
 std::optional<Instant> Lock::renewal() const {
   if (!known->value.is_long()) return std::nullopt;
-  // If the rest is short, one renewal covers it as soon as that much time has passed.
+  // If only a little of the lock's life is not yet covered by its key (Value::rest), renew as soon as that much
+  // time has passed. This one renewal then covers all of it.
   const Millis due = core::renewal_due(nodes().config().max_ttl);
   const Instant at = known->written + (known->value.rest < due ? known->value.rest + Millis{2} : due);
   return core::later(known->confirmed ? at : known->written, not_before_, at);
@@ -155,7 +158,7 @@ void Lock::plan() {
 }
 
 void Lock::care() {
-  if (!jobs_.empty()) return;  // plan() follows
+  if (!jobs_.empty()) return;  // plan() runs when the last job ends
   const auto self = shared_from_this();
   const Instant now = nodes().now();
   lapse();
@@ -169,7 +172,8 @@ void Lock::care() {
     ++known->repairs;
     if (!known->free.empty() || !known->confirmed)
       return add(std::make_shared<Changing>(*this, Changing::Aim::repair, known->token));
-    // These nodes are down or settle, or another token has their key. Only they are asked whether that is over.
+    // The lacking nodes are down or settling, or another token has the key there. Repeat the write only to them, to
+    // learn whether that has changed.
     nodes().ask(write_known(), std::exchange(known->lacking, {}));
   }
   plan();

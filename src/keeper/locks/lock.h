@@ -1,5 +1,6 @@
-// One lock while this agent has to do with it: the jobs that wait for their turn, and what the agent knows if it has
-// written the lock last. Between the jobs it renews a long lock, and sets the key on nodes that lack it.
+// The agent's state for one lock: the jobs that wait for their turn, and the agent's latest write if no other agent
+// is known to have written since. Between jobs, this class renews a *long lock*, which is one that lasts longer
+// than max_ttl. It also sets the key again on nodes that lack it.
 #pragma once
 
 #include <cstddef>
@@ -20,16 +21,17 @@ class Job;
 inline constexpr std::string_view kBlocked =
     "nodes have failed, and keys of other clients were in the way on the rest";
 
-// What all locks share.
+// The data and callbacks that all Lock objects share.
 struct Keeping {
   Nodes& nodes;
-  // What an agent of version 0.2 expects in the holder's note for this value.
+  // Converts a value to the form in which agents of version 0.2 read it from the holder note: a digest if it is
+  // long.
   std::function<std::string(const std::string& value)> noted_value;
-  // A long lock has ended before its time, or may have.
+  // Called if a long lock has ended early, or may have.
   std::function<void(const std::string& name, Token token, std::string_view why)> lost{};
-  std::function<void(const std::string& name)> idle{};  // the lock has no job, and nothing is known
+  std::function<void(const std::string& name)> idle{};  // called when a Lock has no job and no `known`
   std::size_t known_bytes = 0;
-  std::size_t long_locks = 0;  // that this agent renews
+  std::size_t long_locks = 0;  // how many long locks this agent renews
 };
 
 // The agent's latest write. Its epoch lets the agent write again in one round, until another agent has a larger one.
@@ -37,8 +39,8 @@ struct Known {
   Token token{};
   core::Version version{};
   Value value{};
-  // A client that knows no records may extend the key at any time. So only the command itself may shorten it, and no
-  // later copy of its write.
+  // True only while the client's command runs: the write may then shorten the key's life. Later repetitions of the
+  // write must not, because a client that does not use records may have extended the key meanwhile.
   bool shortens = false;
   bool listed = false;     // the lock may be in the list of long locks
   Instant written{};       // T0 of the write
@@ -51,7 +53,7 @@ struct Known {
   NodeSet lacking{};       // nodes that have answered the write without taking it
   NodeSet free{};          // those of them where the key is missing, and may be set
   NodeSet blocked{};       // those of them where another token has the key, or had it last
-  int repairs = 0;         // how often they were asked again
+  int repairs = 0;         // how often the nodes in `lacking` were asked again
 };
 
 class Lock : public std::enable_shared_from_this<Lock> {
@@ -75,7 +77,7 @@ class Lock : public std::enable_shared_from_this<Lock> {
   [[nodiscard]] bool leads(Token token) const;
   // Forgets what is known. With a reason, a long lock is reported as lost.
   void forget(std::string_view why = {});
-  // Forgets a lock whose lease is over, as lost.
+  // If the validity in `known` has passed, forgets the lock, and reports a long one as lost.
   void lapse();
   // Call this after changing `known` outside a job.
   void plan();
@@ -84,9 +86,10 @@ class Lock : public std::enable_shared_from_this<Lock> {
   [[nodiscard]] SharedRound request(core::ValueRequest::Step step, Token token = {},
                                     core::Version version = {}) const;
   [[nodiscard]] SharedRound write(Token token, core::Version version, const Value& value, Millis ttl) const;
-  // The latest write, for nodes that do not have it yet. Their answers update `known`.
+  // Returns a request that repeats the latest write, for nodes that lack it. Their answers update `known`.
   [[nodiscard]] SharedRound write_known();
-  // Sets the key on the nodes where it is missing, or may be by now.
+  // Returns on which nodes a write may set the key again, and until when. These are the nodes where the key is
+  // missing, or where another token's key may have expired by now.
   [[nodiscard]] Nodes::Setting healing() const;
   void on_written(const Round& round, Node node);
 
@@ -101,7 +104,7 @@ class Lock : public std::enable_shared_from_this<Lock> {
   std::deque<std::shared_ptr<Job>> jobs_;  // the first one runs
   Nodes::Alarm alarm_;
   std::optional<Instant> next_repair_;
-  Instant not_before_{};     // for the next renewal, after one has failed
+  Instant not_before_{};     // the earliest time to try a failed renewal again
   std::size_t bytes_ = 0;    // its part of Keeping::known_bytes
   bool is_renewed_ = false;  // it is one of Keeping::long_locks
 };

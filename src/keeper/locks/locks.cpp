@@ -12,9 +12,11 @@
 namespace redlock::keeper {
 namespace {
 
-// A lock is found at most this part of max_ttl after it is overdue, so within a third of max_ttl after its renewal.
+// How often the agent searches for overdue locks within max_ttl. A lock is overdue a quarter of max_ttl after its
+// last renewal, so it is found within a third of max_ttl.
 constexpr int kSearchesInMaxTtl = 15;
-// A list with so many locks may have been cut, so the next search follows soon.
+// If a node lists this many overdue locks, it may have cut the list short. The next search then follows after
+// kSoon.
 constexpr std::size_t kManyOverdue = 500;
 constexpr Micros kSoon{100'000};
 
@@ -76,7 +78,7 @@ void Locks::make(const Change& change, Made done) {
 void Locks::adopt(const std::string& name, const client::Granted& lease, std::string note) {
   Lock& lock = at(name);
   if (lock.is_busy())
-    return;  // its job relies on what is known. The lease's first extension gets an epoch instead
+    return;  // the running job relies on `known`; the lease's first extension will get an epoch instead
   lock.forget();
   Known& known = lock.known.emplace(Known{lease.token, kSeen});
   known.value = {.kind = Value::Kind::lease,
@@ -84,7 +86,7 @@ void Locks::adopt(const std::string& name, const client::Granted& lease, std::st
                  .text = std::move(note)};
   known.key_end = known.valid_until = lease.valid_until;
   known.confirmed = true;
-  known.stray = true;  // what became of the library's requests is not known
+  known.stray = true;  // requests of client::Client that set the key may still be under way
   known.touched = nodes_.all();
   lock.plan();
 }
@@ -128,7 +130,8 @@ void Locks::find_overdue() {
   nodes_.ask(search, nodes_.all());
 }
 
-// A node that has missed a renewal or a release lists the lock, too. So the lock is read first. Returns whether it is.
+// A node that has missed a renewal or a release also lists the lock as overdue. So read the lock first, and take it
+// over only if it really is. Returns false if this agent already renews the lock or is taking it over.
 bool Locks::take_over(const std::string& name) {
   const auto found = locks_.find(name);
   const bool is_renewed =

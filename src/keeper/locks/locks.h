@@ -1,5 +1,6 @@
-// All locks of this agent's clients. The nodes have everything that matters, so any agent can extend and release any lock.
-// What is kept here only saves rounds. This class also takes over long locks whose agent no longer renews them.
+// All locks of this agent's clients. The nodes store the whole state of a lock, so any agent can extend and release
+// any lock. What this class remembers only saves rounds. It also takes over long locks (lock.h) whose agent no
+// longer renews them.
 #pragma once
 
 #include <cstddef>
@@ -23,7 +24,8 @@ class Locks final : public Store {
   void make(const Change& change, Made done) override;
 
   void read(const std::string& name, Reading::Done done);
-  // Makes a lease that the library has just granted a lock of this agent. It has the note `note`.
+  // Takes over a lease that client::Client has just granted, so that the agent can extend and release it. `note` is
+  // the text for its holder note.
   void adopt(const std::string& name, const client::Granted& lease, std::string note);
   // Extends or releases a lease.
   void change_lease(const Change& change, Made done);

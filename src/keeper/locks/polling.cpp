@@ -7,11 +7,12 @@ namespace redlock::keeper {
 namespace {
 
 constexpr Micros kLeastPatience{100'000};
-constexpr Micros kMostPatience{3'000'000};  // for the next try
+constexpr Micros kMostPatience{3'000'000};  // the longest wait for a client's next try
 constexpr Millis kKeptLife{4000};
 constexpr std::size_t kMostWishes = 20'000;
 
-// How long a client that has tried at this interval may take to try again. Libraries add random pauses.
+// How long to wait for the next try of a client that polls at this interval. It is about twice the interval, since
+// lock libraries add random pauses.
 Micros patience_for(Micros interval) {
   return std::clamp(2 * interval + kLeastPatience / 2, kLeastPatience, kMostPatience);
 }

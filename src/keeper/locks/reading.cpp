@@ -11,9 +11,10 @@
 namespace redlock::keeper {
 namespace {
 
-// What an agent of version 0.2 adds to a lock, apart from 1 %.
+// An agent of version 0.2 lets a key live longer than its client asked for, by 1 % and this time.
 constexpr Millis kOldMargin{52};
-// After so many retries a reader takes the lock's epoch. Until then, the agent that has it may be about to write.
+// After this many retries, a read gets an epoch of its own to make the nodes agree. It does not do so earlier,
+// because that would interrupt the agent with the current epoch, which may be about to write.
 constexpr int kRetriesBeforeEpoch = 2;
 
 std::optional<Value> value_at(const Round& round, Node node) {
@@ -27,7 +28,7 @@ Seen no_holder() {
   return seen;
 }
 
-// `source` has the record that counts.
+// Describes the lock that the nodes in `holders` have. `source` is the node with the newest record.
 Seen seen_in(const Round& round, NodeSet holders, Node source) {
   Seen seen;
   seen.state.kind = KeyState::Kind::held;
@@ -41,7 +42,7 @@ Seen seen_in(const Round& round, NodeSet holders, Node source) {
   });
   KeyState& state = seen.state;
   const auto value = value_at(round, source);
-  // Nobody has a lock that an agent keeps for the next try of a client.
+  // A lock that an agent only keeps for the next try of a polling client (polling.h) is reported as free.
   if (!value && core::is_for_poller(state.token)) return no_holder();
   state.left =
       value ? value->left(seen.key_life) : std::max(seen.key_life * 99 / 100 - kOldMargin, Millis{1});
@@ -68,7 +69,8 @@ bool Reading::on_read(const Round& round, bool last) {
   if (round.is_quorum(holders)) {
     on_held(round, token);
   } else if (round.blocks(round.counted - holders)) {
-    // During a slow read, the holder may set its key on a node that has answered, while it expires on one that has not.
+    // A slow read can miss a held lock: the holder may set its key on a node that has already answered, while the
+    // key expires on one that has not. So after a slow read, report "free" only if a second read agrees.
     const bool is_sure = seemed_free_ || core::elapsed(round.t0, nodes_.now()) < kQuickRead;
     seemed_free_ = true;
     is_sure ? answer(no_holder()) : begin();
@@ -88,14 +90,16 @@ void Reading::on_held(const Round& round, Token token) {
   const NodeSet agreeing = holders & round.with(round.version_at(newest));
   if (round.version_at(newest) != core::Version{} && !value_at(round, newest))
     return fail("ERR the record of '" + printable(lock_.name()) + "' is none that redlock wrote");
-  // The agent that has sent a take may still withdraw it, since it has not heard of enough votes.
+  // A record with the version kTaken is not final: its agent may still withdraw it, if it has not received enough
+  // votes.
   const bool is_ours = lock_.known && lock_.known->token == token;
   const bool is_firm = round.version_at(newest) != kTaken || is_ours;
   Seen seen = seen_in(round, holders, newest);
   round.is_quorum(agreeing) && is_firm ? answer(std::move(seen)) : spread(round, agreeing, std::move(seen));
 }
 
-// Writes the newest record to a majority, under its own version. So its agent keeps its epoch.
+// Writes the newest record to a majority, so that later reads agree with this one. It keeps the record's epoch, so
+// the agent that wrote it can still write in one round.
 void Reading::spread(const Round& read, NodeSet newest, Seen seen) {
   const Node source = read.newest(newest);
   const core::Version version = std::max(read.version_at(source), kSeen);

@@ -1,5 +1,5 @@
 // Finds out who has a lock. Usually that is one round. An answer is only given once no later read can contradict it
-// (rules A2 and A3).
+// (rules A2 and A3 in docs/internals/agent-protocol.md).
 #pragma once
 
 #include <cstdint>
@@ -15,7 +15,7 @@ struct Seen {
   Millis key_life{0};
   bool is_long = false;
   std::uint32_t waiting = 0;  // clients in the queue
-  std::string note;           // the holder's
+  std::string note;           // the holder note (core/messages/holder_note.h)
 };
 
 class Reading final : public Job {

@@ -38,7 +38,8 @@ SharedRound Removal::send(NodeSet to) {
 void Removal::follow(Round& take) {
   const auto remove = [self = shared_from_this()](const Round& round, NodeSet nodes) {
     nodes = nodes - round.untouched() - round.silent - self->asked_;
-    // Behind a connection that has broken, the node may execute the take later than the release.
+    // If the connection broke, the node may execute the take after the release. The tombstone then makes it refuse
+    // the take.
     if (!nodes.where([&](Node node) { return round.at(node).reply.cause == Cause::disconnected; }).empty())
       self->release_.request.tombstone = true;
     if (!nodes.empty()) self->send(nodes);
@@ -47,7 +48,8 @@ void Removal::follow(Round& take) {
   remove(take, take.all());
 }
 
-// A node that has promised a larger epoch keeps the key. That would be in the way of the next lock until it expires.
+// A node that has promised a larger epoch refuses the release, and its key would block the next holder until it
+// expires. So once a majority has accepted the release, delete such keys regardless of the record.
 void Removal::sweep(const Round& round) {
   is_final_ = is_final_ || round.is_quorum(round.counted - round.ahead());
   if (!is_final_) return;

@@ -1,5 +1,6 @@
-// Deletes a lock's key on nodes that may have it. It goes on in the background until each has answered, or its key must
-// have expired (rule L3). The release leaves a tombstone if a write of the token could still follow it.
+// Deletes a lock's key on the nodes that may have it. It continues in the background until each node has answered,
+// or the key must have expired (rule L3 in docs/internals/protocol.md). If a write of the token could still arrive
+// after the release, the release leaves a *tombstone*: a record that makes the node refuse that write.
 #pragma once
 
 #include <memory>
@@ -15,7 +16,7 @@ class Removal : public std::enable_shared_from_this<Removal> {
 
   // Sends the release to these nodes.
   SharedRound send(NodeSet to);
-  // Sends it to each node as soon as its answer to this take shows that it may have the key.
+  // Sends the release to each node as soon as that node's answer to `take` shows that it may have the key.
   void follow(Round& take);
 
  private:
@@ -26,15 +27,15 @@ class Removal : public std::enable_shared_from_this<Removal> {
   Round release_;
   NodeSet touched_;
   NodeSet asked_;
-  NodeSet due_;  // their release has failed
+  NodeSet due_;  // nodes on which the release failed, and will be sent again
   NodeSet swept_;
-  bool is_final_ = false;  // a majority has taken the release
+  bool is_final_ = false;  // a majority has accepted the release
   Instant until_;
   Micros pause_{10'000};
   Nodes::Alarm alarm_;
 };
 
-// A release that was not sent yet. `value` is the tombstone.
+// Returns a release request, without sending it. `value` becomes the body of the tombstone, if one is left.
 SharedRound release_of(const Lock& lock, Token token, core::Version version, Value value, bool listed);
 
 }  // namespace redlock::keeper

@@ -7,14 +7,16 @@
 namespace redlock::keeper {
 namespace {
 
-// A token that stays in the way for so many attempts is no attempt of another client, which would have been withdrawn.
-// It has the lock with the help of nodes that do not answer, or its process has died.
+// If the same token blocks this many attempts, the lock is reported as taken. A competing attempt would have been
+// withdrawn by then. So either that token has a majority that includes nodes that do not answer us, or its process
+// has died.
 constexpr int kMostObstructed = 4;
 
 constexpr const char* kMayBeTaken =
     "NOQUORUM the nodes answered too late; the lock may be taken until its end";
 
-// Before a take is repeated, a reader may have made it firm. Those nodes refuse its version, but they have its key.
+// Returns the nodes that vote for this take. If the take was repeated, a read may have raised its version to kSeen
+// meanwhile. Those nodes refuse the repetition, but they have our key, so they count.
 NodeSet votes(const Round& take) {
   return take.granted() | (take.owned_by(take.request.token) & take.with(kSeen));
 }
@@ -38,8 +40,8 @@ void Taking::send(Token token, Millis ttl) {
       {nodes_.all(), core::vote_end(first_sent_, ttl)});
 }
 
-// Nodes that have taken the attempt simply confirm it. It sets no key later than the first time, since the lock may have
-// been seen and released meanwhile.
+// Repeats the same take. Nodes that have accepted it already just confirm it. The repetition has the same deadline
+// for setting keys as the first request, since a client may have seen and released the lock meanwhile.
 bool Taking::ask_again() {
   if (withdrawal_) retry([this] { send_withdrawal(); });
   if (!attempt_) return withdrawal_ != nullptr;
@@ -72,7 +74,8 @@ bool Taking::on_take(const Round& round, bool last) {
   return true;
 }
 
-// A token that was kept has keys from before the take.
+// Returns the nodes that certainly do not have our key. The answers do not show that if the take was repeated, or
+// if its token was kept for a polling client and so had keys before.
 NodeSet Taking::untouched(const Round& take) const {
   return is_repeated_ || core::is_for_poller(take.request.token) ? NodeSet() : take.untouched();
 }
@@ -96,13 +99,15 @@ void Taking::win() {
   answer({true, known.token, known.valid_until, known.value.is_long(), false, known.value.id()});
 }
 
-// If the attempt may have a majority, a reader may have told a client of it, and made it firm. Calls `withdrawn` once
-// that is ruled out. It may be empty.
+// Removes the keys of a failed take. If the take may have a majority, a read may have reported the lock to a client
+// and raised its version to kSeen, so that it must stay. Calls `withdrawn`, which may be empty, once that is ruled
+// out.
 void Taking::withdraw(std::function<void()> withdrawn) {
   const SharedRound take = std::exchange(attempt_, nullptr);
   const SharedRound release = release_of(lock_, take->request.token, kWithdrawn, value_, value_.is_long());
   const bool is_lost = take->blocks(untouched(*take));
-  // Free keys beside a holder are for that holder to set, also if its own nodes do not answer.
+  // Do not hand the keys to a waiting client. Another client may hold the lock, perhaps on nodes that do not answer
+  // us, and will set its key on the nodes that become free.
   if (is_lost || !core::is_for_poller(take->request.token))
     release->request.hand_over = core::HandOver::nobody;
   release->request.tombstone = !is_lost;

@@ -1,5 +1,5 @@
-// Takes a lock for a client: one write that sets the key and stores the record. If agents split the votes, each withdraws
-// its attempt, and tries again after a random pause.
+// Takes a lock for a client. A *take* is one write to every node that sets the key and stores the record. If agents
+// split the votes, each withdraws its take, and tries again after a random pause.
 #pragma once
 
 #include <functional>
@@ -13,7 +13,8 @@ namespace redlock::keeper {
 
 class Taking final : public Job {
  public:
-  // `kept` is a token that has the lock already, for the next client that asks (polling.h); or {}.
+  // If the agent already keeps this lock for a client that polls (polling.h), `kept` is its token. Otherwise it is
+  // {}.
   Taking(Lock& lock, Change change, Token kept, Made done)
       : Job(lock), change_(std::move(change)), kept_(kept), done_(std::move(done)) {}
   void begin() override;
@@ -34,12 +35,12 @@ class Taking final : public Job {
   Made done_;
   Value value_;
   SharedRound attempt_;       // null once it is withdrawn
-  bool is_repeated_ = false;  // so its answers do not tell all that it has done
+  bool is_repeated_ = false;  // the take was sent again, so an earlier copy may have set keys unnoticed
   Instant first_sent_{};
   std::shared_ptr<Removal> withdrawal_;  // while its confirmation is awaited
   std::function<void()> withdrawn_;
   Token obstacle_;      // the token that was in the way of the latest attempts
-  int obstructed_ = 0;  // how many these were
+  int obstructed_ = 0;  // the number of attempts in a row that `obstacle_` blocked
 };
 
 }  // namespace redlock::keeper

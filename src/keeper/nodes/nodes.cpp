@@ -13,7 +13,7 @@ namespace {
 
 using core::ReplyKind;
 
-// A node that hangs gets no further requests once this much waits for it.
+// A node that hangs gets no further requests once this many bytes of requests are unanswered.
 constexpr std::size_t kMostWaitingBytes = 32U << 20U;
 
 constexpr std::uint32_t kNoSlot = UINT32_MAX;
@@ -29,7 +29,8 @@ std::string error_text(const Error& error) {
   return (is_final ? "ERR " : "NOQUORUM ") + error.message();
 }
 
-// Follows slower rounds at once, and faster ones within some tens.
+// The estimate rises to a slower sample at once, up to 1 s. With faster samples it falls by at most a quarter each
+// time.
 void Nodes::sample(Micros round_trip) {
   round_trip_ = std::max(std::min(round_trip, Micros{1'000'000}), round_trip_ - round_trip_ / 4);
 }
@@ -38,7 +39,8 @@ Millis Nodes::margin() const {
   return std::max(std::chrono::ceil<Millis>(2 * round_trip_), Millis{50});
 }
 
-// When the lower half is used up, the agent takes another name.
+// The upper 32 bits of an id are random and identify this agent. The lower 32 bits count its changes. When they run
+// out, the agent draws new upper bits.
 std::uint64_t Nodes::next_change() {
   if ((change_ & UINT32_MAX) == 0 || (change_ & UINT32_MAX) == UINT32_MAX)
     change_ = random().token.low << 32U;
@@ -52,7 +54,7 @@ void Nodes::later(std::function<void()> work) {
   });
 }
 
-// The node's clock shows at least this at the time `at`.
+// Returns a lower bound for what the node's clock shows at the time `at`, or 0 if that clock is not known.
 Millis Nodes::on_clock_of(Node node, Instant at) const {
   const Link& known = links_.at(static_cast<std::size_t>(core::index(node)));
   if (known.clock == Micros{0}) return Millis{0};
@@ -126,7 +128,8 @@ void Nodes::on_reply(Node node, client::RequestTag tag, const core::Reply& reply
   if (const auto judge = round->judge) judge();
   if (round->watch) round->watch(*round, node);
   if (round->judge) return;
-  // A node that hangs keeps the round for long. So free the values that nobody needs any more.
+  // The round is decided, but stays in memory until every node has answered. That takes long if a node hangs, so
+  // free the bodies of the records now.
   for (Answer& answer : round->answers)
     if (answer.found.record) std::string().swap(answer.found.record->body);
 }
@@ -153,7 +156,7 @@ void Nodes::on_clock_stopped() {
   if (clock_stopped && !closed_) clock_stopped();
 }
 
-// The rounds stay, since the host may still read their texts.
+// Does not free the rounds, since the host may still read the texts of their requests.
 void Nodes::close() {
   closed_ = true;
   rounds_.each([](auto& entry) {

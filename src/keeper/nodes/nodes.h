@@ -1,4 +1,5 @@
-// The agent's way to the nodes and to time. It is a guest of a client::Client, whose connections and guard it uses.
+// Gives the agent access to the nodes, to clocks and to timers. It uses the connections and the guard of a
+// client::Client, as its guest (client/interface/guest.h).
 #pragma once
 
 #include <array>
@@ -17,7 +18,7 @@ namespace redlock::keeper {
 
 using SharedRound = std::shared_ptr<Round>;
 
-// An answer for a client.
+// Returns the text of the error reply that a client of the agent gets for this error.
 std::string error_text(const Error& error);
 
 class Nodes final : public client::Guest {
@@ -36,10 +37,12 @@ class Nodes final : public client::Guest {
   // How long a majority has lately taken to answer.
   [[nodiscard]] Micros round_trip() const { return round_trip_; }
   void sample(Micros round_trip);
-  // How much longer than it must the agent lets a key live, so that the lock lasts its time from the answer, too.
+  // The time that the agent adds to the life of a key. With it, the lock lasts as long as requested even if the
+  // client counts from the reply, not from its command.
   [[nodiscard]] Millis margin() const;
 
-  // Runs `work` at the end of this loop iteration. That is an event of the client, so it may ask the nodes.
+  // Runs `work` at the end of this loop iteration. It then runs inside an event of the client::Client, so it may
+  // send requests.
   void later(std::function<void()> work);
 
   // Where a write may set a missing key, and until when. A node that executes it later sets none.
@@ -49,12 +52,13 @@ class Nodes final : public client::Guest {
   };
   // Sends the round's request to these nodes. They answer later, never from inside the call.
   void ask(const SharedRound& round, NodeSet nodes, const Setting& setting = {});
-  // Deletes the key of this release whatever the node's record says, as the library would. Nobody waits for the answer.
+  // Deletes the key of this release with a plain RemoveRequest, which ignores the node's record. The answer is
+  // ignored.
   void remove_key(const Round& release, Node node);
-  // Why too few nodes of this round count, as an answer for a client.
+  // Returns the text of an error reply that says why too few answers of this round count.
   [[nodiscard]] std::string failure(const Round& round) const;
 
-  std::function<void()> clock_stopped;  // see client::Guest
+  std::function<void()> clock_stopped;  // called if this machine's clock stood still
 
   // Calls a function at a time. Destroy it before the Nodes.
   class Alarm {

@@ -1,4 +1,4 @@
-// One request of the agent to the nodes, their answers, and what follows from these.
+// A *round* of the agent: one request to the nodes, their answers, and functions that evaluate these answers.
 #pragma once
 
 #include <functional>
@@ -18,7 +18,7 @@ using core::NodeSet;
 // The versions with which a lock begins. All have the smallest epoch.
 inline constexpr core::Version kTaken{{}, 1};
 inline constexpr core::Version kWithdrawn{{}, 2};  // the take has failed, and its agent removes the keys
-inline constexpr core::Version kSeen{{}, 3};  // some agent has told a client of the lock, so it must stay
+inline constexpr core::Version kSeen{{}, 3};       // a client was told of the lock, so it cannot be withdrawn
 
 struct Answer {
   core::Reply reply{};
@@ -35,7 +35,7 @@ struct Round {
   NodeSet silent{};   // nodes that have neither answered nor timed out
   NodeSet open{};     // nodes whose final reply is missing
   NodeSet counted{};  // nodes that have executed the request, and whose answer counts
-  // Both are called for each reply, the first only while the round is not decided.
+  // Both are called for each reply, but `judge` only until the round is decided.
   std::function<void()> judge{};
   std::function<void(Round&, Node)> watch{};
 
@@ -46,16 +46,16 @@ struct Round {
   [[nodiscard]] bool is_quorum(NodeSet nodes) const {
     return nodes.count() >= core::quorum_of(all().count());
   }
-  // Whether the other nodes are too few for a majority.
+  // True if no majority is possible without these nodes.
   [[nodiscard]] bool blocks(NodeSet nodes) const { return !is_quorum(all() - nodes); }
 
-  // ---- parts of `counted`
+  // ---- subsets of `counted`
   [[nodiscard]] NodeSet granted() const;
   [[nodiscard]] NodeSet owned_by(Token token) const;
   [[nodiscard]] NodeSet with(const core::Version& version) const;
-  // These know a larger epoch or version than that of the request.
+  // Nodes that have promised a larger epoch, or stored a later version, than that of the request.
   [[nodiscard]] NodeSet ahead() const;
-  // These have neither the key, nor a record of this or a later write.
+  // Nodes that have neither the token's key, nor a record of this or a later write.
   [[nodiscard]] NodeSet behind() const;
 
   // Nodes that certainly did not set the key in this round.
@@ -65,10 +65,10 @@ struct Round {
   [[nodiscard]] core::Version version_at(Node node) const;
   // The node with the newest record. `nodes` must not be empty.
   [[nodiscard]] Node newest(NodeSet nodes) const;
-  // How long a majority of these nodes keeps the key, and how long one of them does.
+  // How long the key still lives on a quorum among these nodes, and on the one that keeps it longest.
   [[nodiscard]] Millis life_on_quorum(NodeSet nodes) const;
   [[nodiscard]] Millis longest_life(NodeSet nodes) const;
-  // Until when a majority of these nodes certainly keeps the key (rule S2).
+  // Until when a majority of these nodes certainly keeps the key (rule S2 in docs/internals/protocol.md).
   [[nodiscard]] Instant valid_until(NodeSet nodes) const;
 };
 

@@ -1,4 +1,5 @@
-// What is known about a key of a client, which is a lock, and how a command changes it.
+// Each key that a client of the agent uses is a lock. These types describe what the agent knows about such a key,
+// and how a command changes it.
 #pragma once
 
 #include <cstdint>
@@ -21,19 +22,19 @@ inline constexpr Millis kEndless = Millis::max();
 
 struct KeyState {
   enum class Kind : std::uint8_t {
-    assumed,  // nobody has asked the nodes; most locks that somebody wants are free
+    assumed,  // the nodes were not asked; the lock is assumed to be free, as most are
     missing,  // nobody holds the lock
     taken,    // the nodes have refused the lock, but were not asked who has it
-    held      // the members below say who
+    held      // the members below describe the holder
   };
 
   Kind kind = Kind::assumed;
-  Token token{};  // of the lock on the nodes; empty if only the server of --also has it
-  std::optional<std::string>
-      value{};               // what a client of an agent has stored; none if the holder is another program
+  Token token{};  // the lock's token; {} if the key exists only on the Redis server given with --also
+  // The value that a client of an agent has stored. None if the lock was not taken through an agent.
+  std::optional<std::string> value{};
   Millis left{0};            // how long the client may rely on the lock
   std::uint64_t change = 0;  // identifies the latest command that changed the lock
-  bool noted = false;        // an agent of version 0.2 gave the lock, and only that one can change its value
+  bool noted = false;        // taken through an agent of version 0.2; only such an agent can change the value
   bool remembered = false;   // the nodes were not asked, so another agent may have changed the lock since
 
   friend bool operator==(const KeyState&, const KeyState&) = default;
@@ -47,10 +48,10 @@ struct Change {
   // ---- take and extend
   std::string value{};
   Millis life{0};           // from now on
-  bool keeps_life = false;  // `life` is only what the lock had left
-  // ---- extend and release: what the client saw. The change is refused if the lock is another by now
+  bool keeps_life = false;  // the command sets no new life; `life` is what the lock had left
+  // ---- extend and release: what the client saw. The change is refused if the lock differs by now
   Token token{};
-  std::optional<std::uint64_t> change{};  // none: the token is enough
+  std::optional<std::uint64_t> change{};  // KeyState::change; none: only the token must match
   std::string before{};
 
   friend bool operator==(const Change&, const Change&) = default;
@@ -60,16 +61,17 @@ struct Outcome {
   bool made = false;         // otherwise the lock has another holder or value than the client believed
   Token token{};             // of a lock that was taken
   Instant valid_until{};     // of a lock that was taken or extended: until when no renewal is needed
-  bool is_long = false;      // the lock is renewed
-  bool contested = false;    // a take was refused, and see core::Found
-  std::uint64_t change = 0;  // of a take; see KeyState
+  bool is_long = false;      // the lock lasts longer than max_ttl, so the agent renews it
+  bool contested = false;    // of a refused take: a client of the library has the lock or waits for it
+  std::uint64_t change = 0;  // of a take: its id, as in KeyState::change
 };
 
-// The errors are answers for a client.
+// An error is the text of the error reply for the client.
 using Looked = std::function<void(expected<KeyState, std::string>)>;
 using Made = std::function<void(expected<Outcome, std::string>)>;
 
-// Where the locks are. Call it only from inside an event of the client (Nodes::later()).
+// The interface through which commands read and change locks. Call it only from inside an event of the
+// client::Client, for example through Nodes::later().
 class Store {
  public:
   virtual ~Store() = default;

@@ -21,7 +21,8 @@ Millis Value::left(Millis key_life) const {
   return rest == kEndless ? kEndless : std::max(key_life + rest - slack, Millis{1});
 }
 
-// A node's clock may be 1 % faster than the client's (rule A1).
+// The slack allows for a node's clock that runs 1 % faster than the client's (rule A1 in
+// docs/internals/agent-protocol.md).
 Millis Value::plan(Millis life, Millis margin, Millis max_ttl) {
   slack = life == kEndless ? Millis{0} : life / 99 + Millis{3} + margin;
   rest = life == kEndless ? kEndless : life + slack;

@@ -1,4 +1,5 @@
-// What agents store with a lock: the body of its record (core/messages/value.h). It is a line, and the client's value behind it:
+// What agents store with a lock: the body of its record (core/messages/value.h). The format is one line of fields,
+// followed by the client's value:
 //
 //   KIND REST SLACK SINCE CHANGES ID...\nVALUE
 #pragma once
@@ -21,15 +22,16 @@ struct Value {
     lease = 'l',     // of REDLOCK.ACQUIRE; `text` is its note
     released = 'r',  // a tombstone
   };
-  static constexpr std::size_t kMostBytes = 64 * 1024;  // of `text`
+  static constexpr std::size_t kMostBytes = 64 * 1024;  // the largest size of `text`
   static constexpr std::size_t kMostIds = 16;
 
   Kind kind = Kind::stored;
-  Millis rest{0};   // of a long lock: how much longer it lasts than its key; or kEndless
+  Millis rest{0};   // how much longer the lock lasts than its key, or kEndless; 0 unless it is a long lock
   Millis slack{0};  // how much longer the lock lasts than its client may rely on it
   Millis since{0};  // when it was taken, as the time since 1970
-  // How many commands have changed the lock, and the id of each agent's latest one, newest first. By these an agent finds
-  // out whether its own change was made, after another one has interrupted it. An id's upper half names the agent.
+  // `changes` counts the commands that have changed the lock. `ids` has the id of each agent's latest change,
+  // newest first. The upper half of an id identifies the agent. If another agent has interrupted a change, its own
+  // agent learns from these fields whether it was made.
   std::uint64_t changes = 0;
   std::vector<std::uint64_t> ids{};
   std::string text{};
@@ -43,7 +45,8 @@ struct Value {
 
   // Sets `rest` and `slack` for a lock that a client relies on for `life`. Returns the life of its key.
   Millis plan(Millis life, Millis margin, Millis max_ttl);
-  // Moves as much of `rest` to a key with this life as max_ttl allows. Returns the key's new life.
+  // Renews a key that has `key_life` left: moves as much time from `rest` to the key as max_ttl allows. Returns the
+  // key's new life.
   Millis renew(Millis key_life, Millis max_ttl);
 
   friend bool operator==(const Value&, const Value&) = default;
