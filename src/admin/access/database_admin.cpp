@@ -1,5 +1,6 @@
-// Each statement is a transaction of its own. What depends on a row writes it only if nobody has changed it since, and
-// otherwise starts again (sql/table/lock_table.h).
+// Each statement is a transaction of its own. An operation that reads a row and then writes it uses optimistic
+// concurrency: the write succeeds only if the row is unchanged, and otherwise the operation starts again
+// (sql/table/lock_table.h).
 #include "admin/access/database_admin.h"
 
 #include <algorithm>
@@ -27,7 +28,8 @@ using core::Millis;
 using sql::Outcome;
 using Clock = std::chrono::steady_clock;
 
-// How often a request may meet a change by another client. Each time, another one made progress.
+// How often to try a request that conflicts with another client's change. Each conflict means that the other client
+// made progress.
 constexpr int kMostTries = 100;
 
 constexpr const char* kNoTables =
@@ -70,7 +72,8 @@ class Queries final : public sql::Connection {
  private:
   void attempt(const sql::Statement& statement, sql::Parameters parameters, Done done, int tries) {
     node_.query(statement, parameters, [=, this, &statement](const Outcome& outcome) {
-      // The link has found out by now whether there are tables.
+      // A table is missing, and the node's sql::Link has confirmed that. The facts about the server can be read
+      // without the tables, by another statement.
       if (outcome.cause == Cause::missing && node_.lacks_tables()) {
         if (&statement == &node_.dialect().facts) return attempt(node_.facts(), {}, done, tries);
         return done({Outcome::End::refused, Cause::other, kNoTables});
@@ -87,7 +90,7 @@ class Queries final : public sql::Connection {
 struct Found {
   Refusal refusal;
   Millis now{0};                    // the database's clock
-  std::optional<sql::LockRow> row;  // not set if something else than redlock has written it
+  std::optional<sql::LockRow> row;  // not set if the row is not in redlock's format
 };
 
 Found read(const Outcome& outcome) {
@@ -179,7 +182,7 @@ class DatabaseAdmin final : public NodeAdmin {
                    });
   }
 
-  // Counting rows takes a database long, so the number stays unknown.
+  // Counting rows is slow, so this only checks that the database answers. It reports 0 keys, which means unknown.
   void count_keys(Done<Size> done) override {
     queries_.execute(node_.facts(), {},
                      [done = std::move(done), begin = Clock::now()](const Outcome& outcome) {
@@ -243,7 +246,8 @@ void DatabaseAdmin::describe(std::vector<HolderQuestion> questions, Done<std::ve
   const auto answers = std::make_shared<Answers>();
   answers->list.resize(questions.size());
   answers->done = std::move(done);
-  answers->missing = questions.size() + 1;  // one for the end of this function
+  // The extra count keeps `done` from being called before this function has sent all statements.
+  answers->missing = questions.size() + 1;
   for (std::size_t i = 0; i < questions.size(); ++i) {
     const auto& tokens = questions[i].tokens;
     answers->list[i].holders.resize(tokens.size());
@@ -275,7 +279,7 @@ void DatabaseAdmin::take_over(const std::string& key, const TakeOver& request, D
     sql::LockRow row;
     if (found.row) {
       row = *found.row;
-    } else {  // keep the counter of a row that nobody can read
+    } else {  // the row cannot be parsed; keep its version and its fencing counter
       row.version = sql::number(outcome.rows.front()[sql::kFacts]);
       row.record.counter.value = sql::number(outcome.rows.front()[sql::kFacts + 3]).value_or(0);
     }
@@ -285,7 +289,7 @@ void DatabaseAdmin::take_over(const std::string& key, const TakeOver& request, D
     sql::Parameters parameters{sql::Bytes{key}};
     if (row.version) parameters.emplace_back(*row.version);
     sql::append_columns(row.record, parameters);
-    parameters.emplace_back(std::string("[]"));  // no messages
+    parameters.emplace_back(std::string("[]"));  // no hand-over messages
     queries_.execute(row.version ? dialect().write : dialect().insert, std::move(parameters),
                      [=, this](const Outcome& written) {
                        if (written.end == Outcome::End::done && written.changed == 0 && tries > 1)
@@ -302,8 +306,8 @@ void DatabaseAdmin::take_over(const std::string& key, const TakeOver& request, D
   });
 }
 
-// The statement returns keys behind a given one, in their order. So the search begins just before the first key that
-// can match, and ends behind the last one.
+// The statement returns the keys that sort after a given one, in order. So the search begins just before the first
+// key that can match, and ends after the last one.
 void DatabaseAdmin::find_keys(const std::string& pattern, const std::string& from, Done<KeyPage> done) {
   const std::string start = common_start(pattern);
   const std::string after = from.empty() ? start.substr(0, start.size() - (start.empty() ? 0 : 1)) : from;

@@ -8,7 +8,7 @@
 
 namespace redlock::admin {
 
-// `node` must exist as long as requests are on their way.
+// `node` must stay alive while requests are in flight.
 std::unique_ptr<NodeAdmin> make_database_admin(sql::DatabaseNode& node);
 
 }  // namespace redlock::admin

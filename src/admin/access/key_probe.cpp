@@ -1,4 +1,4 @@
-// All nodes are asked at the same time.
+// All nodes are asked at the same time, so that the timeouts of silent nodes do not add up.
 #include "admin/access/key_probe.h"
 
 #include <utility>

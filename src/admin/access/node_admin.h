@@ -1,8 +1,9 @@
-// What administration asks of one node, in typed form. Redis servers answer it with commands (redis_admin.h), and
-// databases with statements (database_admin.h).
+// The interface through which administration calls talk to one node. It is implemented with commands for Redis
+// servers (redis_admin.h), and with SQL statements for databases (database_admin.h).
 //
 // Each call returns at once. `done` is called exactly once, perhaps from inside the call. If the node does not answer
-// within the connect timeout, `done` gets that as the cause. Requests to one node are executed in their order.
+// within the connect timeout, the answer passed to `done` has a Cause that says so. Requests to one node are executed
+// in the order of the calls.
 #pragma once
 
 #include <cstddef>
@@ -34,7 +35,7 @@ struct HolderAnswer {
 // Takes a lock from its owner, for `redlock break`.
 struct TakeOver {
   Token token;                      // the new owner
-  core::Millis ttl{0};              // how long the lock lives now, unless it has more left already
+  core::Millis ttl{0};              // the key's new ttl; a key that has more time left keeps that time
   std::vector<std::string> owners;  // only locks of these owners may be taken
 };
 struct TakenOver {
@@ -47,7 +48,7 @@ struct KeyPage {
   Cause cause = Cause::none;  // if set, there are no keys, and `text` says why
   std::string text{};
   std::vector<std::string> keys{};
-  std::string next{};  // where to go on; empty at the end
+  std::string next{};  // pass this as `from` to get the next page; empty after the last page
 };
 
 struct ClockAnswer {
@@ -55,15 +56,17 @@ struct ClockAnswer {
   core::Micros elapsed{0};
 };
 
-// Writes the guard's mark.
+// The arguments of NodeAdmin::write_mark().
 struct MarkOrder {
   core::Mark mark;
   std::string expected;  // the mark that the node has now, as NodeProbe::mark; empty if it has none
-  // Replace a mark with any deployment settings, and let the node settle. Otherwise it is ready at once.
+  // If true, overwrite the mark whatever deployment settings it has, and make the node settle. If false, the node is
+  // ready at once.
   bool reconfigure = false;
   core::Millis grace{0};     // with reconfigure: the guard's grace, or 0 if the node needs none
   core::Millis settling{0};  // with reconfigure: how long the node settles, the grace included
-  // With reconfigure: the node settles for ever, since it was replaced once. Let it begin anew.
+  // With reconfigure: the node was once replaced, and therefore settles for ever. Give it a normal settling time
+  // instead.
   bool settles_anew = false;
   std::string voters{};  // with reconfigure: the list of nodes to store; empty: none
 };
@@ -71,14 +74,14 @@ struct MarkAnswer {
   // `unneeded` if the node has another mark than expected. Then nothing was written. Not set if the node
   // answered with an error, or not at all.
   std::optional<core::MendResult> result;
-  bool answered = false;  // otherwise the mark may have been written
+  bool answered = false;  // if false, it is unknown whether the mark was written
   Cause cause = Cause::none;
   std::string text;
 };
 
 struct Written {
-  bool done = false;      // false if the node did not answer, refused, or had something else than expected
-  std::string refusal{};  // the error of a node that does not write now, such as one with a full disk
+  bool done = false;      // false if the node did not answer, refused, or stored an unexpected value
+  std::string refusal{};  // the node's error if it refused the write, for example because its disk is full
 };
 
 class NodeAdmin {
@@ -92,17 +95,17 @@ class NodeAdmin {
   virtual ~NodeAdmin() = default;
 
   // ---- locks. `key` is the prefix and the lock's name.
-  // Returns everything in NodeKey but `node`.
+  // Fills in all of NodeKey except `node`, which the caller sets.
   virtual void read_key(const std::string& key, Done<NodeKey> done) = 0;
   // Returns one answer for each question, or none at all if the node did not answer.
   virtual void describe(std::vector<HolderQuestion> questions, Done<std::vector<HolderAnswer>> done) = 0;
   virtual void take_over(const std::string& key, const TakeOver& request, Done<TakenOver> done) = 0;
   // Frees the lock if `token` has it, and hands it to the first client that waits. `done` gets true if the token
-  // certainly has the lock no more.
+  // certainly no longer holds the lock.
   virtual void remove(const std::string& key, Token token, Done<bool> done) = 0;
 
   // ---- search. Patterns are for the whole key (pattern.h).
-  // Returns about how many keys the node has, in `keys`; 0 if that is not known.
+  // The answer of count_keys(). `keys` is the approximate number of keys on the node, or 0 if that is unknown.
   struct Size {
     Cause cause = Cause::none;
     std::string text{};
@@ -110,18 +113,20 @@ class NodeAdmin {
     core::Micros elapsed{0};
   };
   virtual void count_keys(Done<Size> done) = 0;
-  // Reads about kKeysPerPage keys, and returns those that match, without the library's own. A search begins with
+  // Reads about kKeysPerPage keys, and returns those that match, except redlock's internal keys. A search begins with
   // an empty `from`, and goes on with KeyPage::next. A key may be returned twice.
   virtual void find_keys(const std::string& pattern, const std::string& from, Done<KeyPage> done) = 0;
 
   // ---- the node itself
-  // Returns everything in NodeProbe but `node`, and `state` only if the node cannot be used.
+  // Reads the node's state. Leaves NodeProbe::node to the caller, and sets `state` only if the node cannot be read.
+  // `guarded` says whether the guard is on. If so, a server whose INFO lacks fields that the guard needs counts as
+  // refused.
   virtual void probe(bool guarded, Done<NodeProbe> done) = 0;
   virtual void read_clock(Done<ClockAnswer> done) = 0;
   virtual void write_mark(const MarkOrder& order, Done<MarkAnswer> done) = 0;
-  // The next two are only for nodes whose probe has a list of the nodes that vote.
+  // write_voters() and settle_for_ever() work only on Redis servers. A database keeps no list of the nodes that vote.
   virtual void write_voters(const core::Voters::Write& /*write*/, Done<Written> done) { done({}); }
-  // Makes the node settle for ever. `now` is its clock.
+  // Makes the node settle for ever. `now` is the time on the node's clock.
   virtual void settle_for_ever(core::Micros /*now*/, Done<Written> done) { done({}); }
 };
 

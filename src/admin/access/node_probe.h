@@ -16,7 +16,7 @@
 namespace redlock::admin {
 
 struct NodeProbe {
-  // Says that the node could not be read.
+  // Records that the node could not be read. `said` is the error text.
   void fail(Cause why, std::string said);
 
   std::string node;
@@ -28,7 +28,7 @@ struct NodeProbe {
   core::InfoLines missing;
   core::Verification found;
   std::string mark;       // the guard's mark as it is stored on the node; empty if there is none
-  std::string mark_name;  // what people call the place where the node stores it
+  std::string mark_name;  // where the mark is stored, in words for messages
   std::string run_id;     // empty for a database, like `uptime`
   std::optional<std::chrono::seconds> uptime;
   Product product;
@@ -39,14 +39,14 @@ struct NodeProbe {
   GuardState state = GuardState::unreachable;  // how a client with the same options treats the node
   bool database = false;                       // the node is a database, not a Redis server
   bool lacks_tables = false;
-  bool unguarded = false;  // it cannot have a mark, since its locks belong to connections
-  bool unlisted = false;   // it is none of the nodes that vote
-  bool stranger = false;   // the list has other nodes of these settings, but not this name
-  bool joins = false;      // it votes when a replacement has ended
-  std::string list_text;   // if unlisted: which nodes vote
-  bool too_few_listed =
-      false;              // so many nodes of these settings are unlisted that nobody with them gets a lock
-  std::string successor;  // the node that takes its place, if it is being replaced
+  bool unguarded = false;  // a database with lock=session, which stores no mark
+  bool unlisted = false;   // the node is not on the stored list of the nodes that vote
+  bool stranger = false;   // that list names some of our configured nodes, but not this one
+  bool joins = false;      // the node is the new one in a `redlock replace` that has not ended
+  std::string list_text;   // if unlisted: an explanation for the user
+  // So many of our configured nodes are unlisted that the rest are no majority.
+  bool too_few_listed = false;
+  std::string successor;         // the node that takes its place, if it is being replaced
   std::string leaving, joining;  // the node of the deployment that is being replaced, and its successor
   [[nodiscard]] bool known() const { return cause == Cause::none; }
 };

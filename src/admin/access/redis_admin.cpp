@@ -1,6 +1,7 @@
 // Commands that belong together are sent in one write.
 //
-// A user with few permissions may be refused some of the commands. The answers then lack what they tell.
+// A Redis user with few permissions may be refused some of the commands. The answer then lacks only the information
+// from those commands.
 #include "admin/access/redis_admin.h"
 
 #include <algorithm>
@@ -40,8 +41,9 @@ std::size_t number_of_keys(std::string_view info, std::uint32_t database) {
   return redis::parse_number<std::size_t>(line.substr(0, line.find(','))).value_or(0);
 }
 
-// The node's clock. If the user may not ask for it, this machine's is nearly as good: an entry in a queue ends
-// four seconds after the client has died.
+// Returns the node's time from its reply to TIME, or this machine's time if TIME was refused. The time only serves to
+// skip expired queue entries. Those expire four seconds after their client has died, so a small offset does not
+// matter.
 Millis clock_or_ours(const redis::Value& time) {
   if (time.type == Type::array && !time.items.empty())
     if (const auto seconds = redis::parse_number<std::int64_t>(time.items.front().text))
@@ -214,7 +216,7 @@ class RedisAdmin final : public NodeAdmin {
         redis::append_mend(question.resp, mend, false);
         ++question.replies;
       }
-      // The nodes may be others now.
+      // The set of nodes may have changed, so replace or delete the stored list of the nodes that vote.
       order.voters.empty() ? question.add({"DEL", redis::kVotersKey})
                            : question.add({"SET", redis::kVotersKey, order.voters});
     } else {

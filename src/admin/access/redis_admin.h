@@ -10,7 +10,7 @@
 
 namespace redlock::admin {
 
-// `host` must exist as long as requests are on their way.
+// `host` must stay alive while requests are in flight.
 std::unique_ptr<NodeAdmin> make_redis_admin(uv::UvHost& host, core::Node node, const ClientOptions& options);
 
 }  // namespace redlock::admin

@@ -1,4 +1,4 @@
-// Finds the keys of locks, in steps of some hundred keys, since a node serves no other client meanwhile.
+// Finds the keys of locks, in steps of some hundred keys, since a Redis server serves no other client during a step.
 #pragma once
 
 #include <string>

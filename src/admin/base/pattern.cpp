@@ -1,4 +1,4 @@
-// fnmatch() of the C library is no choice: it depends on the locale, and names may have zero bytes.
+// fnmatch() of the C library cannot be used: it depends on the locale, and names may have zero bytes.
 #include "admin/base/pattern.h"
 
 #include <algorithm>
@@ -7,7 +7,8 @@
 namespace redlock::admin {
 namespace {
 
-// The first part of a pattern that stands for one character.
+// The result of matching one character against the first element of a pattern: a literal, `?` or a set. `size` is the
+// element's length in the pattern.
 struct Part {
   std::size_t size = 1;
   bool fits = false;
@@ -54,7 +55,7 @@ std::string key_pattern(std::string_view prefix, std::string_view rest) {
   return pattern.append(rest);
 }
 
-// If the text does not fit any more, the latest `*` takes one character more. Earlier ones need no other try.
+// On a mismatch, backtrack: the latest `*` consumes one more character. Earlier stars never need to be retried.
 bool matches(std::string_view pattern, std::string_view text) {
   std::string_view behind_star, left;  // what followed the latest `*`, and the text that it did not take
   bool star = false;

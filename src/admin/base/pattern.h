@@ -12,10 +12,10 @@ namespace redlock::admin {
 // have a meaning in patterns are escaped.
 std::string key_pattern(std::string_view prefix, std::string_view rest = "*");
 
-// Returns whether the whole `text` matches. Redis servers do that themselves.
+// Returns whether the whole `text` matches. Only databases need this: a Redis server matches patterns itself.
 bool matches(std::string_view pattern, std::string_view text);
 
-// Returns what every text that matches begins with.
+// Returns the literal prefix of the pattern, with which every matching text begins.
 std::string common_start(std::string_view pattern);
 
 }  // namespace redlock::admin

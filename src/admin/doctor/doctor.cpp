@@ -1,4 +1,4 @@
-// The library's part of `redlock doctor`: reads facts from the nodes, then checks them. See doctor_facts.h.
+// The library's part of `redlock doctor`: reads facts from the nodes, then checks them.
 #include "admin/access/one_shot.h"
 #include "admin/doctor/doctor_facts.h"
 #include "redlock/guard_admin.h"

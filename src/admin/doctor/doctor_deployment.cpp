@@ -53,8 +53,8 @@ void check_options(Findings& out) {
             "the guard is switched off: nodes vote that may have forgotten a lock, and two can hold it then",
             "leave --no-guard out");
   const auto only = parse_node_url(n == 1 ? out.options.nodes[0] : "");
-  const bool is_one_database =
-      only && only->is_database();  // which is usual, and keeps what it has confirmed
+  // A single database needs no warning: it is a common setup, and it stores commits durably.
+  const bool is_one_database = only && only->is_database();
   if (n < 3 && !is_one_database)
     out.add(Severity::warning, "few-nodes",
             n == 1 ? "there is a single node: while it is down no lock can be had"

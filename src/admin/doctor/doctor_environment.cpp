@@ -63,8 +63,8 @@ void check_distance(const NodeFacts& node, Findings& out) {
             "see what slows it down (SLOWLOG, LATENCY), or raise the node timeout if it is just far away");
 }
 
-// A client that the node turns away gets no vote from it. Many clients come back at the same time after a failure of the
-// network, so there must be some room.
+// Warns at 80 % of maxclients. A client that the node turns away gets no vote from it. After a network failure, many
+// clients reconnect at once, so the limit needs headroom.
 void check_connections(const NodeFacts& node, Findings& out) {
   if (node.most_connections == 0 || node.connections < node.most_connections * 8LL / 10) return;
   out.add(

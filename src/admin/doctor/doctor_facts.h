@@ -20,7 +20,8 @@ struct KeyLife {
   std::string key;
   std::optional<core::Millis> left;  // empty if the key never expires
   Token owner{};
-  std::optional<core::Millis> renewed_for{};  // the age of an agent's lock without an end
+  // Set if an agent renews this lock until somebody releases it: how long the lock has been held.
+  std::optional<core::Millis> renewed_for{};
 };
 
 struct NodeFacts {

@@ -1,5 +1,5 @@
-// This takes a few round trips, each to all nodes at once. If a node refuses a command, the refusal is recorded as a
-// fact. It is no error, since a Redis user that only needs locks may lack the permission.
+// Reading the facts takes a few round trips, each to all nodes at once. If a node refuses a command, the refusal is
+// recorded as a fact. It is no error, since a Redis user that only needs locks may lack the permission.
 #include "admin/doctor/redis_facts.h"
 
 #include <algorithm>

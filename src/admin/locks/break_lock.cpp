@@ -231,7 +231,8 @@ expected<Break, Error> Breaker::run() {
   return std::move(result_);
 }
 
-// A mistyped URL must not become a new database, in which nobody holds the lock.
+// Returns an error if the only node is a database without redlock's tables. Otherwise a mistyped URL would create the
+// tables in the wrong database, and `break` would report that nobody holds the lock.
 std::optional<Error> missing_tables(const ClientOptions& options) {
   const auto url = parse_node_url(options.nodes.size() == 1 ? options.nodes.front() : "");
   auto shot = url && url->is_database() ? std::optional(OneShot::open_to_look(options)) : std::nullopt;

@@ -1,8 +1,8 @@
 // Finds the locks that clients hold, by their keys on some of the nodes.
 //
-// A held lock has a key on q of N nodes. So any N - q + 1 nodes have at least one key of each, and the others
-// are not searched. The nodes that answer first are taken. If one of them fails, another takes its place, and
-// is searched from the beginning.
+// A held lock has a key on a quorum q of the N nodes. So any N - q + 1 nodes together have a key of every held lock,
+// and the other nodes need not be searched. The search uses the nodes that answer first. If one of them fails,
+// another takes its place, and is searched from the beginning.
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
@@ -104,7 +104,7 @@ void Search::begin(std::size_t i) {
   step(i, {});
 }
 
-// Asks for some keys, and for the next ones when they are here. So the node serves other clients in between.
+// Asks for one page of keys, and for the next only when it has arrived. So the node serves other clients in between.
 void Search::step(std::size_t i, const std::string& from) {
   shot_.node(i).find_keys(pattern_, from, [this, i](KeyPage page) {
     SearchedNode& node = nodes_[i];
@@ -128,7 +128,7 @@ bool Search::is_over() {
   return count(Phase::searching) == 0 && count(Phase::greeted) == 0;
 }
 
-// Reports the node that has most keys left, since the others will be ready before it.
+// Reports the node that has most keys left, since its search will end last.
 void Search::report_progress() const {
   if (!call_.progress) return;
   const auto left = [](const SearchedNode& node) { return node.keys - std::min(node.read, node.keys); };

@@ -20,8 +20,8 @@ namespace {
 
 // A node gets a few commands for each lock, so the requests of a step stay below 100 KB.
 constexpr std::size_t kLocksPerStep = 250;
-// Without a quorum, a step tells nothing about its locks. Then the next one asks all nodes on new connections, at most
-// this many times in a row.
+// A step in which no quorum answers tells nothing about its locks. The next step then reconnects and asks all nodes
+// again. This is the limit for such reconnects in a row.
 constexpr int kFreshStarts = 3;
 
 class Inspector {
@@ -50,7 +50,8 @@ class Inspector {
   }
 
  private:
-  // Nobody waits for these answers. They only show that a node is back.
+  // Sends a request to each node that is left out, without waiting for the answer. A node that answers is included
+  // again.
   void ask_silent_nodes(const std::string& key) {
     for (std::size_t n = 0; n < left_out_.size(); ++n) {
       if (!left_out_[n] || asked_[n]) continue;

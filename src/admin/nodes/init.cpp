@@ -88,7 +88,7 @@ class InitCall {
   bool heals_;
   std::vector<NodeProbe> probes_;
   std::vector<core::Millis> settling_;  // with reconfigure: how long each node settles
-  core::VoterList list_;                // which this call stores
+  core::VoterList list_;                // the list of the nodes that vote, which this call stores
   Init result_;
 };
 
@@ -155,8 +155,9 @@ std::string InitCall::objection_to_healing(std::size_t i) const {
          "(--reconfigure)";
 }
 
-// Afterwards the node is like one that restarted empty: it settles, and clients give it their list of the nodes that vote.
-// It settles for the longer max_ttl, so the leases of the clients that marked it are over as well.
+// Overwrites the marks of the named nodes with our settings. Such a node is then like one that restarted empty: it
+// settles, and clients store their list of the nodes that vote on it. It settles for the longer of the old and the
+// new max_ttl, so the leases granted under the old settings end first.
 void InitCall::heal(OneShot& shot) {
   for (const NodeProbe& probe : probes_) settling_.push_back(settling_of(probe, options_));
   const auto answers = shot.ask_all<MarkAnswer>([&](std::size_t i, auto done) {
@@ -195,8 +196,9 @@ std::string InitCall::list_for(std::size_t i) const {
       {probes_[i].found.server, i, core::Deployment(options_.guard.deployment), list_});
 }
 
-// Stores the list of the nodes of a new deployment, so that nobody takes one of them for another deployment. Clients may
-// do the same at this moment. So this keeps to their order (Voters::first_write), and stops if one was faster.
+// Stores the list of the nodes that vote on each node of a new deployment, so that no client uses one of them for
+// another deployment. Clients may be storing a list at the same moment. So write to one node at a time, in the order
+// of the server ids as clients do (core::Voters::first_write), and stop if a client was faster.
 void InitCall::store_lists(OneShot& shot) {
   const auto is_new = [](const NodeProbe& probe) { return probe.known() && probe.found.voters == ""; };
   if (probes_.size() < 2 || !std::all_of(probes_.begin(), probes_.end(), is_new)) return;

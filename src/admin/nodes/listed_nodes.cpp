@@ -18,7 +18,7 @@ std::string encoded(std::string_view text) {
   return result;
 }
 
-// The name on the list as an address that this machine can reach, if it is one.
+// Returns the first of the node's listed names that this machine can use as a network address, if there is one.
 std::optional<std::string> address_of(const core::VoterNode& node, const std::string& machine) {
   for (const std::string& name : node.names) {
     const std::string address = core::without_host(name, machine);

@@ -1,4 +1,5 @@
-// Finds the nodes that vote. The settings of this program may be older than the list on the nodes, and name others.
+// Finds the nodes that vote, by the list that is stored on the nodes. After a `redlock replace`, this program's
+// settings may be outdated and name other nodes.
 #pragma once
 
 #include <cstddef>
@@ -15,17 +16,18 @@ namespace redlock::admin {
 
 struct ListedNodes {
   core::VoterList list;  // without nodes if the servers have none
-  // Of all nodes on the list that can be reached by a name on it; without a list, of the nodes in the settings.
+  // The URLs of the listed nodes, except those whose names are no usable address on this machine. If the servers
+  // store no list, the URLs from the settings.
   std::vector<std::string> urls;
 };
 expected<ListedNodes, Error> nodes_that_vote(const ClientOptions& options);
 
-// Returns a URL for `address`, such as "redis9" or "10.0.0.9:6380". If `address` has no login or database, they are those
-// of the first of these URLs that names a server by its address. So is TLS. An address that is a URL already stays as it
-// is.
+// Returns a URL for `address`, such as "redis9" or "10.0.0.9:6380". The first URL in `urls` with a host and port
+// serves as the template: it decides on TLS, and supplies the login and the database number if `address` has none. An
+// address that is already a URL is returned unchanged.
 std::string url_like(const std::vector<std::string>& urls, const std::string& address);
 
-// Adds the URL, unless there is one of the same node already. Returns its position.
+// Appends `url` unless `urls` already has a URL of the same node. Returns the node's index in `urls`.
 std::size_t add_node(std::vector<std::string>& urls, const std::string& url);
 
 }  // namespace redlock::admin

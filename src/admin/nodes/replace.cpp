@@ -76,7 +76,8 @@ class ReplaceCall {
     if (old_ == probes_.size()) probes_.emplace_back().fail(Cause::not_connected, {});
     for (NodeProbe& probe : probes_)
       if (probe.known()) probe.state = state_of(probe, false, options_);
-    // While the old node's last locks end, there is nothing to write, unless a node has missed it.
+    // Forget the refusals from time to time, so that those nodes are asked again. Do not do so while waiting for the
+    // old node's last leases to end: normally nothing is written then.
     if (rounds_++ % kAskAgain == 0 && !left_at_) refusals_.assign(probes_.size(), {});
     seen_.clear();
     for (std::size_t i = 0; i < probes_.size(); ++i) {
@@ -97,7 +98,7 @@ class ReplaceCall {
     return probes_[i].known() && probes_[i].found.reading.settling_left > core::kSettlesForEver / 2;
   }
 
-  // Why the replacement cannot go on. A node that is only silent for a while is no reason.
+  // Returns why the replacement cannot go on, if it cannot. A node that is only temporarily silent does not stop it.
   [[nodiscard]] std::optional<std::string> objection() const {
     for (std::size_t i = 0; i < probes_.size(); ++i) {
       const NodeProbe& probe = probes_[i];
@@ -153,7 +154,7 @@ class ReplaceCall {
     return true;
   }
 
-  // Writes the lists at once, and then lets the old node settle for ever.
+  // Writes the step's lists to the nodes in parallel. Then, if the step says so, makes the old node settle for ever.
   void carry_out(const core::ReplacementStep& step) {
     begun_ = true;
     std::vector<const core::Voters::Write*> writes(shot_.size());
@@ -174,7 +175,7 @@ class ReplaceCall {
       if (!answers[i].refusal.empty()) refusals_[i] = answers[i].refusal;
   }
 
-  // The new node needs a mark, and settles first. Both can happen while the old one leaves.
+  // Marks the new node and makes it settle, unless that is done already. It can settle while the old node leaves.
   void mark_new() {
     const NodeProbe& probe = probes_[new_];
     const bool fits = probe.state == GuardState::ready || probe.state == GuardState::settling;
@@ -213,7 +214,8 @@ class ReplaceCall {
   }
 
   [[nodiscard]] core::Micros elapsed() const { return core::elapsed(*left_at_, shot_.engine().host().now()); }
-  // A former master may go on to serve clients for a while after its replica was promoted.
+  // Returns how long to wait for the leases that counted the old node's vote. This includes the guard's grace unless
+  // the node is known to have no replication: a former master may serve clients for a while after a failover.
   [[nodiscard]] core::Micros longest() const {
     const core::Reading& reading = probes_[old_].found.reading;
     const bool alone = probes_[old_].known() && reading.replicas == 0 && !reading.was_replica;
@@ -221,14 +223,14 @@ class ReplaceCall {
   }
 
   OneShot& shot_;
-  const ClientOptions& options_;  // of all clients: with as many nodes as vote
+  const ClientOptions& options_;  // as the clients have them, without the extra node of the replacement
   const ReplaceOptions& call_;
-  std::size_t old_;  // the number of the shot's nodes if it cannot be reached from here
+  std::size_t old_;  // index of the old node; shot_.size() if this machine has no address for it
   std::size_t new_;
   std::vector<NodeProbe> probes_;
   std::vector<core::SeenNode> seen_;
   std::optional<core::Instant> left_at_;  // when the old node had left
-  core::ListState left_with_;             // and the list at that time
+  core::ListState left_with_;             // the state of the list of nodes at `left_at_`
   std::vector<std::string> refusals_;     // why nodes did not write, if they answered with an error
   int rounds_ = 0;
   bool begun_ = false;

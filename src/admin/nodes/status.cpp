@@ -43,7 +43,7 @@ NodeStatus status_of(const NodeProbe& probe, const ClientOptions& options) {
 void sum_up(Status& status) {
   status.quorum = static_cast<int>(status.nodes.size() / 2 + 1);
   std::vector<milliseconds> waits;
-  bool client_refused = false;  // one node with other settings, or named twice, makes every call fail
+  bool client_refused = false;  // a mismatched or duplicate node makes every call of a client fail
   for (const NodeStatus& node : status.nodes) {
     if (votes(node.state)) ++status.voting;
     if (node.settling_left) waits.push_back(*node.settling_left);

@@ -13,7 +13,8 @@ namespace {
 std::string statements_of(const sql::Dialect& dialect) {
   std::string text;
   for (const sql::Statement& statement : dialect.create) {
-    // An older driver for MariaDB has a block that checks the table. Many programs would cut it at its semicolons.
+    // Skip BEGIN ... END blocks, which an older MariaDB driver uses to check the table. Many SQL clients would split
+    // such a block at its semicolons.
     if (!statement.text.starts_with("BEGIN ")) text += statement.text + ";\n";
   }
   return text;
