@@ -43,7 +43,8 @@ bool Connection::is_full() const {
   return answers_.size() >= kMostUnanswered || pending_ >= kMostBytes || unread_ >= kMostUnread;
 }
 
-// A client that does not read its answers is not read either. So it needs a bounded amount of memory.
+// Stops or resumes reading from the socket. A client that does not read its answers is paused, which bounds its
+// memory.
 void Connection::pause_or_go_on() {
   const bool wanted = !closed_ && !over_ && !is_full();
   if (wanted == reading_) return;
@@ -105,7 +106,7 @@ void Connection::execute(Words words) {
   over_ = over_ || session_->is_over();
 }
 
-// Ends the connection behind this error.
+// Sends this error after the outstanding answers, and then closes the connection.
 void Connection::refuse(std::string error) {
   journal_.on_turned_away(error, Journal::Clock::now());
   over_ = true;
@@ -132,7 +133,7 @@ void Connection::answer(std::uint64_t number, Reply reply, std::optional<core::I
   write_later();
 }
 
-// A message takes its place behind the answers.
+// Queues a Pub/Sub message after the outstanding answers.
 void Connection::push(Reply message) {
   if (closed_) return;
   if (unread_ >= 8 * kMostUnread) {  // as Redis does with a subscriber that reads nothing

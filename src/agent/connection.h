@@ -21,9 +21,10 @@ class Connection : public std::enable_shared_from_this<Connection> {
  public:
   // A client that sends more commands than this without reading the answers has to wait.
   static constexpr std::size_t kMostUnanswered = 1000;
-  static constexpr std::size_t kMostBytes = 32U << 20U;  // of its commands, by cost_of()
-  static constexpr std::size_t kMostUnread = 1U << 20U;  // bytes of answers
-  // What a connection may hold while the agent's memory is short. It is plenty for commands on locks.
+  static constexpr std::size_t kMostBytes = 32U << 20U;  // memory of unanswered commands, by cost_of()
+  static constexpr std::size_t kMostUnread = 1U << 20U;  // bytes of answers that the client has not read
+  // The memory that a connection may still use while the agent is short of memory (Server::is_short()). It is plenty
+  // for commands on locks.
   static constexpr std::size_t kSureBytes = 12U << 10U;
 
   Connection(Server& server, Shared& shared, bool is_local);
@@ -44,11 +45,12 @@ class Connection : public std::enable_shared_from_this<Connection> {
   };
   struct Writing;
   struct Pending {
-    std::size_t cost = 0;                // of the command
+    std::size_t cost = 0;                // bytes counted for the command, and later for its reply
     Journal::Clock::time_point began{};  // not set for commands that wait for a lock
-    bool is_quiet = false;               // see Journal::on_answer()
+    bool is_quiet = false;               // do not log an error reply
     std::optional<Reply> reply{};
-    std::optional<core::Instant> good_until{};  // see Operations::Done
+    // The reply grants or extends a lock, and must not be sent after this time.
+    std::optional<core::Instant> good_until{};
     int protocol = 2;
   };
 
@@ -72,11 +74,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
   RequestParser parser_;
   Handle handle_{};
   std::deque<Pending> answers_;  // in the order of the commands
-  std::uint64_t first_ = 0;      // the number of the first of them
+  std::uint64_t first_ = 0;      // the sequence number of answers_.front()
   std::string output_;
   std::size_t pending_ = 0;  // bytes of commands without an answer
   std::size_t unread_ = 0;   // bytes of answers that the client has not taken
-  std::size_t counted_ = 0;  // all bytes, as the server knows them
+  std::size_t counted_ = 0;  // this connection's share of Server::buffered_
   bool executing_ = false;
   bool will_write_ = false;
   bool reading_ = false;

@@ -30,13 +30,15 @@ void MovingLocks::make(const Change& change, Made done) {
   });
 }
 
-// The key of the old server outlives those of the nodes. So a lock that the nodes have was not free there meanwhile.
+// Lengthens the life, so that the key on the old server outlives the keys on the nodes. While the nodes have a lock,
+// it is then never free on the old server.
 Change MovingLocks::for_old(Change change) const {
   if (change.life != keeper::kEndless) change.life += change.life / 50 + 2 * keeper_.nodes.margin();
   return change;
 }
 
-// An instance that has not moved yet has taken this lock. If it goes on, the nodes must have it by the end of the move.
+// Extends or releases a lock that exists only on the old server, because it was taken there without the agent. An
+// extension also takes the lock on the nodes, so that it survives the end of the migration.
 void MovingLocks::take_over(const Change& change, const Made& done) {
   if (change.kind == Change::Kind::release)
     return old_->release(change.name, change.before,
@@ -53,7 +55,8 @@ void MovingLocks::take(const Change& change, const Made& done) {
     const auto given_back = [done, outcome](const auto& /*result*/) { done(outcome); };
     old_->release(change.name, change.value, then(given_back, given_back));
   };
-  // After an error the key stays, if the old server has set it. A holder with the same value may have it.
+  // If the old server gives no answer, do not delete the key, although it may have been set. The key could belong to
+  // another holder with the same value.
   old_->take(for_old(change), then(done, [=, this](bool is_ours) {
                is_ours ? keeper_.locks.make(change, on_nodes) : done(Outcome{});
              }));
@@ -61,7 +64,7 @@ void MovingLocks::take(const Change& change, const Made& done) {
 
 // Does on the old server what was done on the nodes.
 void MovingLocks::follow(const Change& change, const Outcome& outcome, const Made& done) {
-  // If it has gone there already, the lock is free all the same.
+  // The release succeeds even if the key is already gone from the old server.
   if (change.kind == Change::Kind::release)
     return old_->release(change.name, change.before, then(done, [done, outcome](bool) { done(outcome); }));
   old_->extend(for_old(change), true, then(done, [=, this](bool is_ours) {

@@ -1,8 +1,8 @@
-// The locks on the nodes and, while a running system moves to the agent, on the server that it used before. A client has
-// a lock only if it has it on both.
+// The lock store for `redlock agent --also`. While a running system migrates to the agent, each lock is kept both on
+// the nodes and on the Redis server that the system used before. A client holds a lock only if it holds it on both.
 //
-// The old server comes first when a lock is taken, and last when it is released. So a client that asks for a lock of the
-// old server never holds it on the nodes, not even for a moment, where it would hide the true holder.
+// A lock is taken on the old server first, and released there last. So a client never holds a lock on the nodes, even
+// briefly, while somebody else holds it on the old server. That would hide the true holder from readers.
 #pragma once
 
 #include <memory>
@@ -28,7 +28,8 @@ class MovingLocks final : public keeper::Store {
   void take_over(const Change& change, const keeper::Made& done);
   void take(const Change& change, const keeper::Made& done);
   void follow(const Change& change, const keeper::Outcome& outcome, const keeper::Made& done);
-  // Makes an answer of the old server an event of the client, from which the nodes may be asked.
+  // Returns a callback for the old server's answer. It calls `next`, or `failed` after an error, through
+  // Nodes::later(), because only code that runs there may send requests to the nodes.
   OldServer::Done then(const keeper::Made& failed, std::function<void(bool is_ours)> next);
 
   keeper::Keeper& keeper_;

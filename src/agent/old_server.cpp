@@ -11,7 +11,7 @@ namespace {
 using plain::Answer;
 using Answers = std::vector<Answer>;
 
-// A client that gets no answer at all would wait for longer.
+// After this time the client gets an error, rather than waiting for a silent server until its own timeout.
 constexpr Millis kTimeout{1000};
 
 // The last arguments are the options of SET for the key's life.
@@ -48,7 +48,8 @@ expected<std::unique_ptr<OldServer>, Error> OldServer::connect(uv_loop_t* loop,
   return old;
 }
 
-// An agent would refuse each lock, since the nodes have just given it away.
+// Detects that --also names a redlock agent by mistake. Each lock would then be taken twice on the same nodes, and
+// the second attempt would always fail.
 void OldServer::find_mistake() {
   server_->ask({{"INFO", "server"}}, kTimeout, [this](const expected<Answers, std::string>& answers) {
     if (answers && answers->front().text.find("redlock_version:") != std::string::npos)

@@ -1,6 +1,6 @@
-// The server that clients of the agent used before. While a running system moves to the agent, some of its instances
-// still lock there. So a lock of the agent is taken there as well, with the client's own value. Clients of the agent can
-// also extend and release locks that others have taken there.
+// The Redis server that clients used before the agent (--also). While a running system moves to the agent, some of
+// its instances still lock there. So a lock of the agent is taken there as well, with the client's own value. Clients
+// of the agent can also extend and release locks that others have taken there.
 #pragma once
 
 #include <uv.h>
@@ -21,13 +21,13 @@ namespace redlock::agent {
 
 class OldServer {
  public:
-  // Whether the key is as wanted. The errors are answers for a client.
+  // Gets whether the take, extension or release succeeded. An error is the text of the reply to the client.
   using Done = std::function<void(expected<bool, std::string>)>;
 
-  // `options.nodes` has the URL alone. Clients that select no database use that of the URL.
+  // `options.nodes` must contain only the old server's URL. Clients in database 0 use the URL's database there.
   static expected<std::unique_ptr<OldServer>, Error> connect(uv_loop_t* loop, const ClientOptions& options);
 
-  // Locks are given by their names on the nodes. `before` is the value that the lock has.
+  // These functions identify a lock by its name on the nodes. `before` is the value that its key must have now.
   void take(const Change& change, const Done& done);
   // A lock that has gone is taken again if `may_be_gone` is set.
   void extend(const Change& change, bool may_be_gone, const Done& done);

@@ -1,8 +1,8 @@
 // The agent's own commands, which do more than those of Redis:
 //
-//   REDLOCK.ACQUIRE name ttl [WAIT ms] [FENCE] [NOTE text]   waits in the nodes' queue, and extends the lock until it is
-//                                                            released or the connection ends. Answers the token, and with
-//                                                            FENCE a fencing token
+//   REDLOCK.ACQUIRE name ttl [WAIT ms] [FENCE] [NOTE text]   waits in the nodes' queue, and extends the lock until it
+//                                                            is released or the connection ends. Returns the token,
+//                                                            and with FENCE a fencing token
 //   REDLOCK.RELEASE name token
 //   REDLOCK.INSPECT name                                     who has the lock, since when, and how long it lasts
 //
@@ -29,7 +29,7 @@ class OwnCommands {
     std::uint32_t database;
   };
 
-  // `old_server`: some clients still lock on a server that these commands do not know (--also).
+  // `old_server` is true with --also. REDLOCK.ACQUIRE is refused then, because it does not lock on the old server.
   OwnCommands(keeper::Keeper& keeper, ClientOptions options, bool old_server)
       : keeper_(keeper), options_(std::move(options)), old_server_(old_server) {}
 

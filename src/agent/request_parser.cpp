@@ -102,12 +102,13 @@ std::optional<Words> RequestParser::typed(std::string_view line) {
   return words;
 }
 
-// Many commands often arrive together. So what was read is only deleted once it is most of the text.
+// Removes parsed bytes from the buffer. Many commands often arrive together, so to avoid moving the rest after each
+// one, this waits until half of the buffer, or kLongestLine bytes, are parsed.
 void RequestParser::drop_read() {
   if (at_ < bytes_.size() / 2 && at_ < kLongestLine) return;
   bytes_.erase(0, at_);
   at_ = 0;
-  constexpr std::size_t kKept = 2048;  // by a connection that waits
+  constexpr std::size_t kKept = 2048;  // the buffer capacity that an idle connection may keep
   if (bytes_.capacity() > kKept && bytes_.size() < bytes_.capacity() / 4) bytes_.shrink_to_fit();
 }
 

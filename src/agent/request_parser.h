@@ -15,7 +15,8 @@ using Words = std::vector<std::string>;  // a command and its arguments
 
 class RequestParser {
  public:
-  // The limits are far above what clients send to take a lock. A larger request is refused as soon as it names its size.
+  // The limits are far above what clients send to take a lock. A larger request is refused as soon as its header
+  // gives its size.
   static constexpr std::size_t kMostWords = 10'000;
   static constexpr std::size_t kMostBytes = 1024 * 1024;  // of one command
   static constexpr std::size_t kLongestLine = 64 * 1024;
@@ -38,7 +39,7 @@ class RequestParser {
   void drop_read();
 
   std::string bytes_;
-  std::size_t at_ = 0;       // what lies before was read
+  std::size_t at_ = 0;       // the offset in `bytes_` of the first byte that is not parsed yet
   std::size_t missing_ = 0;  // words of the present command that have not arrived
   std::size_t size_ = 0;     // bytes of the words that have arrived
   Words words_;

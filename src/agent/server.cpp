@@ -21,7 +21,7 @@ struct Server::Listener {
     uv_tcp_t tcp;
     uv_pipe_t pipe;
   };
-  std::string path{};  // to delete at the end
+  std::string path{};  // the socket file, which close() deletes
   uv_stream_t* stream() { return reinterpret_cast<uv_stream_t*>(&tcp); }
 };
 
@@ -34,7 +34,8 @@ namespace {
 
 constexpr int kBacklog = 511;
 
-// A socket that an ended agent has left behind stays in the way. One that somebody answers on does not go.
+// Whether `path` is a socket on which nobody listens. An agent that crashed leaves such a file, and it makes bind()
+// fail.
 bool is_stale(const std::string& path) {
   struct stat found {};
   if (stat(path.c_str(), &found) != 0 || !S_ISSOCK(found.st_mode)) return false;
@@ -75,7 +76,7 @@ expected<std::unique_ptr<OldServer>, Error> connect_old(uv_loop_t* loop, ClientO
   client.user.reset();  // the login is for the nodes alone
   client.password.reset();
   client.password_file.reset();
-  if (!parse_node_url(url)->tls) client.tls = {};  // it is for the nodes
+  if (!parse_node_url(url)->tls) client.tls = {};  // the TLS settings are meant for the nodes
   return OldServer::connect(loop, client);
 }
 
@@ -149,7 +150,7 @@ std::optional<std::string> Server::listen(const Address& address) {
     uv_pipe_init(loop_, &listener.pipe, 0);
     listener.stream()->data = &listener;
     if (auto fault = prepare(address.path)) return fault;
-    // Members of the group may use it, as well.
+    // Create the socket with mode 0660, so that members of its group can connect too.
     const mode_t before = umask(0117);
     status = uv_pipe_bind(&listener.pipe, address.path.c_str());
     umask(before);

@@ -51,7 +51,7 @@ class Server {
   Server& operator=(const Server&) = delete;
   ~Server();
 
-  // The ports of the addresses, which are new where they were 0.
+  // The addresses on which the server listens. A port 0 is replaced by the port that the system chose.
   [[nodiscard]] const std::vector<Address>& addresses() const { return addresses_; }
   // Ends all connections. The locks stay with their clients. The server may be destroyed when the loop has closed all
   // handles.
@@ -61,7 +61,7 @@ class Server {
   friend class Connection;
   struct Listener;
 
-  // Beyond this, connections get only what a few commands on locks need.
+  // If all connections together hold more memory than this, each is limited to Connection::kSureBytes.
   static constexpr std::size_t kMostBuffered = 160U << 20U;
 
   Server(uv_loop_t* loop, const ServerOptions& options, const ClientOptions& client,
@@ -91,8 +91,8 @@ class Server {
   std::unordered_map<const Connection*, std::shared_ptr<Connection>> connections_;
   std::vector<std::shared_ptr<Connection>> writing_;
   uv_prepare_t iteration_end_{};
-  uv_idle_t
-      no_sleep_{};  // active while `writing_` has entries, so that the loop does not wait for events before
+  // Active while `writing_` has entries, so that the loop does not block before they are written.
+  uv_idle_t no_sleep_{};
 };
 
 }  // namespace redlock::agent

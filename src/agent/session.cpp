@@ -70,8 +70,9 @@ void Session::execute_own(const Words& words, Answer answer) {
                       });
 }
 
-// Answers are sent in order. Behind a command that waits, a lock could be over before the client hears of it. So a take
-// waits, too, and with it what follows for its keys. Other locks are extended and released meanwhile.
+// Answers are sent in order. So if an earlier command still waits for a lock, a lock taken now could expire before
+// the client gets the answer. Therefore postpone a program that would take a lock, and all later programs on its
+// keys. Programs that extend or release other locks run at once.
 void Session::run(Program program, Answer answer) {
   const auto shares_a_key = [&](const Deferred& other) {
     return std::ranges::find_first_of(program.keys, other.program.keys) != program.keys.end();
@@ -232,7 +233,7 @@ Reply Session::script(const Words& words) {
   return Reply::error("ERR Unknown subcommand or wrong number of arguments for 'script'");
 }
 
-// A client that waits for a message would wait for ever.
+// Accepts only two known channels. The agent publishes on no other, so a subscriber would wait for ever.
 Reply Session::subscribe(const Words& words) {
   if (words.size() == 2 && words[1] == kMasterChannel)
     return Reply::push({Reply::bulk("subscribe"), Reply::bulk(words[1]), Reply::integer(1)});

@@ -20,7 +20,7 @@
 
 namespace redlock::agent {
 
-// The steps that long scripts of all clients may still take. They come back with time.
+// A token bucket of Lua steps that all clients share. A script draws on it when it exceeds its own allowance.
 class SpareSteps {
  public:
   std::int64_t& left();
@@ -38,7 +38,7 @@ struct Shared {
   Scripts scripts{};
   SpareSteps steps{};
   std::string password{};     // empty: none is needed
-  std::uint64_t clients = 0;  // that have ever connected
+  std::uint64_t clients = 0;  // how many clients have ever connected; the source of their ids
 };
 
 class Session : public std::enable_shared_from_this<Session> {
@@ -53,20 +53,20 @@ class Session : public std::enable_shared_from_this<Session> {
 
   // Executes a command. The answer may come later, and after those of later commands.
   void execute(Words words, Answer answer);
-  // The memory that a transaction holds, and a name.
+  // The bytes held for queued commands, watched keys and the client's name.
   [[nodiscard]] std::size_t held() const { return queued_bytes_ + watched_bytes_ + name_.size(); }
   // The version of the protocol that the client understands.
   [[nodiscard]] int protocol() const { return protocol_; }
   void turn_away() { shared_.own.turn_away(id_); }
-  // The client has said goodbye.
+  // Whether the client has sent QUIT.
   [[nodiscard]] bool is_over() const { return over_; }
 
  private:
   // The keys, and what Transaction::watch() has said about them.
   using Watched = std::map<std::string, std::optional<std::string>>;
-  // A program that would take a lock whose answer could not be sent yet.
+  // A program that run() postpones until earlier commands have stopped waiting for their locks.
   struct Deferred {
-    std::uint64_t behind;  // the latest command that waited before it
+    std::uint64_t behind;  // the number of the last waiting command before this program
     Program program;
     Answer answer;
   };

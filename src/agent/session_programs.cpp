@@ -1,4 +1,5 @@
-// How a session makes programs of its commands: single commands, scripts and transactions. See session.h.
+// The part of Session that turns single commands, scripts and transactions into keeper::Program objects: functions
+// that run on a Transaction, with the keys that they use.
 #include <algorithm>
 #include <span>
 #include <utility>
@@ -61,7 +62,7 @@ void Session::watch(const Words& words, Answer answer) {
         Reply::error("ERR a client may watch " + std::to_string(kMostQueued) + " keys, in one database"), {});
   }
   watched_bytes_ += cost_of(words);
-  Words keys;  // that were not watched before
+  Words keys;  // the keys that were not watched before
   for (const std::string& key : std::span(words).subspan(1))
     if (watched_->emplace(key, std::nullopt).second) keys.push_back(key);
   const auto see = [keys](Transaction& transaction) {
@@ -88,7 +89,8 @@ void Session::execute_queue(Answer answer) {
     return answer(Reply::error("EXECABORT Transaction discarded because of previous errors."), {});
   if (!watched->empty() && watched_database_ != database_)
     return answer(Reply::error("ERR the watched keys are in another database"), {});
-  // What WATCH sees may still be on its way. It comes first, since programs for one key run in their order.
+  // A pipelined WATCH may not have filled in `watched` yet. It does so before this program runs, since programs on
+  // the same key run in order.
   std::set<std::string> keys;
   for (const auto& [key, state] : *watched) keys.insert(key);
   for (const Program& part : *parts) keys.insert(part.keys.begin(), part.keys.end());

@@ -11,10 +11,11 @@ namespace redlock::agent {
 // `method`: for instance EVP_sha1().
 std::string digest(const std::string& text, const EVP_MD* method);
 
-// What the holder's note has of a lock's value, where agents of version 0.2 read it: a short value, or its digest.
+// Returns a lock's value in the form that agents of version 0.2 expect in the holder's note: a short value unchanged,
+// a long one as its digest.
 std::string noted_value(const std::string& value);
 
-// The reverse: returns the one of these words whose digest is `noted`, or else `noted`.
+// Reverses noted_value(): returns the element of `words` whose digest is `noted`. If there is none, returns `noted`.
 std::string value_among(const std::vector<std::string>& words, const std::string& noted);
 
 }  // namespace redlock::agent

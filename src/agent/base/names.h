@@ -1,4 +1,4 @@
-// The names of src/keeper that the whole agent uses.
+// Imports the types and functions of src/keeper that the whole agent uses.
 #pragma once
 
 #include "keeper/commands/operations.h"

@@ -12,7 +12,8 @@ namespace redlock::agent {
 namespace {
 
 constexpr int kDeepest = 20;  // tables within tables
-// A table may hold the same large text or table many times.
+// The limit for a converted reply. Lua's memory limit does not bound it, since a table may refer to the same large
+// string or table many times.
 constexpr std::size_t kMostBytes = 2U << 20U;
 
 void push_field(lua_State* state, const char* name, const std::string& text) {

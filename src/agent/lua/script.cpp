@@ -1,5 +1,5 @@
-// An error of Lua leaves a function by longjmp(), which runs no destructor. So the functions that Lua calls keep their
-// objects in Input.
+// Lua raises errors with longjmp(), which runs no destructors. So the functions that Lua calls keep their C++ objects
+// in the struct Input, not in local variables.
 #include "agent/lua/script.h"
 
 #include <time.h>
@@ -16,7 +16,7 @@
 
 namespace redlock::agent {
 
-// Lua's allocator gets it. Freeing always works.
+// The state of Lua's allocator, which enforces Script::kMostBytes. Freeing and shrinking never hit that limit.
 struct ScriptMemory {
   std::size_t used = 0;
   std::size_t allocated = 0;  // in this run
@@ -48,7 +48,8 @@ constexpr std::size_t kBytesOfAStep = 32;
 constexpr std::size_t kStepsOfACommand = 40;
 constexpr std::size_t kStepsOfARun = 20'000;
 constexpr std::size_t kStepsOfAWord = 400;
-// Some single steps take long, such as comparing large texts. So processor time counts, too, far above that of normal steps.
+// A single instruction can be slow, such as a comparison of large strings. So CPU time is limited too: this much of
+// it counts as one step, which is far more than a normal step takes.
 constexpr std::chrono::nanoseconds kTimeOfAStep{400};
 // What a script may keep between runs, in global variables or as garbage.
 constexpr std::size_t kMostKept = 128U << 10U;
@@ -139,7 +140,7 @@ int say_yes(lua_State* state) {
   return 1;
 }
 
-// string.rep of the library runs for seconds without a step of Lua.
+// Replaces string.rep. The original can run for seconds in C, where no steps are counted.
 int repeat(lua_State* state) {
   std::size_t size = 0;
   const char* const text = luaL_checklstring(state, 1, &size);
@@ -153,7 +154,7 @@ int repeat(lua_State* state) {
   return 1;
 }
 
-// string.find without patterns, which can run for hours without a step of Lua.
+// Replaces string.find, and refuses patterns. Matching a pattern can run for hours in C, where no steps are counted.
 int find_plain(lua_State* state) {
   std::size_t size = 0;
   const char* const text = luaL_checklstring(state, 1, &size);
@@ -227,7 +228,8 @@ void push_list(lua_State* state, std::span<const std::string> texts) {
   }
 }
 
-// Lua calls this every few steps. A script could catch the error and go on, so from then on each step fails.
+// Lua calls this every few steps. A script could catch the error and go on, so once the limit is reached, every
+// further instruction fails.
 void check_steps(lua_State* state, lua_Debug* /*unused*/) {
   Input& input = input_of(state);
   input.steps += kStepsBetweenChecks;
@@ -237,7 +239,8 @@ void check_steps(lua_State* state, lua_Debug* /*unused*/) {
   luaL_error(state, Script::kTooLong);
 }
 
-// The script itself is at the first place of the stack of the state.
+// Runs the script inside lua_cpcall(). The only argument is a pointer to the Input; the compiled script is in the
+// registry.
 int run_protected(lua_State* state) {
   auto& input = *static_cast<Input*>(lua_touserdata(state, 1));
   lua_pushlightuserdata(state, &input);
@@ -253,7 +256,7 @@ int run_protected(lua_State* state) {
   return 0;
 }
 
-// What went wrong: a text, or the table of an error that redis.call() has raised.
+// Returns the message of the error on top of the stack, which is a string, or a table that redis.call() has raised.
 std::string error_text(lua_State* state) {
   const Reply error = read_error(state);
   if (error.is_error()) return error.text;
@@ -278,8 +281,8 @@ std::optional<std::string> Script::load() {
     return "ERR no memory for the script";
   // Redis 7 allows a first line such as "#!lua".
   const auto begin = text_.starts_with("#!") ? std::min(text_.find('\n'), text_.size()) : 0;
-  if (text_.compare(begin, 1, LUA_SIGNATURE, 1) == 0)
-    return "ERR a script must be a text";  // it could break out
+  // Refuse precompiled bytecode, which could escape from the sandbox.
+  if (text_.compare(begin, 1, LUA_SIGNATURE, 1) == 0) return "ERR a script must be a text";
   if (luaL_loadbuffer(state, text_.data() + begin, text_.size() - begin, "@user_script") != 0)
     return "ERR Error compiling script: " + error_text(state);
   lua_setfield(state, LUA_REGISTRYINDEX, kScript);

@@ -1,5 +1,5 @@
-// A Lua script of a client. It runs as in Redis, but its redis.call() works on a Transaction. There are no files, no
-// clock but Redis' own, and no way to load code. Steps and memory have limits.
+// A Lua script of a client. It runs as in Redis, but its redis.call() works on a Transaction. It has no access to
+// files, has no clock but the command TIME, and cannot load code. Steps and memory have limits.
 #pragma once
 
 #include <cstddef>
@@ -20,8 +20,8 @@ struct ScriptMemory;
 
 class Script {
  public:
-  // Of one run. A step is an instruction of Lua, or some bytes that it allocates or passes to a command. Scripts that take
-  // a lock need about 200.
+  // The step limit of one run. A step is one Lua instruction, or a few bytes that the script allocates or passes to a
+  // command. Scripts that take a lock need about 200 steps.
   static constexpr std::int64_t kMostSteps = 500'000;
   static constexpr const char* kTooLong = "ERR the script runs for too long";
   static constexpr std::size_t kMostBytes = 8U << 20U;
@@ -32,7 +32,8 @@ class Script {
   Script& operator=(const Script&) = delete;
   ~Script();
 
-  // A run has enough steps for any work on locks. It takes further ones from `spare`, up to kMostSteps.
+  // Each run gets a free allowance of steps that is enough for any work on locks. Further steps are deducted from
+  // `spare`, the budget that all clients share. No run takes more than kMostSteps.
   Reply run(Transaction& transaction, std::span<const std::string> keys,
             std::span<const std::string> arguments, std::int64_t& spare);
   // The bytes that the script needs between runs.

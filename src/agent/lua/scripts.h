@@ -14,15 +14,15 @@ namespace redlock::agent {
 
 class Scripts {
  public:
-  // More than this many are forgotten, the one first that nobody has used for the longest time. Clients then send the text
-  // again.
+  // The limits of the cache. Beyond them, the least recently used script is dropped. Its clients get NOSCRIPT, and
+  // send the text again.
   static constexpr std::size_t kMost = 200;
   static constexpr std::size_t kMostBytes = 32U << 20U;
 
   struct Known {
     std::string sha;
     std::shared_ptr<Script> script;
-    std::size_t bytes = 0;  // that it needs; 0 if it was known before
+    std::size_t bytes = 0;  // the script's memory; add() returns 0 if the script was cached already
   };
 
   // Returns the script with this text, and compiles it if it is new.
@@ -32,7 +32,7 @@ class Scripts {
   void clear();
 
  private:
-  std::list<Known> used_;  // the latest first
+  std::list<Known> used_;  // the most recently used first
   std::unordered_map<std::string, std::list<Known>::iterator> by_sha_;
   std::size_t bytes_ = 0;
 };
