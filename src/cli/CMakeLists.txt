@@ -1,5 +1,5 @@
-# The program `redlock`. It takes locks by the public headers, like any user of the library. It contains the library, even if
-# others use the shared one, so that a single file is enough.
+# The program `redlock`. It takes locks through the public headers, like any user of the library. It links the library
+# statically, even if the shared one is built, so that it can be installed as a single file.
 #
 # All sources but main.cpp are a library, so that tests can call functions without starting the program.
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" *.cpp)
@@ -18,8 +18,8 @@ else()
   set(agent agent/left_out.cpp)
 endif()
 add_library(redlock_cli STATIC ${sources} ${exporter} ${agent})
-# Several units, so that a change compiles only a part. The sources with CLI11 or JSON share theirs: these headers are
-# slow to compile.
+# Split the unity build into several groups, so that a change recompiles only one. The sources that include CLI11 form
+# one group, and those that include the JSON library another, because these headers are slow to compile.
 set_target_properties(redlock_cli PROPERTIES UNITY_BUILD_MODE GROUP)
 set(index 0)
 foreach(source IN LISTS sources exporter agent)

@@ -25,9 +25,9 @@ namespace redlock::cli {
 
 namespace {
 
-// Runs the command. `run`, `acquire`, `break`, `exporter`, `agent` and `replace` handle signals themselves, because they
-// hold or wait for something. So do `top` and `status --watch`, which must restore the terminal. The other commands
-// are short and leave nothing behind when a signal ends them.
+// Runs the command. `run`, `acquire`, `break`, `exporter`, `agent`, `bench` and `replace` handle signals themselves,
+// because they hold or wait for something. So do `top` and `status --watch`, which must restore the terminal. The
+// other commands are short and leave nothing behind when a signal ends them.
 int dispatch(Arguments& arguments, Output& output) {
   const bool waits = std::holds_alternative<RunArguments>(arguments.command) ||
                      std::holds_alternative<AcquireArguments>(arguments.command) ||

@@ -80,7 +80,8 @@ int agent(const ClientOptions& given, const AgentArguments& arguments, Signals& 
   uv_run(&loop, UV_RUN_DEFAULT);
   server->reset();
   uv_loop_close(&loop);
-  // For a service, the signal is the usual end. After ^C, main.cpp ends the program by the signal.
+  // A signal is the normal way to stop a service, so exit with 0. After ^C, return 128 + the signal instead, for
+  // which main.cpp ends the program by that signal.
   return signals.typed(signal) ? kSignalBase + signal : number(Exit::ok);
 }
 

@@ -12,7 +12,7 @@ namespace redlock::cli {
 
 class OwnNode {
  public:
-  // Makes the file, and lets `client` use nothing else. The error is one line.
+  // Makes the file, and makes it the only node in `client`. The error is one line.
   static expected<OwnNode, std::string> make(ClientOptions& client);
   OwnNode(OwnNode&& other) noexcept : folder_(std::exchange(other.folder_, {})) {}
   OwnNode& operator=(OwnNode&&) = delete;

@@ -1,5 +1,5 @@
-// Who holds a lock, as text: for the tables, for messages to those who wait, and for other people's
-// `redlock inspect`.
+// Describes the holder of a lock: as text for tables and messages, and as the identity that this program stores on
+// the nodes for others to see.
 #pragma once
 
 #include <chrono>

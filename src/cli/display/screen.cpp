@@ -16,12 +16,13 @@ namespace redlock::cli {
 
 namespace {
 
-// Ignores errors: the next picture follows soon.
+// Ignores errors: the next frame follows soon.
 void draw(std::string_view text) {
   [[maybe_unused]] const ssize_t written = ::write(STDOUT_FILENO, text.data(), text.size());
 }
 
-// On a terminal that does not control this process, nobody else can be in the foreground.
+// tcgetpgrp() fails if the terminal is not this process's controlling terminal. That counts as foreground, since job
+// control does not apply then.
 bool in_background() {
   const pid_t group = ::tcgetpgrp(STDOUT_FILENO);
   return group > 0 && group != ::getpgrp();

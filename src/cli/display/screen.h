@@ -1,6 +1,5 @@
-// Shows pictures that fill the terminal, and restores the terminal afterwards. It overwrites a picture line
-// by line, so that it does not flicker. It uses the terminal's alternate screen, so that the old text comes
-// back at the end.
+// Draws full-screen frames on the terminal, and restores the terminal afterwards. It overwrites a frame line by line,
+// to avoid flicker. It uses the terminal's alternate screen, so that the old text comes back at the end.
 #pragma once
 
 #include <termios.h>
@@ -18,10 +17,10 @@ class Screen {
   Screen(const Screen&) = delete;
   Screen& operator=(const Screen&) = delete;
 
-  // Whether standard output is a terminal that can show pictures.
+  // Whether standard output is a terminal that can show full-screen frames.
   [[nodiscard]] static bool is_possible();
 
-  // Does nothing while this program runs in the background: the terminal then belongs to another one.
+  // Does nothing while this program runs in the background: the terminal then belongs to another program.
   void enter();
   void leave();
   // Whether keys can be read now.

@@ -1,4 +1,5 @@
-// Shows something again and again, as `status --watch` and `top` do, until a key or a signal ends it.
+// The refresh loop of `redlock status --watch` and `redlock top`. It fetches data from the nodes and displays it at a
+// fixed interval, until a key or a signal ends the program.
 #pragma once
 
 #include <chrono>
@@ -10,7 +11,7 @@
 
 namespace redlock::cli {
 
-// What is shown. Each function that returns an exit code can end the program with it.
+// A view that watch() refreshes. show() and type() return an exit code to end the program, or nothing to continue.
 class Watched {
  public:
   Watched() = default;
@@ -18,18 +19,19 @@ class Watched {
   Watched& operator=(const Watched&) = delete;
   virtual ~Watched() = default;
 
-  // Asks the nodes. Silent nodes take seconds, so this runs in a thread of its own. Meanwhile repaint() and
-  // type() may be called, but not show().
+  // Fetches new data from the nodes. That takes seconds if a node is silent, so it runs in a worker thread. Meanwhile
+  // the main thread may call repaint() and type(), but not show().
   virtual void look() = 0;
-  // Shows what look() has found.
+  // Displays the data that the last look() has fetched.
   virtual std::optional<int> show() = 0;
-  // Shows the same again, for instance because the terminal has a new size.
+  // Redraws the data of the last show(), for instance after the terminal was resized.
   virtual void repaint() = 0;
-  // Handles keys, as the terminal sent them. Only called if the screen reads keys.
+  // Handles keyboard input, given as the raw bytes from the terminal. Only called if Screen::has_keys() is true.
   virtual std::optional<int> type(std::string_view) { return std::nullopt; }
 };
 
-// Looks every `interval`. Returns the exit code. `screen` may be one that was never entered.
+// Calls look() and then show() once per `interval`, and returns the program's exit code. For plain output without a
+// terminal, pass a `screen` on which enter() was not called.
 int watch(Watched& watched, Screen& screen, std::chrono::milliseconds interval, Signals& signals);
 
 }  // namespace redlock::cli

@@ -1,5 +1,5 @@
-// Turns a survey into metrics. There is no registry: each scrape makes all metrics anew, so nodes that are gone leave
-// nothing behind.
+// Turns a Survey into metrics. It uses no prometheus::Registry: each scrape makes all metrics anew, so nodes that are
+// gone leave nothing behind.
 #include "cli/exporter/deployment_metrics.h"
 
 #include <chrono>

@@ -49,7 +49,8 @@ int exporter(const ClientOptions& client, const ExporterArguments& arguments, Si
     signal = end_requested(signals);
   }
   deployment->stop();  // otherwise the server would wait for scrapes that wait for a silent node
-  // For a service, the signal is the usual end. After ^C, main.cpp ends the program by the signal.
+  // A signal is the normal way to stop a service, so exit with 0. After ^C, return 128 + the signal instead, for
+  // which main.cpp ends the program by that signal.
   return signals.typed(*signal) ? kSignalBase + *signal : number(Exit::ok);
 }
 

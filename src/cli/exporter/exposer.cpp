@@ -29,7 +29,8 @@ expected<std::shared_ptr<void>, std::string> expose(ListenAddress& address, std:
     served->server.emplace(std::vector<std::string>{"listening_ports", address.text(), "num_threads", "32",
                                                     "request_timeout_ms", "2000"});
   } catch (const std::exception& error) {
-    // The address is free, so this is the reason: Debian builds the HTTP library civetweb without IPv6.
+    // listen_fault() has found the address free. So for an IPv6 address, the likely cause is that Debian builds the
+    // HTTP library civetweb without IPv6.
     const bool v6 = address.host.find(':') != std::string::npos;
     return unexpected<std::string>(fmt::format(
         "cannot listen on {}: {}", address.text(),

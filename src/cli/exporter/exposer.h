@@ -12,8 +12,8 @@
 
 namespace redlock::cli {
 
-// Serves the metrics as long as the result exists. Sets the port of `address` if it was 0. The error names `option`,
-// which chooses the address.
+// Serves the metrics as long as the result exists. Sets the port of `address` if it was 0. `option` is the
+// command-line option that sets the address, for the error message.
 expected<std::shared_ptr<void>, std::string> expose(ListenAddress& address, std::string_view option,
                                                     std::shared_ptr<::prometheus::Collectable> metrics);
 

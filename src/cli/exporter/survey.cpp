@@ -14,7 +14,7 @@ namespace {
 
 using std::chrono::steady_clock;
 
-// However many servers scrape the exporter, the nodes have this pause between two looks.
+// However many servers scrape the exporter, the nodes have this pause between two surveys.
 constexpr std::chrono::seconds kPause{4};
 // Prometheus gives up after 10 s.
 constexpr std::chrono::seconds kLongestScrape{6};

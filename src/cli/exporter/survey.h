@@ -1,6 +1,6 @@
-// Looks at the nodes and the locks for `redlock exporter`. A look costs every node some work, and takes
-// seconds if a node is silent or has many keys. So Prometheus starts a look, but does not always wait for its
-// end.
+// Surveys the nodes and the locks for `redlock exporter`. A survey costs every node some work, and takes seconds if a
+// node is silent or has many keys. So it runs in a worker thread: a scrape starts it, but does not always wait for
+// its end.
 #pragma once
 
 #include <chrono>
@@ -20,7 +20,7 @@
 
 namespace redlock::cli {
 
-// All locks of one kind.
+// The totals for all locks of one kind. prometheus::kind_of() derives the kind from a lock's name.
 struct KindSurvey {
   std::size_t held = 0;
   std::size_t waiting = 0;                  // clients that wait for one of them
@@ -29,8 +29,8 @@ struct KindSurvey {
 };
 
 struct Survey {
-  std::optional<admin::Status> status;      // empty before the first look, and if it failed
-  std::map<std::string, KindSurvey> kinds;  // also kinds of former looks, which may have no locks now
+  std::optional<admin::Status> status;      // empty before the first survey, and if it failed
+  std::map<std::string, KindSurvey> kinds;  // keeps the kinds of earlier surveys, even without locks
   bool complete = false;                    // the latest count saw every lock
   std::chrono::duration<double> took{0};
   std::optional<std::chrono::steady_clock::time_point> counted;  // the end of the latest count
@@ -42,11 +42,12 @@ class Surveyor {
   Surveyor(ClientOptions client, std::function<void(const std::string&)> warn);
   Surveyor(const Surveyor&) = delete;
   Surveyor& operator=(const Surveyor&) = delete;
-  // Waits for a look that has begun. That takes about twice the connect timeout if a node is silent.
+  // Waits for a running survey. That takes about twice the connect timeout if a node is silent.
   ~Surveyor();
 
-  // Returns a survey that is a few seconds old at most. Waits for it for 6 s at most: after that, the result
-  // is what is known until then. The numbers of many locks are older (rest_after()). Any thread may call this.
+  // Starts a survey unless the last one ended only a few seconds ago. Waits for it for at most 6 s, and then returns
+  // what is known. If there are many locks, they are counted less often (rest_after()), so their numbers may be
+  // older. Any thread may call this.
   Survey latest();
   // Makes latest() return at once from now on.
   void stop();
@@ -58,15 +59,14 @@ class Surveyor {
 
   const ClientOptions client_;
   const std::function<void(const std::string&)> warn_;
-  bool denied_ = false;  // the latest count of locks
-  std::chrono::steady_clock::time_point
-      locks_due_{};   // until then, a look asks only for the state of the nodes
-  std::mutex mutex_;  // protects the members below
+  bool denied_ = false;                                // the latest count of locks failed for lack of rights
+  std::chrono::steady_clock::time_point locks_due_{};  // until then, surveys skip counting the locks
+  std::mutex mutex_;                                   // protects the members below
   std::condition_variable_any changed_;
   Survey survey_;
   bool looking_ = false;
-  std::chrono::steady_clock::time_point began_{};  // the latest look
-  std::chrono::steady_clock::time_point next_{};   // no look begins before this time
+  std::chrono::steady_clock::time_point began_{};  // when the latest survey began
+  std::chrono::steady_clock::time_point next_{};   // no survey begins before this time
   std::jthread worker_;                            // the last member, since it uses the others
 };
 

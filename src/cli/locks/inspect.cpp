@@ -29,7 +29,8 @@ Exit verdict(const std::vector<admin::Inspection>& inspections) {
   return denied ? Exit::denied : Exit::no_quorum;
 }
 
-// One lock that is certainly not held decides, whatever is unknown about the others.
+// For --held: the exit code says whether all locks are held. If one is certainly not held, the answer is no, even if
+// the state of others is unknown.
 int answer_held(const std::vector<admin::Inspection>& inspections, Output& output) {
   if (output.json && !output.print(inspection_json(inspections))) return number(Exit::internal);
   const admin::Inspection* unknown = nullptr;

@@ -82,7 +82,7 @@ void append(std::vector<Value>& to, std::vector<Value>& from) {
   to.insert(to.end(), std::make_move_iterator(from.begin()), std::make_move_iterator(from.end()));
 }
 
-// Returns a key by which a smaller one comes first. Locks without the value come last.
+// Returns the key for sorting in ascending order. Locks whose value is unknown come last.
 auto sort_key(const HeldLock& lock, ListOrder order) {
   const auto rank = [](bool known, long long value) { return std::pair(known ? 0 : 1, value); };
   switch (order) {

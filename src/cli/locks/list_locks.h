@@ -19,11 +19,11 @@ namespace redlock::cli {
 // A lock that one client holds, or several together.
 struct HeldLock {
   std::string name;
-  // Of a shared lock, these are about the client that has held it longest.
+  // For a shared lock, `token`, `holder` and `age` describe the client that has held it longest.
   std::string token;
   std::optional<admin::HolderInfo> holder{};       // empty: not known yet, or the client is an old version
   std::vector<admin::Holder> holders{};            // only of a shared lock: all that hold it
-  std::optional<std::chrono::milliseconds> age{};  // empty if `holder` is
+  std::optional<std::chrono::milliseconds> age{};  // empty if `holder` is empty
   std::optional<std::chrono::milliseconds> left{};
   std::optional<std::size_t> waiting{};  // empty: unknown
   std::string_view
@@ -35,31 +35,34 @@ struct HeldLocks {
   std::vector<HeldLock> locks;
   std::vector<std::string> faulty;   // names whose keys have a fault, as `inspect` shows it
   std::vector<std::string> unclear;  // names of locks that may be held: too few nodes answered
-  std::string refusal;               // why a node did not permit to look at `unclear`; empty: no node refused
+  std::string refusal;               // a node's login or permission error for a lock in `unclear`; else empty
 };
 
 // Returns what `seen` says about a lock; empty if nobody holds it. `now` is the time for its age.
 std::optional<HeldLock> held_lock(const admin::Inspection& seen, std::chrono::system_clock::time_point now);
 
-// `top` and the exporter read up to this many locks as often as they are asked to.
+// Up to this many locks, `top` and the exporter read all of them at every refresh. With more, they pause between two
+// full reads (rest_after()).
 inline constexpr std::size_t kFewLocks = 2000;
 
-// Returns how long to rest after a search, and after reading more locks: ten times as long as that `took`. `unclear`
-// is the number of names for which too few nodes answered. If most answers were missing, the time was spent waiting,
-// and the result must be corrected soon.
+// Returns how long to pause after a search or a full read of the locks: ten times the time it `took`, to limit the
+// load on the nodes. `unclear` is the number of names for which too few nodes answered. If the search was incomplete
+// or most names are unclear, pause only for `took`: the time went into timeouts, and the result should be corrected
+// soon.
 inline std::chrono::steady_clock::duration rest_after(std::chrono::steady_clock::duration took,
                                                       const admin::FoundLocks& found, std::size_t unclear) {
   return found.complete && 2 * unclear <= found.names.size() ? 10 * took : took;
 }
 
-// Gets some of the locks, and how many percent of the names are done. Different threads call it, one at a time.
+// A callback that receives a batch of locks, and the percentage of names that are done. Different threads call it,
+// one at a time.
 using TakeLocks = std::function<void(HeldLocks some, int percent)>;
 
 // Asks the nodes who holds these locks, and passes the results to `take`. After `stop`, the rest is left out.
 expected<void, Error> read_locks_in_steps(const ClientOptions& client, const std::vector<LockName>& names,
                                           const TakeLocks& take, const std::stop_token& stop = {});
 
-// The same with all results at once. `progress` gets each new percentage.
+// Like read_locks_in_steps(), but returns all results at once. `progress` gets each new percentage.
 expected<HeldLocks, Error> look_at_locks(const ClientOptions& client, const std::vector<LockName>& names,
                                          const std::function<void(int percent)>& progress = {},
                                          const std::stop_token& stop = {});

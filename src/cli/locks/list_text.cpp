@@ -47,7 +47,7 @@ std::string some_of(const std::vector<std::string>& names) {
 }  // namespace
 
 std::string locks_table(const std::vector<HeldLock>& locks, std::size_t width, bool colored) {
-  // Who holds which lock, and since when, is never left out.
+  // NAME, HOLDER and AGE have no rank, so they stay even on a narrow terminal.
   std::vector<Column> columns = {{.title = "NAME", .least = 20},
                                  {.title = "HOLDER", .least = 18},
                                  {.title = "AGE", .right = true},

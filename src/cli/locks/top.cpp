@@ -1,6 +1,6 @@
-// `redlock top`: the nodes, and below them the locks that are held, live. Each look asks for the state of the
-// nodes and of the locks whose names are known. New names come from a search that runs less often. If there are
-// many locks, only the search reads all of them, and a look reads those on the screen.
+// `redlock top`: the nodes, and below them the locks that are held, live. Each refresh, Top::look(), asks for the
+// state of the nodes and of the locks whose names are known. New names come from a search that runs less often. If
+// there are many locks, only the search reads all of them, and a refresh reads those on the screen.
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -32,7 +32,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// How long a look waits for a search, so that the picture has the names of now. Most searches are shorter.
+// How long a refresh waits for a running search, so that it shows current names. Most searches end sooner.
 constexpr milliseconds kPatience{300};
 
 // What the latest search has found.
@@ -42,7 +42,7 @@ struct Known {
   std::optional<std::string> read_at{};  // set if there are many: the time of day when all were read
 };
 
-// What one look has found.
+// What one call of Top::look() has fetched.
 struct Seen {
   std::optional<admin::Status> status;
   std::optional<Known> known;  // set if a search has ended
@@ -160,7 +160,7 @@ class Top final : public Watched {
                                           format_duration(every_), to_string(rows_.order()));
     std::string text = fmt::format("{:<42}q: quit  s: sort  space: scroll\n", title);
     if (!status_) return text + "\n  asking the nodes\n";
-    // In a low window, the locks need the room more than the nodes do.
+    // In a window with few lines, leave out the nodes to make room for the locks.
     text += short_status(*status_, width, colored, height < 16 ? NodeLines::hidden : NodeLines::shown) + "\n";
     if (!known_) return text + "  " + search_.progress() + "\n";
     return text + rows_.text(remarks(*known_, colored), width, height - std::min(height, count_lines(text)),
@@ -173,7 +173,7 @@ class Top final : public Watched {
   Output& output_;
   LockSearch search_;
   Keys keys_;
-  Seen found_;                  // belongs to the thread that looks, until show()
+  Seen found_;                  // only the worker thread in look() uses it, until show() is called
   std::optional<Known> known_;  // changes only in show(), so both threads may read it
   std::optional<admin::Status> status_;
   LockRows rows_;
@@ -186,7 +186,7 @@ class Top final : public Watched {
 
 int top(const ClientOptions& client, const TopArguments& arguments, Signals& signals, Output& output) {
   ClientOptions silent = client;
-  silent.log = nullptr;  // the picture shows which nodes fail, and lines of the log would spoil it
+  silent.log = nullptr;  // the screen shows which nodes fail, and log lines would garble it
   Screen screen(true);
   screen.enter();
   Top top(silent, arguments, screen, output);

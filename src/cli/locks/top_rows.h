@@ -18,14 +18,14 @@ class LockRows {
 
   // Replaces all locks.
   void replace(HeldLocks all);
-  // Takes a later result for the locks `asked`, and shows it in their rows until the next call. A lock that is free now
-  // keeps its row, since the rows behind it may be just as outdated.
+  // Shows newer results for the locks in `asked`, until the next call. A lock that has become free keeps its row: the
+  // rows that would move up in its place may be just as outdated.
   void update(const std::vector<LockName>& asked, HeldLocks seen);
   // Scrolls, or changes the order.
   void press(Key key);
 
-  // Returns the summary and the table, in at most `height` lines if a row fits into these. `remarks` are whole lines
-  // to show above the table.
+  // Returns the summary and the table, in at most `height` lines, but with at least one row. `remarks` are whole
+  // lines to show above the table.
   std::string text(const std::string& remarks, std::size_t width, std::size_t height, bool colored);
   // The names of the rows that text() has returned.
   [[nodiscard]] std::vector<LockName> shown() const;
@@ -37,9 +37,9 @@ class LockRows {
   [[nodiscard]] std::string table(std::size_t width, bool colored) const;
 
   ListArguments wanted_;
-  HeldLocks seen_;        // its locks are arranged
+  HeldLocks seen_;        // its locks are filtered and sorted by arrange()
   HeldLocks latest_;      // from update(): a row for each lock that was asked for
-  std::size_t held_ = 0;  // the number of locks, with those that the user does not want to see
+  std::size_t held_ = 0;  // the number of locks, before filtering
   std::size_t top_ = 0;   // the first row that is shown
   std::size_t page_ = 1;  // how many rows fit
 };

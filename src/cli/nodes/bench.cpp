@@ -39,7 +39,8 @@ struct Answering {
   std::size_t all = 0;
 };
 
-// Missing nodes change the figures, and may even make them better.
+// Counts the nodes that answer. The report shows that number, since missing nodes change the figures, and may even
+// improve them.
 Answering answering(const ClientOptions& client) {
   const auto seen = admin::inspect(client, {*LockName::make("redlock-bench")});
   if (!seen) return {client.nodes.size(), client.nodes.size()};
@@ -92,7 +93,7 @@ std::string table_of(const std::vector<Load>& loads, const Answering& answers, b
   return text;
 }
 
-// Clients of a busy deployment would wait longer while this measures.
+// Returns a failure if locks are or may be in use, because the benchmark would slow down their clients.
 std::optional<Failure> refusal(const ClientOptions& client, const std::stop_token& stop) {
   const auto found = admin::find_locks(client, {.stop = stop});
   if (!found) return failure(found.error());

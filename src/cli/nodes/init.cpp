@@ -62,7 +62,7 @@ bool confirmed(std::string_view question) {
   return line == "y" || line == "Y" || line == "yes";
 }
 
-// init refuses such a node, since there is nothing to do.
+// Whether the node was refused only because it is ready already. The table does not show that as an error.
 bool was_ready(const admin::NodeInit& node) {
   return node.outcome == InitOutcome::refused && node.found == admin::GuardState::ready;
 }

@@ -35,7 +35,7 @@ Spread spread_of(std::vector<microseconds>& times) {
   return {times[times.size() / 2], times[times.size() * 99 / 100], times.back()};
 }
 
-// Nobody else uses these names.
+// The process id and the time make the name unique, so no other client competes for the lock.
 std::string name_of(int caller) {
   return "redlock-bench:" + std::to_string(::getpid()) + ":" +
          std::to_string(std::chrono::system_clock::now().time_since_epoch().count()) + ":" +

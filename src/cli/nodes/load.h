@@ -19,7 +19,7 @@ struct Spread {
   std::chrono::microseconds most{0};
 };
 
-// So many callers took and released locks one after the other, each a lock of its own.
+// The result of one measurement, in which `callers` threads each took and released a lock of their own in a loop.
 struct Load {
   int callers = 0;
   std::size_t locks = 0;
@@ -29,13 +29,14 @@ struct Load {
   std::size_t failed = 0;  // calls that got no lock, because nodes answered too late or not at all
 };
 
-// Measures for `time` with each of the numbers of callers. `begins` is called before each. The error is that of the first
-// lock, if that could not be had. If `stop` is requested, this releases its locks and returns `cancelled`.
+// Runs one measurement of length `time` for each number in `callers`, and calls `begins` before each. It first takes
+// one trial lock, and returns the error if that fails. If `stop` is requested, it releases its locks and returns
+// `cancelled`.
 expected<std::vector<Load>, Error> measure_load(const ClientOptions& client, const std::vector<int>& callers,
                                                 std::chrono::milliseconds time, const std::stop_token& stop,
                                                 const std::function<void(int)>& begins);
 
-// Returns the shortest ttl that makes sense on nodes that answer like this.
+// Returns the shortest ttl that makes sense for the measured latencies.
 std::chrono::milliseconds shortest_ttl(const std::vector<Load>& loads);
 
 }  // namespace redlock::cli

@@ -12,8 +12,8 @@ namespace redlock::cli {
 // {"done", "written", "nodes": [{"node", "found", "outcome", "settling_ms", "error"}], "notes": [...]}
 std::string init_json(const admin::Init& init);
 
-// {"ready", "ready_in_ms", "quorum", "voting", "nodes": [{"node", "state", "settling_left_ms", "version",
-// "role", "run_id", "clock_offset_ms", "clock_uncertainty_ms", "round_trip_ms", "uptime_s", "locks",
+// {"ready", "ready_in_ms", "quorum", "voting", "leaving", "joining", "nodes": [{"node", "state", "settling_left_ms",
+// "version", "role", "run_id", "clock_offset_ms", "clock_uncertainty_ms", "round_trip_ms", "uptime_s", "locks",
 // "more_locks", "error", "product"}]}. Unknown values are null.
 std::string status_json(const admin::Status& status);
 

@@ -30,14 +30,16 @@ std::string lease_json(std::string_view name, std::string_view token, std::chron
 std::string release_json(std::string_view name, std::string_view token, Released result,
                          const std::vector<NodeReport>& nodes);
 
-// {"locks": [{"name", "verdict", "owner", "time_left_ms", "nodes": [...], "faults": [...], "holders":
-// [{"token", "permit", "time_left_ms"}]}]}. Values that do not exist are null. Owners that are not printable
-// ASCII are written with \xNN. Only a shared lock has holders; a reader's permit is null.
+// {"locks": [{"name", "verdict", "owner", "time_left_ms", "nodes": [...], "faults": [...], "holders": [{"token",
+// "permit", "time_left_ms", "holder"}], "holder", "waiting"}]}. Values that do not exist are null. Owners that are
+// not printable ASCII are written with \xNN. Only a shared lock has holders; a reader's permit is null.
 std::string inspection_json(const std::vector<admin::Inspection>& inspections);
+
+// {"replaced", "by", "nodes": [...]}: the old node, the new node, and the nodes that vote now.
+std::string replace_json(const ReplaceArguments& arguments, const admin::Replaced& replaced);
 
 // {"name", "result", "waited_ms", "expires_in_ms", "nodes": [{..., "broken"}]}. A node has the same fields as
 // in the JSON of `inspect`, and "broken".
-std::string replace_json(const ReplaceArguments& arguments, const admin::Replaced& replaced);
 std::string break_json(std::string_view name, const admin::Break& broken);
 
 // {"config": {"file", "settings": [{"name", "value", "source", "where"}]}}

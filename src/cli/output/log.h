@@ -1,5 +1,5 @@
-// The log of the program. The library logs on the thread that extends leases, so nobody waits for a line to be written
-// (standard_error.h).
+// The log of the program. The library logs on the thread that extends leases, which must never block. So log lines
+// are only queued, and another thread writes them (cli/system/standard_error.h).
 #pragma once
 
 #include "cli/output/output.h"

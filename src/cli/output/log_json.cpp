@@ -27,7 +27,7 @@ Json entry(LogLevel at, std::chrono::system_clock::time_point when, std::string_
   return {{"time", utc_time(time)}, {"level", name_of(at)}, {"message", std::string(message)}};
 }
 
-// The log adds the end of the line.
+// Removes the newline, because the logger adds its own.
 std::string without_end(std::string line) {
   line.pop_back();
   return line;

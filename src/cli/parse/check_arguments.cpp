@@ -1,4 +1,4 @@
-// Converts the words and options of one command. To add a command or an option, add it to Interpreter.
+// To add a command, add a branch to Interpreter::command(). To add an option, read it in the function of its command.
 #include "cli/parse/check_arguments.h"
 
 #include <fmt/format.h>
@@ -207,7 +207,7 @@ class Interpreter {
     return {values_.take(parse_listen("--listen", text)).value_or(ListenAddress{})};
   }
 
-  // Reads the URL of the one server.
+  // Reads the value of --also, which must be the URL of exactly one Redis server.
   std::string old_server(const Given& given) {
     const auto urls = values_.take(parse_nodes(given.where, given.text));
     if (!urls) return {};

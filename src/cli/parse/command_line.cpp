@@ -90,8 +90,8 @@ TlsOptions tls_options(const Settings& settings, const Words& nodes, bool nodes_
   return tls;
 }
 
-// Passes the password to the library. Of a regular file, only the name is passed: the library reads it for
-// each connection, so the password can change. A pipe yields its password only once, so it is read here.
+// Passes the password to the library. For a regular file, only its name is passed: the library reads it for each
+// connection, so the password can change. A pipe yields its password only once, so it is read here.
 void take_password(const Settings& settings, ClientOptions& client, Values& values) {
   const auto file = settings.find("password-file");
   const char* inherited = environment("REDLOCK_PASSWORD");

@@ -64,8 +64,8 @@ ConfigArguments effective(const Settings& settings, const std::optional<ConfigFi
       shown.value = mask_passwords(given->text);
       shown.source = name_of(given->source);
       shown.where = given->where;
-      // The place of a value from the file ends with the setting's name: "redlock.conf:3: ttl". Remove the
-      // name, because the table has a column for it.
+      // For a value from the file, `where` ends with the setting's name: "redlock.conf:3: ttl". Remove the name,
+      // because the table has a column for it.
       if (given->source == Source::file) shown.where.resize(shown.where.size() - each.name.size() - 2);
     } else {
       shown.source = "default";

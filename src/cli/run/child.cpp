@@ -94,7 +94,7 @@ Child::Child(Child&& other) noexcept
 
 Child::~Child() {
   if (ended_) return;
-  signal(SIGKILL);  // the lease ends next
+  signal(SIGKILL);  // the lease is about to be released, so the command must not go on
   if (!go_.valid()) return;
   go_.close();
   while (::waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
@@ -151,7 +151,8 @@ bool Child::left_processes() const {
 
 bool Child::group_gone() const {
   group_gone_ = group_gone_ || (::kill(-pid_, 0) != 0 && errno == ESRCH);
-  if (group_gone_) warden_.reset();  // it has nothing to guard, and would count as a process that is left
+  // The warden has nothing left to guard, and left_processes() would count it.
+  if (group_gone_) warden_.reset();
   return group_gone_;
 }
 

@@ -61,7 +61,7 @@ class Child {
   pid_t pid_;
   Descriptor go_;      // pipe to the process: one byte starts the command; closing the pipe cancels it
   Descriptor status_;  // pipe from the process: has errno if exec() failed; else it is closed without data
-  bool has_siblings_;  // this program also has children of the shell that it replaced by exec
+  bool has_siblings_;  // this process inherited children from the shell that exec'ed it
   mutable std::unique_ptr<Warden> warden_;
   bool ended_ = false;
   mutable bool group_gone_ = false;  // group_gone() has returned true

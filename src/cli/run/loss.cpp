@@ -13,7 +13,7 @@ Loss explain_loss(const std::optional<Error>& error) {
       return std::find(causes.begin(), causes.end(), node.cause) != causes.end();
     }));
   };
-  // Whether these causes alone leave no majority.
+  // Whether so many nodes failed with these causes that the others are no majority.
   const auto decide = [&](std::initializer_list<Cause> causes) {
     return !nodes.empty() && nodes.size() - count(causes) <= nodes.size() / 2;
   };
@@ -39,7 +39,8 @@ Loss explain_loss(const std::optional<Error>& error) {
   const std::size_t fine = count({Cause::none});
   if (!nodes.empty() && fine <= nodes.size() / 2)
     return lost("too few nodes could be used to extend it", kStatus);
-  const bool only_names_lock = error && error->detail.ends_with('\'');  // one of several
+  // With several locks, `detail` may only name the lock that failed, which explains nothing.
+  const bool only_names_lock = error && error->detail.ends_with('\'');
   if (error && !error->detail.empty() && !only_names_lock) return lost(error->detail, kStatus);
   return lost("it was not extended in time, since this process was stopped or the nodes were slow",
               "a longer --ttl allows for longer delays");

@@ -13,7 +13,8 @@ struct Loss {
   std::string remedy;
 };
 
-// `error` is that of an extension after the command was ended. There is none if the nodes have recovered meanwhile.
+// `error` comes from one more attempt to extend the lease, made after the command was ended. It is empty if that
+// attempt succeeded, because the nodes have recovered.
 Loss explain_loss(const std::optional<Error>& error);
 
 }  // namespace redlock::cli

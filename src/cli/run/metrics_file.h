@@ -1,5 +1,5 @@
-// Keeps the file of `redlock run --metrics-file`. node_exporter may read it at any time, so it is always
-// whole.
+// Writes the file of `redlock run --metrics-file`. node_exporter may read it at any time, so it is replaced
+// atomically.
 #pragma once
 
 #include <optional>
@@ -13,8 +13,8 @@ namespace redlock::cli {
 // Returns why the file cannot be written, in one line. Call it before the lock is taken.
 std::optional<std::string> metrics_file_fault(const std::string& path);
 
-// Adds the run to the metrics in the file. A fault is only a note: the work is done, and its exit code
-// matters more.
+// Adds the run to the metrics in the file. A failure is only printed as a note: the command has run, and its exit
+// code matters more.
 void update_metrics_file(const std::string& path, const std::string& lock, const RunRecord& run,
                          const Output& output);
 

@@ -1,5 +1,5 @@
-// Writes and reads the text format of Prometheus, as far as one label needs it. The program has this option even if it
-// was built without prometheus-cpp, and that library cannot read the format.
+// Writes and reads the text format of Prometheus, for metrics with a single label. It does not use prometheus-cpp:
+// --metrics-file must work in builds without that library, and the library cannot parse the format.
 #include "cli/run/run_metrics.h"
 
 #include <fmt/format.h>
@@ -18,7 +18,7 @@ struct RunMetrics::Description {
   std::string_view help;
 };
 
-// In the order of the enumeration.
+// In the order of RunMetrics::Metric.
 const std::array<RunMetrics::Description, RunMetrics::count> RunMetrics::kDescriptions{{
     {"redlock_run_duration_seconds", "gauge", "How long the command ran the last time."},
     {"redlock_run_exit_code", "gauge", "Exit code of the latest run."},

@@ -93,7 +93,7 @@ Supervisor::Outcome Supervisor::run() {
 void Supervisor::check() {
   hear_warden();
   check_command();
-  hear_warden();  // it may have ended the command just now
+  hear_warden();  // the warden may have ended the command just now
   check_lease();
   tell_warden();
 }
@@ -106,10 +106,12 @@ void Supervisor::hear_warden() {
   outcome_.lost = outcome_.lost || sent.kill;
 }
 
-// The warden's SIGTERM comes a little after ours, so that the command gets only one.
+// Sets the warden's timers. Its SIGTERM is due a little later than ours, and is cancelled once we have sent ours. So
+// the command gets only one.
 void Supervisor::tell_warden() const {
   if (child_.warden() == nullptr) return;
-  const Clock before = now();  // read first: if this process is stopped between the two, the end is too early
+  // Read the clock before left(). If this process is stopped in between, `end` is then too early, not too late.
+  const Clock before = now();
   const Clock end = before + left();
   const Clock kill_at = end - plan_.kill_margin;
   if (outcome_.told) return child_.warden()->set(std::nullopt, std::min(kill_at, kill_at_));
@@ -164,7 +166,7 @@ void Supervisor::keep_lock() {
 milliseconds Supervisor::next_check() const {
   if (outcome_.outlasted) return kSurvivorPoll;
   if (outcome_.killed) return kGroupPoll;
-  // No event reports an extension, but the warden should soon know of it.
+  // No event reports that the lease was extended. So wake up often enough to move the warden's timers forward.
   if (!outcome_.told) return std::min(left() - plan_.term_at(), left() / 8);
   const milliseconds kill_in = std::min(kill_at_ - now(), left() - plan_.kill_margin);
   return child_.ended() ? std::min(kill_in, kGroupPoll) : kill_in;

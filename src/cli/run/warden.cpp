@@ -23,9 +23,10 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// No event reports that a process group has ended.
+// How often to check whether the process group has ended. No event reports that.
 constexpr int kGroupPollMs = 5;
-// How long a killed group may take to end. Its dead processes stay in it if nobody reaps them.
+// How many such checks to make after SIGKILL before giving up. The group may never become empty: dead processes stay
+// in it until somebody reaps them.
 constexpr int kLooksAfterKill = 1000;
 
 // A time of 0 stops the timer.
@@ -61,7 +62,8 @@ expected<std::unique_ptr<Warden>, int> Warden::start(pid_t group, const Setup& s
     return unexpected<int>(errno);
   for (const int end : {0, 1}) warden->line_[end] = Descriptor(ends[end]);
   if (::pipe2(ends, O_CLOEXEC) != 0) return unexpected<int>(errno);
-  // Whichever end is closed first, the kernel signals the owner of the other one.
+  // When one end of the pipe is closed, the kernel sends SIGKILL to the owner of the other end. The order of closing
+  // is unknown, so make the command's group the owner of both.
   for (const int end : {0, 1}) {
     warden->fuse_[end] = Descriptor(ends[end]);
     ::fcntl(ends[end], F_SETOWN, -group);
@@ -75,7 +77,8 @@ expected<std::unique_ptr<Warden>, int> Warden::start(pid_t group, const Setup& s
     ::close(unwanted);
     warden->watch(group, setup);
   }
-  ::setpgid(warden->pid_, warden->pid_);  // `timeout` and shells signal the whole group of `run`
+  // Give the warden a process group of its own, since `timeout` and shells signal the whole group of `run`.
+  ::setpgid(warden->pid_, warden->pid_);
   warden->line_[1].close();
   return warden;
 }

@@ -1,9 +1,9 @@
 // A second process beside `redlock run` that ends the command's process group in time if `run` cannot, because it was
 // killed or is stopped.
 //
-// Both processes share two timers, which `run` moves on as the lease is extended. When they fire, the warden sends
-// SIGTERM and SIGKILL. If `run` dies, the warden sends SIGTERM at once, and SIGKILL after the grace at the latest. If both
-// die, the kernel sends SIGKILL.
+// Both processes share two timers, which `run` moves forward as the lease is extended. The warden sends SIGTERM when
+// the first fires, and SIGKILL when the second does. If `run` dies, the warden sends SIGTERM at once, and SIGKILL
+// after the grace at the latest. If both processes die, the kernel sends SIGKILL.
 #pragma once
 
 #include <sys/types.h>
@@ -20,8 +20,9 @@ namespace redlock::cli {
 class Warden {
  public:
   struct Setup {
-    std::chrono::milliseconds grace{0};  // after the death of `run`
-    // A database frees a session's lock when the connection ends. So the warden keeps it open while the command lives.
+    std::chrono::milliseconds grace{0};  // the time from SIGTERM to SIGKILL if `run` dies
+    // With lock=session, a database frees the lock when the connection closes. So the warden keeps the inherited
+    // connections open while the command lives.
     bool keeps_connections = false;
   };
   // What the warden has sent to the group.
@@ -37,7 +38,8 @@ class Warden {
   // Ends the warden, and leaves the group alone.
   ~Warden();
 
-  // Sets when to send the signals, as times of CLOCK_BOOTTIME. Without `term_at`, the group has got SIGTERM already.
+  // Sets when to send the signals, as times of CLOCK_BOOTTIME. Leave `term_at` empty if the group has got SIGTERM
+  // already.
   void set(std::optional<std::chrono::milliseconds> term_at, std::chrono::milliseconds kill_at) const;
   Sent sent();
   // Call this for each child that was reaped. If somebody has killed the warden, its id may go to another process.
@@ -53,9 +55,12 @@ class Warden {
   pid_t pid_ = -1;
   Descriptor term_timer_;
   Descriptor kill_timer_;
-  Descriptor line_
-      [2];  // a socket for `run` and one for the warden: it reports its signals, and notices the end of `run`
-  Descriptor fuse_[2];  // a pipe: when its ends are closed, the kernel kills the group
+  // A socket pair: [0] for `run`, [1] for the warden. The warden reports on it which signals it has sent, and sees it
+  // close when `run` dies.
+  Descriptor line_[2];
+  // A pipe that both processes hold open. When both have died, it closes, and the kernel sends SIGKILL to the group
+  // (O_ASYNC, F_SETSIG).
+  Descriptor fuse_[2];
   Sent sent_;
 };
 

@@ -9,7 +9,7 @@
 
 namespace redlock::cli {
 
-// `where` begins the error.
+// An error message starts with `where`, the name of the option.
 expected<AgentAddress, std::string> parse_agent_address(std::string_view where, std::string_view text);
 
 }  // namespace redlock::cli

@@ -88,7 +88,7 @@ struct InitArguments {
   admin::InitOptions options;
   bool yes = false;
   bool print_sql = false;
-  std::vector<std::string> heal{};  // nodes
+  std::vector<std::string> heal{};  // the nodes that --heal names
 };
 
 struct StatusArguments {
@@ -111,7 +111,7 @@ struct AgentAddress {
 
 struct AgentArguments {
   std::vector<AgentAddress> listen;
-  std::string password;  // that clients must give; empty: none
+  std::string password;  // the password that clients must give; empty: none
   bool strict_ttl = false;
   std::optional<ListenAddress> metrics{};
   std::string also{};  // the URL of a Redis server where other clients still lock; empty: there is none

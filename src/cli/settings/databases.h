@@ -1,4 +1,4 @@
-// What the program adds to the library's URLs of databases.
+// Helpers for nodes that are databases: relative SQLite paths, missing drivers, and the choice of advice in errors.
 #pragma once
 
 #include <optional>
@@ -8,12 +8,13 @@
 
 namespace redlock::cli {
 
-// Returns the value of `nodes` in the settings file `config`. If it is a relative SQLite file, the path is made absolute:
-// it starts at the folder of the settings file, like all other paths there. Any other value is returned as it is.
+// `nodes` is the value of that setting in the settings file `config`. If it is a relative SQLite file, the path is
+// made absolute: it starts at the folder of the settings file, like all other paths there. Any other value is
+// returned as it is.
 std::string with_file_beside(const std::string& config, std::string_view nodes);
 
-// If one of the nodes is a database that this program was built without, returns one line that says how to build it
-// with it. The URLs are valid.
+// If this program was built without the driver for one of the nodes, returns one line that says how to add it. The
+// URLs must be valid.
 std::optional<std::string> left_out_database(const std::vector<std::string>& nodes);
 
 // Errors name nodes by their labels. To give the right advice, the program remembers which of them are databases.

@@ -79,11 +79,12 @@ expected<std::vector<std::string>, std::string> parse_nodes(std::string_view whe
       std::count_if(entries.begin(), entries.end(), [](const auto& one) { return !one.text.empty(); });
   if (named == 0) return fault(fmt::format("it names no node; write {}", kForm));
   std::vector<std::string> nodes;
-  std::size_t first_host = 0;  // without redis://, counted from 1
+  std::size_t first_host = 0;  // the position of the first entry without a scheme, from 1; 0: none
   bool all_plain = true;
   for (const options::ListEntry& entry : entries) {
     const std::size_t number = nodes.size() + 1;
-    // If it were skipped, one client could use three nodes and another only two of them, and both could get the lock.
+    // An empty entry is an error. If it were skipped, clients could end up with different lists of nodes, and two of
+    // them could get the same lock.
     if (entry.text.empty())
       return fault(fmt::format("URL {} of the list is empty: is a variable unset? Else take a separator away",
                                number));

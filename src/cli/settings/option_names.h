@@ -8,9 +8,8 @@
 
 namespace redlock::cli {
 
-// Replaces the library's names with the program's: max_ttl becomes --max-ttl. If `settings` is given, a
-// value that is not from the command line is named by its place: REDLOCK_MAX_TTL, or
-// /etc/redlock/redlock.conf:3: max-ttl.
+// Replaces the library's names with the program's: max_ttl becomes --max-ttl. If `settings` is given, a value that is
+// not from the command line is named by its source: REDLOCK_MAX_TTL, or /etc/redlock/redlock.conf:3: max-ttl.
 std::string in_our_words(std::string text, const Settings* settings = nullptr);
 
 }  // namespace redlock::cli

@@ -1,5 +1,5 @@
-// Error messages may quote invalid URLs, and passwords in those
-// must be hidden, too. So this file finds passwords without the URL parser.
+// Error messages may quote invalid URLs, and passwords in those must be hidden, too. So this file finds passwords
+// without the URL parser.
 #include "cli/settings/secrets.h"
 
 #include <algorithm>
@@ -32,8 +32,8 @@ std::size_t end_of_url(std::string_view text, std::size_t begin) {
   return std::min(end, text.find_first_of(" \t\r\n", begin));
 }
 
-// Returns where the first password begins that has a key, as in Host=db;Password=x or ?sslPassword=x, and is not yet `found`.
-// Returns the end of the text if there is none.
+// Returns the offset of the first password that is written as key=value, as in Host=db;Password=x or ?sslPassword=x.
+// Skips those that `found` already covers. Returns text.size() if there is none.
 std::size_t password_behind_key(std::string_view text, const std::vector<Range>& found) {
   if (text.find_first_of(";?") == std::string_view::npos) return text.size();
   for (auto equals = text.find('='); equals != std::string_view::npos; equals = text.find('=', equals + 1)) {
@@ -75,7 +75,7 @@ std::vector<Range> find_passwords(std::string_view text) {
     else if (behind < end)
       found.push_back({behind, end});
   }
-  // Such a password may have any character, so everything behind its key counts.
+  // A password written as key=value may contain any character, so treat the whole rest of the text as the password.
   if (const std::size_t begin = password_behind_key(text, found); begin < text.size()) {
     std::erase_if(found, [begin](const Range& range) { return range.begin >= begin; });
     if (found.empty() || found.back().end < begin) found.push_back({begin, begin});

@@ -62,7 +62,7 @@ std::optional<std::string> listen_fault(const ListenAddress& address) {
   const Resolved resolved = resolve(address);
   if (!resolved) return "not an IP address";
   const Descriptor socket(::socket(resolved->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  // As every server does, so that connections of a server that has just ended do not matter.
+  // Set SO_REUSEADDR as the real server does, so that old connections in TIME_WAIT do not make bind() fail.
   const int yes = 1;
   if (socket.valid() && ::setsockopt(socket.number(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) == 0 &&
       ::bind(socket.number(), resolved->ai_addr, resolved->ai_addrlen) == 0 &&

@@ -18,7 +18,8 @@ struct ListenAddress {
   [[nodiscard]] std::string text() const;
 };
 
-// Reads an IP address and a port. Port 0 stands for any free one. `where` begins the error.
+// Reads an IP address and a port. Port 0 stands for any free one. An error message starts with `where`, the name of
+// the option.
 expected<ListenAddress, std::string> parse_listen(std::string_view where, std::string_view text);
 
 // Whether only this machine reaches the address.

@@ -1,4 +1,4 @@
-// Tells the service manager, such as systemd, what a service does. The unit then has Type=notify.
+// Reports the state of this service to a service manager such as systemd, for units with Type=notify.
 #pragma once
 
 #include <string_view>

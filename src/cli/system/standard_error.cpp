@@ -21,7 +21,8 @@ namespace {
 
 // Enough for about 70 lines a second during one minute.
 constexpr std::size_t kMostWaiting = 4096;
-// The two seconds are counted in steps, so that the time in which this process is stopped counts as one.
+// flush() waits its two seconds in short steps. So if this process is stopped, as by ^Z, the whole pause counts as
+// only one step.
 constexpr int kSteps = 20;
 constexpr std::chrono::milliseconds kStep{100};
 
@@ -45,7 +46,8 @@ class Writer {
     const std::lock_guard lock(mutex_);
     started_ = started_ || process::start_thread("redlock-stderr", [this] { run(); });
     if (!started_) {
-      if (takes_text(0)) write_whole(std::string_view(text).substr(0, PIPE_BUF));  // so much cannot block
+      // Without a thread, write directly. After a successful poll(), up to PIPE_BUF bytes do not block.
+      if (takes_text(0)) write_whole(std::string_view(text).substr(0, PIPE_BUF));
       return;
     }
     if (waiting_.size() == kMostWaiting) waiting_.pop_front();

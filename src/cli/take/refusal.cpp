@@ -46,7 +46,7 @@ Failure held_by_another(Error error, const AcquireArguments& arguments, const In
   const auto who = lock == locks.end() || !error.detail.empty() ? std::nullopt : who_holds(*lock);
   if (who) {
     error.detail = *who;
-    error.time_left.reset();  // says little, since that holder extends the lock
+    error.time_left.reset();  // the time left would mislead, since the holder extends the lock
   }
   Failure failed = failure(error);
   failed.message = fmt::format("{}: {}{}", which, failed.message, who ? "; wait for it (--wait)" : "");
@@ -54,7 +54,8 @@ Failure held_by_another(Error error, const AcquireArguments& arguments, const In
   return failed;
 }
 
-// One node with other settings stops all clients. That needs another remedy than a client with wrong settings.
+// Explains an error from mismatched deployment settings. If most nodes have our settings, the other nodes are at
+// fault, and the message says how to heal them. Otherwise our own settings are probably wrong.
 Failure with_other_settings(const ClientOptions& client, const std::string& title, const Error& error) {
   Failure failed = failure(error, title);
   const auto status = admin::status(client, {.count_locks = false});

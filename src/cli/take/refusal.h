@@ -1,4 +1,5 @@
-// Tells the user of `run` and `acquire` why there is no lock. It asks the nodes what the library's error does not say.
+// Tells the user of `run` and `acquire` why there is no lock. It asks the nodes for details that the library's error
+// lacks, such as who holds the lock.
 #pragma once
 
 #include <optional>

@@ -18,7 +18,8 @@ int acquire(const ClientOptions& client, const AcquireArguments& arguments, Sign
   Taken taken = take_lock(named, arguments, signals, output);
   if (!taken.lease) return output.fail(*taken.failure);
   auto& lease = taken.lease;
-  // To wait for this thread later would use up validity that was printed already.
+  // Join the thread that looks up the previous holder before printing. It may take seconds, and waiting for it
+  // afterwards would use up the validity that was printed.
   if (taken.asks.joinable()) {
     taken.asks.join();
     if (lease->valid_for() < arguments.options.ttl / 2) static_cast<void>(lease->extend());

@@ -32,8 +32,9 @@ Waited wait_for_lock(const ClientOptions& client, LockManager& manager, const Ac
 // continued. Drops all other signals.
 std::optional<int> end_requested(Signals& signals);
 
-// Runs `work` in a thread of its own, and `meanwhile` here, several times a second. Returns when `work` has ended: 0, or
-// the signal that asked the program to end. `work` should end soon after its token was stopped by such a signal.
+// Runs `work` in a thread of its own, and calls `meanwhile` on this thread several times a second. If a signal asks
+// the program to end, requests a stop through the stop_token; `work` should then return soon. Returns after `work`
+// has ended: that signal, or 0 if there was none.
 int run_until_signal(Signals& signals, const std::function<void(const std::stop_token&)>& work,
                      const std::function<void()>& meanwhile = {});
 
