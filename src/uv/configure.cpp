@@ -70,7 +70,8 @@ std::string machine_name() {
   return name.data();
 }
 
-// Describes this process to other people, or the process for which the client works.
+// Returns the host, program and process id that holder notes show. They are those of this process, unless the options
+// name another one on whose behalf the client works.
 std::string identity_of(const HolderIdentity& holder, const std::string& host) {
   return core::holder_identity(holder.host.empty() ? host : holder.host,
                                holder.program.empty() ? program_invocation_short_name : holder.program,
@@ -89,7 +90,7 @@ expected<Configuration, Error> configure(const ClientOptions& options) {
     if (auto missing = missing_component(*url))
       return unexpected<Error>(Error{ErrorCode::invalid, std::move(*missing), {}, {}});
     fill_in_login(*url, options);
-    made.client.session_locks = url->session_locks;  // it is then the only node
+    made.client.session_locks = url->session_locks;  // such a database is always the only node
     made.client.node_labels.push_back(url->label());
     made.host.nodes.push_back(std::move(*url));
   }
@@ -102,8 +103,8 @@ expected<Configuration, Error> configure(const ClientOptions& options) {
   made.client.machine = machine_name();
   made.client.prefix = options.prefix;
   made.client.max_ttl = options.max_ttl;
-  // The guard protects locks that a node may have forgotten. The locks of a session end with its connection, and the
-  // client then knows that they are lost.
+  // The guard detects nodes that may have forgotten locks. Session locks need none: they end with their connection, so
+  // the client knows when they are lost.
   const bool guarded = options.guard.enabled && !made.client.session_locks;
   made.host.guarded = guarded;
   made.client.guard.on = guarded;
@@ -116,7 +117,8 @@ expected<Configuration, Error> configure(const ClientOptions& options) {
   made.client.log_level = options.log_level;
   made.client.observer = options.observer;
   if (!made.client.session_locks) made.client.holder = identity_of(options.holder, made.client.machine);
-  // Such a client, as that of `redlock run`, has few locks, and others may ask at once who holds them.
+  // A client that works for another program, as in `redlock run`, has few locks, and people may ask at once who holds
+  // them. So it stores the holder's note with the grant, and not only with the first extension.
   if (!options.holder.program.empty()) made.client.early_notes = 16;
   made.drain_limit =
       std::min({2 * options.min_node_timeout, core::Millis{options.max_ttl / 4}, core::Millis{1000}});

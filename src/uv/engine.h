@@ -23,8 +23,8 @@ namespace redlock::uv {
 
 class Engine {
  public:
-  // Checks the options. Nothing connects before start(). The error is `invalid`, or `overloaded` if the
-  // system has no file descriptor left for a loop. `only_looks`: see HostConfig.
+  // Checks the options. Nothing connects before start(). The error is `invalid`, or `overloaded` if the system has no
+  // file descriptor left for a loop. With `only_looks`, the client creates no database file and no table.
   static expected<std::unique_ptr<Engine>, Error> create(const ClientOptions& options,
                                                          bool only_looks = false);
   // If finish() was not called, the destructor ends the client without waiting for answers of the nodes. So
@@ -38,7 +38,7 @@ class Engine {
   [[nodiscard]] UvHost& host() { return hosted_->host(); }
   [[nodiscard]] client::Client& client() { return hosted_->client(); }
   [[nodiscard]] const std::vector<std::string>& labels() const { return labels_; }
-  [[nodiscard]] const std::string& machine() const { return machine_; }  // its name
+  [[nodiscard]] const std::string& machine() const { return machine_; }  // this machine's host name
   // Returns the log function from the options, wrapped so that its exceptions are caught. May be empty.
   [[nodiscard]] const std::function<void(LogLevel, std::string_view)>& log() const { return log_; }
 
@@ -48,7 +48,7 @@ class Engine {
   bool run_until(const std::function<bool()>& over, std::optional<core::Millis> limit = std::nullopt);
   // Sends what was requested and handles what has arrived, without waiting.
   void run_now();
-  // Returns for how long nothing is due: until the next timer.
+  // Returns the time until the loop's next timer is due, or Millis::max() if there is none.
   [[nodiscard]] core::Millis rests_for();
   // Begins to end the client: it releases its locks, and the nodes get a limited time to answer (see
   // hosted_client.h). May be called from inside a callback of the loop.

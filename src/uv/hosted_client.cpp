@@ -9,11 +9,12 @@ namespace redlock::uv {
 namespace {
 
 constexpr std::uint64_t kCheckEveryMs = 5;
-// If more time has passed since the last check, the loop was busy, and the nodes were not silent.
+// A longer time between two checks counts only as this much silence: the loop was busy, and could not read replies.
 constexpr core::Micros kMostPerCheck{2 * 1000 * kCheckEveryMs};
 // The limit even if the nodes go on confirming removals.
 constexpr core::Micros kLongestDrain{10000000};
-// If all clients of a database are short jobs, they must get to delete its old rows.
+// How long a client that ends may go on deleting a database's old rows. Without this time, nobody would delete them if
+// all clients are short jobs.
 constexpr core::Micros kLongestCleaning{1000000};
 
 }  // namespace

@@ -1,11 +1,11 @@
-// A client::Client and its UvHost (uv_host.h) on an event loop, which the library or the user runs. Both
-// always end in these steps:
+// A client::Client and its UvHost (uv_host.h) on an event loop, which the library or the user runs. Client and host
+// always shut down in these steps:
 //
 //   1. The owner ends its leases, so that their holders know that they lost the locks, and calls drain().
 //      This comes first, since other clients can get the locks after the releases.
 //   2. The client answers the callers that wait for a lock, and sends the releases.
-//   3. The nodes have a limited time to answer. It begins again with each removal that they confirm, so thousands of
-//      locks are released, too.
+//   3. The nodes have a limited time to answer. That time starts again whenever they confirm the removal of a key,
+//      so that even thousands of locks are released.
 //   4. If too few nodes have answered, some callers still wait for a result. The owner answers them now.
 //   5. Connections and timers close. With the last handle, client and host are destroyed.
 #pragma once
@@ -61,9 +61,9 @@ class HostedClient {
   core::Micros drain_until_{0};
   core::Micros checked_at_{0};
   core::Micros silence_{0};      // for how long the nodes have confirmed no removal
-  std::uint64_t confirmed_ = 0;  // removals, at the last check
+  std::uint64_t confirmed_ = 0;  // the number of confirmed removals at the last check
   End end_;
-  int open_ = 2;  // how many of two are not closed yet: the host and the timer
+  int open_ = 2;  // counts the host and the timer until each is closed
 };
 
 }  // namespace redlock::uv

@@ -33,7 +33,7 @@ struct UvHost::Impl {
   WakeTimer wake;
   HostContext shared;
   std::vector<std::unique_ptr<NodeLink>> nodes;
-  std::size_t connected = 0;  // number of nodes
+  std::size_t connected = 0;  // the number of nodes that are up
   client::Client* client = nullptr;
   bool client_waits_for_end = false;
   bool closing = false;

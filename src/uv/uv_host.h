@@ -23,13 +23,13 @@
 namespace redlock::uv {
 
 struct HostConfig {
-  std::vector<NodeUrl> nodes;  // include the login from the options if the URL had none
+  std::vector<NodeUrl> nodes;  // each has the login from the options if its URL had none
   TlsOptions tls;
   std::string password_file;  // for nodes whose URL has no password; may be empty
   core::Millis connect_timeout{1000};
   core::Millis min_node_timeout{50};
   bool guarded = false;
-  bool only_looks = false;                              // the client makes no file and no table in a database
+  bool only_looks = false;                              // the client creates no database file and no table
   std::function<void(LogLevel, std::string_view)> log;  // may be empty
 };
 

@@ -1,5 +1,5 @@
-// The kinds of databases that the program can use. Each needs an optional component, which makes itself known through
-// src/sql when the program starts. This layer cannot ask src/sql, which is above it.
+// The registry of the kinds of databases that the program can use. Each kind needs an optional component, which
+// registers here through src/sql when the program starts. src/uv cannot call src/sql, since that depends on src/uv.
 #pragma once
 
 #include <memory>
@@ -17,7 +17,7 @@ using Component = std::unique_ptr<NodeLink> (*)(HostContext& shared, const NodeU
                                                 NodeLink::Events events);
 
 void add_component(NodeUrl::Transport database, Component component);
-// Returns null if the program was not linked with it.
+// Returns null if the program was not linked with the component for this database.
 Component component_for(NodeUrl::Transport database);
 
 // If the node is a database and the program lacks its component, returns one line that says what to link.

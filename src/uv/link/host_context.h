@@ -24,14 +24,14 @@ struct HostContext {
   IterationEnd* iteration_end = nullptr;
   core::Millis connect_timeout{1000};
   core::Millis min_node_timeout{50};
-  // How often the client asks the Sentinels whether the master has changed. After a failover, it may request
-  // locks from the old master until it asks again. The new master must not vote before these locks have
-  // expired. So it settles longer, by GuardOptions::grace, and this interval must be well below the grace.
+  // How often the client asks the Sentinels whether the master has changed. After a failover, the client may request
+  // locks from the old master until it asks again. The new master must not vote before these locks have expired, so it
+  // settles longer by GuardOptions::grace. This interval must be well below that grace.
   core::Millis ask_again{5000};
   std::function<void(LogLevel, std::string_view)> log;
   TlsContext tls{TlsOptions{}};
   std::string password_file;  // for nodes whose URL has no password; may be empty
-  bool only_looks = false;    // see HostConfig
+  bool only_looks = false;    // the client creates no database file and no table
   redis::Encoder encoder;
   RandomPool random;
   ReadBuffer read_buffer{};

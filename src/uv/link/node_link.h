@@ -1,5 +1,5 @@
-// What a node is to the host (uv_host.h): it takes typed requests in order, answers each of them, and says when it
-// is up. A connection to a Redis server is one kind of node (redis_node.h), a database is another (src/sql).
+// The interface through which the host (uv_host.h) uses a node. A link takes typed requests in order, answers each of
+// them, and reports when the node is up. RedisNode implements it for Redis servers, sql::DatabaseNode for databases.
 //
 // client/interface/host.h specifies the order of replies, checks and other events.
 #pragma once
@@ -20,20 +20,21 @@ namespace redlock::uv {
 
 class NodeLink {
  public:
-  // Called at the end of a loop iteration, never from inside a call of the link.
+  // Called from the event loop, never from inside send() or another function that makes a request.
   struct Events {
     std::function<void(const client::RequestTag&, const core::Reply&, std::string_view text)> reply;
     // The result of the guard's check of the votes that follow. Empty if the guard is off.
     std::function<void(const core::Reading&)> check;
-    // The node is up. All requests of the time before have got their answers. `server` identifies it. The second
-    // argument is what it reported for the guard, or null if the guard is off.
+    // The node is up. All requests on the previous connection have been answered. `server` identifies the running
+    // server. The second argument is what the node reported for the guard, or null if the guard is off.
     std::function<void(core::ServerId server, const core::Verification*)> up;
     std::function<void()> down;
     std::function<void(const core::Verification*)> verified;  // the answer to verify(); null if there is none
     std::function<void(core::MendResult)> mended;             // the answer to mend()
     std::function<void(const std::string* stored)>
         voters;  // the answer to write_voters(); null if there is none
-    std::function<void(const core::Reading*)> clock_read;  // the answer to read_clock(): only times, or null
+    // The answer to read_clock(), in which only the times are set; null if there is none.
+    std::function<void(const core::Reading*)> clock_read;
     // A lock was handed to a waiting call of this client. `reading` is the guard's check, or null.
     std::function<void(std::string_view key, const core::HandOverMessage&, const core::Reading* reading)>
         hand_over;
@@ -51,10 +52,10 @@ class NodeLink {
   virtual void send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
                     core::Micros timeout_cap) = 0;
   virtual void verify() = 0;
-  // Reads the node's clock, or verifies the node.
+  // Asks for the node's time. A link that has no cheaper request for that verifies the node instead.
   virtual void read_clock() { verify(); }
   virtual void mend(const core::GuardOrder& order) = 0;
-  // Only for nodes whose verifications contain a list of the nodes that vote.
+  // Replaces the node's stored list of the nodes that vote. Called only if its verifications contain such a list.
   virtual void write_voters(const core::Voters::Write& /*write*/) {}
   virtual void trim(std::string_view key, core::Millis longest) = 0;
   virtual void note_holder(const core::HolderNote& note) = 0;
@@ -63,7 +64,7 @@ class NodeLink {
   // Drops requests that wait for the first connection, if together they would leave the node unchanged.
   virtual void drop_needless() = 0;
   [[nodiscard]] virtual bool idle() const = 0;  // no request awaits an answer
-  // Whether the node deletes what old locks have left. A client that ends gives it a moment for that.
+  // Whether the link is deleting old rows of a database. A client that ends waits a moment for that.
   [[nodiscard]] virtual bool is_cleaning() const { return false; }
   // After this call, no event is delivered. libuv still uses the object's memory, so keep it until the host's
   // Lifetime (lifetime.h) is over.

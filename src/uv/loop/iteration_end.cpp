@@ -40,7 +40,7 @@ void IterationEnd::run(bool after_poll) {
   requested_ = false;
   if (after_poll) requested_after_poll_ = false;
   end_(after_poll);
-  // A callback often asks for the next lock. The loop need not go round for that.
+  // A callback often asks for the next lock. Send that request now, without waiting for another loop iteration.
   if (after_poll && !closed_ && std::exchange(requested_, false)) end_(false);
   if (closed_ || requested_ || requested_after_poll_) return;
   kept_running_ = false;

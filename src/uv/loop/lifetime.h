@@ -1,5 +1,5 @@
-// Counts the objects that libuv still uses: open handles. After the owner has closed
-// them, it may free their memory when the count is zero.
+// Counts the handles that libuv still uses. After the owner has closed them, it may free their memory once
+// the count is zero.
 #pragma once
 
 #include <functional>

@@ -45,7 +45,7 @@ class Stream {
   [[nodiscard]] bool is_securing() const { return tls_ && tls_->state() == Tls::State::handshake; }
   // Why TLS ended the connection; empty if it did not.
   [[nodiscard]] std::string tls_problem() const;
-  // The cause that belongs to tls_problem(): `tls` or `max_clients`; see Tls::cause().
+  // The cause that belongs to tls_problem(): `tls`, or `max_clients` if the server has too many clients.
   [[nodiscard]] Cause tls_cause() const { return tls_ ? tls_->cause() : Cause::tls; }
 
   // Starts to read. Call it after `opened` was called. `bytes` gets what arrives. `ended` is called once,

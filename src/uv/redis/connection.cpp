@@ -1,5 +1,4 @@
-// See connection.h, which has a diagram of the states. All failures end in go_down(), so that one place gives
-// requests their final answers and plans the next attempt.
+// All failures end in go_down(), so that one place gives requests their final answers and plans the next attempt.
 #include "uv/redis/connection.h"
 
 #include <utility>
@@ -332,7 +331,7 @@ void Connection::go_down(Failure failure) {
   const bool was_up = state_ == State::up;
   if (was_up && pipeline_.awaits_answers() && handshake_.identity().client_id != 0)
     leftover_ = handshake_.identity();
-  // Another attempt may fail before the event is delivered.
+  // Keep an event that is still due: another attempt may fail before it is delivered.
   down_event_due_ = down_event_due_ || (was_up && !up_event_due_);
   if (const auto where = locator_.named(); !where.empty()) {
     failure.text.insert(0, where + ": ");

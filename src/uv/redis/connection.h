@@ -44,7 +44,7 @@ class Connection {
   struct Events {
     Pipeline::OnReply reply;        // never called from inside send()
     Pipeline::OnCheck check;        // gets the results of the guard's checks; empty if the guard is off
-    Pipeline::OnVerified verified;  // gets those that were a whole verification
+    Pipeline::OnVerified verified;  // gets the results of those checks that were full verifications
     // Called when the connection is up. All requests of the previous connection have got their answers
     // before. `run_id` identifies the running server. The second argument is what the node reported for the
     // guard, or null if the guard is off.
@@ -64,7 +64,7 @@ class Connection {
   void send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
             core::Micros timeout_cap);
   void raw(std::string_view resp, int replies, core::Micros timeout, std::function<void(RawAnswer)> done);
-  // Call this when a verification is sent by raw().
+  // Call this when a verification is sent by raw(), so that the next checks need not repeat it.
   void verified_at(core::Instant sent) { pipeline_.verified_at(sent); }
   // Call this when the server reports that it is a replica. If Sentinels name the master, the client then
   // looks for the new one. You may call this inside a callback of this connection, since the connection lasts
@@ -136,7 +136,7 @@ class Connection {
   core::Micros handshake_sent_{0};
   core::Micros up_since_{0};
   core::Micros retry_at_{0};
-  core::Micros hurried_retry_at_{0};  // the same if a call needs the node meanwhile
+  core::Micros hurried_retry_at_{0};  // replaces retry_at_ if a call needs the node meanwhile
   std::optional<core::Micros> write_failed_;
 
   bool up_event_due_ = false;

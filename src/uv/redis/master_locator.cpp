@@ -65,7 +65,8 @@ Pipeline::OnReply MasterLocator::watched(Pipeline::OnReply on_reply) {
   return [this, on_reply = std::move(on_reply)](const client::RequestTag& tag, const core::Reply& reply,
                                                 std::string_view text) {
     if (refuses_to_write(reply.cause)) on_replica();
-    if (reply.cause == Cause::misconfigured) ask_soon();  // it lacks replicas: they may follow a new master
+    // The master lacks replicas; they may follow a new one.
+    if (reply.cause == Cause::misconfigured) ask_soon();
     on_reply(tag, reply, text);
   };
 }

@@ -172,7 +172,7 @@ void Pipeline::finish_request(Micros now) {
   }
 }
 
-// For a check that was no whole verification, only `reading` is set.
+// Reads the replies to the oldest check. Unless that was a full verification, only `reading` is set in the result.
 std::optional<core::Verification> Pipeline::read_check() {
   if (pending_.front().replies == redis::kVerificationReplies)
     return redis::read_verification(check_values_.data());

@@ -48,10 +48,11 @@ class Pipeline {
   // with this check.
   using OnCheck = std::function<void(const core::Reading&)>;
 
-  // Gets the result of a check that was a whole verification. Called right before OnCheck.
+  // Gets the result of a check that was a full verification, which also reads the server's identity and memory
+  // settings. Called right before OnCheck.
   using OnVerified = std::function<void(const core::Verification&)>;
 
-  // Without `on_check` the pipeline sends no checks. Without `on_verified` none is a whole verification.
+  // Without `on_check`, the pipeline sends no checks. Without `on_verified`, it never sends a full verification.
   Pipeline(redis::Encoder& encoder, core::Micros min_timeout, OnReply on_reply, OnCheck on_check = {},
            OnVerified on_verified = {});
 
@@ -98,8 +99,8 @@ class Pipeline {
   // Call it before the first request; clear() resets it.
   void ask_by(redis::Sections sections) { sections_ = sections; }
 
-  // Call this when a verification of the node is sent. A check repeats it if it is older than
-  // Guard::kVerifyAgain.
+  // Call this when a verification of the node is sent. Once that is longer ago than Guard::kVerifyAgain, the next check
+  // is a full verification.
   void verified_at(core::Instant sent) { verified_at_ = sent; }
 
   [[nodiscard]] core::RttEstimator& rtt() { return rtt_; }

@@ -26,9 +26,9 @@ class Probe {
   Probe(HostContext& shared, const NodeUrl& url, std::function<void()> moved);
   ~Probe();
 
-  // Probes `server`. It must accept the connection until `limit`, a time of transport_clock(), and may then
-  // take `patience` for the handshake. Calls `done` once, perhaps before ask() returns, but not after
-  // cancel(). The owner must call expire() at deadline().
+  // Probes `server`. It must accept the connection by `limit`, a time of transport_clock(), and may then take
+  // `patience` for the handshake. Calls `done` once, perhaps before ask() returns, but not after cancel(). The owner
+  // must call expire() at deadline().
   void ask(const NodeUrl& server, core::Micros limit, core::Millis patience, Done done);
   [[nodiscard]] bool is_asking() const { return static_cast<bool>(done_); }
   [[nodiscard]] core::Micros deadline() const { return stream_ ? limit_ : dialer_.deadline(); }

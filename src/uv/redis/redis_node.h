@@ -1,4 +1,4 @@
-// A Redis server as a node: its connection, and the subscription to its hand-over messages. See node_link.h.
+// A Redis server as a node: its connection, and the subscription to its hand-over messages.
 #pragma once
 
 #include <functional>

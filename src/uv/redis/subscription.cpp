@@ -86,7 +86,6 @@ void Subscription::on_down() {
   set(false);
 }
 
-// Returns false if the message is invalid, or if the node has sent too many (kUnexpected).
 bool Subscription::on_push(const redis::Value& value) {
   const auto& items = value.items;
   if (items.size() != 3 || items[0].text != "message" || channel_.empty() || items[1].text != channel_)

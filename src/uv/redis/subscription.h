@@ -51,8 +51,8 @@ class Subscription {
   // Call this when the node sent an unsolicited push message. Returns false if the message is invalid, or if
   // the node has sent too many. The connection must then end.
   bool on_push(const redis::Value& value);
-  // Call this at the end of each loop iteration. If the node has refused the subscription, it asks again after
-  // a while, since its permissions may have changed.
+  // Call this at the end of each loop iteration. If the node has refused the subscription, this asks again after a
+  // while, since the user's permissions may have changed.
   void end_iteration();
 
  private:
