@@ -22,11 +22,12 @@ namespace {
 constexpr std::size_t kBacklog = 16384;
 // A commit waits for the disk, which may take much longer than a round trip.
 constexpr core::Millis kLeastTimeout{1000};
-// A driver ends every statement earlier. If not even that arrives, the connection is dead.
+// A driver limits each statement to less than this. If not even an error has arrived so long after a request's timeout,
+// the connection is dead.
 constexpr core::Millis kSilence{20000};
 constexpr int kMendTries = 10;
-// Somebody has restored a backup of the tables, or has switched durability off. What the guard knows about the node does
-// not hold any more, so no answer counts until the next connection has read the facts.
+// Somebody has restored a backup of the tables, or has switched durability off. What the guard knows about the node is
+// no longer true, so no answer counts until the next connection has read the facts.
 constexpr const char* kReplaced = "its tables were replaced, or the way in which it stores them has changed";
 
 }  // namespace
@@ -181,7 +182,7 @@ void DatabaseNode::finish(const Request& request, const Answer& answer) {
   if (answer.reply.cause == Cause::read_only && link_.leave_standby()) return;
   if (may_add_rows(request.request, answer.reply, tables_)) cleaner_.on_new_row();
   const auto queue = requests_.find(request.key);
-  // A lock's own connection may answer after on_down() has done so.
+  // With session locks, the lock's connection may answer after on_down() has already failed the request.
   if (queue == requests_.end() || queue->second.front().get() != &request) return;
   if (!request.repeated)
     later([this, tag = request.tag, answer] {
@@ -240,7 +241,8 @@ void DatabaseNode::start(Query query) {
   await_queries();
 }
 
-// The database executes the statements one after the other. So the time counts from the latest outcome.
+// Restarts the timeout of the queries. The database executes them one after the other, so the time counts from the
+// latest outcome.
 void DatabaseNode::await_queries() {
   queries_end_.reset();
   if (!queries_.empty())
@@ -289,7 +291,7 @@ void DatabaseNode::check_timers() {
 
 // ---- the guard -------------------------------------------------------------------------------------------
 
-// The facts that come with each answer are a whole verification.
+// Passes the facts that came with an answer to the guard. They are complete, so they can also serve as a verification.
 void DatabaseNode::check(const core::Verification& facts) {
   if (core::elapsed(verified_at_, facts.reading.sent) > core::Guard::kVerifyAgain) {
     verified_at_ = facts.reading.sent;
@@ -359,7 +361,7 @@ void DatabaseNode::mended(core::MendResult result) {
 
 // ---- hand-overs, notes -----------------------------------------------------------------------------------
 
-// A lock's own connection reports when the lock is handed over, so no subscription is needed.
+// With session locks, the lock's own connection reports a hand-over, so no subscription is needed.
 void DatabaseNode::subscribe(core::Waiter waiter) {
   tables_ ? hand_overs_.subscribe(waiter) : later([this] { events_.subscribed(true); });
 }

@@ -1,5 +1,5 @@
-// A database as a lock node; see uv/link/node_link.h. It keeps the order of requests for each lock, applies their
-// timeouts, and delivers what the database answers.
+// A database as a lock node. This class keeps the order of requests for each lock, applies their timeouts, and delivers
+// what the database answers.
 #pragma once
 
 #include <cstddef>
@@ -63,7 +63,7 @@ class DatabaseNode final : public uv::NodeLink {
     core::Request request;
     std::string key;
     core::Micros deadline{0};  // on the transport clock
-    bool repeated = false;     // the node itself sends a heartbeat again, and the client gets no reply
+    bool repeated = false;     // a heartbeat that this class repeats to poll; the client gets no reply
     bool started = false;      // a statement was sent
     bool timed_out = false;
   };
@@ -115,7 +115,7 @@ class DatabaseNode final : public uv::NodeLink {
   std::uint64_t next_query_ = 0;
   std::size_t pending_ = 0;                 // the number of requests, and of other statements
   std::vector<std::function<void()>> due_;  // events for the end of the loop iteration
-  core::ServerId server_;                   // whose tables the connection has found
+  core::ServerId server_;                   // the identity that the database reported on connecting
   core::Instant verified_at_{};             // when the last verification was sent
   core::Reply down_reply_;
   std::string down_text_;

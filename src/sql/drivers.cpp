@@ -47,10 +47,10 @@ constinit Drivers& drivers = lasting.drivers;
 }  // namespace
 
 void add_driver(const Driver& driver) {
-  // Read nothing else of an unknown version: its members may have other places.
+  // Read no other member of a driver of an unknown version: its layout may differ.
   if (driver.version < 1 || driver.version > Driver::kVersion) return;
   const std::lock_guard lock(drivers.mutex);
-  // A driver that is known stays, since clients may use it.
+  // Never replace a registered driver, since clients may be using it.
   if (drivers.find(driver.transport) != nullptr || drivers.count == drivers.list.size()) return;
   drivers.list[drivers.count++] = driver;
   uv::add_component(driver.transport, make_node);

@@ -23,11 +23,11 @@ class Connections {
   // Frees the connections that are closed by now. Call it from time to time.
   void tidy();
 
-  // The URL may name several hosts, of which one takes writes. open() uses one of them until this is called.
+  // The URL may name several hosts, of which only one takes writes. This makes open() use the next one.
   void use_next_host();
   [[nodiscard]] std::size_t hosts() const { return hosts_.size(); }
 
-  [[nodiscard]] const NodeUrl& url() const { return url_; }        // with the present host
+  [[nodiscard]] const NodeUrl& url() const { return url_; }        // has the host that open() uses now
   [[nodiscard]] core::Millis timeout() const { return timeout_; }  // for connecting to one host
   [[nodiscard]] bool only_looks() const { return shared_.only_looks && driver_.version >= 2; }
 
@@ -40,7 +40,7 @@ class Connections {
   uv::HostContext& shared_;
   NodeUrl url_;
   const Driver& driver_;
-  std::vector<NodeUrl::Endpoint> hosts_;  // the first one is the present one
+  std::vector<NodeUrl::Endpoint> hosts_;  // open() uses the first one
   core::Millis timeout_;
   std::vector<std::unique_ptr<Closing>> closing_;
 };

@@ -48,7 +48,7 @@ std::optional<core::Verification> read_facts(const Row& row, const core::Instant
     const auto mark = read_mark(*row[4]);
     reading.mark_state = mark ? core::MarkState::present : core::MarkState::garbled;
     reading.mark = mark.value_or(core::Mark{});
-    // A database has another history only after the promotion of a replica.
+    // A database's history changes only when a replica is promoted.
     reading.was_replica = mark && mark->history != reading.history;
   }
   const core::Millis now = std::chrono::floor<core::Millis>(reading.node_time);

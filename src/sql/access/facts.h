@@ -1,5 +1,5 @@
-// What a database reports about itself for the guard, and the guard's mark as text. The facts are the first
-// columns of most statements; driver.h lists them.
+// The *facts*: what a database reports about itself for the guard. They are the first columns that most statements
+// return; sql/driver/driver.h lists them. This file also converts the guard's mark to and from text.
 #pragma once
 
 #include <cstddef>
@@ -25,7 +25,7 @@ std::optional<core::Verification> read_facts(const Row& row, const core::Instant
 //
 //   1 8c2f4e0d5a91b673e20d4c5f6a7b8091 0f1e2d3c4b5a69788796a5b4c3d2e1f0 1 30000 default
 std::string mark_text(const core::Mark& mark);
-// Returns nothing for any other text.
+// Returns nothing if the text is not in the format of mark_text().
 std::optional<core::Mark> read_mark(std::string_view text);
 
 // Reads a column that holds a number.

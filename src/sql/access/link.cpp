@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::size_t kLongestText = 300;
 constexpr const char* kStandby = "it is a standby, or read-only";
-// Such a pooler gives the connection that has the lock to other clients as well.
+// A pooler would let other clients use the server connection that holds the lock.
 constexpr const char* kPooled =
     "a pooler such as pgbouncer is between, and lock=session needs a connection of its own; name the port of "
     "the database itself, or write lock=table";
@@ -92,7 +92,7 @@ void Link::refuse(const Outcome& outcome) {
   if (outcome.end != End::unknown) fail(outcome.cause, outcome.text);  // otherwise `ended` follows
 }
 
-// An attempt has failed when all hosts have.
+// Tries the next host, if there is one. An attempt to connect has failed only when all hosts have failed.
 void Link::fail(Cause cause, const std::string& text) {
   if (up_ || connections_.hosts() == 1) return go_down(cause, text);
   const NodeUrl& url = connections_.url();

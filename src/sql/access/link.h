@@ -1,6 +1,6 @@
-// Keeps a connection to the database: connects, makes the tables if they are missing, reads the facts for the
-// guard, and connects again when the connection ends, with growing pauses. Of several hosts, it takes the first one
-// that is writable.
+// Keeps a connection to the database: connects, creates the tables if they are missing, reads the facts for the guard,
+// and reconnects with growing pauses when the connection ends. If the URL names several hosts, the link uses the first
+// one that is writable.
 #pragma once
 
 #include <cstddef>
@@ -42,9 +42,11 @@ class Link {
   [[nodiscard]] Connection* connection() const { return up_ ? connection_.get() : nullptr; }
   // The statement that returns the facts alone (driver.h).
   [[nodiscard]] const Statement& facts() const;
-  // Whether the tables are missing. That lasts only for a client that only looks, since others make them.
+  // Whether the tables are missing. That stays true only in a read-only client (`only_looks`), since any other
+  // client creates them.
   [[nodiscard]] bool lacks_tables() const { return lacks_tables_; }
-  // Ends the connection if the server no longer takes writes, and another host may. Returns whether it did.
+  // Call this when the server no longer takes writes. If the URL names other hosts, ends the connection to try them,
+  // and returns true.
   bool leave_standby();
   Connections& connections() { return connections_; }
   // Whether the first attempt to connect has ended.
@@ -74,7 +76,7 @@ class Link {
   std::optional<core::Micros> deadline_;
   core::Micros up_since_{0};
   std::size_t failed_hosts_ = 0;  // in this attempt
-  std::string failures_;          // what they said
+  std::string failures_;          // the errors of these hosts
   bool lacks_tables_ = false;
   bool up_ = false;
   bool tried_ = false;

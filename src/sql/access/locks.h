@@ -21,7 +21,7 @@ struct Answer {
 
 using Answered = std::function<void(Answer)>;
 
-// Makes the answer to a request whose statement was not executed, or perhaps was not.
+// Makes the answer to a request whose statement was refused, or whose outcome is unknown.
 Answer failure(const Outcome& outcome);
 
 }  // namespace redlock::sql

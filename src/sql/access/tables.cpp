@@ -10,7 +10,7 @@ void create(Connection& connection, const Dialect& dialect, std::size_t next,
             std::function<void(const Outcome&)> done) {
   connection.execute(dialect.create[next], {},
                      [&connection, &dialect, next, done = std::move(done)](const Outcome& outcome) mutable {
-                       // Another client may create them at the same time.
+                       // Another client may be creating the tables at the same time.
                        const bool again = outcome.end == Outcome::End::conflict;
                        if (outcome.end == Outcome::End::refused && outcome.cause == Cause::permission) {
                          Outcome refused = outcome;

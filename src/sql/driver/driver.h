@@ -1,9 +1,9 @@
-// What a database's client library must do, so that the database can serve as a lock node. There is one driver
-// for each kind of database, in an optional component of its own (docs/operate/databases.md). src/sql has everything
-// that they share, and never blocks the loop's thread. Neither may a driver.
+// The interface that a driver implements, so that a database can serve as a lock node. There is one driver for each
+// kind of database, in an optional component of its own (docs/operate/databases.md). src/sql has everything that the
+// drivers share. Neither src/sql nor a driver may block the loop's thread.
 //
-// The driver of a component may be linked to a later version of the library. So this interface has a version,
-// and uses nothing but the standard library, libuv and public types. What src/process exports belongs to it, too.
+// A driver may be linked with a later version of the library. So this interface has a version, and uses nothing but the
+// standard library, libuv and public types. The functions that src/process exports are also part of it.
 #pragma once
 
 #include <uv.h>
@@ -50,8 +50,8 @@ struct Outcome {
   std::int64_t changed = 0;  // how many rows the statement inserted, updated or deleted
 };
 
-// The text of a statement. Parameters are $1, $2 and so on, and each may occur several times. A driver prepares
-// a statement when a connection uses it for the first time, and knows it again by its address.
+// The text of a statement. Parameters are $1, $2 and so on, and each may occur several times. A driver prepares a
+// statement when a connection first uses it, and later recognizes it by the address of this object.
 struct Statement {
   std::string text;
 };
@@ -78,15 +78,15 @@ class Connection {
   // Executes the statement after all earlier ones, as a transaction of its own. `statement` must exist as long
   // as the connection. Call this only between `ready` and `ended`.
   virtual void execute(const Statement& statement, Parameters parameters, Done done) = 0;
-  // Receives the messages that are sent to this channel from now on. `done` is called when it does. Returns false
-  // if the database sends no messages, or a pooler would lose them.
+  // Subscribes to the messages that are sent to this channel from now on. `done` is called once the subscription is
+  // active. Returns false if the database sends no messages, or if a pooler would lose them.
   virtual bool listen(std::string_view channel, Done done) = 0;
   // Cuts the connection without waiting for the server. Afterwards, neither events nor outcomes are delivered.
   // The object must exist until `closed` is called, which may destroy it.
   virtual void close(std::function<void()> closed) = 0;
-  // Whether statements may run on different connections of the server, because a pooler is between.
+  // Whether a connection pooler may run each statement on another connection to the server.
   [[nodiscard]] virtual bool is_pooled() const { return false; }
-  // Whether the messages of all other clients arrive. If not, the node also asks whether it was handed a lock.
+  // Whether the messages of all other clients arrive. If not, the client also polls for hand-overs.
   [[nodiscard]] virtual bool hears_all() const { return true; }
 };
 
@@ -96,7 +96,7 @@ class Connection {
 //
 //   clock      the server's wall clock, in microseconds since 1970
 //   server     a text that identifies the server's data; another server, or another copy, has another one.
-//              Or kObjection, and why this connection must not be used
+//              If this connection must not be used, the text is kObjection followed by the reason
 //   history    a text that changes when a replica is promoted, since it may lack the latest rows
 //   writable   1, or 0 for a replica
 //   mark       the guard's mark, or NULL
@@ -113,12 +113,12 @@ class Connection {
 //   more       who waits, and who shares the lock; NULL in the simple case
 //   used       when the row was changed, in milliseconds since 1970; each statement sets it
 struct Dialect {
-  // How the rows of one table are deleted that nobody has used for a day. Neither statement needs another index than
+  // The statements that delete those rows of one table that nobody has used for a day. Neither needs an index besides
   // the primary key.
   struct Cleaning {
-    Statement
-        page;  // $1 key, $2 how many. Returns the first keys behind this one, each with 1 if its row is old
-    Statement remove;  // $1 first key, $2 last key. Deletes the old rows from one to the other
+    // $1 key, $2 how many. Returns the next keys after $1, each with 1 if its row is old.
+    Statement page;
+    Statement remove;  // $1 first key, $2 last key. Deletes the old rows in this range
   };
 
   std::vector<Statement> create;  // make the tables unless they exist
@@ -135,8 +135,8 @@ struct Dialect {
   // version, and gives it the next one.
   Statement write;
 
-  // ---- one statement for the simple case, in which `more` is NULL. Returns no row if the case is not simple,
-  // and MySQL never returns one.
+  // ---- one statement for the simple case, in which `more` is NULL. It returns no row if the case is not simple. On
+  // MySQL it never returns one. The client then reads and writes the row as above.
   // $1 key, $2 token, $3 ttl in ms, $4 proposed fencing token or 0, $5 how far it may be from the clock, in us.
   // Takes the lock if it is free. With a proposal, the fencing counter becomes the larger one of two values: the
   // counter plus one, and the proposal within its limits. Returns facts and the fencing counter.
@@ -166,20 +166,22 @@ struct Dialect {
   Statement forget;   // $1 token
   Statement notes;    // $1 token; returns the text of the note unless it has expired
   Statement clean;    // only in version 1: deletes some rows and notes that nobody has used for a day
-  // $1 key, $2 how many. Returns the first keys behind this one, in their order, of locks that somebody holds or
-  // waits for.
+  // $1 key, $2 how many. Returns the next keys after $1, in order, of locks that somebody holds or waits for.
   Statement list;
   Statement about;  // returns the product, such as PostgreSQL, and its version
 
-  // ---- for the agent, which keeps its records among the notes. Older drivers end before these members; only the
-  // program uses them, and it has its own drivers.
-  // $1 key, $2 token, or NULL for the owner's. Returns what `read` does, and three more columns: the notes value1:TOKEN,
-  // value1:OWNER (any text instead) and OWNER. Each is NULL if it is missing or has expired.
+  // ---- for the agent, which stores its records (core/messages/value.h) as notes. The Dialect of an older driver
+  // lacks these members. That is safe: only the program `redlock` uses them, and it comes with its own drivers.
+  // $1 key, $2 token, or NULL for the token of the lock's owner. Returns the columns of `read`, and three more: the
+  // text of the note value1:TOKEN, any value if the note value1:OWNER exists, and the text of the note OWNER. Each is
+  // NULL if its note is missing or has expired.
   Statement read_value;
-  // $1 to $6 as for `write`, $7 name of a note, $8 its text, $9 its life in ms, $10 messages. Changes both rows, or none.
+  // $1 to $6 as for `write`, $7 name of a note, $8 its text, $9 its life in ms, $10 messages. Changes both the lock's
+  // row and the note, or neither.
   Statement write_value;
-  Statement
-      overdue;  // $1 time in ms. Returns the texts of up to 1000 notes long1:... that expire within this time
+  // $1 time in ms. Returns the texts of up to 1000 notes long1:TOKEN that expire within this time. These notes list
+  // the locks that last longer than max_ttl, which agents must renew.
+  Statement overdue;
 
   // ---- since version 2
   Statement bare_facts;  // returns facts without needing the tables; mark and settles are NULL
@@ -188,7 +190,7 @@ struct Dialect {
 };
 
 inline constexpr char kObjection = '!';
-// Since version 2: if the URL has this parameter, the connection only reads. It makes no file, and changes none.
+// Since version 2: if the URL has this parameter, the connection only reads. It creates no file, and changes none.
 inline constexpr std::string_view kOnlyLooks = "redlock_only_looks";
 
 // The statements for locks that belong to a connection (`?lock=session`). The server frees them when the
@@ -197,9 +199,9 @@ struct SessionDialect {
   Statement take;  // $1 key. Returns 1 if the lock was free, 0 if not, and -1 if the server is not writable
   Statement wait;  // $1 key, $2 how long in ms. Waits in the server's queue. Returns 1 or 0
   Statement give;  // $1 key. Returns 1 if this connection had the lock
-  // $1 time in ms. Makes the server end the connection once it has received nothing for that long, and not before.
+  // $1 time in ms. Makes the server end the connection once it has received nothing for that long, but no earlier.
   Statement limit;
-  Statement facts;  // as above, with NULL for mark and settles
+  Statement facts;  // like Dialect::facts, with NULL for mark and settles
 };
 
 struct Driver {

@@ -1,5 +1,5 @@
-// What the dialects share: how their statements are written, and those that differ only in single words. A driver may be
-// a library of its own, so all of this is inline.
+// What the dialects share: placeholders in the texts of statements, and the statements that differ only in what the
+// placeholders stand for. A driver may be a separate library, so all of this is inline.
 #pragma once
 
 #include <span>
@@ -10,7 +10,8 @@
 
 namespace redlock::sql {
 
-// A name in braces, and what it stands for in one dialect. That may contain the names that follow it in their list.
+// A placeholder, which is a name in braces, and the SQL that it stands for in one dialect. That SQL may contain
+// placeholders that come later in the same list.
 struct Word {
   std::string_view name;
   std::string_view meaning;
@@ -24,15 +25,16 @@ inline std::string expanded(std::string text, Words words) {
   return text;
 }
 
-// The statements of a database that has a table for notes. They need these words:
+// The statements for a database that has a separate table for notes (PostgreSQL, SQLite). `words` must define:
 //
-//   {bytes} {text} {bigint} {integer}   stand behind a value whose type the database must be told
-//   {us} {ms}                           the server's clock
+//   {bytes} {text} {bigint} {integer}   a cast of the preceding value, if the database needs one
+//   {us} {ms}                           the server's clock, in microseconds and in milliseconds since 1970
 //   {greatest}                          the function that returns the larger of two values
 //   {note}                              the column with the text of a note
-//   {facts} {with lock}                 the facts, and where they come from; `l` is the row of the key $1, or NULL
-//   {returned facts}                    the facts behind RETURNING
-//   {old row} {old note}                whether nobody has used it for a day
+//   {facts}                             the columns with the facts (driver.h)
+//   {with lock}                         the FROM clause for {facts}, with the row of the key $1, or NULLs, as `l`
+//   {returned facts}                    the facts in a RETURNING clause
+//   {old row} {old note}                the condition that nobody has used this row or note for a day
 inline Dialect common_statements(Words words) {
   const auto make = [words](const std::string& text) { return Statement{expanded(text, words)}; };
   const std::string if_ours =

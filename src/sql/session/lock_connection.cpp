@@ -42,7 +42,7 @@ void LockConnection::limit_silence(core::Millis time, Done done) {
   execute(dialect_.limit, {time.count()}, std::move(done));
 }
 
-// Calls a copy, since the call may destroy this object.
+// Calls a copy of ended_, since the callback may destroy this object.
 void LockConnection::end(Cause cause, const std::string& text) const {
   const Ended ended = ended_;
   if (ended) ended(cause, text);

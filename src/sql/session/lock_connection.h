@@ -1,5 +1,5 @@
-// A connection that has a lock of the database's session, or waits for one. Statements may be given to it before it
-// is up.
+// A connection that holds a session lock (session_locks.h), or waits for one. It accepts statements before it is up,
+// and sends them once it is.
 #pragma once
 
 #include <functional>
@@ -28,16 +28,16 @@ class LockConnection {
 
   // Begins to connect. Returns the reason if that is impossible.
   std::optional<std::string> open();
-  // Sets what to call when the connection could not be made, or has ended. It may destroy this object. So may the
-  // callbacks of statements.
+  // Sets what to call when the connection could not be made, or has ended. This callback and those of statements may
+  // destroy this object.
   void when_ended(Ended ended) { ended_ = std::move(ended); }
   // `done` is not called if the connection ends first.
   void execute(const Statement& statement, Parameters parameters, Done done);
-  // Makes the server end the session once it has heard nothing for `time`, and with it the lock.
+  // Makes the server end the session, and so free the lock, once it has received nothing for `time`.
   void limit_silence(core::Millis time, Done done);
   [[nodiscard]] core::Millis silence() const { return silence_; }
 
-  // Only when it is up, which is certain once a statement has its outcome.
+  // Call this only while the connection is up. That is certain once a statement has its outcome.
   [[nodiscard]] Connection& connection() { return *connection_; }
 
  private:
@@ -56,7 +56,7 @@ class LockConnection {
   Ended ended_;
   std::unique_ptr<Connection> connection_;
   std::vector<Call> waiting_;  // until the connection is up
-  core::Millis silence_{0};    // the latest limit
+  core::Millis silence_{0};    // the time last given to limit_silence()
   bool up_ = false;
 };
 

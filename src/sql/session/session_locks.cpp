@@ -86,11 +86,11 @@ void SessionLocks::execute(const core::Request& request, const std::string& key,
   }
   if (std::holds_alternative<core::RemoveRequest>(request)) {
     if (lock != nullptr && lock->state == State::held && !lock->done) return give(*lock, std::move(done));
-    // A wait ends when its connection does.
+    // Closing the connection ends the wait in the server's queue.
     if (lock != nullptr) drop(*lock, missing());
     return answer_later(done, missing());
   }
-  // Nobody can be asked who waits in the server's queue.
+  // The server does not reveal who waits in its queue, so report that nobody does.
   if (std::holds_alternative<core::LookRequest>(request)) return answer_later(done, {{ReplyKind::granted}});
   answer_later(done, refused("lock=session has only plain locks; write lock=table"));
 }
@@ -112,7 +112,7 @@ void SessionLocks::begin(Lock wanted, Answered done) {
   set_timer();
 }
 
-// Takes the connection that had a lock last, or opens a new one. Returns the reason if there can be none.
+// Reuses the most recent idle connection, or opens a new one. Returns the reason if neither is possible.
 std::optional<std::string> SessionLocks::connect(Lock& lock) {
   lock.reused = !idle_.empty();
   if (lock.reused) {
@@ -157,8 +157,9 @@ void SessionLocks::wait(Lock& lock) {
   set_timer();
 }
 
-// The server may have given us the lock some time ago, and counts our silence from then on. A heartbeat that was sent
-// meanwhile would make the lease last too long. So this sends another statement, and names the heartbeat before it.
+// The server may have granted the lock some time ago, and counts the session's idle time from then on. A lease that
+// counted from a later heartbeat could outlast the lock. So confirm() sends another statement, and the hand-over names
+// the last heartbeat before that statement.
 void SessionLocks::on_waited(Lock& lock, const Outcome& outcome) {
   if (outcome.end != End::done) return drop(lock, failure(outcome));
   if (!says(outcome, "1")) return wait(lock);
@@ -168,8 +169,8 @@ void SessionLocks::on_waited(Lock& lock, const Outcome& outcome) {
   set_timer();
 }
 
-// Limits the session's silence, and checks that the server is still the primary. After a switchover it is read-only, and
-// another one gives the same locks.
+// Sets the session's idle timeout to `silence`, and checks that the server is still the primary. After a switchover it
+// is read-only, and another server grants the same locks.
 void SessionLocks::confirm(Lock& lock, Millis silence, std::function<void()> confirmed) {
   lock.connection->limit_silence(silence, [this, &lock](const Outcome& outcome) {
     if (outcome.end != End::done) drop(lock, failure(outcome));
@@ -184,8 +185,8 @@ void SessionLocks::confirm(Lock& lock, Millis silence, std::function<void()> con
       });
 }
 
-// Raises the fencing counter in the lock's row, which a client with lock=table uses as well. The lock protects this
-// statement. If the row says that such a client has the lock, it is not free for us either.
+// Raises the fencing counter in the lock's row, which clients with lock=table use as well. The session lock is held
+// meanwhile. If the row shows that such a client has the lock, this request is refused.
 void SessionLocks::count(Lock& lock, bool may_create) {
   lock.state = State::counting;
   if (lock.proposal == core::kNoFencing) return won(lock);
@@ -197,7 +198,7 @@ void SessionLocks::count(Lock& lock, bool may_create) {
           return won(lock);
         }
         if (answer.reply.cause != Cause::missing || !may_create)
-          return drop(lock, {answer.reply, answer.text});  // the facts are those of the tables
+          return drop(lock, {answer.reply, answer.text});  // without facts: these describe the tables
         create_tables(lock.connection->connection(), *driver_.dialect, [this, &lock](const Outcome& created) {
           created.end == End::done ? count(lock, false) : drop(lock, failure(created));
         });
@@ -230,7 +231,7 @@ void SessionLocks::renew(Lock& lock, const core::EnterRequest& enter, Answered d
 // ---- a lock that is held ---------------------------------------------------------------------------------
 
 void SessionLocks::extend(Lock& lock, Millis ttl, Answered done) {
-  // An extension never shortens a lease, so the server must not become stricter than the present one allows.
+  // An extension never shortens a lease, so the server's idle timeout must cover the rest of the present lease.
   const auto left = std::chrono::ceil<Millis>(core::remaining(lock.until, uv::read_clocks()));
   lock.done = std::move(done);
   confirm(lock, std::max(ttl, left), [this, &lock, ttl] {
@@ -243,7 +244,7 @@ void SessionLocks::extend(Lock& lock, Millis ttl, Answered done) {
   });
 }
 
-// Several locks share one fencing token, the largest of theirs. The counter must not stay below it.
+// Locks that are taken together share one fencing token, the largest of theirs. This raises the counter to it.
 void SessionLocks::raise(Lock& lock, const core::RaiseRequest& request, Answered done) {
   lock.done = std::move(done);
   // A raised counter may be twice as far ahead of the clock as a proposal.
@@ -272,7 +273,7 @@ void SessionLocks::give(Lock& lock, Answered done) {
 }
 
 void SessionLocks::on_ended(Lock& lock, Cause cause, const std::string& text) {
-  // The server had ended the session before the lock was asked for.
+  // The server had closed this idle connection before it was reused. Try again with another one.
   if (lock.state == State::taking && lock.reused) {
     lock.connection.reset();
     if (auto fault = connect(lock)) return drop(lock, refused(std::move(*fault)));
@@ -309,7 +310,7 @@ void SessionLocks::drop(const Lock& lock, Answer answer) {
   if (done) done(std::move(answer));
 }
 
-// The connection has no lock any more. Keeps it for the next one.
+// Keeps the connection, which no longer holds a lock, for the next lock.
 void SessionLocks::keep(const Lock& lock) {
   auto connection = std::move(extract(lock)->connection);
   connection->when_ended([this, raw = connection.get()](Cause, const std::string&) {

@@ -9,7 +9,7 @@
 namespace redlock::sql {
 namespace {
 
-// A connection costs the server more than a page does. So a busy client collects its debt for this long.
+// A new connection costs the server more than a page of rows does. So a busy client lets the work add up for this long.
 constexpr core::Millis kCleanerPause{5000};
 constexpr core::Millis kLongestPage{15000};
 

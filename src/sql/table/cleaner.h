@@ -1,5 +1,5 @@
-// Does this client's share of deleting old rows (sweep.h). It uses a connection of its own for as long as that takes, so no
-// request about a lock waits for it.
+// Does this client's part of deleting old rows (sweep.h). It opens a separate connection while it does so, so that no
+// request about a lock has to wait.
 #pragma once
 
 #include <memory>
@@ -23,7 +23,7 @@ class Cleaner {
   Cleaner(uv::HostContext& shared, Link& link, const Driver& driver);
 
   void on_new_row();
-  // The client ends, so what is due is done now.
+  // Call this when the client ends: it starts the work that is due without waiting for the pause.
   void hurry();
   [[nodiscard]] bool is_busy() const { return connection_ != nullptr; }
   void close();

@@ -1,5 +1,5 @@
-// Finds out which locks other clients have handed to this one: from their messages, where the database can send some,
-// and otherwise by asking (inquiries.h).
+// Finds out which locks other clients have handed to this one: from their messages if the database can send any, and
+// otherwise by polling (inquiries.h).
 #pragma once
 
 #include <functional>
@@ -22,7 +22,7 @@ namespace redlock::sql {
 class HandOvers {
  public:
   struct Events {
-    // This client learns of hand-overs soon, so it need not poll.
+    // Gets true once this object detects hand-overs, so that the client itself need not poll; false when that ends.
     std::function<void(bool)> subscribed;
     std::function<void(const std::string& key, const core::HandOverMessage&, const core::Reading&)> found;
   };
@@ -36,7 +36,7 @@ class HandOvers {
 
   // Call this before a request of the client is executed. It may change the request.
   void on_request(const std::string& key, core::Request& request);
-  // `repeated`: the request is an inquiry.
+  // `repeated` is true if the request was a heartbeat from inquire(), and not one that the client sent.
   void on_answer(const std::string& key, const core::Request& request, const Answer& answer, bool repeated);
   [[nodiscard]] std::optional<core::Micros> deadline() const { return inquiries_.deadline(); }
   // Returns the keys and heartbeats that the node must send again now.
@@ -54,7 +54,7 @@ class HandOvers {
   Inquiries inquiries_;
   core::Waiter waiter_ = core::kNobody;
   bool subscribed_ = false;
-  bool listens_ = false;  // there are messages
+  bool listens_ = false;  // hand-over messages arrive on the connection
   bool asks_ = false;
 };
 

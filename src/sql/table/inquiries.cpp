@@ -28,7 +28,7 @@ void Inquiries::on_request(const std::string& key, const core::Request& request,
     waiting.next.reset();
     return;
   }
-  // To send the heartbeat again behind this request might put the client back into the queue.
+  // Stop polling: a heartbeat that is repeated after this request might put the client back into the queue.
   end(key, core::token_of(request));
 }
 

@@ -1,4 +1,5 @@
-// Decides when to ask a database again whether it has handed a lock to this client, if no message would say so.
+// Decides when to poll a database for a hand-over to this client, if no message would report it. Such a poll
+// is an *inquiry*.
 //
 // The client sends a heartbeat every second. In between, its latest heartbeat is sent again, which usually only reads
 // the lock's row. A hand-over should be noticed soon, but many waiting clients must not load the server. So:
@@ -23,9 +24,10 @@ namespace redlock::sql {
 // All times are those of one steady clock.
 class Inquiries {
  public:
-  // Call this with each request that the client itself sends. A heartbeat is the only one that waits.
+  // Call this with each request that the client itself sends. A heartbeat starts or continues the wait for the lock;
+  // any other request with its token ends the wait.
   void on_request(const std::string& key, const core::Request& request, core::Micros now);
-  // Somebody else has the lock, as the answer to a heartbeat says. Plans the next inquiry.
+  // Call this when the answer to a heartbeat says that another client has the lock. Plans the next inquiry.
   void on_refusal(const std::string& key, const core::EnterRequest& heartbeat, const core::Reply& reply,
                   core::Micros now);
   // The client no longer waits with this token: it has the lock, or gives up.

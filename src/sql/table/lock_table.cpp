@@ -19,15 +19,15 @@ namespace {
 using core::ReplyKind;
 using End = Outcome::End;
 
-// How often one request may meet a conflict with other transactions. Each time, another one made progress.
+// The limit of conflicts with other transactions for one request. Each conflict means that another client progressed.
 constexpr int kMostTries = 200;
 // A request that only waits for the lock is not repeated after this time. If the server is slow, all waiting clients
 // would otherwise compete for the row without a pause, and the holder could neither confirm nor release its lock.
 constexpr core::Millis kWaiterYields{100};
 
-// A client that may get no message asks several times a second whether it has the lock (inquiries.h). Storing
-// each of these requests would cost a commit each time. Returns whether the stored queue entry is good for
-// another while.
+// Returns whether the request only renews a queue entry that is still valid for a while, so that the write can be
+// skipped. A client that may get no hand-over message polls several times a second (inquiries.h), and storing each of
+// these requests would cost a commit.
 bool only_renews(const core::Request& request, const record::LockRecord& before,
                  const record::LockRecord& after, core::Millis now) {
   const auto* enter = std::get_if<core::EnterRequest>(&request);
@@ -37,7 +37,7 @@ bool only_renews(const core::Request& request, const record::LockRecord& before,
   if (old == before.queue->entries.end() || renewed == after.queue->entries.end()) return false;
   // A hand-over message names the latest heartbeat, so a new one must be stored.
   if (!enter->polls && old->second.heartbeat != enter->heartbeat) return false;
-  // Heartbeats come every second, and an entry stays for four. So this stores every second heartbeat.
+  // Heartbeats come once a second, and an entry lasts four seconds. So every other heartbeat is stored.
   if (old->second.expires - now < enter->stay * 5 / 8) return false;
   record::WaitQueue queue = *after.queue;
   record::QueueEntry& entry = queue.entries.at(enter->waiter);
@@ -142,7 +142,7 @@ class Call : public std::enable_shared_from_this<Call> {
 
   void on_written(const Outcome& outcome) {
     if (outcome.changed == 1) return done_(answer_);
-    // The queue entry is as good as lost. The next heartbeat stores it, at the same position.
+    // Give up storing the queue entry. The next heartbeat stores it, at the same position in the queue.
     if (only_waits_ && core::elapsed(began_, uv::read_clocks()) > kWaiterYields) return done_(answer_);
     if (++tries_ < kMostTries) return read();
     done_({{ReplyKind::failed, Cause::other}, "too many clients change this lock at the same time"});
@@ -220,7 +220,7 @@ void LockTable::trim(Connection& connection, const std::string& key, core::Milli
     Parameters parameters{Bytes{key}, *row->version};
     append_columns(row->record, parameters);
     parameters.emplace_back(std::string("[]"));
-    // If somebody has changed the row meanwhile, a later refusal asks for this again.
+    // If somebody has changed the row meanwhile, this does nothing. The client trims again after its next refusal.
     connection.execute(dialect_.write, std::move(parameters), [](const Outcome&) {});
   });
 }

@@ -5,8 +5,8 @@
 // writes it, but only if nobody else has changed it in between. If somebody has, the request starts again.
 //
 // Each statement is a transaction of its own. So a client that hangs blocks nobody, there are no deadlocks, and a
-// pooler may be between. A slow client is safe as well: the key's life counts from the time at which the row was
-// read, and that is later than T0, from which the client counts.
+// connection pooler does no harm. A slow client is safe as well: the key's life counts from the time at which the row
+// was read, and that is later than T0, from which the client counts its lease.
 #pragma once
 
 #include <string>

@@ -15,7 +15,7 @@
 namespace redlock::sql {
 namespace {
 
-// The note has the last keys of both tables that were looked at, as hexadecimal digits with a blank between them.
+// This note has the last examined key of each of the two tables, in hexadecimal, with a blank between them.
 constexpr const char* kPlaceNote = "clean1";
 constexpr std::chrono::milliseconds kPlaceLife = std::chrono::days(30);
 
@@ -61,7 +61,7 @@ class Sweep : public std::enable_shared_from_this<Sweep> {
       writes_.push_back({&table().remove, {key(first->at(0).value_or("")), key(last->at(0).value_or(""))}});
     }
     if (++table_ < to_.size() && !table().page.text.empty()) return read_page();
-    // This comes first, so that another client soon finds the next page.
+    // writes_ is executed from its end. So the new position is stored first, and other clients soon see it.
     if (to_ != from_)
       writes_.push_back(
           {&dialect_.note,

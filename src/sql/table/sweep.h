@@ -1,5 +1,6 @@
-// Deletes the rows that nobody has used for a day, a page at a time. All clients go through the table together, by its
-// primary key: a note stores where the next page begins. So no statement reads more than a page, and no index is needed.
+// Deletes the rows that nobody has used for a day, a page at a time. All clients go through the table together, in the
+// order of its primary key: a note stores where the next page begins. So no statement reads more than a page, and no
+// other index is needed.
 #pragma once
 
 #include <cstdint>
@@ -9,17 +10,18 @@
 
 namespace redlock::sql {
 
-// How many rows a client has to look at. If all look at n rows for each new one, an old row stays for about 1/n of a day.
+// Counts how many rows this client still has to examine. If all clients examine n rows for each row that they add, a
+// row is deleted about 1/n of a day after it has become old.
 class SweepDebt {
  public:
-  // A client with a single lock would never owe a whole page. So each begins with a random part of one.
+  // A client that takes a single lock would never owe a whole page. So each client starts with a random part of a page.
   explicit SweepDebt(std::uint64_t random) : rows_(static_cast<std::int64_t>(random % kLeastPage)) {}
 
   void add_row() { rows_ += kRowsForEach; }
   [[nodiscard]] bool is_due() const { return rows_ >= kLeastPage; }
   // Returns the size of the next page, and counts it as done.
   std::int64_t take_page();
-  // Keeps only the random part.
+  // Drops the whole pages that are due, and keeps the remainder.
   void forgive() { rows_ %= kLeastPage; }
 
  private:

@@ -43,7 +43,7 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
   using Step = core::ValueRequest::Step;
   using Listing = core::ValueRequest::Listing;
   using Next = void (ValueCall::*)(const Outcome&);
-  // How often one request may meet a conflict with other transactions. Each time, another one made progress.
+  // The limit of conflicts with other transactions for one request. Each conflict means that another client progressed.
   static constexpr int kMostTries = 200;
   static constexpr std::size_t kColumnsBeside = 3;
 
@@ -115,7 +115,8 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
     execute(dialect_.write_value, std::move(parameters), &ValueCall::on_written);
   }
 
-  // The holder's note and the list of long locks decide no grant, so they have statements of their own.
+  // No grant depends on the holder's note or on the list of locks that last longer than max_ttl. So separate statements
+  // change them afterwards.
   void plan_notes(bool has_record) {
     const auto plan = [this](const Statement& statement, Parameters parameters) {
       afterwards_.emplace_back(&statement, std::move(parameters));

@@ -1,5 +1,6 @@
-// Executes a core::ValueRequest on a database. The agent's record is a row among the notes. It changes only together with
-// the lock's row, in one statement, and only if that row has not changed since both were read.
+// Executes a core::ValueRequest on a database. The agent's record for a lock (core/messages/value.h) is stored as a
+// note. It changes only together with the lock's row, in one statement, and only if that row has not changed since
+// both were read.
 #pragma once
 
 #include <string>
