@@ -86,7 +86,7 @@ void Call::take(PGresult* result) {
   }
   failed = true;
   refuse(result, outcome);
-  // The time to wait for a session lock is over.
+  // lock_not_available: the wait for a session lock has timed out, which is a normal result.
   if (statement == &session_dialect().wait && state_of(result) == "55P03")
     outcome = {End::done, {}, {}, {{"0"}}, 0};
 }

@@ -10,7 +10,7 @@
 namespace redlock::postgresql {
 
 struct Call {
-  const sql::Statement* statement = nullptr;  // null for `text`
+  const sql::Statement* statement = nullptr;  // if null, `text` is sent
   std::string text{};                         // a statement that is used once
   sql::Parameters parameters{};
   sql::Connection::Done done{};
@@ -18,7 +18,7 @@ struct Call {
   unsigned prepared = 0;   // the number of the prepared statement, or 0
   bool preparing = false;  // the server's next result is that of the preparation
   bool failed = false;
-  bool unsure = false;  // the commit did not reach the replica for which it had to wait
+  bool unsure = false;  // a synchronous replica did not confirm the commit
   sql::Outcome outcome{};
 
   // Takes the next result of this statement.

@@ -1,10 +1,10 @@
 // Statements are sent at once, without waiting for the results of earlier ones (libpq's pipeline mode). Each is
 // followed by a sync message, which makes it a transaction of its own. The server answers the sync when the transaction
-// is committed. The result of the statement comes before that, and proves nothing.
+// is committed. The statement's result arrives before that, so it does not prove the commit.
 //
-// A pooler, such as pgbouncer, may run each transaction in another session. So prepared statements, settings of
-// the session and LISTEN do not work there. The pooler is noticed by the process id: it names an invented one while
-// connecting.
+// A pooler, such as pgbouncer, may run each transaction in another session. So prepared statements, settings of the
+// session and LISTEN do not work there. The process id reveals a pooler: the one that it reports while connecting is
+// invented, and differs from pg_backend_pid().
 #include "postgresql/connection.h"
 
 #include <libpq-fe.h>
@@ -90,7 +90,8 @@ class PgConnection final : public sql::Connection {
     call.parameters = {std::int64_t{PQbackendPID(db_)}, search_path_, std::int64_t{session_locks_ ? 1 : 0}};
     call.done = [this](const sql::Outcome& outcome) {
       if (outcome.end == End::unknown) return;  // end() reports it
-      // Servers refuse these functions as forbidden, as missing, or as not supported.
+      // The server may refuse the functions for WAL and control data as forbidden, missing or unsupported. It is then
+      // identified by its start time.
       const bool is_refused = outcome.cause == Cause::permission || outcome.cause == Cause::other;
       if (is_refused && std::exchange(identity_, Identity::by_start) == Identity::by_wal)
         return set_up_session();
@@ -101,7 +102,7 @@ class PgConnection final : public sql::Connection {
     start(std::move(call));
   }
 
-  // Behind a pooler there is one statement at a time, since not every pooler can handle more.
+  // Behind a pooler, only one statement is sent at a time, since not every pooler can handle more.
   void start(Call call) {
     if (db_ == nullptr || (pooled_ && !sent_.empty())) {
       waiting_.push_back(std::move(call));
@@ -144,8 +145,8 @@ class PgConnection final : public sql::Connection {
     if (!alive) end(failure_of(db_));
   }
 
-  // PQgetResult() returns null between the results of two statements. A second null means that there is nothing
-  // left. libpq must see that too: otherwise it would keep back notifications behind some other messages.
+  // PQgetResult() returns null between the results of two statements. A second null means that nothing is left. Read on
+  // until then: otherwise libpq would hold back notifications that follow certain other messages.
   void take_results() {
     for (int nulls = 0; nulls < 2 && db_ != nullptr && PQisBusy(db_) == 0;) {
       PGresult* const result = PQgetResult(db_);
@@ -233,7 +234,7 @@ class PgConnection final : public sql::Connection {
   Handles handles_;
   PGconn* db_ = nullptr;  // null before the connection is made, and after it has ended
   Socket socket_;
-  Timer broken_;  // reports an error from the loop that a call has found
+  Timer broken_;  // defers an error that a call found, so that the loop reports it
   std::deque<Call> sent_;
   std::deque<Call> waiting_;
   std::unordered_map<const sql::Statement*, unsigned> prepared_;

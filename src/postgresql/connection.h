@@ -1,4 +1,4 @@
-// A connection to a PostgreSQL server, on libpq's calls that do not block.
+// A connection to a PostgreSQL server, which uses only the non-blocking calls of libpq.
 #pragma once
 
 #include <uv.h>

@@ -85,7 +85,7 @@ void Connector::advance() {
   reached ? finish(nullptr) : try_next();
 }
 
-// This address does not answer.
+// Gives up on an address that has not answered in time, and tries the next one.
 void Connector::abandon() {
   if (connection_ == nullptr) return;
   socket_.pause();

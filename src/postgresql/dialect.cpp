@@ -28,17 +28,18 @@ constexpr sql::Word kWords[] = {
     {"{facts}",
      "{us}, {tables}, {history}, {writable},"
      " (SELECT mark FROM redlock_guard), (SELECT settles FROM redlock_guard)"},
-    // Also 0 if the administrator has made the database read-only.
+    // Also 0 if the administrator has made the database read-only, and not only on a standby.
     {"{writable}", "CASE current_setting('transaction_read_only') WHEN 'on' THEN 0 ELSE 1 END"},
-    // Only a promotion changes the history while a session lasts. A crash empties an unlogged table.
+    // The fact `server`, or an objection (sql::kObjection). A session reads the history only once, so it must end if
+    // its server is promoted. An unlogged table is refused, since a crash empties it.
     {"{tables}",
      "CASE WHEN current_setting('redlock.standby')::boolean AND NOT pg_is_in_recovery()"
      " THEN '!it was promoted'"
      " WHEN (SELECT relpersistence FROM pg_class WHERE oid = 'redlock_locks'::regclass) <> 'p'"
      " THEN '!a crash would empty its table of locks; run ALTER TABLE redlock_locks SET LOGGED'"
      " ELSE {server} || '.' || 'redlock_locks'::regclass::oid END"},
-    // The connection reads identity and history once, and stores them in settings of the session or, behind a pooler, of
-    // the transaction. With fsync=off, a crash of the machine loses commits. So each start counts as another server.
+    // The connection reads identity and history once, and stores them in settings of the session or, behind a pooler,
+    // of the transaction. With fsync=off, a crash of the machine loses commits, so each start counts as another server.
     {"{server}",
      "current_setting('redlock.server') || CASE current_setting('fsync') WHEN 'on' THEN ''"
      " ELSE '.' || {started} END"},
@@ -94,8 +95,8 @@ std::vector<Statement> create() {
 }
 
 void add_simple_case(sql::Dialect& d) {
-  // The condition in the SELECT spares a lock that is held: ON CONFLICT alone would lock its row, which is a write
-  // that the server syncs to disk.
+  // The condition in the SELECT avoids a write if the lock is held: ON CONFLICT alone would lock the row, and the
+  // server would sync that to disk.
   d.acquire = make(
       "INSERT INTO redlock_locks AS l (name, version, owner, expires, fence, used) "
       "SELECT $1::bytea, {us}, $2::text, {ms} + $3::bigint, CASE $4::bigint WHEN 0 THEN 0 "
@@ -151,7 +152,8 @@ void add_values(sql::Dialect& d) {
 }
 
 void add_administration(sql::Dialect& d) {
-  // A row must not go while somebody holds or waits for the lock. SKIP LOCKED: such a row is in use.
+  // A row must not be deleted while somebody holds or waits for the lock. SKIP LOCKED skips rows that
+  // are being changed.
   d.old_rows.remove = make(
       "DELETE FROM redlock_locks WHERE name IN (SELECT name FROM redlock_locks"
       " WHERE name BETWEEN $1::bytea AND $2::bytea AND {old row} FOR UPDATE SKIP LOCKED)");
@@ -179,8 +181,9 @@ sql::SessionDialect make_session_dialect() {
   return d;
 }
 
-// Stores who the server is, until the end of the transaction if `is_local` is true. Managed servers may refuse the
-// functions for WAL and control data. Without them, each start of a server counts as the promotion of another one.
+// Returns SQL that stores the server's identity in settings, until the end of the transaction if `is_local` is true.
+// Managed servers may refuse the functions for WAL and control data. Without these, each restart of the server counts
+// as the promotion of another server.
 std::string identify(Identity identity, const std::string& is_local) {
   const bool by_start = identity == Identity::by_start;
   const auto set = [&](const std::string& name, const std::string& value) {
@@ -191,8 +194,8 @@ std::string identify(Identity identity, const std::string& is_local) {
          set("redlock.standby", "pg_is_in_recovery()::text");
 }
 
-// A confirmed commit must survive a crash of the server. The value is set even if it is good, since the session would
-// otherwise follow when the administrator changes it.
+// A confirmed commit must survive a crash of the server, so synchronous_commit must not be off. It is set even if it is
+// on already. Otherwise the session would follow when the administrator switches it off.
 constexpr std::string_view kDurable =
     "coalesce(nullif(current_setting('synchronous_commit'), 'off'), 'local')";
 

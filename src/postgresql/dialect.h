@@ -10,15 +10,15 @@ namespace redlock::postgresql {
 const sql::Dialect& dialect();
 const sql::SessionDialect& session_dialect();
 
-// How a connection tells this server from others: by its functions for WAL and control data, or by the time of its start.
+// How a connection identifies the server: by its WAL position and control data, or by its start time.
 enum class Identity : std::uint8_t { by_wal, by_start };
 
-// $1 the process id that the server named while connecting, $2 search_path or an empty text, $3 1 for session locks.
-// Adapts the session's settings, and first returns their number. Changes none if another process answers, which is the
-// case behind a pooler.
+// $1 the process id that the server reported while connecting, $2 search_path or an empty text, $3 1 for session locks.
+// Adapts the session's settings, and returns their number in the first column. That is 0 if another server process
+// executes the statement, as happens behind a pooler.
 const sql::Statement& set_up(Identity identity);
-// $1 search_path or an empty text. Adapts the settings for the current transaction. Sent with each statement if a pooler
-// is between.
+// $1 search_path or an empty text. Adapts the settings for the current transaction. Behind a pooler, it is sent with
+// each statement.
 const sql::Statement& set_up_transaction(Identity identity);
 
 }  // namespace redlock::postgresql

@@ -1,5 +1,5 @@
-// Handles of libuv whose callbacks are functions. libuv uses the memory of a handle until it is closed, so their
-// owner must exist until the Handles object reports that none is left.
+// Wrappers for libuv's handles that take a std::function as callback. libuv uses the memory of a handle until it is
+// closed, so the owner must exist until the Handles object reports that none is left.
 #pragma once
 
 #include <uv.h>
@@ -14,7 +14,7 @@ class Handles {
  public:
   void opened() { ++open_; }
   void closed();  // may destroy everything, this object included
-  // Sets the function that runs when nothing is left. Call it while there is something.
+  // Sets the function that runs when the last handle is closed. Call it while at least one is open.
   void when_none(std::function<void()> none) { none_ = std::move(none); }
 
  private:

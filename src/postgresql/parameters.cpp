@@ -1,4 +1,4 @@
-// The library has checked the parameters of the URL, and has given them the names of libpq.
+// src/options has checked the parameters of the URL, and has translated their names to those of libpq.
 #include "postgresql/parameters.h"
 
 #include <libpq-fe.h>
@@ -61,8 +61,8 @@ Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls) {
   // Without any setting for TLS, libpq uses it if the server does, and checks no certificate.
   if (url.tls || !tls.ca_file.empty()) otherwise("sslmode", tls.verify ? "verify-full" : "require");
   otherwise("sslrootcert", tls.ca_file);
-  // With `require`, libpq passes over an authority whose file is missing. And whoever says which name the certificate has
-  // wants it checked.
+  // With `require`, libpq silently skips the check of the certificate if the authority's file is missing. And a user
+  // who sets tls.server_name expects the name to be checked, which only `verify-full` does.
   for (auto& [name, value] : made.others) {
     if (name == "sslmode" && value == "require" && has("sslrootcert")) value = "verify-ca";
     const bool insists = name == "sslmode" && (value == "require" || value == "verify-ca");
@@ -71,7 +71,7 @@ Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls) {
   otherwise("sslcert", tls.certificate_file);
   otherwise("sslkey", tls.key_file);
 
-  // A server that is gone without a word is noticed after about ten seconds.
+  // With these settings, a server that vanishes without closing the connection is noticed after about ten seconds.
   otherwise("keepalives_idle", "5");
   otherwise("keepalives_interval", "2");
   otherwise("keepalives_count", "3");

@@ -13,13 +13,14 @@ namespace redlock::postgresql {
 struct Parameters {
   std::string host;            // a name to look up, an IP address, or the directory of a Unix socket
   bool is_directory = false;   // libpq then needs no address
-  std::string certified_name;  // that the server's certificate must have
+  std::string certified_name;  // the name that the server's certificate must have
   // For PQconnectStartParams(), without `host` and `hostaddr`.
   std::vector<std::pair<std::string, std::string>> others;
 };
 
 Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls);
-// Empty if the URL has none. It is set by a statement, since poolers refuse it while connecting.
+// Returns the URL's search_path, or an empty text. A statement sets it, since poolers refuse it as a
+// connection parameter.
 std::string search_path_of(const NodeUrl& url);
 
 }  // namespace redlock::postgresql
