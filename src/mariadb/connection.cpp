@@ -68,8 +68,8 @@ class MariadbConnection final : public sql::Connection {
 
   uv_poll_t socket_{};
   int watched_ = 0;       // UV_READABLE, UV_WRITABLE
-  uv_check_t soon_{};     // starts what execute() got, behind the events of this loop iteration
-  uv_idle_t no_sleep_{};  // active together with `soon_`, so that the loop does not wait for events before
+  uv_check_t soon_{};     // starts queued statements after the events of this loop iteration
+  uv_idle_t no_sleep_{};  // active together with `soon_`, so that the loop's poll does not block
   uv_timer_t ping_{};
   int live_ = 0;  // handles that are not closed, and the connector
   bool is_closing_ = false;
@@ -224,8 +224,8 @@ void MariadbConnection::close_poll() {
   if (handle->data != nullptr && uv_is_closing(handle) == 0) uv_close(handle, on_closed);
 }
 
-// The library says goodbye to the server when it frees the session. If a statement is running, it must not wait
-// until the socket takes that.
+// The client library sends a QUIT command when it frees the session. If a statement is running, that write could block,
+// so the socket is shut down first.
 void MariadbConnection::cut() {
   if (session_ != nullptr && running_ != nullptr) shutdown(mysql_get_socket(session_.get()), SHUT_RDWR);
   running_ = nullptr;

@@ -1,6 +1,6 @@
-// The library calls two functions of this file from inside its own: - on_wait() waits for the socket in its place
-// (MARIADB_OPT_IO_WAIT). There, cancel() can interrupt it. - on_transfer() gives it the name that the server's
-// certificate must have, since it knows only an address.
+// The client library calls back into this file while it connects:
+//   - on_wait() waits for the socket on the library's behalf (MARIADB_OPT_IO_WAIT), so that cancel() can interrupt it.
+//   - on_transfer() gives the library the name that the server's certificate must have. It knows only an IP address.
 #include "mariadb/connector.h"
 
 #include <fcntl.h>
@@ -19,8 +19,8 @@
 #include "mariadb/dialect.h"
 #include "process/thread.h"
 
-// The library exports this function for plugins that trace connections, but its headers do not declare it. The
-// callback gets all that any connection of the process has sent (mode 1) or received.
+// The client library exports this function for plugins that trace connections, but its headers do not declare it. The
+// callback gets all bytes that any connection of the process has sent (mode 1) or received.
 extern "C" int ma_pvio_register_callback(my_bool add,
                                          void (*callback)(int mode, MYSQL* session,
                                                           const unsigned char* bytes, size_t size));
@@ -30,15 +30,15 @@ namespace {
 
 // How long to wait for an address that may drop all packets, in ms, if the name has others.
 constexpr int kAddressLimit = 400;
-// The library reports a read that has failed with the size -1.
+// The client library reports a failed read with the size -1, which is above this limit as a size_t.
 constexpr std::size_t kLongestRead = 1U << 20U;
 
 constexpr const char* kNoTls = "the server does not offer TLS";
 
 thread_local Connector* connecting = nullptr;
 
-// Whether this greeting of a server says that it has no TLS. It has the packet's header, the protocol's version 10, the
-// server's version with a zero byte, 13 other bytes, and then the capabilities.
+// Whether the server's greeting says that it has no TLS. A greeting consists of the packet header, the protocol version
+// 10, the server's version with a terminating zero, 13 other bytes, and then the capability flags.
 bool denies_tls(std::string_view greeting) {
   constexpr std::size_t kHeader = 4;
   const auto end = greeting.find('\0', kHeader);
@@ -93,7 +93,7 @@ void Connector::cancel() {
   eventfd_write(cancelled_, 1);
 }
 
-// The library calls this on every thread. Only a connector may wait.
+// The client library calls this on any thread that uses the connection. Only the thread of a connector may block.
 int Connector::on_wait(my_socket socket, my_bool to_read, int /*limit*/) {
   if (connecting != nullptr) return connecting->wait(socket, to_read != 0);
   errno = ETIMEDOUT;
@@ -114,9 +114,9 @@ int Connector::wait(my_socket socket, bool to_read) {
   return -1;
 }
 
-// The library has just asked the server for TLS. After the handshake, and before it sends the password, it compares
-// the certificate with `host`, to which it has copied the address. The handshake would block in read(), so the socket
-// must not block.
+// The first write is the client library's request for TLS. After the handshake, and before it sends the password, the
+// library compares the certificate with `session->host`. That holds the IP address, so this puts the name there. It
+// also makes the socket non-blocking, since the handshake would otherwise block in read().
 void Connector::on_transfer(int mode, MYSQL* session, const unsigned char* bytes, std::size_t size) {
   if (connecting == nullptr || !connecting->to_.with_tls || connecting->has_name_) return;
   if (session == nullptr) return;
@@ -130,8 +130,8 @@ void Connector::on_transfer(int mode, MYSQL* session, const unsigned char* bytes
   connecting->has_name_ = true;
 }
 
-// If it need not check the certificate, the library would log in to a server without TLS. It would then believe that the
-// connection is encrypted, and send MySQL the password itself.
+// Cuts the connection if the server offers no TLS. Unless it has to check the certificate, the client library would log
+// in all the same. It would believe that the connection is encrypted, and send MySQL the password as clear text.
 void Connector::on_greeting(MYSQL* session, std::string_view bytes) {
   if (std::exchange(is_greeted_, true) || bytes.size() > kLongestRead) return;
   lacks_tls_ = denies_tls(bytes);
@@ -170,7 +170,8 @@ bool Connector::try_address(const std::string& address) {
   fcntl(mysql_get_socket(session.get()), F_SETFD, FD_CLOEXEC);
   if (to_.with_tls && !uses_tls(session.get())) return fail(Cause::tls, kNoTls);
   if (!set_up(session.get())) return false;
-  // From here on, only calls that do not block are used. With this option, the others block in read().
+  // From here on, only non-blocking calls are used. The option is set last, since with it the blocking calls would
+  // block in read().
   mysql_options(session.get(), MYSQL_OPT_NONBLOCK, nullptr);
   result_.session = std::move(session);
   return true;
@@ -195,7 +196,7 @@ void Connector::set_options(MYSQL* session) const {
   set(MARIADB_OPT_TLS_VERSION, "TLSv1.2,TLSv1.3");
 }
 
-// Sends the statements that each new connection needs, and finds out what answers.
+// Sends the statements that each new connection needs, and finds out the server's product and version.
 bool Connector::set_up(MYSQL* session) {
   sql::Row row;
   if (!ask(session, check(), row) || row.size() != 3 || !row[0] || !row[1]) return fail(session);
@@ -210,7 +211,7 @@ bool Connector::set_up(MYSQL* session) {
   if (*row[2] != "InnoDB")
     return fail(Cause::other, "the table redlock_locks must use the engine InnoDB, not " + *row[2]);
   if (to_.only_looks || ask(session, rename_copy(), row)) return true;
-  // Whoever may not write can still look at locks.
+  // A user who may not write can still inspect locks.
   const Cause cause = cause_of(mysql_errno(session));
   return cause == Cause::read_only || cause == Cause::permission || fail(session);
 }

@@ -1,5 +1,5 @@
-// Connects to a server, on a thread of its own. The client library has calls for connecting that do not
-// block, but they block nevertheless during the TLS handshake.
+// Connects to a server, on a thread of its own. The client library has non-blocking calls for connecting, but they
+// block nevertheless during the TLS handshake.
 #pragma once
 
 #include <uv.h>
@@ -24,7 +24,7 @@ namespace redlock::mariadb {
 
 struct Connected {
   Session session;         // null if the attempt failed
-  bool is_pooled = false;  // another server process answers than the one that greeted us
+  bool is_pooled = false;  // the connection's id differs from the one in the server's greeting
   Product product = Product::mariadb;
   Failure failure{};
 };
@@ -52,7 +52,7 @@ class Connector {
   static void on_transfer(int mode, MYSQL* session, const unsigned char* bytes, std::size_t size);
   void on_greeting(MYSQL* session, std::string_view bytes);
 
-  // On its own thread.
+  // These run on the connector's own thread.
   void connect();
   bool try_address(const std::string& address);
   void set_options(MYSQL* session) const;

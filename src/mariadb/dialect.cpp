@@ -1,6 +1,7 @@
 // Everything is in one table, in which the library's own rows have names that no lock may have:
 //
-//   redlock:guard       more: the guard's mark; expires: until when the node settles; owner: a name of the data.
+//   redlock:guard       more: the guard's mark; expires: until when the node settles; owner: a random id of the data;
+//                       fence and used: the values of {made} and {started} that belong to this id.
 //                       If somebody deletes all rows, the mark is gone as well, and the node settles.
 //   redlock:note:TOKEN  more: a holder's note about itself
 //
@@ -47,15 +48,15 @@ constexpr sql::Word kWords[] = {
     {"{made}",
      "(SELECT UNIX_TIMESTAMP(t.create_time) FROM information_schema.tables t"
      " WHERE t.table_schema = DATABASE() AND t.table_name = 'redlock_locks')"},
-    // When the server was started, or 0 if a crash could not lose what it confirmed when the connection was made.
+    // When the server was started, or 0 if it committed durably when this connection was made.
     {"{started}", "IFNULL(@redlock_started, 0)"},
     {"{is old}", "used < {now} - 86400000 AND expires < {now} - 86400000 AND name <> 'redlock:guard'"},
     {"{writable}", "({primary} AND NOT {weakened})"},
-    // Users with the privilege READ ONLY ADMIN can write on a replica, which would end its replication. The value is a
-    // word from MariaDB 12 on.
+    // Users with the privilege READ ONLY ADMIN can write on a replica, which would end its replication. So the
+    // statements check read_only themselves. From MariaDB 12 on, its value is a word instead of a number.
     {"{primary}", "CONCAT(@@read_only) IN ('0', 'OFF')"},
-    // These settings are the same for all sessions, so each statement must read them. A new connection then gives the
-    // data another name.
+    // True if durable commits were switched off after this connection was made. These settings are global, so each
+    // statement must read them. The next connection then gives the data a new id (rename_copy()).
     {"{weakened}", "(@redlock_started <=> 0 AND NOT {durable})"},
     {"{durable}", "(@@innodb_flush_log_at_trx_commit IN (1, 3) AND (@@log_bin = 0 OR @@sync_binlog = 1))"},
     // The server's clock. Both functions return the time of the statement, and do not depend on the time zone.
@@ -63,7 +64,7 @@ constexpr sql::Word kWords[] = {
     {"{now}",
      "(UNIX_TIMESTAMP() * 1000 + MICROSECOND(NOW(6)) DIV 1000)"},  // the unit of `expires` and `used`
     {"{own}", "(IS_USED_LOCK({lock}) <=> CONNECTION_ID())"},
-    // GET_LOCK ignores case, and names have at most 64 characters. Others are replaced by a hash.
+    // GET_LOCK ignores case, and its names have at most 64 characters. A key that does not fit is replaced by its hash.
     {"{lock}",
      "IF(LENGTH($1) <= 64 AND CONVERT(CAST($1 AS BINARY) USING latin1) COLLATE latin1_bin NOT REGEXP "
      "'[^-a-z0-9:._/]',"
@@ -85,8 +86,8 @@ void add_tables(sql::Dialect& d) {
 }
 
 void add_records(sql::Dialect& d) {
-  // Somebody may restore a backup of the table while this connection lasts. To look for that costs as much as a
-  // vote, so only this statement does it, which each client executes once a second.
+  // Somebody may restore a backup of the table while this connection lasts. Checking for that costs as much as a vote,
+  // so only this statement does it. Each client executes it once a second.
   d.facts = {
       text("SELECT {us}, CONCAT({server}, IF(g.fence <> {made} OR g.used <> {started}, '.copy', '')), '', "
            "{primary}, g.more,"
@@ -95,7 +96,7 @@ void add_records(sql::Dialect& d) {
   d.read = {
       text("SELECT {facts}, l.version, l.owner, l.expires, l.fence, l.more FROM {one guard}"
            " LEFT JOIN redlock_locks l ON l.name = $1")};
-  // A lock that nobody has or waits for must have expired: {free} looks at nothing else.
+  // If nobody holds or waits for the lock, `expires` is stored as 0, since {free} does not look at `owner`.
   d.insert = {
       text("{insert} $1, {us}, $2, IF($2 IS NULL AND $5 IS NULL, 0, IFNULL($3, 0)), $4, $5, {now}"
            " FROM DUAL WHERE {writable}")};
@@ -133,7 +134,8 @@ void add_guard_and_notes(sql::Dialect& d) {
   d.remark = {
       text("UPDATE redlock_locks SET version = version + 1, more = $2"
            " WHERE name = 'redlock:guard' AND more <=> $1 AND {writable}")};
-  // While the node settles, nothing depends on its old rows. So a copy of the data is accounted for as well.
+  // This also updates {made} and {started}, so the data no longer count as a copy. That is safe: while the node
+  // settles, nothing depends on its old rows.
   d.settle = {text(
       "{insert} 'redlock:guard', 1, UUID(), {now} + $3, {made}, $2, {started} FROM DUAL WHERE {writable}"
       " AND ($1 IS NULL OR EXISTS (SELECT 1 FROM {guard})) ON DUPLICATE KEY UPDATE"
@@ -178,7 +180,7 @@ void add_values(sql::Dialect& d) {
       " LEFT JOIN redlock_locks h ON h.name = CAST(CONCAT('redlock:note:', l.owner) AS BINARY) AND h.expires "
       ">= "
       "{now}")};
-  // The inner SELECT locks the lock's row, and makes two rows of it.
+  // The inner SELECT locks the lock's row, and yields two rows to write: the lock's and the note's.
   d.write_value = {text(
       "{insert} IF(two.note, CAST(CONCAT('redlock:note:', $7) AS BINARY), l.name), l.version + 1, "
       "IF(two.note, NULL, "
@@ -218,8 +220,8 @@ const sql::Dialect& dialect() {
   return statements;
 }
 
-// The server counts how often a connection takes a lock, so that it would have to give it back as often. So a
-// connection that has the lock already does not get it again. The functions return NULL if they fail.
+// GET_LOCK is recursive: a connection that takes a lock twice must release it twice. So these statements refuse a
+// connection that has the lock already. The server's functions return NULL if they fail.
 const sql::SessionDialect& session_dialect() {
   static const auto& statements = *new sql::SessionDialect([] {
     sql::SessionDialect d;
@@ -235,6 +237,7 @@ const sql::SessionDialect& session_dialect() {
   return statements;
 }
 
+// The reasons for some of the settings:
 // - isolation: with READ COMMITTED, statements lock only rows that they change. The server refuses this level
 //   if it logs statements instead of rows for its replicas.
 // - lock_wait_timeout: while somebody changes the table's definition, statements fail instead of waiting for it.

@@ -1,15 +1,16 @@
 // The statements for lock nodes in MariaDB and MySQL (sql/driver/driver.h says what each of them does).
 //
-// Both have the same texts. What is only for MariaDB stands in /*M! */, and what is only for MySQL in /*!80000 */. MySQL
-// returns no rows from a statement that writes. So to take or extend a lock, the client reads the row and then writes it.
+// Both products share the texts. What is only for MariaDB is enclosed in /*M! */, and what is only for MySQL in
+// /*!80000 */. MySQL returns no rows from a statement that writes. So there, the client takes or extends a lock by
+// reading the row and then writing it.
 //
-// MariaDB returns rows only from INSERT and DELETE. So statements that change a row and return something are
-// `INSERT ... ON DUPLICATE KEY UPDATE ... RETURNING`, which returns a row even if it changed nothing. The first
-// column of their results is therefore called `applied`. The connection removes it, and the rows in which it is
-// 0. An UPDATE returns nothing: the connection adds an empty row for each row that it changed.
+// MariaDB returns rows only from INSERT and DELETE. So statements that change a row and return something are `INSERT
+// ... ON DUPLICATE KEY UPDATE ... RETURNING`, which returns a row even if it changed nothing. Their first column,
+// `applied`, says whether it did. The connection removes this column, and the rows in which it is 0. An UPDATE returns
+// nothing: the connection adds an empty row for each row that it changed.
 //
-// Such a statement also returns most facts in one column, `guard`: the texts `server` and `settles` and, if there is
-// one, `mark`, with a line feed between them. The connection makes columns of them.
+// A statement with RETURNING returns most facts in one column, `guard`: the texts `server` and `settles` and, if there
+// is one, `mark`, with line feeds between them. The connection splits that into the usual columns.
 #pragma once
 
 #include <string>
@@ -29,7 +30,8 @@ std::string set_up(const Server& server, bool for_session_locks);
 // Returns the connection's number on the server, the server's version, and the storage engine of the table,
 // which is NULL if there is no table.
 std::string check();
-// Gives the data another name if they are a copy of those that had this name, for instance from a backup.
+// Gives the table's data a new random id if they may lack rows: after a restore from a backup, or after a restart of a
+// server that does not commit durably. The guard then sees another server, and makes the node settle.
 std::string rename_copy();
 
 }  // namespace redlock::mariadb

@@ -100,7 +100,7 @@ bool ends_connection(unsigned number) {
 
 sql::Outcome refusal(unsigned number, std::string text) {
   sql::Outcome outcome;
-  // Only the statement `insert` meets a key that exists, and then it should change nothing.
+  // Only the statement `insert` can meet a duplicate key, and is then meant to succeed without a change.
   if (number == ER_DUP_ENTRY) {
     outcome.end = sql::Outcome::End::done;
     return outcome;

@@ -1,4 +1,4 @@
-// The library has checked the parameters of the URL, and has given them the names of the program mariadb.
+// src/options has checked the parameters of the URL, and has translated their names to those of the client `mariadb`.
 #include "mariadb/parameters.h"
 
 #include "sql/driver/driver.h"
@@ -18,7 +18,7 @@ Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls) {
     if (name == "ssl-key") parameters.tls.key_file = value;
     if (name == sql::kOnlyLooks) parameters.only_looks = true;
   }
-  // Whoever would also go on without TLS gains nothing from checking the certificate.
+  // If the client would also accept a connection without TLS, checking the certificate gains nothing.
   if (!parameters.needs_tls) parameters.tls.verify = false;
   return parameters;
 }

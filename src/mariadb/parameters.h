@@ -11,7 +11,7 @@ namespace redlock::mariadb {
 struct Parameters {
   std::string host;       // empty: the server's Unix socket
   std::string socket;     // its path; empty: the default of the client library
-  bool with_tls = false;  // if the server offers it
+  bool with_tls = false;  // use TLS if the server offers it
   bool needs_tls = false;
   TlsOptions tls;
   bool only_looks = false;

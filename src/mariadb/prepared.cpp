@@ -61,7 +61,8 @@ void expand_guard(sql::Row& row, std::size_t at) {
   row.insert(row.begin() + static_cast<std::ptrdiff_t>(at) + 1, others.begin(), others.end());
 }
 
-// A server would do this itself, but the number of parameters depends on it, and poolers may drop comments.
+// Keeps the versioned comments (dialect.h) for this product as SQL, and removes the others. The server could do this
+// itself, but the number of parameters depends on it, and poolers may drop comments.
 std::string for_product(std::string text, Product product) {
   const std::string_view ours = product == Product::mariadb ? "/*M!" : "/*!80000";
   for (auto end = text.find("*/"); end != std::string::npos; end = text.find("*/")) {

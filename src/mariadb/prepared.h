@@ -46,7 +46,7 @@ class Prepared {
   struct Close {
     void operator()(MYSQL_STMT* statement) const { mysql_stmt_close(statement); }
   };
-  // Values longer than this need another call.
+  // The buffer for one column of a result. A longer value is fetched by another call.
   struct Column {
     std::array<char, 200> bytes;
     unsigned long size;
