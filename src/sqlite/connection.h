@@ -27,7 +27,7 @@ class Connection final : public sql::Connection {
   void execute(const sql::Statement& statement, sql::Parameters parameters, Done done) override;
   bool listen(std::string_view channel, Done done) override;
   void close(std::function<void()> closed) override;
-  // Clients in other containers may use the same file (messages.h).
+  // Messages from clients in other containers do not arrive, although they may use the same file (messages.h).
   [[nodiscard]] bool hears_all() const override { return false; }
 
  private:
@@ -53,7 +53,7 @@ class Connection final : public sql::Connection {
   std::shared_ptr<Worker> worker_;
   uv_idle_t awake_{};              // while this handle is active, the loop does not sleep
   std::uint64_t awake_until_ = 0;  // in ns, by uv_hrtime()
-  uv_timer_t patience_{};          // for the worker to close the file
+  uv_timer_t patience_{};          // limits the wait for the worker to close the file
   std::vector<std::unique_ptr<Inbox>> inboxes_;
   std::size_t open_handles_ = 3;
 };

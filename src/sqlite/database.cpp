@@ -36,7 +36,7 @@ std::string uri_of(const std::string& path) {
 }
 
 bool is_busy(int code) {
-  const int primary = code & 0xff;  // the rest says more, see sqlite.org/rescode.html
+  const int primary = code & 0xff;  // the upper bits are the extended code (sqlite.org/rescode.html)
   return primary == SQLITE_BUSY || primary == SQLITE_LOCKED || primary == SQLITE_PROTOCOL;
 }
 // After these errors the connection is of no use. The statement may have been written before a sync failed.
@@ -57,7 +57,8 @@ bool loses_commits() {
 }  // namespace
 
 Database::Database(const std::string& path, bool only_looks)
-    // The program may change its working directory later. And SQLite gives names like :memory: a meaning.
+    // Make the path absolute: the program may change its working directory later, and SQLite treats names like
+    // :memory: specially.
     : link_(std::filesystem::absolute(path).string()), only_looks_(only_looks) {}
 
 std::optional<Fault> Database::open() {
@@ -74,9 +75,10 @@ std::optional<Fault> Database::open() {
   return fault;
 }
 
-// A missing file is read like an empty one. A reader of a WAL makes the files beside the database, and only one that may
-// write deletes them again. But such a reader would also write back what it finds there. So another user reads a file
-// that nobody has open without any locks: the owner could not use the files that it would leave.
+// Opens the file without leaving a trace. A missing file is read like an empty one. Reading a database creates its -wal
+// and -shm files, and only a connection that may write deletes them again. But such a connection would also checkpoint
+// an existing WAL, so it is used only if there is none. A user who may not write opens the file as immutable in that
+// case, without any locks. Otherwise it would leave files behind that the owner could not use.
 std::optional<Fault> Database::open_to_look() {
   file_text_ = path_;
   if (!look_at(path_)) return connect(":memory:", SQLITE_OPEN_READONLY);
@@ -117,7 +119,7 @@ void Database::add_functions() {
       },
       this);
   checkpoint_at_ = kFramesPerCheckpoint;
-  // Within a statement, both always return the same. So SQLite calls them once.
+  // Within one statement, each of the two functions always returns the same value. So SQLite need call it only once.
   constexpr int kFunction = SQLITE_UTF8 | SQLITE_DETERMINISTIC | SQLITE_DIRECTONLY;
   sqlite3_create_function(
       database_, "now_us", 0, kFunction, this,
@@ -141,7 +143,8 @@ std::optional<Fault> Database::identify() {
   int moved = 0;
   sqlite3_file_control(database_, "main", SQLITE_FCNTL_HAS_MOVED, &moved);
   if (!found || moved != 0) return Fault{Cause::disconnected, "the file was replaced while it was opened"};
-  // The device gets another number after some restarts of the machine. So it only counts without a time.
+  // A device may get another number when the machine restarts. So that number is used only if the file has
+  // no creation time.
   const auto& id = found->id;
   std::array<char, 64> text{};
   std::snprintf(
@@ -180,7 +183,7 @@ std::optional<Fault> Database::find_tables() {
   return {};
 }
 
-// Also reads the id of the data, which this may change.
+// Updates the note about the schema (schema_note.h), which may give the data a new id. Reads that id into `server`.
 std::optional<Fault> Database::note_schema(std::string& server) {
   std::string read;
   Answer answer = once(kReadSchema, &read);
@@ -226,7 +229,7 @@ sql::Outcome Database::execute(const sql::Statement& statement, const sql::Param
   using End = sql::Outcome::End;
   const NoFork no_fork;
   clock_ = 0;
-  // A lock that was freed where nobody sees it does no harm: its holder has given it up.
+  // A release needs no check of the file: if other processes do not see it, the lock only stays taken for longer.
   if (&statement != &dialect().release) must_look_ = true;
   sql::Outcome outcome;
   Prepared& prepared = prepared_[&statement];
@@ -310,7 +313,7 @@ std::optional<Fault> Database::check_epoch() {
     epoch_ = epoch;
     return {};
   }
-  // Another id tells every client that this is not the data they know. Only the first process changes it.
+  // A new id tells every client that these are not the data that it knows. Only the first process to notice changes it.
   once("UPDATE redlock_node SET server = lower(hex(randomblob(16))) WHERE server = '" + server_ + "'");
   return Fault{Cause::disconnected, "the file was overwritten with an older copy"};
 }
@@ -326,8 +329,9 @@ void Database::raise_epoch() {
 
 void Database::write_back() {
   raise_epoch();
-  // If another process is doing the same, or still reads the WAL, the rest follows next time. The WAL begins anew only
-  // when all of it was written back. If others write all the time, that needs a moment in which they wait.
+  // If another process is also making a checkpoint, or still reads the WAL, the rest is written next time. The WAL
+  // starts anew only when all of it was written back. If others write all the time, that takes a RESTART checkpoint,
+  // which makes them wait.
   const bool too_long = frames_ > 4 * kFramesPerCheckpoint;
   const int gentle = loses_commits() ? SQLITE_CHECKPOINT_FULL : SQLITE_CHECKPOINT_PASSIVE;
   sqlite3_wal_checkpoint_v2(database_, "main", too_long ? SQLITE_CHECKPOINT_RESTART : gentle, nullptr,

@@ -24,7 +24,7 @@ namespace redlock::sqlite {
 
 class Database {
  public:
-  // `only_looks`: makes no file, and changes none.
+  // With `only_looks`, the object creates no file, and changes none.
   Database(const std::string& path, bool only_looks);
   ~Database() { close(); }
   Database(const Database&) = delete;
@@ -34,14 +34,15 @@ class Database {
   std::optional<Fault> open();
   // Also sends the messages among the parameters, once the statement is committed.
   sql::Outcome execute(const sql::Statement& statement, const sql::Parameters& parameters);
-  // Call this behind statements, before anybody learns their outcome. Returns a fault if they may not have changed
-  // the locks that other processes see: the connection must then end.
+  // Call this after executing statements, before anybody learns their outcome. Returns a fault if other processes may
+  // not see their changes, for instance because the file was replaced. The connection must then end.
   std::optional<Fault> check();
   void close();
   // Identifies the file to all its users. Does not change between open() and close().
   [[nodiscard]] std::string identity() const { return server_ + file_text_; }
 
-  // Writes the WAL into the database, which syncs both. Nobody should wait for that, so it is a call of its own.
+  // checkpoint() writes the WAL into the database, and syncs both. It is a separate call so that no statement's outcome
+  // has to wait for it.
   [[nodiscard]] bool needs_checkpoint() const { return frames_ >= checkpoint_at_; }
   void checkpoint();
 

@@ -1,6 +1,5 @@
-// Notices that the content of an open database file went back, because somebody copied a backup over it. The file
-// is still the same one, and SQLite reads what it needs from its cache and the WAL. So a client could believe in
-// a lock that other clients cannot see.
+// Detects that somebody has copied a backup over an open database file. The file is still the same one, and SQLite
+// reads what it needs from its cache and the WAL. So a client could rely on a lock that other clients cannot see.
 //
 // The row of the table redlock_node has a counter, the epoch. Each checkpoint of this library raises it first. So
 // after a checkpoint, an older copy of the file has a lower epoch than the clients remember.

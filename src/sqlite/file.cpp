@@ -75,7 +75,7 @@ std::optional<Fault> check_folder(const std::string& folder) {
                                  ", where SQLite's locks do not work; use a folder on a local disk"};
 }
 
-// Linux says so from 5.8 on. Before that, the list of mounts does.
+// statx() reports a mount point from Linux 5.8 on. On older kernels, this searches the list of mounts.
 bool is_mount_point(const std::string& path) {
   constexpr std::uint64_t kMountRoot = 0x2000;  // STATX_ATTR_MOUNT_ROOT
   struct statx found {};
@@ -152,7 +152,7 @@ std::optional<Fault> check_file(const std::string& path) {
     return Fault{Cause::other,
                  "the file is mounted alone, so others would not see the locks in its -wal and -shm; mount "
                  "the folder"};
-  // A new file has two names for a moment.
+  // make_file() in another process gives a new file two names for a moment, so wait for that to end.
   for (int tries = 0; tries < 20 && file.st_nlink > 1 && file.st_size == 0; ++tries) {
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
     if (stat(path.c_str(), &file) != 0) break;
@@ -176,7 +176,7 @@ std::optional<Fault> make_file(const std::string& path) {
   }
   share(made, found);
   close(made);
-  // If another process was faster, its file stays. Without hard links, SQLite makes the file.
+  // If another process was faster, its file stays. If the file system has no hard links, SQLite creates the file.
   static_cast<void>(link(unnamed.c_str(), path.c_str()));
   unlink(unnamed.c_str());
   return {};

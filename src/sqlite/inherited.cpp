@@ -10,7 +10,7 @@ namespace redlock::sqlite {
 namespace {
 
 struct Open {
-  std::mutex mutex;  // for the two lists. It is free during a fork, since NoFork's users have it only briefly
+  std::mutex mutex;  // protects the two lists; never locked during a fork, since it is used only under NoFork
   std::vector<sqlite3*> ours;
   std::vector<sqlite3*> inherited;
 };
@@ -33,7 +33,7 @@ void before_fork() {
 void in_parent() {
   pthread_rwlock_unlock(&fork_lock);
 }
-// Another program may follow at once (exec), so this does no more than it must.
+// The child may call exec at once, so this does no more than it must.
 void in_child() {
   fork_lock = REDLOCK_UNLOCKED;  // threads that waited for it do not exist here
   auto& open = open_now();

@@ -15,9 +15,9 @@ namespace {
 
 // A hand-over message has twice the length of the lock's key, which is at most 1 kB and a prefix, and some numbers.
 constexpr std::size_t kLongest = 8192;
-// Each message costs a look at the file. A client that gets more of them finds its locks by asking.
+// Each message costs a read of the file. Messages above this rate are dropped; the client then relies on polling.
 constexpr int kMostPerSecond = 5000;
-// Then other events of the loop get their turn.
+// After this many messages, the loop handles its other events.
 constexpr int kMostAtOnce = 64;
 
 struct Address {

@@ -2,11 +2,11 @@
 // abstract names: no file is left behind if a process dies.
 //
 // A message may get lost, and anybody on this machine may send one. Processes in another network namespace, as in most
-// containers, do not hear it even if they use the same file. So a message is only a hint to look at the file now, and
-// whoever waits must also look without one.
+// containers, do not receive it even if they use the same file. So a message is only a hint to read the file now, and a
+// waiting client must also poll.
 //
-// A forked child has copies of its parent's sockets, but never reads from them. While it lives, their names stay in use.
-// Names have the random number of a client, so only the parent itself could want one again, for a new connection.
+// A forked child has copies of its parent's sockets, but never reads from them. While it lives, their names stay in
+// use. A name contains the random id of a client, so this affects only the parent, if it opens a new connection.
 #pragma once
 
 #include <uv.h>

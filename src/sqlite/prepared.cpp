@@ -8,7 +8,7 @@
 namespace redlock::sqlite {
 namespace {
 
-// SQLite takes $2 for a name, and numbers the names in the order in which they occur.
+// Returns the 2 of "$2". SQLite treats $2 as a name, and numbers the names in the order in which they occur.
 std::size_t number_of(const char* name) {
   std::size_t number = 0;
   if (name != nullptr) std::from_chars(name + 1, name + std::strlen(name), number);

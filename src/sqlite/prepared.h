@@ -25,13 +25,13 @@ class Prepared {
   Answer prepare(sqlite3* database, const std::string& text);
   // Executes and commits. Adds the rows that were returned.
   Answer run(const sql::Parameters& parameters, std::vector<sql::Row>& rows);
-  // Call this only if the connection is still needed. To close the connection ends its statements as well.
+  // Call this only if the connection stays open. Closing the connection finalizes its statements anyway.
   void finalize();
 
  private:
   struct Part {
     sqlite3_stmt* statement = nullptr;
-    std::vector<std::size_t> parameters;  // which parameter belongs to each place
+    std::vector<std::size_t> parameters;  // for each of SQLite's parameters, its number n in $n
   };
   Answer run(const Part& part, const sql::Parameters& parameters, std::vector<sql::Row>& rows);
   Answer execute(const char* text);

@@ -1,8 +1,9 @@
-// Notices that SQLite itself has restored a backup into the file (`.restore`, sqlite3_backup). The file stays the same one,
-// and so does the id in redlock_node. But SQLite raises the version of the schema.
+// Detects that SQLite itself has restored a backup into the file (`.restore`, sqlite3_backup). The file stays the same
+// one, and so does the id in redlock_node. But SQLite raises the version of the schema.
 //
-// A note has this version and a hash of the schema. If the version is another one although the schema is the same, all
-// pages were written anew, and the data get another id. VACUUM looks the same. A new table of another program does not.
+// A row in redlock_notes stores this version and a hash of the schema. If the version has changed but the schema has
+// not, all pages were written anew, and the data get a new id. VACUUM has the same effect. If another program adds a
+// table, the schema changes too, so the id stays.
 #pragma once
 
 #include <string>
@@ -18,7 +19,7 @@ inline constexpr const char* kReadSchema =
 
 struct SchemaNote {
   std::string version;
-  std::string statements;  // that bring the note up to date; empty if it is
+  std::string statements;  // SQL that updates the note; empty if it is up to date
 };
 
 SchemaNote check_schema(std::string_view read);

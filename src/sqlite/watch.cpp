@@ -11,7 +11,7 @@ namespace {
 
 // File systems round times to the kernel's tick, which is at most 10 ms. So two changes may have the same time.
 constexpr std::chrono::nanoseconds kTick = std::chrono::milliseconds(20);
-// How soon a change is noticed that leaves folder and file alone: a parent folder was replaced.
+// How soon a change is noticed that touches neither the folder nor the file, as when a parent folder is replaced.
 constexpr std::chrono::seconds kLookUpEvery{1};
 
 void open_path(int& descriptor, const std::string& path) {

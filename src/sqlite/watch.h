@@ -2,8 +2,8 @@
 // replaced, or because somebody deleted the files that SQLite keeps beside it (-wal, -shm). SQLite itself would go on
 // as if nothing had happened.
 //
-// This is asked behind each statement. To look up three paths takes half as long as the statement. So usually this
-// only asks whether the folder or the file has changed at all.
+// The check runs after each statement, and looking up three paths takes half as long as a statement. So usually it only
+// compares the change times of the folder and the file.
 #pragma once
 
 #include <chrono>
@@ -44,7 +44,7 @@ class Watch {
   int file_ = -1;
   FileLook folder_seen_, file_seen_;
   FileId wal_, shm_;
-  bool sure_ = false;  // a later change would have another time than those we saw
+  bool sure_ = false;  // the times that we saw are old enough that any later change has another one
   std::chrono::steady_clock::time_point looked_up_;
 };
 

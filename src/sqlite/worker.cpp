@@ -17,7 +17,8 @@ namespace {
 constexpr std::chrono::microseconds kAwake{50};
 // How many statements are executed before the loop learns their outcomes.
 constexpr std::size_t kAtOnce = 32;
-// Each attempt to connect would leave one more thread in a file system that hangs.
+// The limit of abandoned threads for one file. Without it, each attempt to connect would leave one more thread stuck in
+// a file system that hangs.
 constexpr int kMostHanging = 4;
 
 std::atomic<int>& hanging_in(const std::string& path) {

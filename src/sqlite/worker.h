@@ -1,9 +1,9 @@
 // The thread of one connection, which makes all its calls of SQLite. It owns what it uses, so the connection can end
 // while the thread hangs in a file system.
 //
-// A thread that sleeps needs as long to wake up as SQLite needs for a statement. So both threads stay awake for a
-// moment, and let other threads run meanwhile: the loop until the outcome is there, and this one until the next
-// statement comes. Many statements come in pairs, since the caller reacts to an outcome.
+// A sleeping thread needs as long to wake up as SQLite needs for a statement. So both threads spin for a moment,
+// yielding the processor: the loop's thread until the outcome is there, and the worker until the next statement comes.
+// Many statements come in pairs, since the caller reacts to an outcome.
 #pragma once
 
 #include <atomic>
@@ -20,7 +20,7 @@
 
 namespace redlock::sqlite {
 
-// On a single processor, to stay awake would only keep the other thread from running.
+// On a single processor, spinning would only keep the other thread from running.
 bool several_processors();
 
 class Worker {
@@ -29,7 +29,7 @@ class Worker {
     const sql::Statement* statement = nullptr;
     sql::Parameters parameters;
   };
-  // What has happened since the last look, in this order.
+  // What has happened since the last take_news(), in the order of the members.
   struct News {
     std::optional<std::string> opened;   // Database::identity()
     std::vector<sql::Outcome> outcomes;  // in the order of the jobs
@@ -46,7 +46,8 @@ class Worker {
   void add(Job job);
   [[nodiscard]] bool has_news() const { return has_news_; }
   News take_news();
-  // While the loop is awake, it asks has_news(), and the bell does not ring. Ask once more after that has ended.
+  // While the loop spins, it polls has_news(), and the bell does not ring. After setting this to false, call
+  // has_news() once more.
   void set_loop_awake(bool awake) { loop_awake_ = awake; }
   // Drops the jobs that wait, and closes the file.
   void close();
