@@ -14,7 +14,7 @@
 namespace redlock::options {
 namespace {
 
-using Keys = std::map<std::string, std::string>;  // by their plain names
+using Keys = std::map<std::string, std::string>;  // by the key's plain_name()
 using Names = std::initializer_list<const char*>;
 
 bool is_key(std::string_view key) {
@@ -31,7 +31,7 @@ std::string take_scheme(std::string_view& text) {
   return scheme;
 }
 
-// A value may stand in quotes, in which such a quote is written twice.
+// A value may be enclosed in quotes. Inside them, that quote character is written twice.
 Fault take_value(std::string_view& text, std::string& value) {
   text = trimmed(text);
   const bool is_quoted = text.starts_with('"') || text.starts_with('\'');
@@ -129,7 +129,7 @@ expected<std::string, std::string> url_of_connection_string(std::string_view tex
     return unexpected<std::string>(
         "the connection string does not show which database it is for; write postgresql: or mysql: before "
         "it");
-  // A second key of the same meaning stays, and is refused as a parameter.
+  // Takes the first of several synonyms. Any other one stays in `keys`, and is later refused as an unknown parameter.
   const auto take = [&](Names names) {
     for (const char* name : names)
       if (auto found = keys.extract(name)) return std::move(found.mapped());

@@ -1,5 +1,6 @@
-// Reads the connection strings of Npgsql and MySqlConnector, such as Host=db;Database=shop;Username=app. `postgresql:` or
-// `mysql:` before the string says which database it is for. Without that, its port or its keys must tell.
+// Reads the connection strings of the .NET libraries Npgsql and MySqlConnector, such as Host=db;Database=shop.
+// The prefix `postgresql:` or `mysql:` says which database a string is for. Without one, its port or its keys
+// must show that.
 #pragma once
 
 #include <string>

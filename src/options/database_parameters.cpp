@@ -12,7 +12,7 @@
 namespace redlock::options {
 namespace {
 
-// Lists of plain names, with blanks between them.
+// `words` is a list of names as plain_name() returns them, with blanks between them.
 bool has_word(std::string_view words, std::string_view word) {
   return (' ' + std::string(words) + ' ').find(' ' + std::string(word) + ' ') != std::string::npos;
 }
@@ -47,8 +47,8 @@ constexpr Name kOfPostgresql[] = {{"sslrootcert", "rootcertificate"},
 constexpr Name kOfMariadb[] = {{"ssl-ca", "cacertificatefile serversslcert"}, {"ssl-cert"}, {"ssl-key"}};
 constexpr std::string_view kCertificates = "sslrootcert sslcert sslcrl sslcrldir ssl-ca ssl-cert ssl-key";
 
-// These tell another client library how to pool connections or convert values. Names of locks are bytes, and times are
-// numbers. None of them is about security.
+// Parameters that are accepted and ignored. They tell other client libraries how to pool connections or to convert
+// values. Neither matters here: names of locks are bytes, and times are numbers. None of them is about security.
 constexpr std::string_view kWithoutEffect =
     "charset characterset characterencoding clientencoding encoding collation useunicode timezone "
     "servertimezone "
@@ -110,7 +110,7 @@ class Reader {
       return "must be disable, prefer or require";
     has_certificate_ = has_certificate_ || (has_word(kCertificates, known->ours) && !value.empty());
     if (plain == "sslrootcert" && value == "system") mode_ = Tls::verify_full;
-    // Prisma names one schema, with its upper and lower case.
+    // The parameter `schema` comes from Prisma. It names a single schema and is case-sensitive, so it needs quotes.
     if (plain == "schema" && value.find('"') == std::string::npos) {
       read_.for_driver.emplace_back(known->ours, '"' + value + '"');
       return std::nullopt;
@@ -121,7 +121,7 @@ class Reader {
 
   expected<DatabaseParameters, std::string> finish() {
     if (is_switched_on_ && mode_ < Tls::require) mode_ = Tls::verify_full;
-    // A certificate makes no sense without TLS. But libpq's own word for the mode counts.
+    // A certificate implies TLS. But for PostgreSQL, an explicit mode in the URL or in PGSSLMODE takes precedence.
     const bool has_mode = postgresql_ && (mode_ != Tls::unsaid || std::getenv("PGSSLMODE") != nullptr);
     if (has_certificate_ && !has_mode) mode_ = std::max(mode_, Tls::require);
     read_.chooses_tls = mode_ != Tls::unsaid;
@@ -150,7 +150,8 @@ class Reader {
     return std::nullopt;
   }
 
-  // Each of these allows something, or forbids it. What is allowed need not be done.
+  // Each of these parameters allows or forbids something insecure. Only forbidding it has an effect: the client need
+  // not make use of a permission.
   Fault take_check(const std::string& name, const std::string& value) {
     const auto truth = truth_of(value);
     if (!truth) return "must be true or false";
@@ -162,7 +163,7 @@ class Reader {
     return std::nullopt;
   }
 
-  // JDBC and Node.js count in milliseconds for MySQL, and all others in seconds.
+  // For MySQL, `connectTimeout` of JDBC and Node.js is in milliseconds. All other timeouts are in seconds.
   Fault take_timeout(std::string_view value, bool in_milliseconds) {
     if (!in_milliseconds && value.ends_with('s')) value.remove_suffix(1);
     const auto number = parse_number(value, in_milliseconds ? 3'600'000 : 3600);

@@ -1,5 +1,5 @@
 // What the parameters in the URL of a database mean. Each client library has its own names for them, such as ssl-mode,
-// sslMode and SslMode. A parameter that is not understood is an error, and so is a value.
+// sslMode and SslMode. An unknown parameter or value is an error.
 #pragma once
 
 #include <chrono>
@@ -13,22 +13,22 @@
 
 namespace redlock::options {
 
-// The parameter of NodeUrl that has the hosts behind the first one.
+// The entry of NodeUrl::parameters that lists the hosts after the first one.
 inline constexpr std::string_view kFurtherHosts = "further_hosts";
 
 struct DatabaseParameters {
-  // With the names of libpq and `search_path`, or those of the program mariadb.
+  // The names are those of libpq, plus `search_path`, or those of the client `mariadb`.
   std::vector<std::pair<std::string, std::string>> for_driver;
   std::vector<NodeUrl::Endpoint> further_hosts;
   std::chrono::milliseconds connect_timeout{0};
-  bool chooses_tls = false;  // the URL says whether to use it
+  bool chooses_tls = false;  // the URL says whether to use TLS
   bool needs_tls = false;
 };
 
 // The error is one line without the value of any parameter.
 expected<DatabaseParameters, std::string> read_parameters(const NodeUrl& url);
 
-// The same as in the result, but this passes over parameters that are not understood.
+// Returns DatabaseParameters::needs_tls, but ignores parameters that are not understood.
 bool needs_tls(const NodeUrl& url);
 
 // Returns a name or value in lower case, without blanks, dashes and underscores.

@@ -24,7 +24,7 @@ using Transport = NodeUrl::Transport;
 constexpr std::uint16_t kMostConnections = 1000;
 constexpr std::size_t kMostHosts = 16;
 constexpr std::size_t kMaxSocketBytes = 107;  // sun_path less its terminating zero
-// SQLite takes 512 bytes, with the names of the files that it keeps beside the database.
+// SQLite allows paths of 512 bytes, including the suffixes of the files that it keeps beside the database.
 constexpr std::size_t kMaxFileBytes = 500;
 constexpr std::size_t kMaxNameBytes = 256;  // PostgreSQL takes 63 bytes, MariaDB 64 characters
 constexpr std::string_view kFileForm = "sqlite:/var/lib/app/locks.db";
@@ -179,8 +179,8 @@ Fault parse_server_url(std::string_view text, NodeUrl& url) {
   return std::nullopt;
 }
 
-// Returns the fault of a relative path. Each folder would have a file of its own, so two processes could both get the
-// lock. `path` is as in the URL.
+// Returns the error for a relative path. Each working directory would have a file of its own, so two processes could
+// both get the lock. `path` is not decoded yet.
 Fault relative(std::string_view path) {
   const auto plain = [](std::string_view text) {
     return std::all_of(text.begin(), text.end(), [](unsigned char c) {
@@ -223,7 +223,7 @@ Fault parse_file_url(std::string_view text, NodeUrl& url) {
   return std::nullopt;
 }
 
-// Removes the scheme and its colon. JDBC writes jdbc: before it, and SQLAlchemy the name of a driver behind it.
+// Removes the scheme and its colon. JDBC writes jdbc: before the scheme, and SQLAlchemy appends +driver to it.
 std::optional<Transport> take_transport(std::string_view& text) {
   constexpr std::string_view kJdbc = "jdbc:";
   if (lower(text.substr(0, kJdbc.size())) == kJdbc) text.remove_prefix(kJdbc.size());
@@ -236,7 +236,7 @@ std::optional<Transport> take_transport(std::string_view& text) {
   if (!text.starts_with("//") || !std::all_of(scheme.begin(), scheme.end(), fits)) return std::nullopt;
   const std::string product = scheme.substr(0, scheme.find('+'));
   const std::string driver = scheme.substr(product.size());
-  // These say something about the connection, and not about the client's library.
+  // A suffix with one of these words asks for a kind of connection, so it must not be ignored like a driver's name.
   for (const char* meaning : {"ssl", "tls", "ssh", "srv", "unix"})
     if (driver.find(meaning) != std::string::npos) return std::nullopt;
   if (product == "postgresql" || product == "postgres") return Transport::postgresql;

@@ -16,7 +16,7 @@ std::optional<NodeUrl::Transport> database_of(std::string_view text);
 // Reads a URL for which database_of() returns something.
 Fault parse_database_url(std::string_view text, NodeUrl& url);
 
-// See NodeUrl::label().
+// Returns NodeUrl::label() for a database: its name in messages, without user and password.
 std::string database_label(const NodeUrl& url);
 
 }  // namespace redlock::options

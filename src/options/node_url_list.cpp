@@ -31,7 +31,7 @@ std::string scheme_of(std::string_view text) {
   return scheme;
 }
 
-// Whether this comma stands between two names of a search_path.
+// Whether this comma separates two schema names in the value of a search_path parameter.
 bool goes_on_with_schemas(std::string_view list, std::size_t comma) {
   const auto name = list.substr(0, comma).find_last_of("?&");
   if (name == std::string_view::npos || comma + 1 >= list.size()) return false;
@@ -68,7 +68,7 @@ std::vector<std::string_view> split_at_commas(std::string_view list) {
   }
 }
 
-// In a list, a semicolon or a quote is no part of a host.
+// Like parse_node_url(), but refuses a host with a semicolon or a quote: in a list, these are separators.
 bool is_url(std::string_view text) {
   const auto url = parse_node_url(text);
   return url && (url->host.starts_with('/') || url->host.find_first_of(";'") == std::string::npos);
@@ -92,8 +92,10 @@ std::size_t end_of_word(std::string_view text, std::size_t from) {
   return std::min(text.find_first_of(kSeparators, from), text.size());
 }
 
-// Returns where the entry ends with which `text` begins. A password may contain separators, so a URL is the shortest
-// text that is valid, apart from quotes within a word. An invalid one goes on if an '@' follows, or if its hosts do. No password contains "://".
+// Returns the length of the first entry of `text`. A password may contain separators, so a URL ends at the first
+// separator at which it is valid; quotes within a word are tried as separators last. It never extends into the next
+// word with "://", which no password contains. If no length gives a valid URL, the entry extends to the last '@', or
+// over a list of hosts, so that the error is about the whole URL.
 std::size_t end_of_entry(std::string_view text) {
   const std::size_t word = end_of_word(text, 0);
   const std::size_t scheme = text.substr(0, word).find("://");
@@ -111,8 +113,9 @@ std::size_t end_of_entry(std::string_view text) {
   return text.substr(word).starts_with(',') ? end_of_first(text) : word;
 }
 
-// Splits a text at any separator. An empty entry between two of them stays: it may come from a variable that was not
-// set. Returns where it stopped, which is at the end, or at the first comma that is part of no entry.
+// Splits `text` at semicolons, blanks and quotes, and appends the parts to `entries`. An empty entry next to a
+// semicolon is kept: it may come from a variable that was not set. Returns the position of the first comma that is part
+// of no entry, or the end of the text.
 std::size_t split_at_others(std::string_view text, std::vector<ListEntry>& entries) {
   const std::size_t first = entries.size();
   std::size_t at = 0;
@@ -130,7 +133,8 @@ std::size_t split_at_others(std::string_view text, std::vector<ListEntry>& entri
   return at;
 }
 
-// Writes commas as %2C if the text before them is a URL, too. So `url` stays one URL without its quotes.
+// If `url` has a comma before which it is already a valid URL, writes the commas from there on as %2C. So it stays one
+// URL if it is split again without its quotes.
 std::string unambiguous(std::string url) {
   const auto end = end_of_first(url);
   if (!is_url(std::string_view(url).substr(0, end))) return url;

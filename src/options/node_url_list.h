@@ -1,5 +1,5 @@
-// Splits a list of nodes into its entries. split_node_urls() returns their texts; the program also accepts hosts
-// without redis://, and needs to know how they were written.
+// Splits a list of nodes into its entries. The public split_node_urls() returns only their texts. The program `redlock`
+// also accepts hosts without redis://, and for that it needs to know which separators surround an entry.
 #pragma once
 
 #include <string>

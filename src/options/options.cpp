@@ -75,8 +75,8 @@ std::vector<std::string> endpoints(const NodeUrl& url) {
   return names;
 }
 
-// Each machine has an SQLite file of its own. Two machines that count theirs beside common nodes could both have a
-// majority.
+// Each machine has an SQLite file of its own. If two machines counted their own files together with common nodes, both
+// could have a majority.
 void check_files(std::size_t files, std::size_t nodes, std::vector<std::string>& faults) {
   if (files > 0 && files < nodes)
     faults.emplace_back(
@@ -91,7 +91,7 @@ void check_session_locks(bool has_some, std::size_t nodes, std::vector<std::stri
     faults.emplace_back("lock=session works with a single node; write lock=table to have several");
 }
 
-// libpq would pass over a missing certificate without a word.
+// Also checks that the certificate files exist, since libpq would silently ignore a missing one.
 void check_parameters(const NodeUrl& url, const std::string& place, std::vector<std::string>& faults) {
   const auto parameters = options::read_parameters(url);
   if (!parameters) return faults.push_back(place + parameters.error());
@@ -141,7 +141,8 @@ void check_nodes(const ClientOptions& options, std::vector<std::string>& faults)
   check_session_locks(session_locks, options.nodes.size(), faults);
 }
 
-// PostgreSQL's client uses TLS if it can. With an authority it insists, unless the URL says otherwise.
+// By default, libpq uses TLS only if the server offers it. With tls.ca_file, TLS is required, unless the
+// URL sets a mode.
 bool uses_tls(const NodeUrl& url, const TlsOptions& tls) {
   if (url.tls || url.transport != NodeUrl::Transport::postgresql) return url.tls;
   const auto parameters = options::read_parameters(url);

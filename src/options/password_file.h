@@ -16,7 +16,7 @@ std::optional<std::string> file_fault(const std::string& path);
 // Returns the first line of a file, without a byte-order mark. The file may be in UTF-8, or in UTF-16 as
 // Windows programs save it. The error is one line, which contains the path but never text from the file.
 expected<std::string, std::string> read_password_file(const std::string& path);
-// The same for a file that need not be readable again, such as a pipe.
+// Like read_password_file(), but also for a file that can be read only once, such as a pipe.
 expected<std::string, std::string> read_password_once(const std::string& path);
 
 // Call this after a server refused `password`. If the password looks like a frequent mistake, returns a hint

@@ -1,4 +1,4 @@
-// Reads text as people save it, also with a Windows program.
+// Decodes text files as editors save them, also on Windows: with a byte-order mark, in UTF-16, or with CR LF.
 #pragma once
 
 #include <optional>
