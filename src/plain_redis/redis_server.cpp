@@ -24,7 +24,7 @@ struct RedisServer::Impl {
   Impl(uv_loop_t* loop, uv::Configuration configuration)
       : label(configuration.client.node_labels.front()), hosted(loop, std::move(configuration)) {}
 
-  // Names the server, since the message is not about a node.
+  // Each error begins with the server's address, so that it is not mistaken for an error of a lock node.
   [[nodiscard]] expected<std::vector<Answer>, std::string> read(uv::RawAnswer raw) const {
     if (raw.cause != Cause::none)
       return unexpected<std::string>(label + ": " +
@@ -44,7 +44,7 @@ struct RedisServer::Impl {
 expected<std::unique_ptr<RedisServer>, Error> RedisServer::connect(uv_loop_t* loop,
                                                                    const ClientOptions& options) {
   ClientOptions plain = options;
-  plain.guard.enabled = false;  // it would store its marks there
+  plain.guard.enabled = false;  // the guard would store its mark on this server
   plain.waiting_line = false;
   auto configuration = uv::configure(plain);
   if (!configuration) return unexpected<Error>(std::move(configuration.error()));

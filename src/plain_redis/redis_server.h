@@ -1,5 +1,6 @@
-// A Redis server that is none of the nodes, and gets any command. The connection is like that to a node: it takes the
-// same URLs, logs in, and connects again when it breaks. Only the loop's thread may use it.
+// A connection to a Redis server that is not one of the lock nodes, for arbitrary commands. It works like the
+// connection to a node: it takes the same URLs, logs in, and reconnects when it breaks. Only the loop's
+// thread may use it.
 #pragma once
 
 #include <uv.h>
@@ -30,7 +31,8 @@ class RedisServer {
   // The answers to the commands, in their order. The error says why there are none, or what the server refused.
   using Answered = std::function<void(expected<std::vector<Answer>, std::string>)>;
 
-  // `options.nodes` has the URL alone. The error is `invalid`, and says what is wrong with it.
+  // `options.nodes` must contain only this server's URL. The error is `invalid`, and says what is wrong
+  // with the options.
   static expected<std::unique_ptr<RedisServer>, Error> connect(uv_loop_t* loop, const ClientOptions& options);
   RedisServer(const RedisServer&) = delete;
   RedisServer& operator=(const RedisServer&) = delete;

@@ -102,7 +102,7 @@ struct Interpreted {
   core::Reply reply;
   // What went wrong, as printable text from the server's reply. Empty if nothing did. A lock may be granted
   // although the script for its fencing token failed. Then the text says why that script failed. After a
-  // ValueRequest that did not fail, it is what the node has found.
+  // ValueRequest that did not fail, it is the text that the script returned (core/messages/value.h).
   std::string text;
   // True if the server does not know the script (NOSCRIPT). Then send the request once more, with the full
   // text of the script. After an acquire, send count_alone() instead.

@@ -230,7 +230,7 @@ std::optional<core::Verification> read_verification(const Value* values) {
   const Value* const end = values + kVerificationReplies - 1;
   for (const Value* value = values + kCheckReplies; value != end; ++value)
     if (!is_error(*value) && value->type != Value::Type::bulk) return std::nullopt;
-  found.voters = read_voters(*end);  // a user who may not read it can use locks all the same
+  found.voters = read_voters(*end);  // an ACL may forbid this key; locks work all the same
   if (const Value* const refusal = std::find_if(values, end, is_error); refusal != end) {
     found.reading.failed = cause_of_error(refusal->text);
     return found;

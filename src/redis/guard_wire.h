@@ -62,7 +62,7 @@ std::optional<core::Reading> read_check(const Value* values, Sections sections, 
 // Does the same, but remembers nothing for the next check.
 std::optional<core::Reading> read_check(const Value* values, Sections sections);
 
-// Reads the reply to TIME. Returns nothing if it is none.
+// Reads the reply to TIME. Returns nothing if the value is not such a reply.
 std::optional<core::Micros> read_time(const Value& value);
 
 // ---- verification: a check, INFO server, INFO memory, GET voters; made on connect and every second ---------
@@ -83,7 +83,8 @@ void append_init(std::string& out, const core::Mark& mark, std::string_view inst
 // Returns nothing on a protocol error.
 std::optional<core::MendResult> read_mend(const Value& value);
 
-// Appends a script that replaces the node's list of nodes. It has one reply: the list that the node has then.
+// Appends a script that replaces the node's list of the nodes that vote. Its one reply is the list that is
+// stored afterwards.
 void append_voters(std::string& out, const core::Voters::Write& write);
 // Returns nothing if the node answered with an error.
 std::optional<std::string> read_voters(const Value& value);

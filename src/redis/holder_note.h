@@ -1,5 +1,4 @@
-// The commands that store, prolong, delete and read the note that says who holds a lock; see
-// core/messages/holder_note.h.
+// The commands that store, prolong and delete the note that says who holds a lock (core/messages/holder_note.h).
 #pragma once
 
 #include <string>

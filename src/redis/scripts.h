@@ -6,7 +6,7 @@
 //   - There is no `#!lua` header. With one, Redis refuses a script when its memory is full, even a release.
 //   - There is one write, and it comes last. So an error reply means that nothing was done.
 //   - Replies are integers. They are cheap, and cannot be mistaken for another command's reply. Only `enter`,
-//     `look`, `take_over` and the scripts for shares of a lock return more.
+//     `look`, `take_over`, `voters`, the scripts `value_*` and those for shares of a lock return more.
 //   - If a key has the wrong type, GET fails before anything is written. Only `take_over` accepts such keys.
 //
 // Some scripts write more than once:

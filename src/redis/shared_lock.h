@@ -18,7 +18,7 @@ struct SharedHolder {
   friend bool operator==(const SharedHolder&, const SharedHolder&) = default;
 };
 
-// Returns nothing if `value` is not the key of a shared lock.
+// Returns an empty list if `value` is not the value of a shared lock's key.
 std::vector<SharedHolder> read_shared_lock(std::string_view value);
 
 }  // namespace redlock::redis

@@ -9,8 +9,8 @@
 
 namespace redlock::redis {
 
-// Returns the ids of the clients whose entries are valid at the time `now` of the node's clock. `queue` and
-// `later` are the values of the queue's own key and of the list of later waiters; the ids are parts of them.
+// Returns the ids of the clients whose entries are valid at the time `now` of the node's clock. `queue` is the value of
+// the queue's key, and `later` that of the list of clients that did not fit into it. The results point into these two.
 std::vector<std::string_view> waiting_clients(std::string_view queue, std::string_view later,
                                               core::Millis now);
 

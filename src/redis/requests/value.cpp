@@ -1,4 +1,5 @@
-// Sends the scripts value_*.lua, with which the agent reads and changes its locks, and reads their replies.
+// Sends the scripts value_*.lua, with which the agent reads and changes its locks and their records
+// (core/messages/value.h), and reads their replies.
 #include <string>
 
 #include "core/base/hex.h"
@@ -12,7 +13,8 @@ namespace {
 using ValueStep = core::ValueRequest::Step;
 using Listing = core::ValueRequest::Listing;
 
-// The string that lists this lock if it is a long one.
+// Returns the key of the list to which this lock is added, or from which it is removed; empty if neither. These lists
+// name the locks that last longer than max_ttl, which agents must renew.
 std::string list_of(const core::ValueRequest& request) {
   constexpr std::uint64_t kLists = 64;
   return request.listing == Listing::none ? ""
