@@ -1,5 +1,4 @@
-// The public classes AsyncClient and AsyncLease. They pass their calls on to AsyncCore. See
-// redlock/async_client.h.
+// The public classes AsyncClient and AsyncLease. They pass their calls on to AsyncCore.
 #include "redlock/async_client.h"
 
 #include <algorithm>

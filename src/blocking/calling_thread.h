@@ -1,4 +1,4 @@
-// What a thread of the program needs to run the event loop for a while, or to create the thread that does.
+// Helpers for a thread of the program that runs the event loop for a while (loop_turns.h), or creates the loop thread.
 #pragma once
 
 #include <pthread.h>
@@ -11,8 +11,8 @@ namespace redlock::detail {
 // false, since nothing tells how large that is.
 bool has_stack_for_loop() noexcept;
 
-// While this exists, pthread_cancel() does not end the thread. It would do so while the thread waits for the nodes,
-// and nobody could run the loop any more.
+// While this exists, pthread_cancel() does not end the thread. If the thread ended while it runs the loop, no other
+// thread could ever take the loop over.
 class NotCancelled {
  public:
   NotCancelled() noexcept { ::pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, &before_); }

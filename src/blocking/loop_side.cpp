@@ -29,11 +29,12 @@ void unlink(T*& head, T& item) {
 // loop thread would have to wake once more after each call.
 constexpr int kQuickCalls = 4;
 
-// - A line in the log for each step would wake the loop thread more often than a call does.
-// - The clients of databases are not made to be used by changing threads.
-// - TLS empties OpenSSL's list of errors, which belongs to the calling thread. The program may still need it.
-// - While nobody runs the loop, answers are read up to kPause late. A node timeout is four times what answers take, so
-//   this must not be what decides it.
+// Whether threads of the program may ever run the loop. They may not in these cases:
+// - The log level is trace. Passing each line to the loop thread would wake it more often than a call does.
+// - A node is a database. Their client libraries are not made to be used by changing threads.
+// - A node uses TLS. That clears OpenSSL's error queue of the calling thread, which the program may still need.
+// - min_node_timeout is short. While nobody runs the loop, answers are read up to kPause late. A node's timeout is four
+//   times its measured round trip, so this delay would raise it above that minimum.
 bool can_lend(const ClientOptions& options) {
   const bool logs_steps = options.log && options.log_level == LogLevel::trace;
   const bool plain = std::all_of(options.nodes.begin(), options.nodes.end(), [](const std::string& node) {
@@ -100,16 +101,17 @@ void LoopSide::run() {
 
 // ---- who runs the loop -----------------------------------------------------------------------------------
 
-// A thread may run the loop only if nobody else waits for an answer or holds a lease. Otherwise these would depend on
-// how much processor time that thread gets.
+// A thread of the program may run the loop only if no other thread waits for an answer or holds a lease. Otherwise the
+// other threads would depend on how much processor time this one gets.
 bool LoopSide::is_alone() const {
   const bool waits_alone = waiting_ == nullptr || (waiting_ == here_ && waiting_->following == nullptr);
   const bool holds_alone = leases_ == nullptr || (leases_ == here_lease_ && leases_->following == nullptr);
   return waits_alone && holds_alone;
 }
 
-// One lease does not matter: its holder will probably call next, to release it. If a node is missing, the loop thread
-// connects to it: a thread of the program may have fewer rights, or another network.
+// A single lease does not prevent lending: its holder will probably make the next call, to release it. A
+// disconnected node does. The loop thread must reconnect, since a thread of the program may have fewer rights, or
+// another network namespace.
 bool LoopSide::may_lend() const {
   return lends_ && quick_calls_ >= kQuickCalls && waiting_ == nullptr &&
          (leases_ == nullptr || leases_->following == nullptr) && engine_->host().connected();
@@ -147,7 +149,7 @@ bool LoopSide::answer_here() noexcept {
 }
 
 // Executes no commands of other threads. If one of them ended the manager, this thread would have to wait for the
-// callbacks that tell of lost leases. But it runs a destructor, which must not wait.
+// callbacks that report lost leases. But this thread is in a destructor, which must not wait.
 void LoopSide::send_here() noexcept {
   only_sends_ = true;
   engine_->run_now();
@@ -324,7 +326,7 @@ void LoopSide::answer(Call& call) {
     return;
   }
   wakeups_.note(call.answered);
-  if (closing_) wakeups_.wake();  // run() no longer does
+  if (closing_) wakeups_.wake();  // run() no longer wakes threads once closing_ is set
 }
 
 void LoopSide::fail(Call& call, Error error) {

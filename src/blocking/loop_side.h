@@ -28,15 +28,16 @@ class LoopSide {
 
   // Makes the loop watch the mailbox. Returns zero, or libuv's error number.
   int watch_mailbox();
-  // Runs the loop on its own thread, or lends it, until a shut_down command arrives and the client has ended.
+  // The body of the loop thread. Runs the loop, or lends it to callers, until a shut_down command arrives and the
+  // client has ended.
   void run();
 
   // ---- for a thread that has taken the loop. It has given the loop back when start_here() returns false, or when one
   // of the other two functions returns.
-  // Executes the command, except when somebody else uses this client, too. Then it returns false.
+  // Executes the command and returns true, unless other calls or leases also need the loop.
   bool start_here(Command& command) noexcept;
-  // Runs the loop until the call of start_here() is answered. Returns false if the loop thread will answer it,
-  // because somebody else uses this client now, or because the answer takes long.
+  // Runs the loop until the call of start_here() is answered. Returns false if the loop thread will answer it instead,
+  // because other calls or leases need the loop now, or because the answer takes long.
   bool answer_here() noexcept;
   // Sends the requests of start_here(). The loop thread handles the answers.
   void send_here() noexcept;
@@ -70,10 +71,11 @@ class LoopSide {
   uv_poll_t poll_{};
   bool watching_ = false;
   bool closing_ = false;
-  Call* waiting_ = nullptr;        // calls that are not answered yet
-  LeaseState* leases_ = nullptr;   // granted leases that are not yet released, detached or lost
-  int quick_calls_ = 0;            // calls in a row that came alone and soon, counted up to kQuickCalls
-  std::uint64_t last_answer_ = 0;  // by the loop's clock
+  Call* waiting_ = nullptr;       // calls that are not answered yet
+  LeaseState* leases_ = nullptr;  // granted leases that are not yet released, detached or lost
+  // Calls in a row that overlapped no other, and came within kPause; at most kQuickCalls.
+  int quick_calls_ = 0;
+  std::uint64_t last_answer_ = 0;  // when the last call was answered, in ms of uv_now()
 
   // ---- set while a caller runs the loop
   const Call* here_ = nullptr;              // its call, until that is answered

@@ -24,7 +24,7 @@ void LoopTurns::ring() noexcept {
 }
 
 void LoopTurns::set_due(std::chrono::milliseconds rest) noexcept {
-  // A loop without a timer rests for ever, which would be too much to add.
+  // Without a timer, `rest` is the largest duration, and the sum would overflow.
   due_.store(Clock::now() + std::min<std::chrono::milliseconds>(rest, 2 * kPause), std::memory_order_seq_cst);
 }
 
@@ -71,7 +71,7 @@ void LoopTurns::lend(std::chrono::milliseconds rest) {
     const int rings = rings_.load(std::memory_order_acquire);
     const unsigned turns = turns_.load(std::memory_order_relaxed);
     run_errands();
-    // If a caller runs the loop that was recalled, it wakes this thread when it gives the loop back.
+    // If a caller is running the loop when it is recalled, that caller wakes this thread when it gives the loop back.
     if (recalled_.load(std::memory_order_seq_cst)) {
       if (take(Runner::own_thread)) return run_errands();
       futex_wait(rings_, rings);

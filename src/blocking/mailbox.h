@@ -19,7 +19,7 @@ struct LeaseState;
 struct Command {
   enum class Kind : std::uint8_t {
     acquire,    // uses `call`
-    cancel,     // uses `lease`: the one that the call to cancel would get
+    cancel,     // uses `lease`, which the acquire to be cancelled would get
     extend,     // uses `call` and `lease`
     release,    // uses `lease`, and `call` if a thread waits for the result
     detach,     // uses `lease`

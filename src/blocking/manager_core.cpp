@@ -26,8 +26,9 @@ Error cannot_start(const char* what, const char* why) {
   return Error{ErrorCode::overloaded, std::string(what) + ": " + why, {}, {}};
 }
 
-// A signal handler may end the program, which waits for the loop, or need memory while the loop allocates some. On a
-// thread that runs the loop, it would wait for ever. Handlers for crashes and profilers do neither.
+// A thread of the program blocks signals while it runs the loop. A handler could deadlock there: it may call exit(),
+// which waits for the loop, or allocate memory while the loop does. The handlers for these signals, which are for
+// crashes and profilers, do neither.
 constexpr std::initializer_list<int> kNeverBlocked = {SIGSEGV, SIGBUS,  SIGFPE, SIGILL,
                                                       SIGTRAP, SIGABRT, SIGSYS, SIGPROF};
 
@@ -109,8 +110,8 @@ std::optional<Error> ManagerCore::ask(Call& call, const std::stop_token& stop) {
                  {},
                  {}};
   const NotCancelled here;
-  // If an extension finds that the lease is lost, the callbacks run before the lock is free for others. So they must
-  // not wait for this thread, which may have locked what they need.
+  // An extension is always left to the loop thread. If it finds that the lease is lost, the holder's callbacks must run
+  // before the lock is freed. This thread could not wait for them, since it may have locked what they need.
   std::optional<SignalsBlocked> signals;
   const bool runs_loop = call.command.kind != Command::Kind::extend && start_here(call.command, signals);
   if (!runs_loop && !push(call.command)) return closed_error();

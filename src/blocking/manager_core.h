@@ -88,7 +88,8 @@ class ManagerCore {
   void abandon(std::shared_ptr<ManagerCore> itself) { abandoned_ = std::move(itself); }
 
  private:
-  // Returns whether this thread now runs the loop, and has executed the command. `signals` must end after that.
+  // Returns true if this thread has taken the loop and executed the command. Signals are then blocked by `signals`,
+  // which the caller must keep until the loop is given back.
   [[nodiscard]] bool start_here(Command& command, std::optional<SignalsBlocked>& signals) noexcept;
   bool push(Command& command) noexcept;
 

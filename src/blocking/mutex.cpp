@@ -1,4 +1,4 @@
-// The public class Mutex. See redlock/mutex.h.
+// The public class Mutex. ThreadLeases acquires the lease, and remembers which thread holds it.
 #include "redlock/mutex.h"
 
 #include <system_error>

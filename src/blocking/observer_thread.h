@@ -15,7 +15,7 @@ namespace redlock::detail {
 // May throw std::system_error if the system has no thread left.
 std::shared_ptr<Observer> on_own_thread(std::shared_ptr<Observer> observer);
 
-// So many events may wait for a slow observer. An event takes 240 bytes, and more if its texts are long.
+// The limit of events that wait for a slow observer; more are dropped. Each takes 240 bytes, or more with long texts.
 inline constexpr std::size_t kMostWaitingEvents = 10000;
 
 }  // namespace redlock::detail

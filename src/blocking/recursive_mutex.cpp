@@ -1,5 +1,5 @@
 // The public class RecursiveMutex. A Mutex does the locking. This class only counts how often a thread has
-// locked it again. See redlock/recursive_mutex.h.
+// locked it again.
 #include "redlock/recursive_mutex.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// The public class Semaphore. See redlock/semaphore.h.
+// The public class Semaphore. Each permit is a lease, which any thread may release.
 #include "redlock/semaphore.h"
 
 #include <utility>

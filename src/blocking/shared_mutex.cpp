@@ -1,4 +1,4 @@
-// The public class SharedMutex. See redlock/shared_mutex.h.
+// The public class SharedMutex. It keeps the writer's lease and the readers' leases apart.
 #include "redlock/shared_mutex.h"
 
 #include <system_error>

@@ -2,9 +2,9 @@
 // slept on a futex of its own, the loop thread would call the kernel once for each answer. On a busy machine it
 // would also lose the processor to the first thread that it wakes, before it could wake the others.
 //
-// Each thread has a seat: one of 32 bits of a group. A group has a futex, and the kernel can wake any choice of its
-// bits. If more than 2048 threads wait, some share a seat. They may then wake for each other's answers, and go on
-// sleeping.
+// Threads are divided into groups of 32 that share a futex. Each thread has a *seat*: one bit in the futex's bitset, so
+// the kernel can wake any subset of a group. If more than 2048 threads wait, some share a seat. They may then wake for
+// each other's answers, and go back to sleep.
 #pragma once
 
 #include <array>
@@ -69,10 +69,10 @@ class Wakeups {
   static std::size_t group(const Answered& answer) { return answer.seat_ / kSeats % kGroups; }
   static std::uint32_t bit(const Answered& answer) { return std::uint32_t{1} << answer.seat_ % kSeats; }
 
-  // Each wake() changes the number of a group. So a thread that is about to sleep notices it, and looks again.
+  // The futex of each group. wake() increments it, so a thread that is about to sleep checks its answer again.
   std::array<std::atomic<int>, kGroups> rounds_{};
   std::array<std::uint32_t, kGroups> bits_{};  // the seats to wake, by group
-  std::uint64_t groups_ = 0;                   // the groups in which there are any
+  std::uint64_t groups_ = 0;                   // one bit for each group with seats to wake
 };
 
 }  // namespace redlock::detail
