@@ -32,7 +32,8 @@ class AsyncBell final : public Bell {
     closed_ = std::move(closed);
     uv_close(reinterpret_cast<uv_handle_t*>(&handle_), [](uv_handle_t* handle) noexcept {
       const auto self = std::move(static_cast<AsyncBell*>(handle->data)->itself_);
-      self->rung_ = nullptr;  // another thread may be the last owner, and must not destroy these two
+      // These callbacks must be destroyed here, not by a thread that outlives the loop.
+      self->rung_ = nullptr;
       std::exchange(self->closed_, nullptr)();
     });
   }

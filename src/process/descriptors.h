@@ -1,4 +1,4 @@
-// The standard descriptors of a process that was started without them.
+// Protects the descriptors 0, 1 and 2 of a process that was started with some of them closed.
 #pragma once
 
 namespace redlock::process {

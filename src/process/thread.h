@@ -1,5 +1,5 @@
-// Threads for calls that may block. The library uses none of libuv's pool: that is shared with the program, runs only
-// two look-ups at a time, does not survive a fork, and makes the process wait for it at its end.
+// Threads for calls that may block. The library does not use libuv's thread pool: that is shared with the program, runs
+// only two look-ups at a time, does not survive a fork, and delays the process's exit.
 #pragma once
 
 #include <pthread.h>
@@ -20,8 +20,9 @@ inline constexpr const char* kThreadLimit =
 // a literal of 15 bytes at most.
 [[nodiscard]] REDLOCK_API bool start_thread(const char* name, std::function<void()> work);
 
-// While this exists, the calling thread runs no signal handlers, except those for the signals in `except`. A thread that
-// it creates meanwhile begins with the same signals blocked. If that blocked them itself, some could arrive before.
+// While this exists, the calling thread runs no signal handlers, except those for the signals in `except`. A thread
+// that it creates meanwhile inherits the blocked signals. If the new thread blocked them itself, some could arrive
+// before it does.
 class SignalsBlocked {
  public:
   explicit SignalsBlocked(std::initializer_list<int> except = {}) noexcept {

@@ -46,7 +46,7 @@ std::string_view common_part(std::string_view word) {
   const auto letters = static_cast<std::size_t>(first_digit - word.begin());
   const auto digits = std::count_if(word.begin(), word.end(), is_digit);
   if (digits == 0) return word;
-  // Two letters or fewer are probably a word of their own with the digit: s3, db2, x86.
+  // Up to two letters before the digits probably form a name with them: s3, db2, x86.
   constexpr std::size_t kFewLetters = 2;
   if (static_cast<std::size_t>(digits) == word.size() - letters)
     return letters == 0 || letters > kFewLetters ? word.substr(0, letters) : word;

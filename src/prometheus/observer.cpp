@@ -1,4 +1,4 @@
-// The observer that counts the events of one client; see prometheus.h.
+// The observer that counts the events of one client in Prometheus metrics.
 #include <chrono>
 #include <utility>
 

@@ -26,7 +26,7 @@ Family<Histogram>& histogram(Registry& registry, const char* name, const char* h
   return ::prometheus::BuildHistogram().Name(name).Help(help).Register(registry);
 }
 
-// The library expects each limit once, and in order.
+// prometheus-cpp expects the bounds of the buckets in ascending order, without duplicates.
 void put_in_order(std::vector<double>& buckets) {
   std::sort(buckets.begin(), buckets.end());
   buckets.erase(std::unique(buckets.begin(), buckets.end()), buckets.end());

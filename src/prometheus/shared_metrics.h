@@ -50,7 +50,8 @@ class SharedMetrics {
 
   SharedMetrics(std::shared_ptr<::prometheus::Registry> registry, const Options& options);
 
-  // Returns the metrics of `other` if there are already `max_kinds` kinds, or if the name is empty.
+  // Returns the metrics of this kind of locks. Returns those of the kind `other` if there are already `max_kinds`
+  // kinds, or if the name is empty.
   const KindMetrics& kind(std::string_view name, std::size_t max_kinds);
 
   // Shows the state of a node. `client` identifies the observer that reports it.
@@ -60,7 +61,7 @@ class SharedMetrics {
 
  private:
   struct Client {
-    std::map<std::string, NodeEvent> nodes;  // the latest event of each
+    std::map<std::string, NodeEvent> nodes;  // the latest event of each node
     int voting = 0;
     int quorum = 0;
   };

@@ -1,4 +1,4 @@
-// Which keys the simulated nodes of model.h have, and whether a call can get its lock beside them.
+// The keys that the simulated nodes of model.h store, and whether these leave room for a call to get its lock.
 #include <algorithm>
 
 #include "testing/model.h"
@@ -55,7 +55,8 @@ bool Model::must_wait(const Held& lease) const {
   });
 }
 
-// With the time until the last holder's key expires, or for a permit the first one's.
+// Makes the error `contended`. With `with_time`, it has the time until the last holder's key expires or, for a permit,
+// the first holder's.
 Error Model::refusal(const Held& lease, bool with_time) const {
   Error error = error_of(ErrorCode::contended);
   const auto keys = keys_.find(lease.name);

@@ -54,9 +54,9 @@ struct Held {
   bool live = false;
   std::stop_source lost;
   // ---- only for several locks that are held together; they share `lost`
-  std::vector<std::shared_ptr<Held>> others{};  // only in the first lock's lease: the leases of the other
-                                                // locks
-  std::weak_ptr<Held> first{};                  // only in the others' leases: the lease of the first lock
+  // Only in the first lock's lease: the leases of the other locks.
+  std::vector<std::shared_ptr<Held>> others{};
+  std::weak_ptr<Held> first{};  // only in the others' leases: the lease of the first lock
 };
 using HeldPtr = std::shared_ptr<Held>;
 
