@@ -100,7 +100,8 @@ std::size_t end_of_entry(std::string_view text) {
   const std::size_t word = end_of_word(text, 0);
   const std::size_t scheme = text.substr(0, word).find("://");
   if (scheme == std::string_view::npos && !text.starts_with("sqlite:")) return word;
-  if (const auto url = without_quotes(text.substr(0, text.find_first_of(",; \t\r\n"))); is_url(url))
+  const std::size_t blank = std::min(text.find_first_of("; \t\r\n"), text.size());
+  if (const auto url = without_quotes(text.substr(0, end_of_first(text.substr(0, blank)))); is_url(url))
     return url.size();
   if (const std::size_t next = text.find("://", word); next != std::string_view::npos)
     text = text.substr(0, text.find_last_not_of(kSeparators, text.find_last_of(kSeparators, next)) + 1);
@@ -175,17 +176,23 @@ std::vector<ListEntry> list_entries(std::string_view list) {
   // The last URL may be valid with the closing quote, which would then become part of its host or path.
   if (parts.size() > 1 && is_quoted(list)) parts.back() = without_quotes(parts.back());
   std::vector<ListEntry> entries;
-  for (std::size_t i = 0; i < parts.size(); ++i) {
+  for (std::size_t i = 0; i < parts.size();) {
     std::string url;
     if (parts[i].empty() || is_url(parts[i])) {
-      entries.push_back({std::string(parts[i])});
+      entries.push_back({std::string(parts[i++])});
     } else if (const auto number = joined(parts, i, url); number > 0) {
       entries.push_back({std::move(url)});
-      i += number - 1;
+      i += number;
     } else {
       const auto rest = list.substr(static_cast<std::size_t>(parts[i].data() - list.data()));
       const char* const end = rest.data() + split_at_others(rest, entries);
       while (i + 1 < parts.size() && parts[i + 1].data() <= end) ++i;
+      // If that comma lies within a part, the text behind it is read next. No node may be left out.
+      const auto read = static_cast<std::size_t>(end - parts[i].data());
+      if (read < parts[i].size())
+        parts[i] = trimmed(parts[i].substr(read + 1));
+      else
+        ++i;
     }
   }
   return entries;

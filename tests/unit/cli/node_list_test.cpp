@@ -16,6 +16,7 @@ TEST(ParseNodes, ListsOfUrls) {
       {"redis://a, redis://b:1 ,unix:///c", {"redis://a", "redis://b:1", "unix:///c"}},
       {"redis+sentinel://a,b:1/m,redis://c", {"redis+sentinel://a,b:1/m", "redis://c"}},
       {"\"sqlite:/o'neil/db\"", {"sqlite:/o'neil/db"}},
+      {"postgresql://h/d?search_path=a,b redis://c", {"postgresql://h/d?search_path=a,b", "redis://c"}},
       {"redis://a;b:1", {"redis://a", "redis://b:1"}},
       {"redis://a;redis://b", {"redis://a", "redis://b"}},
       {"redis://a,\n  redis://b\n", {"redis://a", "redis://b"}},
