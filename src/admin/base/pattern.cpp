@@ -23,7 +23,7 @@ Part read_set(std::string_view pattern, unsigned char c) {
   if (inverted) ++at;
   for (; at < pattern.size() && pattern[at] != ']'; ++at) {
     if (pattern[at] == '\\' && at + 1 < pattern.size()) {
-      part.fits = part.fits || byte(++at) == c;
+      part.fits = byte(++at) == c || part.fits;
     } else if (at + 2 < pattern.size() && pattern[at + 1] == '-') {
       const auto [low, high] = std::minmax({byte(at), byte(at + 2)});
       part.fits = part.fits || (low <= c && c <= high);

@@ -20,6 +20,7 @@ TEST(Pattern, MatchesAsRedisDoes) {
   EXPECT_FALSE(matches("[a-c][^a-c]", "bb"));
   EXPECT_TRUE(matches("[c-a]", "b")) << "the ends may be in any order";
   EXPECT_TRUE(matches("[\\]-]", "]"));
+  EXPECT_TRUE(matches("[a\\]]", "a"));
   EXPECT_TRUE(matches("[ab", "b")) << "a set without an end";
   EXPECT_FALSE(matches("[]", "a"));
   EXPECT_TRUE(matches("\\*\\", "*\\"));
