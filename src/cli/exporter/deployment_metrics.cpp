@@ -53,7 +53,7 @@ void add_nodes(const admin::Status& status, std::vector<MetricFamily>& families)
   Gauge offsets(families, "redlock_deployment_node_clock_offset_seconds",
                 "The clock of the node minus that of the exporter.");
   for (const admin::NodeStatus& node : status.nodes) {
-    for (auto state = admin::GuardState::ready; state <= admin::GuardState::unreachable;
+    for (auto state = admin::GuardState::ready; state <= admin::GuardState::not_listed;
          state = static_cast<admin::GuardState>(static_cast<int>(state) + 1))
       states.set(node.state == state ? 1 : 0,
                  {{"node", node.node}, {"state", std::string(to_string(state))}});
