@@ -99,7 +99,8 @@ void add_administration(sql::Dialect& d) {
 }  // namespace
 
 const sql::Dialect& dialect() {
-  static const sql::Dialect statements = [] {
+  // Never destroyed: a lock manager in a static object may release its locks when the program ends.
+  static const auto& statements = *new sql::Dialect([] {
     sql::Dialect d = sql::common_statements(kWords);
     add_tables(d);
     add_records(d);
@@ -108,7 +109,7 @@ const sql::Dialect& dialect() {
     add_values(d);
     add_administration(d);
     return d;
-  }();
+  }());
   return statements;
 }
 
