@@ -170,7 +170,7 @@ std::string status_table(const admin::Status& status, std::size_t width, bool co
                     {node.uptime ? long_time(*node.uptime) : "-"},
                     {locks_text(node)}});
   const std::string verdict_text = summary_lines(status, width, colored);
-  std::string text = grid(columns, std::move(rows), width, colored);
+  std::string text = format_table(columns, std::move(rows), width, colored);
   std::vector<std::pair<std::string, std::string>> said;
   for (const NodeStatus& node : status.nodes) said.emplace_back(node.node, error_text(node));
   text += grouped(said, width);

@@ -93,8 +93,8 @@ std::string painted(std::string_view text, Paint paint, bool colored) {
   return code + std::string(text) + "\033[0m";
 }
 
-std::string grid(std::vector<Column> columns, std::vector<std::vector<Cell>> rows, std::size_t width,
-                 bool colored) {
+std::string format_table(std::vector<Column> columns, std::vector<std::vector<Cell>> rows, std::size_t width,
+                         bool colored) {
   auto wide = widths(columns, rows);
   while (width != 0 && sum(wide) > width) {
     auto cut = cut_to_fit(columns, wide, width);

@@ -32,8 +32,8 @@ std::size_t columns_of(std::string_view text);
 std::string painted(std::string_view text, Paint paint, bool colored);
 
 // Returns the table, indented by two blanks. `width` is that of the terminal; 0 means no limit.
-std::string grid(std::vector<Column> columns, std::vector<std::vector<Cell>> rows, std::size_t width,
-                 bool colored);
+std::string format_table(std::vector<Column> columns, std::vector<std::vector<Cell>> rows, std::size_t width,
+                         bool colored);
 
 // Breaks `text` between words into lines of at most `width` columns. A longer word gets a line of its own.
 // Returns at least one line.

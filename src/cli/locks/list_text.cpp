@@ -67,7 +67,7 @@ std::string locks_table(const std::vector<HeldLock>& locks, std::size_t width, b
            {waiting_text(lock), lock.waiting.value_or(0) > 0 ? Paint::yellow : Paint::none}};
     if (notes) row.push_back({lock.holder ? visible(lock.holder->note) : ""});
   }
-  return grid(std::move(columns), std::move(rows), width, colored);
+  return format_table(std::move(columns), std::move(rows), width, colored);
 }
 
 std::string locks_summary(const std::vector<HeldLock>& shown, std::size_t held, const ListArguments& wanted) {

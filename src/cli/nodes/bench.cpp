@@ -77,13 +77,13 @@ std::string table_of(const std::vector<Load>& loads, const Answering& answers, b
                     {text_of(load.release.median)},
                     {text_of(load.release.p99)}});
   }
-  std::string text = grid({{"CALLERS", 0, true},
-                           {"LOCKS/S", 0, true},
-                           {"ACQUIRE", 0, true},
-                           {"99 %", 0, true},
-                           {"RELEASE", 2, true},
-                           {"99 %", 1, true}},
-                          rows, terminal_width(STDOUT_FILENO), colored);
+  std::string text = format_table({{"CALLERS", 0, true},
+                                   {"LOCKS/S", 0, true},
+                                   {"ACQUIRE", 0, true},
+                                   {"99 %", 0, true},
+                                   {"RELEASE", 2, true},
+                                   {"99 %", 1, true}},
+                                  rows, terminal_width(STDOUT_FILENO), colored);
   text += "\n  Each caller takes and releases a lock of its own, one time after the other.\n";
   if (failed > 0) text += fmt::format("  {} calls got no lock, since nodes answered too late.\n", failed);
   text += fmt::format("  A ttl should not be shorter than {} here: 30 times the longest 99 %.\n",

@@ -85,7 +85,7 @@ std::string table(const admin::Init& init, bool colored) {
                              : node.outcome == InitOutcome::untouched ? Paint::none
                                                                       : Paint::green}});
   }
-  return grid({{"NODE"}, {"WAS"}, {"NOW"}}, std::move(rows), 0, colored) +
+  return format_table({{"NODE"}, {"WAS"}, {"NOW"}}, std::move(rows), 0, colored) +
          grouped(said, terminal_width(STDOUT_FILENO));
 }
 

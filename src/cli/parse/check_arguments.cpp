@@ -27,9 +27,9 @@ using std::chrono::milliseconds;
 using Words = std::vector<std::string>;
 
 // Converts the words and options of one command into its arguments.
-class Interpreter {
+class ArgumentChecker {
  public:
-  Interpreter(const Raw& raw, const Settings& settings, const ClientOptions& client, Values& values)
+  ArgumentChecker(const Raw& raw, const Settings& settings, const ClientOptions& client, Values& values)
       : raw_(raw), settings_(settings), client_(client), values_(values) {}
 
   std::optional<Command> command(const std::string& name, const Words& behind_dashes) {
@@ -303,7 +303,7 @@ milliseconds lock_ttl(const Settings& settings, const ClientOptions& client, Val
 std::optional<Command> command_arguments(const std::string& name, const Raw& raw, const Words& behind_dashes,
                                          const Settings& settings, const ClientOptions& client,
                                          Values& values) {
-  return Interpreter(raw, settings, client, values).command(name, behind_dashes);
+  return ArgumentChecker(raw, settings, client, values).command(name, behind_dashes);
 }
 
 }  // namespace redlock::cli

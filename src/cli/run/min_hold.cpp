@@ -13,17 +13,17 @@ namespace redlock::cli {
 
 using std::chrono::milliseconds;
 
-Stayed stay(const MultiLease& lease, const std::string& name, milliseconds rest, Signals& signals,
-            int& signal, const Output& output) {
+MinHold keep_for_min_hold(const MultiLease& lease, const std::string& name, milliseconds rest,
+                          Signals& signals, int& signal, const Output& output) {
   using Clock = std::chrono::steady_clock;
   const auto end = Clock::now() + rest;
   Progress progress(output);
   for (;;) {
     const auto left = std::chrono::ceil<milliseconds>(end - Clock::now());
     signal = end_requested(signals).value_or(0);
-    if (signal != 0) return Stayed::interrupted;
-    if (lease.lost().stop_requested()) return Stayed::lost;
-    if (left <= milliseconds{0}) return Stayed::to_the_end;
+    if (signal != 0) return MinHold::interrupted;
+    if (lease.lost().stop_requested()) return MinHold::lost;
+    if (left <= milliseconds{0}) return MinHold::to_the_end;
     progress.show(fmt::format("the command has ended; '{}' is kept for another {} (--at-least)", name,
                               time_text(left)));
     pollfd event{signals.descriptor(), POLLIN, 0};

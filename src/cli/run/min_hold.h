@@ -11,11 +11,11 @@
 
 namespace redlock::cli {
 
-enum class Stayed { to_the_end, interrupted, lost };
+enum class MinHold { to_the_end, interrupted, lost };
 
 // Waits for `rest`, or until the lease is lost, or until a signal asks the program to end. That signal is
 // stored in `signal`.
-Stayed stay(const MultiLease& lease, const std::string& name, std::chrono::milliseconds rest,
-            Signals& signals, int& signal, const Output& output);
+MinHold keep_for_min_hold(const MultiLease& lease, const std::string& name, std::chrono::milliseconds rest,
+                          Signals& signals, int& signal, const Output& output);
 
 }  // namespace redlock::cli

@@ -98,12 +98,13 @@ int finish_after_stay(const ClientOptions& client, const RunArguments& arguments
   output.leave_stdout();
   const bool ends = outcome.asked_to_end != 0 || outcome.interrupt != 0;
   int signal = 0;
-  const Stayed stayed =
-      ends ? Stayed::interrupted : stay(lease, name, arguments.stay - held, signals, signal, output);
-  if (stayed == Stayed::lost)
+  const MinHold stayed = ends
+                             ? MinHold::interrupted
+                             : keep_for_min_hold(lease, name, arguments.stay - held, signals, signal, output);
+  if (stayed == MinHold::lost)
     output.note(fmt::format("'{}' was lost after the command had ended, sooner than --at-least {}", name,
                             format_duration(arguments.stay)));
-  if (stayed != Stayed::interrupted) {
+  if (stayed != MinHold::interrupted) {
     give_back(client, lease, arguments.lock.options, arguments.stay);
     return outcome.change.exit_code;
   }
