@@ -143,6 +143,14 @@ class ServerTest(support.ProgramTest):
         self.assertEqual(self.ask(client, "AUTH", "open sesame"), "+OK")
         self.assertEqual(self.ask(client, "GET", "k"), "$-1")
 
+    def test_socket_in_use_stays_even_if_the_agent_cannot_connect_to_it(self) -> None:
+        path = self.path("other.sock")
+        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as other:
+            other.bind(path)
+            before = os.stat(path).st_ino
+            self.assertIn("in use", self.redlock("agent", "--listen", f"unix:{path}").stderr)
+            self.assertEqual(os.stat(path).st_ino, before)
+
     def test_end_leaves_the_locks(self) -> None:
         process, port = self.agent()
         self.assertEqual(self.ask(self.connect(port), "SET", "left", "me", "NX", "PX", "20000"), "+OK")
