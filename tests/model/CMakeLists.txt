@@ -38,6 +38,7 @@ redlock_agent_seed(partial_release 190803644705960)
 redlock_agent_seed(unverified_withdrawal 400330878)
 redlock_agent_seed(change_outlives_its_refusal 420225505 --calls 8 --until 1500)
 redlock_agent_seed(release_forgotten 420141812 --calls 8 --until 1500)
+redlock_agent_seed(promise_before_repair 500783191 --calls 8 --until 1500)
 # Limits of docs/concepts/safety.md and docs/reference/agent.md, which the checker must know.
 redlock_agent_seed(orphan_on_bare_majority 220009417)
 redlock_agent_seed(waiter_beside_bare_majority 410488498 --calls 8 --until 1500)

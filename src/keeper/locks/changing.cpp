@@ -118,7 +118,7 @@ void Changing::lead(const Round& round, NodeSet promised, Instant valid_until) {
   known.touched = round.all();
   // An earlier try may have found the change refused, but another agent may have completed it since.
   is_refused_ = false;
-  if (aim_ == Aim::settle || (id_ != 0 && known.value.has(id_))) return write(true);
+  if (aim_ == Aim::settle || aim_ == Aim::repair || (id_ != 0 && known.value.has(id_))) return write(true);
   if (is_forgotten(known.value))
     return fail("ERR others have changed '" + printable(lock_.name()) + "' meanwhile");
   if (is_about_to_end()) {
@@ -255,7 +255,11 @@ void Changing::on_interrupted(const Round& round) {
     const bool has_written =
         !round.ahead().empty() && round.version_at(round.newest(round.ahead())) > round.request.version;
     if (has_written) lock_.forget();
-    if (has_written || aim_ == Aim::repair) return answer(false);
+    // An agent that only has a promise will write soon, if it finds the key on a majority. Otherwise it waits for
+    // us, since only the last writer knows that the lease is valid.
+    const bool other_can_write = round.is_quorum(round.owned_by(change_.token));
+    if (has_written || (aim_ == Aim::repair && (other_can_write || !lock_.leads(change_.token))))
+      return answer(false);
   }
   interrupted_ ? retry([this] { promise(); }) : promise();
 }

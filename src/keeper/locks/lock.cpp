@@ -112,7 +112,8 @@ void Lock::on_written(const Round& round, Node node) {
   known->lacking.add(node);
   const auto& record = answer.found.record;
   const bool was_deleted = record && record->outlasts_key(std::chrono::floor<Millis>(answer.reply.node_time));
-  if ((round.owned_by({}) - round.ahead()).has(node) && !was_deleted) known->free.add(node);
+  const bool is_outdated = round.version_at(node) > known->version;
+  if (round.owned_by({}).has(node) && !is_outdated && !was_deleted) known->free.add(node);
   if ((round.counted - round.owned_by({}) - round.owned_by(known->token)).has(node)) known->blocked.add(node);
   if (jobs_.empty()) plan();
 }
