@@ -15,7 +15,7 @@ PAIRS = {1: 200, 16: 60}   # pairs of each client in a batch; a pair is an acqui
 AWAY_MS = 0.5              # the round trip to a database on another machine
 
 # A bare client whose name has another client's behind `bare-` sends the statements that this one needs.
-TITLES = {"five": "five Redis nodes", "one": "one Redis node",
+TITLES = {"five": "five Redis nodes", "synced": "the same with `appendfsync always`", "one": "one Redis node",
           "etcd": "etcd, three members", "etcd-unsynced": "the same without syncing to disk",
           "table": "table in {}", "bare-table": "bare statements for a table in {}",
           "session": "session lock in {}", "bare-session": "bare statements for a session lock in {}",
@@ -28,8 +28,8 @@ _numbers = itertools.count()
 class Several:
     """The same client in several processes, which work at the same time. It is used like one driver."""
 
-    def __init__(self, peer, count, ports):
-        self._drivers = [peer.start("times", ports, prefix=f"{peer.name}-{next(_numbers)}-", workers=1, warm=5)
+    def __init__(self, peer, count):
+        self._drivers = [peer.start("times", (), prefix=f"{peer.name}-{next(_numbers)}-", workers=1, warm=5)
                          for _ in range(count)]
 
     def line(self):
@@ -48,9 +48,9 @@ class Several:
             driver.end()
 
 
-def turns(run, title, peers, count, ports=()):
+def turns(run, title, peers, count):
     """Lets `count` processes of each client take turns. Returns {client: summary}."""
-    drivers = {peer: Several(options, count, ports) for peer, options in peers.items()}
+    drivers = {peer: Several(options, count) for peer, options in peers.items()}
     ready(drivers)
     settle()
     pairs = max(2, round(PAIRS[count] * run.scale))
@@ -60,13 +60,13 @@ def turns(run, title, peers, count, ports=()):
     return {peer: summary(batches[peer], batches.get("bare-" + peer, batches[peer])) for peer in peers}
 
 
-def compare(run, name, peers, ports=()):
+def compare(run, name, peers):
     """Compares the clients of one place: first one process of each, then 16."""
     rows = {peer: {"name": peer, "title": TITLES[peer].format(name), "clients": {}, "compared": "bare-" + peer in peers}
             for peer in peers}
     for count in CLIENTS:
         title = f"{name}, {count} client{'s' if count > 1 else ''}"
-        for peer, found in turns(run, title, peers, count, ports).items():
+        for peer, found in turns(run, title, peers, count).items():
             rows[peer]["clients"][str(count)] = found
     return list(rows.values())
 
@@ -76,24 +76,25 @@ def library(run, name, **options):
                 timeout=run.timeout_ms, **options)
 
 
-def redis(run, name, count, others=()):
-    nodes = Nodes(count)
-    rows = compare(run, TITLES[name], {name: library(run, name), **dict(others)}, nodes.ports)
-    nodes.stop()
-    return rows
+def redis(run: Any, name: str, nodes: Nodes) -> Peer:
+    return library(run, name, ports=",".join(map(str, nodes.ports)))
 
 
-def beside_etcd(run: Any) -> tuple[list[dict[str, Any]], list[str]]:
-    """Five Redis nodes take turns with etcd. Returns the rows, and etcd's version."""
-    if not etcd.is_installed():
+def redis_and_etcd(run: Any) -> tuple[list[dict[str, Any]], list[str]]:
+    """All of them take turns. Returns the rows, and etcd's version."""
+    nodes = {"one": Nodes(1), "five": Nodes(5), "synced": Nodes(5, syncs=True)}
+    peers = {name: redis(run, name, some) for name, some in nodes.items()}
+    clusters = {}
+    if etcd.is_installed():
+        driver = etcd.built_driver(run.programs["bench_redlock"].parent / "etcd")
+        clusters = {"etcd": etcd.Etcd(syncs=True), "etcd-unsynced": etcd.Etcd(syncs=False)}
+        peers |= {name: Peer(name, name, [driver], node=cluster.url) for name, cluster in clusters.items()}
+    else:
         run.say("without etcd; 'scripts/setup etcd' installs it")
-        return redis(run, "five", 5), []
-    driver = etcd.built_driver(run.programs["bench_redlock"].parent / "etcd")
-    clusters = {"etcd": etcd.Etcd(syncs=True), "etcd-unsynced": etcd.Etcd(syncs=False)}
-    rows = redis(run, "five", 5, {name: Peer(name, name, [driver], node=one.url) for name, one in clusters.items()})
-    for cluster in clusters.values():
-        cluster.stop()
-    return rows, [etcd.version()]
+    rows = compare(run, "Redis and etcd", peers)
+    for servers in [*nodes.values(), *clusters.values()]:
+        servers.stop()
+    return rows, [etcd.version()] if clusters else []
 
 
 def clients(run, url, names):
@@ -138,8 +139,7 @@ def markdown(rows):
 
 
 def choosing(run):
-    rows, versions = beside_etcd(run)
-    rows += redis(run, "one", 1)
+    rows, versions = redis_and_etcd(run)
     for kind in (PostgreSQL, MariaDB, SQLite):
         more, version = database(run, kind)
         rows += more

@@ -1,4 +1,4 @@
-"""Starts Redis masters on free ports, without persistence, so that the disk does not influence the results. Also starts
+"""Starts Redis masters on free ports, by default without persistence, so that the disk does not influence the results. Also starts
 the proxy that simulates a network delay before them."""
 import contextlib
 import os
@@ -29,8 +29,8 @@ class Authority:
 
 
 class Nodes:
-    def __init__(self, count, tls=False, most_clients=4000):
-        self.most_clients = most_clients
+    def __init__(self, count, tls=False, most_clients=4000, syncs=False):
+        self.most_clients, self._syncs = most_clients, syncs
         self.folder = folder()
         self.authority = Authority(self.folder) if tls else None
         self.ports = [free_port() for _ in range(count)]
@@ -44,7 +44,8 @@ class Nodes:
         if self.authority:
             listen += ["--tls-port", self.ports[i], "--tls-auth-clients", "no", "--tls-ca-cert-file", self.authority.ca,
                       "--tls-cert-file", self.authority.certificate, "--tls-key-file", self.authority.key]
-        return start(["redis-server", "--bind", "127.0.0.1", *listen, "--save", "", "--appendonly", "no", "--dir",
+        disk = ["yes", "--appendfsync", "always", "--appendfilename", f"{i}.aof"] if self._syncs else ["no"]
+        return start(["redis-server", "--bind", "127.0.0.1", *listen, "--save", "", "--appendonly", *disk, "--dir",
                       self.folder, "--maxclients", self.most_clients, "--loglevel", "warning"], stdin=subprocess.DEVNULL,
                      stdout=subprocess.DEVNULL)
 

@@ -66,7 +66,6 @@ func main() {
 	node := flag.String("node", "", "the URL of a member")
 	prefix := flag.String("prefix", "", "of the lock's name")
 	warm := flag.Int("warm", 0, "pairs before the first batch")
-	flag.String("ports", "", "of Redis nodes; ignored")
 	flag.Parse()
 	if *mode != "times" || *workers != 1 || *node == "" {
 		log.Fatal("usage: driver --node URL --prefix NAME [--warm N]")
