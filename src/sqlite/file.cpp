@@ -147,7 +147,8 @@ std::optional<Fault> check_file(const std::string& path) {
                ? std::nullopt
                : std::optional(Fault{Cause::permission, "the file cannot be used: " + reason(errno)});
   if (!S_ISREG(file.st_mode)) return Fault{Cause::other, "it is not a file"};
-  // Processes that find the file in different folders, or by different names, each have a WAL of their own.
+  // SQLite keeps the WAL beside the path that it opened. With a file that is mounted alone or has hard links,
+  // processes would use different WALs, and miss each other's locks.
   if (is_mount_point(path))
     return Fault{Cause::other,
                  "the file is mounted alone, so others would not see the locks in its -wal and -shm; mount "

@@ -9,7 +9,8 @@ namespace redlock::uv {
 namespace {
 
 constexpr std::uint64_t kCheckEveryMs = 5;
-// A longer time between two checks counts only as this much silence: the loop was busy, and could not read replies.
+// A client that ends measures how long the nodes have confirmed nothing. One tick of its timer adds at most this much:
+// a longer gap means that our loop was busy, not that the nodes were silent.
 constexpr core::Micros kMostPerCheck{2 * 1000 * kCheckEveryMs};
 // The limit even if the nodes go on confirming removals.
 constexpr core::Micros kLongestDrain{10000000};

@@ -75,8 +75,8 @@ class Sessions {
   // Returns what the nodes' clocks showed at the time `then`, or none if that is not known. A call that began
   // at `then` uses the result as its position in the nodes' wait queues.
   [[nodiscard]] core::Arrival arrival_at(core::Instant then) const;
-  // Works like acquire(), but the call may wait however many others wait already. In the local queue, calls
-  // with a larger `order` wait behind this one.
+  // Works like acquire(), for one lock of a call for several. The limit on waiting calls does not apply. The local
+  // queue is sorted by `part.order`.
   CallId acquire_part(const LockName& name, const AcquireOptions& options, const Part& part,
                       AcquireCallback done, LeaseEvents events);
   // Cancels the call, or releases its lease.
