@@ -194,6 +194,9 @@ std::string NodeUrl::label() const {
 expected<NodeUrl, std::string> parse_node_url(std::string_view text) {
   NodeUrl url;
   if (auto fault = parse(text, url)) return unexpected<std::string>(std::move(*fault));
+  // Messages show the path, and the other URL may have a password.
+  if ((url.path + url.database_name).find("://") != std::string::npos)
+    return unexpected<std::string>("another URL begins within the path; write a comma between two nodes");
   return url;
 }
 

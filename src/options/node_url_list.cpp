@@ -71,6 +71,7 @@ std::vector<std::string_view> split_at_commas(std::string_view list) {
 // Like parse_node_url(), but refuses a host with a semicolon or a quote: in a list, these are separators.
 bool is_url(std::string_view text) {
   const auto url = parse_node_url(text);
+  if (text.find(";sqlite:") != std::string_view::npos) return false;
   return url && (url->host.starts_with('/') || url->host.find_first_of(";'") == std::string::npos);
 }
 

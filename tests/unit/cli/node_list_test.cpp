@@ -17,6 +17,8 @@ TEST(ParseNodes, ListsOfUrls) {
       {"redis+sentinel://a,b:1/m,redis://c", {"redis+sentinel://a,b:1/m", "redis://c"}},
       {"\"sqlite:/o'neil/db\"", {"sqlite:/o'neil/db"}},
       {"postgresql://h/d?search_path=a,b redis://c", {"postgresql://h/d?search_path=a,b", "redis://c"}},
+      {"unix:///a;redis://:secret@b", {"unix:///a", "redis://:secret@b"}},
+      {"sqlite:/a;sqlite:/b", {"sqlite:/a", "sqlite:/b"}},
       {"redis://a;b:1", {"redis://a", "redis://b:1"}},
       {"redis://a;redis://b", {"redis://a", "redis://b"}},
       {"redis://a,\n  redis://b\n", {"redis://a", "redis://b"}},
