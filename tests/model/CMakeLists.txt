@@ -38,11 +38,12 @@ redlock_agent_seed(partial_release 190803644705960)
 redlock_agent_seed(unverified_withdrawal 400330878)
 redlock_agent_seed(change_outlives_its_refusal 420225505 --calls 8 --until 1500)
 redlock_agent_seed(release_forgotten 420141812 --calls 8 --until 1500)
-redlock_agent_seed(promise_before_repair 500783191 --calls 8 --until 1500)
+redlock_agent_seed(promise_before_repair 500634998 --calls 8 --until 1500)
 # Limits of docs/concepts/safety.md and docs/reference/agent.md, which the checker must know.
 redlock_agent_seed(orphan_on_bare_majority 220009417)
 redlock_agent_seed(waiter_beside_bare_majority 410488498 --calls 8 --until 1500)
 redlock_agent_seed(older_data_behind_a_stepped_clock 500406865 --calls 8 --until 1500)
+redlock_agent_seed(release_beside_waiters_keys 521033375 --calls 8 --until 1500)
 redlock_agent_seed(read_on_bare_majority 210044733)
 redlock_command_test(sim_few_seeds GROUP quick NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --count 200)
 

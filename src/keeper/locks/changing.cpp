@@ -261,7 +261,8 @@ void Changing::on_interrupted(const Round& round) {
     if (has_written || (aim_ == Aim::repair && (other_can_write || !lock_.leads(change_.token))))
       return answer(false);
   }
-  interrupted_ ? retry([this] { promise(); }) : promise();
+  const bool pauses = std::exchange(has_lost_epoch_, true) || interrupted_;
+  pauses ? retry([this] { promise(); }) : promise();
 }
 
 void Changing::commit(const Round& round) {

@@ -70,6 +70,7 @@ class Changing final : public Job {
   bool interrupted_ = false;  // we sent our change in an earlier epoch; another agent may have completed it
   bool is_refused_ = false;   // the write under way only makes sure that the change is never made
   bool has_shortened_ = false;
+  bool has_lost_epoch_ = false;  // a write of this job was refused before
   bool healed_ = false;
   std::uint32_t round_ = 0;  // the largest Epoch::round seen so far
   std::vector<SharedRound> releases_;

@@ -86,7 +86,7 @@ SharedRound Lock::write_known() {
   const auto ttl = std::chrono::ceil<Millis>(core::remaining(known->key_end, nodes().now()));
   SharedRound round = write(known->token, known->version, known->value, ttl);
   round->request.shortens = known->shortens;
-  round->request.unconfirmed = !known->confirmed;
+  round->request.unconfirmed = !known->confirmed && nodes().config().guard.on;
   if (known->listed && !known->value.is_long()) round->request.listing = core::ValueRequest::Listing::remove;
   round->watch = [weak = weak_from_this()](const Round& answered, Node node) {
     if (const auto self = weak.lock()) self->on_written(answered, node);
@@ -114,6 +114,7 @@ void Lock::on_written(const Round& round, Node node) {
   const bool was_deleted = record && record->outlasts_key(std::chrono::floor<Millis>(answer.reply.node_time));
   const bool is_outdated = round.version_at(node) > known->version;
   if (round.owned_by({}).has(node) && !is_outdated && !was_deleted) known->free.add(node);
+  if (known->free.has(node) && std::exchange(is_probing_, false)) next_repair_ = nodes().now();
   if ((round.counted - round.owned_by({}) - round.owned_by(known->token)).has(node)) known->blocked.add(node);
   if (jobs_.empty()) plan();
 }
@@ -125,7 +126,10 @@ std::optional<Instant> Lock::renewal() const {
   // If only a little of the lock's life is not yet covered by its key (Value::rest), renew as soon as that much
   // time has passed. This one renewal then covers all of it.
   const Millis due = core::renewal_due(nodes().config().max_ttl);
-  const Instant at = known->written + (known->value.rest < due ? known->value.rest + Millis{2} : due);
+  // A repair writes without lengthening the key's life.
+  const Instant renewed =
+      core::sooner(known->written, known->key_end - nodes().config().max_ttl, known->written);
+  const Instant at = renewed + (known->value.rest < due ? known->value.rest + Millis{2} : due);
   return core::later(known->confirmed ? at : known->written, not_before_, at);
 }
 
@@ -171,8 +175,8 @@ void Lock::care() {
   if (next_repair_ && core::passed(*next_repair_, now)) {
     next_repair_.reset();
     ++known->repairs;
-    if (!known->free.empty() || !known->confirmed)
-      return add(std::make_shared<Changing>(*this, Changing::Aim::repair, known->token));
+    is_probing_ = known->free.empty() && known->confirmed;
+    if (!is_probing_) return add(std::make_shared<Changing>(*this, Changing::Aim::repair, known->token));
     // The lacking nodes are down or settling, or another token has the key there. Repeat the write only to them, to
     // learn whether that has changed.
     nodes().ask(write_known(), std::exchange(known->lacking, {}));

@@ -104,6 +104,7 @@ class Lock : public std::enable_shared_from_this<Lock> {
   std::deque<std::shared_ptr<Job>> jobs_;  // the first one runs
   Nodes::Alarm alarm_;
   std::optional<Instant> next_repair_;
+  bool is_probing_ = false;  // the lacking nodes were asked; if one is free, the repair follows at once
   Instant not_before_{};     // the earliest time to try a failed renewal again
   std::size_t bytes_ = 0;    // its part of Keeping::known_bytes
   bool is_renewed_ = false;  // it is one of Keeping::long_locks

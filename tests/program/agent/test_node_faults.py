@@ -39,6 +39,13 @@ class Nodes(AgentTest):
             self.assertEqual(self.cluster.held_everywhere(self.name), token)
         self.assertEqual(other.ask("GET", self.name), "me")
 
+    def test_without_the_guard_a_node_that_settles_extends_locks(self) -> None:
+        holder = self.connect(self.agent("--no-guard")[1])
+        self.assertEqual(take(holder, self.name), "OK")
+        for node in self.cluster.nodes:
+            node.command("SET", "redlock:settling", "1", "PX", "30000")
+        self.assertEqual(holder.ask("EVAL", EXTEND, "1", self.name, "me", "25000"), 1)
+
     def test_hung_minority_delays_nothing(self) -> None:
         """The node timeout is 5 s here."""
         one, other = (self.connect(self.agent()[1]) for _ in range(2))

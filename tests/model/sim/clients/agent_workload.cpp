@@ -166,7 +166,9 @@ void AgentWorkload::run(std::vector<verify::Command> commands, Millis life, keep
     open_.insert(history_.entries.size());
     history_.entries.push_back({command, {}, true, bare_majority_.is_undecided(command.name)});
   }
-  operations_.start(std::move(program), [this, first, end = history_.entries.size(), may_refuse,
+  // An agent that releases a lock does not report it as lost, if it ends meanwhile.
+  const bool is_blocked = commands[0].kind == Act::release && bare_majority_.is_blocked(commands[0].name);
+  operations_.start(std::move(program), [this, first, end = history_.entries.size(), may_refuse, is_blocked,
                                          then = std::move(then)](const Reply& reply, auto good_until) {
     const bool is_late = good_until && core::passed(*good_until, process_.now());
     for (std::size_t at = first; at < end; ++at) {
@@ -177,6 +179,8 @@ void AgentWorkload::run(std::vector<verify::Command> commands, Millis life, keep
       open_.erase(at);
     }
     const verify::Command answered = history_.entries[first].command;
+    if (is_blocked && answered.answer == Told::no && answered.answered - answered.sent > 1s)
+      history_.note_blocked(answered.name, world_.swarm.max_ttl);
     world_.trace(process_.truth(), process_.name(), "ANSWER", first, static_cast<int>(answered.answer),
                  reply.text);
     for (std::size_t at = first; at < end && may_refuse && answered.answer == Told::no; ++at) {

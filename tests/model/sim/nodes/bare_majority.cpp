@@ -43,6 +43,13 @@ bool BareMajority::is_undecided(const std::string& name) const {
   });
 }
 
+bool BareMajority::is_blocked(const std::string& name) const {
+  return is_undecided(name) && std::all_of(servers_.begin(), servers_.end(), [&](const auto& server) {
+           return !works(*server) ||
+                  server->redis().keys(world_.queue.now()).contains(std::string(kPrefix) + name);
+         });
+}
+
 void BareMajority::after_death(const std::function<void(const std::string&)>& lost) {
   if (!world_.swarm.only_a_minority) return;
   std::map<Token, std::string> long_locks;

@@ -20,6 +20,8 @@ class BareMajority {
 
   // Whether some token has the lock's key on too few working nodes, but on a majority if the failed ones have it.
   [[nodiscard]] bool is_undecided(const std::string& name) const;
+  // Whether that is so, and keys of other tokens keep the holder from setting its key on the other working nodes.
+  [[nodiscard]] bool is_blocked(const std::string& name) const;
   // An agent has died. Calls `lost` for each long lock that lacks a key now, and becomes undecided before another agent
   // has had the time to take it over.
   void after_death(const std::function<void(const std::string& name)>& lost);
