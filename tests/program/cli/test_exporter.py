@@ -93,7 +93,7 @@ class Exporter(ProgramTest):
     def states(self, metrics: Metrics, node: Node) -> list[str]:
         name = f"127.0.0.1:{node.port}"
         samples = [s for s in metrics.samples if s.name == PREFIX + "node_state" and s.labels["node"] == name]
-        self.assertLessEqual({"ready", "unreachable", "not_listed"}, {s.labels["state"] for s in samples})
+        self.assertLessEqual({"ready", "unreachable", "not listed"}, {s.labels["state"] for s in samples})
         return [s.labels["state"] for s in samples if s.value == 1]
 
     def test_a_silent_node(self) -> None:

@@ -78,7 +78,8 @@ TEST_F(ServerValues, AnswerAsTheModelDoes) {
       wire_.command({"DEL", key_});
       lock_ = {};
     }
-    const Ask request = draw();
+    Ask request = draw();
+    request.ttl += 1s * (step % 12);  // no two ends are so near that the two clocks could decide
     const record::ValueResult expected = in_model(request);
     const Interpreted got = wire_.ask(request, key_);
     ASSERT_EQ(got.reply.kind, expected.reply.kind) << step << ": " << got.text;
