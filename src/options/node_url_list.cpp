@@ -119,7 +119,6 @@ std::size_t end_of_entry(std::string_view text) {
 // semicolon is kept: it may come from a variable that was not set. Returns the position of the first comma that is part
 // of no entry, or the end of the text.
 std::size_t split_at_others(std::string_view text, std::vector<ListEntry>& entries) {
-  const std::size_t first = entries.size();
   std::size_t at = 0;
   for (bool is_last = false; !is_last;) {
     const std::size_t next = std::min(text.find_first_not_of(kSeparators.substr(1), at), text.size());
@@ -130,8 +129,8 @@ std::size_t split_at_others(std::string_view text, std::vector<ListEntry>& entri
     at = next + (is_last ? 0 : end_of_entry(text.substr(next)));
     if (!is_last) entries.push_back({std::string(text.substr(next, at - next)), false});
   }
-  if (entries.size() == first) entries.emplace_back();
-  entries.back().between_commas = entries.size() == first + 1;
+  if (entries.empty()) entries.emplace_back();
+  entries.back().between_commas = entries.size() == 1;
   return at;
 }
 
@@ -168,7 +167,7 @@ std::size_t joined(const std::vector<std::string_view>& parts, std::size_t first
 
 }  // namespace
 
-std::vector<ListEntry> list_entries(std::string_view list) {
+std::vector<ListEntry> list_entries(std::string_view list, Split split) {
   const auto bare = trimmed(list);
   if (const auto whole = is_quoted(bare) && bare.size() > 1 ? bare.substr(1, bare.size() - 2) : bare;
       is_connection_string(whole))
@@ -186,7 +185,14 @@ std::vector<ListEntry> list_entries(std::string_view list) {
       i += number;
     } else {
       const auto rest = list.substr(static_cast<std::size_t>(parts[i].data() - list.data()));
-      const char* const end = rest.data() + split_at_others(rest, entries);
+      std::vector<ListEntry> found;
+      const char* const end = rest.data() + split_at_others(rest, found);
+      const auto is_valid = [](const ListEntry& entry) { return is_url(entry.text); };
+      if (split == Split::into_urls && !std::all_of(found.begin(), found.end(), is_valid)) {
+        entries.push_back({std::string(parts[i++])});
+        continue;
+      }
+      entries.insert(entries.end(), found.begin(), found.end());
       while (i + 1 < parts.size() && parts[i + 1].data() <= end) ++i;
       // If that comma lies within a part, the text behind it is read next. No node may be left out.
       const auto read = static_cast<std::size_t>(end - parts[i].data());
@@ -203,6 +209,7 @@ std::vector<ListEntry> list_entries(std::string_view list) {
 
 std::vector<std::string> redlock::split_node_urls(std::string_view list) {
   std::vector<std::string> urls;
-  for (auto& entry : options::list_entries(list)) urls.push_back(std::move(entry.text));
+  for (auto& entry : options::list_entries(list, options::Split::into_urls))
+    urls.push_back(std::move(entry.text));
   return urls;
 }

@@ -13,6 +13,9 @@ struct ListEntry {
   bool between_commas = true;  // an end of the list counts as a comma
 };
 
-std::vector<ListEntry> list_entries(std::string_view list);
+// When the text between two commas is split at other separators: if that gives valid URLs, or in any case.
+enum class Split { into_urls, always };
+
+std::vector<ListEntry> list_entries(std::string_view list, Split split);
 
 }  // namespace redlock::options

@@ -74,7 +74,7 @@ expected<std::vector<std::string>, std::string> parse_nodes(std::string_view whe
   const auto fault = [where](const std::string& what) {
     return unexpected<std::string>(fmt::format("{}: {}", where, what));
   };
-  const auto entries = options::list_entries(text);
+  const auto entries = options::list_entries(text, options::Split::always);
   const auto named =
       std::count_if(entries.begin(), entries.end(), [](const auto& one) { return !one.text.empty(); });
   if (named == 0) return fault(fmt::format("it names no node; write {}", kForm));
@@ -91,7 +91,10 @@ expected<std::vector<std::string>, std::string> parse_nodes(std::string_view whe
     const bool is_full = is_written_in_full(entry.text);
     const auto node = is_full ? entry.text : url_of_host(entry, named == 1);
     const auto url = node.and_then(parse_node_url);
-    if (!url) return fault(named == 1 ? url.error() : fmt::format("URL {}: {}", number, url.error()));
+    const bool is_one_word =
+        entry.text.find_first_of(",;") == std::string::npos || options::is_connection_string(entry.text);
+    if (!url)
+      return fault(named == 1 && is_one_word ? url.error() : fmt::format("URL {}: {}", number, url.error()));
     if (!is_full && first_host == 0) first_host = number;
     all_plain = all_plain && is_plain(*url);
     nodes.push_back(*node);
