@@ -44,6 +44,7 @@ redlock_agent_seed(orphan_on_bare_majority 220009417)
 redlock_agent_seed(waiter_beside_bare_majority 410488498 --calls 8 --until 1500)
 redlock_agent_seed(older_data_behind_a_stepped_clock 500406865 --calls 8 --until 1500)
 redlock_agent_seed(release_beside_waiters_keys 521033375 --calls 8 --until 1500)
+redlock_agent_seed(no_agent_runs 544187045 --calls 8 --until 1500)
 redlock_agent_seed(read_on_bare_majority 210044733)
 redlock_command_test(sim_few_seeds GROUP quick NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --count 200)
 

@@ -84,6 +84,12 @@ void AgentHistory::note_blocked(const std::string& name, core::Millis max_ttl) {
     if (entry.command.name == name) entry.command.life = std::min(entry.command.life, sure);
 }
 
+void AgentHistory::note_start(core::Micros now, core::Millis max_ttl) {
+  const bool were_all_dead = starts++ == deaths.size() && !deaths.empty();
+  if (were_all_dead && now - deaths.back() > max_ttl * 2 / 3)
+    for (const auto& [name, value] : latest) note_blocked(name, max_ttl);
+}
+
 std::vector<std::string> AgentHistory::faults(const World& world, const verify::History& library) const {
   std::vector<verify::Command> commands;
   for (const Entry& entry : entries) commands.push_back(entry.command);

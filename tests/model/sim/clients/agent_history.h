@@ -21,11 +21,14 @@ struct AgentHistory {
 
   std::vector<Entry> entries;
   std::vector<core::Micros> deaths;  // of agents
+  std::size_t starts = 0;
   std::map<std::string, std::string>
       latest;  // the value that each lock got last, which clients of any agent may know
 
   // A limit of docs/concepts/safety.md: this long lock could not be renewed, so it was only sure for as long as its first key.
   void note_blocked(const std::string& name, core::Millis max_ttl);
+  // An agent starts. Another limit: long locks end if no agent has run for two thirds of max_ttl.
+  void note_start(core::Micros now, core::Millis max_ttl);
   // `library` has the locks of the other processes.
   [[nodiscard]] std::vector<std::string> faults(const World& world, const verify::History& library) const;
 };

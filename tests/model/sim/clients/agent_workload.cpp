@@ -69,6 +69,7 @@ AgentWorkload::AgentWorkload(World& world, AgentHistory& history, BareMajority& 
           }),
       operations_(keeper_.nodes, keeper_.locks, false),
       actors_(static_cast<std::size_t>(world.swarm.actors)) {
+  history.note_start(process.truth(), world.swarm.max_ttl);
   process.before_death = [this] { on_death(); };
 }
 
