@@ -12,9 +12,10 @@ struct Connection::Writing {
   std::shared_ptr<Connection> connection;
 };
 
-Connection::Connection(Server& server, Shared& shared, bool is_local)
+Connection::Connection(Server& server, Shared& shared, bool is_local, bool says_unavailable)
     : server_(server),
       journal_(shared.journal),
+      says_unavailable_(says_unavailable),
       session_(std::make_shared<Session>(shared, [this](Reply message) { push(std::move(message)); })) {
   if (is_local) {
     uv_pipe_init(server.loop_, &handle_.pipe, 0);
@@ -155,8 +156,12 @@ void Connection::write() {
     Pending& pending = answers_.front();
     if (pending.good_until && core::passed(*pending.good_until, server_.now()))
       pending.reply = Reply::error("NOQUORUM the lock was over before this answer could be sent");
-    if (pending.reply->kind != Reply::Kind::push)
+    if (pending.reply->kind != Reply::Kind::push && pending.reply->kind != Reply::Kind::several)
       journal_.on_answer(*pending.reply, pending.is_quiet, Journal::Clock::now());
+    std::string& text = pending.reply->text;
+    if (says_unavailable_ && pending.reply->is_error() &&
+        (text.starts_with("ERR") || text.starts_with("NOQUORUM")))
+      text.insert(0, "UNAVAILABLE ");
     append(output_, *pending.reply, pending.protocol);
     unread_ -= pending.cost;
   }

@@ -27,7 +27,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   // for commands on locks.
   static constexpr std::size_t kSureBytes = 12U << 10U;
 
-  Connection(Server& server, Shared& shared, bool is_local);
+  Connection(Server& server, Shared& shared, bool is_local, bool says_unavailable);
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
   ~Connection();
@@ -70,6 +70,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   Server& server_;
   Journal& journal_;
+  const bool says_unavailable_;  // see Address
   std::shared_ptr<Session> session_;
   RequestParser parser_;
   Handle handle_{};

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "keeper/state/contents.h"
+
 namespace redlock::agent {
 
 using keeper::Made;
@@ -23,6 +25,11 @@ void MovingLocks::look(const std::string& name, keeper::Looked done) {
 }
 
 void MovingLocks::make(const Change& change, Made done) {
+  if (keeper::read_contents(change.value).type != keeper::Contents::Type::string)
+    return keeper_.nodes.later([done] {
+      done(unexpected<std::string>(
+          "ERR with --also, the value of a lock must be a string; move these clients at once"));
+    });
   if (change.kind == Change::Kind::take) return take(change, done);
   if (change.token == Token{}) return take_over(change, done);
   keeper_.locks.make(change, [this, change, done = std::move(done)](expected<Outcome, std::string> outcome) {

@@ -5,6 +5,8 @@
 #include <optional>
 #include <utility>
 
+#include "core/api/lock_names.h"
+#include "core/base/sharing.h"
 #include "core/messages/holder_note.h"
 
 namespace redlock::agent {
@@ -18,55 +20,80 @@ std::optional<Millis> read_time(std::string_view text) {
 }
 
 struct Wanted {
-  AcquireOptions options;
-  bool fenced = false;
+  AcquireOptions options{};
+  Words keys{};
+  bool shared = false;
+  std::optional<int> permits{};
 };
+
 expected<Wanted, std::string> read_wanted(const Words& words) {
+  using Wrong = unexpected<std::string>;
   const auto ttl = read_time(words[2]);
-  if (!ttl) return unexpected<std::string>("ERR the ttl is a number of milliseconds");
+  if (!ttl) return Wrong("ERR the ttl is a number of milliseconds");
   Wanted wanted;
+  wanted.keys.push_back(words[1]);
   wanted.options.ttl = *ttl;
   wanted.options.wait = Millis{0};
   for (std::size_t i = 3; i < words.size(); ++i) {
     const std::string option = upper(words[i]);
+    const bool has_value = i + 1 < words.size();
     if (option == "FENCE") {
-      wanted.fenced = wanted.options.fencing = true;
-    } else if (option == "WAIT" && i + 1 < words.size() && read_time(words[i + 1])) {
+      wanted.options.fencing = true;
+    } else if (option == "SHARED") {
+      wanted.shared = true;
+    } else if (option == "PERMITS" && has_value && read_number<int>(words[i + 1])) {
+      wanted.permits = read_number<int>(words[++i]);
+    } else if (option == "AND" && has_value) {
+      wanted.keys.push_back(words[++i]);
+    } else if (option == "WAIT" && has_value && read_time(words[i + 1])) {
       wanted.options.wait = read_time(words[++i]);
-    } else if (option == "NOTE" && i + 1 < words.size()) {
+    } else if (option == "NOTE" && has_value) {
       wanted.options.note = words[++i];
     } else {
-      return unexpected<std::string>(
-          "ERR syntax error; REDLOCK.ACQUIRE name ttl [WAIT ms] [FENCE] [NOTE text]");
+      return Wrong(
+          "ERR syntax error; REDLOCK.ACQUIRE name ttl [WAIT ms] [FENCE] [NOTE text] [SHARED | PERMITS n | "
+          "AND name "
+          "...]");
     }
   }
+  if (int{wanted.shared} + int{wanted.permits.has_value()} + int{wanted.keys.size() > 1} > 1)
+    return Wrong("ERR use only one of SHARED, PERMITS and AND");
   return wanted;
+}
+
+// Returns how many words the command has, at least; 0 if there is no such command.
+std::size_t words_of(const std::string& command) {
+  if (command == "REDLOCK.INSPECT" || command == "INCR") return 2;
+  return command == "REDLOCK.ACQUIRE" || command == "REDLOCK.RELEASE" || command == "REDLOCK.FENCE" ? 3 : 0;
 }
 
 }  // namespace
 
 bool OwnCommands::waits(const Words& words) {
-  if (words.size() < 3 || upper(words.front()) != "REDLOCK.ACQUIRE") return false;
+  if (words.size() < 3 || words.front().size() > 16) return false;
+  const std::string command = upper(words.front());
+  if (command != "REDLOCK.ACQUIRE") return command == "BLPOP" || command == "BRPOP";
   const auto wanted = read_wanted(words);
   return wanted && wanted->options.wait != Millis{0};
 }
 
 void OwnCommands::execute(Caller caller, const Words& words, Answer answer) {
   const std::string command = upper(words.front());
-  if (command != "REDLOCK.ACQUIRE" && command != "REDLOCK.RELEASE" && command != "REDLOCK.INSPECT")
-    return answer(Reply::error("ERR unknown command '" + words.front() +
-                               "'; there are REDLOCK.ACQUIRE, REDLOCK.RELEASE and REDLOCK.INSPECT"));
-  const bool fits = command == "REDLOCK.ACQUIRE" ? words.size() >= 3
-                                                 : words.size() == (command == "REDLOCK.RELEASE" ? 3 : 2);
-  if (!fits) return answer(wrong_number(words));
+  const std::size_t least = words_of(command);
+  if (least == 0)
+    return answer(
+        Reply::error("ERR unknown command '" + words.front() +
+                     "'; there are REDLOCK.ACQUIRE, REDLOCK.RELEASE, REDLOCK.FENCE and REDLOCK.INSPECT"));
+  if (words.size() < least || (words.size() > least && command != "REDLOCK.ACQUIRE"))
+    return answer(wrong_number(words));
   const auto name = LockName::make(LockPlace{caller.database, words[1]}.name());
   if (!name) return answer(Reply::error(keeper::error_text(name.error())));
-  if (command == "REDLOCK.ACQUIRE") return acquire(caller.client, *name, words, std::move(answer));
-  command == "REDLOCK.RELEASE" ? release(*name, words[2], std::move(answer))
-                               : inspect(*name, std::move(answer));
+  if (command == "REDLOCK.ACQUIRE") return acquire(caller, words, std::move(answer));
+  if (command == "REDLOCK.RELEASE") return release(*name, words[2], std::move(answer));
+  command == "REDLOCK.INSPECT" ? inspect(*name, std::move(answer)) : fence(*name, words, answer);
 }
 
-void OwnCommands::acquire(std::uint64_t client, const LockName& name, const Words& words, Answer answer) {
+void OwnCommands::acquire(Caller caller, const Words& words, Answer answer) {
   if (old_server_)
     return answer(Reply::error(
         "ERR REDLOCK.ACQUIRE does not lock on the server of --also; use SET until all clients have "
@@ -75,14 +102,32 @@ void OwnCommands::acquire(std::uint64_t client, const LockName& name, const Word
   if (!wanted) return answer(Reply::error(std::move(wanted.error())));
   if (const auto fault = validate(wanted->options, options_))
     return answer(Reply::error(keeper::error_text(*fault)));
+  for (std::string& key : wanted->keys) key = LockPlace{caller.database, key}.name();
+  auto names = core::distinct_names(wanted->keys);
+  const auto sharing = core::sharing_of(wanted->shared, wanted->permits);
+  if (!names || !sharing)
+    return answer(Reply::error(keeper::error_text(names ? sharing.error() : names.error())));
   keeper_.leases.acquire(
-      client, name, wanted->options,
-      [answer = std::move(answer), fenced = wanted->fenced](const auto& lease) {
+      caller.client, {std::move(*names), wanted->options, *sharing},
+      [answer = std::move(answer), fenced = wanted->options.fencing](const auto& lease) {
         if (!lease) return answer(Reply::error(lease.error()));
         if (!*lease) return answer(Reply::nil());
         Reply token = Reply::bulk((*lease)->token.to_string());
         answer(fenced ? Reply::array({std::move(token), Reply::integer((*lease)->fencing)}) : token);
       });
+}
+
+// For REDLOCK.FENCE, and for INCR, which has no third word.
+void OwnCommands::fence(const LockName& name, const Words& words, const Answer& answer) {
+  if (old_server_)
+    return answer(
+        Reply::error("ERR with --also there are no fencing tokens, since the old server has its own"));
+  const auto done = [answer](const expected<core::Fencing, std::string>& fencing) {
+    if (!fencing) return answer(Reply::error(fencing.error()));
+    answer(*fencing == core::kNoFencing ? Reply::nil() : Reply::integer(*fencing));
+  };
+  if (words.size() == 2) return keeper_.leases.count(name, done);
+  keeper_.nodes.later([this, name, owner = words[2], done] { keeper_.locks.fence(name.str(), owner, done); });
 }
 
 void OwnCommands::release(const LockName& name, const std::string& token, Answer answer) {
@@ -116,15 +161,6 @@ void OwnCommands::inspect(const LockName& name, Answer answer) {
     answer(Reply::map(std::move(facts)));
   };
   keeper_.nodes.later([this, name, show] { keeper_.locks.read(name.str(), show); });
-}
-
-void OwnCommands::publish_loss(const std::string& name, Token token) const {
-  for (const auto& [client, hear] : hear_) hear(LockPlace::of(name).key + " " + token.to_string());
-}
-
-void OwnCommands::end(std::uint64_t client) {
-  hear_.erase(client);
-  keeper_.leases.end(client);
 }
 
 }  // namespace redlock::agent

@@ -11,13 +11,16 @@
 
 #include "agent/base/digest.h"
 #include "agent/connection.h"
+#include "core/base/hex.h"
 #include "redlock/node_url.h"
+#include "uv/link/node_link.h"
 
 namespace redlock::agent {
 
 struct Server::Listener {
   Server* server;
   bool is_local;
+  bool says_unavailable;
   union {
     uv_tcp_t tcp;
     uv_pipe_t pipe;
@@ -114,13 +117,22 @@ Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOption
       keeper_(client_.client(), noted_value,
               [this](const std::string& name, Token token, std::string_view why) {
                 journal_.on_lost(name, why, Journal::Clock::now());
-                own_.publish_loss(name, token);
+                if (!keeper_.locks.losses().lose(name)) report_loss(name, token.to_string());
               }),
       moving_(old ? std::make_unique<MovingLocks>(keeper_, std::move(old)) : nullptr),
       operations_(keeper_.nodes, moving_ ? static_cast<keeper::Store&>(*moving_) : keeper_.locks,
                   options.strict_ttl),
       own_(keeper_, client, moving_ != nullptr),
-      shared_{operations_, own_, journal_} {
+      signals_(keeper_.nodes, operations_),
+      channels_(keeper_.nodes.random().token.low, channel_events()),
+      shared_{operations_, own_, channels_, signals_, journal_} {
+  operations_.publish = [this](const keeper::Message& message) { channels_.publish(message); };
+  operations_.signalled = [this](const std::string& name) { channels_.signal(name); };
+  // The channel is among those that the documented users may use. Deployments with other prefixes have other ones.
+  keeper_.nodes.all().each([&](core::Node node) {
+    client_.host().link(node).listen("redlock:line:agents:" + core::hex(client.prefix),
+                                     [this](std::string_view notice) { channels_.on_notice(notice); });
+  });
   shared_.password = options.password;
   uv_prepare_init(loop, &iteration_end_);
   uv_idle_init(loop, &no_sleep_);
@@ -128,6 +140,25 @@ Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOption
   uv_prepare_start(&iteration_end_,
                    [](uv_prepare_t* handle) { static_cast<Server*>(handle->data)->end_iteration(); });
   client_.host().start();
+}
+
+Channels::Events Server::channel_events() {
+  Channels::Events events;
+  events.announce = [this](std::string_view notice) {
+    keeper_.nodes.all().each([&](core::Node node) { client_.host().link(node).announce(notice); });
+  };
+  events.signalled = [this](const std::string& name) { signals_.on_signal(name); };
+  events.hears_losses = [this](bool hears) {
+    const auto report = [this](const std::string& name, const std::string& owner) {
+      report_loss(name, owner);
+    };
+    keeper_.locks.losses().report_to(hears ? keeper::Losses::Report(report) : nullptr);
+  };
+  return events;
+}
+
+void Server::report_loss(const std::string& name, const std::string& owner) {
+  channels_.deliver({Channels::kLost, LockPlace::of(name).key + " " + owner});
 }
 
 void Server::end_iteration() {
@@ -147,6 +178,7 @@ std::optional<std::string> Server::listen(const Address& address) {
   auto& listener = *listeners_.emplace_back(std::make_unique<Listener>());
   listener.server = this;
   listener.is_local = !address.path.empty();
+  listener.says_unavailable = address.says_unavailable;
   int status = 0;
   if (listener.is_local) {
     uv_pipe_init(loop_, &listener.pipe, 0);
@@ -177,7 +209,8 @@ std::optional<std::string> Server::listen(const Address& address) {
 }
 
 void Server::accept(Listener& listener) {
-  const auto connection = std::make_shared<Connection>(*this, shared_, listener.is_local);
+  const auto connection =
+      std::make_shared<Connection>(*this, shared_, listener.is_local, listener.says_unavailable);
   connections_[connection.get()] = connection;
   const bool accepted = uv_accept(listener.stream(), connection->stream()) == 0;
   const bool is_too_many = connections_.size() > most_clients_;

@@ -26,6 +26,8 @@ struct Address {
   std::string path{};  // of a Unix socket; if it is set, the others have no meaning
   std::string host{};  // an IP address
   std::uint16_t port = 0;
+  // Errors begin with UNAVAILABLE here. Some clients mistake ERR and NOQUORUM for a lock that is taken.
+  bool says_unavailable = false;
 
   // unix:PATH, or HOST:PORT with brackets around an IPv6 address
   [[nodiscard]] std::string text() const;
@@ -68,6 +70,8 @@ class Server {
          uv::Configuration configuration, std::unique_ptr<OldServer> old, Statistics& statistics);
   [[nodiscard]] bool is_short() const { return buffered_ > kMostBuffered; }
   [[nodiscard]] core::Instant now() const { return keeper_.nodes.now(); }
+  Channels::Events channel_events();
+  void report_loss(const std::string& name, const std::string& owner);
   void end_iteration();
   std::optional<std::string> listen(const Address& address);
   void accept(Listener& listener);
@@ -85,6 +89,8 @@ class Server {
   std::unique_ptr<MovingLocks> moving_;  // null without --also
   keeper::Operations operations_;
   OwnCommands own_;
+  SignalWaits signals_;
+  Channels channels_;
   Shared shared_;
   std::vector<Address> addresses_;
   std::vector<std::unique_ptr<Listener>> listeners_;

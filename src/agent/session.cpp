@@ -11,22 +11,27 @@ namespace {
 
 // Clients choose their commands by the version of the server.
 constexpr const char* kRedisVersion = "7.2.0";
-// StackExchange.Redis reads this key and listens to this channel to find the master. Nobody ever writes there.
+// StackExchange.Redis reads this key to find the master. Nobody ever writes there.
 constexpr const char* kTieBreaker = "__Booksleeve_TieBreak";
-constexpr const char* kMasterChannel = "__Booksleeve_MasterChanged";
 
 std::string info() {
   return std::string("# Server\r\nredis_version:") + kRedisVersion +
-         "\r\nredis_mode:standalone\r\nredlock_version:" +
+         "\r\nredis_mode:standalone\r\narch_bits:64\r\nredlock_version:" +
          REDLOCK_VERSION
          "\r\n# Clients\r\n# Persistence\r\nloading:0\r\n# "
-         "Replication\r\nrole:master\r\nconnected_slaves:0\r\n";
+         "Replication\r\nrole:master\r\nconnected_slaves:0\r\n# Cluster\r\ncluster_enabled:0\r\n";
 }
 
 }  // namespace
 
 Session::Session(Shared& shared, std::function<void(Reply)> push)
     : shared_(shared), push_(std::move(push)), id_(++shared.clients), logged_in_(shared.password.empty()) {}
+
+Session::~Session() {
+  shared_.own.end(id_);
+  shared_.channels.end(id_);
+  shared_.signals.end(id_);
+}
 
 std::size_t cost_of(const Words& words) {
   constexpr std::size_t kOfACommand = 1024;
@@ -48,32 +53,60 @@ void Session::execute(Words words, Answer answer) {
     return answer(queue(std::move(words)), {});
   if (name == "WATCH") return watch(words, std::move(answer));
   if (auto reply = answer_at_once(name, words)) return answer(std::move(*reply), {});
-  if (name.starts_with("REDLOCK.")) return execute_own(words, std::move(answer));
+  if (name.starts_with("REDLOCK.") || name == "INCR" || name == "BLPOP" || name == "BRPOP")
+    return execute_own(name, words, std::move(answer));
+  if (name == "PUBLISH" && words.size() == 3 &&
+      words[1].size() + words[2].size() <= keeper::Message::kMostBytes)
+    return after_programs([this, words = std::move(words), answer = std::move(answer)] {
+      answer(Reply::integer(static_cast<std::int64_t>(shared_.channels.publish({words[1], words[2]}))), {});
+    });
   auto program = program_of(std::move(words), false);
   if (!program) return answer(std::move(program.error()), {});
   run(std::move(*program), std::move(answer));
 }
 
-void Session::execute_own(const Words& words, Answer answer) {
+void Session::execute_own(const std::string& name, const Words& words, Answer answer) {
   const std::uint64_t number = OwnCommands::waits(words) ? *waiting_.insert(++waits_).first : 0;
-  shared_.own.execute({id_, database_}, words,
-                      [weak = weak_from_this(), number, answer = std::move(answer)](Reply reply) {
-                        answer(std::move(reply), {});
-                        const auto self = weak.lock();
-                        if (!self || self->waiting_.erase(number) == 0) return;
-                        auto& deferred = self->deferred_;
-                        for (; !deferred.empty() &&
-                               self->waiting_.begin() == self->waiting_.upper_bound(deferred.front().behind);
-                             deferred.pop_front())
-                          self->shared_.operations.start(std::move(deferred.front().program),
-                                                         std::move(deferred.front().answer));
-                      });
+  const auto answered = [weak = weak_from_this(), number, answer = std::move(answer)](Reply reply) {
+    answer(std::move(reply), {});
+    const auto self = weak.lock();
+    if (!self || self->waiting_.erase(number) == 0) return;
+    auto& deferred = self->deferred_;
+    for (; !deferred.empty() && self->waiting_.begin() == self->waiting_.upper_bound(deferred.front().behind);
+         deferred.pop_front())
+      self->shared_.operations.start(std::move(deferred.front().program), std::move(deferred.front().answer));
+  };
+  if (name == "BLPOP" || name == "BRPOP") return shared_.signals.wait(id_, database_, words, answered);
+  const OwnCommands::Caller caller{id_, database_};
+  // A fencing token must come after the take that the client has sent before.
+  if (name == "INCR" || name == "REDLOCK.FENCE")
+    return after_programs([=, this] { shared_.own.execute(caller, words, answered); });
+  shared_.own.execute(caller, words, answered);
+}
+
+void Session::after_programs(std::function<void()> work) {
+  running_.empty() ? work() : void(following_.emplace_back(programs_, std::move(work)));
+}
+
+void Session::on_program_ended(std::uint64_t number) {
+  running_.erase(number);
+  while (!following_.empty() && (running_.empty() || *running_.begin() > following_.front().first)) {
+    const auto work = std::move(following_.front().second);
+    following_.pop_front();
+    work();
+  }
 }
 
 // Answers are sent in order. So if an earlier command still waits for a lock, a lock taken now could expire before
 // the client gets the answer. Therefore postpone a program that would take a lock, and all later programs on its
 // keys. Programs that extend or release other locks run at once.
 void Session::run(Program program, Answer answer) {
+  running_.insert(++programs_);
+  answer = [weak = weak_from_this(), number = programs_, inner = std::move(answer)](Reply reply,
+                                                                                    auto good_until) {
+    inner(std::move(reply), good_until);
+    if (const auto self = weak.lock()) self->on_program_ended(number);
+  };
   const auto shares_a_key = [&](const Deferred& other) {
     return std::ranges::find_first_of(program.keys, other.program.keys) != program.keys.end();
   };
@@ -87,6 +120,8 @@ void Session::run(Program program, Answer answer) {
 
 std::optional<Reply> Session::answer_at_once(const std::string& name, const Words& words) {
   const std::size_t size = words.size();
+  if (name == "PING" && protocol_ == 2 && shared_.channels.has(id_) && !queued_)
+    return Reply::array({Reply::bulk("pong"), Reply::bulk(size > 1 ? words[1] : "")});
   if (name == "PING") return size > 1 ? Reply::bulk(words[1]) : Reply::status("PONG");
   if (name == "ECHO") return size == 2 ? Reply::bulk(words[1]) : wrong_number(words);
   if (name == "HELLO") return hello(words);
@@ -97,7 +132,7 @@ std::optional<Reply> Session::answer_at_once(const std::string& name, const Word
   if (name == "INFO") return Reply::bulk(info());
   if (name == "COMMAND") return Reply::array({});
   if (name == "SCRIPT") return script(words);
-  if (name == "SUBSCRIBE") return subscribe(words);
+  if (name.ends_with("SUBSCRIBE")) return subscribe(name, words);
   if (name == "CLUSTER") return Reply::error("ERR This instance has cluster support disabled");
   if (name == "READONLY" || name == "READWRITE") return Reply::ok();
   if (name == "GET" && size == 2 && words[1] == kTieBreaker) return Reply::nil();
@@ -131,6 +166,7 @@ void Session::reset() {
   end_transaction();
   database_ = 0;
   name_.clear();
+  shared_.channels.end(id_);
   protocol_ = 2;
   logged_in_ = shared_.password.empty();
 }
@@ -233,18 +269,11 @@ Reply Session::script(const Words& words) {
   return Reply::error("ERR Unknown subcommand or wrong number of arguments for 'script'");
 }
 
-// Accepts only two known channels. The agent publishes on no other, so a subscriber would wait for ever.
-Reply Session::subscribe(const Words& words) {
-  if (words.size() == 2 && words[1] == kMasterChannel)
-    return Reply::push({Reply::bulk("subscribe"), Reply::bulk(words[1]), Reply::integer(1)});
-  if (words.size() == 2 && words[1] == OwnCommands::kLost) {
-    shared_.own.subscribe(id_, [this](const std::string& text) {
-      push_(Reply::push({Reply::bulk("message"), Reply::bulk(OwnCommands::kLost), Reply::bulk(text)}));
-    });
-    return Reply::push({Reply::bulk("subscribe"), Reply::bulk(words[1]), Reply::integer(1)});
-  }
-  return Reply::error(
-      "ERR redlock agent publishes no messages; let the client ask again for the lock instead");
+std::optional<Reply> Session::subscribe(const std::string& name, const Words& words) {
+  const auto by = name.front() == 'P' ? Channels::By::pattern : Channels::By::name;
+  if (name == "SUBSCRIBE" || name == "PSUBSCRIBE") return shared_.channels.subscribe(id_, by, words, push_);
+  if (name == "UNSUBSCRIBE" || name == "PUNSUBSCRIBE") return shared_.channels.unsubscribe(id_, by, words);
+  return std::nullopt;
 }
 
 }  // namespace redlock::agent

@@ -16,6 +16,8 @@
 #include "agent/base/journal.h"
 #include "agent/base/names.h"
 #include "agent/lua/scripts.h"
+#include "agent/messages/channels.h"
+#include "agent/messages/signal_waits.h"
 #include "agent/own_commands.h"
 
 namespace redlock::agent {
@@ -34,6 +36,8 @@ class SpareSteps {
 struct Shared {
   keeper::Operations& operations;
   OwnCommands& own;
+  Channels& channels;
+  SignalWaits& signals;
   Journal& journal;
   Scripts scripts{};
   SpareSteps steps{};
@@ -49,12 +53,14 @@ class Session : public std::enable_shared_from_this<Session> {
   Session(Shared& shared, std::function<void(Reply)> push);
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
-  ~Session() { shared_.own.end(id_); }
+  ~Session();
 
   // Executes a command. The answer may come later, and after those of later commands.
   void execute(Words words, Answer answer);
-  // The bytes held for queued commands, watched keys and the client's name.
-  [[nodiscard]] std::size_t held() const { return queued_bytes_ + watched_bytes_ + name_.size(); }
+  // The bytes held for queued commands, watched keys, subscriptions and the client's name.
+  [[nodiscard]] std::size_t held() const {
+    return queued_bytes_ + watched_bytes_ + name_.size() + shared_.channels.held(id_);
+  }
   // The version of the protocol that the client understands.
   [[nodiscard]] int protocol() const { return protocol_; }
   void turn_away() { shared_.own.turn_away(id_); }
@@ -78,12 +84,15 @@ class Session : public std::enable_shared_from_this<Session> {
   Reply config(const Words& words) const;
   Reply select(const Words& words);
   Reply script(const Words& words);
-  Reply subscribe(const Words& words);
+  std::optional<Reply> subscribe(const std::string& name, const Words& words);
   Reply queue(Words words);
   void reset();
   void end_transaction();
 
-  void execute_own(const Words& words, Answer answer);
+  void execute_own(const std::string& name, const Words& words, Answer answer);
+  // Calls `work` once the programs that the client has sent so far have ended.
+  void after_programs(std::function<void()> work);
+  void on_program_ended(std::uint64_t number);
   void run(Program program, Answer answer);
   void watch(const Words& words, Answer answer);
   void execute_queue(Answer answer);
@@ -109,6 +118,10 @@ class Session : public std::enable_shared_from_this<Session> {
   std::uint64_t waits_ = 0;          // numbers the commands that wait for a lock
   std::set<std::uint64_t> waiting_;  // those without an answer
   std::list<Deferred> deferred_;
+  std::uint64_t programs_ = 0;       // numbers the programs
+  std::set<std::uint64_t> running_;  // those without an answer
+  // What after_programs() has postponed, with the number of the last program before it.
+  std::list<std::pair<std::uint64_t, std::function<void()>>> following_;
   // Until when scripts are refused, after one has run for too long. Null before the first script.
   std::shared_ptr<std::chrono::steady_clock::time_point> pause_;
 };

@@ -162,10 +162,13 @@ expected<Program, Reply> Session::script_program(Words words, bool by_sha) {
     if (std::chrono::steady_clock::now() < *pause)
       return transaction.fail("ERR a script of this connection has just run for too long");
     transaction.reveal_by([&words](const std::string& noted) { return value_among(words, noted); });
+    const std::uint32_t database = transaction.database;
+    transaction.is_in_script = true;
     transaction.is_read_only = is_read_only;
     Reply reply =
         script->run(transaction, std::span(words).first(keys), std::span(words).subspan(keys), steps.left());
-    transaction.is_read_only = false;
+    transaction.is_in_script = transaction.is_read_only = false;
+    transaction.database = database;
     if (transaction.fault() == Script::kTooLong) *pause = std::chrono::steady_clock::now() + kPause;
     return reply;
   };

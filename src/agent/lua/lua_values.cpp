@@ -100,6 +100,7 @@ void push(lua_State* state, const Reply& reply) {
     case Reply::Kind::array:
     case Reply::Kind::map:
     case Reply::Kind::push:
+    case Reply::Kind::several:
       break;
   }
   lua_createtable(state, static_cast<int>(reply.parts.size()), 0);

@@ -5,7 +5,9 @@
 #include <time.h>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
+#include <cstdio>
 #include <cstdlib>
 #include <initializer_list>
 #include <lua.hpp>
@@ -92,7 +94,14 @@ void read_words(lua_State* state, Input& input) {
   words.clear();
   for (int i = 1; i <= lua_gettop(state); ++i) {
     std::size_t size = 0;
-    const char* const text = lua_tolstring(state, i, &size);  // also converts numbers
+    // Lua itself would round a number to 14 digits, and a fencing token has 16.
+    if (lua_type(state, i) == LUA_TNUMBER) {
+      std::array<char, 32> digits{};
+      std::snprintf(digits.data(), digits.size(), "%.17g", lua_tonumber(state, i));
+      lua_pushstring(state, digits.data());
+      lua_replace(state, i);
+    }
+    const char* const text = lua_tolstring(state, i, &size);
     if (text == nullptr) luaL_error(state, "ERR Lua redis lib command arguments must be strings or integers");
     input.steps += 1 + size / kBytesOfAStep;
     if (input.all_steps() > input.most_steps) luaL_error(state, Script::kTooLong);

@@ -54,7 +54,8 @@ int agent(const ClientOptions& given, const AgentArguments& arguments, Signals& 
   options.also = arguments.also;
   options.password = arguments.password;
   for (const AgentAddress& address : arguments.listen)
-    options.listen.push_back({address.path, address.network.host, address.network.port});
+    options.listen.push_back(
+        {address.path, address.network.host, address.network.port, address.says_unavailable});
   agent::Statistics statistics;
   std::shared_ptr<void> metrics;
   ListenAddress metrics_address = arguments.metrics.value_or(ListenAddress{});

@@ -9,6 +9,15 @@ namespace redlock::cli {
 expected<AgentAddress, std::string> parse_agent_address(std::string_view where, std::string_view text) {
   constexpr std::string_view kUnix = "unix:";
   constexpr std::size_t kLongest = 107;  // the kernel's limit
+  constexpr std::string_view kUnavailable = "?errors=unavailable";
+  if (text.ends_with(kUnavailable)) {
+    auto address = parse_agent_address(where, text.substr(0, text.size() - kUnavailable.size()));
+    if (address) address->says_unavailable = true;
+    return address;
+  }
+  if (text.find(text.starts_with(kUnix) ? "?errors" : "?") != std::string_view::npos)
+    return unexpected<std::string>(fmt::format("{}: '{}' has an unknown option; there is only {}", where,
+                                               printable(text), kUnavailable));
   if (text.starts_with('/'))
     return unexpected<std::string>(
         fmt::format("{}: a path needs unix: before it, as in unix:{}", where, printable(text)));

@@ -1,4 +1,4 @@
-// Reads the addresses of `redlock agent --listen`: unix:PATH, or an IP address and a port.
+// Reads the addresses of `redlock agent --listen`: unix:PATH, or an IP address and a port, and perhaps an option.
 #pragma once
 
 #include <string>

@@ -107,6 +107,7 @@ struct ExporterArguments {
 struct AgentAddress {
   std::string path{};  // of a Unix socket; empty: an address of the network
   ListenAddress network{};
+  bool says_unavailable = false;  // ?errors=unavailable
 };
 
 struct AgentArguments {

@@ -25,6 +25,16 @@ constexpr int kMostRefusals = 2;
 constexpr int kRunsAtOnce = 128;
 constexpr Micros kTurn{2'000};
 constexpr Millis kStrictMargin{50};
+// A key that comes with the change of another lock, and lives no longer than this, may be over before the reply.
+constexpr Millis kMomentary{100};
+
+bool takes(const Change& change) {
+  return change.kind == Change::Kind::take;
+}
+
+bool is_same(const Change& one, const Change& other) {
+  return one.name == other.name && one.kind == other.kind && one.value == other.value;
+}
 
 }  // namespace
 
@@ -46,6 +56,15 @@ struct Operations::Operation {
   Reply reply{};
   std::map<std::string, Change> made{};  // changes that were made, by lock name, with their token and id
   std::optional<Instant> good_until{};
+
+  // ---- what the latest run needs after its takes
+  Micros now{0};                        // the time that it has seen
+  std::vector<std::string> premises{};  // locks to read again
+  bool is_confirming = false;           // they are being read
+  std::vector<Change> second{};         // extensions or releases
+  bool is_second = false;               // they were sent
+  std::vector<Change> signals{};
+  std::vector<Message> messages{};
 };
 
 void Operations::start(Program program, Done done) {
@@ -91,6 +110,7 @@ void Operations::run_ready() {
 }
 
 void Operations::advance(const Shared& one) {
+  if (one->is_confirming) return confirm(one);
   if (++one->runs > kMostRuns) one->error = "ERR others change this lock all the time; try again";
   if (one->error) return finish(one, Reply::error(*one->error));
   States states = one->states;
@@ -99,7 +119,7 @@ void Operations::advance(const Shared& one) {
   if (std::exchange(one->trusts_memory, false) && one->names.size() == 1)
     if (KeyState known = store_.known(*one->names.begin()); known.remembered)
       states.emplace(*one->names.begin(), std::move(known));
-  Transaction transaction(states, one->program.database, nodes_.wall());
+  Transaction transaction(states, one->program.database, one->now = nodes_.wall());
   one->reply = one->program.run(transaction);
   const auto changes = transaction.changes();
   if (const auto wanted = transaction.wanted(); !wanted.empty()) return look(one, wanted);
@@ -110,17 +130,42 @@ void Operations::advance(const Shared& one) {
     return advance(one);
   one->error = transaction.fault() ? transaction.fault() : refusal(changes);
   for (const auto& [name, made] : one->made) {
-    const auto is_same = [&made = made](const Change& change) {
-      return change.name == made.name && change.kind == made.kind && change.value == made.value;
-    };
+    const auto is_made = [&made = made](const Change& change) { return is_same(change, made); };
     const bool is_harmless =
         made.kind == Change::Kind::extend && made.value == made.before && made.life >= states[name].left;
-    if (!is_harmless && std::none_of(changes.begin(), changes.end(), is_same))
+    if (!is_harmless && std::none_of(changes.begin(), changes.end(), is_made))
       one->error = "ERR another client or an expiry came between the changes of these locks; '" +
                    printable(name) + "' was changed";
   }
   if (one->error) return finish(one, Reply::error(*one->error));
-  make(one, changes, states);
+  one->signals = transaction.signals();
+  one->messages = transaction.messages();
+  one->is_second = false;
+  one->second.clear();
+  one->premises.clear();
+  if (std::ranges::none_of(changes, takes)) return make(one, changes, states);
+  std::vector<Change> first;
+  for (const Change& change : changes) (takes(change) ? first : one->second).push_back(change);
+  one->premises = transaction.premises();
+  make(one, first, states);
+}
+
+// Runs the program again, on what its premises were after its takes. Of two programs that each take a lock because
+// the other's is free, at least one sees the other's take here.
+void Operations::confirm(const Shared& one) {
+  one->is_confirming = false;
+  if (!one->error) {
+    Transaction transaction(one->states, one->program.database, one->now);
+    one->reply = one->program.run(transaction);
+    const auto changes = transaction.changes();
+    const auto is_made = [&](const Change& change) {
+      const auto made = one->made.find(change.name);
+      return made != one->made.end() && is_same(change, made->second) && change.life == made->second.life;
+    };
+    one->is_refused = !transaction.wanted().empty() || changes.size() != one->made.size() ||
+                      !std::ranges::all_of(changes, is_made);
+  }
+  settle(one);
 }
 
 std::optional<std::string> Operations::refusal(const std::string& name) const {
@@ -154,7 +199,8 @@ std::optional<std::string> Operations::refusal(const std::vector<Change>& change
 const expected<KeyState, std::string>* Operations::said(const Operation& one, const std::string& name) const {
   const auto queue = queues_.find(name);
   const bool is_first = queue != queues_.end() && queue->second.operations.front().get() == &one;
-  return is_first && one.number <= queue->second.said_for && one.runs <= 3 ? &queue->second.said : nullptr;
+  const bool may_reuse = is_first && one.runs <= 3 && one.made.empty();
+  return may_reuse && one.number <= queue->second.said_for ? &queue->second.said : nullptr;
 }
 
 void Operations::hear(const std::string& name, std::uint64_t asked_for,
@@ -201,9 +247,10 @@ void Operations::look(const Shared& one, const std::vector<std::string>& names) 
 
 void Operations::make(const Shared& one, const std::vector<Change>& changes, const States& states) {
   one->is_refused = false;
+  const bool is_alone = changes.size() == 1 && !one->is_second;
   for (const Change& change : changes) {
     if (one->made.contains(change.name)) continue;
-    const auto* const known = changes.size() == 1 ? said(*one, change.name) : nullptr;
+    const auto* const known = is_alone ? said(*one, change.name) : nullptr;
     if (known != nullptr &&
         (!*known || (change.kind == Change::Kind::take && (*known)->kind != Kind::missing))) {
       see(*one, change.name, *known);
@@ -211,18 +258,18 @@ void Operations::make(const Shared& one, const std::vector<Change>& changes, con
     }
     const auto state = states.find(change.name);
     ++one->missing;
-    store_.make(change, [this, one, change,
-                         before = changes.size() > 1 && state != states.end() ? state->second : KeyState{},
-                         asked_for = operations_](expected<Outcome, std::string> outcome) {
-      const bool is_taken = outcome && !outcome->made && change.kind == Change::Kind::take;
-      const bool is_down = !outcome && outcome.error().starts_with("NOQUORUM");
-      hear(change.name, is_taken || is_down ? asked_for : 0,
-           outcome.map([](const Outcome&) { return KeyState{Kind::taken}; }));
-      on_made(*one, change, before, outcome);
-      if (--one->missing == 0) settle(one);
-    });
+    store_.make(change,
+                [this, one, change, before = !is_alone && state != states.end() ? state->second : KeyState{},
+                 asked_for = operations_](expected<Outcome, std::string> outcome) {
+                  const bool is_taken = outcome && !outcome->made && change.kind == Change::Kind::take;
+                  const bool is_down = !outcome && outcome.error().starts_with("NOQUORUM");
+                  hear(change.name, is_taken || is_down ? asked_for : 0,
+                       outcome.map([](const Outcome&) { return KeyState{Kind::taken}; }));
+                  on_made(*one, change, before, outcome);
+                  if (--one->missing == 0) settle(one);
+                });
   }
-  if (one->missing == 0) finish(one, std::move(one->reply));
+  if (one->missing == 0) settle(one);
 }
 
 void Operations::on_made(Operation& one, const Change& change, const KeyState& before,
@@ -240,18 +287,35 @@ void Operations::on_made(Operation& one, const Change& change, const KeyState& b
     made.change = outcome->change;
     // The reply must reach the client while the lock is still valid. A long lock sets no such deadline, because the
     // agent renews it.
-    const bool promises_time = change.kind != Change::Kind::release && !change.keeps_life;
+    const bool is_momentary = !one.second.empty() && change.life <= kMomentary;
+    const bool promises_time = change.kind != Change::Kind::release && !change.keeps_life && !is_momentary;
     if (promises_time && outcome->valid_until != Instant{} && !outcome->is_long)
       one.good_until = core::within_both(one.good_until.value_or(outcome->valid_until), outcome->valid_until);
   }
 }
 
-// Called when all changes have a result. If one has failed, releases the locks that this run has taken, and queues
-// the program again. Each release names the id of the take, so a lock that a client has extended meanwhile stays.
+// Called when all changes that were sent have a result. Goes on with the next step, or lets the program run again.
 void Operations::settle(const Shared& one) {
-  if (!one->error && !one->is_refused) return finish(one, std::move(one->reply));
+  if (!one->error && !one->is_refused) {
+    if (!one->second.empty()) {
+      one->is_second = true;
+      return make(one, std::exchange(one->second, {}), one->states);
+    }
+    if (one->premises.empty()) return finish(one, std::move(one->reply));
+    one->is_confirming = true;
+    return look(one, std::exchange(one->premises, {}));
+  }
   ++one->refusals;
-  std::erase_if(one->made, [&](const auto& entry) {
+  // A second change that got an error may have been made. Its takes then stay: libraries set such a key to remember
+  // that they must not repeat the change.
+  if (!one->error || !one->is_second) undo_takes(*one);
+  one->good_until.reset();
+  make_ready(one);
+}
+
+// Each release names the id of the take, so a lock that a client has extended meanwhile stays.
+void Operations::undo_takes(Operation& one) {
+  std::erase_if(one.made, [&](const auto& entry) {
     const Change& change = entry.second;
     if (change.kind != Change::Kind::take) return false;
     store_.make({.kind = Change::Kind::release,
@@ -260,11 +324,9 @@ void Operations::settle(const Shared& one) {
                  .change = change.change,
                  .before = change.value},
                 [](const auto&) {});
-    one->states[change.name].kind = Kind::missing;
+    one.states[change.name].kind = Kind::missing;
     return true;
   });
-  one->good_until.reset();
-  make_ready(one);
 }
 
 void Operations::finish(const Shared& one, Reply reply) {
@@ -278,7 +340,28 @@ void Operations::finish(const Shared& one, Reply reply) {
       make_ready(waiting.front());
     }
   }
-  one->done(std::move(reply), one->error ? std::nullopt : one->good_until);
+  if (one->error) return one->done(std::move(reply), std::nullopt);
+  for (const Change& change : one->signals) signal(change);
+  if (publish) std::ranges::for_each(one->messages, publish);
+  one->done(std::move(reply), one->good_until);
+}
+
+// A signal is stored like a lock, so that exactly one client of any agent can take it away.
+void Operations::signal(const Change& change) {
+  const LockPlace place = LockPlace::of(change.name);
+  const auto set = [change, name = place.key](Transaction& keys) {
+    Key& key = keys.at(name);
+    if (auto refusal = keys.refusal(name, Contents::Type::signal)) return std::move(*refusal);
+    if (key.is_foreign()) return Reply::nil();
+    key.exists = key.changed = key.sets_life = true;
+    key.contents = {Contents::Type::signal, change.value};
+    key.life = change.life;
+    return Reply::ok();
+  };
+  start({{place.key}, place.database, set},
+        [this, name = change.name](const Reply& /*reply*/, auto /*until*/) {
+          if (signalled) signalled(name);
+        });
 }
 
 }  // namespace redlock::keeper

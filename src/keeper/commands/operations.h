@@ -3,6 +3,10 @@
 // Its changes are then sent to the nodes. If the nodes refuse one, the program runs again on the state that they
 // report. So it takes one round trip to get a free lock, or to extend or release one that this agent wrote last.
 //
+// Each lock is decided by its own majority, and only a take can be undone. So a program's takes are made first. If it
+// depends on other locks, these are then read again, and the takes are undone unless the program still makes the same
+// ones. If it also extends or releases locks, that comes second. Signals and messages come last.
+//
 // Programs for the same key run one after the other, in order of arrival. The nodes' answer to one program is
 // reused for those that were already waiting when the request was sent. So many clients that ask for one lock cause
 // few requests, and do not delay its holder.
@@ -44,6 +48,10 @@ class Operations {
   // Whether the program takes a lock if its keys are free.
   [[nodiscard]] bool would_take(const Program& program) const;
 
+  // Both may be empty. The second is called when a signal is set, with the name of its key on the nodes.
+  std::function<void(const Message&)> publish;
+  std::function<void(const std::string& name)> signalled;
+
  private:
   struct Operation;
   using Shared = std::shared_ptr<Operation>;
@@ -58,6 +66,7 @@ class Operations {
   void make_ready(const Shared& one);
   void run_ready();
   void advance(const Shared& one);
+  void confirm(const Shared& one);
   [[nodiscard]] std::optional<std::string> refusal(const std::string& name) const;
   [[nodiscard]] std::optional<std::string> refusal(const std::vector<Change>& changes) const;
   const expected<KeyState, std::string>* said(const Operation& one, const std::string& name) const;
@@ -68,7 +77,9 @@ class Operations {
   void on_made(Operation& one, const Change& change, const KeyState& before,
                const expected<Outcome, std::string>& outcome);
   void settle(const Shared& one);
+  void undo_takes(Operation& one);
   void finish(const Shared& one, Reply reply);
+  void signal(const Change& change);
 
   Nodes& nodes_;
   Store& store_;

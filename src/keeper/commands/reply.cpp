@@ -43,6 +43,8 @@ void append(std::string& out, const Reply& reply, int version) {
     case Kind::push:
       append_line(out, version == 3 ? '>' : '*', size(reply.parts.size()));
       break;
+    case Kind::several:
+      break;
     case Kind::map:
       version == 3 ? append_line(out, '%', size(reply.parts.size() / 2))
                    : append_line(out, '*', size(reply.parts.size()));

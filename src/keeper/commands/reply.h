@@ -11,7 +11,7 @@
 namespace redlock::keeper {
 
 struct Reply {
-  enum class Kind : std::uint8_t { nil, nil_array, integer, status, error, bulk, array, map, push };
+  enum class Kind : std::uint8_t { nil, nil_array, integer, status, error, bulk, array, map, push, several };
 
   Kind kind = Kind::nil;
   std::int64_t number = 0;     // for an integer
@@ -31,6 +31,9 @@ struct Reply {
 
   // A message that the client has subscribed to, not the answer to a command. RESP2 sends it as an array.
   static Reply push(std::vector<Reply> parts) { return {Kind::push, 0, {}, std::move(parts)}; }
+
+  // Separate answers to one command, as SUBSCRIBE gives for its channels.
+  static Reply several(std::vector<Reply> parts) { return {Kind::several, 0, {}, std::move(parts)}; }
 
   [[nodiscard]] bool is_error() const { return kind == Kind::error; }
   friend bool operator==(const Reply&, const Reply&) = default;

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
-#include <functional>
 #include <string_view>
+#include <unordered_map>
 #include <utility>
 
+#include "core/api/lock_names.h"
+#include "keeper/commands/command_table.h"
 #include "keeper/state/number.h"
 #include "keeper/state/value.h"
 #include "redlock/name.h"
@@ -14,326 +16,34 @@
 namespace redlock::keeper {
 namespace {
 
-constexpr Millis kMillisecond{1};
-constexpr Millis kSecond{1000};
 // The longest life that a command may give a key, in ms. Redis refuses huge values, too.
 constexpr std::int64_t kLongest = std::int64_t{1} << 52;
-
-// `least` and `most` limit the number of words of a command, including its name; 0 means no limit. The word after
-// the name is a key. With `many_keys`, all further words are keys, too.
-struct Command {
-  std::string_view name;
-  std::size_t least;
-  std::size_t most;
-  bool many_keys = false;
-};
-constexpr Command kCommands[] = {
-    {"SET", 3, 0},    {"SETNX", 3, 3},        {"SETEX", 4, 4},     {"PSETEX", 4, 4},
-    {"GET", 2, 2},    {"GETDEL", 2, 2},       {"DEL", 2, 0, true}, {"UNLINK", 2, 0, true},
-    {"DELEX", 2, 4},  {"EXISTS", 2, 0, true}, {"TTL", 2, 2},       {"PTTL", 2, 2},
-    {"EXPIRE", 3, 4}, {"PEXPIRE", 3, 4},      {"EXPIREAT", 3, 4},  {"PEXPIREAT", 3, 4},
-    {"TYPE", 2, 2},   {"STRLEN", 2, 2},       {"PERSIST", 2, 2},
-};
-
-constexpr std::string_view kReads[] = {"GET", "EXISTS", "TTL", "PTTL", "TYPE", "STRLEN"};
+// The longest life of a signal. So one that nobody takes does not become a long lock.
+constexpr Millis kSignalLife{5000};
+// A script may ask a server about itself with these, under redis.pcall, and go on after an error. That is not so for
+// other refused commands: a script that ignored their errors could report a lock that it has not stored.
+constexpr std::string_view kProbes[] = {"ACL",  "CLIENT", "CLUSTER", "COMMAND", "CONFIG", "HELLO",
+                                        "INFO", "MODULE", "PUBSUB",  "ROLE",    "WAIT"};
 
 const Command* find(std::string_view name) {
-  const auto* const found = std::find_if(std::begin(kCommands), std::end(kCommands),
-                                         [&](const Command& one) { return one.name == name; });
-  return found == std::end(kCommands) ? nullptr : found;
+  static const auto by_name = [] {
+    std::unordered_map<std::string_view, const Command*> all;
+    for (const auto group : {key_commands(), string_commands(), member_commands()})
+      for (const Command& command : group) all.emplace(command.name, &command);
+    return all;
+  }();
+  const auto found = by_name.find(name);
+  return found == by_name.end() ? nullptr : found->second;
 }
 
-}  // namespace
-
-Reply wrong_number(const Words& words) {
-  return Reply::error("ERR wrong number of arguments for '" + words.front() + "' command");
+std::string quoted(const std::string& name) {
+  return "'" + printable(name) + "'";
 }
 
-std::string upper(std::string_view text) {
-  std::string result(text);
-  std::transform(result.begin(), result.end(), result.begin(),
-                 [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c; });
-  return result;
-}
-
-std::vector<std::string> keys_of(const Words& words) {
-  const Command* const command = find(upper(words.front()));
-  if (command == nullptr || words.size() < 2) return {};
-  if (command->many_keys) return {words.begin() + 1, words.end()};
-  return {words[1]};
-}
-
-Reply Transaction::dispatch(const Words& words) {
-  const std::string name = upper(words.front());
-  if (name == "TIME") return time();
-  const Command* const command = find(name);
-  if (command == nullptr)
-    return fail(
-        "ERR '" + printable(words.front().substr(0, 40)) +
-        "' is not for locks. redlock agent keeps locks only, so other data need a Redis of their own");
-  if (words.size() < command->least || (command->most != 0 && words.size() > command->most))
-    return wrong_number(words);
-  if (is_read_only && std::find(std::begin(kReads), std::end(kReads), name) == std::end(kReads))
-    return Reply::error("ERR Write commands are not allowed from read-only scripts");
-  if (name == "SET") return set(words);
-  if (name == "SETNX") {
-    const Reply done = set({"SET", words[1], words[2], "NX"});
-    return done.is_error() ? done : Reply::integer(done.kind == Reply::Kind::status ? 1 : 0);
-  }
-  if (name == "SETEX") return set_with_life(words, kSecond);
-  if (name == "PSETEX") return set_with_life(words, kMillisecond);
-  if (name == "GET") return get(words);
-  if (name == "GETDEL") {
-    Reply value = get(words);
-    if (value.kind == Reply::Kind::bulk) remove(words);
-    return value;
-  }
-  if (name == "DEL" || name == "UNLINK") return remove(words);
-  if (name == "DELEX") return remove_if_equal(words);
-  if (name == "EXISTS") return exists(words);
-  if (name == "TTL") return time_left(words, kSecond);
-  if (name == "PTTL") return time_left(words, kMillisecond);
-  if (name == "EXPIRE" || name == "EXPIREAT") return expire(words, kSecond, name == "EXPIREAT");
-  if (name == "PEXPIRE" || name == "PEXPIREAT") return expire(words, kMillisecond, name == "PEXPIREAT");
-  if (name == "PERSIST") return persist(words);
-  if (name == "TYPE") return Reply::status(at(words[1]).exists ? "string" : "none");
-  const Reply value = get(words);  // STRLEN
-  return value.is_error() ? value : Reply::integer(static_cast<std::int64_t>(value.text.size()));
-}
-
-// Also records on which keys the program's later commands may depend: those that it found free, or whose value it
-// has read. A lock that it only found taken does not count, since that just makes a program do less.
-Reply Transaction::execute(const Words& words) {
-  Reply reply = dispatch(words);
-  for (const std::string& name : keys_of(words)) {
-    Key& key = at(name);
-    key.relied_on = key.relied_on || !key.exists || key.compared;
-  }
-  return reply;
-}
-
-std::optional<std::string> Transaction::watch(const std::string& key) {
-  Key& found = at(key);
-  found.relied_on = true;
-  if (!sees(key, found)) return std::nullopt;
-  const KeyState& state = found.before;
-  if (!found.exists) return "";
-  found.compared = true;
-  const bool has_record = state.token != Token{} && !state.noted;
-  return state.token.to_string() + std::to_string(state.change) + (has_record ? "" : found.value);
-}
-
-Transaction::Key& Transaction::at(const std::string& key) {
-  const std::string name = lock_of(key);
-  const auto found = keys_.find(name);
-  if (found != keys_.end()) return found->second;
-  Key& made = keys_[name];
-  if (const auto state = states_.find(name); state != states_.end()) made.before = state->second;
-  if (made.before.noted && made.before.value && reveal_) made.before.value = reveal_(*made.before.value);
-  const KeyState& before = made.before;
-  made.exists = before.kind == KeyState::Kind::taken || before.kind == KeyState::Kind::held;
-  if (before.kind == KeyState::Kind::held) {
-    made.value = before.value.value_or(before.token.to_string());
-    made.life = before.left;
-  }
-  return made;
-}
-
-bool Transaction::sees(const std::string& key, const Key& found) {
-  const bool is_known = found.changed || found.before.kind != KeyState::Kind::taken;
-  if (!is_known) wanted_.insert(lock_of(key));
-  return is_known;
-}
-
-bool Transaction::sees_life(const std::string& key, const Key& found) {
-  if (found.sets_life || !found.before.remembered) return sees(key, found);
-  wanted_.insert(lock_of(key));
-  return false;
-}
-
-Reply Transaction::fail(const std::string& text) {
-  if (!fault_) fault_ = text;
-  return Reply::error(*fault_);
-}
-
-// Ends the program early. It runs again when the states are known.
-Reply Transaction::wait() {
-  return Reply::error("ERR the holder is not known yet");
-}
-
-std::optional<Millis> Transaction::life(const std::string& text, Millis unit, bool is_moment) {
-  const auto value = read_number<std::int64_t>(text);
-  if (!value || *value > kLongest / unit.count() || *value < -kLongest / unit.count()) return std::nullopt;
-  const Millis given = *value * unit;
-  if (!is_moment) return given;
-  return given - std::chrono::floor<Millis>(now_);
-}
-
-struct Transaction::SetOptions {
-  bool if_missing = false;
-  bool if_exists = false;
-  bool wants_old = false;
-  bool keeps_life = false;
-  std::optional<std::string> expected{};
-  std::optional<Millis> life{};
-};
-
-// Returns the error, if there is one.
-std::optional<Reply> Transaction::read_options(const Words& words, SetOptions& options) {
-  for (std::size_t i = 3; i < words.size(); ++i) {
-    const std::string option = upper(words[i]);
-    const bool has_value = i + 1 < words.size();
-    const bool is_time = option == "EX" || option == "PX" || option == "EXAT" || option == "PXAT";
-    if (option == "NX" && !options.if_exists) {
-      options.if_missing = true;
-    } else if (option == "XX" && !options.if_missing) {
-      options.if_exists = true;
-    } else if (option == "GET") {
-      options.wants_old = true;
-    } else if (option == "KEEPTTL" && !options.life) {
-      options.keeps_life = true;
-    } else if (option == "IFEQ" && has_value) {
-      options.expected = words[++i];
-    } else if (is_time && has_value && !options.keeps_life) {
-      options.life = life(words[++i], option.front() == 'E' ? kSecond : kMillisecond, option.size() == 4);
-      if (!options.life) return Reply::error("ERR value is not an integer or out of range");
-      if (read_number<std::int64_t>(words[i]) <= 0)
-        return Reply::error("ERR invalid expire time in 'set' command");
-    } else {
-      return Reply::error("ERR syntax error");
-    }
-  }
-  return std::nullopt;
-}
-
-Reply Transaction::set(const Words& words) {
-  SetOptions options;
-  if (auto error = read_options(words, options)) return std::move(*error);
-  if (words[2].size() > Value::kMostBytes)
-    return fail("ERR the value of a lock has at most " + std::to_string(Value::kMostBytes) +
-                " bytes; this one has " + std::to_string(words[2].size()));
-  Key& key = at(words[1]);
-  if (options.if_missing && key.exists) return options.wants_old ? get(words) : Reply::nil();
-  const bool has_condition = options.if_exists || options.expected;
-  if (has_condition && !key.exists) return Reply::nil();
-  Reply old = Reply::nil();
-  if (key.exists) {
-    if (!sees(words[1], key)) return wait();
-    old = Reply::bulk(key.value);
-    // A lock without a value was not taken through an agent, but for example with the library. A client of the
-    // agent cannot own it, so it may not overwrite it.
-    const bool is_foreign = !key.changed && !key.before.value;
-    if (has_condition && is_foreign) return Reply::nil();
-    if (options.expected && key.value != *options.expected) return options.wants_old ? old : Reply::nil();
-    if (is_foreign || (!key.compared && !has_condition && !key.changed))
-      return fail("ERR this would take the lock '" + printable(words[1]) +
-                  "' from its holder; use SET with NX");
-  }
-  if (!options.keeps_life || !key.exists) {
-    key.life = options.life.value_or(kEndless);
-    key.sets_life = true;
-  }
-  key.exists = key.life > Millis{0};
-  key.value = words[2];
-  key.changed = true;
-  return options.wants_old ? old : Reply::ok();
-}
-
-Reply Transaction::set_with_life(const Words& words, Millis unit) {
-  return set({"SET", words[1], words[3], unit == kSecond ? "EX" : "PX", words[2]});
-}
-
-Reply Transaction::get(const Words& words) {
-  Key& key = at(words[1]);
-  if (!key.exists) return Reply::nil();
-  if (!sees(words[1], key)) return wait();
-  key.compared = true;
-  return Reply::bulk(key.value);
-}
-
-Reply Transaction::remove(const Words& words) {
-  std::int64_t removed = 0;
-  for (std::size_t i = 1; i < words.size(); ++i) {
-    Key& key = at(words[i]);
-    if (!key.exists) continue;
-    if (!sees(words[i], key)) return wait();
-    if (!key.changed && !key.before.value) continue;
-    key.exists = false;
-    key.changed = true;
-    ++removed;
-  }
-  return Reply::integer(removed);
-}
-
-Reply Transaction::remove_if_equal(const Words& words) {
-  if (words.size() == 2) return remove(words);
-  if (words.size() != 4 || upper(words[2]) != "IFEQ") return Reply::error("ERR syntax error");
-  Reply value = get(words);
-  if (value.is_error()) return value;
-  return value.kind == Reply::Kind::bulk && value.text == words[3] ? remove({words[0], words[1]})
-                                                                   : Reply::integer(0);
-}
-
-Reply Transaction::exists(const Words& words) {
-  std::int64_t found = 0;
-  for (std::size_t i = 1; i < words.size(); ++i) found += at(words[i]).exists ? 1 : 0;
-  return Reply::integer(found);
-}
-
-Reply Transaction::time_left(const Words& words, Millis unit) {
-  const Key& key = at(words[1]);
-  if (!key.exists) return Reply::integer(-2);
-  if (!sees_life(words[1], key)) return wait();
-  return Reply::integer(key.life == kEndless ? -1 : (key.life + unit / 2) / unit);
-}
-
-Reply Transaction::expire(const Words& words, Millis unit, bool is_moment) {
-  const std::string option = words.size() == 4 ? upper(words[3]) : "";
-  if (words.size() == 4 && option != "NX" && option != "XX" && option != "GT" && option != "LT")
-    return Reply::error("ERR Unsupported option " + words[3]);
-  const auto wished = life(words[2], unit, is_moment);
-  if (!wished) return Reply::error("ERR value is not an integer or out of range");
-  Key& key = at(words[1]);
-  if (!key.exists) return Reply::integer(0);
-  if (!(option.empty() ? sees(words[1], key) : sees_life(words[1], key))) return wait();
-  const bool refused = (option == "NX" && key.life != kEndless) || (option == "XX" && key.life == kEndless) ||
-                       (option == "GT" && *wished <= key.life) || (option == "LT" && *wished >= key.life);
-  if (refused || (!key.changed && !key.before.value)) return Reply::integer(0);
-  key.changed = key.sets_life = true;
-  key.exists = *wished > Millis{0};
-  key.life = *wished;
-  return Reply::integer(1);
-}
-
-Reply Transaction::persist(const Words& words) {
-  Key& key = at(words[1]);
-  if (!key.exists) return Reply::integer(0);
-  if (!sees_life(words[1], key)) return wait();
-  if (key.life == kEndless || (!key.changed && !key.before.value)) return Reply::integer(0);
-  key.changed = key.sets_life = true;
-  key.life = kEndless;
-  return Reply::integer(1);
-}
-
-Reply Transaction::time() const {
-  const auto micros = now_.count();
-  return Reply::array(
-      {Reply::bulk(std::to_string(micros / 1000000)), Reply::bulk(std::to_string(micros % 1000000))});
-}
-
-// A key that was assumed to be free must be read from the nodes, unless the program takes it. Taking it tests the
-// assumption anyway.
-std::vector<std::string> Transaction::wanted() const {
-  std::set<std::string> names = wanted_;
-  for (const auto& [name, key] : keys_)
-    if (key.before.kind == KeyState::Kind::assumed && !(key.changed && key.exists)) names.insert(name);
-  return {names.begin(), names.end()};
-}
-
-Change Transaction::change(Change::Kind kind, const std::string& name, const Key& key) {
+Change change_of(Change::Kind kind, const std::string& name, const Key& key) {
   Change made{kind, name};
   if (kind != Change::Kind::release) {
-    made.value = key.value;
+    made.value = stored_text(key.contents);
     made.life = key.life;
     made.keeps_life = !key.sets_life;
   }
@@ -345,6 +55,150 @@ Change Transaction::change(Change::Kind kind, const std::string& name, const Key
   return made;
 }
 
+}  // namespace
+
+Reply wrong_number(const Words& words) {
+  return Reply::error("ERR wrong number of arguments for '" + words.front() + "' command");
+}
+
+Reply refuse_theft(Transaction& keys, const std::string& key) {
+  return keys.fail("ERR this would take the lock " + quoted(key) + " from its holder; use SET with NX");
+}
+
+std::string upper(std::string_view text) {
+  std::string result(text);
+  std::transform(result.begin(), result.end(), result.begin(),
+                 [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c; });
+  return result;
+}
+
+std::vector<std::string> keys_of(const Words& words) {
+  const Command* const command = find(upper(words.front()));
+  if (command == nullptr || command->keys == Command::Keys::none || words.size() < 2) return {};
+  if (command->keys == Command::Keys::first) return {words[1]};
+  std::vector<std::string> keys;
+  for (std::size_t i = 1; i < words.size(); i += command->keys == Command::Keys::all ? 1U : 2U)
+    keys.push_back(words[i]);
+  return keys;
+}
+
+// Also records on which keys the program's later commands may depend: those that it found free, or whose value it
+// has read. A lock that it only found taken does not count, since that just makes a program do less.
+Reply Transaction::execute(const Words& words) {
+  const std::string name = upper(words.front());
+  const Command* const command = find(name);
+  if (command == nullptr) {
+    const std::string why =
+        "ERR " + quoted(words.front().substr(0, 40)) +
+        " is not for locks. redlock agent keeps locks only, so other data need a Redis of "
+        "their own. For semaphores and readers, use REDLOCK.ACQUIRE";
+    return std::ranges::find(kProbes, name) != std::end(kProbes) ? Reply::error(why) : fail(why);
+  }
+  if (words.size() < command->least || (command->most != 0 && words.size() > command->most))
+    return wrong_number(words);
+  if (is_read_only && command->use == Command::Use::writes)
+    return Reply::error("ERR Write commands are not allowed from read-only scripts");
+  Reply reply = command->run(*this, words);
+  for (const std::string& key : keys_of(words))
+    if (const auto found = keys_.find(lock_of(key)); found != keys_.end())
+      found->second.relied_on = found->second.relied_on || !found->second.exists || found->second.compared;
+  return reply;
+}
+
+std::optional<std::string> Transaction::watch(const std::string& key) {
+  Key& found = at(key);
+  found.relied_on = true;
+  if (!sees(key)) return std::nullopt;
+  const KeyState& state = found.before;
+  if (!found.exists) return "";
+  found.compared = true;
+  const bool has_record = state.token != Token{} && !state.noted;
+  return state.token.to_string() + std::to_string(state.change) + (has_record ? "" : found.contents.text);
+}
+
+// ---- for the commands
+
+Key& Transaction::at(const std::string& key) {
+  const std::string name = lock_of(key);
+  const auto found = keys_.find(name);
+  if (found != keys_.end()) return found->second;
+  Key& made = keys_[name];
+  if (const auto state = states_.find(name); state != states_.end()) made.before = state->second;
+  if (made.before.noted && made.before.value && reveal_) made.before.value = reveal_(*made.before.value);
+  const KeyState& before = made.before;
+  made.exists = before.kind == KeyState::Kind::taken || before.kind == KeyState::Kind::held;
+  if (before.kind == KeyState::Kind::held) {
+    made.contents = before.value ? read_contents(*before.value) : Contents{.text = before.token.to_string()};
+    made.life = before.left;
+  }
+  return made;
+}
+
+bool Transaction::sees(const std::string& key) {
+  const Key& found = at(key);
+  const bool is_known = found.changed || found.before.kind != KeyState::Kind::taken;
+  if (!is_known) wanted_.insert(lock_of(key));
+  return is_known;
+}
+
+bool Transaction::sees_life(const std::string& key) {
+  const Key& found = at(key);
+  if (found.sets_life || !found.before.remembered) return sees(key);
+  wanted_.insert(lock_of(key));
+  return false;
+}
+
+// Ends the program early. It runs again when the states are known.
+Reply Transaction::wait() {
+  return Reply::error("ERR the holder is not known yet");
+}
+
+std::optional<Reply> Transaction::refusal(const std::string& key, Contents::Type type) {
+  const Key& found = at(key);
+  if (!sees(key)) return wait();
+  if (!found.exists || found.is_foreign() || found.contents.type == type) return std::nullopt;
+  return Reply::error("WRONGTYPE Operation against a key holding the wrong kind of value");
+}
+
+Reply Transaction::fail(const std::string& text) {
+  if (!fault_) fault_ = text;
+  return Reply::error(*fault_);
+}
+
+std::optional<Millis> Transaction::life(const std::string& text, Millis unit, bool is_moment) const {
+  const auto value = read_number<std::int64_t>(text);
+  if (!value || *value > kLongest / unit.count() || *value < -kLongest / unit.count()) return std::nullopt;
+  const Millis given = *value * unit;
+  if (!is_moment) return given;
+  return given - std::chrono::floor<Millis>(now_);
+}
+
+Micros Transaction::read_clock() {
+  has_read_clock_ = true;
+  return now_;
+}
+
+Reply Transaction::publish(Message message) {
+  if (message.channel.size() + message.text.size() > Message::kMostBytes)
+    return fail("ERR a message and its channel have at most " + std::to_string(Message::kMostBytes) +
+                " bytes");
+  if (messages_.size() == core::kMostNames)
+    return fail("ERR a script may publish " + std::to_string(core::kMostNames) + " messages at most");
+  messages_.push_back(std::move(message));
+  return Reply::integer(0);
+}
+
+// ---- when the program has ended
+
+// A key that was assumed to be free must be read from the nodes, unless the program takes it. Taking it tests the
+// assumption anyway.
+std::vector<std::string> Transaction::wanted() const {
+  std::set<std::string> names = wanted_;
+  for (const auto& [name, key] : keys_)
+    if (key.before.kind == KeyState::Kind::assumed && !(key.changed && key.exists)) names.insert(name);
+  return {names.begin(), names.end()};
+}
+
 std::vector<Change> Transaction::changes() {
   std::vector<Change> changes;
   for (const auto& [name, key] : keys_) {
@@ -353,40 +207,73 @@ std::vector<Change> Transaction::changes() {
     const auto kind = !key.exists ? Change::Kind::release
                       : existed   ? Change::Kind::extend
                                   : Change::Kind::take;
-    changes.push_back(change(kind, name, key));
+    changes.push_back(change_of(kind, name, key));
   }
   check(changes);
+  check_signals();
   if (fault_) changes.clear();
   return changes;
 }
 
+std::vector<std::string> Transaction::premises() const {
+  std::vector<std::string> names;
+  for (const auto& [name, key] : keys_)
+    if (key.relied_on && !key.differs() && !key.is_pushed) names.push_back(name);
+  return names;
+}
+
+std::vector<Change> Transaction::signals() const {
+  std::vector<Change> signals;
+  for (const auto& [name, key] : keys_)
+    if (key.is_pushed && key.exists)
+      signals.push_back({Change::Kind::take, name, key.contents.text, std::min(key.life, kSignalLife)});
+  return signals;
+}
+
 // Fails the program if its changes cannot be made safely. Each lock is decided by its own majority, so the agent
-// cannot guarantee that one lock stays unchanged while it changes another.
+// cannot guarantee that one lock stays unchanged while it changes another. Only a take can be undone. So a program
+// that only takes locks may depend on others, and takes may come with other changes; operations.h says how.
 void Transaction::check(const std::vector<Change>& changes) {
-  const auto kept = [this](bool Key::*use) {
-    return std::find_if(keys_.begin(), keys_.end(),
-                        [use](const auto& entry) { return entry.second.*use && !entry.second.differs(); });
-  };
-  const auto other = kept(&Key::relied_on);
-  const auto owned = kept(&Key::compared);
+  const auto changes_a_held_lock = [](const Change& change) { return change.kind != Change::Kind::take; };
+  for (const Change& change : changes)
+    if (change.value.size() > Value::kMostBytes)
+      fail("ERR the value of a lock has at most " + std::to_string(Value::kMostBytes) +
+           " bytes; this one has " + std::to_string(change.value.size()));
+  const auto first = std::ranges::find_if(changes, changes_a_held_lock);
+  if (first == changes.end()) return;
+  const std::vector<std::string> others = premises();
+  const auto owned =
+      std::ranges::find_if(others, [this](const auto& name) { return keys_.at(name).compared; });
+  const bool has_takes = !std::ranges::all_of(changes, changes_a_held_lock);
   for (const Change& change : changes) {
+    const Key& key = keys_.at(change.name);
+    const bool takes = change.kind == Change::Kind::take;
     const bool is_new_value = change.kind == Change::Kind::extend && change.value != change.before;
-    const auto quoted = [](const std::string& name) { return "'" + printable(name) + "'"; };
-    if (is_new_value && keys_.at(change.name).before.noted)
+    if (is_new_value && key.before.noted)
       fail("ERR an agent of version 0.2 has given " + quoted(change.name) +
            " to its holder, and only that one can change the value of the lock");
-    if (change.kind != changes.front().kind)
-      fail("ERR " + quoted(changes.front().name) + " and " + quoted(change.name) +
+    if (!takes && (change.kind != first->kind || (has_takes && !key.compared)))
+      fail("ERR " + quoted(changes.front().name) + " and " +
+           quoted(change.name == changes.front().name ? changes.back().name : change.name) +
            " cannot change in different ways at once; take, extend or release all of them");
-    if ((is_new_value || change.kind == Change::Kind::take) && other != keys_.end())
-      fail("ERR this sets " + quoted(change.name) + " depending on " + quoted(other->first) +
+    if ((is_new_value || takes) && !others.empty())
+      fail("ERR this sets " + quoted(change.name) + " depending on " + quoted(others.front()) +
            ", which could change meanwhile; take both locks, or use one");
     // A change is allowed if the program has compared that lock's own value. So a script that compares each of its
     // locks may skip those that it has lost.
-    if (!keys_.at(change.name).compared && owned != keys_.end())
-      fail("ERR this changes " + quoted(change.name) + " depending on " + quoted(owned->first) +
+    if (!key.compared && owned != others.end())
+      fail("ERR this changes " + quoted(change.name) + " depending on " + quoted(*owned) +
            ", which could change meanwhile; compare the value of each lock");
   }
+}
+
+// A list that is filled on its own holds the permits of a semaphore, or other data.
+void Transaction::check_signals() {
+  const auto pushed = std::ranges::find_if(keys_, [](const auto& entry) { return entry.second.is_pushed; });
+  const auto releases = [](const auto& entry) { return entry.second.is_deleted && !entry.second.is_pushed; };
+  if (pushed != keys_.end() && std::ranges::none_of(keys_, releases))
+    fail("ERR the list " + quoted(pushed->first) +
+         " may only signal that the same script releases a lock. For semaphores, use REDLOCK.ACQUIRE");
 }
 
 }  // namespace redlock::keeper

@@ -1,9 +1,10 @@
-// Executes commands such as SET and GET in memory, on keys whose states are known or assumed, and records the
-// changes. Each *program* of a client runs here first: one command, the commands between MULTI and EXEC, or a
-// script. operations.h then makes the changes on the nodes. If the real states turn out to differ, the program runs
-// again.
+// The keys of a client's *program* in memory: one command, the commands between MULTI and EXEC, or a script. The
+// program first runs here, on states that are known or assumed, and this class records its changes. operations.h then
+// makes them on the nodes. If the real states turn out to differ, the program runs again. command_table.h lists the
+// commands.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -15,6 +16,7 @@
 
 #include "keeper/commands/lock_place.h"
 #include "keeper/commands/reply.h"
+#include "keeper/state/contents.h"
 #include "keeper/state/key_state.h"
 
 namespace redlock::keeper {
@@ -23,19 +25,49 @@ namespace redlock::keeper {
 using Words = std::vector<std::string>;
 using States = std::map<std::string, KeyState>;  // by the name of the lock
 
+// What a client has published.
+struct Message {
+  static constexpr std::size_t kMostBytes = 4096;  // of channel and text together
+
+  std::string channel;
+  std::string text;
+  friend bool operator==(const Message&, const Message&) = default;
+};
+
+// A key, as the program has left it so far.
+struct Key {
+  KeyState before;
+  bool exists = false;
+  Contents contents{};
+  Millis life{0};  // from now on; or kEndless
+  bool changed = false;
+  bool sets_life = false;
+  bool relied_on = false;   // what the program does to other keys may depend on this one
+  bool compared = false;    // the program has seen the value, or makes sure that it is the right one
+  bool is_others = false;   // the program has looked for a field of this hash, and found another owner's
+  bool is_deleted = false;  // the program has sent DEL for it
+  bool is_pushed = false;   // the program makes it a signal, which is set after all other changes
+
+  // Whether the lock was not taken through an agent, but for example with the library. A client of the agent cannot
+  // own it, so it may not change it.
+  [[nodiscard]] bool is_foreign() const { return exists && !changed && !before.value; }
+  [[nodiscard]] bool differs() const {
+    return changed && !is_pushed && (exists || before.kind == KeyState::Kind::held);
+  }
+};
+
 class Transaction {
  public:
-  // The commands refer to keys of `database`. A key that is not in `states` is assumed to be free. `states` must
+  // The commands refer to keys of the `selected` database. A key that is not in `states` is assumed to be free. `states` must
   // outlive this object. `now` is the time since 1970.
-  Transaction(const States& states, std::uint32_t database, Micros now)
-      : states_(states), database_(database), now_(now) {}
+  Transaction(const States& states, std::uint32_t selected, Micros now)
+      : database(selected), states_(states), now_(now) {}
 
   // Returns the reply to one command. A command that the agent does not support, or that would do something that a
   // lock cannot do, fails the whole program: see fault().
   Reply execute(const Words& words);
   // Ends the whole program with this error.
   Reply fail(const std::string& text);
-  bool is_read_only = false;
   // For WATCH: returns a text that differs whenever the lock has changed; none if its holder is not known yet.
   std::optional<std::string> watch(const std::string& key);
 
@@ -43,58 +75,52 @@ class Transaction {
   // argument of the client's command that has this digest, or else the stored text.
   void reveal_by(std::function<std::string(const std::string&)> reveal) { reveal_ = std::move(reveal); }
 
+  std::uint32_t database;
+  bool is_in_script = false;
+  bool is_read_only = false;
+
+  // ---- for the commands
+  Key& at(const std::string& key);
+  [[nodiscard]] bool has_used(const std::string& key) const { return keys_.contains(lock_of(key)); }
+  // Returns whether the key's holder is known. If not, adds the lock to wanted(), and the command must return wait().
+  bool sees(const std::string& key);
+  // Like sees(), but for the key's remaining life. A state that the agent only remembers is not enough for that.
+  bool sees_life(const std::string& key);
+  static Reply wait();
+  // Returns the reply that ends a command on this existing key: wait(), or an error if the key has another type.
+  // A foreign lock has no known type, so it passes.
+  std::optional<Reply> refusal(const std::string& key, Contents::Type type);
+  // Converts a command's duration, or with `is_moment` its time since 1970, to the life of a key.
+  [[nodiscard]] std::optional<Millis> life(const std::string& number, Millis unit, bool is_moment) const;
+  // Returns the time for the program to see.
+  Micros read_clock();
+  [[nodiscard]] bool has_read_clock() const { return has_read_clock_; }
+  Reply publish(Message message);
+
   // ---- when the program has ended
   // If set, the client gets this error instead of the program's reply, and no change may be made.
   [[nodiscard]] const std::optional<std::string>& fault() const { return fault_; }
   // The locks whose states must be asked for before the program can be answered.
   [[nodiscard]] std::vector<std::string> wanted() const;
   [[nodiscard]] std::vector<Change> changes();
+  // The locks that the program leaves as they are, although its changes may depend on them.
+  [[nodiscard]] std::vector<std::string> premises() const;
+  // What follows once the changes are made: the signals to set, and the messages to publish.
+  [[nodiscard]] std::vector<Change> signals() const;
+  [[nodiscard]] const std::vector<Message>& messages() const { return messages_; }
 
  private:
-  struct Key {
-    KeyState before;
-    bool exists = false;
-    std::string value{};
-    Millis life{0};  // from now on; or kEndless
-    bool changed = false;
-    bool sets_life = false;
-    bool relied_on = false;  // what the program does to other keys may depend on this one
-    bool compared = false;   // the program has seen the value, or makes sure that it is the right one
-
-    [[nodiscard]] bool differs() const { return changed && (exists || before.kind == KeyState::Kind::held); }
-  };
-
-  [[nodiscard]] std::string lock_of(const std::string& key) const { return LockPlace{database_, key}.name(); }
-  Key& at(const std::string& name);
-  // Returns whether the key's holder is known. If not, adds the lock to wanted().
-  bool sees(const std::string& name, const Key& key);
-  // Like sees(), but for the key's remaining life. A state that the agent only remembers is not enough for that.
-  bool sees_life(const std::string& name, const Key& key);
-  Reply wait();
-  Reply dispatch(const Words& words);
-
-  struct SetOptions;
-  std::optional<Reply> read_options(const Words& words, SetOptions& options);
-  Reply set(const Words& words);
-  Reply set_with_life(const Words& words, Millis unit);
-  Reply get(const Words& words);
-  Reply remove(const Words& words);
-  Reply remove_if_equal(const Words& words);
-  Reply exists(const Words& words);
-  Reply time_left(const Words& words, Millis unit);
-  Reply expire(const Words& words, Millis unit, bool is_moment);
-  Reply time() const;
-  static Change change(Change::Kind kind, const std::string& name, const Key& key);
-  Reply persist(const Words& words);
+  [[nodiscard]] std::string lock_of(const std::string& key) const { return LockPlace{database, key}.name(); }
   void check(const std::vector<Change>& changes);
-  std::optional<Millis> life(const std::string& number, Millis unit, bool is_moment);
+  void check_signals();
 
   const States& states_;
-  std::uint32_t database_;
   Micros now_;
-  std::map<std::string, Key> keys_;
+  bool has_read_clock_ = false;
+  std::map<std::string, Key> keys_;  // by the name of the lock
   std::function<std::string(const std::string&)> reveal_;
   std::set<std::string> wanted_;
+  std::vector<Message> messages_;
   std::optional<std::string> fault_;
 };
 

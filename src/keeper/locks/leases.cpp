@@ -1,6 +1,7 @@
 #include "keeper/locks/leases.h"
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
 #include "core/vote/validity.h"
@@ -10,17 +11,29 @@ namespace {
 
 // Limits the memory: each lease takes about 2 KB.
 constexpr std::size_t kMostLeases = 50'000;
+// For count(). If the agent dies with the lock, others wait for its ttl.
+constexpr Millis kCountingTtl{2000};
+constexpr Millis kCountingWait{5000};
+
+void report(const Leases::Released& done, redlock::Released result) {
+  if (!done) return;
+  if (result != redlock::Released::unknown) return done(result == redlock::Released::released);
+  done(unexpected<std::string>("NOQUORUM too few nodes confirmed the release"));
+}
 
 }  // namespace
 
-void Leases::acquire(std::uint64_t client, const LockName& name, AcquireOptions options,
-                     const Acquired& done) {
-  if (leases_.size() >= kMostLeases)
+void Leases::acquire(std::uint64_t client, Wish wish, const Acquired& done) {
+  if (leases_.size() + wish.names.size() > kMostLeases)
     return done(
         unexpected<std::string>("ERR this agent holds " + std::to_string(kMostLeases) + " leases already"));
-  options.watchdog = false;
+  const bool is_plain = wish.names.size() == 1 && wish.sharing == core::Sharing::exclusive;
+  AcquireOptions& options = wish.options;
+  options.watchdog = !is_plain;
   const std::uint64_t number = ++calls_;
-  const Change extension{Change::Kind::extend, name.str(), std::string(options.note.view()), options.ttl};
+  const Change extension{Change::Kind::extend, wish.names.front().str(), std::string(options.note.view()),
+                         options.ttl};
+  const auto token = std::make_shared<Token>();
   const auto granted = [=, this](expected<client::Granted, Error> lease) {
     const auto holder = holders_.find(client);
     if (holder == holders_.end()) {
@@ -30,20 +43,61 @@ void Leases::acquire(std::uint64_t client, const LockName& name, AcquireOptions 
     holder->second.calls.erase(number);
     if (!lease && lease.error().code == ErrorCode::contended) return done(std::nullopt);
     if (!lease) return done(unexpected<std::string>(error_text(lease.error())));
-    if (!nodes_.client().abandon(lease->call))
+    if (!keep(client, extension, *lease, is_plain))
       return done(unexpected<std::string>("NOQUORUM the lock was lost at once"));
-    locks_.adopt(extension.name, *lease, extension.value);
-    holder->second.tokens.insert(lease->token);
-    Lease& held = leases_.try_emplace(lease->token, nodes_).first->second;
-    held.client = client;
-    held.change = extension;
-    held.change.token = lease->token;
-    hold(lease->token, lease->valid_until);
+    *token = lease->token;
     done(std::move(*lease));
   };
-  const auto call = nodes_.client().acquire(name, options, granted, {});
+  const auto all_granted = [granted](expected<client::MultiGranted, Error> all) {
+    granted(std::move(all).map([](client::MultiGranted&& one) {
+      return client::Granted{one.call, one.tokens.front(), one.valid_until, one.fencing,
+                             std::move(one.nodes)};
+    }));
+  };
+  client::LeaseEvents events;
+  if (!is_plain)
+    events.lost = [this, token](const Error& why) {
+      if (leases_.contains(*token)) lost_(drop(*token), *token, why.message());
+    };
+  client::Client& library = nodes_.client();
+  const auto call = wish.names.size() == 1
+                        ? library.acquire(wish.names.front(), options, granted, events, wish.sharing)
+                        : library.acquire_all(std::move(wish.names), options, all_granted, events);
   if (!call) return done(unexpected<std::string>(error_text(call.error())));
   holders_[client].calls.emplace(number, *call);
+}
+
+// Returns false if the lease is lost already.
+bool Leases::keep(std::uint64_t client, const Change& extension, const client::Granted& lease,
+                  bool is_plain) {
+  if (is_plain && !nodes_.client().abandon(lease.call)) return false;
+  holders_.at(client).tokens.insert(lease.token);
+  Lease& held = leases_.try_emplace(lease.token, nodes_).first->second;
+  held.client = client;
+  held.change = extension;
+  held.change.token = lease.token;
+  if (is_plain) {
+    locks_.adopt(extension.name, lease, extension.value);
+    hold(lease.token, lease.valid_until);
+  } else {
+    held.call = lease.call;
+  }
+  return true;
+}
+
+void Leases::count(const LockName& name, const Counting::Done& done) {
+  AcquireOptions options;
+  options.ttl = std::min(kCountingTtl, nodes_.config().max_ttl);
+  options.wait = kCountingWait;
+  options.fencing = true;
+  options.watchdog = false;
+  const auto granted = [this, done](const expected<client::Granted, Error>& lease) {
+    if (!lease) return done(unexpected<std::string>(error_text(lease.error())));
+    nodes_.client().release(lease->call, nullptr);
+    done(lease->fencing);
+  };
+  if (const auto call = nodes_.client().acquire(name, options, granted, {}); !call)
+    done(unexpected<std::string>(error_text(call.error())));
 }
 
 void Leases::hold(Token token, Instant valid_until) {
@@ -75,7 +129,10 @@ std::string Leases::drop(Token token) {
 }
 
 void Leases::lose(Token token, std::string_view why) {
-  lost_(drop(token), token, why);
+  const auto call = leases_.at(token).call;
+  const std::string name = drop(token);
+  if (call) nodes_.client().detach(*call);
+  lost_(name, token, why);
 }
 
 void Leases::lose_all(std::string_view why) {
@@ -86,6 +143,14 @@ void Leases::lose_all_of(std::uint64_t client, std::string_view why) {
   const auto holder = holders_.find(client);
   while (holder != holders_.end() && !holder->second.tokens.empty())
     lose(*holder->second.tokens.begin(), why);
+}
+
+void Leases::give_back(Token token, const Released& done) {
+  const auto call = leases_.at(token).call;
+  nodes_.later([this, name = drop(token), token, call, done] {
+    if (!call) return remove(name, token, done);
+    nodes_.client().release(*call, [done](redlock::Released result, const auto&) { report(done, result); });
+  });
 }
 
 void Leases::remove(const std::string& name, Token token, const Released& done) {
@@ -99,16 +164,14 @@ void Leases::release(const LockName& name, Token token, Released done) {
   nodes_.later([this, name, token, done = std::move(done)] {
     const auto lease = leases_.find(token);
     if (lease != leases_.end() && lease->second.change.name == name.str())
-      return remove(drop(token), token, done);
+      return lease->second.call ? give_back(token, done) : remove(drop(token), token, done);
     locks_.look(name.str(), [this, name, token, done](const expected<KeyState, std::string>& state) {
       if (!state) return done(unexpected<std::string>(state.error()));
       if (state->token == token) return remove(name.str(), token, done);
       if (state->token != core::kOtherOwner) return done(false);
       // The token may have a share of the lock.
-      nodes_.client().release_by_token(name, token, [done](redlock::Released result, const auto&) {
-        if (result != redlock::Released::unknown) return done(result == redlock::Released::released);
-        done(unexpected<std::string>("NOQUORUM too few nodes confirmed the release"));
-      });
+      nodes_.client().release_by_token(
+          name, token, [done](redlock::Released result, const auto&) { report(done, result); });
     });
   });
 }
@@ -119,8 +182,7 @@ void Leases::end(std::uint64_t client) {
   nodes_.later([this, calls = std::move(holder.mapped().calls)] {
     for (const auto& [number, call] : calls) nodes_.client().cancel(call);
   });
-  for (const Token token : holder.mapped().tokens)
-    nodes_.later([this, name = drop(token), token] { remove(name, token, {}); });
+  for (const Token token : holder.mapped().tokens) give_back(token, {});
 }
 
 }  // namespace redlock::keeper

@@ -2,6 +2,8 @@
 // the nodes' queue and can have a fencing token. The agent then manages them like its other locks, and extends them
 // until they are released or their client disconnects. So any agent can release such a lock, and no extension
 // brings it back.
+//
+// A share of a lock, and a lease of several locks, stay with client::Client, whose watchdog extends them.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +14,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <vector>
 
 #include "keeper/locks/locks.h"
 
@@ -27,8 +30,17 @@ class Leases {
   // If a lease is lost, `lost` is called before its validity ends (rule L4 in docs/internals/protocol.md).
   Leases(Nodes& nodes, Locks& locks, Lost lost) : nodes_(nodes), locks_(locks), lost_(std::move(lost)) {}
 
-  // `client` identifies a connection. `options` must be valid. `done` is not called once the client has gone.
-  void acquire(std::uint64_t client, const LockName& name, AcquireOptions options, const Acquired& done);
+  struct Wish {
+    std::vector<LockName> names;  // all different. The lease is known by the first name and its token
+    AcquireOptions options{};     // must be valid
+    core::Sharing sharing = core::Sharing::exclusive;  // only for one name
+  };
+
+  // `client` identifies a connection. `done` is not called once the client has gone.
+  void acquire(std::uint64_t client, Wish wish, const Acquired& done);
+  // Gets a number that is larger than all that any agent has given for this name before. It is the fencing token of a
+  // lock that is taken and released for this purpose.
+  void count(const LockName& name, const Counting::Done& done);
   void release(const LockName& name, Token token, Released done);
   // Call this when the client has disconnected. Cancels its calls, and releases its locks.
   void end(std::uint64_t client);
@@ -42,7 +54,8 @@ class Leases {
   struct Lease {
     explicit Lease(Nodes& nodes) : extension(nodes), end(nodes) {}
     std::uint64_t client = 0;
-    Change change;  // the change that extends this lease
+    Change change;                       // the change that extends this lease
+    std::optional<client::CallId> call;  // set if client::Client extends it instead
     Nodes::Alarm extension;
     Nodes::Alarm end;
   };
@@ -51,11 +64,14 @@ class Leases {
     std::set<Token> tokens;
   };
 
+  bool keep(std::uint64_t client, const Change& extension, const client::Granted& lease, bool is_plain);
   void hold(Token token, Instant valid_until);
   void extend(Token token);
   void lose(Token token, std::string_view why);
   // Forgets the lease without releasing it. Returns the name of its lock.
   std::string drop(Token token);
+  // Forgets the lease, and releases it.
+  void give_back(Token token, const Released& done);
   void remove(const std::string& name, Token token, const Released& done);
 
   Nodes& nodes_;

@@ -8,6 +8,8 @@
 #include "core/base/hex.h"
 #include "keeper/locks/changing.h"
 #include "keeper/locks/taking.h"
+#include "keeper/state/contents.h"
+#include "redlock/name.h"
 
 namespace redlock::keeper {
 namespace {
@@ -19,11 +21,16 @@ constexpr int kSearchesInMaxTtl = 15;
 // kSoon.
 constexpr std::size_t kManyOverdue = 500;
 constexpr Micros kSoon{100'000};
+constexpr int kMostTriesToFence = 4;
 
 }  // namespace
 
 Locks::Locks(Keeping keeping)
-    : keeping_(std::move(keeping)), nodes_(keeping_.nodes), polling_(nodes_), alarm_(nodes_) {
+    : keeping_(std::move(keeping)),
+      nodes_(keeping_.nodes),
+      polling_(nodes_),
+      losses_(nodes_, [this](const std::string& name, Reading::Done done) { read(name, std::move(done)); }),
+      alarm_(nodes_) {
   keeping_.idle = [this](const std::string& name) {
     if (const auto found = locks_.find(name); found != locks_.end()) locks_.erase(found);
   };
@@ -64,15 +71,46 @@ void Locks::look(const std::string& name, Looked done) {
 }
 
 void Locks::make(const Change& change, Made done) {
-  Lock& lock = at(change.name);
-  if (change.kind != Change::Kind::take)
-    return lock.add(std::make_shared<Changing>(lock, change, false, std::move(done)));
-  const auto taken = [this, name = change.name,
+  losses_.before(change);
+  const auto ended = [this, change, sent = nodes_.now(),
                       done = std::move(done)](expected<Outcome, std::string> outcome) {
-    if (outcome) outcome->made ? polling_.forget(name) : polling_.on_refusal(name, outcome->contested);
+    if (outcome && change.kind == Change::Kind::take)
+      outcome->made ? polling_.forget(change.name) : polling_.on_refusal(change.name, outcome->contested);
+    if (outcome) losses_.after(change, *outcome, sent);
     done(std::move(outcome));
   };
-  lock.add(std::make_shared<Taking>(lock, change, polling_.take(change.name), taken));
+  Lock& lock = at(change.name);
+  if (change.kind != Change::Kind::take)
+    return lock.add(std::make_shared<Changing>(lock, change, false, ended));
+  lock.add(std::make_shared<Taking>(lock, change, polling_.take(change.name), ended));
+}
+
+// The lock is read before and after the nodes count. Otherwise it could pass to another holder in between, whose
+// fencing token would be the smaller one.
+void Locks::fence(const std::string& name, const std::string& owner, Counting::Done done, int tries) {
+  if (tries == kMostTriesToFence)
+    return done(unexpected<std::string>("NOQUORUM too few nodes have stored a fencing token for '" +
+                                        printable(name) + "'"));
+  const auto if_held = [=, this](const std::function<void(Token)>& next) {
+    look(name, [=](const expected<KeyState, std::string>& state) {
+      if (!state) return done(unexpected<std::string>(state.error()));
+      const bool is_owner =
+          state->kind == KeyState::Kind::held && state->token != core::kOtherOwner &&
+          (state->value ? read_contents(*state->value).names(owner) : state->token.to_string() == owner);
+      is_owner ? next(state->token) : done(core::kNoFencing);
+    });
+  };
+  if_held([=, this](Token token) {
+    Lock& lock = at(name);
+    lock.add(std::make_shared<Counting>(
+        lock, token, [=, this](const expected<core::Fencing, std::string>& fencing) {
+          if (!fencing) return done(fencing);
+          if (*fencing == core::kNoFencing) return fence(name, owner, done, tries + 1);
+          if_held([=, this](Token still) {
+            still == token ? done(fencing) : fence(name, owner, done, tries + 1);
+          });
+        }));
+  });
 }
 
 void Locks::adopt(const std::string& name, const client::Granted& lease, std::string note) {
@@ -104,6 +142,7 @@ void Locks::distrust() {
     lock->forget("the clock of this machine stood still");
     lock->plan();
   }
+  losses_.lose_all();
 }
 
 // ---- long locks of other agents

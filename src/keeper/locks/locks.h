@@ -9,7 +9,9 @@
 #include <unordered_map>
 #include <unordered_set>
 
+#include "keeper/locks/counting.h"
 #include "keeper/locks/lock.h"
+#include "keeper/locks/losses.h"
 #include "keeper/locks/polling.h"
 #include "keeper/locks/reading.h"
 
@@ -24,6 +26,9 @@ class Locks final : public Store {
   void make(const Change& change, Made done) override;
 
   void read(const std::string& name, Reading::Done done);
+  // Gets a new fencing token for the holder of a lock, or core::kNoFencing if `owner` does not hold it. `owner` is what
+  // the holder has stored (Contents::names()), or the lock's token.
+  void fence(const std::string& name, const std::string& owner, Counting::Done done, int tries = 0);
   // Takes over a lease that client::Client has just granted, so that the agent can extend and release it. `note` is
   // the text for its holder note.
   void adopt(const std::string& name, const client::Granted& lease, std::string note);
@@ -32,6 +37,7 @@ class Locks final : public Store {
   // Forgets all that is known, since the machine's clock stood still.
   void distrust();
 
+  [[nodiscard]] Losses& losses() { return losses_; }
   [[nodiscard]] std::size_t long_locks() const { return keeping_.long_locks; }
 
  private:
@@ -42,6 +48,7 @@ class Locks final : public Store {
   Keeping keeping_;
   Nodes& nodes_;
   Polling polling_;
+  Losses losses_;
   Nodes::Alarm alarm_;
   std::unordered_map<std::string, std::shared_ptr<Lock>> locks_;
   std::unordered_set<std::string> overdue_;  // locks that are being taken over

@@ -80,7 +80,8 @@ void Nodes::ask(const SharedRound& round, NodeSet nodes, const Setting& setting)
       return later([=, this] { on_reply(node, tag, {ReplyKind::unknown, Cause::backlog}, {}); });
     request.sets_key = setting.nodes.has(node);
     request.sets_until = request.sets_key ? on_clock_of(node, setting.until) : Millis{0};
-    hosting_.host.send(node, tag, request, round->key, core::longest_node_timeout(config().max_ttl));
+    hosting_.host.send(node, tag, round->on_counter.value_or(request), round->key,
+                       core::longest_node_timeout(config().max_ttl));
   });
 }
 
@@ -104,6 +105,7 @@ void Nodes::record(Round& round, Node node, const core::Reply& reply, std::strin
     answer.text = text;
     return;
   }
+  if (round.on_counter) return round.counted.add(node);
   auto found = reply.kind == ReplyKind::granted ? core::Found{round.request.token} : core::read_found(text);
   if (!found) {
     answer = {{ReplyKind::failed, Cause::wrong_type}, {}, "the lock's record is none that redlock wrote"};

@@ -30,7 +30,8 @@ struct Round {
   std::string key;
   core::ValueRequest request;
   core::ValueTexts texts{};
-  Instant t0{};  // before the first request was sent
+  std::optional<core::Request> on_counter{};  // if set, this request for the fencing counter is sent instead
+  Instant t0{};                               // before the first request was sent
   std::vector<Answer> answers{};
   NodeSet silent{};   // nodes that have neither answered nor timed out
   NodeSet open{};     // nodes whose final reply is missing

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <functional>
+#include <string>
 #include <string_view>
 
 #include "client/interface/host.h"
@@ -61,6 +62,11 @@ class NodeLink {
   virtual void note_holder(const core::HolderNote& note) = 0;
   // Asks for hand-over messages to this client, now and after each new connection.
   virtual void subscribe(core::Waiter waiter) = 0;
+  // *Notices* are texts that each agent sends to all agents, itself included. They may be lost. Only Redis carries them.
+  // Call listen() once, and before announce().
+  virtual void listen(const std::string& /*channel*/,
+                      const std::function<void(std::string_view)>& /*heard*/) {}
+  virtual void announce(std::string_view /*notice*/) {}
   // Drops requests that wait for the first connection, if together they would leave the node unchanged.
   virtual void drop_needless() = 0;
   [[nodiscard]] virtual bool idle() const = 0;  // no request awaits an answer

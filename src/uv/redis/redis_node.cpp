@@ -12,6 +12,7 @@ namespace redlock::uv {
 RedisNode::RedisNode(HostContext& shared, const NodeUrl& url, Events events)
     : events_(std::move(events)),
       subscription_(url.label(), subscription_events(shared)),
+      notices_(url.label(), subscription_events(shared)),
       connection_(shared, url, connection_events()) {}
 
 Connection::Events RedisNode::connection_events() {
@@ -19,13 +20,17 @@ Connection::Events RedisNode::connection_events() {
   events.reply = std::move(events_.reply);
   events.check = std::move(events_.check);
   events.verified = [this](const core::Verification& found) { events_.verified(&found); };
-  events.heard = [this](const redis::Value& value) { return subscription_.on_push(value); };
+  events.heard = [this](const redis::Value& value) {
+    return subscription_.on_push(value) || notices_.on_push(value);
+  };
   events.up = [this](core::ServerId run_id, const core::Verification* found) {
     subscription_.on_up();
+    notices_.on_up();
     events_.up(run_id, found);
   };
   events.down = [this] {
     subscription_.on_down();
+    notices_.on_down();
     events_.down();
   };
   return events;
@@ -115,9 +120,26 @@ void RedisNode::note_holder(const core::HolderNote& note) {
   raw(resp, 1, core::Guard::kVerifyEvery, [](const RawAnswer&) {});
 }
 
+void RedisNode::listen(const std::string& channel, const std::function<void(std::string_view)>& heard) {
+  notice_channel_ = channel;
+  notices_.want_notices(channel, heard);
+}
+
+// Drops the notice if the node is behind, so that notices never take the room of requests for locks.
+void RedisNode::announce(std::string_view notice) {
+  constexpr int kMostUnanswered = 256;
+  if (unanswered_notices_ == kMostUnanswered || !connection_.is_up()) return;
+  ++unanswered_notices_;
+  std::string resp;
+  redis::append_command(resp, {"PUBLISH", notice_channel_, notice});
+  raw(resp, 1, core::Guard::kVerifyEvery, [this](const RawAnswer&) { --unanswered_notices_; });
+}
+
 void RedisNode::deliver() {
   connection_.deliver();
-  if (!closed_) subscription_.end_iteration();
+  if (closed_) return;
+  subscription_.end_iteration();
+  notices_.end_iteration();
 }
 
 void RedisNode::close() {

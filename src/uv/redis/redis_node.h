@@ -26,6 +26,8 @@ class RedisNode final : public NodeLink {
   void trim(std::string_view key, core::Millis longest) override;
   void note_holder(const core::HolderNote& note) override;
   void subscribe(core::Waiter waiter) override { subscription_.want(waiter); }
+  void listen(const std::string& channel, const std::function<void(std::string_view)>& heard) override;
+  void announce(std::string_view notice) override;
   // Sends commands, for administration. `done` is called exactly once.
   void raw(const std::string& resp, int replies, core::Micros timeout, std::function<void(RawAnswer)> done) {
     connection_.raw(resp, replies, timeout, std::move(done));
@@ -45,6 +47,9 @@ class RedisNode final : public NodeLink {
   Events events_;
   bool closed_ = false;
   Subscription subscription_;
+  Subscription notices_;
+  std::string notice_channel_;
+  int unanswered_notices_ = 0;
   Connection connection_;
 };
 

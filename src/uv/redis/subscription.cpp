@@ -40,6 +40,12 @@ void Subscription::want(core::Waiter waiter) {
   ask();
 }
 
+void Subscription::want_notices(std::string channel, std::function<void(std::string_view)> heard) {
+  channel_ = std::move(channel);
+  notice_ = std::move(heard);
+  ask();
+}
+
 // Switches the connection to RESP3, then subscribes.
 void Subscription::ask() {
   if (!up_ || subscribed_ || asked_) return;
@@ -71,8 +77,9 @@ void Subscription::on_refusal(const RawAnswer& answer, std::string_view what) {
   const auto why =
       std::string(what) + " (" + (is_error ? redis::clean_text(said.text) : "a strange answer") + ")";
   if (std::exchange(refusal_, why) == why || !events_.log) return;
-  events_.log(LogLevel::warning,
-              "node " + label_ + ": callers that wait learn late that they have a lock: " + why);
+  const char* const harm = notice_ ? ": messages of other agents do not arrive from here: "
+                                   : ": callers that wait learn late that they have a lock: ";
+  events_.log(LogLevel::warning, "node " + label_ + harm + why);
 }
 
 void Subscription::on_up() {
@@ -90,6 +97,10 @@ bool Subscription::on_push(const redis::Value& value) {
   const auto& items = value.items;
   if (items.size() != 3 || items[0].text != "message" || channel_.empty() || items[1].text != channel_)
     return false;
+  if (notice_) {
+    notice_(items[2].text);
+    return true;
+  }
   if (--hand_overs_left_ < 0) return false;
   if (auto hand_over = redis::read_hand_over(items[2].text)) events_.hand_over(std::move(*hand_over));
   return true;
@@ -102,7 +113,7 @@ void Subscription::end_iteration() {
 }
 
 void Subscription::set(bool subscribed) {
-  if (std::exchange(subscribed_, subscribed) != subscribed) events_.changed(subscribed);
+  if (std::exchange(subscribed_, subscribed) != subscribed && !notice_) events_.changed(subscribed);
 }
 
 }  // namespace redlock::uv

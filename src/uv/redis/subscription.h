@@ -6,6 +6,8 @@
 // connection. Clients that never wait keep the older RESP2. If a node has no RESP3 or does not permit the
 // subscription, locks work as well, but waiting is slower.
 //
+// Agents use a second object of this class for their *notices*: texts that each of them sends to all others.
+//
 // A subscription lasts as long as its connection: a client that waited once may wait again, and an idle
 // channel costs nothing.
 #pragma once
@@ -42,6 +44,8 @@ class Subscription {
   // Subscribes to the client's channel, now and on later connections. `waiter` is the id by which the nodes'
   // wait queues know the client. It must be the same in every call.
   void want(core::Waiter waiter);
+  // Subscribes to notices instead. `heard` gets the text of each.
+  void want_notices(std::string channel, std::function<void(std::string_view)> heard);
   // Call these when the node's connection is up, or down.
   void on_up();
   void on_down();
@@ -64,6 +68,7 @@ class Subscription {
   std::string label_;
   Events events_;
   std::string channel_;  // empty until a caller waits
+  std::function<void(std::string_view)> notice_;
   bool up_ = false;
   bool asked_ = false;
   bool subscribed_ = false;

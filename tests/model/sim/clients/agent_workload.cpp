@@ -251,7 +251,7 @@ void AgentWorkload::acquire(std::size_t who) {
   options.ttl = std::max(world_.swarm.ttl_high, 60ms);
   options.wait = Millis{dice_.coin() ? 0 : dice_.between(1, 1000)};
   ++waiting_;
-  keeper_.leases.acquire(who, name, options, [this, who, name](const auto& lease) {
+  keeper_.leases.acquire(who, {{name}, options}, [this, who, name](const auto& lease) {
     --waiting_;
     if (!lease || !*lease) return think(who);
     const Token token = (*lease)->token;

@@ -1,0 +1,39 @@
+// The commands that a client's program (transaction.h) may use. Each group has a source file of its own.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string_view>
+
+#include "keeper/commands/transaction.h"
+
+namespace redlock::keeper {
+
+inline constexpr Millis kMillisecond{1};
+inline constexpr Millis kSecond{1000};
+inline constexpr const char* kNoInteger = "ERR value is not an integer or out of range";
+inline constexpr const char* kSyntaxError = "ERR syntax error";
+
+struct Command {
+  // Which words after the command's name are keys.
+  enum class Keys : std::uint8_t { none, first, all, every_other };
+  enum class Use : std::uint8_t { reads, writes };
+
+  std::string_view name;
+  // The limits for the number of words, including the name; 0 means no limit.
+  std::size_t least;
+  std::size_t most;
+  Use use;
+  Reply (*run)(Transaction&, const Words&);
+  Keys keys = Keys::first;
+};
+
+std::span<const Command> key_commands();  // for keys of any type, and those without a key
+std::span<const Command> string_commands();
+std::span<const Command> member_commands();  // for hashes, sorted sets and signals
+
+// Fails the program, since a command would overwrite this lock.
+Reply refuse_theft(Transaction& keys, const std::string& key);
+
+}  // namespace redlock::keeper

@@ -1,0 +1,147 @@
+// The commands for keys of any type, and those without a key.
+#include <algorithm>
+#include <cstdint>
+#include <string>
+
+#include "keeper/commands/command_table.h"
+#include "keeper/state/number.h"
+
+namespace redlock::keeper {
+namespace {
+
+// A script that finds another owner in a hash answers with the key's life, and its client sleeps for that long or
+// until a message comes. Messages may be lost, and programs that use the library send none. So such a script is told
+// at most these times.
+constexpr Millis kLongestSleep{1000};
+constexpr Millis kLongestSleepForForeign{100};
+
+Reply remove(Transaction& keys, const Words& words) {
+  std::int64_t removed = 0;
+  for (std::size_t i = 1; i < words.size(); ++i) {
+    Key& key = keys.at(words[i]);
+    key.is_deleted = true;
+    if (!key.exists) continue;
+    if (!keys.sees(words[i])) return Transaction::wait();
+    if (key.is_foreign()) continue;
+    key.exists = false;
+    key.changed = true;
+    ++removed;
+  }
+  return Reply::integer(removed);
+}
+
+Reply exists(Transaction& keys, const Words& words) {
+  std::int64_t found = 0;
+  for (std::size_t i = 1; i < words.size(); ++i) found += keys.at(words[i]).exists ? 1 : 0;
+  return Reply::integer(found);
+}
+
+Reply type(Transaction& keys, const Words& words) {
+  const Key& key = keys.at(words[1]);
+  if (!key.exists) return Reply::status("none");
+  if (!keys.sees(words[1])) return Transaction::wait();
+  switch (key.contents.type) {
+    case Contents::Type::hash:
+      return Reply::status("hash");
+    case Contents::Type::sorted_set:
+      return Reply::status("zset");
+    case Contents::Type::signal:
+      return Reply::status("list");
+    case Contents::Type::string:
+      break;
+  }
+  return Reply::status("string");
+}
+
+template <const Millis& Unit>
+Reply time_left(Transaction& keys, const Words& words) {
+  const Key& key = keys.at(words[1]);
+  if (!key.exists) return Reply::integer(-2);
+  if (!keys.sees_life(words[1])) return Transaction::wait();
+  Millis life = key.life;
+  if (key.is_others && keys.is_in_script && Unit == kMillisecond)
+    life = std::min(life, key.is_foreign() ? kLongestSleepForForeign : kLongestSleep);
+  return Reply::integer(life == kEndless ? -1 : (life + Unit / 2) / Unit);
+}
+
+template <const Millis& Unit, bool IsMoment>
+Reply expire(Transaction& keys, const Words& words) {
+  const std::string option = words.size() == 4 ? upper(words[3]) : "";
+  if (words.size() == 4 && option != "NX" && option != "XX" && option != "GT" && option != "LT")
+    return Reply::error("ERR Unsupported option " + words[3]);
+  const auto wished = keys.life(words[2], Unit, IsMoment);
+  if (!wished) return Reply::error(kNoInteger);
+  Key& key = keys.at(words[1]);
+  if (!key.exists) return Reply::integer(0);
+  if (!(option.empty() ? keys.sees(words[1]) : keys.sees_life(words[1]))) return Transaction::wait();
+  const bool refused = (option == "NX" && key.life != kEndless) || (option == "XX" && key.life == kEndless) ||
+                       (option == "GT" && *wished <= key.life) || (option == "LT" && *wished >= key.life);
+  if (refused || key.is_foreign()) return Reply::integer(0);
+  key.changed = key.sets_life = true;
+  key.exists = *wished > Millis{0};
+  key.life = *wished;
+  return Reply::integer(1);
+}
+
+Reply persist(Transaction& keys, const Words& words) {
+  Key& key = keys.at(words[1]);
+  if (!key.exists) return Reply::integer(0);
+  if (!keys.sees_life(words[1])) return Transaction::wait();
+  if (key.life == kEndless || key.is_foreign()) return Reply::integer(0);
+  key.changed = key.sets_life = true;
+  key.life = kEndless;
+  return Reply::integer(1);
+}
+
+Reply time(Transaction& keys, const Words& /*words*/) {
+  const auto micros = keys.read_clock().count();
+  return Reply::array(
+      {Reply::bulk(std::to_string(micros / 1000000)), Reply::bulk(std::to_string(micros % 1000000))});
+}
+
+// The choice lasts until the script ends.
+Reply select(Transaction& keys, const Words& words) {
+  if (!keys.is_in_script) return keys.fail("ERR SELECT must come before MULTI");
+  const auto number = read_number<std::uint32_t>(words[1]);
+  if (!number || *number >= LockPlace::kDatabases) return Reply::error("ERR DB index is out of range");
+  keys.database = *number;
+  return Reply::ok();
+}
+
+Reply publish(Transaction& keys, const Words& words) {
+  return keys.publish({words[1], words[2]});
+}
+
+// Outside of programs, the agent answers INCR with a fencing token (keeper/locks/leases.h).
+Reply count(Transaction& keys, const Words& /*words*/) {
+  return keys.fail(
+      "ERR 'INCR' does not work in a script or a transaction. For a fencing token, use REDLOCK.FENCE");
+}
+
+}  // namespace
+
+std::span<const Command> key_commands() {
+  using enum Command::Use;
+  using Keys = Command::Keys;
+
+  static constexpr Command kCommands[] = {
+      {"DEL", 2, 0, writes, remove, Keys::all},
+      {"UNLINK", 2, 0, writes, remove, Keys::all},
+      {"EXISTS", 2, 0, reads, exists, Keys::all},
+      {"TYPE", 2, 2, reads, type},
+      {"TTL", 2, 2, reads, time_left<kSecond>},
+      {"PTTL", 2, 2, reads, time_left<kMillisecond>},
+      {"EXPIRE", 3, 4, writes, expire<kSecond, false>},
+      {"PEXPIRE", 3, 4, writes, expire<kMillisecond, false>},
+      {"EXPIREAT", 3, 4, writes, expire<kSecond, true>},
+      {"PEXPIREAT", 3, 4, writes, expire<kMillisecond, true>},
+      {"PERSIST", 2, 2, writes, persist},
+      {"TIME", 1, 1, reads, time, Keys::none},
+      {"SELECT", 2, 2, reads, select, Keys::none},
+      {"PUBLISH", 3, 3, writes, publish, Keys::none},
+      {"INCR", 2, 2, writes, count, Keys::none},
+  };
+  return kCommands;
+}
+
+}  // namespace redlock::keeper

@@ -1,0 +1,286 @@
+// The commands for a lock whose value is a hash or a sorted set, and for the list that signals a release. A lock has
+// one owner. So a hash has one field, and only a program that has found one of its members may add to a sorted set.
+// A foreign lock appears as a key with one member that nobody knows.
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <cmath>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "keeper/commands/command_table.h"
+#include "keeper/state/number.h"
+#include "redlock/name.h"
+
+namespace redlock::keeper {
+namespace {
+
+using Type = Contents::Type;
+
+// Limits the time of a command. Libraries store an owner and a flag.
+constexpr std::size_t kMostMembers = 16;
+
+Reply count_of(std::size_t count) {
+  return Reply::integer(static_cast<std::int64_t>(count));
+}
+
+// Runs a command on the key words[1], once its holder is known and its type is right.
+template <Type Of, Reply (*Run)(Transaction&, Key&, const Words&)>
+Reply typed(Transaction& keys, const Words& words) {
+  if (auto refusal = keys.refusal(words[1], Of)) return std::move(*refusal);
+  Key& key = keys.at(words[1]);
+  if (!key.exists) key.contents = {Of};
+  key.relied_on = true;
+  return Run(keys, key, words);
+}
+
+// Returns the value of this member, or null.
+const std::string* find(Key& key, const std::string& member) {
+  const auto found = key.contents.members.find(member);
+  if (found == key.contents.members.end()) return nullptr;
+  key.compared = true;
+  return &found->second;
+}
+
+// Returns the error that ends the program if the lock would have another owner besides its own.
+std::optional<Reply> store(Transaction& keys, const std::string& name, const std::string& member,
+                           std::string value) {
+  Key& key = keys.at(name);
+  auto& members = key.contents.members;
+  const bool is_own = (key.compared || key.changed) && members.size() < kMostMembers;
+  const bool may_join = key.contents.type == Type::sorted_set && is_own;
+  if (key.is_foreign() || (key.exists && !members.contains(member) && !may_join))
+    return keys.fail("ERR '" + printable(name) +
+                     "' would have several owners, as a semaphore or a lock for readers has; use "
+                     "REDLOCK.ACQUIRE with PERMITS or SHARED");
+  if (!std::exchange(key.exists, true)) {
+    key.life = kEndless;
+    key.sets_life = true;
+  }
+  key.changed = true;
+  key.is_pushed = false;
+  members[member] = std::move(value);
+  return std::nullopt;
+}
+
+void erase(Key& key, const std::string& member) {
+  key.contents.members.erase(member);
+  key.changed = true;
+  key.exists = !key.contents.members.empty();
+}
+
+Reply remove_members(Transaction& /*keys*/, Key& key, const Words& words) {
+  std::size_t removed = 0;
+  for (std::size_t i = 2; i < words.size(); ++i) {
+    if (find(key, words[i]) == nullptr) continue;
+    erase(key, words[i]);
+    ++removed;
+  }
+  return count_of(removed);
+}
+
+Reply value_of(Transaction& /*keys*/, Key& key, const Words& words) {
+  const std::string* const value = find(key, words[2]);
+  key.is_others = value == nullptr && key.contents.type != Type::sorted_set;
+  return value == nullptr ? Reply::nil() : Reply::bulk(*value);
+}
+
+Reply size(Transaction& /*keys*/, Key& key, const Words& /*words*/) {
+  return count_of(key.is_foreign() ? 1 : key.contents.members.size());
+}
+
+// ---- hashes
+
+Reply has_field(Transaction& keys, Key& key, const Words& words) {
+  return count_of(value_of(keys, key, words) == Reply::nil() ? 0 : 1);
+}
+
+Reply set_fields(Transaction& keys, Key& key, const Words& words) {
+  if (words.size() % 2 != 0) return wrong_number(words);
+  const std::size_t before = key.contents.members.size();
+  for (std::size_t i = 2; i < words.size(); i += 2)
+    if (auto error = store(keys, words[1], words[i], words[i + 1])) return std::move(*error);
+  return upper(words[0]) == "HMSET" ? Reply::ok() : count_of(key.contents.members.size() - before);
+}
+
+Reply set_missing_field(Transaction& keys, Key& key, const Words& words) {
+  return key.is_foreign() || key.contents.members.contains(words[2]) ? count_of(0)
+                                                                     : set_fields(keys, key, words);
+}
+
+Reply add_to_field(Transaction& keys, Key& key, const Words& words) {
+  const auto step = read_number<std::int64_t>(words[3]);
+  if (!step) return Reply::error(kNoInteger);
+  const std::string* const stored = find(key, words[2]);
+  const auto before = stored == nullptr ? 0 : read_number<std::int64_t>(*stored);
+  if (!before) return Reply::error("ERR hash value is not an integer");
+  std::int64_t sum = 0;
+  if (__builtin_add_overflow(*before, *step, &sum))
+    return Reply::error("ERR increment or decrement would overflow");
+  return store(keys, words[1], words[2], std::to_string(sum)).value_or(Reply::integer(sum));
+}
+
+template <bool WithValues>
+Reply all_fields(Transaction& /*keys*/, Key& key, const Words& /*words*/) {
+  key.compared = key.compared || key.exists;
+  std::vector<Reply> parts;
+  const auto add = [&](const std::string& field, const std::string& value) {
+    parts.push_back(Reply::bulk(field));
+    if (WithValues) parts.push_back(Reply::bulk(value));
+  };
+  if (key.is_foreign()) add(key.contents.text, "1");
+  for (const auto& [field, value] : key.contents.members) add(field, value);
+  return WithValues ? Reply::map(std::move(parts)) : Reply::array(std::move(parts));
+}
+
+// ---- sorted sets
+
+std::optional<double> read_score(std::string_view text) {
+  if (text.starts_with('+')) text.remove_prefix(1);
+  const auto score = read_number<double>(text);
+  return score && !std::isnan(*score) ? score : std::nullopt;
+}
+
+std::string score_text(double score) {
+  std::array<char, 32> text{};
+  const bool is_whole = std::abs(score) < 1e17 && score == std::floor(score);
+  const auto end = is_whole ? std::to_chars(text.begin(), text.end(), score, std::chars_format::fixed)
+                            : std::to_chars(text.begin(), text.end(), score);
+  return {text.begin(), end.ptr};
+}
+
+Reply add_members(Transaction& keys, Key& key, const Words& words) {
+  const std::string option = upper(words[2]);
+  const std::size_t first = option == "NX" || option == "XX" ? 3 : 2;
+  if ((words.size() - first) % 2 != 0) return Reply::error(kSyntaxError);
+  for (std::size_t i = first; i < words.size(); i += 2)
+    if (!read_score(words[i])) return Reply::error("ERR value is not a valid float");
+  const std::size_t before = key.contents.members.size();
+  for (std::size_t i = first; i < words.size(); i += 2) {
+    if (option == (key.contents.members.contains(words[i + 1]) ? "NX" : "XX")) continue;
+    if (auto error = store(keys, words[1], words[i + 1], score_text(*read_score(words[i]))))
+      return std::move(*error);
+  }
+  return count_of(key.contents.members.size() - before);
+}
+
+// Returns the members whose scores are between words[2] and words[3]. A limit that begins with "(" is left out.
+std::optional<Words> in_range(const Key& key, const Words& words) {
+  const bool above = words[2].starts_with('(');
+  const bool below = words[3].starts_with('(');
+  const auto low = read_score(std::string_view(words[2]).substr(above ? 1 : 0));
+  const auto high = read_score(std::string_view(words[3]).substr(below ? 1 : 0));
+  if (!low || !high) return std::nullopt;
+  Words found;
+  for (const auto& [member, text] : key.contents.members) {
+    const double score = read_score(text).value_or(0);
+    if ((above ? score > *low : score >= *low) && (below ? score < *high : score <= *high))
+      found.push_back(member);
+  }
+  return found;
+}
+
+constexpr const char* kNoRange = "ERR min or max is not a float";
+
+Reply count_range(Transaction& /*keys*/, Key& key, const Words& words) {
+  const auto found = in_range(key, words);
+  return found ? count_of(key.is_foreign() ? 1 : found->size()) : Reply::error(kNoRange);
+}
+
+// Libraries store the end of a lock as a score, and compare it with TIME. On one Redis that is one clock, but agents'
+// clocks may differ. So an owner is never removed by an agent's clock. The lock ends with its key instead (rule A1).
+Reply remove_range(Transaction& keys, Key& key, const Words& words) {
+  const auto found = in_range(key, words);
+  if (!found) return Reply::error(kNoRange);
+  if (!found->empty() && keys.has_read_clock()) {
+    if (key.life != kEndless) return count_of(0);
+    return keys.fail("ERR '" + printable(words[1]) +
+                     "' would end by the clock of an agent; let its key expire");
+  }
+  for (const std::string& member : *found) erase(key, member);
+  return count_of(found->size());
+}
+
+template <bool Reversed>
+Reply by_rank(Transaction& /*keys*/, Key& key, const Words& words) {
+  if (words.size() == 5 && upper(words[4]) != "WITHSCORES") return Reply::error(kSyntaxError);
+  const auto from = read_number<std::int64_t>(words[2]);
+  const auto to = read_number<std::int64_t>(words[3]);
+  if (!from || !to) return Reply::error(kNoInteger);
+  std::vector<std::pair<double, std::string>> sorted;
+  if (key.is_foreign()) sorted.emplace_back(HUGE_VAL, key.contents.text);
+  for (const auto& [member, score] : key.contents.members)
+    sorted.emplace_back(read_score(score).value_or(0), member);
+  std::ranges::sort(sorted);
+  if (Reversed) std::ranges::reverse(sorted);
+  const std::int64_t count = std::ssize(sorted);
+  const auto place = [count](std::int64_t at) { return at < 0 ? count + at : at; };
+  Reply found = Reply::array({});
+  for (std::int64_t at = std::max<std::int64_t>(place(*from), 0); at <= std::min(place(*to), count - 1);
+       ++at) {
+    const auto& [score, member] = sorted[static_cast<std::size_t>(at)];
+    found.parts.push_back(Reply::bulk(member));
+    if (words.size() == 5) found.parts.push_back(Reply::bulk(score_text(score)));
+  }
+  return found;
+}
+
+// ---- signals
+
+// Does not ask what the key holds now. The signal is set later, and only if the key is no lock.
+Reply push(Transaction& keys, const Words& words) {
+  Key& key = keys.at(words[1]);
+  if (words.size() > 3 || (key.is_pushed && key.exists))
+    return keys.fail("ERR the list '" + printable(words[1]) +
+                     "' may have one element, as a signal. For semaphores, use REDLOCK.ACQUIRE");
+  key.exists = key.changed = key.is_pushed = key.sets_life = true;
+  key.contents = {Type::signal, words[2]};
+  key.life = kEndless;
+  return count_of(1);
+}
+
+Reply pop(Transaction& /*keys*/, Key& key, const Words& /*words*/) {
+  if (!key.exists || key.is_foreign()) return Reply::nil();
+  key.exists = false;
+  key.changed = key.compared = true;
+  return Reply::bulk(key.contents.text);
+}
+
+}  // namespace
+
+std::span<const Command> member_commands() {
+  using enum Command::Use;
+  constexpr Type kHash = Type::hash;
+  constexpr Type kSet = Type::sorted_set;
+
+  static constexpr Command kCommands[] = {
+      {"HSET", 4, 0, writes, typed<kHash, set_fields>},
+      {"HMSET", 4, 0, writes, typed<kHash, set_fields>},
+      {"HSETNX", 4, 4, writes, typed<kHash, set_missing_field>},
+      {"HINCRBY", 4, 4, writes, typed<kHash, add_to_field>},
+      {"HDEL", 3, 0, writes, typed<kHash, remove_members>},
+      {"HGET", 3, 3, reads, typed<kHash, value_of>},
+      {"HEXISTS", 3, 3, reads, typed<kHash, has_field>},
+      {"HLEN", 2, 2, reads, typed<kHash, size>},
+      {"HKEYS", 2, 2, reads, typed<kHash, all_fields<false>>},
+      {"HGETALL", 2, 2, reads, typed<kHash, all_fields<true>>},
+      {"ZADD", 4, 0, writes, typed<kSet, add_members>},
+      {"ZREM", 3, 0, writes, typed<kSet, remove_members>},
+      {"ZREMRANGEBYSCORE", 4, 4, writes, typed<kSet, remove_range>},
+      {"ZSCORE", 3, 3, reads, typed<kSet, value_of>},
+      {"ZCARD", 2, 2, reads, typed<kSet, size>},
+      {"ZCOUNT", 4, 4, reads, typed<kSet, count_range>},
+      {"ZRANGE", 4, 5, reads, typed<kSet, by_rank<false>>},
+      {"ZREVRANGE", 4, 5, reads, typed<kSet, by_rank<true>>},
+      {"LPUSH", 3, 0, writes, push},
+      {"RPUSH", 3, 0, writes, push},
+      {"LPOP", 2, 2, writes, typed<Type::signal, pop>},
+      {"RPOP", 2, 2, writes, typed<Type::signal, pop>},
+  };
+  return kCommands;
+}
+
+}  // namespace redlock::keeper

@@ -1,0 +1,205 @@
+// The commands for a lock whose value is a string.
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "keeper/commands/command_table.h"
+#include "keeper/state/number.h"
+#include "keeper/state/value.h"
+
+namespace redlock::keeper {
+namespace {
+
+constexpr auto kString = Contents::Type::string;
+
+Reply get(Transaction& keys, const Words& words) {
+  Key& key = keys.at(words[1]);
+  if (!key.exists) return Reply::nil();
+  if (auto refusal = keys.refusal(words[1], kString)) return std::move(*refusal);
+  key.compared = true;
+  return Reply::bulk(key.contents.text);
+}
+
+struct SetOptions {
+  bool if_missing = false;
+  bool if_exists = false;
+  bool wants_old = false;
+  bool keeps_life = false;
+  std::optional<std::string> expected{};
+  std::optional<Millis> life{};
+
+  [[nodiscard]] bool has_condition() const { return if_exists || expected; }
+};
+
+expected<SetOptions, const char*> read_options(const Transaction& keys, const Words& words) {
+  using Wrong = unexpected<const char*>;
+  SetOptions options;
+  for (std::size_t i = 3; i < words.size(); ++i) {
+    const std::string option = upper(words[i]);
+    const bool has_value = i + 1 < words.size();
+    const bool is_time = option == "EX" || option == "PX" || option == "EXAT" || option == "PXAT";
+    if (option == "NX" && !options.if_exists) {
+      options.if_missing = true;
+    } else if (option == "XX" && !options.if_missing) {
+      options.if_exists = true;
+    } else if (option == "GET") {
+      options.wants_old = true;
+    } else if (option == "KEEPTTL" && !options.life) {
+      options.keeps_life = true;
+    } else if (option == "IFEQ" && has_value) {
+      options.expected = words[++i];
+    } else if (is_time && has_value && !options.keeps_life) {
+      options.life =
+          keys.life(words[++i], option.front() == 'E' ? kSecond : kMillisecond, option.size() == 4);
+      if (!options.life) return Wrong(kNoInteger);
+      if (read_number<std::int64_t>(words[i]) <= 0) return Wrong("ERR invalid expire time in 'set' command");
+    } else {
+      return Wrong(kSyntaxError);
+    }
+  }
+  return options;
+}
+
+// Returns the reply to a SET that must leave this existing key as it is.
+std::optional<Reply> keep(Transaction& keys, const Words& words, const SetOptions& options) {
+  const Key& key = keys.at(words[1]);
+  if (options.if_missing) return options.wants_old ? get(keys, words) : Reply::nil();
+  if (!keys.sees(words[1])) return Transaction::wait();
+  if (options.wants_old || options.expected)
+    if (auto refusal = keys.refusal(words[1], kString)) return refusal;
+  if (options.has_condition() && key.is_foreign()) return Reply::nil();
+  if (options.expected && key.contents.text != *options.expected)
+    return options.wants_old ? Reply::bulk(key.contents.text) : Reply::nil();
+  const bool is_same = key.contents == Contents{kString, words[2]};
+  const bool is_own = key.compared || options.has_condition() || key.changed || is_same;
+  if (key.is_foreign() || !is_own) return refuse_theft(keys, words[1]);
+  return std::nullopt;
+}
+
+// Libraries test whether a script may write after TIME by setting a key for 1 ms, all of their processes the same one.
+// Nobody can rely on such a key, so the nodes are not asked.
+bool is_probe(const Transaction& keys, const Words& words, const SetOptions& options) {
+  return keys.has_read_clock() && words.size() == 5 && options.life == kMillisecond &&
+         !keys.has_used(words[1]);
+}
+
+Reply set(Transaction& keys, const Words& words) {
+  const auto options = read_options(keys, words);
+  if (!options) return Reply::error(options.error());
+  if (words[2].size() > Value::kMostBytes)
+    return keys.fail("ERR the value of a lock has at most " + std::to_string(Value::kMostBytes) +
+                     " bytes; this one has " + std::to_string(words[2].size()));
+  if (is_probe(keys, words, *options)) return Reply::ok();
+  Key& key = keys.at(words[1]);
+  if (options->has_condition() && !key.exists) return Reply::nil();
+  if (key.exists)
+    if (auto reply = keep(keys, words, *options)) return std::move(*reply);
+  Reply reply = !options->wants_old ? Reply::ok()
+                : key.exists        ? Reply::bulk(key.contents.text)
+                                    : Reply::nil();
+  if (!options->keeps_life || !key.exists) {
+    key.life = options->life.value_or(kEndless);
+    key.sets_life = true;
+  }
+  key.exists = key.life > Millis{0};
+  key.contents = {kString, words[2]};
+  key.changed = true;
+  key.is_pushed = false;
+  return reply;
+}
+
+Reply set_if_missing(Transaction& keys, const Words& words) {
+  const Reply done = set(keys, {"SET", words[1], words[2], "NX"});
+  return done.is_error() ? done : Reply::integer(done.kind == Reply::Kind::status ? 1 : 0);
+}
+
+template <bool InSeconds>
+Reply set_with_life(Transaction& keys, const Words& words) {
+  return set(keys, {"SET", words[1], words[3], InSeconds ? "EX" : "PX", words[2]});
+}
+
+template <bool IfAllMissing>
+Reply set_many(Transaction& keys, const Words& words) {
+  if (words.size() % 2 == 0) return wrong_number(words);
+  for (std::size_t i = 1; IfAllMissing && i < words.size(); i += 2)
+    if (keys.at(words[i]).exists) return Reply::integer(0);
+  for (std::size_t i = 1; i < words.size(); i += 2)
+    if (Reply done = set(keys, {"SET", words[i], words[i + 1]}); done.is_error()) return done;
+  return IfAllMissing ? Reply::integer(1) : Reply::ok();
+}
+
+Reply get_many(Transaction& keys, const Words& words) {
+  constexpr std::size_t kMostBytes = 2U << 20U;
+  Reply values = Reply::array({});
+  bool sees_all = true;
+  std::size_t bytes = 0;
+  for (std::size_t i = 1; i < words.size(); ++i) {
+    sees_all = keys.sees(words[i]) && sees_all;
+    Reply value = get(keys, {"GET", words[i]});
+    if ((bytes += value.text.size()) > kMostBytes) return keys.fail("ERR the answer is too large");
+    keys.at(words[i]).relied_on = true;  // a key of another type also reads as nil
+    values.parts.push_back(value.is_error() ? Reply::nil() : std::move(value));
+  }
+  return sees_all ? values : Transaction::wait();
+}
+
+Reply get_range(Transaction& keys, const Words& words) {
+  const auto from = read_number<std::int64_t>(words[2]);
+  const auto to = read_number<std::int64_t>(words[3]);
+  if (!from || !to) return Reply::error(kNoInteger);
+  Reply value = get(keys, words);
+  if (value.is_error()) return value;
+  const auto size = static_cast<std::int64_t>(value.text.size());
+  const auto place = [size](std::int64_t at) { return std::max<std::int64_t>(at < 0 ? size + at : at, 0); };
+  const std::int64_t first = place(*from);
+  const std::int64_t last = std::min(place(*to), size - 1);
+  if (first > last || (*to < 0 && *from < 0 && *from > *to)) return Reply::bulk("");
+  return Reply::bulk(
+      value.text.substr(static_cast<std::size_t>(first), static_cast<std::size_t>(last - first + 1)));
+}
+
+Reply length(Transaction& keys, const Words& words) {
+  const Reply value = get(keys, words);
+  return value.is_error() ? value : Reply::integer(static_cast<std::int64_t>(value.text.size()));
+}
+
+Reply get_and_remove(Transaction& keys, const Words& words) {
+  Reply value = get(keys, words);
+  if (value.kind == Reply::Kind::bulk) keys.execute({"DEL", words[1]});
+  return value;
+}
+
+Reply remove_if_equal(Transaction& keys, const Words& words) {
+  if (words.size() == 2) return keys.execute({"DEL", words[1]});
+  if (words.size() != 4 || upper(words[2]) != "IFEQ") return Reply::error(kSyntaxError);
+  Reply value = get(keys, words);
+  if (value.is_error()) return value;
+  return value == Reply::bulk(words[3]) ? keys.execute({"DEL", words[1]}) : Reply::integer(0);
+}
+
+}  // namespace
+
+std::span<const Command> string_commands() {
+  using enum Command::Use;
+  using Keys = Command::Keys;
+
+  static constexpr Command kCommands[] = {
+      {"SET", 3, 0, writes, set},
+      {"SETNX", 3, 3, writes, set_if_missing},
+      {"SETEX", 4, 4, writes, set_with_life<true>},
+      {"PSETEX", 4, 4, writes, set_with_life<false>},
+      {"MSET", 3, 0, writes, set_many<false>, Keys::every_other},
+      {"MSETNX", 3, 0, writes, set_many<true>, Keys::every_other},
+      {"GET", 2, 2, reads, get},
+      {"MGET", 2, 0, reads, get_many, Keys::all},
+      {"GETRANGE", 4, 4, reads, get_range},
+      {"STRLEN", 2, 2, reads, length},
+      {"GETDEL", 2, 2, writes, get_and_remove},
+      {"DELEX", 2, 4, writes, remove_if_equal},
+  };
+  return kCommands;
+}
+
+}  // namespace redlock::keeper
