@@ -127,6 +127,9 @@ Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOption
       channels_(keeper_.nodes.random().token.low, channel_events()),
       shared_{operations_, own_, channels_, signals_, journal_} {
   operations_.publish = [this](const keeper::Message& message) { channels_.publish(message); };
+  keeper_.leases.released_for_another = [this](const std::string& name, Token token) {
+    channels_.announce_release(name, token);
+  };
   operations_.signalled = [this](const std::string& name) { channels_.signal(name); };
   // The channel is among those that the documented users may use. Deployments with other prefixes have other ones.
   keeper_.nodes.all().each([&](core::Node node) {
@@ -148,6 +151,7 @@ Channels::Events Server::channel_events() {
     keeper_.nodes.all().each([&](core::Node node) { client_.host().link(node).announce(notice); });
   };
   events.signalled = [this](const std::string& name) { signals_.on_signal(name); };
+  events.released = [this](const std::string& name, Token token) { keeper_.leases.on_released(name, token); };
   events.hears_losses = [this](bool hears) {
     const auto report = [this](const std::string& name, const std::string& owner) {
       report_loss(name, owner);

@@ -25,6 +25,8 @@ redlock_test(sim_test GROUP main OPTIMISED SECONDS 60 SOURCES ${sim_tests} LINK 
 # Clients with different lists of nodes, and nodes that are replaced meanwhile.
 redlock_command_test(sim_lists GROUP main SECONDS 20 NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --lists --count ${seeds_with_lists})
 redlock_command_test(sim_agents GROUP main SECONDS 20 NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --agents --count ${seeds_with_lists})
+redlock_command_test(sim_libraries GROUP main SECONDS 20 NEEDS sim_run
+  COMMAND $<TARGET_FILE:sim_run> --libraries --count ${seeds_with_lists})
 function(redlock_agent_seed name seed) # further arguments are options of sim_run
   redlock_command_test(sim_agents_${name} GROUP main NEEDS sim_run
     COMMAND $<TARGET_FILE:sim_run> --agents --from ${seed} --count 1 ${ARGN})

@@ -1,7 +1,5 @@
 #include "agent/messages/channels.h"
 
-#include <fnmatch.h>
-
 #include <algorithm>
 #include <array>
 #include <span>
@@ -23,6 +21,7 @@ constexpr std::size_t kMostAgents = 10'000;
 // A notice is "KIND AGENT NUMBER SIZE " and then a name of that size, and the text.
 constexpr char kMessage = 'm';
 constexpr char kSignal = 's';
+constexpr char kRelease = 'r';  // the text is the token
 
 Reply confirmation(std::string what, Reply name, std::size_t count) {
   return Reply::push(
@@ -43,6 +42,8 @@ std::optional<std::string> Channels::refusal(std::uint64_t client, By by, const 
     if (name.size() > longest)
       return "ERR '" + printable(name.substr(0, 40)) + "...' has more than " + std::to_string(longest) +
              " bytes";
+    if (by == By::pattern && (!name.ends_with('*') || name.find_first_of("*?[\\") != name.size() - 1))
+      return "ERR redlock agent takes only patterns that are a text and one * at the end";
     if (by == By::pattern && !by_pattern_.contains(name) && ++patterns > kMostPatterns)
       return "ERR the clients of an agent may have " + std::to_string(kMostPatterns) + " different patterns";
   }
@@ -117,7 +118,7 @@ std::size_t Channels::deliver(const keeper::Message& message) {
   if (const auto found = by_name_.find(message.channel); found != by_name_.end())
     send(found->second, {Reply::bulk("message")});
   for (const auto& [pattern, to] : by_pattern_)
-    if (fnmatch(pattern.c_str(), message.channel.c_str(), 0) == 0)
+    if (message.channel.starts_with(std::string_view(pattern).substr(0, pattern.size() - 1)))
       send(to, {Reply::bulk("pmessage"), Reply::bulk(pattern)});
   return count;
 }
@@ -130,6 +131,10 @@ std::size_t Channels::publish(const keeper::Message& message) {
 void Channels::signal(const std::string& name) {
   announce(kSignal, name, "");
   events_.signalled(name);
+}
+
+void Channels::announce_release(const std::string& name, Token token) {
+  announce(kRelease, name, token.to_string());
 }
 
 void Channels::announce(char kind, const std::string& name, const std::string& text) {
@@ -158,6 +163,8 @@ void Channels::on_notice(std::string_view notice) {
   const std::string name(rest.substr(0, size));
   if (notice.front() == kMessage) deliver({name, std::string(rest.substr(size))});
   if (notice.front() == kSignal) events_.signalled(name);
+  if (notice.front() != kRelease) return;
+  if (const auto token = Token::parse(rest.substr(size))) events_.released(name, *token);
 }
 
 }  // namespace redlock::agent

@@ -7,10 +7,12 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 
 #include "agent/base/names.h"
 
@@ -22,9 +24,10 @@ class Channels {
   enum class By : std::uint8_t { name, pattern };
 
   struct Events {
-    std::function<void(std::string_view notice)> announce;   // sends a notice to all agents
-    std::function<void(const std::string& name)> signalled;  // some agent has set this signal
-    std::function<void(bool)> hears_losses;                  // whether kLost has a subscriber now
+    std::function<void(std::string_view notice)> announce;         // sends a notice to all agents
+    std::function<void(const std::string& name)> signalled;        // some agent has set this signal
+    std::function<void(const std::string& name, Token)> released;  // another agent has released this lease
+    std::function<void(bool)> hears_losses;                        // whether kLost has a subscriber now
   };
   // `id` is random. It tells this agent's notices from those of others.
   Channels(std::uint64_t id, Events events) : id_(id), events_(std::move(events)) {}
@@ -41,6 +44,7 @@ class Channels {
   std::size_t publish(const keeper::Message& message);
   std::size_t deliver(const keeper::Message& message);
   void signal(const std::string& name);
+  void announce_release(const std::string& name, Token token);
   // Call this with each notice from a node.
   void on_notice(std::string_view notice);
 

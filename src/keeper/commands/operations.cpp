@@ -341,13 +341,15 @@ void Operations::finish(const Shared& one, Reply reply) {
     }
   }
   if (one->error) return one->done(std::move(reply), std::nullopt);
-  for (const Change& change : one->signals) signal(change);
   if (publish) std::ranges::for_each(one->messages, publish);
-  one->done(std::move(reply), one->good_until);
+  one->missing = one->signals.size();
+  if (one->missing == 0) return one->done(std::move(reply), one->good_until);
+  one->reply = std::move(reply);
+  for (const Change& change : one->signals) signal(one, change);
 }
 
 // A signal is stored like a lock, so that exactly one client of any agent can take it away.
-void Operations::signal(const Change& change) {
+void Operations::signal(const Shared& one, const Change& change) {
   const LockPlace place = LockPlace::of(change.name);
   const auto set = [change, name = place.key](Transaction& keys) {
     Key& key = keys.at(name);
@@ -359,8 +361,9 @@ void Operations::signal(const Change& change) {
     return Reply::ok();
   };
   start({{place.key}, place.database, set},
-        [this, name = change.name](const Reply& /*reply*/, auto /*until*/) {
+        [this, one, name = change.name](const Reply& /*reply*/, auto /*until*/) {
           if (signalled) signalled(name);
+          if (--one->missing == 0) one->done(std::move(one->reply), one->good_until);
         });
 }
 

@@ -79,7 +79,7 @@ class Operations {
   void settle(const Shared& one);
   void undo_takes(Operation& one);
   void finish(const Shared& one, Reply reply);
-  void signal(const Change& change);
+  void signal(const Shared& one, const Change& change);
 
   Nodes& nodes_;
   Store& store_;

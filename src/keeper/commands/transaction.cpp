@@ -7,7 +7,6 @@
 #include <unordered_map>
 #include <utility>
 
-#include "core/api/lock_names.h"
 #include "keeper/commands/command_table.h"
 #include "keeper/state/number.h"
 #include "keeper/state/value.h"
@@ -20,6 +19,9 @@ namespace {
 constexpr std::int64_t kLongest = std::int64_t{1} << 52;
 // The longest life of a signal. So one that nobody takes does not become a long lock.
 constexpr Millis kSignalLife{5000};
+// The most signals and messages of one program.
+constexpr std::size_t kMostSignals = 16;
+constexpr std::size_t kMostMessages = 100;
 // A script may ask a server about itself with these, under redis.pcall, and go on after an error. That is not so for
 // other refused commands: a script that ignored their errors could report a lock that it has not stored.
 constexpr std::string_view kProbes[] = {"ACL",  "CLIENT", "CLUSTER", "COMMAND", "CONFIG", "HELLO",
@@ -182,8 +184,8 @@ Reply Transaction::publish(Message message) {
   if (message.channel.size() + message.text.size() > Message::kMostBytes)
     return fail("ERR a message and its channel have at most " + std::to_string(Message::kMostBytes) +
                 " bytes");
-  if (messages_.size() == core::kMostNames)
-    return fail("ERR a script may publish " + std::to_string(core::kMostNames) + " messages at most");
+  if (messages_.size() == kMostMessages)
+    return fail("ERR a script may publish " + std::to_string(kMostMessages) + " messages at most");
   messages_.push_back(std::move(message));
   return Reply::integer(0);
 }
@@ -269,6 +271,11 @@ void Transaction::check(const std::vector<Change>& changes) {
 
 // A list that is filled on its own holds the permits of a semaphore, or other data.
 void Transaction::check_signals() {
+  const std::vector<Change> all = signals();
+  const auto is_large = [](const Change& signal) { return signal.value.size() > Message::kMostBytes; };
+  if (all.size() > kMostSignals || std::ranges::any_of(all, is_large))
+    fail("ERR a script may fill " + std::to_string(kMostSignals) + " lists at most, each with " +
+         std::to_string(Message::kMostBytes) + " bytes");
   const auto pushed = std::ranges::find_if(keys_, [](const auto& entry) { return entry.second.is_pushed; });
   const auto releases = [](const auto& entry) { return entry.second.is_deleted && !entry.second.is_pushed; };
   if (pushed != keys_.end() && std::ranges::none_of(keys_, releases))

@@ -167,13 +167,24 @@ void Leases::release(const LockName& name, Token token, Released done) {
       return lease->second.call ? give_back(token, done) : remove(drop(token), token, done);
     locks_.look(name.str(), [this, name, token, done](const expected<KeyState, std::string>& state) {
       if (!state) return done(unexpected<std::string>(state.error()));
-      if (state->token == token) return remove(name.str(), token, done);
+      const auto tell = [this, name, token, done](const expected<bool, std::string>& had) {
+        if (released_for_another) released_for_another(name.str(), token);
+        done(had);
+      };
+      if (state->token == token) return remove(name.str(), token, tell);
       if (state->token != core::kOtherOwner) return done(false);
       // The token may have a share of the lock.
       nodes_.client().release_by_token(
-          name, token, [done](redlock::Released result, const auto&) { report(done, result); });
+          name, token, [tell](redlock::Released result, const auto&) { report(tell, result); });
     });
   });
+}
+
+void Leases::on_released(const std::string& name, Token token) {
+  const auto lease = leases_.find(token);
+  if (lease == leases_.end() || !lease->second.call || lease->second.change.name != name) return;
+  give_back(token, {});
+  lost_(name, token, "it was released or broken elsewhere");
 }
 
 void Leases::end(std::uint64_t client) {

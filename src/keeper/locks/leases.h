@@ -42,6 +42,10 @@ class Leases {
   // lock that is taken and released for this purpose.
   void count(const LockName& name, const Counting::Done& done);
   void release(const LockName& name, Token token, Released done);
+  // The watchdog of client::Client sets missing keys again. So an agent that releases another one's lease tells it,
+  // through `released_for_another`, which may be empty. That agent then calls on_released().
+  std::function<void(const std::string& name, Token token)> released_for_another;
+  void on_released(const std::string& name, Token token);
   // Call this when the client has disconnected. Cancels its calls, and releases its locks.
   void end(std::uint64_t client);
   // Reports all leases as lost, and leaves their keys to expire: their holders may still be at work.

@@ -127,7 +127,7 @@ void RedisNode::listen(const std::string& channel, const std::function<void(std:
 
 // Drops the notice if the node is behind, so that notices never take the room of requests for locks.
 void RedisNode::announce(std::string_view notice) {
-  constexpr int kMostUnanswered = 256;
+  constexpr int kMostUnanswered = 4096;
   if (unanswered_notices_ == kMostUnanswered || !connection_.is_up()) return;
   ++unanswered_notices_;
   std::string resp;

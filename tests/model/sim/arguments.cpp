@@ -17,7 +17,8 @@ constexpr std::string_view kUsage =
                [--keep-going]                          runs many seeds; stops at the first fault, or lists all
                [--expect KIND | --expect-two-holders | --expect-fault]
                                                        fails unless a seed has such a fault
-       always: [--unguarded] [--turns] [--several | --ring] [--lists | --agents] [--settle-percent N] [--apart-percent N]
+       always: [--unguarded] [--turns] [--several | --ring] [--lists | --agents | --libraries]
+               [--settle-percent N] [--apart-percent N]
        to shorten a history: [--without A,B,...] [--only crash.0,cut.3,... | none] [--nodes N]
                [--processes N] [--actors N] [--names N] [--calls N] [--until MS]
 )";
@@ -71,6 +72,7 @@ class Parser {
              {"--ring", &args_.ring},
              {"--lists", &args_.lists},
              {"--agents", &args_.agents},
+             {"--libraries", &args_.libraries},
              {"--trace", &args_.trace},
              {"--shrink", &args_.shrink},
              {"--keep-going", &args_.keep_going},
@@ -155,7 +157,8 @@ Swarm Arguments::drawn(std::uint64_t seed) const {
   auto swarm = ring ? Swarm::draw_ring(seed) : Swarm::draw(seed);
   if (several) swarm.use_several_names(seed);
   if (lists) swarm.use_lists(seed);
-  if (agents) swarm.use_agents(seed);
+  if (agents && !libraries) swarm.use_agents(seed);
+  if (libraries) swarm.use_libraries(seed);
   if (unguarded) swarm.guard = false;
   swarm.check_turns = turns;
   // An older client does not hand the lock to later waiters. With a short queue, that would happen all the
@@ -180,6 +183,7 @@ std::string Arguments::replay(std::uint64_t seed, const Smaller& with) const {
   if (ring) line += " --ring";
   if (lists) line += " --lists";
   if (agents) line += " --agents";
+  if (libraries) line += " --libraries";
   if (settle_percent != 100) line += " --settle-percent " + std::to_string(settle_percent);
   if (apart_percent != 5) line += " --apart-percent " + std::to_string(apart_percent);
   return line + with.flags();

@@ -29,10 +29,11 @@ struct Arguments {
   // ---- changes to the simulated system, whose other properties the seed decides (swarm.h)
   bool unguarded = false;
   bool turns = false;
-  bool several = false;  // some callers take several locks at once
-  bool ring = false;     // ten callers in a ring: each takes two neighbouring locks
-  bool lists = false;    // clients with different lists of nodes, and nodes that are replaced
-  bool agents = false;   // most processes are agents
+  bool several = false;    // some callers take several locks at once
+  bool ring = false;       // ten callers in a ring: each takes two neighbouring locks
+  bool lists = false;      // clients with different lists of nodes, and nodes that are replaced
+  bool agents = false;     // most processes are agents
+  bool libraries = false;  // and their clients do what lock libraries do
   std::uint64_t settle_percent = 100;
   std::uint64_t apart_percent = 5;
   Smaller smaller;  // leaves out parts of the run, to shorten its history (shrink.h)

@@ -109,6 +109,7 @@ std::vector<std::string> AgentHistory::faults(const World& world, const verify::
                           lock.at,
                           lock.at});
   std::vector<std::string> found = verify::breaches(commands);
+  for (std::string& fault : of_libraries.faults()) found.push_back(std::move(fault));
   const bool has_library = world.swarm.native_every > 0 || world.swarm.leases_per_million > 0;
   if (world.swarm.only_a_minority)
     for (std::string& fault : hurt_by_minority(world, *this, has_library)) found.push_back(std::move(fault));

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "model/sim/clients/library_history.h"
 #include "model/sim/world/world.h"
 #include "support/verify/history.h"
 #include "support/verify/one_redis.h"
@@ -20,6 +21,7 @@ struct AgentHistory {
   };
 
   std::vector<Entry> entries;
+  LibraryHistory of_libraries;
   std::vector<core::Micros> deaths;  // of agents
   std::size_t starts = 0;
   std::map<std::string, std::string>

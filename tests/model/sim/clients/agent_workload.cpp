@@ -68,8 +68,10 @@ AgentWorkload::AgentWorkload(World& world, AgentHistory& history, BareMajority& 
             end_lease(token);
           }),
       operations_(keeper_.nodes, keeper_.locks, false),
+      library_(world, history.of_libraries, process, keeper_, operations_),
       actors_(static_cast<std::size_t>(world.swarm.actors)) {
   history.note_start(process.truth(), world.swarm.max_ttl);
+  if (world.swarm.hears_losses) keeper_.locks.losses().report_to([](const auto&, const auto&) {});
   process.before_death = [this] { on_death(); };
 }
 
@@ -85,6 +87,7 @@ void AgentWorkload::on_death() {
 
 void AgentWorkload::start() {
   for (std::size_t who = 0; who < actors_.size(); ++who) think(who);
+  if (world_.swarm.libraries) library_.think();
 }
 
 void AgentWorkload::think(std::size_t who) {
@@ -131,7 +134,8 @@ void AgentWorkload::act(std::size_t who) {
     return use_two(who, Act::take, draw_value());
   const verify::Command command = draw(who);
   const bool waits = open_.size() >= 4 || !dice_.chance(world_.swarm.cancel_per_million);
-  const Millis life = command.kind == Act::extend && dice_.chance(100000) ? kKeepsLife : draw_life();
+  const bool may_keep_life = command.kind == Act::extend && world_.swarm.value_type == 's';
+  const Millis life = may_keep_life && dice_.chance(100000) ? kKeepsLife : draw_life();
   send(command, life, [this, who, waits](const verify::Command& answered) {
     Actor& actor = actors_[who];
     const std::string& value = answered.kind == Act::extend ? answered.next : answered.value;
@@ -147,6 +151,9 @@ void AgentWorkload::act(std::size_t who) {
 }
 
 void AgentWorkload::send(const verify::Command& command, Millis life, Then then) {
+  if (const auto type = static_cast<keeper::Contents::Type>(world_.swarm.value_type);
+      type != keeper::Contents::Type::string)
+    return run({command}, life, member_program_for(command, life, type), false, std::move(then));
   const bool may_watch = command.kind == Act::extend || command.kind == Act::release;
   if (may_watch && dice_.chance(world_.swarm.scripts_per_million))
     return watch(command, life, std::move(then));

@@ -13,6 +13,7 @@
 #include "keeper/commands/operations.h"
 #include "keeper/keeper.h"
 #include "model/sim/clients/agent_history.h"
+#include "model/sim/clients/library_workload.h"
 #include "model/sim/clients/process.h"
 #include "model/sim/nodes/bare_majority.h"
 
@@ -35,7 +36,7 @@ class AgentWorkload {
   void tidy_up();
   void stop() { is_stopped_ = true; }
   [[nodiscard]] bool idle() const {
-    return !process_.alive() || (open_.empty() && leases_.empty() && waiting_ == 0);
+    return !process_.alive() || (open_.empty() && leases_.empty() && waiting_ == 0 && library_.idle());
   }
 
  private:
@@ -73,6 +74,7 @@ class AgentWorkload {
   Dice dice_;
   keeper::Keeper keeper_;
   keeper::Operations operations_;
+  LibraryWorkload library_;
   std::vector<Actor> actors_;
   std::set<std::size_t> open_;  // entries of the history
   std::map<Token, Lease> leases_;

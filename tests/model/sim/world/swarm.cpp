@@ -301,6 +301,9 @@ std::string Swarm::describe() const {
         << " foreign_ppm=" << foreign_per_million << " leases_ppm=" << leases_per_million
         << " scripts_ppm=" << scripts_per_million << " reuses_values=" << reuses_values
         << " only_a_minority=" << only_a_minority << " rolls=" << rolls;
+  if (libraries)
+    out << " library_use=" << static_cast<int>(library_use) << " value_type=" << value_type
+        << " hears_losses=" << hears_losses;
   if (several > 0) out << " several=" << several << " ring_sections=" << ring_sections;
   return out.str();
 }

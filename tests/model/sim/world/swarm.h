@@ -128,6 +128,14 @@ struct Swarm {
   }
   void use_agents(std::uint64_t seed);
 
+  // ---- clients of agents that do what lock libraries do: see library_workload.h
+  enum class LibraryUse : std::uint8_t { either, twice, tokens };
+  bool libraries = false;
+  LibraryUse library_use = LibraryUse::either;
+  char value_type = 's';  // a keeper::Contents::Type, for the locks of agent_workload.h
+  bool hears_losses = false;
+  void use_libraries(std::uint64_t seed);
+
   // ---- rate errors of clocks, in parts per million; together they stay within the ttl/100 that the protocol
   // allows
   std::int64_t client_ppm_low = 0, client_ppm_high = 0;

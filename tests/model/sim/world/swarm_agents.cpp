@@ -68,4 +68,16 @@ void Swarm::use_agents(std::uint64_t seed) {
   scripts_per_million = dice.chance(300000) ? 300000 : 0;
 }
 
+void Swarm::use_libraries(std::uint64_t seed) {
+  Dice dice(seed ^ 0x11B5ULL);
+  use_agents(seed);
+  libraries = true;
+  library_use = static_cast<LibraryUse>(dice.below(3));
+  const char types[] = {'s', 'h', 'z'};
+  value_type = dice.pick(types);
+  if (value_type != 's') scripts_per_million = 0;
+  hears_losses = dice.chance(200000);
+  actors = 1;
+}
+
 }  // namespace redlock::sim

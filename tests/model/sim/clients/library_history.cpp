@@ -1,0 +1,27 @@
+#include "model/sim/clients/library_history.h"
+
+#include <algorithm>
+
+#include "support/verify/history.h"
+
+namespace redlock::sim {
+
+std::vector<std::string> LibraryHistory::faults() const {
+  std::vector<std::string> found;
+  for (auto later = sections.begin(); later != sections.end(); ++later)
+    for (auto earlier = sections.begin(); earlier != later; ++earlier) {
+      if (earlier->name != later->name) continue;
+      const auto both = [&] {
+        return later->name + " of " + earlier->who + " from " + verify::seconds(earlier->granted) +
+               ", and of " + later->who + " from " + verify::seconds(later->granted);
+      };
+      if (later->granted < std::min(earlier->until, later->until))
+        found.push_back("A1: two holders: " + both());
+      const bool have_tokens = earlier->fencing != core::kNoFencing && later->fencing != core::kNoFencing;
+      if (have_tokens && earlier->granted < later->asked && earlier->fencing >= later->fencing)
+        found.push_back("S5: the fencing token does not grow: " + both());
+    }
+  return found;
+}
+
+}  // namespace redlock::sim

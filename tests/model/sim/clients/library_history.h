@@ -1,0 +1,27 @@
+// What the clients of library_workload.h were told. No two may have one lock at a time (rule A1), and fencing tokens grow
+// from holder to holder (rule S5).
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "core/base/time.h"
+#include "core/messages/reply.h"
+
+namespace redlock::sim {
+
+struct LibraryHistory {
+  struct Section {
+    std::string name;
+    std::string who;
+    core::Micros asked;  // when the client asked for the lock
+    core::Micros granted;
+    core::Micros until;  // until when it relies on the lock
+    core::Fencing fencing = core::kNoFencing;
+  };
+  std::vector<Section> sections;
+
+  [[nodiscard]] std::vector<std::string> faults() const;
+};
+
+}  // namespace redlock::sim

@@ -1,0 +1,224 @@
+#include "model/sim/clients/library_workload.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace redlock::sim {
+
+using namespace std::chrono_literals;
+using core::Micros;
+using core::Millis;
+using keeper::Reply;
+using keeper::Transaction;
+
+namespace {
+
+constexpr std::uint64_t kConnection = 1000;  // AgentWorkload's clients have smaller numbers
+constexpr int kMostTriesToLeave = 3;
+
+std::string ms(Millis time) {
+  return std::to_string(time.count());
+}
+
+// As Symfony does, a sorted set has the lock's end by TIME as its score, and members whose end has come are removed.
+void store_member(Transaction& keys, const std::string& name, const std::string& owner, Millis life,
+                  bool is_hash) {
+  const bool ends = life != keeper::kEndless;
+  const auto end = std::chrono::floor<Millis>(keys.read_clock()) + (ends ? life : 0ms);
+  keys.execute(is_hash ? keeper::Words{"HSET", name, owner, "1"}
+                       : keeper::Words{"ZADD", name, ends ? ms(end) : "inf", owner});
+  if (ends) keys.execute({"PEXPIREAT", name, ms(end)});
+}
+
+}  // namespace
+
+keeper::Program member_program_for(const verify::Command& command, Millis life, keeper::Contents::Type type) {
+  using Kind = verify::Command::Kind;
+  const bool is_hash = type == keeper::Contents::Type::hash;
+  const auto script = [command, life, is_hash](Transaction& keys) {
+    const std::string& name = command.name;
+    if (!is_hash)
+      keys.execute({"ZREMRANGEBYSCORE", name, "-inf", ms(std::chrono::floor<Millis>(keys.read_clock()))});
+    if (command.kind == Kind::get) {
+      Reply all =
+          keys.execute(is_hash ? keeper::Words{"HKEYS", name} : keeper::Words{"ZRANGE", name, "0", "-1"});
+      return all.is_error() ? all : all.parts.empty() ? Reply::nil() : all.parts.front();
+    }
+    const bool takes = command.kind == Kind::take;
+    Reply found = keys.execute(takes ? keeper::Words{is_hash ? "HLEN" : "ZCARD", name}
+                                     : keeper::Words{is_hash ? "HDEL" : "ZREM", name, command.value});
+    if (found != Reply::integer(takes ? 0 : 1)) return found.is_error() ? found : Reply::nil();
+    if (command.kind != Kind::release)
+      store_member(keys, name, takes ? command.value : command.next, life, is_hash);
+    return Reply::ok();
+  };
+  return {{command.name}, 0, script};
+}
+
+LibraryWorkload::LibraryWorkload(World& world, LibraryHistory& history, Process& process,
+                                 keeper::Keeper& keeper, keeper::Operations& operations)
+    : world_(world),
+      history_(history),
+      process_(process),
+      keeper_(keeper),
+      operations_(operations),
+      dice_(world.dice_for(World::Luck::sharing, kConnection + static_cast<std::uint64_t>(process.id()))) {}
+
+void LibraryWorkload::think() {
+  is_busy_ = false;
+  process_.post(process_.truth() + dice_.skewed(world_.swarm.think_most), [this] { act(); });
+}
+
+void LibraryWorkload::act() {
+  const Swarm& swarm = world_.swarm;
+  if (world_.calm() || ++calls_ > swarm.calls_per_actor) return;
+  is_busy_ = true;
+  owner_ = process_.name() + "/" + std::to_string(calls_);
+  life_ =
+      std::min(Millis{dice_.between(swarm.ttl_low.count(), swarm.ttl_high.count())}, swarm.max_ttl * 9 / 10);
+  asked_ = process_.truth();
+  switch (swarm.library_use) {
+    case Swarm::LibraryUse::either:
+      return take_either();
+    case Swarm::LibraryUse::twice:
+      return enter_twice();
+    case Swarm::LibraryUse::tokens:
+      break;
+  }
+  const std::uint64_t choice = dice_.below(4);
+  choice == 0 ? acquire() : choice == 1 && swarm.in_order() ? count() : fence();
+}
+
+void LibraryWorkload::run(keeper::Words keys, Script script, Then then) {
+  world_.trace(process_.truth(), process_.name(), "SCRIPT", owner_, keys.front(), life_.count());
+  operations_.start({std::move(keys), 0, std::move(script)}, [this, then = std::move(then)](
+                                                                 const Reply& reply, auto /*good_until*/) {
+    world_.trace(process_.truth(), process_.name(), "RESULT", owner_, reply.number, reply.text);
+    then(reply);
+  });
+}
+
+std::size_t LibraryWorkload::enter(const std::string& name, Micros until) {
+  history_.sections.push_back({name, owner_, asked_, process_.truth(), until});
+  return history_.sections.size() - 1;
+}
+
+void LibraryWorkload::work(std::size_t first, std::size_t count, std::function<void()> then) {
+  process_.post(process_.truth() + dice_.skewed(world_.swarm.hold_most), [=, this] {
+    for (std::size_t at = first; at < first + count; ++at)
+      history_.sections[at].until = std::min(history_.sections[at].until, process_.truth());
+    then();
+  });
+}
+
+void LibraryWorkload::release(const std::string& key) {
+  run(
+      {key},
+      [key, owner = owner_](Transaction& keys) {
+        return keys.execute({"DELEX", key, "IFEQ", owner});
+      },
+      [this](const Reply& /*reply*/) { think(); });
+}
+
+// ---- a take that depends on another key
+
+void LibraryWorkload::take_either() {
+  const bool is_first = dice_.coin();
+  const std::string own = is_first ? "e0" : "e1";
+  const auto script = [own, other = is_first ? "e1" : "e0", owner = owner_, life = life_](Transaction& keys) {
+    if (keys.execute({"EXISTS", other}) != Reply::integer(0)) return Reply::nil();
+    return keys.execute({"SET", own, owner, "NX", "PX", ms(life)});
+  };
+  run({"e0", "e1"}, script, [this, own](const Reply& reply) {
+    if (reply != Reply::ok()) return think();
+    work(enter("e0 or e1", asked_ + life_), 1, [this, own] { release(own); });
+  });
+}
+
+// ---- a reentrant lock, as Redisson has it
+
+void LibraryWorkload::enter_twice() {
+  const auto script = [owner = owner_, life = life_](Transaction& keys) {
+    const Reply none = Reply::integer(0);
+    if (keys.execute({"EXISTS", "r"}) != none && keys.execute({"HEXISTS", "r", owner}) != Reply::integer(1))
+      return none;
+    Reply depth = keys.execute({"HINCRBY", "r", owner, "1"});
+    keys.execute({"PEXPIRE", "r", ms(life)});
+    return depth;
+  };
+  run({"r"}, script, [this, script](const Reply& once) {
+    if (once != Reply::integer(1)) return think();
+    const std::size_t section = enter("r", asked_ + life_);
+    run({"r"}, script,
+        [this, section](const Reply& twice) { twice == Reply::integer(2) ? leave(2, 0, section) : think(); });
+  });
+}
+
+void LibraryWorkload::leave(int depth, int tries, std::size_t section) {
+  const std::string latch = "latch " + owner_ + " " + std::to_string(depth);
+  const auto script = [latch, owner = owner_, life = life_](Transaction& keys) {
+    if (Reply done = keys.execute({"GET", latch}); done != Reply::nil()) return done;
+    if (Reply has = keys.execute({"HEXISTS", "r", owner}); has != Reply::integer(1)) return has;
+    const bool stays = keys.execute({"HINCRBY", "r", owner, "-1"}).number > 0;
+    keys.execute(stays ? keeper::Words{"PEXPIRE", "r", ms(life)} : keeper::Words{"DEL", "r"});
+    return keys.execute({"SET", latch, stays ? "0" : "1", "PX", ms(life)});
+  };
+  run({"r", latch}, script, [=, this](const Reply& reply) {
+    // A client also repeats a release whose answer it has not received.
+    const bool repeats = reply.is_error() || dice_.chance(200000);
+    if (repeats && tries < kMostTriesToLeave) return leave(depth, tries + 1, section);
+    depth == 1 ? think() : work(section, 1, [this, section] { leave(1, 0, section); });
+  });
+}
+
+// ---- fencing tokens
+
+void LibraryWorkload::fence() {
+  const auto script = [owner = owner_, life = life_](Transaction& keys) {
+    return keys.execute({"SET", "f", owner, "NX", "PX", ms(life)});
+  };
+  run({"f"}, script, [this](const Reply& reply) {
+    if (reply != Reply::ok()) return think();
+    const std::size_t section = enter("f", asked_ + life_);
+    keeper_.locks.fence("f", owner_, [this, section](const expected<core::Fencing, std::string>& fencing) {
+      world_.trace(process_.truth(), process_.name(), "FENCE", owner_, fencing.value_or(-1));
+      if (fencing && world_.swarm.in_order()) history_.sections[section].fencing = *fencing;
+      work(section, 1, [this] { release("f"); });
+    });
+  });
+}
+
+void LibraryWorkload::count() {
+  keeper_.leases.count(*LockName::make("c"), [this](const expected<core::Fencing, std::string>& number) {
+    world_.trace(process_.truth(), process_.name(), "COUNT", owner_, number.value_or(-1));
+    if (number) history_.sections[enter("c", Micros{0})].fencing = *number;
+    think();
+  });
+}
+
+void LibraryWorkload::acquire() {
+  keeper::Leases::Wish wish{{*LockName::make("f")}};
+  const bool wants_two = dice_.coin();
+  if (wants_two) wish.names.push_back(*LockName::make("g"));
+  if (!wants_two) wish.sharing = core::permits(1);
+  wish.options.ttl = std::max(life_, 60ms);
+  wish.options.wait = Millis{dice_.coin() ? 0 : dice_.between(1, 500)};
+  wish.options.fencing = wants_two && world_.swarm.in_order();
+  keeper_.leases.acquire(kConnection, wish, [this, wants_two](const auto& lease) {
+    if (!lease || !*lease) return think();
+    const client::Granted& granted = **lease;
+    world_.trace(process_.truth(), process_.name(), "LEASE", owner_, wants_two, granted.fencing);
+    // A frozen machine does not know how much time has passed.
+    const Micros until = world_.swarm.freeze_every == 0us ? process_.clocks().when(granted.valid_until) : 0us;
+    const std::size_t first = enter("f", until);
+    history_.sections[first].fencing = granted.fencing;
+    if (wants_two) enter("g", until);
+    work(first, wants_two ? 2 : 1, [this, token = granted.token] {
+      dice_.coin() ? keeper_.leases.end(kConnection)
+                   : keeper_.leases.release(*LockName::make("f"), token, [](const auto&) {});
+      think();
+    });
+  });
+}
+
+}  // namespace redlock::sim
