@@ -30,7 +30,8 @@ Connection::~Connection() {
 }
 
 void Connection::count() {
-  const std::size_t bytes = parser_.held() + (session_ ? session_->held() : 0) + pending_ + unread_;
+  const std::size_t bytes =
+      parser_.held() + (session_ ? session_->held() : 0) + pending_ + unread_ + output_.size();
   server_.buffered_ += bytes - std::exchange(counted_, bytes);
 }
 
@@ -127,6 +128,7 @@ void Connection::answer(std::uint64_t number, Reply reply, std::optional<core::I
     reply = Reply::error("ERR other clients have sent so much that the agent sends no large answer now");
   pending_ -= pending.cost;
   unread_ += pending.cost = size_of(reply);
+  if (reply.is_push()) ++pushes_;
   pending.reply = std::move(reply);
   pending.good_until = good_until;
   pending.protocol = session_->protocol();
@@ -134,12 +136,19 @@ void Connection::answer(std::uint64_t number, Reply reply, std::optional<core::I
   write_later();
 }
 
-// Queues a Pub/Sub message after the outstanding answers.
+// A message passes commands that still wait, so that a client hears of a lost lock in time. It never passes the answer
+// to a subscription, or an earlier message.
 void Connection::push(Reply message) {
   if (closed_) return;
-  if (unread_ >= 8 * kMostUnread) {  // as Redis does with a subscriber that reads nothing
+  // As Redis does with a subscriber that reads nothing.
+  if (unread_ + output_.size() >= (server_.is_short() ? kSureBytes : 8 * kMostUnread)) {
     close();
     return session_->turn_away();
+  }
+  if (pushes_ == 0) {
+    append(output_, message, session_->protocol());
+    count();
+    return write_later();
   }
   answers_.emplace_back();
   answer(first_ + answers_.size() - 1, std::move(message), {});
@@ -156,7 +165,8 @@ void Connection::write() {
     Pending& pending = answers_.front();
     if (pending.good_until && core::passed(*pending.good_until, server_.now()))
       pending.reply = Reply::error("NOQUORUM the lock was over before this answer could be sent");
-    if (pending.reply->kind != Reply::Kind::push && pending.reply->kind != Reply::Kind::several)
+    if (pending.reply->is_push()) --pushes_;
+    if (!pending.reply->is_push())
       journal_.on_answer(*pending.reply, pending.is_quiet, Journal::Clock::now());
     std::string& text = pending.reply->text;
     if (says_unavailable_ && pending.reply->is_error() &&

@@ -79,6 +79,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::string output_;
   std::size_t pending_ = 0;  // bytes of commands without an answer
   std::size_t unread_ = 0;   // bytes of answers that the client has not taken
+  std::size_t pushes_ = 0;   // messages and answers to subscriptions in `answers_`
   std::size_t counted_ = 0;  // this connection's share of Server::buffered_
   bool executing_ = false;
   bool will_write_ = false;

@@ -21,7 +21,7 @@ constexpr std::size_t kMostAgents = 10'000;
 // A notice is "KIND AGENT NUMBER SIZE " and then a name of that size, and the text.
 constexpr char kMessage = 'm';
 constexpr char kSignal = 's';
-constexpr char kRelease = 'r';  // the text is the token
+constexpr char kReleased = 'r';  // the text is the token
 
 Reply confirmation(std::string what, Reply name, std::size_t count) {
   return Reply::push(
@@ -134,7 +134,7 @@ void Channels::signal(const std::string& name) {
 }
 
 void Channels::announce_release(const std::string& name, Token token) {
-  announce(kRelease, name, token.to_string());
+  announce(kReleased, name, token.to_string());
 }
 
 void Channels::announce(char kind, const std::string& name, const std::string& text) {
@@ -163,7 +163,7 @@ void Channels::on_notice(std::string_view notice) {
   const std::string name(rest.substr(0, size));
   if (notice.front() == kMessage) deliver({name, std::string(rest.substr(size))});
   if (notice.front() == kSignal) events_.signalled(name);
-  if (notice.front() != kRelease) return;
+  if (notice.front() != kReleased) return;
   if (const auto token = Token::parse(rest.substr(size))) events_.released(name, *token);
 }
 

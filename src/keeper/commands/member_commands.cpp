@@ -61,7 +61,6 @@ std::optional<Reply> store(Transaction& keys, const std::string& name, const std
     key.sets_life = true;
   }
   key.changed = true;
-  key.is_pushed = false;
   members[member] = std::move(value);
   return std::nullopt;
 }
@@ -89,7 +88,7 @@ Reply value_of(Transaction& /*keys*/, Key& key, const Words& words) {
 }
 
 Reply size(Transaction& /*keys*/, Key& key, const Words& /*words*/) {
-  return count_of(key.is_foreign() ? 1 : key.contents.members.size());
+  return count_of(std::max<std::size_t>(key.contents.members.size(), key.exists ? 1 : 0));
 }
 
 // ---- hashes
@@ -233,7 +232,7 @@ Reply by_rank(Transaction& /*keys*/, Key& key, const Words& words) {
 // Does not ask what the key holds now. The signal is set later, and only if the key is no lock.
 Reply push(Transaction& keys, const Words& words) {
   Key& key = keys.at(words[1]);
-  if (words.size() > 3 || (key.is_pushed && key.exists))
+  if (words.size() > 3 || (key.changed && key.exists))
     return keys.fail("ERR the list '" + printable(words[1]) +
                      "' may have one element, as a signal. For semaphores, use REDLOCK.ACQUIRE");
   key.exists = key.changed = key.is_pushed = key.sets_life = true;
@@ -277,6 +276,7 @@ std::span<const Command> member_commands() {
       {"ZREVRANGE", 4, 5, reads, typed<kSet, by_rank<true>>},
       {"LPUSH", 3, 0, writes, push},
       {"RPUSH", 3, 0, writes, push},
+      {"LLEN", 2, 2, reads, typed<Type::signal, size>},
       {"LPOP", 2, 2, writes, typed<Type::signal, pop>},
       {"RPOP", 2, 2, writes, typed<Type::signal, pop>},
   };

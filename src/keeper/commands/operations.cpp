@@ -160,7 +160,7 @@ void Operations::confirm(const Shared& one) {
     const auto changes = transaction.changes();
     const auto is_made = [&](const Change& change) {
       const auto made = one->made.find(change.name);
-      return made != one->made.end() && is_same(change, made->second) && change.life == made->second.life;
+      return made != one->made.end() && is_same(change, made->second) && change.life <= made->second.life;
     };
     one->is_refused = !transaction.wanted().empty() || changes.size() != one->made.size() ||
                       !std::ranges::all_of(changes, is_made);

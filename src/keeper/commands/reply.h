@@ -35,6 +35,7 @@ struct Reply {
   // Separate answers to one command, as SUBSCRIBE gives for its channels.
   static Reply several(std::vector<Reply> parts) { return {Kind::several, 0, {}, std::move(parts)}; }
 
+  [[nodiscard]] bool is_push() const { return kind == Kind::push || kind == Kind::several; }
   [[nodiscard]] bool is_error() const { return kind == Kind::error; }
   friend bool operator==(const Reply&, const Reply&) = default;
 };

@@ -106,7 +106,6 @@ Reply set(Transaction& keys, const Words& words) {
   key.exists = key.life > Millis{0};
   key.contents = {kString, words[2]};
   key.changed = true;
-  key.is_pushed = false;
   return reply;
 }
 

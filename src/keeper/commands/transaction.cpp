@@ -100,8 +100,13 @@ Reply Transaction::execute(const Words& words) {
     return wrong_number(words);
   if (is_read_only && command->use == Command::Use::writes)
     return Reply::error("ERR Write commands are not allowed from read-only scripts");
+  const std::vector<std::string> named = keys_of(words);
+  for (const std::string& key : named)
+    if (has_used(key) && at(key).is_pushed && name != "EXPIRE" && name != "PEXPIRE")
+      return fail("ERR the list " + quoted(key) +
+                  " may have one element, as a signal. For semaphores, use REDLOCK.ACQUIRE");
   Reply reply = command->run(*this, words);
-  for (const std::string& key : keys_of(words))
+  for (const std::string& key : named)
     if (const auto found = keys_.find(lock_of(key)); found != keys_.end())
       found->second.relied_on = found->second.relied_on || !found->second.exists || found->second.compared;
   return reply;
@@ -269,7 +274,8 @@ void Transaction::check(const std::vector<Change>& changes) {
   }
 }
 
-// A list that is filled on its own holds the permits of a semaphore, or other data.
+// A list that is filled on its own holds the permits of a semaphore, or other data. The program has not
+// asked what the list's key holds, so it must not give or extend any lock.
 void Transaction::check_signals() {
   const std::vector<Change> all = signals();
   const auto is_large = [](const Change& signal) { return signal.value.size() > Message::kMostBytes; };
@@ -278,7 +284,8 @@ void Transaction::check_signals() {
          std::to_string(Message::kMostBytes) + " bytes");
   const auto pushed = std::ranges::find_if(keys_, [](const auto& entry) { return entry.second.is_pushed; });
   const auto releases = [](const auto& entry) { return entry.second.is_deleted && !entry.second.is_pushed; };
-  if (pushed != keys_.end() && std::ranges::none_of(keys_, releases))
+  const auto keeps = [](const auto& entry) { return entry.second.differs() && entry.second.exists; };
+  if (pushed != keys_.end() && (std::ranges::none_of(keys_, releases) || std::ranges::any_of(keys_, keeps)))
     fail("ERR the list " + quoted(pushed->first) +
          " may only signal that the same script releases a lock. For semaphores, use REDLOCK.ACQUIRE");
 }

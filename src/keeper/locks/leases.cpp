@@ -24,7 +24,7 @@ void report(const Leases::Released& done, redlock::Released result) {
 }  // namespace
 
 void Leases::acquire(std::uint64_t client, Wish wish, const Acquired& done) {
-  if (leases_.size() + wish.names.size() > kMostLeases)
+  if (leases_.size() + *further_names_ + wish.names.size() > kMostLeases)
     return done(
         unexpected<std::string>("ERR this agent holds " + std::to_string(kMostLeases) + " leases already"));
   const bool is_plain = wish.names.size() == 1 && wish.sharing == core::Sharing::exclusive;
@@ -33,7 +33,13 @@ void Leases::acquire(std::uint64_t client, Wish wish, const Acquired& done) {
   const std::uint64_t number = ++calls_;
   const Change extension{Change::Kind::extend, wish.names.front().str(), std::string(options.note.view()),
                          options.ttl};
-  const auto token = std::make_shared<Token>();
+  // The callbacks below keep this until the call has failed or its lease has ended.
+  *further_names_ += wish.names.size() - 1;
+  const std::shared_ptr<Token> token(new Token(),
+                                     [all = further_names_, own = wish.names.size() - 1](Token* gone) {
+                                       *all -= own;
+                                       delete gone;
+                                     });
   const auto granted = [=, this](expected<client::Granted, Error> lease) {
     const auto holder = holders_.find(client);
     if (holder == holders_.end()) {

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -82,6 +83,8 @@ class Leases {
   Locks& locks_;
   Lost lost_;
   std::uint64_t calls_ = 0;  // counts the calls of acquire(), and so numbers them
+  // Counts the names after the first of all calls and leases for several locks.
+  std::shared_ptr<std::size_t> further_names_ = std::make_shared<std::size_t>(0);
   std::map<Token, Lease> leases_;
   std::unordered_map<std::uint64_t, Holder> holders_;  // by client
 };
