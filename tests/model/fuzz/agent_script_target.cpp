@@ -1,5 +1,7 @@
-// Compiles any text as a script of a client of the agent, and runs it on a lock in each state.
+// Compiles any text as a script of a client of the agent, and runs it on a lock in each state. Also reads the
+// text as the stored value of a lock.
 #include <string>
+#include <utility>
 
 #include "agent/lua/script.h"
 #include "model/fuzz/check.h"
@@ -9,11 +11,22 @@ namespace redlock::fuzz {
 
 void agent_script(const std::uint8_t* data, std::size_t size) {
   using Kind = agent::KeyState::Kind;
+  const keeper::Contents contents = keeper::read_contents(text_of(data, size));
+  FUZZ_CHECK(keeper::read_contents(keeper::stored_text(contents)) == contents);
   const auto script = agent::Script::compile(std::string(text_of(data, size)));
   if (!script) return;
-  for (const Kind kind : {Kind::assumed, Kind::missing, Kind::taken, Kind::held}) {
-    const keeper::States states{{"k", {kind, {1, 2}, "me", agent::Millis{5000}}}};
+  using Type = keeper::Contents::Type;
+  const std::pair<Kind, std::string> locks[] = {
+      {Kind::assumed, ""},
+      {Kind::missing, ""},
+      {Kind::taken, ""},
+      {Kind::held, "me"},
+      {Kind::held, keeper::stored_text({Type::hash, "", {{"me", "1"}}})},
+      {Kind::held, keeper::stored_text({Type::sorted_set, "", {{"me", "1"}}})}};
+  for (const auto& [kind, value] : locks) {
+    const keeper::States states{{"k", {kind, {1, 2}, value, agent::Millis{5000}}}};
     agent::Transaction transaction(states, 0, {});
+    transaction.is_in_script = true;
     std::string answer;
     std::int64_t steps = 0;
     append(answer, (*script)->run(transaction, agent::Words{"k"}, agent::Words{"me", "5000"}, steps), 2);

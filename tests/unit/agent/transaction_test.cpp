@@ -106,25 +106,34 @@ TEST_F(AgentTransaction, LockMayHaveNoEnd) {
   EXPECT_EQ(one.changes().at(0).life, Millis{3000});
 }
 
-TEST_F(AgentTransaction, ScriptMayNotTakeALockBecauseAnotherIsFree) {
+TEST_F(AgentTransaction, TakeBecauseAnotherLockIsFreeHasAPremise) {
   states_["other"].kind = Kind::missing;
   auto one = begin();
   one.execute({"EXISTS", "other"});
   one.execute({"SET", "k", "me", "NX", "PX", "3000"});
-  EXPECT_TRUE(one.changes().empty());
-  EXPECT_NE(one.fault().value_or("").find("'k' depending on 'other'"), std::string::npos);
+  EXPECT_EQ(one.changes().size(), 1U);
+  EXPECT_EQ(one.premises(), Words{"other"});
   auto both = begin();
   both.execute({"EXISTS", "other", "k"});
   for (const char* key : {"k", "other"}) both.execute({"SET", key, "me", "PX", "3000"});
   EXPECT_EQ(both.changes().size(), 2U);
+  EXPECT_TRUE(both.premises().empty());
 }
 
 TEST_F(AgentTransaction, KeyThatIsSetAndDeletedAgainGuardsNothing) {
   auto one = with({Kind::missing});
   for (const Words& words : {Words{"SET", "k", "me", "NX"}, {"DEL", "k"}, {"SET", "other", "me", "NX"}})
     one.execute(words);
+  EXPECT_EQ(one.changes().size(), 1U);
+  EXPECT_EQ(one.premises(), Words{"k"});
+}
+
+TEST_F(AgentTransaction, NewValueMustNotRestOnAnotherKey) {
+  states_["other"].kind = Kind::missing;
+  auto one = with(held("me"));
+  for (const Words& words : {Words{"EXISTS", "other"}, {"GET", "k"}, {"SET", "k", "you"}}) one.execute(words);
   EXPECT_TRUE(one.changes().empty());
-  EXPECT_NE(one.fault().value_or("").find("'other' depending on 'k'"), std::string::npos);
+  EXPECT_NE(one.fault().value_or("").find("'k' depending on 'other'"), std::string::npos);
 }
 
 TEST_F(AgentTransaction, ReleaseMustNotRestOnTheValueOfAnotherLock) {
@@ -149,7 +158,7 @@ TEST_F(AgentTransaction, WatchTellsHoldersAndChangesApart) {
 }
 
 TEST_F(AgentTransaction, OtherDataAreRefusedByName) {
-  for (const std::string command : {"INCR", "HSET", "PUBLISH", "EVAL", "FLUSHALL"}) {
+  for (const std::string command : {"DECR", "SADD", "EVAL", "FLUSHALL"}) {
     auto one = begin();
     EXPECT_TRUE(one.execute({command, "k"}).is_error());
     EXPECT_NE(one.fault().value_or("").find("'" + command + "' is not for locks"), std::string::npos);
