@@ -42,6 +42,7 @@ class Series:
     old: bool = False        # every second client process runs the version that --old names
     new_options: list = field(default_factory=list)  # workers of the old version get them only if they know them
     alike: bool = True       # both versions must get locks as often and as soon
+    adapter_options: str = ""  # words to add to the adapter's command
     agents: int = 0          # how many of the two agents each client knows; 0: no agents run
     old_agents: bool = False  # the agents are of the version that --old names
     ttls: tuple = (1,)       # the client processes take turns with these multiples of the usual ttl
@@ -57,8 +58,9 @@ ALL = [
     Series("names", "guarded and fenced, with a name server that hangs, fails and changes its answers", "clean",
            list(NAME_SCENARIOS), names=True),
     # A lock of the usual ttl, which is max_ttl, is one that the agent must renew. So half of that is tried too.
-    Series("agent", "redis-py through two agents, every fault", "clean", [*SCENARIOS, *AGENT_SCENARIOS],
-           adapter="redis-py", agents=2, ttls=(0.5, 1), **THROUGH_AGENTS),
+    Series("agent", "strings, hashes and sorted sets through two agents, fenced, every fault", "clean",
+           [*SCENARIOS, *AGENT_SCENARIOS], adapter="redis-py", adapter_options="mixed", agents=2, ttls=(0.5, 1),
+           workers=THROUGH_AGENTS["workers"]),
     Series("agent-npm", "the npm package redlock through two agents, which are killed and stopped", "clean",
            [*MEMORY, "stop-long", "partition-client-majority", *AGENT_SCENARIOS], adapter="npm-redlock", agents=1,
            ttls=(0.5, 1), **THROUGH_AGENTS),

@@ -95,7 +95,7 @@ class Workers:
                 "--register", f"redis://{self._registers.address}", "--own-percent", own_percent,
                 "--deployment", "chaos", "--grace", f"{round(s.grace_s * 1000)}ms",
                 *plan.worker_options, *(self._old_options if old else plan.new_options),
-                *(["--adapter", self.adapters[plan.adapter]] if plan.adapter else [])]
+                *(["--adapter", f"{self.adapters[plan.adapter]} {plan.adapter_options}".strip()] if plan.adapter else [])]
         worker = Worker(self._count, door, list(map(str, (self.names.wrapper if plan.names else []) + argv)), self._folder)
         if plan.old:
             self._events.write("version", w=worker.id, version="old" if old else "new")

@@ -1,7 +1,8 @@
 """The lock of redis-py behind the line protocol, which ../README.md describes. REDLOCK_NODES lists agents here. Most
 commands go to the first one and the rest to any, so a lock is often extended or released through another agent.
 
-Each command and its answer are written to the file REDLOCK_COMMANDS, as ../../events.md describes."""
+Each command and its answer are written to the file REDLOCK_COMMANDS, as ../../events.md describes. With the
+argument `mixed`, some names are locked with the scripts of other_ways.py, and every lock gets a fencing token."""
 
 import itertools
 import json
@@ -9,6 +10,8 @@ import os
 import random
 import sys
 import time
+import uuid
+import zlib
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import suppress
@@ -17,6 +20,9 @@ from typing import Any
 import redis  # type: ignore[import]
 from redis.exceptions import LockNotOwnedError, RedisError  # type: ignore[import]
 
+from other_ways import HASH, SORTED_SET, Way
+
+MIXED = sys.argv[1:] == ["mixed"]
 MOVES = 0.4  # the share of commands that go to any agent
 READS = 0.2  # the share of releases that follow a GET
 
@@ -46,10 +52,13 @@ class Lock(redis.lock.Lock):  # type: ignore[misc]
     redis: Any
     until_us = 0
 
+    def choose_agent(self) -> None:
+        self.redis = random.choice(agents) if random.random() < MOVES else agents[0]
+
     def command(self, kind: str, token: bytes, send: Callable[[], object]) -> bool:
         """Returns whether the answer was yes. Raises RedisError if there was no definite answer."""
-        at = random.randrange(len(agents)) if random.random() < MOVES else 0
-        self.redis, number = agents[at], next(numbers)
+        self.choose_agent()
+        number = next(numbers)
         port = self.redis.connection_pool.connection_kwargs["port"]
         ttl_us = round((self.timeout or 0) * 1e6) if kind in ("take", "extend") else 0
         sent = note("sent", id=number, kind=kind, name=self.name, value=token.decode(), ttl_us=ttl_us, to=str(port))
@@ -72,18 +81,81 @@ class Lock(redis.lock.Lock):  # type: ignore[misc]
     def do_release(self, token: Any) -> Any:
         return self.command("release", token, lambda: super(Lock, self).do_release(token) or True)
 
+    def fence(self) -> int:
+        """Returns a fencing token, or 0 if there was none before the end of the lease."""
+        self.choose_agent()
+        with suppress(RedisError):
+            fence = self.redis.execute_command("REDLOCK.FENCE", self.name, self.local.token)
+            return int(fence) if fence and now_us() < self.until_us else 0
+        return 0
+
+
+class ScriptLock(Lock):
+    """Uses the scripts of another library. Each has the same keys and arguments."""
+
+    way: Way
+
+    def run(self, script: str, token: bytes, *more_keys: str) -> bool:
+        keys = [self.name, *more_keys]
+        return bool(self.redis.eval(script, len(keys), *keys, token, round(self.timeout * 1000)) == 1)
+
+    def do_acquire(self, token: Any) -> bool:
+        return self.command("take", token, lambda: self.run(self.way.take, token))
+
+    def extend(self, *_: Any, **__: Any) -> bool:
+        return self.run(self.way.extend, self.local.token)
+
+    def do_release(self, token: Any) -> Any:
+        return self.command("release", token, lambda: self.run(self.way.release, token))
+
+
+class SortedSetLock(ScriptLock):
+    way = SORTED_SET
+
+
+class HashLock(ScriptLock):
+    way = HASH
+
+    def acquire(self, blocking_timeout: float) -> bool:
+        """Tries again after each message of a release, and after a second without one."""
+        end, self.local.token = time.monotonic() + blocking_timeout, uuid.uuid4().hex.encode()
+        with self.redis.pubsub() as messages:
+            while not self.do_acquire(self.local.token):
+                if (left := end - time.monotonic()) <= 0:
+                    return False
+                if not messages.subscribed:
+                    messages.subscribe(f"released:{self.name}")
+                messages.get_message(timeout=min(left, 1))  # the first one confirms the subscription
+        return True
+
+    def do_release(self, token: Any) -> Any:
+        latch = f"latch:{uuid.uuid4().hex}"
+        released = self.command("release", token, lambda: self.run(self.way.release, token, latch))
+        with suppress(RedisError):
+            self.redis.delete(latch)
+        return released
+
+
+def lock_for(name: str, ttl_s: float) -> Lock:
+    """All workers lock a name in the same way, since a key has one type."""
+    ways = (Lock, HashLock, SortedSetLock) if MIXED else (Lock,)
+    return ways[zlib.adler32(name.encode()) % len(ways)](agents[0], name, timeout=ttl_s, thread_local=False)
+
 
 held: dict[str, Lock] = {}
 
 
 def acquire(id_: str, name: str, ttl_ms: str, wait_ms: str) -> None:
-    lock = Lock(agents[0], name, timeout=int(ttl_ms) / 1000, thread_local=False)
+    lock = lock_for(name, int(ttl_ms) / 1000)
     try:
-        if lock.acquire(blocking_timeout=int(wait_ms) / 1000):
-            held[id_] = lock
-            say("granted", id_, lock.until_us, lock.local.token.decode(), "-")
-        else:
+        if not lock.acquire(blocking_timeout=int(wait_ms) / 1000):
             say("failed", id_, "contended")
+        elif fence := (lock.fence() if MIXED else "-"):
+            held[id_] = lock
+            say("granted", id_, lock.until_us, lock.local.token.decode(), fence)
+        else:
+            lock.do_release(lock.local.token)
+            say("failed", id_, "no_fencing")
     except RedisError:
         time.sleep(lock.sleep)  # the driver tries again at once
         say("failed", id_, "error")
@@ -105,7 +177,7 @@ def extend(id_: str, ttl_ms: str) -> None:
 
 def release(id_: str) -> None:
     lock = held.pop(id_)
-    if random.random() < READS:
+    if not isinstance(lock, ScriptLock) and random.random() < READS:
         with suppress(RedisError):
             lock.command("get", b"", lambda: lock.redis.get(lock.name))
     try:
@@ -117,7 +189,7 @@ def release(id_: str) -> None:
 def main() -> None:
     commands: dict[str, Callable[..., None]] = {"acquire": acquire, "extend": extend, "release": release}
     threads = ThreadPoolExecutor(256)
-    print(f"ready redis-py {redis.__version__} extend", flush=True)
+    print(f"ready redis-py {redis.__version__} extend{' fencing' if MIXED else ''}", flush=True)
     for line in sys.stdin:
         word, *rest = line.split()
         if word == "quit":
