@@ -1,5 +1,6 @@
 """Agents for tests, and a client that speaks Redis' protocol by hand."""
 
+import select
 import socket
 import subprocess
 import sys
@@ -12,6 +13,30 @@ import support  # noqa: E402
 
 RELEASE = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end"
 EXTEND = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], ARGV[2]) else return 0 end"
+
+# A hash that counts how often its owner has taken it, as with Redisson. ARGV is the owner and the life. HASH_RELEASE keeps
+# its result in the latch KEYS[2], so that it can be sent again.
+HASH_TAKE = """if redis.call('exists', KEYS[1]) == 1 and redis.call('hexists', KEYS[1], ARGV[1]) == 0 then
+  return redis.call('pttl', KEYS[1])
+end
+redis.call('hincrby', KEYS[1], ARGV[1], 1)
+redis.call('pexpire', KEYS[1], ARGV[2])"""
+HASH_RELEASE = """local earlier = redis.call('get', KEYS[2])
+if earlier then return tonumber(earlier) end
+if redis.call('hexists', KEYS[1], ARGV[1]) == 0 then return nil end
+local result = 0
+if redis.call('hincrby', KEYS[1], ARGV[1], -1) == 0 then
+  result = redis.call('del', KEYS[1])
+  redis.call('publish', 'released', KEYS[1])
+end
+redis.call('set', KEYS[2], result, 'px', 20000)
+return result"""
+# Releases a lock, and signals that in the list KEYS[2], as python-redis-lock does.
+SIGNAL_RELEASE = """if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end
+redis.call('del', KEYS[2])
+redis.call('lpush', KEYS[2], 'go')
+redis.call('pexpire', KEYS[2], 60000)
+return redis.call('del', KEYS[1])"""
 
 
 class Refusal(NamedTuple):
@@ -75,6 +100,28 @@ class AgentTest(support.ProgramTest):
         client = Client(port)
         self.addCleanup(client.close)
         return client
+
+    def two_agents(self) -> tuple[Client, Client]:
+        return self.connect(self.agent()[1]), self.connect(self.agent()[1])
+
+    def listener(self, port: int, channel: str) -> Client:
+        client = self.connect(port)
+        self.assertEqual(client.ask("SUBSCRIBE", channel), ["subscribe", channel, 1])
+        return client
+
+    def linked_agents(self) -> tuple[int, int]:
+        """Starts two agents, and waits until each hears the messages of the other. Returns their ports."""
+        ports = self.agent()[1], self.agent()[1]
+        for near, far in (ports, ports[::-1]):
+            listener, sender = self.listener(near, "linked"), self.connect(far)
+
+            def is_heard() -> bool:
+                sender.ask("PUBLISH", "linked", "")
+                return bool(select.select([listener.socket], [], [], 0.05)[0])
+
+            support.eventually(is_heard, "a message arrives at the other agent")
+            listener.close()
+        return ports
 
 
 def take(client: Client, name: str, value: str = "me", life: int = 25_000) -> object:

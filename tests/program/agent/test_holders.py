@@ -10,7 +10,8 @@ HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE.parent / "cli")]
 
 import support  # noqa: E402
-from agent_client import EXTEND, RELEASE, AgentTest, Client, Refusal, command, take  # noqa: E402
+from agent_client import EXTEND, RELEASE, AgentTest, Client, command, take  # noqa: E402
+from slow_network import SlowNetwork  # noqa: E402
 
 
 class Holders(AgentTest):
@@ -114,11 +115,23 @@ class Holders(AgentTest):
         client.ask("EVAL", RELEASE, "1", self.name, *["x"] * 9000)
         self.assertEqual(self.connect(port).ask("EVAL", RELEASE, "1", self.name, "me"), 0)
 
-    def test_script_that_takes_one_lock_if_another_is_free(self) -> None:
-        client = self.connect(self.agent()[1])
-        script = "if redis.call('exists', KEYS[2]) == 0 then return redis.call('set', KEYS[1], 'me', 'NX', 'PX', 9000) end"
-        self.assertIsInstance(client.ask("EVAL", script, "2", self.name, "second"), Refusal)
-        self.assertEqual(client.ask("EXISTS", self.name), 0)
+    def rivals(self) -> list[Client]:
+        """Clients of two agents. The nodes are so far away that both agents read before either one writes."""
+        nodes = ",".join(f"redis://127.0.0.1:{SlowNetwork(self, node.port, 0.01).port}" for node in self.cluster.nodes)
+        return [self.connect(self.agent("--nodes", nodes)[1]) for _ in range(2)]
+
+    def test_scripts_that_take_one_lock_if_the_other_is_free(self) -> None:
+        one, other = self.rivals()
+        script = "if redis.call('exists', KEYS[2]) == 0 then return redis.call('set', KEYS[1], 'me', 'NX', 'PX', 25000) end"
+        self.assertEqual(one.ask("EVAL", script, "2", "alone", "absent"), "OK")
+        self.assertIsNone(other.ask("EVAL", script, "2", "absent", "alone"))
+        for turn in range(5):
+            left, right = f"left-{turn}", f"right-{turn}"
+            one.send("EVAL", script, "2", left, right)
+            other.send("EVAL", script, "2", right, left)
+            answers = [one.read(), other.read()]
+            self.assertIn(answers, (["OK", None], [None, "OK"], [None, None]))
+            self.assertEqual([one.ask("EXISTS", left), other.ask("EXISTS", right)], [int(a == "OK") for a in answers])
 
     def test_script_does_not_act_on_what_its_agent_remembers(self) -> None:
         one, other = (self.connect(self.agent()[1]) for _ in range(2))
@@ -127,11 +140,16 @@ class Holders(AgentTest):
         script = "if redis.call('exists', KEYS[1]) == 1 then return redis.call('set', KEYS[1] .. ':job', 'me', 'NX') end return 0"
         self.assertEqual(one.ask("EVAL", script, "1", self.name), 0)
 
-    def test_transaction_cannot_take_a_lock_and_look_at_another(self) -> None:
-        client = self.connect(self.agent()[1])
-        for words in (("MULTI",), ("SET", self.name, "me", "NX", "PX", "9000"), ("EXISTS", "rival")):
-            client.ask(*words)
-        self.assertIn("depending on 'rival'", client.ask("EXEC").text)
+    def test_transactions_that_take_one_lock_and_look_at_the_other(self) -> None:
+        """As on one Redis, they do not both miss the other's lock."""
+        one, other = self.rivals()
+        for turn in range(5):
+            for client, own, rival in ((one, "up", "down"), (other, "down", "up")):
+                for words in (("MULTI",), ("SET", f"{own}-{turn}", "me", "NX", "PX", "25000"), ("EXISTS", f"{rival}-{turn}")):
+                    client.ask(*words)
+            one.send("EXEC")
+            other.send("EXEC")
+            self.assertIn([one.read(), other.read()], ([["OK", 0], ["OK", 1]], [["OK", 1], ["OK", 0]], [["OK", 1], ["OK", 1]]))
 
     def test_scripts_that_change_nothing(self) -> None:
         client = self.connect(self.agent()[1])

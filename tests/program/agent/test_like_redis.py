@@ -15,7 +15,7 @@ HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE.parent / "cli")]
 
 import support  # noqa: E402
-from agent_client import EXTEND, RELEASE, AgentTest, Client, Refusal  # noqa: E402
+from agent_client import EXTEND, HASH_TAKE, RELEASE, AgentTest, Client, Refusal  # noqa: E402
 
 COMMANDS = int(os.environ.get("REDLOCK_COMMANDS", "4000"))
 SEED = int(os.environ.get("REDLOCK_SEED", "1"))
@@ -31,10 +31,17 @@ return 1"""
 TAKE_BOTH = """for _, key in ipairs(KEYS) do if redis.call('exists', key) == 1 then return 0 end end
 for _, key in ipairs(KEYS) do redis.call('set', key, ARGV[1], 'PX', ARGV[2]) end
 return #KEYS"""
+TAKE_FIRST_FREE = """for i, holder in ipairs(redis.call('mget', unpack(KEYS))) do
+  if not holder then redis.call('set', KEYS[i], ARGV[1], 'PX', ARGV[2]) return i end
+end"""
+# The agent shortens the time left that it tells a client that waits.
+TAKE_HASH = HASH_TAKE.replace("redis.call('pttl', KEYS[1])", "0")
+SCORES = ("1", "-2.5", "1700000000000", "inf")
+LIMITS = ("-inf", "1", "(1", "+inf")
 WRONG = (("SET", "a", "me", "NX", "XX"), ("SET", "a", "me", "PX", "0"), ("PEXPIRE", "a", "soon"), ("GET",), ("EXEC",))
 
 # What the agent refuses on purpose. Such a command changes nothing.
-REFUSALS = ("this would take the lock", "cannot change in different ways", "which could change meanwhile")
+REFUSALS = ("this would take the lock", "cannot change in different ways", "which could change meanwhile", "several owners")
 CAME_AND_WENT = "WATCH misses a lock that was taken and has ended since"
 KNOWN = {*REFUSALS, CAME_AND_WENT}
 
@@ -66,6 +73,24 @@ class Commands:
             (pick(["PERSIST", "PTTL", "PTTL"]), key),
             ("EVAL", pick([RELEASE, EXTEND, TAKE, TAKE_AGAIN]), "1", key, value, life),
             ("EVAL", *pick([(RELEASE, "1", key), (TAKE_BOTH, "2", key, other)]), value, life),
+        ]
+        return pick(choices) if self.chance.random() < 0.6 else self.on_several_or_members(key, other, value, life)
+
+    def on_several_or_members(self, key: str, other: str, value: str, life: str) -> Words:
+        pick = self.chance.choice
+        owner = pick(["me", "me", "me", "you"])
+        choices: list[Words] = [
+            ("MGET", key, other),
+            (pick(["MSET", "MSETNX", "MSETNX"]), key, value, *pick([(), (other, value)])),
+            ("GETRANGE", key, pick(["0", "1", "-2"]), pick(["0", "5", "-1"])),
+            ("EVAL", TAKE_FIRST_FREE, "2", key, other, value, life),
+            ("EVAL", TAKE_HASH, "1", key, owner, life),
+            (pick(["HSET", "HMSET", "HSETNX", "HINCRBY"]), key, owner, pick(["1", "-1", "2"])),
+            (pick(["HGET", "HEXISTS", "HDEL", "ZSCORE", "ZREM"]), key, owner),
+            (pick(["HLEN", "HKEYS", "HGETALL", "ZCARD"]), key),
+            ("ZADD", key, *pick([(), (), ("NX",), ("XX",)]), pick(SCORES), owner),
+            (pick(["ZCOUNT", "ZREMRANGEBYSCORE"]), key, pick(LIMITS), pick(LIMITS)),
+            (pick(["ZRANGE", "ZREVRANGE"]), key, pick(["0", "1", "-1"]), pick(["0", "-1"]), *pick([(), ("WITHSCORES",)])),
         ]
         return pick(choices)
 
@@ -130,6 +155,20 @@ class LikeRedis(AgentTest):
                 if 0 <= (left := pair.redis.ask("PTTL", key)) < 15_000:
                     print(f"{key} of database {database} is deleted {left} ms before its end", file=sys.stderr)
                     self.assertIsNone(pair.difference([("DEL", key)]))
+
+    def test_subscriptions(self) -> None:
+        redis = support.Node(self.folder)
+        self.addCleanup(redis.kill)
+        heard = []
+        for port in (self.agent()[1], redis.port):
+            listener, sender = self.connect(port), self.connect(port)
+            answers = [listener.ask("UNSUBSCRIBE"), listener.ask("SUBSCRIBE", "a", "b"), listener.read()]
+            answers += [listener.ask(*words) for words in (("SUBSCRIBE", "a"), ("PSUBSCRIBE", "[ac]*"), ("PING",))]
+            answers += [sender.ask("PUBLISH", channel, "text") for channel in "abcd"]
+            answers += [listener.read() for _ in range(4)]
+            answers += [listener.ask(*words) for words in (("UNSUBSCRIBE", "a"), ("PUNSUBSCRIBE",), ("UNSUBSCRIBE",), ("PING",))]
+            heard.append([*answers, sender.ask("PUBLISH", "a", "text")])
+        self.assertEqual(*heard)
 
     def test_random_commands(self) -> None:
         redis = support.Node(self.folder)

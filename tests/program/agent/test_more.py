@@ -10,7 +10,7 @@ HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE.parent / "cli")]
 
 import support  # noqa: E402
-from agent_client import AgentTest  # noqa: E402
+from agent_client import HASH_RELEASE, HASH_TAKE, SIGNAL_RELEASE, AgentTest, take  # noqa: E402
 from shared.timed import on_time, with_margin  # noqa: E402
 from slow_network import SlowNetwork  # noqa: E402
 
@@ -181,12 +181,30 @@ class MoreTest(AgentTest):
         self.assertIn("1000 commands at most", answers[1000].text)
         self.assertIn("EXECABORT", client.ask("EXEC").text)
 
-    def test_without_nodes(self) -> None:
+    def agent_without_nodes(self) -> int:
         words = [support.PROGRAM, "agent", "--dev", "--listen", "127.0.0.1:0"]
-        agent = subprocess.Popen(words, env=support.environment(), stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
+        env = support.environment(TMPDIR=self.folder, REDLOCK_NODE_TIMEOUT="5s")
+        agent = subprocess.Popen(words, env=env, stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
         self.addCleanup(self.end, agent)
         assert agent.stderr is not None
-        client = self.connect(int(agent.stderr.readline().rsplit(":", 1)[1]))
+        return int(agent.stderr.readline().rsplit(":", 1)[1])
+
+    def test_hash_fence_and_signal_without_nodes(self) -> None:
+        port = self.agent_without_nodes()
+        one, other, listener = self.connect(port), self.connect(port), self.listener(port, "released")
+        self.assertIsNone(one.ask("EVAL", HASH_TAKE, "1", "hash", "me", "25000"))
+        self.assertGreater(other.ask("EVAL", HASH_TAKE, "1", "hash", "you", "25000"), 0)
+        fence = one.ask("REDLOCK.FENCE", "hash", "me")
+        self.assertEqual(one.ask("EVAL", HASH_RELEASE, "2", "hash", "latch", "me"), 1)
+        self.assertEqual(listener.read(), ["message", "released", "hash"])
+        self.assertEqual(take(other, "hash", "you"), "OK")
+        self.assertGreater(other.ask("REDLOCK.FENCE", "hash", "you"), fence)
+        one.send("BLPOP", "list", "30")
+        self.assertEqual(other.ask("EVAL", SIGNAL_RELEASE, "2", "hash", "list", "you"), 1)
+        self.assertEqual(one.read(), ["list", "go"])
+
+    def test_without_nodes(self) -> None:
+        client = self.connect(self.agent_without_nodes())
         self.assertEqual(client.ask("SET", "k", "me", "NX", "PX", "5000"), "OK")
         self.assertIsNone(client.ask("SET", "k", "you", "NX", "PX", "5000"))
         self.assertEqual(client.ask("DEL", "k"), 1)

@@ -9,7 +9,7 @@ HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE.parent / "cli"), str(HERE.parents[1] / "outside" / "clients")]
 
 import support  # noqa: E402
-from agent_client import AgentTest, Client  # noqa: E402
+from agent_client import HASH_TAKE, AgentTest, Client, take  # noqa: E402
 from client_process import PYTHON_CLIENT  # noqa: E402
 from client_process import Client as Library  # noqa: E402
 
@@ -45,6 +45,18 @@ class MovingTest(AgentTest):
         self.assertGreater(stays.ask("PTTL", "both"), 20000)
         self.assertEqual(moved.ask("DEL", "both"), 1)
         self.assertEqual(stays.ask("SET", "both", "old", "NX", "PX", "20000"), "OK")
+
+    def test_what_the_old_server_cannot_share_is_refused(self) -> None:
+        moved = self.moving()
+        self.assertEqual(take(moved, self.name), "OK")
+        for words in (
+            ("EVAL", HASH_TAKE, "1", "hash", "me", "20000"),
+            ("ZADD", "set", "1", "me"),
+            ("INCR", "counter"),
+            ("REDLOCK.FENCE", self.name, "me"),
+        ):
+            self.assertIn("--also", moved.ask(*words).text)
+        self.assertEqual(moved.ask("EXISTS", "hash", "set", "counter"), 0)
 
     def test_lock_that_goes_on_after_the_move(self) -> None:
         self.assertEqual(self.connect(self.old.port).ask("SET", "leader", "me", "NX", "PX", "20000"), "OK")

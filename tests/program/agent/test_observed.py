@@ -49,7 +49,7 @@ class Observed(AgentTest):
 
         self.assertEqual(one.ask("SET", "counted", "me", "NX", "EX", "600"), "OK")
         self.assertIsNone(other.ask("SET", "counted", "you", "NX", "EX", "600"))
-        self.assertIsInstance(other.ask("INCR", "counted"), Refusal)
+        self.assertIsInstance(other.ask("SADD", "counted", "me"), Refusal)
         self.assertIsInstance(other.ask("REDLOCK.ACQUIRE", "leased", "25000"), str)
         support.eventually(lambda: gauges() == [2, 1, 1, 0], "clients, long locks and leases are counted")
         seen = self.metrics(page)
@@ -71,6 +71,8 @@ class Observed(AgentTest):
         agent, port = self.agent()
         self.assertEqual(self.connect(port).ask("SET", self.name, "me", "NX"), "OK")
         note = "redlock:holder:" + self.cluster.held_everywhere(self.name)
+        for node in self.cluster.nodes:  # or the agent of a later test would renew the lock, and count it
+            self.addCleanup(node.command, "DEL", "lock:" + self.name)
         self.assertIn("has no end", self.redlock("list").stdout)
         self.assertNotIn("old-locks", self.redlock("doctor", "--json").stdout)
         self.log_of(agent)  # a renewal would write the note again
@@ -90,10 +92,10 @@ class Observed(AgentTest):
         client, began = self.connect(port), time.monotonic()
         self.assertIsInstance(client.ask("REDLOCK.ACQUIRE", self.name, "25000"), str)
         for _ in range(500):
-            self.assertIsInstance(client.ask("INCR", "n"), Refusal)
+            self.assertIsInstance(client.ask("SADD", "n", "me"), Refusal)
         lines = self.log_of(agent)
         periods = 1 + int(time.monotonic() - began) // PERIOD
-        self.assertIn(sum("'INCR' is not for locks" in line for line in lines), range(LINES, LINES * periods + 1), lines)
+        self.assertIn(sum("'SADD' is not for locks" in line for line in lines), range(LINES, LINES * periods + 1), lines)
         self.assertEqual(sum(f"lost the lock '{self.name}'" in line for line in lines), 1, lines)
 
     def test_usual_answers_and_passwords_are_not_logged(self) -> None:

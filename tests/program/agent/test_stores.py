@@ -12,7 +12,7 @@ HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE.parent / "cli"), str(HERE.parents[1] / "release" / "old_and_new")]
 
 import support  # noqa: E402
-from agent_client import EXTEND, RELEASE, AgentTest, Client  # noqa: E402
+from agent_client import EXTEND, HASH_RELEASE, HASH_TAKE, RELEASE, SIGNAL_RELEASE, AgentTest, take  # noqa: E402
 from stores import STORES, Missing  # noqa: E402
 
 MAX_TTL = "9s"  # a long lock is renewed after a third of it
@@ -50,9 +50,6 @@ class Common:
         def env(self, **changes: str) -> dict[str, str]:
             return support.environment(**self.settings, **changes)
 
-        def two_agents(self) -> tuple[Client, Client]:
-            return self.connect(self.agent()[1]), self.connect(self.agent()[1])
-
         def key_life(self, name: str) -> int:
             seen = json.loads(self.expect(self.redlock("--json", "inspect", name), 0).stdout)["locks"][0]
             self.assertEqual(seen["verdict"], "held", seen)
@@ -87,6 +84,21 @@ class Common:
             self.assertIsNone(other.ask("SET", self.name, "you", "NX", "PX", "8000"))
             self.assertEqual(other.ask("REDLOCK.RELEASE", self.name, token), 1)
             self.assertGreater(other.ask("REDLOCK.ACQUIRE", self.name, "8000", "WAIT", "60000", "FENCE")[1], fence)
+
+        def test_hash_with_fencing_tokens(self) -> None:
+            one, other = self.two_agents()
+            self.assertIsNone(one.ask("EVAL", HASH_TAKE, "1", self.name, "me", "8000"))
+            self.assertGreater(other.ask("EVAL", HASH_TAKE, "1", self.name, "you", "8000"), 0)
+            self.assertLess(other.ask("REDLOCK.FENCE", self.name, "me"), one.ask("REDLOCK.FENCE", self.name, "me"))
+            self.assertEqual(other.ask("EVAL", HASH_RELEASE, "2", self.name, "latch", "me"), 1)
+            self.assertIsNone(one.ask("REDLOCK.FENCE", self.name, "me"))
+
+        def test_signal(self) -> None:
+            one, other = self.two_agents()
+            self.assertEqual(take(one, self.name, life=8000), "OK")
+            other.send("BLPOP", "list", "30")
+            self.assertEqual(one.ask("EVAL", SIGNAL_RELEASE, "2", self.name, "list", "me"), 1)
+            self.assertEqual(other.read(), ["list", "go"])
 
         def test_long_lock_survives_its_agent(self) -> None:
             agent, port = self.agent()
@@ -145,6 +157,12 @@ class LeastRights(Common.Store):
         for node in cls.cluster.nodes:
             assert node.command("ACL", "SETUSER", *rule.split()) == "+OK"
         cls.init(cls.cluster.urls("locker:choose-a-password@"))
+
+    def test_message(self) -> None:
+        near, far = self.linked_agents()
+        listener = self.listener(near, "news")
+        self.connect(far).ask("PUBLISH", "news", "text")
+        self.assertEqual(listener.read(), ["message", "news", "text"])
 
     def tearDown(self) -> None:
         denied = [entry for node in self.cluster.nodes for entry in node.command("ACL", "LOG")]

@@ -1,0 +1,129 @@
+"""Messages and signals between two agents, and the messages about lost locks."""
+
+import sys
+import time
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+sys.path[:0] = [str(HERE.parent / "cli")]
+
+import support  # noqa: E402
+from agent_client import EXTEND, HASH_RELEASE, HASH_TAKE, RELEASE, SIGNAL_RELEASE, AgentTest, Client, take  # noqa: E402
+
+LOST = "redlock:lost"
+
+
+class Messages(AgentTest):
+    def assert_each_arrives_once(self, listeners: list[Client], sender: Client) -> None:
+        texts = [str(number) for number in range(20)]
+        for text in texts:
+            sender.ask("PUBLISH", "news", text)
+        for listener in listeners:
+            self.assertEqual([listener.read() for _ in texts], [["message", "news", text] for text in texts])
+
+    def test_messages_arrive_in_order_also_with_a_dead_node(self) -> None:
+        ports = self.linked_agents()
+        listeners, sender = [self.listener(port, "news") for port in ports], self.connect(ports[0])
+        self.assert_each_arrives_once(listeners, sender)
+        self.cluster.nodes[0].kill()
+        self.addCleanup(self.cluster.nodes[0].start)
+        self.assert_each_arrives_once(listeners, sender)
+
+    def test_pattern_and_end_of_a_subscription(self) -> None:
+        near, far = self.linked_agents()
+        listener, sender = self.listener(near, "gone"), self.connect(far)
+        self.assertEqual(listener.ask("PSUBSCRIBE", "job:*"), ["psubscribe", "job:*", 2])
+        self.assertEqual(listener.ask("UNSUBSCRIBE", "gone"), ["unsubscribe", "gone", 1])
+        for channel in ("gone", "jobs", "job:1"):
+            sender.ask("PUBLISH", channel, "text")
+        self.assertEqual(listener.read(), ["pmessage", "job:*", "job:1", "text"])
+
+    def test_lock_is_free_when_its_message_arrives(self) -> None:
+        near, far = self.linked_agents()
+        listener, waiter, holder = self.listener(near, "released"), self.connect(near), self.connect(far)
+        self.assertIn(
+            "is not for locks",
+            holder.ask("EVAL", "redis.call('publish', 'released', 'no') redis.call('sadd', 'a', 'b')", "0").text,
+        )
+        self.assertIsNone(holder.ask("EVAL", HASH_TAKE, "1", self.name, "me", "25000"))
+        holder.send("EVAL", HASH_RELEASE, "2", self.name, "latch", "me")
+        self.assertEqual(listener.read(), ["message", "released", self.name])
+        self.assertIsNone(waiter.ask("EVAL", HASH_TAKE, "1", self.name, "you", "25000"))
+
+
+class Signals(AgentTest):
+    def test_one_client_gets_the_signal(self) -> None:
+        ports = self.linked_agents()
+        holder, waiters = self.connect(ports[0]), [self.connect(port) for port in ports * 2]
+        self.assertEqual(take(holder, self.name), "OK")
+        for waiter in waiters:
+            waiter.send("BLPOP", "once", "0")
+        self.assertEqual(holder.ask("EVAL", SIGNAL_RELEASE, "2", self.name, "once", "me"), 1)
+        answers = [waiter.read() for waiter in waiters] + [holder.ask("LPOP", "once")]
+        self.assertIn([answer for answer in answers if answer], ([["once", "go"]], ["go"]))
+
+    def test_signal_waits_a_short_time_for_a_client(self) -> None:
+        one, other = self.two_agents()
+        self.assertEqual([take(one, self.name), one.ask("EVAL", SIGNAL_RELEASE, "2", self.name, "later", "me")], ["OK", 1])
+        support.eventually(lambda: other.ask("EXISTS", "later"), "the signal is set")
+        self.assertLess(other.ask("PTTL", "later"), 5200)
+        self.assertEqual([other.ask("LPOP", "later"), one.ask("BLPOP", "later", "0.05")], ["go", None])
+
+    def test_list_is_no_semaphore(self) -> None:
+        client = self.connect(self.agent()[1])
+        for words in (
+            ("LPUSH", self.name, "1"),
+            ("EVAL", "redis.call('del', 'a') redis.call('rpush', KEYS[1], 1, 2)", "1", self.name),
+        ):
+            self.assertIn("For semaphores", client.ask(*words).text)
+        self.assertIsNone(client.ask("LPOP", self.name))
+
+
+class Losses(AgentTest):
+    def setUp(self) -> None:
+        super().setUp()
+        port = self.agent()[1]
+        self.losses, self.holder = self.listener(port, LOST), self.connect(port)
+
+    def assert_no_loss_within(self, life: int) -> None:
+        """The next message is about a lock that ends after this time."""
+        self.assertEqual(take(self.holder, f"after-{self.name}", life=life), "OK")
+        self.assertEqual(self.losses.read(), ["message", LOST, f"after-{self.name} me"])
+
+    def test_expiry(self) -> None:
+        began = time.monotonic()
+        self.assertIsNone(self.holder.ask("EVAL", HASH_TAKE, "1", self.name, "owner", "1000"))
+        self.assertEqual(self.losses.read(), ["message", LOST, f"{self.name} owner"])
+        self.assertGreater(time.monotonic() - began, 0.8)
+
+    def test_break(self) -> None:
+        self.assertEqual(take(self.holder, self.name, life=600_000), "OK")
+        self.losses.socket.settimeout(15)  # the key would expire after 30 s
+        self.expect(self.redlock("break", "--yes", self.name), 0)
+        self.assertEqual(self.losses.read(), ["message", LOST, f"{self.name} me"])
+
+    def test_lock_that_cannot_be_confirmed(self) -> None:
+        self.assertEqual(take(self.holder, self.name, life=1500), "OK")
+        for node in self.cluster.nodes[:3]:
+            node.pause()
+            self.addCleanup(node.resume)
+        self.assertEqual(self.losses.read(), ["message", LOST, f"{self.name} me"])
+
+    def test_release_is_no_loss(self) -> None:
+        self.assertEqual([take(self.holder, self.name), self.holder.ask("EVAL", RELEASE, "1", self.name, "me")], ["OK", 1])
+        self.assert_no_loss_within(1500)
+
+    def test_release_through_another_agent_is_no_loss(self) -> None:
+        other = self.connect(self.agent()[1])
+        self.assertEqual([take(self.holder, self.name), other.ask("EVAL", RELEASE, "1", self.name, "me")], ["OK", 1])
+        self.assert_no_loss_within(1500)
+
+    def test_extension_through_another_agent_is_no_loss(self) -> None:
+        other = self.connect(self.agent()[1])
+        self.assertEqual(take(self.holder, self.name, life=2000), "OK")
+        self.assertEqual(other.ask("EVAL", EXTEND, "1", self.name, "me", "25000"), 1)
+        self.assert_no_loss_within(2500)
+
+
+if __name__ == "__main__":
+    support.main()
