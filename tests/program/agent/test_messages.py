@@ -99,7 +99,7 @@ class Losses(AgentTest):
     def test_break(self) -> None:
         self.assertEqual(take(self.holder, self.name, life=600_000), "OK")
         self.losses.socket.settimeout(15)  # the key would expire after 30 s
-        self.expect(self.redlock("break", "--yes", self.name), 0)
+        self.start("break", "--yes", self.name)  # it waits for the end of the key
         self.assertEqual(self.losses.read(), ["message", LOST, f"{self.name} me"])
 
     def test_lock_that_cannot_be_confirmed(self) -> None:
