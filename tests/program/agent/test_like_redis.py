@@ -43,7 +43,8 @@ WRONG = (("SET", "a", "me", "NX", "XX"), ("SET", "a", "me", "PX", "0"), ("PEXPIR
 # What the agent refuses on purpose. Such a command changes nothing.
 REFUSALS = ("this would take the lock", "cannot change in different ways", "which could change meanwhile", "several owners")
 CAME_AND_WENT = "WATCH misses a lock that was taken and has ended since"
-KNOWN = {*REFUSALS, CAME_AND_WENT}
+SAME_SCORE = "WATCH also counts a ZADD that keeps the score"
+KNOWN = {*REFUSALS, CAME_AND_WENT, SAME_SCORE}
 
 Words = tuple[str, ...]
 
@@ -121,21 +122,29 @@ def is_same(ours: Any, theirs: Any) -> bool:
 class Pair:
     """A connection to an agent, and one to Redis that gets the same commands."""
 
+    zadds = Counter[str]()  # of all pairs, by key
+
     def __init__(self, agent: Client, redis: Client) -> None:
+        self._zadds: dict[str, int] = {}  # their number at the time of WATCH
         self.agent, self.redis = agent, redis
         self._watched: dict[str, int] = {}  # whether each key existed at that time
 
     def difference(self, step: list[Words]) -> str | None:
-        watched = self._watched
+        watched, zadds = self._watched, self._zadds
+        self.zadds.update(words[1] for words in step if words[0] == "ZADD")
         if step[0][0] in ("MULTI", "UNWATCH"):
-            self._watched = {}
+            self._watched, self._zadds = {}, {}
         elif step[0][0] == "WATCH":
+            zadds.setdefault(step[0][1], self.zadds[step[0][1]])
             watched.setdefault(step[0][1], self.redis.ask("EXISTS", step[0][1]))
         ours = [self.agent.ask(*words) for words in step]
         if refusal := next((text for text in REFUSALS if isinstance(ours[-1], Refusal) and text in ours[-1].text), None):
             if step[0][0] == "MULTI":
                 self.redis.ask("UNWATCH")
             return refusal
+        if step[-1] == ("EXEC",) and ours[-1] is None and any(self.zadds[key] > count for key, count in zadds.items()):
+            self.redis.ask("UNWATCH")
+            return SAME_SCORE
         theirs = [self.redis.ask(*words) for words in step]
         if is_same(ours, theirs):
             return None
@@ -163,8 +172,8 @@ class LikeRedis(AgentTest):
         for port in (self.agent()[1], redis.port):
             listener, sender = self.connect(port), self.connect(port)
             answers = [listener.ask("UNSUBSCRIBE"), listener.ask("SUBSCRIBE", "a", "b"), listener.read()]
-            answers += [listener.ask(*words) for words in (("SUBSCRIBE", "a"), ("PSUBSCRIBE", "[ac]*"), ("PING",))]
-            answers += [sender.ask("PUBLISH", channel, "text") for channel in "abcd"]
+            answers += [listener.ask(*words) for words in (("SUBSCRIBE", "a"), ("PSUBSCRIBE", "a*"), ("PING",))]
+            answers += [sender.ask("PUBLISH", channel, "text") for channel in ("a", "b", "ac", "ca")]
             answers += [listener.read() for _ in range(4)]
             answers += [listener.ask(*words) for words in (("UNSUBSCRIBE", "a"), ("PUNSUBSCRIBE",), ("UNSUBSCRIBE",), ("PING",))]
             heard.append([*answers, sender.ask("PUBLISH", "a", "text")])

@@ -32,6 +32,7 @@ class Messages(AgentTest):
     def test_pattern_and_end_of_a_subscription(self) -> None:
         near, far = self.linked_agents()
         listener, sender = self.listener(near, "gone"), self.connect(far)
+        self.assertIn("one * at the end", listener.ask("PSUBSCRIBE", "j?b").text)
         self.assertEqual(listener.ask("PSUBSCRIBE", "job:*"), ["psubscribe", "job:*", 2])
         self.assertEqual(listener.ask("UNSUBSCRIBE", "gone"), ["unsubscribe", "gone", 1])
         for channel in ("gone", "jobs", "job:1"):
@@ -82,8 +83,8 @@ class Signals(AgentTest):
 class Losses(AgentTest):
     def setUp(self) -> None:
         super().setUp()
-        port = self.agent()[1]
-        self.losses, self.holder = self.listener(port, LOST), self.connect(port)
+        near, far = self.linked_agents()
+        self.losses, self.holder, self.other = self.listener(near, LOST), self.connect(near), self.connect(far)
 
     def assert_no_loss_within(self, life: int) -> None:
         """The next message is about a lock that ends after this time."""
@@ -114,14 +115,12 @@ class Losses(AgentTest):
         self.assert_no_loss_within(1500)
 
     def test_release_through_another_agent_is_no_loss(self) -> None:
-        other = self.connect(self.agent()[1])
-        self.assertEqual([take(self.holder, self.name), other.ask("EVAL", RELEASE, "1", self.name, "me")], ["OK", 1])
+        self.assertEqual([take(self.holder, self.name), self.other.ask("EVAL", RELEASE, "1", self.name, "me")], ["OK", 1])
         self.assert_no_loss_within(1500)
 
     def test_extension_through_another_agent_is_no_loss(self) -> None:
-        other = self.connect(self.agent()[1])
         self.assertEqual(take(self.holder, self.name, life=2000), "OK")
-        self.assertEqual(other.ask("EVAL", EXTEND, "1", self.name, "me", "25000"), 1)
+        self.assertEqual(self.other.ask("EVAL", EXTEND, "1", self.name, "me", "25000"), 1)
         self.assert_no_loss_within(2500)
 
 

@@ -54,7 +54,7 @@ class Sharing(AgentTest):
 
     def assert_release_lasts(self, *options: str) -> None:
         """The agent that gave the lease must not store it again with its next extension."""
-        one, other = self.two_agents()
+        one, other = map(self.connect, self.linked_agents())
         token = one.ask("REDLOCK.ACQUIRE", self.name, "3000", *options)
         self.assertEqual(other.ask("REDLOCK.RELEASE", self.name, token), 1)
         time.sleep(1.5)  # nothing shows when the extension is over; it is due after 1 s
