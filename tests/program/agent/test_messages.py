@@ -114,9 +114,11 @@ class Losses(AgentTest):
         self.assertEqual([take(self.holder, self.name), self.holder.ask("EVAL", RELEASE, "1", self.name, "me")], ["OK", 1])
         self.assert_no_loss_within(1500)
 
-    def test_release_through_another_agent_is_no_loss(self) -> None:
+    def test_release_through_another_agent_is_reported(self) -> None:
+        """The agent cannot tell it from a break."""
         self.assertEqual([take(self.holder, self.name), self.other.ask("EVAL", RELEASE, "1", self.name, "me")], ["OK", 1])
-        self.assert_no_loss_within(1500)
+        self.losses.socket.settimeout(15)  # the lock would expire after 25 s
+        self.assertEqual(self.losses.read(), ["message", LOST, f"{self.name} me"])
 
     def test_extension_through_another_agent_is_no_loss(self) -> None:
         self.assertEqual(take(self.holder, self.name, life=2000), "OK")
