@@ -2,6 +2,7 @@
 import json
 import sys
 import time
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any, Protocol
 
@@ -9,7 +10,7 @@ from redis import RedisError
 
 
 class Library(Protocol):
-    """The locks of a library. Times are in milliseconds."""
+    """The locks of a library. Times are in milliseconds. A ttl of 0 means the library's default."""
 
     def lock(self, name: str, ttl: int, wait: int) -> bool:
         ...
@@ -26,8 +27,6 @@ class Library(Protocol):
 
 def answer(library: Library, order: dict[str, Any]) -> object:
     what, name = order["do"], order["name"]
-    if what == "key":
-        return name
     if what == "lock":
         return library.lock(name, order["ttl"], order["wait"])
     if what == "extend":
@@ -47,10 +46,12 @@ def answer(library: Library, order: dict[str, Any]) -> object:
     return True
 
 
-def serve(library: Library) -> None:
+def serve(library: Library, key: Callable[[str], str] = str, failure: type[Exception] = RedisError) -> None:
+    """`key` gives the name of a lock in Redis. The library raises `failure` for an error of the server."""
     for line in sys.stdin:
+        order = json.loads(line)
         try:
-            reply: dict[str, object] = {"result": answer(library, json.loads(line))}
-        except RedisError as error:
+            reply: dict[str, object] = {"result": key(order["name"]) if order["do"] == "key" else answer(library, order)}
+        except failure as error:
             reply = {"error": str(error)}
         print(json.dumps(reply), flush=True)

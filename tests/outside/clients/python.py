@@ -1,16 +1,12 @@
-"""The lock of the Python package redis. test_clients.py says what the lines on standard input and output mean."""
+"""The lock of the Python package redis; with the argument `django`, as django-redis makes it. test_clients.py says what the
+lines on standard input and output mean."""
 import sys
+from collections.abc import Callable
 
 import redis
 from orders import serve
 from redis.exceptions import LockError
 from redis.lock import Lock
-
-server = redis.Redis(port=int(sys.argv[1]))
-
-
-def lock_of(name: str, ttl: int, wait: int) -> Lock:
-    return server.lock(name, timeout=ttl / 1000, sleep=0.03, blocking=wait > 0, blocking_timeout=wait / 1000 or None)
 
 
 def release(lock: Lock) -> bool:
@@ -22,12 +18,15 @@ def release(lock: Lock) -> bool:
 
 
 class Python:
-    def __init__(self) -> None:
+    """By default, a lock has no end."""
+
+    def __init__(self, make: Callable[..., Lock]) -> None:
+        self.make = make
         self.held: dict[str, Lock] = {}
 
     def lock(self, name: str, ttl: int, wait: int) -> bool:
-        self.held[name] = lock_of(name, ttl, wait)
-        return self.held[name].acquire()
+        self.held[name] = self.make(name, timeout=ttl / 1000) if ttl else self.make(name)
+        return self.held[name].acquire(blocking=wait > 0, blocking_timeout=wait / 1000 or None)
 
     def extend(self, name: str, ttl: int) -> bool | None:
         try:
@@ -39,9 +38,23 @@ class Python:
         return release(self.held[name])
 
     def release_other(self, name: str) -> bool:
-        other = lock_of(name, 1000, 0)
+        other = self.make(name)
         other.local.token = b"somebody else"
         return release(other)
 
 
-serve(Python())
+def serve_django(port: int) -> None:
+    """With database 1, as in the guide of django-redis."""
+    from django.conf import settings
+    from django.core.cache import cache
+
+    settings.configure(
+        CACHES={"default": {"BACKEND": "django_redis.cache.RedisCache", "LOCATION": f"redis://127.0.0.1:{port}/1"}}
+    )
+    serve(Python(cache.lock), key=lambda name: f"db1:{cache.make_key(name)}")
+
+
+if sys.argv[1] == "django":
+    serve_django(int(sys.argv[2]))
+else:
+    serve(Python(redis.Redis(port=int(sys.argv[1])).lock))
