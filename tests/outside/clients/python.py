@@ -44,14 +44,11 @@ class Python:
 
 
 def serve_django(port: int) -> None:
-    """With database 1, as in the guide of django-redis."""
     from django.conf import settings
     from django.core.cache import cache
 
-    settings.configure(
-        CACHES={"default": {"BACKEND": "django_redis.cache.RedisCache", "LOCATION": f"redis://127.0.0.1:{port}/1"}}
-    )
-    serve(Python(cache.lock), key=lambda name: f"db1:{cache.make_key(name)}")
+    settings.configure(CACHES={"default": {"BACKEND": "django_redis.cache.RedisCache", "LOCATION": f"redis://127.0.0.1:{port}"}})
+    serve(Python(cache.lock), key=lambda name: str(cache.make_key(name)))
 
 
 if sys.argv[1] == "django":

@@ -9,7 +9,7 @@ HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE.parents[1] / "program" / "cli")]
 
 import support  # noqa: E402
-from client_process import LONG, Client  # noqa: E402
+from client_process import LONG, Client, Failure  # noqa: E402
 from installed import CLIENTS, PHPREDIS, left_out, script  # noqa: E402
 
 needs_php = unittest.skipIf(left_out("php-laravel"), left_out("php-laravel"))
@@ -82,7 +82,7 @@ class NoMajorityTest(LibraryTest):
 
     def test_laravel_throws_with_the_option(self) -> None:
         for kind, ttl in ("php-laravel", 0), ("php-laravel", 10_000), ("php-funnel", 0):
-            with self.subTest(client=kind, ttl=ttl), self.assertRaisesRegex(AssertionError, "^RedisException: UNAVAILABLE"):
+            with self.subTest(client=kind, ttl=ttl), self.assertRaisesRegex(Failure, "^RedisException: UNAVAILABLE"):
                 self.client(CLIENTS[kind].command, PHPREDIS).lock(self.name, ttl=ttl)
 
     def test_laravel_reads_taken_without_the_option(self) -> None:
@@ -92,7 +92,7 @@ class NoMajorityTest(LibraryTest):
 
     def test_symfony_throws_without_the_option(self) -> None:
         """It asks phpredis for the last error."""
-        with self.assertRaisesRegex(AssertionError, "LockAcquiringException.*NOQUORUM"):
+        with self.assertRaisesRegex(Failure, "LockAcquiringException.*NOQUORUM"):
             self.client(CLIENTS["php-symfony"].command).lock(self.name)
 
 
