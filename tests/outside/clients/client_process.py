@@ -14,10 +14,15 @@ TTL = 10_000
 LONG = 60_000  # until a wait is a failure
 
 
+class Failure(AssertionError):
+    """The library reported an error."""
+
+
 class Client:
     """One process that locks."""
 
     def __init__(self, test: unittest.TestCase, command: Sequence[str], port: int, env: Mapping[str, str]) -> None:
+        self.port = port
         self._process = subprocess.Popen([*command, str(port)], env=env, text=True, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         test.addCleanup(self.end)
 
@@ -30,9 +35,12 @@ class Client:
         assert self._process.stdout is not None
         if not select.select([self._process.stdout], [], [], 2 * LONG / 1000)[0]:
             raise TimeoutError("the client does not answer")
-        reply = json.loads(self._process.stdout.readline())
+        line = self._process.stdout.readline()
+        if not line:
+            raise EOFError(f"the client ended with status {self._process.wait()}")
+        reply = json.loads(line)
         if "error" in reply:
-            raise AssertionError(reply["error"])
+            raise Failure(reply["error"])
         return reply["result"]
 
     def ask(self, what: str, name: str, **values: object) -> Any:
@@ -41,6 +49,10 @@ class Client:
 
     def lock(self, name: str, ttl: int = TTL, wait: int = 0) -> bool:
         return bool(self.ask("lock", name, ttl=ttl, wait=wait))
+
+    def status(self, within: float) -> int:
+        """Waits until the client ends by itself."""
+        return self._process.wait(within)
 
     def end(self) -> None:
         assert self._process.stdin is not None and self._process.stdout is not None

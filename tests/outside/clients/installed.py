@@ -1,9 +1,14 @@
-"""The clients of Redis that test_clients.py starts, and how they are installed."""
+"""The clients of Redis that test_clients.py starts, what is promised of each, and how they are installed."""
 
+import fnmatch
+import functools
+import math
 import os
 import shutil
 import subprocess
 import sys
+from collections.abc import Sequence
+from dataclasses import dataclass
 from pathlib import Path
 
 from client_process import DEBIAN_PYTHON, PYTHON_CLIENT
@@ -15,19 +20,87 @@ from shared import registry  # noqa: E402
 
 PACKAGES = Path(os.environ["REDLOCK_CLIENTS_DIR"])  # what npm and dotnet install and build
 
+NO_END = math.inf
+
+
+@dataclass(frozen=True)
+class Library:
+    """An entry of the table "What works" in docs/use/agent.md. table.py prints it."""
+
+    source: str  # the table's first column
+    name: str  # with its version; empty if another entry names this client, too
+    command: Sequence[str]  # starts the client; the port is added
+    ttl: float = 0  # its default, in seconds, or NO_END; 0 if the caller must name one
+    renews: bool = False  # whether it extends a lock with the default ttl by itself
+    listen: str = ""  # an option that it needs behind the agent's address
+    instead: str = ""  # if the agent refuses it: what to use
+
+
+def npm(name: str) -> list[str]:
+    return ["node", str(HERE / "node.cjs"), name]
+
+
+def dotnet(name: str) -> list[str]:
+    return ["dotnet", str(PACKAGES / "dotnet/bin/clients/release/clients.dll"), name]
+
+
+def script(file: str, *words: str) -> list[str]:
+    return [{".py": DEBIAN_PYTHON, ".rb": "ruby", ".php": "php"}[Path(file).suffix], str(HERE / file), *words]
+
+
+NPM, NUGET, DEBIAN, REPLAYED = "npm", "NuGet", "Debian", "replayed"
+ACQUIRE = "REDLOCK.ACQUIRE"
+PHPREDIS = "errors=unavailable"
+DOTNET3 = "dotnet/bin/clients3/release/clients3.dll"
+FUSION_CACHE = "ZiggyCreatures.FusionCache.Locking.Distributed.Redis"
 CLIENTS = {
-    **{
-        f"npm-{name}": ["node", str(HERE / "node.cjs"), name]
-        for name in ("ioredis", "redis", "redlock4", "redlock5", "universal", "semaphore")
-    },
-    **{
-        f"dotnet-{name}": ["dotnet", str(PACKAGES / "dotnet/bin/clients/release/clients.dll"), name]
-        for name in ("stackexchange", "redlocknet", "distributedlock")
-    },
-    "python": PYTHON_CLIENT,
-    "ruby": ["ruby", str(HERE / "ruby.rb")],
-    "php": ["php", str(HERE / "php.php")],
-    **{f"replayed-{name}": [DEBIAN_PYTHON, str(HERE / "replayed.py"), name] for name in ("spring", "shedlock", "laravel")},
+    "npm-ioredis": Library(NPM, "`ioredis` 5.11.1", npm("ioredis"), NO_END),
+    "npm-redis": Library(NPM, "`redis` 5.12.5", npm("redis"), NO_END),
+    "npm-redlock4": Library(NPM, "`redlock` 4.2.0", npm("redlock4")),
+    "npm-redlock5": Library(NPM, "`redlock` 5.0.0-beta.2", npm("redlock5")),
+    "npm-sesamecare": Library(NPM, "`@sesamecare-oss/redlock` 1.4.0", npm("sesamecare")),
+    "npm-universal": Library(NPM, "`redlock-universal` 0.8.5", npm("universal"), 30),
+    "npm-kit": Library(NPM, "`@redis-kit/lock` 0.1.0-3", npm("kit")),
+    "npm-redisson": Library(NPM, "`node-redisson` 1.0.4", npm("redisson"), 30, renews=True),
+    "npm-simple": Library(NPM, "`simple-redis-mutex` 3.0.0", npm("simple"), 30),
+    "npm-medusa": Library(NPM, "`@medusajs/locking-redis` 2.21.2", npm("medusa"), NO_END),
+    "npm-mutex": Library(NPM, "`redis-semaphore` 5.8.0 (`Mutex`)", npm("mutex"), 10, renews=True),
+    "npm-semaphore": Library(NPM, "`redis-semaphore` 5.8.0 (`Semaphore`)", npm("semaphore"), instead=ACQUIRE),
+    "dotnet-stackexchange": Library(NUGET, "`StackExchange.Redis` 2.8.41 (`LockTake`)", dotnet("stackexchange")),
+    "dotnet-stackexchange3": Library(NUGET, "`StackExchange.Redis` 3.4.35 (`LockTake`)", ["dotnet", str(PACKAGES / DOTNET3)]),
+    "dotnet-redlocknet": Library(NUGET, "`RedLock.net` 2.3.2", dotnet("redlocknet"), renews=True),
+    "dotnet-distributedlock": Library(NUGET, "`DistributedLock.Redis` 1.1.1", dotnet("distributedlock"), 30, renews=True),
+    "dotnet-semaphore": Library(NUGET, "`DistributedLock.Redis` 1.1.1 (semaphore)", dotnet("semaphore"), instead=ACQUIRE),
+    "dotnet-reader": Library(NUGET, "`DistributedLock.Redis` 1.1.1 (reader-writer lock)", dotnet("reader"), instead=ACQUIRE),
+    "dotnet-writer": Library(NUGET, "", dotnet("writer"), instead=ACQUIRE),
+    "dotnet-freeredis": Library(NUGET, "`FreeRedis` 1.5.5", dotnet("freeredis"), renews=True),
+    "dotnet-csredis": Library(NUGET, "`CSRedisCore` 3.8.807", dotnet("csredis"), renews=True),
+    "dotnet-fusioncache": Library(NUGET, f"`{FUSION_CACHE}` 2.9.0", dotnet("fusioncache"), 30, renews=True),
+    "python": Library(DEBIAN, "`python3-redis`", PYTHON_CLIENT, NO_END),
+    "django": Library(DEBIAN, "`python3-django-redis`", script("python.py", "django"), NO_END),
+    "tooz": Library(DEBIAN, "`python3-tooz`", script("python_tooz.py"), 30, renews=True),
+    "ruby": Library(DEBIAN, "`ruby-redis`", script("ruby.rb")),
+    "php": Library(DEBIAN, "`php-predis`", script("php.php")),
+    "php-laravel": Library(DEBIAN, "Laravel on phpredis (`Cache::lock`)", script("laravel.php"), NO_END, listen=PHPREDIS),
+    "php-funnel": Library(
+        DEBIAN, "Laravel on phpredis (`Redis::funnel`)", script("laravel_funnel.php", "1"), 60, listen=PHPREDIS
+    ),
+    "php-symfony": Library(DEBIAN, "Symfony Lock (`acquire`)", script("symfony.php", "exclusive"), 300),
+    "php-symfony-read": Library(DEBIAN, "Symfony Lock (`acquireRead`)", script("symfony.php", "shared"), instead=ACQUIRE),
+    "replayed-spring": Library(REPLAYED, "Spring Integration (`SPIN_LOCK`)", script("replayed.py", "spring"), 60),
+    "replayed-spring-pubsub": Library(
+        REPLAYED, "Spring Integration (`PUB_SUB_LOCK`)", script("replayed.py", "spring-pubsub"), 60
+    ),
+    "replayed-redisson": Library(REPLAYED, "Redisson (`RLock`)", script("replayed_redisson.py"), 30, renews=True),
+    "replayed-redislock": Library(REPLAYED, "Go's `bsm/redislock`", script("replayed.py", "redislock")),
+    "replayed-shedlock": Library(REPLAYED, "ShedLock", script("replayed.py", "shedlock")),
+    "replayed-redis-lock": Library(REPLAYED, "python-redis-lock", script("replayed_redis_lock.py"), NO_END),
+    "replayed-laravel": Library(REPLAYED, "Laravel on Predis", script("replayed.py", "laravel"), NO_END),
+    "replayed-semaphore": Library(
+        REPLAYED, "Redisson (`RSemaphore`)", script("replayed_refused.py", "semaphore"), instead=ACQUIRE
+    ),
+    "replayed-read": Library(REPLAYED, "Redisson (`RReadWriteLock`)", script("replayed_refused.py", "read"), instead=ACQUIRE),
+    "replayed-fair": Library(REPLAYED, "Redisson (`getFairLock`)", script("replayed_refused.py", "fair"), instead=ACQUIRE),
 }
 # The oldest version of a program with which its clients work.
 OLDEST = {"node": 18, "dotnet": 10}
@@ -40,14 +113,15 @@ def environment() -> dict[str, str]:
     return {"NODE_PATH": str(PACKAGES / "npm/node_modules"), "DOTNET_NOLOGO": "1", "DOTNET_CLI_TELEMETRY_OPTOUT": "1"}
 
 
+@functools.cache
 def left_out(kind: str) -> str:
     """Why this machine cannot run the client; empty if it can."""
-    program = CLIENTS[kind][0]
+    program = CLIENTS[kind].command[0]
     if shutil.which(program) is None:
         return f"{program} is not installed"
     if program not in OLDEST:
         return ""
-    needed = 20 if kind == "npm-universal" else OLDEST[program]
+    needed = 20 if kind in ("npm-universal", "npm-medusa") else OLDEST[program]
     version = subprocess.run([program, "--version"], capture_output=True, text=True, check=True).stdout.strip()
     return "" if int(version.lstrip("v").split(".")[0]) >= needed else f"it needs {program} {needed}, and this is {version}"
 
@@ -61,14 +135,22 @@ def install_npm() -> None:
     place.mkdir(parents=True, exist_ok=True)
     for name in ("package.json", "package-lock.json"):
         shutil.copy(HERE / name, place)
-    options = ["--ignore-scripts", "--no-audit", "--no-fund", "--no-update-notifier"]
+    # Without --legacy-peer-deps, npm would install all of Medusa.
+    options = ["--ignore-scripts", "--legacy-peer-deps", "--no-audit", "--no-fund", "--no-update-notifier"]
     registry.install("npm", ["npm", "ci", *options], cwd=place)
     (place / "installed").write_bytes(wanted)
 
 
+def chosen() -> list[str]:
+    """The clients that REDLOCK_CLIENT names: one, or several by a pattern such as npm-*. By default all."""
+    return fnmatch.filter(CLIENTS, os.environ.get("REDLOCK_CLIENT", "*"))
+
+
 def install() -> None:
-    if not left_out("npm-ioredis"):
+    sources = {CLIENTS[kind].source for kind in chosen() if not left_out(kind)}
+    if NPM in sources:
         install_npm()
-    if not left_out("dotnet-stackexchange"):
+    if NUGET in sources:
         project, place = HERE / "dotnet/clients.csproj", PACKAGES / "dotnet"
         registry.install("NuGet", ["dotnet", "build", project, *DOTNET_OPTIONS, "--artifacts-path", place])
+        registry.install("NuGet", ["dotnet", "build", HERE / "dotnet3", *DOTNET_OPTIONS, "--artifacts-path", place])

@@ -8,15 +8,19 @@ orders from standard input, one JSON object a line, and answers each with a line
     {"do": "count", "name": N, "file": F, "times": T, "ttl": MS}     adds 1 to the number in the file, T times
     {"do": "key", "name": N}                            result: the name of the lock in Redis
 
-For DistributedLock.Redis, a ttl of 0 leaves all options at their defaults.
+A ttl of 0 means the library's default. Libraries and agents run with their default settings. installed.py lists the clients.
 """
 import json
-import os
 import re
+import socket
 import subprocess
 import sys
+import threading
 import time
 import unittest
+from collections.abc import Callable, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
@@ -24,45 +28,95 @@ sys.path[:0] = [str(HERE.parents[1] / "program" / "cli")]
 
 import connecting  # noqa: E402
 import support  # noqa: E402
-from client_process import LONG, TTL, Client  # noqa: E402
-from installed import CLIENTS, environment, install, left_out  # noqa: E402
+import table  # noqa: E402
+from client_process import LONG, TTL, Client, Failure  # noqa: E402
+from installed import CLIENTS, NO_END, NPM, NUGET, chosen, environment, install, left_out  # noqa: E402
 from shared import manual  # noqa: E402
 
 PAGE = "docs/use/agent.md"
+AT_ONCE = 10  # clients in a scenario, which mostly waits
+STARTING = threading.Semaphore(2)  # to start a client takes most of its processor time
+USUAL_TTL = 30  # seconds, for libraries that have no default
+BEYOND_MAX_TTL = 33  # seconds
 
 
-def setUpModule() -> None:
-    install()
+class PageTest(unittest.TestCase):
+    def test_table_is_that_of_the_tests(self) -> None:
+        self.assertEqual(manual.table(PAGE, "from"), table.rows(), "table.py prints the table")
+
+    def test_versions_are_those_installed(self) -> None:
+        installed = set()
+        for name, version in json.loads((HERE / "package.json").read_text(encoding="utf-8"))["dependencies"].items():
+            package, _, number = version.removeprefix("npm:").rpartition("@")  # an alias is npm:PACKAGE@NUMBER
+            installed.add((package or name, number))
+        for project in HERE.glob("*/*.csproj"):
+            installed |= set(re.findall(r'PackageReference Include="(\S+)" Version="(\S+)"', project.read_text(encoding="utf-8")))
+        for library in CLIENTS.values():
+            if library.name and library.source in (NPM, NUGET):
+                self.assertIn(tuple(library.name.replace("`", "").split()[:2]), installed)
 
 
-class ClientsTest(support.ProgramTest):
-    def client(self, kind: str, port: int) -> Client:
-        return Client(self, CLIENTS[kind], port, support.environment(**environment()))
+class Stage(ExitStack):
+    """The agents and processes of one library in one scenario."""
+
+    def __init__(self, test: support.ProgramTest, kind: str) -> None:
+        super().__init__()
+        self.test, self.kind, self.library = test, kind, CLIENTS[kind]
+        self.name = f"{test.name}-{kind}"
 
     def agent(self, port: int = 0) -> tuple[subprocess.Popen[str], int]:
         """Starts an agent; returns it and its port."""
-        process = self.start(*support.PATIENT, "agent", "--listen", f"127.0.0.1:{port}")
+        process = self.test.start("agent", "--listen", f"127.0.0.1:{port}?{self.library.listen}".rstrip("?"))
+        self.callback(self.test.end, process)
         line = process.stderr.readline()
-        self.assertIn("clients of Redis can connect to", line)
-        return process, int(line.rsplit(":", 1)[1])
+        found = re.search(r"clients of Redis can connect to 127.0.0.1:([0-9]+)", line)
+        assert found, line
+        return process, int(found[1])
 
-    def each(self) -> list[str]:
-        """The clients that run here. REDLOCK_CLIENT chooses one."""
-        chosen = [kind for kind in CLIENTS if os.environ.get("REDLOCK_CLIENT", kind) == kind]
-        for kind in filter(left_out, chosen):
+    def client(self, port: int = 0) -> Client:
+        """Starts a client, by default with an agent of its own, and waits until it answers."""
+        port = port or self.agent()[1]
+        with STARTING:  # and `nice`, so that clients which start do not hold up the nodes
+            client = Client(self.test, ["nice", *self.library.command], port, support.environment(**environment()))
+            self.callback(client.end)
+            client.ask("key", self.name)
+        return client
+
+    def life(self, client: Client) -> float:
+        """The seconds until the lock ends, as the client's agent tells them."""
+        with socket.create_connection(("127.0.0.1", client.port), support.LIMIT) as server, server.makefile("rwb") as stream:
+            left = int(support.Node.send(stream, "PTTL", client.ask("key", self.name)))
+        return NO_END if left == -1 else left / 1000
+
+
+class ClientsTimed(support.TimedProgramTest):
+    """These run alone, since an agent with default settings waits only 50 ms for a node."""
+
+    runnable: list[str]
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        for kind in filter(left_out, chosen()):
             print(f"{kind} is left out: {left_out(kind)}", file=sys.stderr)
-        return [kind for kind in chosen if not left_out(kind)]
+        cls.runnable = [kind for kind in chosen() if not left_out(kind)]
+        install()
 
-    def test_page_names_the_clients(self) -> None:
-        """docs/use/agent.md promises what the tests here check."""
-        versions = json.loads((HERE / "package.json").read_text(encoding="utf-8"))["dependencies"]
-        project = (HERE / "dotnet/clients.csproj").read_text(encoding="utf-8")
-        versions |= dict(re.findall(r'Include="(\S+)" Version="(\S+)"', project))
-        named = [library for _, libraries in manual.table(PAGE, "from") for library in libraries.split(", ")]
-        self.assertEqual(len(named), len(CLIENTS))
-        for name, version in versions.items():
-            package, _, number = version.removeprefix("npm:").rpartition("@")  # an alias is npm:PACKAGE@NUMBER
-            self.assertIn(f"`{package or name}` {number}", [library.split(" (")[0] for library in named])
+    def working(self) -> list[str]:
+        return [kind for kind in self.runnable if not CLIENTS[kind].instead]
+
+    def play(self, scenario: Callable[[Stage], None], kinds: Sequence[str], at_once: int = AT_ONCE) -> None:
+        """Runs the scenario for each of these clients."""
+        if not kinds:
+            self.skipTest("none of its clients runs here")
+
+        def run(kind: str) -> None:
+            with Stage(self, kind) as stage:
+                scenario(stage)
+
+        with ThreadPoolExecutor(at_once) as threads:
+            for kind, outcome in [(kind, threads.submit(run, kind)) for kind in kinds]:
+                with self.subTest(client=kind):
+                    outcome.result()
 
     def test_each_line_of_the_page_connects(self) -> None:
         lines = {language: line.strip("`") for language, line in manual.table(PAGE, "language")}
@@ -70,14 +124,14 @@ class ClientsTest(support.ProgramTest):
         self.assertEqual(set(lines), set(connecting.PROGRAMS))
         for language, line in lines.items():
             kind = connecting.PROGRAMS[language][0]
-            if kind not in self.each():
+            if kind not in self.runnable:
                 continue
             with self.subTest(language=language):
-                socket = self.path(f"{kind}.sock")
-                agent = self.start(*support.PATIENT, "agent", "--listen", f"unix:{socket}")
+                path = self.path(f"{kind}.sock")
+                agent = self.start("agent", "--listen", f"unix:{path}")
                 self.assertIn("clients of Redis can connect to", agent.stderr.readline())
                 self.assertIn("/run/redlock/agent.sock", line)
-                command = connecting.command(language, line.replace("/run/redlock/agent.sock", socket), Path(self.path(kind)))
+                command = connecting.command(language, line.replace("/run/redlock/agent.sock", path), Path(self.path(kind)))
                 subprocess.run(command, env=support.environment(**environment()), timeout=support.LIMIT, check=True)
                 self.cluster.held_everywhere("report")
                 for node in self.cluster.nodes:
@@ -86,99 +140,155 @@ class ClientsTest(support.ProgramTest):
 
     def test_one_after_the_other(self) -> None:
         """Lock, wait, extend, release what is ours and what is not, and expiry."""
-        _, port = self.agent()
-        for kind in self.each():
-            with self.subTest(client=kind):
-                name = f"{self.name}-{kind}"
-                one, other = self.client(kind, port), self.client(kind, port)
-                self.assertTrue(one.lock(name))
-                self.assertFalse(other.lock(name))
-                extends = one.ask("extend", name, ttl=TTL)
-                self.assertIn(extends, (True, None))
-                self.assertFalse(other.ask("release_other", name))
-                other.tell("lock", name, ttl=TTL, wait=LONG)
+
+        def scenario(stage: Stage) -> None:
+            name, port = stage.name, stage.agent()[1]
+            one, other = stage.client(port), stage.client(port)
+            self.assertTrue(one.lock(name))
+            self.assertFalse(other.lock(name))
+            time.sleep(1)
+            before = stage.life(one)
+            extends = one.ask("extend", name, ttl=TTL)
+            if extends is not None:
+                self.assertTrue(extends)
+                self.assertGreater(stage.life(one), before)
+            self.assertFalse(other.ask("release_other", name))
+            other.tell("lock", name, ttl=TTL, wait=LONG)
+            self.assertTrue(one.ask("release", name))
+            self.assertTrue(other.answer())
+            self.assertTrue(other.ask("release", name))
+            self.assertTrue(one.lock(name, ttl=1000))
+            if extends is None:
+                one.end()  # it may extend by itself
+            self.assertTrue(other.lock(name, wait=LONG), "the first lock has expired")
+            if extends is not None:
+                self.assertFalse(one.ask("extend", name, ttl=TTL))
+
+        self.play(scenario, self.working())
+
+    def test_default_ttl(self) -> None:
+        """Most defaults are more than a key on the nodes can cover. The lock lasts as long as on one Redis."""
+
+        def scenario(stage: Stage) -> None:
+            name, library = stage.name, stage.library
+            seconds, ttl = (library.ttl, 0) if library.ttl else (USUAL_TTL, USUAL_TTL * 1000)
+            one, other = stage.client(), stage.client()
+            start = time.monotonic()
+            self.assertTrue(one.lock(name, ttl))
+            life = stage.life(other)
+            self.assertTrue(seconds - (time.monotonic() - start) - 1 <= life <= seconds + 1, f"it lasts {life} s")
+            self.assertFalse(other.lock(name, ttl))
+            time.sleep(max(0, start + BEYOND_MAX_TTL - time.monotonic()))
+            if library.renews or seconds > BEYOND_MAX_TTL:
+                self.assertFalse(other.lock(name, ttl), "it is still held")
+                other.tell("lock", name, ttl=ttl, wait=LONG)
+                time.sleep(0.5)  # some wait for a message, and miss one that comes before they have subscribed
                 self.assertTrue(one.ask("release", name))
                 self.assertTrue(other.answer())
-                self.assertTrue(other.ask("release", name))
-                self.assertTrue(one.lock(name, ttl=1000))
-                if extends is None:
-                    one.end()  # it may extend by itself
-                self.assertTrue(other.lock(name, wait=LONG), "the first lock has expired")
-                if extends is not None:
-                    self.assertFalse(one.ask("extend", name, ttl=TTL))
+            else:
+                self.assertTrue(other.lock(name, ttl), "it has expired")
+            self.assertTrue(other.ask("release", name))
 
-    def test_default_expiry(self) -> None:
-        """DistributedLock.Redis asks for 30 s, which is more than a key on the nodes can cover."""
-        kind = "dotnet-distributedlock"
-        if kind not in self.each():
-            self.skipTest(f"{kind} does not run here")
-        one, other = self.client(kind, self.agent()[1]), self.client(kind, self.agent()[1])
-        self.assertTrue(one.lock(self.name, ttl=0))
-        self.assertGreater(max(node.command("PTTL", "lock:" + self.name) for node in self.cluster.nodes), 2 * TTL)
-        self.assertFalse(other.lock(self.name, ttl=0))
-        other.tell("lock", self.name, ttl=0, wait=LONG)
-        self.assertTrue(one.ask("release", self.name))
-        self.assertTrue(other.answer())
-        self.assertTrue(other.ask("release", self.name))
+        self.play(scenario, self.working(), at_once=len(CLIENTS))
 
     def test_exact_counter(self) -> None:
-        """Two processes with an agent each, while a node is killed and another one restarts empty."""
-        ports = [self.agent()[1] for _ in range(2)]
-        for kind in self.each():
-            with self.subTest(client=kind):
-                name = f"{self.name}-{kind}"
-                file = Path(self.path(kind))
-                file.write_text("0", encoding="utf-8")
-                clients = [self.client(kind, port) for port in ports]
-                for client in clients:
-                    client.tell("count", name, file=str(file), times=15, ttl=TTL)
-                for node in self.cluster.nodes[:1]:
-                    node.kill()
-                    node.start()
-                for client in clients:
-                    self.assertTrue(client.answer())
-                self.assertEqual(file.read_text(encoding="utf-8"), "30")
+        """Two processes with an agent each, while a node is dead, and when it comes back empty."""
+        times, node = 15, self.cluster.nodes[0]
+        restarts = self.enterContext(ThreadPoolExecutor(1))  # a node ends with the thread that started it
+
+        def restart() -> None:
+            node.kill()
+            node.start()
+
+        def scenario(stage: Stage) -> None:
+            file = Path(self.path(stage.kind))
+            file.write_text("0", encoding="utf-8")
+            clients = [stage.client(), stage.client()]
+            for client in clients:
+                client.tell("count", stage.name, file=str(file), times=times, ttl=TTL)
+            restarts.submit(restart).result()
+            for client in clients:
+                self.assertTrue(client.answer())
+            self.assertEqual(file.read_text(encoding="utf-8"), str(2 * times))
+
+        self.play(scenario, self.working())
 
     def test_killed_agent(self) -> None:
         """Another agent, or the same one started again, knows whose lock it is."""
-        for kind in self.each():
-            with self.subTest(client=kind):
-                name = f"{self.name}-{kind}"
-                agent, port = self.agent(support.free_port())
-                other_port = self.agent()[1]
-                one, other = self.client(kind, port), self.client(kind, other_port)
-                self.assertTrue(one.lock(name))
-                agent.kill()
-                agent.wait()
-                self.assertFalse(other.lock(name))
-                self.agent(port)
-                support.eventually(lambda one=one, name=name: self.can_lock(one, name + "-other"), "it connects again")
-                self.assertTrue(one.ask("release", name))
-                self.assertTrue(other.lock(name, wait=1000))
 
-    @staticmethod
-    def can_lock(client: Client, name: str) -> bool:
-        try:
-            return client.lock(name)
-        except AssertionError:
-            return False
+        def can_lock(client: Client, name: str) -> bool:
+            try:
+                return client.lock(name)
+            except Failure:
+                return False
+
+        def scenario(stage: Stage) -> None:
+            name = stage.name
+            agent, port = stage.agent(support.free_port())
+            one, other = stage.client(port), stage.client()
+            self.assertTrue(one.lock(name, ttl=2 * TTL))
+            agent.kill()
+            agent.wait()
+            self.assertFalse(other.lock(name))
+            stage.agent(port)
+            support.eventually(lambda: can_lock(one, name + "-other"), "it connects again")
+            self.assertTrue(one.ask("release", name))
+            self.assertTrue(other.lock(name, wait=1000))
+
+        self.play(scenario, self.working())
 
     def test_beside_redlock_run(self) -> None:
-        _, port = self.agent()
-        for kind in self.each():
-            with self.subTest(client=kind):
-                name = f"{self.name}-{kind}"
-                client = self.client(kind, port)
-                key = client.ask("key", name)
-                self.assertTrue(client.lock(name))
-                self.expect(self.redlock("run", "--try", key, "--", "true"), 75)
-                self.assertTrue(client.ask("release", name))
-                token = self.take(key)
-                self.assertFalse(client.lock(name))
-                client.tell("lock", name, ttl=TTL, wait=LONG)
-                time.sleep(0.1)
-                self.expect(self.redlock("release", key, token), 0)
-                self.assertTrue(client.answer())
+        def scenario(stage: Stage) -> None:
+            name, client = stage.name, stage.client()
+            key = client.ask("key", name)
+            self.assertTrue(client.lock(name))
+            self.expect(self.redlock("run", "--try", key, "--", "true"), 75)
+            self.assertTrue(client.ask("release", name))
+            token = self.expect(self.redlock("acquire", "--try", key), 0).stdout.strip()
+            self.assertFalse(client.lock(name))
+            client.tell("lock", name, ttl=TTL, wait=LONG)
+            time.sleep(0.1)
+            self.expect(self.redlock("release", key, token), 0)
+            self.assertTrue(client.answer())
+
+        self.play(scenario, self.working())
+
+    def test_refused_by_name(self) -> None:
+        """Two processes take a semaphore, a read lock or the like. The first may pass, since it is the value's only owner."""
+
+        def scenario(stage: Stage) -> None:
+            clients = [stage.client(), stage.client()]
+            with self.assertRaisesRegex(Failure, re.escape(stage.library.instead)):
+                for client in clients:
+                    self.assertTrue(client.lock(stage.name))
+
+        self.play(scenario, [kind for kind in self.runnable if CLIENTS[kind].instead])
+
+    def test_option_shows_errors(self) -> None:
+        """Without its option for the agent's address, such a library would read "no majority" as "taken"."""
+
+        def scenario(stage: Stage) -> None:
+            client = stage.client()
+            self.assertTrue(client.lock(stage.name))
+            for node in self.cluster.nodes[:3]:
+                node.pause()
+                stage.callback(node.resume)
+            with self.assertRaisesRegex(Failure, "UNAVAILABLE"):
+                client.lock(stage.name + "-other")
+
+        self.play(scenario, [kind for kind in self.working() if CLIENTS[kind].listen], at_once=1)
+
+    def test_mutex_without_a_majority(self) -> None:
+        """redis-semaphore does not catch the error of an extension, so Node.js ends before the lock does."""
+
+        def scenario(stage: Stage) -> None:
+            client = stage.client()
+            self.assertTrue(client.lock(stage.name, ttl=0))
+            for node in self.cluster.nodes[:3]:
+                node.kill()
+            self.assertEqual(client.status(within=stage.library.ttl), 1)
+
+        self.play(scenario, [kind for kind in self.runnable if kind == "npm-mutex"])
 
 
 if __name__ == "__main__":
