@@ -58,7 +58,11 @@ redlock_python_test(garnet GROUP outside FILE clients/test_garnet.py NEEDS redlo
 if(redlock_with_agent)
   redlock_python_test(agent_clients GROUP outside SECONDS 120 FILE clients/test_clients.py NEEDS redlock_program
     ENVIRONMENT "${program}" "REDLOCK_CLIENTS_DIR=${CMAKE_CURRENT_BINARY_DIR}/packages")
-  redlock_python_test(agent_order_service GROUP outside SECONDS 60 FILE clients/test_order_service.py NEEDS redlock_program
+  redlock_python_test(agent_php_and_python GROUP outside SECONDS 30 FILE clients/test_php_and_python.py NEEDS redlock_program
+    ENVIRONMENT "${program}" "REDLOCK_CLIENTS_DIR=${CMAKE_CURRENT_BINARY_DIR}/packages")
+  redlock_python_test(agent_redisson GROUP outside SECONDS 90 FILE clients/test_redisson.py NEEDS redlock_program
+    ENVIRONMENT "${program}")
+  redlock_python_test(agent_order_service GROUP outside SECONDS 120 FILE clients/test_order_service.py NEEDS redlock_program
     ENVIRONMENT "${program}")
 endif()
 
