@@ -10,7 +10,8 @@ public sealed class StockController(IDistributedLockService locks, Shop shop, Pa
     [HttpGet]
     public async Task<long> Get(string product) => await shop.StockAsync(product);
 
-    /// <summary>Sells one item. 409: sold out; 429: others buy it just now, so ask again.</summary>
+    /// <summary>Sells one item. 409: sold out. 429: others buy it just now. 503: the lock was lost, and nothing is sold.
+    /// After these two, ask again.</summary>
     [HttpPost("deduct")]
     public async Task<IActionResult> Deduct(string product, CancellationToken cancel)
     {
@@ -21,12 +22,26 @@ public sealed class StockController(IDistributedLockService locks, Shop shop, Pa
             this.Response.Headers.RetryAfter = "1";
             return this.StatusCode(StatusCodes.Status429TooManyRequests);
         }
-        var stock = await shop.StockAsync(product);
-        if (stock == 0)
+        try
         {
-            return this.Conflict("sold out");
+            if (await shop.ClaimAsync(product, held.FencingToken, held.Lost) is not { } stock)
+            {
+                return this.Unavailable("a later holder has the product");
+            }
+            if (stock == 0)
+            {
+                return this.Conflict("sold out");
+            }
+            await payments.ChargeAsync(held.Lost); // a real shop gives the money back if no order follows
+            return await shop.SellAsync(product, stock - 1, held.FencingToken, held.Lost) is { } order
+                ? this.Ok(order)
+                : this.Unavailable("a later holder has the product");
         }
-        await payments.ChargeAsync();
-        return this.Ok(await shop.SellAsync(product, stock - 1));
+        catch (OperationCanceledException) when (held.Lost.IsCancellationRequested)
+        {
+            return this.Unavailable("the lock is lost");
+        }
     }
+
+    private ObjectResult Unavailable(string reason) => this.StatusCode(StatusCodes.Status503ServiceUnavailable, reason);
 }

@@ -9,9 +9,12 @@ public interface IDistributedLockService
     Task<IDistributedLock?> AcquireAsync(string name, TimeSpan expiry, TimeSpan wait, CancellationToken cancel = default);
 }
 
-/// <summary>A lock that this process has. Disposing it releases the lock.</summary>
+/// <summary>A lock that this process has. It is renewed until it is disposed, which releases it.</summary>
 public interface IDistributedLock : IAsyncDisposable
 {
-    /// <summary>Lets the lock last for its whole expiry from now on. Returns false if it is lost.</summary>
-    Task<bool> ExtendAsync();
+    /// <summary>Is cancelled when the lock is lost, or was not renewed in time. Pass it to all work under the lock.</summary>
+    CancellationToken Lost { get; }
+
+    /// <summary>Larger than that of every earlier holder. Null if the server gives none, as a plain Redis.</summary>
+    long? FencingToken { get; }
 }

@@ -1,18 +1,11 @@
+using System.Diagnostics;
 using StackExchange.Redis;
 
 namespace OrderService.Locks;
 
-/// <summary>Locks as most programs take them from Redis: SET with NX and an expiry, and a script for each of the rest, which
-/// compares the value, so that nobody releases the lock of somebody else.</summary>
-public sealed partial class RedisLockService(IConnectionMultiplexer redis, ILogger<RedisLockService> log)
-    : IDistributedLockService
+/// <summary>Takes locks as most programs take them from Redis: SET with NX, a random value and an expiry.</summary>
+public sealed class RedisLockService(IConnectionMultiplexer redis, ILogger<RedisLockService> log) : IDistributedLockService
 {
-    private const string Release =
-        "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end";
-
-    private const string Extend =
-        "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], ARGV[2]) else return 0 end";
-
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
     public async Task<IDistributedLock?> AcquireAsync(
@@ -20,37 +13,19 @@ public sealed partial class RedisLockService(IConnectionMultiplexer redis, ILogg
     {
         var server = redis.GetDatabase();
         var value = Guid.NewGuid().ToString();
-        var end = DateTime.UtcNow + wait;
-        while (!await server.StringSetAsync(name, value, expiry, When.NotExists))
+        var waited = Stopwatch.StartNew();
+        while (true)
         {
-            if (DateTime.UtcNow >= end)
+            var asked = Stopwatch.GetTimestamp();
+            if (await server.StringSetAsync(name, value, expiry, When.NotExists))
+            {
+                return await new RedisLock(server, name, value, expiry, log).BeginAsync(asked);
+            }
+            if (waited.Elapsed >= wait)
             {
                 return null;
             }
             await Task.Delay(Pause, cancel);
         }
-        return new Held(server, name, value, expiry, log);
     }
-
-    private sealed class Held(IDatabase server, string name, string value, TimeSpan expiry, ILogger log) : IDistributedLock
-    {
-        public async Task<bool> ExtendAsync() =>
-            (long)await server.ScriptEvaluateAsync(Extend, [name], [value, (long)expiry.TotalMilliseconds]) == 1;
-
-        // The work under the lock is done, so a release that fails must not fail the request. The lock then expires.
-        public async ValueTask DisposeAsync()
-        {
-            try
-            {
-                await server.ScriptEvaluateAsync(Release, [name], [value]);
-            }
-            catch (RedisException error)
-            {
-                NotReleased(log, name, error.Message);
-            }
-        }
-    }
-
-    [LoggerMessage(LogLevel.Warning, "{Name} is not released and will expire: {Reason}")]
-    private static partial void NotReleased(ILogger log, string name, string reason);
 }

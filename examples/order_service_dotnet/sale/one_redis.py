@@ -37,8 +37,8 @@ class OneRedis:
         """The replica has not heard of the latest lock, since replication always takes a moment."""
         assert self._relay is not None
         self.failures += 1
+        self._relay.lead_to(self._nodes[-1].port)  # first: a client that finds no server waits seconds until it tries again
         self._nodes[-2].end()
-        self._relay.lead_to(self._nodes[-1].port)
         self._follow()
 
     def end(self) -> None:
@@ -56,6 +56,7 @@ class OneRedis:
         """Starts a replica of the present master. It stops to follow at a moment at which nobody has the lock."""
         self._add()
         master, replica = self._nodes[-2:]
+        master.ask("CONFIG", "SET", "repl-diskless-sync-delay", "0")  # or it waits 5 s for more replicas
         replica.ask("REPLICAOF", "127.0.0.1", str(master.port))
         wait_for("the replica does not follow", lambda: "master_link_status:up" in replica.ask("INFO", "replication"))
         wait_for("the lock is never free", lambda: not replica.ask("GET", LOCK), seconds=60)

@@ -53,19 +53,19 @@ def build(folder: Path) -> list[str | Path]:
 
 
 class Shop:
-    def __init__(self, folder: Path, program: list[str | Path], redis: str) -> None:
+    def __init__(self, folder: Path, program: list[str | Path], redis: str, **settings: str) -> None:
         self._file = folder / "shop.db"
         with contextlib.closing(sqlite3.connect(self._file)) as database:
             database.executescript(
-                "PRAGMA journal_mode = WAL; CREATE TABLE products (name TEXT PRIMARY KEY, stock INTEGER NOT NULL);"
+                "PRAGMA journal_mode = WAL;"
+                "CREATE TABLE products (name TEXT PRIMARY KEY, stock INTEGER NOT NULL, fence INTEGER NOT NULL DEFAULT 0);"
                 "CREATE TABLE orders (id INTEGER PRIMARY KEY, product TEXT NOT NULL);"
-                "INSERT INTO products VALUES ('teapot', 100)"
+                "INSERT INTO products (name, stock) VALUES ('teapot', 100)"
             )
         self.ports = [free_port(), free_port()]
+        settings |= self._settings(redis)
         self._instances = [
-            Process(
-                program, folder / f"instance-{port}.log", {**self._settings(redis), "ASPNETCORE_URLS": f"http://127.0.0.1:{port}"}
-            )
+            Process(program, folder / f"instance-{port}.log", {**settings, "ASPNETCORE_URLS": f"http://127.0.0.1:{port}"})
             for port in self.ports
         ]
 
