@@ -206,6 +206,10 @@ module.exports = {
       releaseOther: (name) => provider.release(name, { ownerId: OTHER }),
     };
   },
+  medusaAll(port) {
+    const provider = new (medusaProvider())({ redisClient: ioredis(port) });
+    return { lock: () => provider.releaseAll().then(() => true) };
+  },
   mutex(port) {
     const { Mutex } = require('redis-semaphore');
     const client = ioredis(port);
@@ -215,5 +219,10 @@ module.exports = {
     const { Semaphore } = require('redis-semaphore');
     const client = ioredis(port);
     return likeMutex(client, 'semaphore', (name, options) => new Semaphore(client, name, 2, options));
+  },
+  multi(port) {
+    const { MultiSemaphore } = require('redis-semaphore');
+    const client = ioredis(port);
+    return likeMutex(client, 'semaphore', (name, options) => new MultiSemaphore(client, name, 4, 2, options));
   },
 };

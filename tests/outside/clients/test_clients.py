@@ -258,7 +258,7 @@ class ClientsTimed(support.TimedProgramTest):
 
         def scenario(stage: Stage) -> None:
             clients = [stage.client(), stage.client()]
-            with self.assertRaisesRegex(Failure, re.escape(stage.library.instead)):
+            with self.assertRaisesRegex(Failure, re.escape(stage.library.refusal or stage.library.instead)):
                 for client in clients:
                     self.assertTrue(client.lock(stage.name))
 
