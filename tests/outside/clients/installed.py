@@ -51,6 +51,7 @@ def script(file: str, *words: str) -> list[str]:
 
 NPM, NUGET, DEBIAN, REPLAYED = "npm", "NuGet", "Debian", "replayed"
 ACQUIRE = "REDLOCK.ACQUIRE"
+FENCE = "REDLOCK.FENCE"
 PHPREDIS = "errors=unavailable"
 DOTNET3 = "dotnet/bin/clients3/release/clients3.dll"
 FUSION_CACHE = "ZiggyCreatures.FusionCache.Locking.Distributed.Redis"
@@ -104,6 +105,7 @@ CLIENTS = {
         REPLAYED, "Redisson (`RSemaphore`)", script("replayed_refused.py", "semaphore"), instead=ACQUIRE
     ),
     "replayed-read": Library(REPLAYED, "Redisson (`RReadWriteLock`)", script("replayed_refused.py", "read"), instead=ACQUIRE),
+    "replayed-fenced": Library(REPLAYED, "Redisson (`RFencedLock`)", script("replayed_redisson.py", "fenced"), instead=FENCE),
     "replayed-fair": Library(REPLAYED, "Redisson (`getFairLock`)", script("replayed_refused.py", "fair"), instead=ACQUIRE),
 }
 # The oldest version of a program with which its clients work.

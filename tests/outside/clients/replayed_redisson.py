@@ -1,12 +1,12 @@
 """Sends the commands of RLock of Redisson 4, with the defaults for a single server. A ttl of 0 means a lock with the
-watchdog; any other is a lease time. The argument is the port.
+watchdog; any other is a lease time. The last argument is the port. With `fenced` before it, this is RFencedLock.
 
 Beside the orders of test_clients.py, it takes these from test_redisson.py:
 
     {"do": "holds", "name": N}          result: getHoldCount()
     {"do": "is_locked", "name": N}      result: isLocked()
     {"do": "force", "name": N}          result: forceUnlock()
-    {"do": "await", "name": N}          answers "waits" when it sleeps, and then the times at which it woke and had the lock
+    {"do": "await", "name": N}          answers "waits" when it sleeps, and then [woke at, had the lock at, woke by a message]
     {"do": "hand_over", "name": N}      result: the time just before the release
     {"do": "work", "name": N, "file": F, "until": U}     counts in the file until the file U exists; result: see work()
 
@@ -42,6 +42,7 @@ TAKE = """
     redis.call('hincrby', name, owner, 1)
     redis.call('pexpire', name, lease)
     return nil"""
+TAKE_FENCED = TAKE.replace("redis.call('hincrby'", "redis.call('incr', KEYS[2]) redis.call('hincrby'")
 RENEW = """
     local held = {}
     for i, name in ipairs(KEYS) do
@@ -83,12 +84,13 @@ def channel(name: str) -> str:
 class Redisson:
     """One instance of Redisson, of which one thread locks."""
 
-    def __init__(self, port: int) -> None:
+    def __init__(self, port: int, fenced: bool) -> None:
+        self._fenced = fenced
         self._pool = redis.ConnectionPool(host="127.0.0.1", port=port, socket_timeout=TIMEOUT, redis_connect_func=greet)
         self._subscriber = Subscriber(self._pool.make_connection())
         self._id = uuid.uuid4()
         self.thread = 1
-        self.woke = 0.0
+        self.woke, self.by_message = 0.0, False
         self._leases: dict[str, int] = {}
         self._watched: Counter[tuple[str, str]] = Counter()  # how often each owner has taken each name
         self._guard = threading.Lock()  # of _watched
@@ -118,7 +120,8 @@ class Redisson:
         try:
             while (left := self._take(name, ttl)) is not None:
                 on_sleep()
-                self._subscriber.wait(UNLOCKED, min(end - time.monotonic(), left / 1000 if left >= 0 else math.inf))
+                seconds = min(end - time.monotonic(), left / 1000 if left >= 0 else math.inf)
+                self.by_message = self._subscriber.wait(UNLOCKED, seconds)
                 self.woke = time.monotonic()
                 if self.woke >= end:
                     return False
@@ -151,7 +154,8 @@ class Redisson:
 
     def _take(self, name: str, ttl: int) -> int | None:
         """Returns None if it has the lock, else the time that the holder has left."""
-        left: int | None = self._run(TAKE, [name], ttl or WATCHDOG, self.owner)
+        script, keys = (TAKE_FENCED, [name, f"redisson_lock_token:{{{name}}}"]) if self._fenced else (TAKE, [name])
+        left: int | None = self._run(script, keys, ttl or WATCHDOG, self.owner)
         if left is None:
             self._leases[name] = ttl or WATCHDOG
             if not ttl:
@@ -250,7 +254,7 @@ def answer(redisson: Redisson, order: dict[str, Any]) -> object:
         case "await":
             news = ["waits"]
             redisson.lock(name, 0, math.inf, lambda: say(result=news.pop()) if news else None)
-            return [redisson.woke, time.monotonic()]
+            return [redisson.woke, time.monotonic(), redisson.by_message]
         case "hand_over":
             before = time.monotonic()
             return before if redisson.release(name) else None
@@ -260,7 +264,7 @@ def answer(redisson: Redisson, order: dict[str, Any]) -> object:
 
 
 def main() -> None:
-    redisson = Redisson(int(sys.argv[1]))
+    redisson = Redisson(int(sys.argv[-1]), fenced="fenced" in sys.argv)
     for line in sys.stdin:
         try:
             say(result=answer(redisson, json.loads(line)))

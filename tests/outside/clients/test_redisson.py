@@ -116,13 +116,18 @@ class LockTest(TwoAgents):
         self.assertTrue(other.lock(self.name, WATCHED))
 
     def test_watchdog(self) -> None:
-        """One script renews two locks. They outlast a lock with the same lease whose holder has died."""
+        """One script renews two locks, and finds two others lost. The two outlast a lock whose holder has died."""
         holder, dead, other = self.client(0), self.client(0), self.client(1)
         names, orphan = [f"{self.name}-1", f"{self.name}-2"], f"{self.name}-orphan"
         for name in names:
             self.assertTrue(holder.lock(name, WATCHED))
             self.cluster.held_everywhere(name)
-        time.sleep(2)  # so that these two would clearly end first
+        freed, stolen = f"{self.name}-freed", f"{self.name}-stolen"
+        for name in (freed, stolen):
+            self.assertTrue(holder.lock(name, WATCHED))
+            self.assertTrue(other.ask("force", name))
+        self.assertTrue(other.lock(stolen, ttl=LONG))
+        time.sleep(2)  # so that the first two would clearly end first
         taken = time.monotonic()
         self.assertTrue(dead.lock(orphan, WATCHED))
         self.cluster.held_everywhere(orphan)
@@ -138,9 +143,11 @@ class LockTest(TwoAgents):
             self.assertFalse(other.lock(name, WATCHED))
             self.assertTrue(holder.ask("release", name))
             self.assertTrue(other.lock(name, WATCHED))
+        self.assertFalse(other.ask("is_locked", freed))
+        self.assertEqual(other.ask("holds", stolen), 1)
 
     def test_lease_time(self) -> None:
-        """No message tells of the end. The waiter sleeps for the time that its try has answered."""
+        """No message tells of the end. The waiter tries again after the time that its last try has answered."""
         one, other = self.client(0), self.client(1)
         taken = time.monotonic()
         self.assertTrue(one.lock(self.name, ttl=2000))
@@ -154,9 +161,8 @@ class LockTest(TwoAgents):
         self.assertFalse(operator.ask("force", self.name))
         self.assertTrue(holder.lock(self.name, WATCHED))
         self.assertEqual(waiter.ask("await", self.name), "waits")
-        forced = time.monotonic()
         self.assertTrue(operator.ask("force", self.name))
-        self.assertLess(waiter.answer()[0] - forced, LEASE / 2, "a message wakes it")
+        self.assertTrue(waiter.answer()[2], "a message wakes it")
         self.assertFalse(holder.ask("release", self.name))
 
     def test_waiter_wakes_within_50_ms(self) -> None:
@@ -173,7 +179,7 @@ class LockTest(TwoAgents):
                 times = waiter.answer()
                 woke.append((times[0] - released) * 1000)
                 had.append((times[1] - released) * 1000)
-                self.assertLess(woke[-1], LEASE * 500, f"{when}: a message was lost")
+                self.assertTrue(times[2], f"{when}: a message wakes it")
                 holder, waiter = waiter, holder
             for what, values in (("wakes", woke), ("has the lock", had)):
                 figures = f"median {statistics.median(values):.1f} ms, worst {max(values):.1f} ms"

@@ -10,6 +10,8 @@ internal sealed class Orders(IClient client, IDatabase server)
 
     public async Task ServeAsync()
     {
+        var answers = Console.Out;
+        Console.SetOut(Console.Error); // CSRedisCore prints when it loses its server
         while (Console.ReadLine() is { } line)
         {
             using var order = JsonDocument.Parse(line);
@@ -22,7 +24,7 @@ internal sealed class Orders(IClient client, IDatabase server)
             {
                 answer = JsonSerializer.Serialize(new { error = error.Message });
             }
-            Console.WriteLine(answer);
+            answers.WriteLine(answer);
         }
     }
 
