@@ -34,7 +34,7 @@ from installed import CLIENTS, NO_END, NPM, NUGET, chosen, environment, install,
 from shared import manual  # noqa: E402
 
 PAGE = "docs/use/agent.md"
-AT_ONCE = 10  # clients in a scenario, which mostly waits
+AT_ONCE = 20  # clients in a scenario, which mostly waits
 STARTING = threading.Semaphore(2)  # to start a client takes most of its processor time
 USUAL_TTL = 30  # seconds, for libraries that have no default
 BEYOND_MAX_TTL = 33  # seconds
