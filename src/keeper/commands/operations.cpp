@@ -308,13 +308,13 @@ void Operations::settle(const Shared& one) {
   ++one->refusals;
   // A second change that got an error may have been made. Its takes then stay: libraries set such a key to remember
   // that they must not repeat the change.
-  if (!one->error || !one->is_second) undo_takes(*one);
+  if (!one->error || !one->is_second) give_back_takes(*one);
   one->good_until.reset();
   make_ready(one);
 }
 
 // Each release names the id of the take, so a lock that a client has extended meanwhile stays.
-void Operations::undo_takes(Operation& one) {
+void Operations::give_back_takes(Operation& one) {
   std::erase_if(one.made, [&](const auto& entry) {
     const Change& change = entry.second;
     if (change.kind != Change::Kind::take) return false;

@@ -3,8 +3,8 @@
 // Its changes are then sent to the nodes. If the nodes refuse one, the program runs again on the state that they
 // report. So it takes one round trip to get a free lock, or to extend or release one that this agent wrote last.
 //
-// Each lock is decided by its own majority, and only a take can be undone. So a program's takes are made first. If it
-// depends on other locks, these are then read again, and the takes are undone unless the program still makes the same
+// Each lock is decided by its own majority, and only a take can be given back. So a program's takes are made first. If it
+// depends on other locks, these are then read again, and the takes are given back unless the program still makes the same
 // ones. If it also extends or releases locks, that comes second. Signals and messages come last.
 //
 // Programs for the same key run one after the other, in order of arrival. The nodes' answer to one program is
@@ -77,7 +77,7 @@ class Operations {
   void on_made(Operation& one, const Change& change, const KeyState& before,
                const expected<Outcome, std::string>& outcome);
   void settle(const Shared& one);
-  void undo_takes(Operation& one);
+  void give_back_takes(Operation& one);
   void finish(const Shared& one, Reply reply);
   void signal(const Shared& one, const Change& change);
 

@@ -238,7 +238,7 @@ std::vector<Change> Transaction::signals() const {
 }
 
 // Fails the program if its changes cannot be made safely. Each lock is decided by its own majority, so the agent
-// cannot guarantee that one lock stays unchanged while it changes another. Only a take can be undone. So a program
+// cannot guarantee that one lock stays unchanged while it changes another. Only a take can be given back. So a program
 // that only takes locks may depend on others, and takes may come with other changes; operations.h says how.
 void Transaction::check(const std::vector<Change>& changes) {
   const auto changes_a_held_lock = [](const Change& change) { return change.kind != Change::Kind::take; };

@@ -97,7 +97,10 @@ void Leases::count(const LockName& name, const Counting::Done& done) {
   options.wait = kCountingWait;
   options.fencing = true;
   options.watchdog = false;
-  const auto granted = [this, done](const expected<client::Granted, Error>& lease) {
+  const auto granted = [this, name, done](const expected<client::Granted, Error>& lease) {
+    if (!lease && lease.error().code == ErrorCode::contended)
+      return done(unexpected<std::string>("ERR '" + printable(name.str()) +
+                                          "' is held as a lock; give the counter a key of its own"));
     if (!lease) return done(unexpected<std::string>(error_text(lease.error())));
     nodes_.client().release(lease->call, nullptr);
     done(lease->fencing);
