@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/vote/validity.h"
+
 namespace redlock::sim {
 
 using namespace std::chrono_literals;
@@ -208,8 +210,10 @@ void LibraryWorkload::acquire() {
     if (!lease || !*lease) return think();
     const client::Granted& granted = **lease;
     world_.trace(process_.truth(), process_.name(), "LEASE", owner_, wants_two, granted.fencing);
-    // A frozen machine does not know how much time has passed.
-    const Micros until = world_.swarm.freeze_every == 0us ? process_.clocks().when(granted.valid_until) : 0us;
+    // A loss is reported shortly before the validity ends (rule L4). A frozen machine does not know how much time
+    // has passed.
+    const core::Instant sure = granted.valid_until - core::kSignalMargin;
+    const Micros until = world_.swarm.freeze_every == 0us ? process_.clocks().when(sure) : 0us;
     const std::size_t first = enter("f", until);
     history_.sections[first].fencing = granted.fencing;
     if (wants_two) enter("g", until);
