@@ -143,7 +143,7 @@ void LibraryWorkload::enter_twice() {
   const auto script = [owner = owner_, life = life_](Transaction& keys) {
     const Reply none = Reply::integer(0);
     if (keys.execute({"EXISTS", "r"}) != none && keys.execute({"HEXISTS", "r", owner}) != Reply::integer(1))
-      return none;
+      return Reply::integer(0);
     Reply depth = keys.execute({"HINCRBY", "r", owner, "1"});
     keys.execute({"PEXPIRE", "r", ms(life)});
     return depth;
