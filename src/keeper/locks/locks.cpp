@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -72,11 +73,11 @@ void Locks::look(const std::string& name, Looked done) {
 
 void Locks::make(const Change& change, Made done) {
   losses_.before(change);
-  const auto ended = [this, change, sent = nodes_.now(),
-                      done = std::move(done)](expected<Outcome, std::string> outcome) {
+  const auto sent = losses_.is_wanted() ? std::optional(nodes_.now()) : std::nullopt;
+  const auto ended = [this, change, sent, done = std::move(done)](expected<Outcome, std::string> outcome) {
     if (outcome && change.kind == Change::Kind::take)
       outcome->made ? polling_.forget(change.name) : polling_.on_refusal(change.name, outcome->contested);
-    if (outcome) losses_.after(change, *outcome, sent);
+    if (outcome && sent) losses_.after(change, *outcome, *sent);
     done(std::move(outcome));
   };
   Lock& lock = at(change.name);

@@ -21,6 +21,7 @@ class Losses {
   // Reports the locks that are taken or extended from now on. An empty function ends that.
   void report_to(Report report);
 
+  [[nodiscard]] bool is_wanted() const { return static_cast<bool>(report_); }
   // Call these before a client's change is sent, and when it was made.
   void before(const Change& change);
   void after(const Change& change, const Outcome& outcome, Instant sent);
