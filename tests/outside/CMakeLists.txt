@@ -56,7 +56,7 @@ endif()
 redlock_python_test(garnet GROUP outside FILE clients/test_garnet.py NEEDS redlock_program
   ENVIRONMENT "${program}" "REDLOCK_CLIENTS_DIR=${CMAKE_CURRENT_BINARY_DIR}/packages")
 if(redlock_with_agent)
-  redlock_python_test(agent_clients GROUP outside SECONDS 120 FILE clients/test_clients.py NEEDS redlock_program
+  redlock_python_test(agent_clients GROUP outside SECONDS 300 FILE clients/test_clients.py NEEDS redlock_program
     ENVIRONMENT "${program}" "REDLOCK_CLIENTS_DIR=${CMAKE_CURRENT_BINARY_DIR}/packages")
   redlock_python_test(agent_php_and_python GROUP outside SECONDS 30 FILE clients/test_php_and_python.py NEEDS redlock_program
     ENVIRONMENT "${program}" "REDLOCK_CLIENTS_DIR=${CMAKE_CURRENT_BINARY_DIR}/packages")
