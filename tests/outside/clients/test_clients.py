@@ -61,12 +61,12 @@ class Stage(ExitStack):
 
     def __init__(self, test: support.ProgramTest, kind: str) -> None:
         super().__init__()
-        self.test, self.kind, self.library = test, kind, CLIENTS[kind]
+        self.test, self.kind, self.entry = test, kind, CLIENTS[kind]
         self.name = f"{test.name}-{kind}"
 
     def agent(self, port: int = 0) -> tuple[subprocess.Popen[str], int]:
         """Starts an agent; returns it and its port."""
-        process = self.test.start("agent", "--listen", f"127.0.0.1:{port}?{self.library.listen}".rstrip("?"))
+        process = self.test.start("agent", "--listen", f"127.0.0.1:{port}?{self.entry.listen}".rstrip("?"))
         self.callback(self.test.end, process)
         line = process.stderr.readline()
         found = re.search(r"clients of Redis can connect to 127.0.0.1:([0-9]+)", line)
@@ -77,7 +77,7 @@ class Stage(ExitStack):
         """Starts a client, by default with an agent of its own, and waits until it answers."""
         port = port or self.agent()[1]
         with STARTING:  # and `nice`, so that clients which start do not hold up the nodes
-            client = Client(self.test, ["nice", *self.library.command], port, support.environment(**environment()))
+            client = Client(self.test, ["nice", *self.entry.command], port, support.environment(**environment()))
             self.callback(client.end)
             client.ask("key", self.name)
         return client
@@ -170,7 +170,7 @@ class ClientsTimed(support.TimedProgramTest):
         """Most defaults are more than a key on the nodes can cover. The lock lasts as long as on one Redis."""
 
         def scenario(stage: Stage) -> None:
-            name, library = stage.name, stage.library
+            name, library = stage.name, stage.entry
             seconds, ttl = (library.ttl, 0) if library.ttl else (USUAL_TTL, USUAL_TTL * 1000)
             one, other = stage.client(), stage.client()
             start = time.monotonic()
@@ -258,7 +258,7 @@ class ClientsTimed(support.TimedProgramTest):
 
         def scenario(stage: Stage) -> None:
             clients = [stage.client(), stage.client()]
-            with self.assertRaisesRegex(Failure, re.escape(stage.library.refusal or stage.library.instead)):
+            with self.assertRaisesRegex(Failure, re.escape(stage.entry.refusal or stage.entry.instead)):
                 for client in clients:
                     self.assertTrue(client.lock(stage.name))
 
@@ -286,7 +286,7 @@ class ClientsTimed(support.TimedProgramTest):
             self.assertTrue(client.lock(stage.name, ttl=0))
             for node in self.cluster.nodes[:3]:
                 node.kill()
-            self.assertEqual(client.status(within=stage.library.ttl), 1)
+            self.assertEqual(client.status(within=stage.entry.ttl), 1)
 
         self.play(scenario, [kind for kind in self.runnable if kind == "npm-mutex"])
 

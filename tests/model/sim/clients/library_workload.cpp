@@ -79,7 +79,7 @@ void LibraryWorkload::act() {
   life_ =
       std::min(Millis{dice_.between(swarm.ttl_low.count(), swarm.ttl_high.count())}, swarm.max_ttl * 9 / 10);
   asked_ = process_.truth();
-  switch (swarm.library_use) {
+  switch (swarm.use_of_libraries) {
     case Swarm::LibraryUse::either:
       return take_either();
     case Swarm::LibraryUse::twice:

@@ -302,7 +302,7 @@ std::string Swarm::describe() const {
         << " scripts_ppm=" << scripts_per_million << " reuses_values=" << reuses_values
         << " only_a_minority=" << only_a_minority << " rolls=" << rolls;
   if (libraries)
-    out << " library_use=" << static_cast<int>(library_use) << " value_type=" << value_type
+    out << " use_of_libraries=" << static_cast<int>(use_of_libraries) << " value_type=" << value_type
         << " hears_losses=" << hears_losses;
   if (several > 0) out << " several=" << several << " ring_sections=" << ring_sections;
   return out.str();

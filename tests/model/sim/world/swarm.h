@@ -131,7 +131,7 @@ struct Swarm {
   // ---- clients of agents that do what lock libraries do: see library_workload.h
   enum class LibraryUse : std::uint8_t { either, twice, tokens };
   bool libraries = false;
-  LibraryUse library_use = LibraryUse::either;
+  LibraryUse use_of_libraries = LibraryUse::either;
   char value_type = 's';  // a keeper::Contents::Type, for the locks of agent_workload.h
   bool hears_losses = false;
   void use_libraries(std::uint64_t seed);

@@ -72,7 +72,7 @@ void Swarm::use_libraries(std::uint64_t seed) {
   Dice dice(seed ^ 0x11B5ULL);
   use_agents(seed);
   libraries = true;
-  library_use = static_cast<LibraryUse>(dice.below(3));
+  use_of_libraries = static_cast<LibraryUse>(dice.below(3));
   const char types[] = {'s', 'h', 'z'};
   value_type = dice.pick(types);
   if (value_type != 's') scripts_per_million = 0;
