@@ -13,6 +13,7 @@
 #include "redlock/node_url.h"
 #include "uv/link/failure.h"
 #include "uv/link/host_context.h"
+#include "uv/link/raw_answer.h"
 
 namespace redlock::uv {
 
