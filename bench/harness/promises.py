@@ -92,7 +92,10 @@ def guard_delay(run, nodes):
 
 
 def cluster(run, _):
-    return against_masters(run, 0, run.rounds * 8, 200)
+    """Each round has new servers and clients: two starts of the same processes differ by more than two turns do."""
+    found = sorted(against_masters(run, 0, 16, 200) for _ in range(run.rounds))
+    ratio, beside = found[len(found) // 2]
+    return ratio, f"{len(found)} starts, from {found[0][0]:.3f} to {found[-1][0]:.3f}; in the median one: {beside}"
 
 
 def cluster_far(run, _):

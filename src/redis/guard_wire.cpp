@@ -57,13 +57,13 @@ std::int64_t first_count(std::string_view stats, std::string_view name) {
 
 // Only a slot of a cluster is asked for these sections (cluster/tagged.h). A server that has seen too many kinds of
 // errors stops counting them, so that a failure would not show.
-void read_migrations(std::string_view stats, core::Migrations& migrations) {
+void read_migrations(std::string_view stats, std::size_t& place, core::Migrations& migrations) {
   const auto errors = stats.find("# Errorstats");
   if (errors == std::string_view::npos) return;
   if (stats.find("# Commandstats") != std::string_view::npos)
     migrations.calls = first_count(stats, "cmdstat_migrate");
   migrations.failures = first_count(stats.substr(errors), "errorstat_IOERR");
-  migrations.connected = info_field(stats, "migrate_cached_sockets") != "0" ||
+  migrations.connected = info_line(stats, "\nmigrate_cached_sockets:", place) != "0" ||
                          stats.find("errorstat_ERRORSTATS_", errors) != std::string_view::npos;
 }
 
@@ -81,7 +81,7 @@ void read_facts(std::string_view replication, std::string_view stats, CheckMemor
   if (role.empty() || !reading.history.known() || !evicted || *evicted < 0)
     reading.failed = Cause::unverified;
   reading.lost = evicted.value_or(0);
-  read_migrations(stats, reading.migrations);
+  if (memory.may_be_slot) read_migrations(stats, places[5], reading.migrations);
 }
 
 void read_mark(const Value& value, CheckMemory& memory, core::Reading& reading) {

@@ -53,7 +53,8 @@ class MarkMemory {
 // faster. This never changes the result, since no server repeats a line.
 struct CheckMemory {
   MarkMemory mark;
-  std::array<std::size_t, 5> places{};  // where each line of INFO was in the last reply
+  std::array<std::size_t, 6> places{};  // where each line of INFO was in the last reply
+  bool may_be_slot = true;              // only the replies of a cluster's slot tell of migrations
 };
 
 // Reads the replies to a check. Returns nothing on a protocol error: the connection must then be closed. The

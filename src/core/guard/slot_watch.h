@@ -29,6 +29,10 @@ class SlotWatch {
   void heard(const SlotView& view, Instant now);
   // The member to connect to: one that a majority has named recently, and of these the latest.
   [[nodiscard]] std::optional<ServerId> owner(Instant now) const;
+  // If true, owner() names no other member at any time. Needs no clock.
+  [[nodiscard]] bool is_unrivalled(ServerId member) const {
+    return claims_.size() == 1 && claims_.front().member == member;
+  }
 
   // Call this for each new connection, before its first verification.
   void connected(ServerId member) { member_ = member; }

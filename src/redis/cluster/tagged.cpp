@@ -83,8 +83,20 @@ std::string slot_script_text(std::string_view text) {
   return made == text ? made : "local tag, bare = string.match(KEYS[1], '^({.-})(.*)')\n" + made;
 }
 
+Tagged::Tagged(std::string_view tag) : prefix_("{" + std::string(tag) + "}") {
+  std::string check;
+  rewrite(check_commands(Sections::joined), check);
+  check_ = std::move(check);
+}
+
 void Tagged::rewrite(std::string_view commands, std::string& out) {
+  const std::string_view check = check_commands(Sections::joined);
   while (!commands.empty()) {
+    if (!check_.empty() && commands.starts_with(check)) {
+      out += check_;
+      commands.remove_prefix(check.size());
+      continue;
+    }
     const std::string_view from = commands;
     words_.resize(take_count(commands));
     for (std::string_view& word : words_) {

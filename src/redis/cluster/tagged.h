@@ -10,7 +10,7 @@ namespace redlock::redis {
 
 class Tagged {
  public:
-  explicit Tagged(std::string_view tag) : prefix_("{" + std::string(tag) + "}") {}
+  explicit Tagged(std::string_view tag);
 
   // Appends to `out` what to send for `commands`, which are whole commands in RESP. Each keeps its one reply. Messages
   // become sharded ones, and the guard's INFO also asks about MIGRATE.
@@ -20,6 +20,7 @@ class Tagged {
   void append(std::string_view original, std::string& out);
 
   std::string prefix_;
+  std::string check_;                    // the guard's check, rewritten once, since it follows every vote
   std::vector<std::string_view> words_;  // of the current command
 };
 

@@ -90,7 +90,8 @@ void MasterLocator::on_replica() {
 }
 
 void MasterLocator::end_iteration() {
-  if (slot_ != nullptr) follow_owner(transport_clock());
+  if (slot_ != nullptr && (locating_ || !slot_->watch.is_unrivalled(member_)))
+    follow_owner(transport_clock());
   if (std::exchange(is_replica_, false))
     events_.leave({{ReplyKind::failed, Cause::read_only, core::kNoTimeLeft}, "it is a replica now"});
 }

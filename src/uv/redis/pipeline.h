@@ -56,6 +56,9 @@ class Pipeline {
   Pipeline(redis::Encoder& encoder, core::Micros min_timeout, OnReply on_reply, OnCheck on_check = {},
            OnVerified on_verified = {});
 
+  // Call this unless the node is a slot of a cluster. Checks are then read faster.
+  void skip_migrations() { check_memory_.may_be_slot = false; }
+
   [[nodiscard]] bool has_room(const core::Request& request) const;
   [[nodiscard]] bool has_room_for_raw() const { return pending_.size() < kBacklog; }
   void push(const client::RequestTag& tag, const core::Request& request, std::string_view key,
