@@ -167,6 +167,9 @@ expected<NodeUrl, std::string> parse_node_url(std::string_view text) {
   // Messages show the path, and the other URL may have a password.
   if ((url.path + url.database_name).find("://") != std::string::npos)
     return unexpected<std::string>("another URL begins within the path; write a comma between two nodes");
+  if (!url.is_database() &&
+      (options::contains_parameter(url.path) || options::contains_parameter(url.master)))
+    return unexpected<std::string>("a parameter stands within the path; write ? before the first parameter");
   return url;
 }
 

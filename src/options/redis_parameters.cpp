@@ -199,6 +199,35 @@ class RedisReader {
   std::string needs_tls_;  // the name of a parameter that makes no sense without TLS
 };
 
+// Whether a password seems to end with the host and port of the next node, as in a:1,password=x;b:2,ssl=true.
+bool runs_into_next_node(std::string_view password) {
+  if (password.find_first_of("\r\n") != std::string_view::npos) return true;
+  const auto separator = password.find_last_of(",; \t");
+  NodeUrl::Endpoint next;
+  return separator != std::string_view::npos && !parse_endpoint(password.substr(separator + 1), next) &&
+         next.port != 0;
+}
+
+// After a wrong separator, a value has the next node or parameter in it. If the value is ignored, the client would
+// silently use other nodes, another database, or no TLS. Returns the text that follows the parameter's name in the error.
+Fault swallows_more(const KnownParameter& known, const Parameter& parameter) {
+  const auto has = [&](std::string_view any) {
+    return parameter.value.find_first_of(any) != std::string_view::npos;
+  };
+  if (names_password(parameter.name)) {
+    if (runs_into_next_node(parameter.value))
+      return "seems to end with another node; " + std::string(kSeveralStrings);
+  } else if (known.meaning != Meaning::sentinel_user && has(",;\"' \t\r\n")) {
+    return "has a blank, a quote or a separator in its value; " + std::string(kSeveralStrings);
+  }
+  const bool is_name = known.names.starts_with("name ");
+  if (contains_parameter(parameter.value) ||
+      (known.meaning == Meaning::no_effect && has(is_name ? "=" : "=/|")))
+    return "has more than its own value; write & between the parameters of a URL, and commas in a connection "
+           "string";
+  return std::nullopt;
+}
+
 Fault unknown_parameter(const Parameter& parameter, std::size_t number, bool follows_password) {
   if (follows_password)
     return "what follows the password is no known parameter (a password with , or & needs a URL, with %2C or "
@@ -224,9 +253,12 @@ Fault take_redis_parameters(const std::vector<Parameter>& parameters, Values val
     // Otherwise the next node of a list could vanish in a value that is ignored.
     if (written.find("://") != std::string_view::npos && known->advice.empty())
       return "another URL begins within " + start + "; write a comma between two nodes";
-    const bool is_free_text = names_password(name) || known->meaning == Meaning::sentinel_user;
-    if (!is_free_text && written.find_first_of(",;\"' \t\r\n") != std::string_view::npos)
-      return start + " has a blank, a quote or a separator in its value; " + std::string(kSeveralStrings);
+    // Version 0.2 accepted any text as the login of Sentinels.
+    const bool is_any_text =
+        values == Values::percent_encoded &&
+        (known->meaning == Meaning::sentinel_user || known->meaning == Meaning::sentinel_password);
+    if (auto fault = is_any_text ? Fault() : swallows_more(*known, parameters[i]))
+      return start + ' ' + *fault;
     std::string value(written);
     if (values == Values::percent_encoded)
       if (auto fault = decode(written, start, value)) return fault;
@@ -265,6 +297,16 @@ bool names_password(std::string_view name) {
 
 bool is_redis_parameter(std::string_view name) {
   return find_parameter(name) != nullptr;
+}
+
+bool contains_parameter(std::string_view text) {
+  for (auto equals = text.find('='); equals != std::string_view::npos; equals = text.find('=', equals + 1)) {
+    const auto before = text.substr(0, equals);
+    const auto last = before.substr(equals - std::min(equals, kMaxShownName + 1));
+    const auto separator = last.find_last_of("?&,;");
+    if (separator != std::string_view::npos && is_redis_parameter(last.substr(separator + 1))) return true;
+  }
+  return false;
 }
 
 Fault tls_mismatch(const NodeUrl& url, const TlsOptions& tls) {

@@ -35,6 +35,8 @@ Fault parse_redis_query(std::string_view rest, NodeUrl& url);
 bool names_password(std::string_view name);
 // Whether some Redis client is known to have a parameter of this name.
 bool is_redis_parameter(std::string_view name);
+// Whether `text` has such a name between a separator and a '=', as in "5?db=3".
+bool contains_parameter(std::string_view text);
 
 // Returns what is wrong if the URL of a Redis node asks for other TLS settings than `tls`.
 Fault tls_mismatch(const NodeUrl& url, const TlsOptions& tls);

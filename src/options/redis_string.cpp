@@ -54,15 +54,6 @@ struct StringParts {
   }
 };
 
-// Whether a password seems to end with the host and port of the next node, as in a:1,password=x;b:2,ssl=true.
-bool runs_into_next_node(std::string_view password) {
-  if (password.find_first_of("\r\n") != std::string_view::npos) return true;
-  const auto separator = password.find_last_of("; \t");
-  NodeUrl::Endpoint next;
-  return separator != std::string_view::npos && !parse_endpoint(password.substr(separator + 1), next) &&
-         next.port != 0;
-}
-
 Fault read_parts(std::string_view text, StringParts& parts) {
   // The host may come from a variable that was not set.
   if (trimmed(text).starts_with(',')) return "a connection string begins with its host";
@@ -80,8 +71,7 @@ Fault read_parts(std::string_view text, StringParts& parts) {
              "URL, with %2C); " +
              std::string(kSeveralStrings);
     const Parameter parameter{trimmed(part.substr(0, equals)), trimmed(part.substr(equals + 1))};
-    if (names_password(parameter.name) && (runs_into_next_node(parameter.value) ||
-                                           parts.find(plain_name(parameter.name)) != parts.parameters.end()))
+    if (names_password(parameter.name) && parts.find(plain_name(parameter.name)) != parts.parameters.end())
       return "another node or password seems to follow the password; " + std::string(kSeveralStrings);
     parts.parameters.push_back(parameter);
   }

@@ -32,7 +32,7 @@ Fault parse_host(std::string_view text, bool bracketed, std::string& host) {
   if (host.empty()) return "there is no host";
   if (host.size() > kMaxHostBytes) return "the host is longer than 253 bytes";
   const auto bad = [](char c) {
-    return c <= ' ' || c > '~' || std::string_view("/@[]?#\\\"").find(c) != std::string_view::npos;
+    return c <= ' ' || c > '~' || std::string_view("/@[]?#&=\\\"").find(c) != std::string_view::npos;
   };
   if (std::any_of(host.begin(), host.end(), bad)) return "the host has a character that no host has";
   if (bracketed) return is_ipv6(host) ? Fault{} : "there is no IPv6 address in the brackets";

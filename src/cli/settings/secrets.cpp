@@ -37,7 +37,7 @@ std::size_t end_of_url(std::string_view text, std::size_t begin) {
 // Returns the offset of the first password that is written as key=value, as in Host=db;Password=x, host,password=x or ?pass=x.
 // Skips those that `found` already covers. Returns text.size() if there is none.
 std::size_t password_behind_key(std::string_view text, const std::vector<Range>& found) {
-  if (text.find_first_of(";?,") == std::string_view::npos) return text.size();
+  if (text.find_first_of(";?,&") == std::string_view::npos) return text.size();
   for (auto equals = text.find('='); equals != std::string_view::npos; equals = text.find('=', equals + 1)) {
     const auto has_it = [equals](const Range& range) {
       return range.begin <= equals + 1 && equals < range.end;
@@ -62,6 +62,17 @@ std::size_t password_behind_key(std::string_view text, const std::vector<Range>&
   return text.size();
 }
 
+// Returns the offset of the '=' of the first parameter in `url` that has a password, or npos.
+std::size_t password_parameter(std::string_view url) {
+  const std::size_t query = std::min(url.find('?'), url.size());
+  const std::size_t named = url.find('=', std::min(url.find("passw", query), url.size()));
+  for (auto equals = url.find('=', query); equals < named; equals = url.find('=', equals + 1)) {
+    const std::size_t name = url.find_last_of("?&=", equals - 1) + 1;
+    if (options::names_password(url.substr(name, equals - name))) return equals;
+  }
+  return named;
+}
+
 // Finds the passwords in `text`. A '@' or '/' in a password should be encoded. If it is not, everything up
 // to the last '@' counts as the password. If the URL has a parameter with a password (password,
 // sslpassword, sentinel_password), everything behind the parameter's name counts as a password.
@@ -76,8 +87,7 @@ std::vector<Range> find_passwords(std::string_view text) {
     const bool has_login =
         colon != std::string_view::npos && sign != std::string_view::npos && colon + 1 < sign;
     if (has_login) found.push_back({begin + colon + 1, begin + sign});
-    const std::size_t parameter = url.find("passw", std::min(url.find('?'), url.size()));
-    const std::size_t equals = url.find('=', std::min(parameter, url.size()));
+    const std::size_t equals = password_parameter(url);
     if (equals == std::string_view::npos) continue;
     const std::size_t behind = begin + equals + 1;
     if (has_login && behind < found.back().end)

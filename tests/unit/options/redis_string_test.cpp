@@ -75,6 +75,9 @@ TEST(RedisString, IsRefusedWithTheReasonAndWithoutThePassword) {
       {"h,$EVAL=", "$EVAL renames or disables"},
       {"h,serviceName=m;password=secret", "write commas between the keys"},
       {"h,sentinelPassword=secret", "is about Sentinels"},
+      {"h,abortConnect=false&defaultDatabase=3", "has more than its own value"},
+      {"h,password=secret;ssl=true", "has more than its own value"},
+      {"a:1,abortConnect=false|b:1", "has more than its own value"},
       // Several nodes without quotes must not become one.
       {"a:1,password=secret,b:1,password=secret", "in quotes or on a line"},
       {"a,password=secret;b,password=secret", "in quotes or on a line"},
