@@ -2,14 +2,38 @@
 // sends one request to every node. Before the call returns, it waits up to 200 ms for silent nodes, so that
 // the request reaches them, too.
 #include <algorithm>
+#include <memory>
 #include <optional>
 #include <utility>
 
+#include "admin/access/node_admin.h"
 #include "admin/access/one_shot.h"
 #include "admin/base/unanswered.h"
+#include "core/vote/quorum.h"
 #include "redlock/admin.h"
 
 namespace redlock::admin {
+namespace {
+
+// A credentials provider may take longer than an extension or a release waits. So first wait until a majority of the
+// nodes has answered some other request, or all have failed.
+void await_logins(OneShot& shot, const ClientOptions& options) {
+  if (!options.credentials) return;
+  struct Count {
+    int answered = 0;
+    int ended = 0;
+  };
+  const auto count = std::make_shared<Count>();  // the other nodes may answer later
+  const int nodes = static_cast<int>(shot.size());
+  for (std::size_t i = 0; i < shot.size(); ++i)
+    shot.node(i).read_clock([count](const ClockAnswer& answer) {
+      count->answered += answer.time ? 1 : 0;
+      ++count->ended;
+    });
+  shot.run_until([&] { return count->answered >= core::quorum_of(nodes) || count->ended == nodes; });
+}
+
+}  // namespace
 
 expected<Extension, Error> extend(const ClientOptions& options, const LockName& name, const Token& token,
                                   std::chrono::milliseconds ttl) {
@@ -18,6 +42,7 @@ expected<Extension, Error> extend(const ClientOptions& options, const LockName& 
   if (auto fault = validate(call, options)) return unexpected<Error>(std::move(*fault));
   auto shot = OneShot::open(options);
   if (!shot) return unexpected<Error>(std::move(shot.error()));
+  await_logins(*shot, options);
   std::optional<expected<Extension, Error>> result;
   shot->engine().client().extend_by_token(
       name, token, ttl, [&](const expected<core::Instant, Error>& until, std::vector<NodeReport> nodes) {
@@ -39,6 +64,7 @@ expected<Extension, Error> extend(const ClientOptions& options, const LockName& 
 expected<Release, Error> release(const ClientOptions& options, const LockName& name, const Token& token) {
   auto shot = OneShot::open(without_guard(options));
   if (!shot) return unexpected<Error>(std::move(shot.error()));
+  await_logins(*shot, options);
   std::optional<Release> result;
   shot->engine().client().release_by_token(name, token, [&](Released what, std::vector<NodeReport> nodes) {
     result = Release{what, std::move(nodes)};

@@ -51,7 +51,7 @@ expected<std::optional<WallTime>, std::string> expiry_in(const Printed& object, 
                       : at->is_string() ? options::read_timestamp(at->get_ref<const std::string&>())
                                         : std::nullopt;
     if (time) return time;
-    return bad_output("\"expires\" is neither seconds since 1970 nor a time such as 2030-01-31T12:00:00Z");
+    return bad_output("the expiry is neither seconds since 1970 nor a time such as 2030-01-31T12:00:00Z");
   }
   const Printed* life = first_member(object, {"expires_in", "lease_duration"});
   if (life == nullptr) return std::nullopt;

@@ -43,6 +43,7 @@ void ProvidedLogin::on_ended(const uv::Login& login, Cause cause, std::string te
     if (waits_) waits_(true);
     return;
   }
+  if (cause == Cause::authentication && credentials_->may_lag()) cause = Cause::not_connected;
   const auto ended = events_.ended;
   ended(cause, std::move(text));
 }

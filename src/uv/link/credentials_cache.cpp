@@ -204,6 +204,11 @@ bool CredentialsCache::refused(const Login& login, bool fresh) {
   return !wrong && (call_ || due_ <= now || !state_.error.empty());
 }
 
+bool CredentialsCache::was_ever_accepted() const {
+  const std::lock_guard lock(caches_mutex);
+  return ever_accepted_;
+}
+
 bool CredentialsCache::is_news(const std::string& error) {
   const std::lock_guard lock(caches_mutex);
   return std::exchange(logged_, error) != error;

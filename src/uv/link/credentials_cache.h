@@ -44,6 +44,7 @@ class CredentialsCache : public std::enable_shared_from_this<CredentialsCache> {
   // `fresh` says that the caller has just waited for this login.
   void accepted(const Login& login);
   bool refused(const Login& login, bool fresh);
+  [[nodiscard]] bool was_ever_accepted() const;
   // Returns true once for each series of equal errors, so that many connections log one line.
   bool is_news(const std::string& error);
 

@@ -37,6 +37,9 @@ class NodeCredentials {
   // Call this when the server refused `login` on a new connection. Returns true if other credentials may come: `done`
   // is then called as after get(). So a password that was changed early fails no call. An attempt gets one such retry.
   [[nodiscard]] bool get_others(const Login& login, Done done);
+  // If true, a server that refuses the login counts as down, so that waiting calls go on: the provider has worked
+  // before, and may only lag behind a change of the password.
+  [[nodiscard]] bool may_lag() const { return cache_->was_ever_accepted(); }
   void cancel() { done_ = nullptr; }
 
   [[nodiscard]] const Login& latest() const { return latest_; }

@@ -303,7 +303,13 @@ void Connection::on_dead() {
 
 void Connection::on_handshake_failed() {
   if (retries_login()) return;
-  go_down({handshake_.refusal(), handshake_.complaint(), "refused: " + handshake_.complaint()});
+  Reply reply = handshake_.refusal();
+  std::string text = handshake_.complaint();
+  if (credentials_ && reply.cause == Cause::authentication) {
+    text += " (the login is from " + shared_.credentials.options().name + ")";
+    if (credentials_->may_lag()) reply = unknown(Cause::not_connected);
+  }
+  go_down({reply, text, "refused: " + text});
 }
 
 void Connection::on_protocol_error(const std::string& problem) {

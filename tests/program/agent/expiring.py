@@ -88,12 +88,9 @@ class UnderLoad(support.ProgramTest):
         """Runs a holder, a subscribed waiter, an agent and up to 64 callers at once. Returns the closed service."""
         service = TokenService(self.cluster.nodes, self.folder)
         self.addCleanup(service.close)
-        env = self.env(
-            REDLOCK_PASSWORD_COMMAND=service.command,
-            REDLOCK_PASSWORD_REFRESH="1s",
-            REDLOCK_NODE_TIMEOUT="5s",
-            REDLOCK_CONNECT_TIMEOUT="20s",
-        )
+        env = self.env(REDLOCK_PASSWORD_COMMAND=service.command, REDLOCK_PASSWORD_REFRESH="1s")
+        if self.patient:
+            env["REDLOCK_CONNECT_TIMEOUT"] = "20s"
         holder = self.start("run", "--ttl", "9s", "held", "--", "cat", stdin=subprocess.PIPE, env=env)
         self.cluster.held_everywhere("held")
         waiter = self.start("-q", "run", "held", "--", "echo", "my turn", env=env)

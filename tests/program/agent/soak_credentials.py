@@ -4,6 +4,8 @@ from expiring import UnderLoad, support
 
 
 class Soak(UnderLoad):
+    patient = False
+
     def test_no_call_fails_and_no_connection_is_ended(self) -> None:
         self.assertEqual(self.check_no_call_fails(120).ended, 0)
 

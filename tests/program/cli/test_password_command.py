@@ -73,6 +73,12 @@ class Commands(WithCommand):
     def test_it_may_take_longer_than_the_connect_timeout_and_the_ttl(self) -> None:
         self.expect(self.given(f"sleep 3; {PRINT}", "--connect-timeout", "2s", "acquire", "--try", "--ttl", "2s", self.name), 0)
 
+    def test_extend_and_release_wait_for_it(self) -> None:
+        for words in (["extend", "--ttl", "2s", self.name], ["release", f"{self.name}-2"]):
+            token = self.expect(self.given(PRINT, "acquire", words[-1]), 0).stdout.strip()
+            self.expect(self.given(f"sleep 2.2; {PRINT}", "--node-timeout", "1s", *words, token), 0)
+        self.assert_free(f"{self.name}-2")
+
     def test_it_may_call_redlock(self) -> None:
         command = f"echo x >>{self.path('ran')}; {PROGRAM} status >/dev/null; {PRINT}"
         self.expect(self.redlock("status", env=self.env(REDLOCK_PASSWORD_COMMAND=command)), 0)
@@ -93,6 +99,25 @@ class Failures(WithCommand):
             with self.subTest(command):
                 self.expect(self.given(command, "run", self.name, "--", "true"), code, part)
                 self.assertIn(part, self.given(command, "-vv", "--json", "status").stdout)
+
+    def test_a_waiting_call_goes_on_while_it_lags_behind_a_new_password(self) -> None:
+        def set_password(password: str) -> None:
+            for node in self.cluster.nodes:
+                node.command("ACL", "SETUSER", "rotated", "on", "resetpass", f">{password}", "~*", "&*", "+@all")
+                node.command("CLIENT", "KILL", "USER", "rotated")
+
+        set_password("old")
+        Path(self.path("password")).write_text("old", encoding="utf-8")
+        token = self.expect(self.given(PRINT, "acquire", self.name), 0).stdout.strip()
+        command = f"echo >>{self.path('calls-$REDLOCK_LOGIN_PORT')}; cat {self.path('password')}"
+        waiter = self.start("--user", "rotated", "--password-command", command, "run", self.name, "--", "echo", "my turn")
+        eventually(lambda: all(" sub=1 " in node.command("CLIENT", "LIST") for node in self.cluster.nodes), "it waits")
+        set_password("new")
+        for node in self.cluster.nodes:
+            eventually(lambda port=node.port: waiter.poll() or len(self.lines(f"calls-{port}")) > 3, "it is refused again")
+        Path(self.path("password")).write_text("new", encoding="utf-8")
+        self.expect(self.given(PRINT, "release", self.name, token), 0)
+        self.assertEqual((waiter.communicate(timeout=60)[0], waiter.returncode), ("my turn\n", 0))
 
     def test_one_that_hangs_is_named_and_killed(self) -> None:
         command = f"{PRINT}; sleep 600 & echo $! >>{self.path('pids')}; wait"
