@@ -123,6 +123,11 @@ class Units(unittest.TestCase):
         eventually(locks, "the agent has the new password")
         self.assertEqual(sh("systemctl show -P NRestarts redlock-agent"), "0")
 
+    def test_a_password_command_of_the_unit_wins_over_the_file_of_the_settings(self) -> None:
+        drop_in("redlock-agent", '[Service]\nEnvironment="REDLOCK_PASSWORD_COMMAND=echo first"\n')
+        self.start()
+        eventually(locks, "the agent gives a lock")
+
     def test_nothing_stays_root_if_the_service_can_read_its_files(self) -> None:
         sh(
             "cd /etc/redlock; cp /etc/private*/key .; sed -i 's|/etc/private keys/||' redlock.conf; chgrp -R app .; chmod -R g+rX ."
@@ -181,6 +186,8 @@ class Units(unittest.TestCase):
         for nodes, kept in (
             ("redis://u:a%2Fb@127.0.0.1:1/2, rediss://[::1]:2,redis+sentinel://127.0.0.1:3,127.0.0.1:4/name", 0),
             ("redis://127.0.0.1:1,redis://127.0.0.1:2,unix:///node/socket", 2),
+            ("localhost:1,localhost:2,localhost:3", 0),
+            ("redis://127.0.0.1:1,redis://127.0.0.1:2,postgresql://127.0.0.1:3/locks", 2),
             ("sqlite:/node/locks.db", 2),
             ("no URL", 2),
             ("unix:///node/socket", 2),
