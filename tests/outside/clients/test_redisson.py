@@ -16,21 +16,10 @@ WATCHED = 0  # as a ttl: no lease time, so the watchdog renews the lock
 LEASE = 30  # seconds that such a lock lasts without a renewal
 
 
-class TwoAgents(support.ProgramTest):
+class TwoAgents(support.OwnNodesTest):
     """Each test has its own nodes, since a node that restarts empty does not count for a while."""
 
-    @classmethod
-    def setUpClass(cls) -> None:
-        pass
-
-    @classmethod
-    def tearDownClass(cls) -> None:
-        pass
-
     def setUp(self) -> None:
-        self.cluster = support.Cluster(self.count)
-        self.addCleanup(self.cluster.close)
-        self.cluster.init()
         super().setUp()
         self.ports = [support.free_port(), support.free_port()]
         self.agents = [self.agent(number) for number in range(2)]

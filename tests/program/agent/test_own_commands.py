@@ -10,7 +10,7 @@ HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE.parent / "cli")]
 
 import support  # noqa: E402
-from agent_client import AgentTest, Client, command, take  # noqa: E402
+from agent_client import AgentTest, Client, Refusal, command, take  # noqa: E402
 
 
 def acquire(client: Client, name: str, *options: str) -> Any:
@@ -80,6 +80,18 @@ class Sharing(AgentTest):
         one.close()
         for name in ("read", "permit", "first", "second"):
             self.assertIsInstance(acquire(other, f"long-{name}", "WAIT", "10000"), str, "long before it expires")
+
+    def test_no_lease_that_may_end_before_its_first_extension(self) -> None:
+        client = self.connect(self.agent()[1])
+        self.assertEqual(take(client, f"{self.name}-to-connect"), "OK")
+        for node in self.cluster.nodes:
+            node.pause()
+        client.send("REDLOCK.ACQUIRE", self.name, "3000")
+        time.sleep(2.4)  # more than two thirds of the ttl
+        for node in self.cluster.nodes:
+            node.resume()
+        self.assertIsInstance(client.read(), Refusal)
+        self.assertIsInstance(acquire(client, self.name, "WAIT", "10000"), str)
 
     def test_too_many_names(self) -> None:
         client = self.connect(self.agent()[1])
