@@ -38,7 +38,6 @@ redlock_agent_seed(firm_take 110024887 --calls 8 --until 1500)
 redlock_agent_seed(adopted_change 112007483 --calls 8 --until 1500)
 redlock_agent_seed(stale_queue_entry 200008520 --calls 8 --until 1500)
 redlock_agent_seed(partial_release 190803644705960)
-redlock_agent_seed(unverified_withdrawal 400330878)
 redlock_agent_seed(change_outlives_its_refusal 420225505 --calls 8 --until 1500)
 redlock_agent_seed(release_forgotten 420141812 --calls 8 --until 1500)
 redlock_agent_seed(promise_before_repair 500634998 --calls 8 --until 1500)
@@ -70,7 +69,7 @@ file(GLOB agents_sources CONFIGURE_DEPENDS agents/*.cpp)
 add_executable(search_agents ${agents_sources})
 target_link_libraries(search_agents PRIVATE redlock_sim_world redlock_flags)
 redlock_command_test(search_agents_quick GROUP main NEEDS search_agents COMMAND $<TARGET_FILE:search_agents> 2)
-redlock_command_test(search_agents_deep GROUP search SECONDS 100 NEEDS search_agents COMMAND $<TARGET_FILE:search_agents> 3)
+redlock_command_test(search_agents_deep GROUP search SECONDS 200 NEEDS search_agents COMMAND $<TARGET_FILE:search_agents> 3)
 
 # The core, the client, the records of locks and the agent's decisions must use no clock, socket, thread or randomness. The last test shows that
 # the check can fail.

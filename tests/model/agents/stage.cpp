@@ -26,6 +26,7 @@ struct Sent {
   client::RequestTag tag;
   core::Request request;
   std::string key;
+  bool is_doubted = false;
   [[nodiscard]] bool is_beside(const Sent& other) const {
     return process == other.process && node == other.node;
   }
@@ -115,6 +116,12 @@ class Stage {
     const bool is_only_take = play.before.empty() && play.second.front().kind == verify::Command::Kind::get;
     if (is_only_take && broken_.count() <= 1 && !entries_.front().error.empty())
       done.faults.push_back("A4: " + entries_.front().error);
+    // Doubts pass, and so does a race with another take.
+    const bool has_only_takes =
+        play.before.empty() && play.second.front().kind == verify::Command::Kind::take;
+    for (const auto& entry : entries_)
+      if (has_only_takes && broken_.empty() && !entry.error.empty())
+        done.faults.push_back("A4: " + entry.error);
     return done;
   }
 
@@ -203,7 +210,15 @@ class Stage {
         (deviation == Kind::overtaken && !is_stalled ? network_.sent : stalled_).push_back(std::move(one));
       return;
     }
-    const record::ValueResult result = deviation == Kind::cut ? record::ValueResult{} : execute(first);
+    if (deviation == Kind::doubted) {
+      for (Sent& one : network_.sent) one.is_doubted = one.is_doubted || one.process == first.process;
+      return;
+    }
+    record::ValueResult result = deviation == Kind::cut ? record::ValueResult{} : execute(first);
+    if (first.is_doubted) {
+      result.reply.counted = false;
+      result.reply.cause = Cause::unverified;
+    }
     if (!deviation) {
       network_.sent.pop_front();
       return client.on_reply(first.node, first.tag, result.reply, result.text);

@@ -13,12 +13,13 @@ namespace redlock::agents {
 
 struct Deviation {
   enum class Kind : std::uint8_t {
-    overtaken,  // all other requests that are under way run before this connection's
-    stalled,    // the connection delivers nothing until all others have been quiet for 20 ms
-    cut,        // the connection breaks, and its requests are lost
-    unanswered  // the connection breaks after the request has run
+    overtaken,   // all other requests that are under way run before this connection's
+    stalled,     // the connection delivers nothing until all others have been quiet for 20 ms
+    cut,         // the connection breaks, and its requests are lost
+    unanswered,  // the connection breaks after the request has run
+    doubted      // no reply counts to what its process has sent so far, as when the guard doubts the clocks
   };
-  static constexpr int kKinds = 4;
+  static constexpr int kKinds = 5;
   std::size_t step = 0;  // how many requests have had their turn before
   Kind kind = Kind::overtaken;
 };
