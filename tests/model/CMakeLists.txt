@@ -38,7 +38,6 @@ redlock_agent_seed(firm_take 110024887 --calls 8 --until 1500)
 redlock_agent_seed(adopted_change 112007483 --calls 8 --until 1500)
 redlock_agent_seed(stale_queue_entry 200008520 --calls 8 --until 1500)
 redlock_agent_seed(partial_release 190803644705960)
-redlock_agent_seed(change_outlives_its_refusal 420225505 --calls 8 --until 1500)
 redlock_agent_seed(release_forgotten 420141812 --calls 8 --until 1500)
 redlock_agent_seed(promise_before_repair 500634998 --calls 8 --until 1500)
 # Limits of docs/concepts/safety.md and docs/reference/agent.md, which the checker must know.

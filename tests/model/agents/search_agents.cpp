@@ -59,6 +59,19 @@ struct Search {
       }
     return true;
   }
+
+  // A run beyond the reach of the search: one agent finds its change refused, and then the other agent completes it.
+  bool try_rare_run() {
+    using enum Deviation::Kind;
+    const Command get = command(Command::Kind::get, "");
+    const Play play{{command(Command::Kind::take, "a")},
+                    {command(Command::Kind::extend, "a", "b"), get},
+                    {command(Command::Kind::extend, "a", "c"), get}};
+    std::vector<Deviation> deviations{{0, overtaken}, {1, stalled},    {9, stalled},  {16, overtaken},
+                                      {17, cut},      {18, stalled},   {19, stalled}, {24, overtaken},
+                                      {25, stalled},  {26, overtaken}, {31, stalled}};
+    return explore(play, deviations);
+  }
 };
 
 }  // namespace
@@ -78,6 +91,7 @@ int main(int argc, char** argv) {
   must_find = true;
 #endif
   agents::Search search{*most};
+  if (!search.try_rare_run()) return must_find ? 0 : 1;
   for (const agents::Play& play : agents::plays())
     if (std::vector<agents::Deviation> none; !search.explore(play, none)) return must_find ? 0 : 1;
   std::printf("%llu runs without a fault\n", search.runs);
