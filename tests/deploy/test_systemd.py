@@ -192,7 +192,7 @@ class Units(unittest.TestCase):
             ("no URL", 2),
             ("unix:///node/socket", 2),
         ):
-            sh("cat >/etc/redlock/redlock.conf", f"nodes = {nodes}\n")
+            sh("rm -rf /etc/systemd/system/redlock-*; cat >/etc/redlock/redlock.conf", f"nodes = {nodes}\n")
             self.assertEqual(sh(f"{POSTINST} 0.1.0").count("keeps its user"), kept, nodes)
         sh("systemd-run --unit local redis-server --port 0 --unixsocket /node/socket --dir /node")
         eventually(lambda: works("redlock init"), "the node is marked")
