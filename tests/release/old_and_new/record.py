@@ -2,7 +2,8 @@
 records the result.
 
 OLD_AND_NEW_PROGRAM is the program, OLD_AND_NEW_RECORDS the folder for the records. Each call gets a folder there, with
-the files that compare.py reads. With SEND=TERM, the program receives that signal as soon as it handles signals.
+the files that compare.py reads. With SEND=TERM, the program receives that signal as soon as it handles signals,
+and with AFTER_OUTPUT=1 not before it has printed something.
 OLD_AND_NEW_CLIENT names a client of the agent, which then runs in place of the program.
 
 This file imports very little, because the scripts call it hundreds of times.
@@ -22,12 +23,14 @@ IGNORED = (2, 3, 13, 25)
 LIMIT = "60"  # seconds for one call; a longer one is killed, which counts as a difference
 
 
-def send_when_handled(pid: int, number: int) -> None:
-    """Waits until the program has blocked SIGTERM, which it does to read the signal itself. Then sends the signal."""
+def send_when_handled(pid: int, number: int, output: str) -> None:
+    """Waits until the program has blocked SIGTERM, which it does to read the signal itself. Then sends the signal.
+    If `output` names a file, also waits until that is not empty."""
     while True:
         with open(f"/proc/{pid}/status", encoding="utf-8") as status:
             lines = dict(line.split(":", 1) for line in status)
-        if int(lines.get("SigBlk", "0"), 16) >> (SIGNALS["TERM"] - 1) & 1 or "Z" in lines["State"]:
+        is_handled = int(lines.get("SigBlk", "0"), 16) >> (SIGNALS["TERM"] - 1) & 1
+        if (is_handled and (not output or os.path.getsize(output) > 0)) or "Z" in lines["State"]:
             os.kill(pid, number)
             return
         time.sleep(0.005)
@@ -46,7 +49,7 @@ def main() -> int:
     signal.signal(signal.SIGALRM, lambda *_: os.kill(pid, signal.SIGKILL))
     signal.alarm(int(os.environ.get("OLD_AND_NEW_LIMIT", LIMIT)))
     if send:
-        send_when_handled(pid, SIGNALS[send])
+        send_when_handled(pid, SIGNALS[send], f"{place}/out" if os.environ.get("AFTER_OUTPUT") else "")
     code = os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])
     for name, descriptor in (("out", 1), ("err", 2)):
         with open(f"{place}/{name}", "rb") as file:

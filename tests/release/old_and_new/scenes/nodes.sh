@@ -36,6 +36,6 @@ redlock --no-guard --json acquire --try n
 on 1 SET lock:endless x
 redlock --json doctor
 redlock doctor --lock-user nobody
-SEND=INT redlock --json status --watch=100ms | head -n 1
-SEND=TERM redlock status --watch | head -n 1
+SEND=INT AFTER_OUTPUT=1 redlock --json status --watch=100ms | head -n 1
+SEND=TERM AFTER_OUTPUT=1 redlock status --watch | head -n 1
 redlock status --watch=1ms
