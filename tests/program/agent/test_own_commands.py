@@ -1,6 +1,7 @@
 """Readers, permits, several names and fencing tokens through two agents, beside `redlock run`; and ?errors=unavailable."""
 
 import re
+import signal
 import sys
 import time
 from pathlib import Path
@@ -82,14 +83,20 @@ class Sharing(AgentTest):
             self.assertIsInstance(acquire(other, f"long-{name}", "WAIT", "10000"), str, "long before it expires")
 
     def test_no_lease_that_may_end_before_its_first_extension(self) -> None:
-        client = self.connect(self.agent()[1])
+        agent, port = self.agent()
+        client = self.connect(port)
         self.assertEqual(take(client, f"{self.name}-to-connect"), "OK")
+        self.cluster.held_everywhere(f"{self.name}-to-connect")
         for node in self.cluster.nodes:
-            node.pause()
+            node.command("CLIENT", "PAUSE", "60000", "WRITE")
         client.send("REDLOCK.ACQUIRE", self.name, "3000")
-        time.sleep(2.4)  # more than two thirds of the ttl
         for node in self.cluster.nodes:
-            node.resume()
+            support.eventually(lambda node=node: "blocked_clients:0" not in node.command("INFO", "clients"), "it was asked")
+        agent.send_signal(signal.SIGSTOP)
+        for node in self.cluster.nodes:
+            node.command("CLIENT", "UNPAUSE")
+        time.sleep(2.2)  # more than two thirds of the ttl
+        agent.send_signal(signal.SIGCONT)
         self.assertIsInstance(client.read(), Refusal)
         self.assertIsInstance(acquire(client, self.name, "WAIT", "10000"), str)
 
