@@ -5,6 +5,7 @@
 #include <redlock/async_client.h>
 #include <redlock/async_wait.h>
 #include <redlock/copyable_lease.h>
+#include <redlock/credentials.h>
 #include <redlock/detached.h>
 #include <redlock/duration.h>
 #include <redlock/error.h>
