@@ -1,8 +1,11 @@
 // Reads the numbers in clients' commands.
 #pragma once
 
+#include <cerrno>
 #include <charconv>
+#include <cstdlib>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <system_error>
 
@@ -15,6 +18,19 @@ std::optional<Number> read_number(std::string_view text) {
   const char* const end = text.data() + text.size();
   const auto [stopped, error] = std::from_chars(text.data(), end, value);
   if (error != std::errc{} || stopped != end) return std::nullopt;
+  return value;
+}
+
+// libc++ 19 has no std::from_chars() for fractions. Unlike that, strtod() would accept a blank, a '+' and hexadecimal.
+template <>
+inline std::optional<double> read_number(std::string_view text) {
+  if (text.empty() || text.front() == '+' || text.find_first_of(" \t\n\v\f\rxX") != std::string_view::npos)
+    return std::nullopt;
+  const std::string copy(text);
+  char* stopped = nullptr;
+  errno = 0;
+  const double value = std::strtod(copy.c_str(), &stopped);
+  if (errno != 0 || stopped != copy.data() + copy.size()) return std::nullopt;
   return value;
 }
 
