@@ -30,9 +30,10 @@ class Agent:
             raise Failed(f"{program} is missing; build the target redlock_program")
         self._folder = tempfile.TemporaryDirectory(prefix="redlock-bench-")
         self.path = f"{self._folder.name}/agent.sock"
-        urls = ",".join(f"redis://127.0.0.1:{port}" for port in nodes.ports)
-        self._process = start([program, "--nodes", urls, "--deployment", "bench", "--max-ttl", f"{GUARDED_TTL_MS}ms", "agent",
-                               "--listen", f"unix:{self.path}"], stdin=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        self._urls = [f"redis://127.0.0.1:{port}" for port in nodes.ports]
+        self._program = [program, "--nodes", ",".join(self._urls), "--deployment", "bench", "--max-ttl", f"{GUARDED_TTL_MS}ms"]
+        self._process = start([*self._program, "agent", "--listen", f"unix:{self.path}"], stdin=subprocess.DEVNULL,
+                              stderr=subprocess.DEVNULL)
         for _ in range(1000):
             if self._process.poll() is not None:
                 break
@@ -40,6 +41,11 @@ class Agent:
                 return
             time.sleep(0.02)
         raise Failed("redlock agent gives no lock")
+
+    def await_all_nodes(self) -> None:
+        """A first lock shows only that a majority has settled."""
+        for url in self._urls:
+            output([*self._program, "probe", url, "--wait", "20s"])
 
     def _grants(self):
         """New nodes settle first."""

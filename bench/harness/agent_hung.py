@@ -38,6 +38,7 @@ def batch(agent: Agent, count: int) -> dict[str, float]:
 def with_a_hung_node(run: Any, nodes: Nodes) -> tuple[float, str]:
     others = Nodes(5)
     agents = {"healthy": Agent(program_of(run), nodes), "hung": Agent(program_of(run), others)}
+    agents["hung"].await_all_nodes()
     others.hang(1)
     batches: dict[str, list[dict[str, float]]] = {name: [] for name in agents}
     for turn in range(run.rounds * 8):
