@@ -2,11 +2,13 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <limits>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "keeper/commands/transaction.h"
+#include "keeper/state/number.h"
 
 namespace redlock::keeper {
 namespace {
@@ -101,6 +103,13 @@ TEST_F(AgentMembers, ListGivesNoLock) {
 TEST_F(AgentMembers, OnlyQuestionsAboutTheServerMayBeCaught) {
   EXPECT_EQ(refusal(holding({}), {{"INFO", "replication"}}), "");
   EXPECT_NE(refusal(holding({}), {{"SADD", "readers", "me"}}), "");
+}
+
+TEST(Members, ScoresAreDecimalFractionsAndNothingElse) {
+  EXPECT_EQ(read_number<double>("-1.5e3"), -1500.0);
+  EXPECT_EQ(read_number<double>("inf"), std::numeric_limits<double>::infinity());
+  for (const char* text : {"", " 1", "1 ", "+1", "0x10", "1,5", "1e999"})
+    EXPECT_FALSE(read_number<double>(text)) << text;
 }
 
 }  // namespace
