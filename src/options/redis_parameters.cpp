@@ -220,9 +220,7 @@ Fault swallows_more(const KnownParameter& known, const Parameter& parameter) {
   } else if (known.meaning != Meaning::sentinel_user && has(",;\"' \t\r\n")) {
     return "has a blank, a quote or a separator in its value; " + std::string(kSeveralStrings);
   }
-  const bool is_name = known.names.starts_with("name ");
-  if (contains_parameter(parameter.value) ||
-      (known.meaning == Meaning::no_effect && has(is_name ? "=" : "=/|")))
+  if (contains_parameter(parameter.value) || (known.meaning == Meaning::no_effect && has("=/|")))
     return "has more than its own value; write & between the parameters of a URL, and commas in a connection "
            "string";
   return std::nullopt;

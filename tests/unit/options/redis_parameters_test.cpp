@@ -30,7 +30,7 @@ TEST(RedisParameters, AreHonouredOrHaveNoEffect) {
       {"rediss://h?verifyPeer=NONE", "rediss://h?skip_verify=true"},
       {"rediss://h?ssl_cert_reqs=required&ssl_check_hostname=false", "rediss://h?ssl[verify_peer]=1"},
       {"redis+sentinel://a,b/m?db=1&password=p&protocol=2", "redis+sentinel://:p@a,b/m/1"},
-      {"redis://h?name=shop/orders&password=a?b=", "redis://:a%3Fb=@h"},
+      {"redis://h?name=shop%2Forders&password=a?b=", "redis://:a%3Fb=@h"},
       {"valkey://h", "redis://h"},
       {"VALKEYS://h/1", "rediss://h/1"},
       {"valkeys+sentinel://a,b/m", "rediss+sentinel://a,b/m"},
@@ -55,6 +55,7 @@ TEST(RedisParameters, AreRefusedByNameAndWithoutThePassword) {
       // A wrong separator must not make a node, a database or TLS vanish, nor show a password.
       {"redis://h?timeout=5?db=3", "timeout has more than its own value"},
       {"redis://h?timeout=5/3", "timeout has more than its own value"},
+      {"redis://h?client_name=app/3", "client_name has more than its own value"},
       {"redis://h?name=a?colour=red", "name has more than its own value"},
       {"redis://h?password=secret?ssl=true", "password has more than its own value"},
       {"redis://h:1?password=secret;i:2", "password seems to end with another node"},
