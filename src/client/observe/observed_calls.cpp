@@ -234,9 +234,10 @@ ReleaseCallback ObservedCalls::releasing(CallId lease, ReleaseCallback done) {
   if (entry == nullptr) return done;  // it was lost before, and that was reported
   entry->value.released = host_.now();
   let_go(entry->value, State::releasing);
-  return [this, id = RecordId{entry->slot, entry->generation}, done = std::move(done)](Released result,
-                                                                                       const Reports& nodes) {
+  entry->value.release_done = std::move(done);
+  return [this, id = RecordId{entry->slot, entry->generation}](Released result, const Reports& nodes) {
     Entry* entry = find(id);
+    const ReleaseCallback done = std::move(entry->value.release_done);
     report(entry->value, LockEventKind::released, entry->value.released,
            [&](LockEvent& event) { event.released = result; });
     records_.remove(*entry);

@@ -55,6 +55,7 @@ class ObservedCalls {
     std::vector<LockEvent> locks;  // one for each lock; reused for all its events, to save allocations
     AcquireCallback acquired;
     MultiCallback all_acquired;
+    ReleaseCallback release_done;
     LeaseEvents events;
     core::Instant began;
     core::Instant granted;
@@ -66,6 +67,7 @@ class ObservedCalls {
       state = State::waiting;
       if (acquired) acquired = nullptr;
       if (all_acquired) all_acquired = nullptr;
+      if (release_done) release_done = nullptr;
       if (events.extended) events.extended = nullptr;
       if (events.lost) events.lost = nullptr;
     }

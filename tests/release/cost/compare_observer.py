@@ -12,7 +12,6 @@ import os
 import re
 import shutil
 import signal
-import statistics
 import subprocess
 import sys
 import tempfile
@@ -52,9 +51,9 @@ def run_in_turns(words: list[str], nodes: list[Node]) -> str:
     return client.communicate()[0]
 
 
-def instructions(program: str, kind: str, nodes: list[Node]) -> float:
+def instructions(program: str, kind: str, nodes: list[Node]) -> int:
     """Counts each lock separately. The start and the client's periodic checks of the nodes only add to a count. On a slow
-    machine most locks have such a check, so the lowest decile is the result."""
+    machine nearly all locks have such a check, so the lowest count is the result."""
     with tempfile.TemporaryDirectory() as folder:
         options = [
             "--quiet",
@@ -69,13 +68,13 @@ def instructions(program: str, kind: str, nodes: list[Node]) -> float:
     counts = [int(count) for count in re.findall(r"^summary: (\d+)", profiles, re.MULTILINE)]
     if len(counts) != TIMES:
         sys.exit(f"valgrind counted {len(counts)} of {TIMES} locks")
-    return statistics.quantiles(counts, n=10)[0]
+    return min(counts)
 
 
 def measure(program: str, nodes: list[Node]) -> float:
     """Returns the cost of a lock with an observer, as a multiple of the cost without one."""
     plain, observed = (instructions(program, kind, nodes) for kind in ("plain", "observed"))
-    print(f"one lock: {plain:.0f} instructions, with an observer {observed:.0f}: {100 * (observed / plain - 1):+.1f} %")
+    print(f"one lock: {plain} instructions, with an observer {observed}: {100 * (observed / plain - 1):+.1f} %")
     return observed / plain
 
 
