@@ -104,6 +104,9 @@ void add_records(sql::Dialect& d) {
       text("UPDATE redlock_locks SET version = version + 1, owner = $3,"
            " expires = IF($3 IS NULL AND $6 IS NULL, 0, IFNULL($4, 0)), fence = $5, more = $6, used = {now}"
            " WHERE name = $1 AND version = $2 AND {writable}")};
+  d.renew = {
+      text("UPDATE redlock_locks SET version = version + 1, expires = $5, fence = $6, used = {now}"
+           " WHERE name = $1 AND owner = $2 AND expires = $3 AND fence = $4 AND {writable}")};
 }
 
 void add_simple_case(sql::Dialect& d) {

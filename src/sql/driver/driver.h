@@ -134,6 +134,9 @@ struct Dialect {
   // $1 key, $2 version, $3 owner, $4 expires, $5 fence, $6 more, $7 messages. Changes the row if it has this
   // version, and gives it the next one.
   Statement write;
+  // $1 key, $2 owner, $3 expires, $4 fence, all as they were read; $5 new expires, $6 new fence. Changes the row if it
+  // still has the first four, and gives it the next version. Leaves `more` as it is, so waiters cannot make it fail.
+  Statement renew;
 
   // ---- one statement for the simple case, in which `more` is NULL. It returns no row if the case is not simple. On
   // MySQL it never returns one. The client then reads and writes the row as above.

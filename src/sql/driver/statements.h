@@ -43,6 +43,9 @@ inline Dialect common_statements(Words words) {
   const std::string live_note = " FROM redlock_notes WHERE expires >= {ms} AND token = ";
   Dialect d;
   d.read = make(row + " FROM {with lock}");
+  d.renew = make(
+      "UPDATE redlock_locks SET version = version + 1, expires = $5{bigint}, fence = $6{bigint}, used = {ms}"
+      " WHERE name = $1{bytes} AND owner = $2{text} AND expires = $3{bigint} AND fence = $4{bigint}");
   d.extend = make(
       "UPDATE redlock_locks SET version = version + 1, used = {ms},"
       " expires = {greatest}(expires, {ms} + $3{bigint}),"

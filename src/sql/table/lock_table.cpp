@@ -47,6 +47,12 @@ bool only_renews(const core::Request& request, const record::LockRecord& before,
   return queue == *before.queue && after.key == before.key && after.counter == before.counter;
 }
 
+// Returns whether the lock keeps its only owner and its queue, so that only its end or its fencing counter changes.
+bool only_extends(const record::LockRecord& before, const record::LockRecord& after) {
+  return before.key && after.key && !before.key->shared() && after.key->owner == before.key->owner &&
+         after.queue == before.queue;
+}
+
 // One request, from the first statement to the answer.
 class Call : public std::enable_shared_from_this<Call> {
  public:
@@ -129,7 +135,17 @@ class Call : public std::enable_shared_from_this<Call> {
     if (row->record == before || only_renews(request_, before, row->record, now)) return done_(answer_);
     only_waits_ = std::holds_alternative<core::EnterRequest>(request_) &&
                   answer_.reply.kind == ReplyKind::held && row->record.key == before.key;
+    if (only_extends(before, row->record)) return renew(before, row->record);
     write(*row, messages.json());
+  }
+
+  // Changes only the lock's end and its fencing counter. Waiters give the row new versions all the time. On a slow or
+  // distant server, the holder would seldom have the latest one, which write() needs.
+  void renew(const record::LockRecord& before, const record::LockRecord& after) {
+    execute(dialect_.renew,
+            {Bytes{key_}, before.key->owner.to_string(), before.key->expires.count(), before.counter.value,
+             after.key->expires.count(), after.counter.value},
+            &Call::on_written);
   }
 
   void write(const LockRow& row, std::string messages) {

@@ -158,6 +158,21 @@ TEST_P(DialectContract, OnlyTheLatestVersionIsWritten) {
   EXPECT_EQ(read(key()), written);
 }
 
+TEST_P(DialectContract, RenewalNeedsTheSameLockButNotTheSameQueue) {
+  store(key(), kAda, kMinute, 7, nullptr);
+  const auto version = number(read(key()).version), expires = number(read(key()).expires);
+  const auto renew = [&](const std::string& owner, std::int64_t until, std::int64_t fence) {
+    return run(dialect_.renew, {key(), owner, until, fence, expires + 5, std::int64_t{9}}).changed;
+  };
+  ASSERT_EQ(run(dialect_.write, {key(), version, kAda, expires, std::int64_t{7}, kMore, "[]"}).changed, 1);
+  EXPECT_EQ(renew(kBob, expires, 7), 0);
+  EXPECT_EQ(renew(kAda, expires - 1, 7), 0);
+  EXPECT_EQ(renew(kAda, expires, 6), 0);
+  EXPECT_EQ(renew(kAda, expires, 7), 1);
+  EXPECT_EQ(read(key()),
+            (Record{std::to_string(version + 2), kAda, std::to_string(expires + 5), "9", kMore}));
+}
+
 // A slow client may have read the row before somebody deleted it for its age.
 TEST_P(DialectContract, RowThatIsMadeAnewHasNoVersionOfTheOldOne) {
   const sql::Statement remove{"DELETE FROM redlock_locks WHERE name = $1"};

@@ -4,17 +4,31 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <cstdint>
 #include <deque>
 #include <functional>
+#include <optional>
+#include <string>
 #include <thread>
 #include <utility>
+
+#include "record/record_text.h"
 
 namespace redlock::sql {
 namespace {
 
 constexpr Token kRowOwner{1, 1};
 
-// Somebody waits for the lock. Other clients come before the first three writes, and each write takes long.
+std::string queue_of_one() {
+  record::LockRecord record;
+  record.queue.emplace().expires = core::Millis{9000};
+  record.queue->entries[core::Waiter{4}] = {
+      .arrival = 5, .token = {3, 3}, .life = core::Millis{3000}, .expires = core::Millis{5000}};
+  return record::more_text(record);
+}
+
+// Somebody waits for the lock. Other waiters come before the first three writes that need the row's version, and each
+// of these writes takes long.
 class ContestedRow final : public Connection {
  public:
   // Returns how many writes the request has tried.
@@ -28,7 +42,11 @@ class ContestedRow final : public Connection {
     return std::exchange(writes_, 0);
   }
 
-  void execute(const Statement& statement, Parameters /*parameters*/, Done done) override {
+  // What the latest statement `renew` has made of the lock's end.
+  [[nodiscard]] std::optional<std::int64_t> new_end() const { return new_end_; }
+
+  void execute(const Statement& statement, Parameters parameters, Done done) override {
+    if (&statement == &dialect_.renew) new_end_ = std::get<std::int64_t>(parameters.at(4));
     statements_.emplace_back(&statement, std::move(done));
   }
   bool listen(std::string_view /*channel*/, Done /*done*/) override { return false; }
@@ -39,10 +57,14 @@ class ContestedRow final : public Connection {
     Outcome outcome{Outcome::End::done};
     if (statement == &dialect_.read)
       outcome.rows = {
-          {"1000000", "server", "", "1", {}, {}, "7", kRowOwner.to_string(), "2000", "0", "1\nqueue 9000\n"}};
+          {"1000000", "server", "", "1", {}, {}, "7", kRowOwner.to_string(), "2000", "0", queue_of_one()}};
     if (statement == &dialect_.write) {
       std::this_thread::sleep_for(std::chrono::milliseconds(101));
       outcome.changed = ++writes_ > 3 ? 1 : 0;
+    }
+    if (statement == &dialect_.renew) {
+      ++writes_;
+      outcome.changed = 1;
     }
     return outcome;
   }
@@ -50,16 +72,24 @@ class ContestedRow final : public Connection {
   Dialect dialect_;
   std::deque<std::pair<const Statement*, Done>> statements_;
   int writes_ = 0;
+  std::optional<std::int64_t> new_end_;
 };
 
 TEST(LockTable, WaitersGiveWayToTheHolderOnASlowServer) {
   ContestedRow row;
-  core::EnterRequest heartbeat{
+  const core::EnterRequest heartbeat{
       .token = {2, 2}, .ttl = core::Millis{3000}, .waiter = core::Waiter{5}, .stay = core::Millis{4000}};
   EXPECT_EQ(row.writes_of(heartbeat), 1);
-  heartbeat.token = kRowOwner;  // the lock was handed to it
-  EXPECT_EQ(row.writes_of(heartbeat), 4);
   EXPECT_EQ(row.writes_of(core::RemoveRequest{.token = kRowOwner}), 4);
+}
+
+TEST(LockTable, WaitersCannotKeepTheHolderFromExtending) {
+  ContestedRow row;
+  EXPECT_EQ(row.writes_of(core::ExtendRequest{.token = kRowOwner, .ttl = core::Millis{3000}}), 1);
+  EXPECT_EQ(row.new_end(), 4000);
+  const core::EnterRequest heartbeat{
+      .token = kRowOwner, .ttl = core::Millis{3000}, .waiter = core::Waiter{5}, .stay = core::Millis{4000}};
+  EXPECT_EQ(row.writes_of(heartbeat), 1) << "the lock was handed to this waiter";
 }
 
 }  // namespace
