@@ -37,7 +37,7 @@ DatabaseNode::DatabaseNode(uv::HostContext& shared, const NodeUrl& url, Events e
       events_(std::move(events)),
       driver_(driver),
       tables_(!url.session_locks),
-      table_(*driver.dialect),
+      table_(driver),
       sessions_(tables_ ? nullptr : std::make_unique<SessionLocks>(shared, url, driver, session_events())),
       timer_(shared.loop, *shared.lifetime,
              [this] {

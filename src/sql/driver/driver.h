@@ -134,9 +134,6 @@ struct Dialect {
   // $1 key, $2 version, $3 owner, $4 expires, $5 fence, $6 more, $7 messages. Changes the row if it has this
   // version, and gives it the next one.
   Statement write;
-  // $1 key, $2 owner, $3 expires, $4 fence, all as they were read; $5 new expires, $6 new fence. Changes the row if it
-  // still has the first four, and gives it the next version. Leaves `more` as it is, so waiters cannot make it fail.
-  Statement renew;
 
   // ---- one statement for the simple case, in which `more` is NULL. It returns no row if the case is not simple. On
   // MySQL it never returns one. The client then reads and writes the row as above.
@@ -186,10 +183,13 @@ struct Dialect {
   // the locks that last longer than max_ttl, which agents must renew.
   Statement overdue;
 
-  // ---- since version 2
+  // ---- since version 2. New members come last, since older drivers have the others at these places.
   Statement bare_facts;  // returns facts without needing the tables; mark and settles are NULL
   Cleaning old_rows;
   Cleaning old_notes;  // empty if the notes are among the rows
+  // $1 key, $2 owner, $3 expires, $4 fence, all as they were read; $5 new expires, $6 new fence. Changes the row if it
+  // still has the first four, and gives it the next version. Leaves `more` as it is, so waiters cannot make it fail.
+  Statement renew;
 };
 
 inline constexpr char kObjection = '!';

@@ -59,7 +59,7 @@ SessionLocks::SessionLocks(uv::HostContext& shared, const NodeUrl& url, const Dr
       driver_(driver),
       dialect_(*driver.sessions),
       most_(url.connections),
-      table_(*driver.dialect),
+      table_(driver),
       connections_(shared, url, driver),
       answer_time_(std::max(kLeastAnswerTime, connections_.timeout())),
       timer_(shared.loop, *shared.lifetime, [this] { on_timer(); }) {}

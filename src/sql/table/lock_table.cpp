@@ -47,19 +47,20 @@ bool only_renews(const core::Request& request, const record::LockRecord& before,
   return queue == *before.queue && after.key == before.key && after.counter == before.counter;
 }
 
-// Returns whether the lock keeps its only owner and its queue, so that only its end or its fencing counter changes.
+// Returns whether the lock keeps its only owner and its queue, and does not end earlier than before.
 bool only_extends(const record::LockRecord& before, const record::LockRecord& after) {
   return before.key && after.key && !before.key->shared() && after.key->owner == before.key->owner &&
-         after.queue == before.queue;
+         after.key->expires >= before.key->expires && after.queue == before.queue;
 }
 
 // One request, from the first statement to the answer.
 class Call : public std::enable_shared_from_this<Call> {
  public:
-  Call(Connection& connection, const Dialect& dialect, const core::Request& request, std::string key,
-       LockTable::Done done)
+  Call(Connection& connection, const Dialect& dialect, bool can_renew, const core::Request& request,
+       std::string key, LockTable::Done done)
       : connection_(connection),
         dialect_(dialect),
+        can_renew_(can_renew),
         request_(request),
         key_(std::move(key)),
         done_(std::move(done)) {}
@@ -135,7 +136,7 @@ class Call : public std::enable_shared_from_this<Call> {
     if (row->record == before || only_renews(request_, before, row->record, now)) return done_(answer_);
     only_waits_ = std::holds_alternative<core::EnterRequest>(request_) &&
                   answer_.reply.kind == ReplyKind::held && row->record.key == before.key;
-    if (only_extends(before, row->record)) return renew(before, row->record);
+    if (can_renew_ && only_extends(before, row->record)) return renew(before, row->record);
     write(*row, messages.json());
   }
 
@@ -174,6 +175,7 @@ class Call : public std::enable_shared_from_this<Call> {
 
   Connection& connection_;
   const Dialect& dialect_;
+  const bool can_renew_;
   const core::Request request_;
   const std::string key_;
   const LockTable::Done done_;
@@ -204,7 +206,7 @@ void LockTable::execute(Connection& connection, const core::Request& request, co
                         Done done) {
   if (const auto* value = std::get_if<core::ValueRequest>(&request))
     return execute_value(connection, dialect_, *value, key, std::move(done));
-  std::make_shared<Call>(connection, dialect_, request, key, std::move(done))->begin();
+  std::make_shared<Call>(connection, dialect_, can_renew_, request, key, std::move(done))->begin();
 }
 
 void LockTable::read_hand_over(Connection& connection, const std::string& key,

@@ -2,7 +2,8 @@
 //
 // Most locks are free or have a single holder, and nobody waits. One statement then does everything. Otherwise a
 // request takes two statements: the first reads the row, src/record computes what becomes of it, and the second
-// writes it, but only if nobody else has changed it in between. If somebody has, the request starts again.
+// writes it, but only if nobody else has changed it in between. If somebody has, the request starts again. An
+// extension by the only holder need not start again if just the queue has changed.
 //
 // Each statement is a transaction of its own. So a client that hangs blocks nobody, there are no deadlocks, and a
 // connection pooler does no harm. A slow client is safe as well: the key's life counts from the time at which the row
@@ -22,7 +23,7 @@ class LockTable {
  public:
   using Done = Answered;
 
-  explicit LockTable(const Dialect& dialect) : dialect_(dialect) {}
+  explicit LockTable(const Driver& driver) : dialect_(*driver.dialect), can_renew_(driver.version >= 2) {}
 
   // Calls `done` exactly once, never from inside the call. The connection must last until then.
   void execute(Connection& connection, const core::Request& request, const std::string& key, Done done);
@@ -34,6 +35,7 @@ class LockTable {
 
  private:
   const Dialect& dialect_;
+  bool can_renew_;
 };
 
 }  // namespace redlock::sql
