@@ -47,6 +47,7 @@ class DatabaseNode final : public uv::NodeLink {
   // loop iteration. Like other requests, the statement waits for the first connection. If the database then
   // answers no statement within the connect timeout, or within a second if that is longer, all of them fail.
   void query(const Statement& statement, Parameters parameters, Connection::Done done);
+  [[nodiscard]] const Driver& driver() const { return driver_; }
   [[nodiscard]] const Dialect& dialect() const { return *driver_.dialect; }
   // The statement that returns the facts alone (driver.h).
   [[nodiscard]] const Statement& facts() const { return link_.facts(); }

@@ -157,7 +157,7 @@ std::optional<std::vector<std::string>> waiting_clients(const Found& found) {
 
 class DatabaseAdmin final : public NodeAdmin {
  public:
-  explicit DatabaseAdmin(sql::DatabaseNode& node) : node_(node), queries_(node), locks_(node.dialect()) {}
+  explicit DatabaseAdmin(sql::DatabaseNode& node) : node_(node), queries_(node), locks_(node.driver()) {}
 
   void read_key(const std::string& key, Done<NodeKey> done) override {
     queries_.execute(dialect().read, {sql::Bytes{key}},
