@@ -4,6 +4,8 @@
 #include <map>
 #include <string_view>
 
+#include "core/vote/quorum.h"
+
 namespace redlock::sim {
 namespace {
 
