@@ -17,7 +17,7 @@ endforeach()
 # locks/ and contract/ test through the public classes; contract/ has what every kind of node must do, Redis too.
 # Many processes and restarted servers take minutes with sanitizers, and the other tests run the same code there.
 if(REDLOCK_SANITIZE)
-  set(without WITHOUT "/(lock_server|crowd_test|full_disk_test|(postgresql_)?outage_test).cpp")
+  set(without WITHOUT "/(crowd_test|full_disk_test|(postgresql_)?outage_test).cpp")
 endif()
 redlock_test(databases_test GROUP main SECONDS 100 LABELS postgresql mariadb FOLDERS locks ${without} NEEDS redlock_program clock_shim disk_shim
   LINK redlock_fixtures redlock_sqlite redlock_mariadb redlock_postgresql)
