@@ -17,6 +17,7 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <cerrno>
 #include <csignal>
 #include <mutex>
@@ -124,6 +125,18 @@ void reap_keepers(pid_t keeper) {
   if (!reaped) lasting->push_back(keeper);
 }
 
+// A program without a password command makes no descriptor for its end. ThreadSanitizer would take that for a race
+// with another thread's loop, since it does not see libuv close descriptors. Each side sets its flag before it reads
+// the other one, so no command misses the end.
+struct EndFlags {
+  std::atomic<bool> ending{false};
+  std::atomic<bool> awaited{false};
+};
+EndFlags& end_flags() {
+  static EndFlags flags;
+  return flags;
+}
+
 // Becomes readable by end_hidden_commands(). It is -1 if there was no descriptor left; poll() ignores that.
 int ending_event() {
   static const int event = ::eventfd(0, EFD_CLOEXEC);
@@ -134,6 +147,7 @@ int ending_event() {
 expected<int, std::string> collect_output(int from, int status_from, std::chrono::milliseconds timeout,
                                           std::string& output) {
   const auto end = std::chrono::steady_clock::now() + timeout;
+  end_flags().awaited = true;
   for (;;) {
     int status = 0;
     const bool ended = ::read(status_from, &status, sizeof status) == sizeof status;
@@ -145,9 +159,9 @@ expected<int, std::string> collect_output(int from, int status_from, std::chrono
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(end - std::chrono::steady_clock::now());
     if (left.count() <= 0)
       return unexpected<std::string>("it did not end within " + format_duration(timeout));
+    if (end_flags().ending) return unexpected<std::string>("redlock is ending");
     std::array<pollfd, 3> events{{{from, POLLIN, 0}, {status_from, POLLIN, 0}, {ending_event(), POLLIN, 0}}};
     ::poll(events.data(), events.size(), static_cast<int>(std::min<std::int64_t>(left.count(), 60000)));
-    if (events[2].revents != 0) return unexpected<std::string>("redlock is ending");
   }
 }
 
@@ -164,7 +178,8 @@ std::string failure_of_shell(int status) {
 }  // namespace
 
 void end_hidden_commands() {
-  ::eventfd_write(ending_event(), 1);
+  end_flags().ending = true;
+  if (end_flags().awaited) ::eventfd_write(ending_event(), 1);
 }
 
 expected<std::string, std::string> run_hidden(const std::string& command,
