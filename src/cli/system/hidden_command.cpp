@@ -79,7 +79,9 @@ void arrange_descriptors(const ShellSetup& setup) {
 // All signals are blocked. SIGTERM comes after the timeout, and whenever the thread that is this process's parent ends.
 [[noreturn]] void keep_shell(const ShellSetup& setup) {
   ::setsid();
-  ::prctl(PR_SET_NAME, "login-keeper");  // so that `killall -9 redlock` leaves it to clean up
+  // Another name, so that `killall -9 redlock` leaves it to clean up. Not by prctl(): ThreadSanitizer takes a mutex
+  // there, which another thread may have held when this process was cloned.
+  ::syscall(SYS_prctl, PR_SET_NAME, "login-keeper");
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   ::prctl(PR_SET_PDEATHSIG, SIGTERM);
   if (::getppid() != setup.parent) ::_exit(0);
