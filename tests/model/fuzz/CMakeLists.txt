@@ -44,7 +44,8 @@ add_library(redlock_fuzzed STATIC ${core_sources} ${options_sources} ${record_so
 set_target_properties(redlock_fuzzed PROPERTIES UNITY_BUILD_BATCH_SIZE 8) # its layers use the same names
 target_link_libraries(redlock_fuzzed PUBLIC tl::expected PkgConfig::libuv PkgConfig::hiredis OpenSSL::Crypto redlock_flags)
 if(redlock_with_agent)
-  foreach(file keeper/commands/lock_place keeper/commands/reply keeper/commands/transaction keeper/state/value
+  foreach(file keeper/commands/lock_place keeper/commands/reply keeper/commands/transaction keeper/commands/key_commands
+      keeper/commands/member_commands keeper/commands/string_commands keeper/state/contents keeper/state/value
       agent/request_parser agent/lua/lua_values agent/lua/script)
     target_sources(redlock_fuzzed PRIVATE "${PROJECT_SOURCE_DIR}/src/${file}.cpp")
   endforeach()
