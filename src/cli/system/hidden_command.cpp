@@ -2,8 +2,9 @@
 // child, and wait() ignores it unless it is called with __WCLONE. exec() restores the signal, so the keeper starts no program.
 // The keeper also adopts what the shell leaves behind, such as gpg-agent, and lasts until that has ended.
 //
-// The keeper is cloned from a process with several threads, so it may only make system calls. Other children of this
-// program may inherit the pipes, so nothing here waits for their end.
+// The keeper is cloned from a process with several threads, so it may only make system calls. Some go through
+// syscall(), since ThreadSanitizer's versions of them wait for a mutex that nobody in the keeper unlocks. Other children of
+// this program may inherit the pipes, so nothing here waits for their end.
 #include "cli/system/hidden_command.h"
 
 #include <fcntl.h>
@@ -43,6 +44,10 @@ pid_t clone_process(long exit_signal) {
 #endif
 }
 
+[[noreturn]] void end_clone(int code) {
+  for (;;) ::syscall(SYS_exit_group, code);
+}
+
 struct ShellSetup {
   std::array<const char*, 4> words;
   std::vector<char*> environment;
@@ -54,21 +59,21 @@ struct ShellSetup {
 
 [[noreturn]] void become_shell(const ShellSetup& setup) {
   ::setpgid(0, 0);
-  ::close(kKeeperStatus);
+  ::syscall(SYS_close, kKeeperStatus);
   ::signal(SIGPIPE, SIG_DFL);
   sigset_t none;
   ::sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
   ::execve("/bin/sh", const_cast<char* const*>(setup.words.data()), setup.environment.data());
-  ::_exit(127);
+  end_clone(127);
 }
 
 void arrange_descriptors(const ShellSetup& setup) {
   ::dup2(setup.output, STDOUT_FILENO);
   ::dup2(setup.status, kKeeperStatus);
   for (const int number : {STDIN_FILENO, STDERR_FILENO}) {
-    ::close(number);
-    ::open("/dev/null", O_RDWR);  // gets the lowest free number
+    ::syscall(SYS_close, number);
+    ::syscall(SYS_openat, AT_FDCWD, "/dev/null", O_RDWR);  // gets the lowest free number
   }
 #ifdef SYS_close_range
   if (::syscall(SYS_close_range, kKeeperStatus + 1, ~0U, 0) == 0) return;
@@ -79,12 +84,10 @@ void arrange_descriptors(const ShellSetup& setup) {
 // All signals are blocked. SIGTERM comes after the timeout, and whenever the thread that is this process's parent ends.
 [[noreturn]] void keep_shell(const ShellSetup& setup) {
   ::setsid();
-  // Another name, so that `killall -9 redlock` leaves it to clean up. Not by prctl(): ThreadSanitizer takes a mutex
-  // there, which another thread may have held when this process was cloned.
-  ::syscall(SYS_prctl, PR_SET_NAME, "login-keeper");
+  ::syscall(SYS_prctl, PR_SET_NAME, "login-keeper");  // so that `killall -9 redlock` leaves it to clean up
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   ::prctl(PR_SET_PDEATHSIG, SIGTERM);
-  if (::getppid() != setup.parent) ::_exit(0);
+  if (::getppid() != setup.parent) end_clone(0);
   ::signal(SIGCHLD, SIG_DFL);
   arrange_descriptors(setup);
   pid_t shell = clone_process(SIGCHLD);
@@ -100,11 +103,11 @@ void arrange_descriptors(const ShellSetup& setup) {
   for (;;) {
     int status = 0;
     const pid_t ended = ::waitpid(-1, &status, WNOHANG);
-    if (ended < 0) ::_exit(0);
+    if (ended < 0) end_clone(0);
     if (ended == shell) report(status);
     if (ended > 0 || ::sigwaitinfo(&awaited, nullptr) != SIGTERM) continue;
     if (shell > 0) ::kill(-shell, SIGKILL);
-    if (::getppid() != setup.parent) ::_exit(0);
+    if (::getppid() != setup.parent) end_clone(0);
   }
 }
 
