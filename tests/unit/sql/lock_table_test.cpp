@@ -111,7 +111,7 @@ TEST(Dialect, HasTheStatementsWhereADriverOfVersionOneHasThem) {
   const std::array in_order{&d.facts,   &d.read,   &d.insert, &d.write, &d.acquire, &d.extend,
                             &d.release, &d.remark, &d.settle, &d.ready, &d.settled, &d.note,
                             &d.prolong, &d.forget, &d.notes,  &d.clean, &d.list,    &d.about};
-  std::uintptr_t place = std::bit_cast<std::uintptr_t>(&d) + sizeof d.create;
+  std::uintptr_t place = std::bit_cast<std::uintptr_t>(&d) + sizeof(decltype(d.create));
   for (const Statement* statement : in_order) {
     EXPECT_EQ(std::bit_cast<std::uintptr_t>(statement), place);
     place += sizeof(Statement);
