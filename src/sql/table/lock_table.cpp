@@ -25,11 +25,11 @@ constexpr int kMostTries = 200;
 // would otherwise compete for the row without a pause, and the holder could neither confirm nor release its lock.
 constexpr core::Millis kWaiterYields{100};
 
-// Returns whether the request only renews a queue entry that is still valid for a while, so that the write can be
+// Returns whether the request only prolongs a queue entry that is still valid for a while, so that the write can be
 // skipped. A client that may get no hand-over message polls several times a second (inquiries.h), and storing each of
 // these requests would cost a commit.
-bool only_renews(const core::Request& request, const record::LockRecord& before,
-                 const record::LockRecord& after, core::Millis now) {
+bool write_can_wait(const core::Request& request, const record::LockRecord& before,
+                    const record::LockRecord& after, core::Millis now) {
   const auto* enter = std::get_if<core::EnterRequest>(&request);
   if (enter == nullptr || !before.queue || !after.queue) return false;
   const auto old = before.queue->entries.find(enter->waiter);
@@ -133,7 +133,7 @@ class Call : public std::enable_shared_from_this<Call> {
                         {.later = 0});
     record::remove_expired(row->record, clock);
     answer_ = std::move(answer);
-    if (row->record == before || only_renews(request_, before, row->record, now)) return done_(answer_);
+    if (row->record == before || write_can_wait(request_, before, row->record, now)) return done_(answer_);
     only_waits_ = std::holds_alternative<core::EnterRequest>(request_) &&
                   answer_.reply.kind == ReplyKind::held && row->record.key == before.key;
     if (can_renew_ && only_extends(before, row->record)) return renew(before, row->record);
