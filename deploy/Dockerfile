@@ -28,7 +28,7 @@ ARG PACKAGES=
 RUN if ! dpkg --status $LIBRARIES $PACKAGES >/dev/null 2>&1; then \
       apt-get update && \
       DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends $LIBRARIES $PACKAGES && \
-      rm -r /var/lib/apt/lists/*; \
+      apt-get clean && rm -r /var/lib/apt/lists/*; \
     fi
 COPY --from=build /image/ /
 # A new volume at /run/redlock gets this owner, so the agent can put its socket there.
