@@ -127,6 +127,8 @@ class Run(HealthTest):
 
 
 class Services(HealthTest):
+    max_ttl = "30s"  # the default. The agent also reads 15 times in this time, to find overdue locks
+
     def follows_the_majority(self, *words: str) -> None:
         self.needs(words[0])
         self.init()
