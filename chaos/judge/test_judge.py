@@ -59,7 +59,8 @@ class Judge(unittest.TestCase):
             out.write("".join(json.dumps(e) + "\n" for e in sorted(flat, key=lambda e: e["t"])) + tail)
 
     def run_judge(self, *words):
-        return subprocess.run([JUDGE, *words], capture_output=True, text=True, timeout=60, check=False)
+        # The judge only computes. Its limit is processor time, which other tests beside it do not use up.
+        return subprocess.run(["prlimit", "--cpu=60", JUDGE, *words], capture_output=True, text=True, check=False)
 
     def judge(self, expect="clean", code=None):
         result = self.run_judge(self.series, "--expect", expect, "--json")
