@@ -12,6 +12,10 @@
 #include "process/descriptors.h"
 #include "uv/configure.h"
 
+#ifdef __SANITIZE_THREAD__
+extern "C" void __sanitizer_syscall_pre_impl_close(long descriptor);
+#endif
+
 namespace redlock::uv {
 namespace {
 
@@ -94,6 +98,13 @@ void Engine::finish() {
   uv_close(reinterpret_cast<uv_handle_t*>(&limit_), nullptr);
   uv_run(&loop_, UV_RUN_DEFAULT);
   open_ = false;
+#ifdef __SANITIZE_THREAD__
+  // libuv closes these by a system call that ThreadSanitizer does not see. It would report a race as soon as another
+  // thread gets one of their numbers.
+  for (const int descriptor :
+       {loop_.backend_fd, loop_.signal_pipefd[0], loop_.signal_pipefd[1], loop_.async_io_watcher.fd})
+    __sanitizer_syscall_pre_impl_close(descriptor);
+#endif
   REDLOCK_ASSERT(uv_loop_close(&loop_) == 0);
 }
 

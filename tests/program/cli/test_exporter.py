@@ -164,8 +164,8 @@ class Exporter(ProgramTest):
                 process, url = self.serve()
                 self.scrape(url)
                 process.send_signal(number)
-                self.assertEqual(process.wait(LIMIT), 0)
-                self.assertEqual(process.stderr.read(), "")
+                _, said = process.communicate(timeout=LIMIT)
+                self.assertEqual((process.returncode, said), (0, ""), said)
 
     def test_ipv6(self) -> None:
         try:

@@ -3,9 +3,11 @@
 
 #include <gtest/gtest.h>
 
+#include <atomic>
 #include <filesystem>
 #include <iterator>
 #include <string>
+#include <thread>
 
 #include "redlock/lock_manager.h"
 #include "support/five_masters.h"
@@ -152,6 +154,18 @@ TEST_F(AdminTest, LeavesNoDescriptorOpen) {
     (void)admin::release(options(), name("a"), Token{1, 2});
   }
   EXPECT_EQ(descriptors(), before);
+}
+
+// The second call gets the numbers of the first one's descriptors. The flag is relaxed, so that ThreadSanitizer sees no
+// order between the calls.
+TEST_F(AdminTest, ACallOfAnotherThreadReusesTheDescriptors) {
+  std::atomic<bool> ended{false};
+  const std::jthread other([&, client = options()] {
+    while (!ended.load(std::memory_order_relaxed)) std::this_thread::yield();
+    EXPECT_TRUE(admin::inspect(client, {name("a")}));
+  });
+  inspect("a");
+  ended.store(true, std::memory_order_relaxed);
 }
 
 TEST(AdminPasswords, AMissingPasswordIsReportedAsDenied) {
