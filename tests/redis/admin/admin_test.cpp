@@ -164,7 +164,7 @@ TEST_F(AdminTest, ACallOfAnotherThreadReusesTheDescriptors) {
     while (!ended.load(std::memory_order_relaxed)) std::this_thread::yield();
     EXPECT_TRUE(admin::inspect(client, {name("a")}));
   });
-  inspect("a");
+  EXPECT_TRUE(admin::inspect(options(), {name("a")}));
   ended.store(true, std::memory_order_relaxed);
 }
 
