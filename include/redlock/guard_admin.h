@@ -8,7 +8,7 @@
 // The guard's mark is a key on each Redis server, and a row in each database. It identifies the server that was
 // ready to vote, and has the settings of the deployment. If the server has lost its data since, the mark no longer
 // fits. A node *settles* while its votes do not count because it may have forgotten locks. Of these calls, only
-// heal(), and init() with `reconfigure`, make a node settle.
+// heal(), reconfigure(), and init() with `reconfigure`, make a node settle.
 //
 // Threads: any thread may call these functions. They share no state, and each call runs its own event loop.
 #pragma once
@@ -16,6 +16,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -41,7 +42,7 @@ enum class GuardState : std::uint8_t {
   mismatched,
   evicting,     // its maxmemory-policy may delete locks; its votes do not count until that is changed
   replica,      // not a master; its votes do not count
-  same_server,  // one server is listed under two addresses; no votes of any node count
+  same_server,  // a second address of another node; it has no vote. With the guard off, no vote counts
   off,          // GuardOptions::enabled is false; its votes count even if it has forgotten locks
   refused,      // the node answered with an error, or has no memory left for new locks
   unreachable,  // the node did not answer
@@ -60,7 +61,7 @@ struct InitOptions {
   std::vector<std::string> force_nodes{};  // only these, by URL or label; other nodes stay unchanged
   // Write a new number of nodes, max_ttl and deployment name to all nodes, and make them settle. While they
   // settle, no client gets a lock. So clients with the new settings begin only after all old locks have
-  // expired. Cannot be combined with `force`.
+  // expired. Cannot be combined with `force`. To drop most of the old nodes, use reconfigure().
   bool reconfigure = false;
 };
 
@@ -100,13 +101,30 @@ struct Init {
 // It is safe to run two such calls at the same time. Error: invalid.
 REDLOCK_API expected<Init, Error> init(const ClientOptions& options, const InitOptions& call = {});
 
-// Gives these nodes, by URL or label, the settings of `options`, and makes them settle. Use it if a client with other
-// settings has marked a node after it restarted empty: until then, every call fails with `invalid`, and holders lose their
-// leases. The other nodes stay as they are.
+// The options of reconfigure().
+struct ReconfigureOptions {
+  // The nodes that the new settings leave out are shut down for good. Without this, the call is refused if they are a
+  // majority of the old nodes, since they would keep granting locks to clients with the old settings.
+  bool old_is_off = false;
+};
+// Like init() with InitOptions::reconfigure. Error: invalid.
+REDLOCK_API expected<Init, Error> reconfigure(const ClientOptions& options, const ReconfigureOptions& call);
+
+// Gives these nodes, by URL or label, the settings of `options`, and makes them settle. Use it for a corrupt mark, or if a
+// client with other settings has marked an emptied node and no other client repaired that in time. That client may hold a
+// lease there, so the call first closes the node and blocks for that client's max_ttl. The other nodes stay as they are.
 //
 // Nothing is written unless each of these nodes is `mismatched` and belongs to the deployment, and a majority of all nodes
 // has the settings of `options`. Error: invalid.
 REDLOCK_API expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes);
+
+// The options of heal().
+struct HealOptions {
+  // Called before heal() blocks, with the expected duration.
+  std::function<void(std::chrono::milliseconds)> on_wait{};
+};
+REDLOCK_API expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes,
+                                       const HealOptions& call);
 
 // The tables in which a database keeps locks.
 struct NodeTables {

@@ -178,6 +178,11 @@ void Client::on_wake() {
 
 // ---- replies and hand-over messages ----------------------------------------------------------------------
 
+std::optional<core::Reply> Client::withheld(core::Node node, const core::Request& request) const {
+  auto reply = impl_->guard.withheld(node);
+  return reply && core::is_vote(request) && !core::is_cleanup(request) ? reply : std::nullopt;
+}
+
 void Client::on_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text) {
   Impl& impl = *impl_;
   if (tag.machine == Machine::release) {  // the reply to a removal is no vote, so the guard does not check it
@@ -185,7 +190,8 @@ void Client::on_reply(core::Node node, RequestTag tag, core::Reply reply, std::s
     return impl.scheduler.finish_event();
   }
   if (tag.machine == Machine::guest) return on_guest_reply(node, tag, reply, text);
-  const core::Reply checked = impl.guard.check_vote(node, reply);
+  const bool is_extension = tag.machine == Machine::session && impl.sessions.holds(tag);
+  const core::Reply checked = impl.guard.check_vote(node, reply, is_extension);
   // Hold the vote back until a majority of the nodes is verified and has reported the list of voting nodes. That
   // costs no time, since the client cannot win a lock earlier anyway. The vote was checked above, before it waits,
   // because a later check would not show whether the node had forgotten locks when it voted.
@@ -193,7 +199,7 @@ void Client::on_reply(core::Node node, RequestTag tag, core::Reply reply, std::s
   std::string why;
   if (!checked.counted && text.empty()) text = why = impl.guard.why_uncounted(node, checked.cause);
   if (tag.machine == Machine::session) {
-    if (const std::string* key = impl.sessions.key_of(tag)) impl.guard.trim(node, *key, reply);
+    if (const std::string* key = impl.sessions.key_of(tag)) impl.guard.trim(node, *key, checked);
     impl.sessions.on_reply(node, tag, checked, text);
   } else if (tag.machine == Machine::multi) {
     impl.multi.on_reply(node, tag, checked);
@@ -285,6 +291,7 @@ void Client::on_mended(core::Node node, core::MendResult result) {
   impl_->guard.on_mended(node, result);
   impl_->run_guard_commands();
   impl_->scheduler.finish_event();
+  if (!impl_->guard.undecided()) deliver_early_votes(true);
 }
 
 // `reading` is what the node reported about itself, together with its votes. The host calls this before it

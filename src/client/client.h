@@ -84,6 +84,9 @@ class Client {
   void trim(core::Node node, const std::string& key, const core::Reply& reply);
 
   // ---- events, from the host ----
+  // Returns the reply to a request that must not be sent, because this client could not count the vote and its key would
+  // only get in the way of others (rule I1).
+  [[nodiscard]] std::optional<core::Reply> withheld(core::Node node, const core::Request& request) const;
   void on_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text);
   void on_identified(core::Node node, core::ServerId server);
   // Delivers the answer to Host::verify(). `found` is null if the node did not answer.

@@ -91,6 +91,11 @@ void read_mark(const Value& value, CheckMemory& memory, core::Reading& reading) 
   if (mark) reading.mark = *mark;
 }
 
+std::string format_settings(const core::DeploymentSettings& settings) {
+  return std::to_string(settings.nodes) + ' ' + std::to_string(settings.max_ttl.count()) + ' ' +
+         std::string(settings.deployment.view());
+}
+
 bool is_error(const Value& value) {
   return value.type == Value::Type::error;
 }
@@ -120,9 +125,7 @@ std::string format_mark(const core::Mark& mark) {
   const auto add = [&](std::string_view part) { (text += ' ') += part; };
   add(hex(mark.server));
   add(hex(mark.history));
-  add(std::to_string(mark.settings.nodes));
-  add(std::to_string(mark.settings.max_ttl.count()));
-  add(mark.settings.deployment.view());
+  add(format_settings(mark.settings));
   add(std::to_string(mark.lost));
   return text;
 }
@@ -283,9 +286,10 @@ void append_mend(std::string& out, const core::GuardOrder& order, bool reconfigu
                                 : !order.settle                   ? "remark"
                                 : order.why == core::Why::again   ? "again"
                                 : order.why == core::Why::endless ? "endless"
+                                : order.why == core::Why::repair  ? "repair"
                                                                   : "settle";
   append_command(out, {"EVAL", mend_script().text(), "2", kGuardKey, kSettlingKey, mark, what, nodes, max_ttl,
-                       order.mark.settings.deployment.view(), grace, expected});
+                       order.mark.settings.deployment.view(), grace, expected, order.voters});
 }
 
 void append_voters(std::string& out, const core::Voters::Write& write) {
@@ -297,8 +301,9 @@ std::optional<std::string> read_voters(const Value& value) {
   return value.text;
 }
 
-void append_trim(std::string& out, std::string_view key, core::Millis longest) {
-  append_command(out, {"EVAL", trim_script().text(), "1", key, std::to_string(longest.count())});
+void append_trim(std::string& out, std::string_view key, const core::DeploymentSettings& ours) {
+  append_command(out, {"EVAL", trim_script().text(), "1", key,
+                       std::to_string(core::longest_life(ours.max_ttl).count()), format_settings(ours)});
 }
 
 void append_init(std::string& out, const core::Mark& mark, std::string_view instead_of) {

@@ -94,7 +94,7 @@ std::optional<std::string> read_voters(const Value& value);
 const Script& mend_script();
 const Script& trim_script();
 const Script& voters_script();
-void append_trim(std::string& out, std::string_view key, core::Millis longest);
+void append_trim(std::string& out, std::string_view key, const core::DeploymentSettings& ours);
 
 // ---- the mark as text ------------------------------------------------------------------------------------
 

@@ -369,8 +369,8 @@ void DatabaseNode::subscribe(core::Waiter waiter) {
   tables_ ? hand_overs_.subscribe(waiter) : later([this] { events_.subscribed(true); });
 }
 
-void DatabaseNode::trim(std::string_view key, core::Millis longest) {
-  if (link_.connection() != nullptr) table_.trim(*link_.connection(), std::string(key), longest);
+void DatabaseNode::trim(std::string_view key, const core::DeploymentSettings& ours) {
+  if (link_.connection() != nullptr) table_.trim(*link_.connection(), std::string(key), ours);
 }
 
 void DatabaseNode::note_holder(const core::HolderNote& note) {

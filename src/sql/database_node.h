@@ -34,7 +34,7 @@ class DatabaseNode final : public uv::NodeLink {
             core::Micros timeout_cap) override;
   void verify() override;
   void mend(const core::GuardOrder& order) override;
-  void trim(std::string_view key, core::Millis longest) override;
+  void trim(std::string_view key, const core::DeploymentSettings& ours) override;
   void note_holder(const core::HolderNote& note) override;
   void subscribe(core::Waiter waiter) override;
   void drop_needless() override;

@@ -25,6 +25,7 @@ struct UvHost::Impl {
   Impl(uv_loop_t* loop, HostConfig config);
 
   void end_iteration(bool after_poll);
+  bool withhold(core::Node node, const client::RequestTag& tag, const core::Request& request);
   NodeLink::Events events_of(core::Node node, bool guarded);
   ClusterSurvey* survey_for(const NodeUrl& url);
   NodeLink& at(core::Node node) { return *nodes[static_cast<std::size_t>(core::index(node))]; }
@@ -37,6 +38,12 @@ struct UvHost::Impl {
   std::vector<std::unique_ptr<NodeLink>> nodes;
   std::size_t connected = 0;  // the number of nodes that are up
   client::Client* client = nullptr;
+  struct Withheld {
+    core::Node node;
+    client::RequestTag tag;
+    core::Reply reply;
+  };
+  std::vector<Withheld> withheld;  // delivered at the end of the loop iteration
   bool client_waits_for_end = false;
   bool closing = false;
   bool over = false;
@@ -80,6 +87,9 @@ NodeLink::Events UvHost::Impl::events_of(core::Node node, bool guarded) {
     ++connected;
     client->on_identified(node, server);
     if (found != nullptr) client->on_verified(node, found);
+    at(node).withdraw([&](const client::RequestTag& tag, const core::Request& request) {
+      return withhold(node, tag, request);
+    });
     client->on_node_up(node);
   };
   events.down = [this, node] {
@@ -101,6 +111,14 @@ NodeLink::Events UvHost::Impl::events_of(core::Node node, bool guarded) {
   return events;
 }
 
+bool UvHost::Impl::withhold(core::Node node, const client::RequestTag& tag, const core::Request& request) {
+  const auto reply = client->withheld(node, request);
+  if (!reply || closing) return false;
+  withheld.push_back({node, tag, *reply});
+  iteration_end.request();
+  return true;
+}
+
 void UvHost::Impl::end_iteration(bool after_poll) {
   if (after_poll) {
     for (auto& survey : surveys) survey->check_timers();
@@ -108,6 +126,8 @@ void UvHost::Impl::end_iteration(bool after_poll) {
   }
   for (auto& survey : surveys) survey->deliver();
   for (auto& node : nodes) node->deliver();
+  for (const auto& [node, tag, reply] : std::exchange(withheld, {}))
+    if (!closing) client->on_reply(node, tag, reply, {});
   if (!closing && std::exchange(client_waits_for_end, false)) client->on_iteration_end();
   for (auto& survey : surveys) survey->flush();
   for (auto& node : nodes) node->flush();
@@ -173,8 +193,8 @@ void UvHost::write_voters(core::Node node, const core::Voters::Write& write) {
   impl_->at(node).write_voters(write);
 }
 
-void UvHost::trim(core::Node node, std::string_view key, core::Millis longest) {
-  impl_->at(node).trim(key, longest);
+void UvHost::trim(core::Node node, std::string_view key, const core::DeploymentSettings& ours) {
+  impl_->at(node).trim(key, ours);
 }
 
 void UvHost::note_holder(core::Node node, const core::HolderNote& note) {
@@ -212,7 +232,7 @@ std::string UvHost::delay(core::Node node) {
 
 void UvHost::send(core::Node node, client::RequestTag tag, const core::Request& request, std::string_view key,
                   core::Micros timeout_cap) {
-  impl_->at(node).send(tag, request, key, timeout_cap);
+  if (!impl_->withhold(node, tag, request)) impl_->at(node).send(tag, request, key, timeout_cap);
 }
 
 void UvHost::subscribe(core::Waiter waiter) {

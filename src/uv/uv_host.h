@@ -86,7 +86,7 @@ class UvHost final : public client::Host {
   void read_clock(core::Node node) override;
   void mend(core::Node node, const core::GuardOrder& order) override;
   void write_voters(core::Node node, const core::Voters::Write& write) override;
-  void trim(core::Node node, std::string_view key, core::Millis longest) override;
+  void trim(core::Node node, std::string_view key, const core::DeploymentSettings& ours) override;
   void note_holder(core::Node node, const core::HolderNote& note) override;
 
  private:

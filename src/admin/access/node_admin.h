@@ -70,6 +70,8 @@ struct MarkOrder {
   bool settles_anew = false;
   std::string voters{};  // with reconfigure: the list of nodes to store; empty: none
 };
+// The order that gives this node the settings of `options`.
+MarkOrder mark_order(const NodeProbe& probe, const ClientOptions& options);
 struct MarkAnswer {
   // `unneeded` if the node has another mark than expected. Then nothing was written. Not set if the node
   // answered with an error, or not at all.

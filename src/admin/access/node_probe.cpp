@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "admin/access/bad_nodes.h"
 #include "admin/access/key_probe.h"
 #include "admin/access/node_admin.h"
 #include "core/guard/voters.h"
@@ -16,20 +17,9 @@
 namespace redlock::admin {
 namespace {
 
-bool is_duplicate(const std::vector<NodeProbe>& probes, const NodeProbe& probe) {
-  return std::count_if(probes.begin(), probes.end(), [&](const NodeProbe& other) {
-           return other.known() && other.found.server.known() && other.found.server == probe.found.server;
-         }) > 1;
-}
-
 // Finds nodes that are not on the list of those that vote.
-void find_unlisted(std::vector<NodeProbe>& probes, const ClientOptions& options, const uv::Engine& engine) {
+void find_unlisted(std::vector<NodeProbe>& probes, const core::Voters& voters, const uv::Engine& engine) {
   const std::string& machine = engine.machine();
-  core::Voters voters(
-      {core::Deployment(options.guard.deployment), core::names_on_list(engine.labels(), machine)});
-  for (std::size_t i = 0; i < probes.size(); ++i)
-    if (probes[i].known())
-      voters.read(core::node_at(static_cast<int>(i)), probes[i].found.server, probes[i].found.voters, false);
   if (voters.list() == nullptr || voters.undecided()) return;
   const core::VoterList& list = *voters.list();
   const auto shown = [&](std::string text) { return core::without_host(std::move(text), machine); };
@@ -71,10 +61,19 @@ void find_unlisted(std::vector<NodeProbe>& probes, const ClientOptions& options,
 
 }  // namespace
 
-GuardState state_of(const NodeProbe& probe, bool duplicate, const ClientOptions& options) {
+core::Voters voters_of(const std::vector<NodeProbe>& probes, const ClientOptions& options,
+                       const uv::Engine& engine) {
+  core::Voters voters(
+      {core::Deployment(options.guard.deployment), core::names_on_list(engine.labels(), engine.machine())});
+  for (std::size_t i = 0; i < probes.size(); ++i)
+    if (probes[i].known())
+      voters.read(core::node_at(static_cast<int>(i)), probes[i].found.server, probes[i].found.voters, false);
+  return voters;
+}
+
+GuardState state_of(const NodeProbe& probe, const ClientOptions& options) {
   const core::Verification& found = probe.found;
   const core::Reading& reading = found.reading;
-  if (duplicate) return GuardState::same_server;
   if (probe.role == "replica") return GuardState::replica;
   if (!probe.full.empty()) return GuardState::refused;
   if (!options.guard.enabled || probe.unguarded) return GuardState::off;
@@ -103,8 +102,12 @@ std::vector<NodeProbe> probe_nodes(OneShot& shot, const ClientOptions& options) 
 void set_states(std::vector<NodeProbe>& probes, const ClientOptions& options, const uv::Engine& engine) {
   for (std::size_t i = 0; i < probes.size(); ++i) probes[i].node = engine.labels()[i];
   for (NodeProbe& probe : probes)
-    if (probe.known()) probe.state = state_of(probe, is_duplicate(probes, probe), options);
-  if (options.guard.enabled) find_unlisted(probes, options, engine);
+    if (probe.known()) probe.state = state_of(probe, options);
+  find_aliases(probes, core::names_on_list(engine.labels(), engine.machine()), options.guard.enabled);
+  if (!options.guard.enabled) return;
+  const core::Voters voters = voters_of(probes, options, engine);
+  find_unlisted(probes, voters, engine);
+  weigh_mismatches(probes, settings_of(options), voters);
 }
 
 expected<std::size_t, Error> find_node(const std::string& name, const std::vector<std::string>& labels) {
@@ -117,6 +120,17 @@ expected<std::size_t, Error> find_node(const std::string& name, const std::vecto
   for (const auto& each : labels) (all += all.empty() ? "" : ", ") += each;
   const bool bare = name.find("://") == std::string::npos;
   return invalid("'" + printable(bare ? name : label) + "' is none of the nodes; they are " + all);
+}
+
+expected<std::vector<bool>, Error> find_nodes(const std::vector<std::string>& names,
+                                              const std::vector<std::string>& labels) {
+  std::vector<bool> meant(labels.size(), names.empty());
+  for (const std::string& name : names) {
+    auto found = find_node(name, labels);
+    if (!found) return unexpected<Error>(std::move(found.error()));
+    meant[*found] = true;
+  }
+  return meant;
 }
 
 void NodeProbe::fail(Cause why, std::string said) {
@@ -150,6 +164,7 @@ std::string mismatch_text(const NodeProbe& probe, const core::DeploymentSettings
   if (reading.mark_state == core::MarkState::garbled)
     return "its " + probe.mark_name + " holds what no guard wrote";
   return "it is marked for " + text_of(reading.mark.settings) + "; we are " + text_of(ours) +
+         (probe.repairable ? "; the next client repairs that while the node settles" : "") +
          (probe.stranger ? "; it is not on the list of the nodes that vote" : "");
 }
 
@@ -161,6 +176,16 @@ core::Millis settling_of(const NodeProbe& probe, const ClientOptions& options) {
                                    : options.max_ttl;
   const core::Millis anew = core::settle_time(max_ttl, replicated ? options.guard.grace : core::Millis{0});
   return reading.settling ? std::max(anew, reading.settling_left) : anew;
+}
+
+MarkOrder mark_order(const NodeProbe& probe, const ClientOptions& options) {
+  const core::Reading& reading = probe.found.reading;
+  MarkOrder order;
+  order.mark = {probe.found.server, reading.history, reading.lost, settings_of(options)};
+  order.expected = probe.mark;
+  order.grace = reading.needs_grace() ? options.guard.grace : core::Millis{0};
+  order.settling = settling_of(probe, options);
+  return order;
 }
 
 std::string message_of(Cause cause, std::string_view text) {

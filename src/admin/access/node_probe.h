@@ -11,6 +11,7 @@
 #include "admin/access/one_shot.h"
 #include "admin/base/server_version.h"
 #include "core/guard/guard_facts.h"
+#include "core/guard/voters.h"
 #include "redlock/guard_admin.h"
 
 namespace redlock::admin {
@@ -48,6 +49,9 @@ struct NodeProbe {
   bool too_few_listed = false;
   std::string successor;         // the node that takes its place, if it is being replaced
   std::string leaving, joining;  // the node of the deployment that is being replaced, and its successor
+  std::string same_as;           // another node that is the same server, if there is one
+  bool stops_clients = false;    // because of this node, clients refuse all calls
+  bool repairable = false;       // it has other settings, but the next client repairs that
   [[nodiscard]] bool known() const { return cause == Cause::none; }
 };
 
@@ -56,9 +60,14 @@ std::vector<NodeProbe> probe_nodes(OneShot& shot, const ClientOptions& options);
 void set_states(std::vector<NodeProbe>& probes, const ClientOptions& options, const uv::Engine& engine);
 // Returns the position of the node that has this URL or label. Error: invalid.
 expected<std::size_t, Error> find_node(const std::string& name, const std::vector<std::string>& labels);
-// How a client's guard treats a node that answered, if the node is on the list of those that vote. `duplicate`:
-// another node is the same server.
-GuardState state_of(const NodeProbe& probe, bool duplicate, const ClientOptions& options);
+// Returns for each node whether `names` lists it. If `names` is empty, that means all nodes. Error: invalid.
+expected<std::vector<bool>, Error> find_nodes(const std::vector<std::string>& names,
+                                              const std::vector<std::string>& labels);
+// How a client's guard treats a node that answered, if the node is on the list of those that vote and is no alias.
+GuardState state_of(const NodeProbe& probe, const ClientOptions& options);
+// What a client would know about the list of the nodes that vote.
+core::Voters voters_of(const std::vector<NodeProbe>& probes, const ClientOptions& options,
+                       const uv::Engine& engine);
 
 core::DeploymentSettings settings_of(const ClientOptions& options);
 // Returns a text such as "5 nodes, max_ttl 30s, deployment default".

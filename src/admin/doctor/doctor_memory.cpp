@@ -30,6 +30,10 @@ std::string remedy_of_refusal(const NodeProbe& probe, bool guarded) {
   }
 }
 
+const char* consequence(const NodeProbe& probe) {
+  return probe.stops_clients ? "; no client gets a lock" : "; this costs one vote";
+}
+
 }  // namespace
 
 // ---- does the node vote? ---------------------------------------------------------------------------------
@@ -61,9 +65,7 @@ void check_state(const NodeFacts& node, Findings& out) {
       return out.add(Severity::error, "refused", node, message_of(probe.cause, probe.text),
                      remedy_of_refusal(probe, out.options.guard.enabled));
     case GuardState::same_server:
-      return out.add(Severity::error, "same-server", node,
-                     "it is the same server as another node of the list, so its vote would count twice; no "
-                     "vote counts",
+      return out.add(Severity::error, "same-server", node, probe.text + consequence(probe),
                      "name each server once");
     case GuardState::replica:
       if (probe.database)
@@ -72,7 +74,8 @@ void check_state(const NodeFacts& node, Findings& out) {
       return out.add(Severity::error, "replica", node, "it is a replica, which does not vote",
                      "name its master, or promote it (REPLICAOF NO ONE); it settles then");
     case GuardState::mismatched:
-      return out.add(Severity::error, "guard-mismatch", node, mismatch_text(probe, settings_of(out.options)),
+      return out.add(Severity::error, "guard-mismatch", node,
+                     mismatch_text(probe, settings_of(out.options)) + consequence(probe),
                      "give all clients the same nodes, max_ttl and deployment; if most nodes have ours: "
                      "redlock init --heal NODE; to change them for all: redlock init --reconfigure");
     case GuardState::evicting:

@@ -13,8 +13,8 @@
 // - The new keys live longer than the wait, so no other client gets a majority before the wait ends. If this
 //   process is killed, the new keys expire by themselves.
 //
-// If the takeover succeeds on fewer nodes than a quorum, the holder may still extend its lease. Then the new
-// keys are deleted at once, and the holder's next extension sets its own keys again.
+// If the takeover succeeds on fewer nodes than a quorum, the holder may still rely on the keys that were replaced.
+// Deleting them could give another client a majority, so they are left to expire.
 #include <algorithm>
 #include <chrono>
 #include <optional>
@@ -70,7 +70,7 @@ class Breaker {
   void read(TakenOver taken, BrokenKey& key);
   [[nodiscard]] Error not_enough() const;
   bool wait(Millis time);
-  std::vector<bool> give_up();
+  std::vector<bool> give_up(bool lease_is_over);
   void finish(bool waited);
 
   OneShot& shot_;
@@ -128,11 +128,11 @@ Error Breaker::not_enough() const {
 // `result_.result` at `nothing` if nobody holds the lock.
 std::optional<Error> Breaker::probe_first() {
   Inspection seen = std::move(probe_keys(shot_, options_, {&name_, 1}).front());
-  std::size_t free = 0;
+  std::size_t answered = 0;
   bool any = false;
   bool expected = true;
   for (auto& key : seen.nodes) {
-    free += key.state == KeyState::free ? 1 : 0;
+    answered += key.cause == Cause::none || has_key(key) ? 1 : 0;
     any = any || has_key(key);
     if (key.state == KeyState::held || key.state == KeyState::no_expiry) {
       expected = expected && (!call_.owners || expected_owner(key, *call_.owners));
@@ -142,13 +142,12 @@ std::optional<Error> Breaker::probe_first() {
   }
   std::sort(request_.owners.begin(), request_.owners.end());
   request_.owners.erase(std::unique(request_.owners.begin(), request_.owners.end()), request_.owners.end());
-  if (!any && free >= quorum()) return std::nullopt;
-  if (!any) {
-    // reports() counts a node as answered only if `broken` is set. So set `broken` for each node that
-    // answered that it has no key.
-    for (auto& key : result_.nodes) key.broken = key.found.state == KeyState::free;
+  if (answered < quorum()) {
+    // reports() counts a node as answered only if `broken` is set.
+    for (auto& key : result_.nodes) key.broken = key.found.state == KeyState::free || has_key(key.found);
     return unanswered(reports());
   }
+  if (!any) return std::nullopt;
   if (!expected)
     return Error{ErrorCode::contended,
                  "the lock changed hands meanwhile; nothing is broken, look again",
@@ -192,8 +191,9 @@ bool Breaker::wait(Millis time) {
 // Deletes the keys that take_over() has set. Returns for each node whether its key is certainly gone. The
 // deletion uses the same connection as the takeover, so each node executes the takeover first. If the
 // connection is broken, the key stays until it expires.
-std::vector<bool> Breaker::give_up() {
+std::vector<bool> Breaker::give_up(bool lease_is_over) {
   return shot_.ask_all<bool>([&](std::size_t n, auto done) {
+    if (!lease_is_over && result_.nodes[n].found.state != KeyState::free) return done(false);
     shot_.node(n).remove(options_.prefix + name_.str(), request_.token, std::move(done));
   });
 }
@@ -201,7 +201,7 @@ std::vector<bool> Breaker::give_up() {
 void Breaker::finish(bool waited) {
   result_.waited = std::chrono::duration_cast<Millis>(Clock::now() - taken_);
   if (!waited) result_.result = BreakResult::interrupted;
-  const auto clean = waited ? give_up() : std::vector<bool>(result_.nodes.size());
+  const auto clean = waited ? give_up(true) : std::vector<bool>(result_.nodes.size());
   for (std::size_t n = 0; n < clean.size(); ++n) {
     const auto& [found, broken] = result_.nodes[n];
     if (!broken || clean[n]) continue;
@@ -222,7 +222,7 @@ expected<Break, Error> Breaker::run() {
   if (!call_.now && with_drift(longest()) + kMargin > life) take_over(with_drift(longest()) + kMargin);
   if (number_broken() < quorum()) {
     Error error = not_enough();
-    give_up();
+    give_up(false);
     shot_.drain();
     return unexpected<Error>(std::move(error));
   }

@@ -13,32 +13,18 @@
 #include "admin/access/node_probe.h"
 #include "admin/access/one_shot.h"
 #include "core/base/duration_text.h"
+#include "core/guard/marks.h"
+#include "core/guard/settings_change.h"
 #include "core/guard/voter_list.h"
 #include "redlock/guard_admin.h"
 
 namespace redlock::admin {
 namespace {
 
-// The deployment's name in the marks while nodes are reconfigured. init() refuses it as a real name.
-constexpr std::string_view kBeingReconfigured = "being-reconfigured";
-
-// Returns for each node whether `names` lists it. If `names` is empty, that means all nodes. It is an error
-// if a name is not one of the nodes.
-expected<std::vector<bool>, Error> named(const std::vector<std::string>& names,
-                                         const std::vector<std::string>& labels) {
-  std::vector<bool> meant(labels.size(), names.empty());
-  for (const std::string& name : names) {
-    auto found = find_node(name, labels);
-    if (!found) return unexpected<Error>(std::move(found.error()));
-    meant[*found] = true;
-  }
-  return meant;
-}
-
 class InitCall {
  public:
-  InitCall(const ClientOptions& options, const InitOptions& call, std::vector<bool> meant, bool heals = false)
-      : options_(options), call_(call), meant_(std::move(meant)), heals_(heals) {}
+  InitCall(const ClientOptions& options, const InitOptions& call, std::vector<bool> meant, bool old_is_off)
+      : options_(options), call_(call), meant_(std::move(meant)), old_is_off_(old_is_off) {}
 
   Init run(OneShot& shot) {
     probes_ = probe_nodes(shot, options_);
@@ -52,12 +38,12 @@ class InitCall {
       node.node = probes_[i].node;
       node.found = probes_[i].state;
       node.cause = probes_[i].cause;
-      node.text = heals_ ? objection_to_healing(i) : objection(i);
+      node.text = objection(i);
       if (node.text.empty()) continue;
       node.outcome = InitOutcome::refused;
       refused = true;
     }
-    if (!refused) heals_ ? heal(shot) : write(shot);
+    if (!refused && (!call_.reconfigure || may_drop_nodes(shot.engine()))) write(shot);
     return std::move(result_);
   }
 
@@ -65,19 +51,19 @@ class InitCall {
   [[nodiscard]] bool forced() const { return call_.force || !call_.force_nodes.empty(); }
   [[nodiscard]] std::string objection(std::size_t i) const;
   [[nodiscard]] std::string objection_to_mark(const NodeProbe& probe) const;
-  [[nodiscard]] std::string objection_to_healing(std::size_t i) const;
+  [[nodiscard]] std::vector<core::Verification> found() const;
+  bool may_drop_nodes(const uv::Engine& engine);
   [[nodiscard]] MarkOrder order(std::size_t i) const;
   [[nodiscard]] std::string list_for(std::size_t i) const;
   void store_lists(OneShot& shot);
   bool close(OneShot& shot);
   void write(OneShot& shot);
-  void heal(OneShot& shot);
   void read(std::size_t i, const MarkAnswer& answer);
 
   const ClientOptions& options_;
   const InitOptions& call_;
   std::vector<bool> meant_;
-  bool heals_;
+  bool old_is_off_;
   std::vector<NodeProbe> probes_;
   std::vector<core::Millis> settling_;  // with reconfigure: how long each node settles
   core::VoterList list_;                // the list of the nodes that vote, which this call stores
@@ -95,7 +81,7 @@ std::string InitCall::objection(std::size_t i) const {
                                                       ? "; run redlock init again when that has ended"
                                                       : "; every node that is to be marked has to answer");
   }
-  if (probe.state == GuardState::same_server)
+  if (!probe.same_as.empty())
     return "it is the same server as another node of the list; name each server once";
   if (meant_[i] && probe.state == GuardState::not_listed && !call_.reconfigure)
     return "it does not vote: " + probe.text + "; to exchange one: redlock replace";
@@ -133,51 +119,39 @@ std::string InitCall::objection_to_mark(const NodeProbe& probe) const {
   }
 }
 
-std::string InitCall::objection_to_healing(std::size_t i) const {
-  const NodeProbe& probe = probes_[i];
-  if (!meant_[i]) return {};
-  if (!probe.known()) return message_of(probe.cause, probe.text) + "; it has to answer";
-  if (probe.state != GuardState::mismatched)
-    return "it is not marked for other settings, so there is nothing to heal";
-  if (probe.stranger)
-    return "it is not on the list of the nodes that vote, and may belong to another deployment";
-  if (is_healable(probe, probes_)) return {};
-  return mismatch_text(probe, settings_of(options_)) +
-         "; no majority of the nodes is known to have our settings, so check those, or reconfigure all nodes "
-         "(--reconfigure)";
+std::vector<core::Verification> InitCall::found() const {
+  std::vector<core::Verification> all;
+  for (const NodeProbe& probe : probes_) all.push_back(probe.found);
+  return all;
 }
 
-// Overwrites the marks of the named nodes with our settings. Such a node is then like one that restarted empty: it
-// settles, and clients store their list of the nodes that vote on it. It settles for the longer of the old and the
-// new max_ttl, so the leases granted under the old settings end first.
-void InitCall::heal(OneShot& shot) {
-  for (const NodeProbe& probe : probes_) settling_.push_back(settling_of(probe, options_));
-  const auto answers = shot.ask_all<MarkAnswer>([&](std::size_t i, auto done) {
-    if (!meant_[i]) return done({});
-    MarkOrder anew = order(i);
-    anew.reconfigure = true;
-    shot.node(i).write_mark(anew, std::move(done));
-  });
-  result_.done = true;
-  for (std::size_t i = 0; i < probes_.size(); ++i) {
-    if (!meant_[i]) continue;
-    read(i, answers[i]);
-    if (result_.nodes[i].outcome != InitOutcome::untouched) continue;
-    result_.nodes[i].outcome = InitOutcome::failed;
-    result_.nodes[i].text = "somebody else changed it meanwhile; look with 'redlock status'";
-    result_.done = false;
+// Nodes that the new settings leave out keep serving clients with the old ones. This call does not close them: their
+// addresses come from a server, and after a typo they would be those of another deployment.
+bool InitCall::may_drop_nodes(const uv::Engine& engine) {
+  const core::DroppedNodes dropped =
+      core::dropped_nodes(found(), core::names_on_list(engine.labels(), engine.machine()));
+  if (dropped.count == 0 || old_is_off_) return true;
+  std::string names;
+  for (const std::string& name : dropped.names) (names += names.empty() ? "" : ", ") += name;
+  const std::string left_out =
+      "the new settings leave out " + (names.empty() ? std::to_string(dropped.count) + " of the old nodes"
+                                                     : core::without_host(names, engine.machine()));
+  if (!dropped.are_majority) {
+    result_.notes.push_back(left_out + "; shut down every node that is left out");
+    return true;
   }
+  for (NodeInit& node : result_.nodes) {
+    node.outcome = InitOutcome::refused;
+    node.text = left_out +
+                ", which would keep granting locks to hosts with the old settings; shut them down for good, "
+                "then repeat this with --old-is-off";
+  }
+  return false;
 }
 
 MarkOrder InitCall::order(std::size_t i) const {
-  const NodeProbe& probe = probes_[i];
-  const core::Reading& reading = probe.found.reading;
-  MarkOrder order;
-  order.mark = {probe.found.server, reading.history, reading.lost, settings_of(options_)};
-  order.expected = probe.mark;
+  MarkOrder order = mark_order(probes_[i], options_);
   order.reconfigure = call_.reconfigure;
-  order.grace = reading.needs_grace() ? options_.guard.grace : core::Millis{0};
-  order.settling = settling_of(probe, options_);
   if (call_.reconfigure) order.voters = list_for(i);
   return order;
 }
@@ -211,10 +185,12 @@ void InitCall::store_lists(OneShot& shot) {
 // Without this step, a call that stops half-way would leave old marks. A client that was idle for hours could
 // find a majority of them, and another client a majority of the new ones.
 bool InitCall::close(OneShot& shot) {
-  for (const NodeProbe& probe : probes_) settling_.push_back(settling_of(probe, options_));
+  const core::DeploymentSettings settings = core::closed_settings(settings_of(options_), found());
+  for (std::size_t i = 0; i < probes_.size(); ++i)
+    settling_.push_back(std::max(order(i).settling, core::settle_time(settings.max_ttl, order(i).grace)));
   const auto answers = shot.ask_all<MarkAnswer>([&](std::size_t i, auto done) {
     MarkOrder closed = order(i);
-    closed.mark.settings.deployment = core::Deployment(kBeingReconfigured);
+    closed.mark.settings = settings;
     shot.node(i).write_mark(closed, std::move(done));
   });
   bool all = true;
@@ -271,7 +247,7 @@ void InitCall::read(std::size_t i, const MarkAnswer& answer) {
   NodeInit& node = result_.nodes[i];
   if (answer.result == core::MendResult::done) {
     node.outcome = InitOutcome::marked;
-    if (call_.reconfigure || heals_) node.settling = settling_[i];
+    if (call_.reconfigure) node.settling = settling_[i];
     result_.written = true;
     return;
   }
@@ -281,40 +257,36 @@ void InitCall::read(std::size_t i, const MarkAnswer& answer) {
   node.cause = answer.cause;
   node.text = message_of(node.cause, answer.text) +
               (answer.answered ? "" : ", and whether it was marked is not known") +
-              (heals_ ? "; when that is mended, heal it again"
-               : call_.reconfigure
+              (call_.reconfigure
                    ? "; when that is mended, reconfigure all nodes again"
                    : "; when that is mended, look with 'redlock status': a node without a mark settles by "
                      "itself, or is marked with --force-node " +
                          node.node);
 }
 
-}  // namespace
-
-expected<Init, Error> init(const ClientOptions& options, const InitOptions& call) {
+expected<Init, Error> run_init(const ClientOptions& options, const InitOptions& call, bool old_is_off) {
   if (!options.guard.enabled) return invalid("the guard is switched off; there is nothing to mark");
   if (call.reconfigure && (call.force || !call.force_nodes.empty()))
     return invalid("reconfigure and force exclude each other: nodes that are reconfigured settle");
-  if (options.guard.deployment == kBeingReconfigured)
+  if (options.guard.deployment == core::kBeingReconfigured)
     return invalid("'" + options.guard.deployment +
                    "' is what nodes are called while they are reconfigured; choose another name");
   auto shot = OneShot::open(without_guard(options));
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   const bool all = call.force || call.force_nodes.empty();
-  auto meant = named(all ? std::vector<std::string>{} : call.force_nodes, shot->engine().labels());
+  auto meant = find_nodes(all ? std::vector<std::string>{} : call.force_nodes, shot->engine().labels());
   if (!meant) return unexpected<Error>(std::move(meant.error()));
-  return InitCall(options, call, std::move(*meant)).run(*shot);
+  return InitCall(options, call, std::move(*meant), old_is_off).run(*shot);
 }
 
-expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes) {
-  if (!options.guard.enabled) return invalid("the guard is switched off; there is nothing to mark");
-  if (nodes.empty()) return invalid("no node is named");
-  auto shot = OneShot::open(without_guard(options));
-  if (!shot) return unexpected<Error>(std::move(shot.error()));
-  auto meant = named(nodes, shot->engine().labels());
-  if (!meant) return unexpected<Error>(std::move(meant.error()));
-  const InitOptions plain;
-  return InitCall(options, plain, std::move(*meant), true).run(*shot);
+}  // namespace
+
+expected<Init, Error> init(const ClientOptions& options, const InitOptions& call) {
+  return run_init(options, call, false);
+}
+
+expected<Init, Error> reconfigure(const ClientOptions& options, const ReconfigureOptions& call) {
+  return run_init(options, {.reconfigure = true}, call.old_is_off);
 }
 
 std::string_view to_string(InitOutcome outcome) {

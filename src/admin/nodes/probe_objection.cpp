@@ -21,8 +21,9 @@ std::string objection_to_state(const std::vector<NodeProbe>& probes, std::size_t
   if (node.state == GuardState::not_listed) return "it is not on the list: " + node.list_text;
   if (node.state == GuardState::replica) return "it is a replica";
   if (node.state == GuardState::refused) return node.full;
+  if (node.state == GuardState::same_server) return node.same_as + " is the same server as this node";
   for (const NodeProbe& other : probes) {
-    if (&other == &node) continue;
+    if (&other == &node || !other.stops_clients) continue;
     if (other.state == GuardState::mismatched)
       return other.node + " has other settings: " + mismatch_text(other, settings_of(options));
     if (other.state == GuardState::same_server) return other.node + " is the same server as another node";

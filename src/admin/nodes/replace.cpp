@@ -75,7 +75,7 @@ class ReplaceCall {
         [&](std::size_t i, auto done) { shot_.node(i).probe(true, std::move(done)); });
     if (old_ == probes_.size()) probes_.emplace_back().fail(Cause::not_connected, {});
     for (NodeProbe& probe : probes_)
-      if (probe.known()) probe.state = state_of(probe, false, options_);
+      if (probe.known()) probe.state = state_of(probe, options_);
     // Forget the refusals from time to time, so that those nodes are asked again. Do not do so while waiting for the
     // old node's last leases to end: normally nothing is written then.
     if (rounds_++ % kAskAgain == 0 && !left_at_) refusals_.assign(probes_.size(), {});

@@ -40,15 +40,12 @@ NodeStatus status_of(const NodeProbe& probe, const ClientOptions& options) {
 
 // Counts the nodes that vote. If they are too few for a quorum, also computes when enough settling nodes will
 // vote. If there are too few settling nodes, nobody can tell when there will be a quorum.
-void sum_up(Status& status) {
+void sum_up(Status& status, bool client_refused) {
   status.quorum = static_cast<int>(status.nodes.size() / 2 + 1);
   std::vector<milliseconds> waits;
-  bool client_refused = false;  // a mismatched or duplicate node makes every call of a client fail
   for (const NodeStatus& node : status.nodes) {
     if (votes(node.state)) ++status.voting;
     if (node.settling_left) waits.push_back(*node.settling_left);
-    client_refused =
-        client_refused || node.state == GuardState::mismatched || node.state == GuardState::same_server;
   }
   if (client_refused) status.voting = 0;
   status.ready = status.voting >= status.quorum;
@@ -88,7 +85,8 @@ expected<Status, Error> status(const ClientOptions& options, const StatusOptions
     result.leaving = probes.front().leaving;
     result.joining = probes.front().joining;
   }
-  sum_up(result);
+  sum_up(result, std::any_of(probes.begin(), probes.end(),
+                             [](const NodeProbe& probe) { return probe.stops_clients; }));
   return result;
 }
 

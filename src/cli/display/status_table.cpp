@@ -98,7 +98,9 @@ std::string summary(const admin::Status& status, bool colored) {
   const std::string not_ready = painted("not ready", Paint::red, colored);
   if (status.ready_in)
     return fmt::format("{}: {}; ready in {}", not_ready, counts, time_text(*status.ready_in));
-  if (const auto command = command_to_heal(status))
+  // While some nodes vote, clients are not refused: there are just too few votes.
+  const bool refused = status.voting == 0;
+  if (const auto command = command_to_heal(status); command && refused)
     return fmt::format("{}: {}; no client is served while nodes have different settings: {}", not_ready,
                        counts, *command);
   const auto any = [&](GuardState state) {
@@ -107,15 +109,15 @@ std::string summary(const admin::Status& status, bool colored) {
   };
   const bool loading = std::any_of(status.nodes.begin(), status.nodes.end(),
                                    [](const NodeStatus& node) { return node.cause == Cause::loading; });
-  const char* hint = any(GuardState::same_server)  ? "; name each server once"
-                     : any(GuardState::mismatched) ? "; no client of these settings is served: use the "
-                                                     "nodes' settings, or redlock init --reconfigure"
-                     : any(GuardState::not_listed) ? "; name the nodes that vote in the settings"
-                     : loading                     ? "; wait for the nodes that still load their data"
-                     : any(GuardState::unmarked)
-                         ? "; the first client makes them settle. Only new nodes: redlock init"
-                     : any(GuardState::changed) ? "; the next client makes them settle"
-                                                : "";
+  const char* hint =
+      any(GuardState::same_server)             ? "; name each server once"
+      : refused && any(GuardState::mismatched) ? "; no client of these settings is served: use the "
+                                                 "nodes' settings, or redlock init --reconfigure"
+      : any(GuardState::not_listed)            ? "; name the nodes that vote in the settings"
+      : loading                                ? "; wait for the nodes that still load their data"
+      : any(GuardState::unmarked) ? "; the first client makes them settle. Only new nodes: redlock init"
+      : any(GuardState::changed)  ? "; the next client makes them settle"
+                                  : "";
   return fmt::format("{}: {}{}", not_ready, counts, hint);
 }
 

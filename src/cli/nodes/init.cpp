@@ -102,6 +102,16 @@ Failure failure_of(const admin::Init& init) {
   return {number(Exit::fault), "refused", "", {}};
 }
 
+expected<admin::Init, Error> mark_nodes(const ClientOptions& client, const InitArguments& arguments,
+                                        const Output& output) {
+  if (arguments.options.reconfigure) return admin::reconfigure(client, {arguments.old_is_off});
+  if (arguments.heal.empty()) return admin::init(client, arguments.options);
+  const auto announce = [&output](std::chrono::milliseconds wait) {
+    output.note(fmt::format("waiting {} for leases under the other settings to expire", time_text(wait)));
+  };
+  return admin::heal(client, arguments.heal, {announce});
+}
+
 int print_sql(const ClientOptions& client, Output& output) {
   const auto tables = admin::table_statements(client);
   if (!tables) return output.fail(failure(tables.error()));
@@ -125,7 +135,7 @@ int init(const ClientOptions& client, const InitArguments& arguments, Output& ou
                         std::string(to_string(ErrorCode::cancelled)),
                         "nothing was written; answer y to go on",
                         {}});
-  const auto init = heals ? admin::heal(client, arguments.heal) : admin::init(client, arguments.options);
+  const auto init = mark_nodes(client, arguments, output);
   if (!init) return output.fail(failure(init.error()));
   if (output.json) {
     if (!output.print(init_json(*init))) return number(Exit::internal);

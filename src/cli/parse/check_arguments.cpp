@@ -276,7 +276,9 @@ class ArgumentChecker {
     InitArguments init{{options.has("force"), options.texts("force-node"), options.has("reconfigure")},
                        options.has("yes"),
                        options.has("print-sql"),
-                       options.texts("heal")};
+                       options.texts("heal"),
+                       options.has("old-is-off")};
+    if (init.old_is_off && !init.options.reconfigure) values_.reject("--old-is-off requires --reconfigure");
     const bool forced = init.options.force || !init.options.force_nodes.empty();
     const bool asks = forced || init.options.reconfigure || !init.heal.empty();
     if (!init.heal.empty() && (forced || init.options.reconfigure))

@@ -29,7 +29,9 @@ Loss explain_loss(const std::optional<Error>& error) {
     return lost("its keys were taken away, as by 'redlock break'",
                 "'redlock inspect' shows who has the lock now");
   if (count({Cause::own_clock}) > 0)
-    return lost("the clock of this machine stood still, as in a paused virtual machine", "avoid such pauses");
+    return lost(
+        "the clock of this machine stood still, as in a paused virtual machine, or runs at the wrong rate",
+        "check its clock source, and avoid such pauses");
   if (count({Cause::settling}) > 0 && decide({Cause::settling, Cause::held}))
     return lost("most nodes settle, after a restart or 'redlock init --reconfigure'", kStatus);
   if (decide({Cause::authentication, Cause::permission}))

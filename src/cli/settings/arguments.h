@@ -91,6 +91,7 @@ struct InitArguments {
   bool yes = false;
   bool print_sql = false;
   std::vector<std::string> heal{};  // the nodes that --heal names
+  bool old_is_off = false;
 };
 
 struct StatusArguments {

@@ -256,9 +256,12 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "write a new number of nodes, --max-ttl or --deployment to all nodes. Ends every lock",
    .more = "The nodes settle then, by the longer one of the old and the new --max-ttl. So they refuse "
            "clients with the old settings before they serve those with the new ones."},
+  {.name = "old-is-off", .commands = "init",
+   .help = "with --reconfigure: confirm that the nodes which the new settings leave out are shut down for good",
+   .more = "This is required if they are a majority of the old nodes."},
   {.name = "heal", .kind = Kind::text, .value = "NODE", .commands = "init", .repeatable = true,
-   .help = "give one node the settings that most nodes have, if a client has marked it for others. It settles, and the "
-           "others stay as they are"},
+   .help = "give one node the settings that most nodes have, if a client has marked it for others. The command "
+           "first waits for that client's leases to expire. The node then settles, and the others stay as they are"},
   {.name = "print-sql", .commands = "init",
    .help = "print the statements that make the tables of databases, and do nothing else. Run them yourself if "
            "the user of the clients may not make tables"},

@@ -284,6 +284,11 @@ const std::string* Sessions::key_of(RequestTag tag) {
   return entry ? &entry->value.key : nullptr;
 }
 
+bool Sessions::holds(RequestTag tag) {
+  const Entry* entry = slots_.find(tag.slot, tag.generation);
+  return entry != nullptr && entry->value.session.phase() == Phase::held;
+}
+
 void Sessions::on_reply(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text) {
   Entry* entry = slots_.find(tag.slot, tag.generation);
   if (entry == nullptr || !entry->value.session.concerned_by(tag.round))

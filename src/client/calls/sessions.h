@@ -106,6 +106,8 @@ class Sessions {
   void on_reply(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text);
   // The key that the request was about. Null if the session that sent it has ended.
   [[nodiscard]] const std::string* key_of(RequestTag tag);
+  // Whether the session that sent the request holds its lock.
+  [[nodiscard]] bool holds(RequestTag tag);
   // Stores that the node's clock showed `node_time` at some moment between `sent` and `received`.
   // arrival_at() estimates the nodes' time from such samples.
   void on_node_time(core::Node node, core::Instant sent, core::Instant received, core::Micros node_time) {

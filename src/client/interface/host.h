@@ -23,6 +23,9 @@
 // If the last verification of the node was sent longer ago than Guard::kVerifyAgain, the check is a whole
 // verification. Then the host calls Client::on_verified before Client::on_check.
 //
+// Withheld requests: the host does not send a request for which Client::withheld returns a reply, and delivers that
+// reply instead. It asks in send(), and again for stored requests once the first connection is verified.
+//
 // Order of events: for a new connection, the host calls on_identified, then on_verified (if the guard is on),
 // then on_node_up. When the connection ends, it calls on_node_down before any later event of that node.
 #pragma once
@@ -84,9 +87,9 @@ class Host {
   // Replaces the node's list of the nodes that vote (core/guard/voters.h). The host answers once through
   // Client::on_voters, and never from inside the call. Only nodes that report a list get this request.
   virtual void write_voters(core::Node /*node*/, const core::Voters::Write& /*write*/) {}
-  // Makes a lock's key expire after `longest` at the latest. The client needs this if a node's clock was set
-  // back, because keys then live too long. The client does not wait for an answer.
-  virtual void trim(core::Node node, std::string_view key, core::Millis longest) = 0;
+  // Cuts a key's TTL to max_ttl, if the node is marked with our settings and the key is provably a lease. Keys live too
+  // long after a node's clock was set back. The client does not wait for an answer.
+  virtual void trim(core::Node node, std::string_view key, const core::DeploymentSettings& ours) = 0;
   // Stores, prolongs or deletes the note that says who holds a lock; see core/messages/holder_note.h. `note` is valid
   // only during the call. The client does not wait for an answer.
   virtual void note_holder(core::Node node, const core::HolderNote& note) = 0;

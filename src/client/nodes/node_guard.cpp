@@ -3,14 +3,13 @@
 #include <string_view>
 #include <utility>
 
-#include "core/base/duration_text.h"
 #include "core/vote/quorum.h"
-#include "redlock/duration.h"
 
 namespace redlock::client {
 
 using core::GuardCommand;
 using core::ReplyKind;
+using Decision = core::Marks::Decision;
 
 namespace {
 
@@ -35,6 +34,8 @@ void NodeGuard::on_identified(core::Node node, core::ServerId server) {
 }
 
 void NodeGuard::on_node_down(core::Node node) {
+  drop_order(node);
+  marks_.forget(node);
   guard_.disconnected(node, scheduler_.now());
   set_timer();
 }
@@ -46,17 +47,44 @@ void NodeGuard::on_verified(core::Node node, const core::Verification* found) {
   const core::Reading& reading = found->reading;
   const bool readable = config_.guard.on && reading.failed == Cause::none;
   if (readable) {
-    const bool writable = reading.master && reading.mark_state == core::MarkState::present &&
-                          reading.mark.settings == config_.guard.settings;
-    voters_.read(node, found->server, found->voters, writable);
+    const bool marked = reading.mark_state == core::MarkState::present;
+    strangers_.set(node,
+                   guard_.aliases().has(node) || (marked && reading.mark.settings != config_.guard.settings));
+    if (guard_.aliases().has(node)) {
+      voters_.forget(node);
+    } else if (strangers_.has(node)) {
+      voters_.expire(node);
+    } else {
+      voters_.read(node, found->server, found->voters, reading.master && marked);
+    }
     read_at_[static_cast<std::size_t>(core::index(node))] = reading.sent;
     found->voters == "" && reading.settling ? emptied_.add(node) : emptied_.remove(node);
     expire_lists(now);
   }
   const bool listed = voters_.list() != nullptr && !voters_.undecided() && !voters_.unlisted().has(node);
+  drop_order(node);
   guard_.verified(node, *found, now, commands_, listed);
+  if (config_.guard.on && !guard_.aliases().has(node)) {
+    marks_.verified(node, *found, guard_.judge(node, reading, now).cause == Cause::none);
+    act_on_marks(now);
+  }
+  log_.unusable(guard_.aliases(), marks_.corrupt());
   if (readable) write_lists();
   if (hooks_.on_verdict) hooks_.on_verdict(node, *found, verdict(node, reading));
+}
+
+void NodeGuard::act_on_marks(core::Instant now) {
+  marks_.to_repair(voters_, now).each([&](core::Node node) {
+    guard_.repair(node, marks_.found(node), commands_);
+  });
+  if (deferred_.empty() || !marks_.may_mark_empty_nodes(now)) return;
+  for (const GuardCommand& command : std::exchange(deferred_, {})) commands_.push_back(command);
+}
+
+// Gives up the node's deferred order, if it has one. To the guard it looks like an order that got no answer.
+void NodeGuard::drop_order(core::Node node) {
+  if (std::erase_if(deferred_, [node](const GuardCommand& command) { return command.node == node; }) > 0)
+    on_mended(node, core::MendResult::failed);
 }
 
 void NodeGuard::on_voters(core::Node node, const std::string* stored) {
@@ -69,6 +97,7 @@ void NodeGuard::on_voters(core::Node node, const std::string* stored) {
 }
 
 bool NodeGuard::undecided() const {
+  if (marks_.decide(voters_, false) == Decision::await_repair) return true;
   if (voters_.undecided() || emptied_.empty()) return voters_.undecided();
   return (voters_.fresh() - emptied_).count() < core::quorum_of(static_cast<int>(config_.node_labels.size()));
 }
@@ -76,10 +105,12 @@ bool NodeGuard::undecided() const {
 void NodeGuard::write_lists() {
   if (voters_.undecided()) return;
   log_unlisted();
-  if (closed_) return;
+  if (closed_ || !marks_.conflicts().empty()) return;
+  // A server with two addresses might be told that it is the wrong node.
+  const core::NodeSet skipped = strangers_ | guard_.duplicates();
   for (std::size_t i = 0; i < config_.node_labels.size(); ++i) {
     const core::Node node = core::node_at(static_cast<int>(i));
-    const auto write = writing_[i] ? std::nullopt : voters_.write(node);
+    const auto write = writing_[i] || skipped.has(node) ? std::nullopt : voters_.write(node);
     if (!write || !may_write(node, voters_.server(node))) continue;
     writing_[i] = write->text;
     host_.write_voters(node, *write);
@@ -87,13 +118,17 @@ void NodeGuard::write_lists() {
 }
 
 void NodeGuard::on_mended(core::Node node, core::MendResult result) {
+  if (result == core::MendResult::failed) marks_.repair_failed(node);
   guard_.mended(node, result, scheduler_.now(), commands_);
 }
 
 void NodeGuard::on_check(core::Node node, const core::Reading& reading) {
   const core::Instant now = scheduler_.now();
   expire_lists(now);
-  verdicts_[static_cast<std::size_t>(core::index(node))] = guard_.checked(node, reading, now, commands_);
+  const core::NodeVerdict verdict = guard_.checked(node, reading, now, commands_);
+  verdicts_[static_cast<std::size_t>(core::index(node))] = verdict;
+  if (!guard_.aliases().has(node) && marks_.checked(node, reading, verdict.cause == Cause::none))
+    guard_.verify(node, commands_);
   if (emptied_.has(node) && !reading.settling && !rereads_.has(node)) {
     rereads_.add(node);
     commands_.push_back({.kind = GuardCommand::Kind::verify, .node = node});
@@ -126,16 +161,40 @@ bool NodeGuard::is_vote(const core::Reply& reply) {
 }
 
 core::NodeVerdict NodeGuard::verdict(core::Node node, const core::Reading& reading) const {
-  return voters_.unlisted().has(node) ? kNotListed : guard_.judge(node, reading, scheduler_.now());
+  return voters_.unlisted().has(node)
+             ? kNotListed
+             : with_marks(node, guard_.judge(node, reading, scheduler_.now()), false);
+}
+
+// Combines the guard's verdict on one node with what the marks of all nodes say. Only a refusal is reported as
+// `mismatch`, since that cause ends a call at once.
+core::NodeVerdict NodeGuard::with_marks(core::Node node, core::NodeVerdict own, bool is_extension) const {
+  if (marks_.decide(voters_, is_extension) == Decision::refuse) return {Cause::mismatch, core::kNoTimeLeft};
+  if (own.cause != Cause::mismatch && !marks_.conflicts().has(node)) return own;
+  return {Cause::settling, core::longest_life(config_.max_ttl)};
+}
+
+std::optional<core::Reply> NodeGuard::withheld(core::Node node) const {
+  std::optional<core::NodeVerdict> verdict;
+  if (config_.guard.on && guard_.aliases().has(node)) {
+    verdict = second_vote(node);
+  } else if (marks_.conflicts().has(node)) {
+    verdict = with_marks(node, kCounts, false);
+  } else if (guard_.ever_doubted_own_clock()) {
+    verdict = guard_.own_clock(scheduler_.now());
+  }
+  if (!verdict) return std::nullopt;
+  return with_verdict({.nothing_sent = true}, *verdict);
 }
 
 // Marks a vote as not counted if the node may have forgotten locks. The same is done if two configured nodes
 // may be one server, which must not vote twice.
-core::Reply NodeGuard::check_vote(core::Node node, const core::Reply& reply) const {
+core::Reply NodeGuard::check_vote(core::Node node, const core::Reply& reply, bool is_extension) const {
   if (!is_vote(reply)) return reply;
   if (const auto verdict = second_vote(node)) return with_verdict(reply, *verdict);
   if (!config_.guard.on) return reply;
-  const core::NodeVerdict& verdict = verdicts_[static_cast<std::size_t>(core::index(node))];
+  const core::NodeVerdict verdict =
+      with_marks(node, verdicts_[static_cast<std::size_t>(core::index(node))], is_extension);
   if (undecided() || !voters_.unlisted().has(node)) return with_verdict(reply, verdict);
   // The node is not on the list as far as this client can tell. But a node that lost its data has lost its copy of
   // the list, too, and another client may restore the copy while the node settles. So report `settling`, unless the
@@ -163,7 +222,7 @@ core::Reply NodeGuard::check_hand_over(core::Node node, const core::HandOverMess
     if (reading != nullptr && t0 && !undecided()) {
       core::Reading checked = *reading;
       checked.sent = *t0;
-      verdict = guard_.checked(node, checked, now, commands_);
+      verdict = with_marks(node, guard_.checked(node, checked, now, commands_), false);
     }
     // If the node's copy of the list has expired, it may be out of date. Report `unverified` then, so that the call
     // asks again instead of failing.
@@ -194,66 +253,43 @@ std::string NodeGuard::why_uncounted(core::Node node, Cause cause) const {
     return "the nodes that vote are " + core::without_host(core::names_of(*voters_.list()), config_.machine) +
            "; this client's settings name " + ours + ": correct these";
   }
-  const auto foreign = guard_.foreign_settings(node);
-  if (cause != Cause::mismatch) return {};
-  if (!foreign) {
-    std::string others;
-    for (std::size_t i = 0; i < config_.node_labels.size(); ++i)
-      if (guard_.foreign_settings(core::node_at(static_cast<int>(i))))
-        (others += others.empty() ? "" : ", ") += config_.node_labels[i];
-    return "its own guard is this client's, but that of " + (others.empty() ? "another node" : others) +
-           " is of another deployment";
-  }
-  if (foreign->nodes == 0) return "its key redlock:guard holds what no guard wrote";
-  const auto text = [](const core::DeploymentSettings& settings) {
-    return std::to_string(settings.nodes) + " nodes, max_ttl " + format_duration(settings.max_ttl) +
-           ", deployment " + std::string(settings.deployment.view());
-  };
-  return "its guard says " + text(*foreign) + "; this client says " + text(config_.guard.settings);
+  if (marks_.corrupt().has(node)) return "its key redlock:guard holds what no guard wrote";
+  return cause == Cause::mismatch ? explain_mismatch(config_, marks_, node) : std::string();
 }
 
 // If a node's clock was set back, a key may live longer than max_ttl allows. Calls would wait too long for
 // this lock, so shorten the life of its key.
 void NodeGuard::trim(core::Node node, const std::string& key, const core::Reply& reply) {
-  if (!config_.guard.on || reply.kind != ReplyKind::held) return;
-  const core::Millis longest = core::longest_life(config_.max_ttl);
-  if (reply.time_left > longest) host_.trim(node, key, longest);
+  if (!config_.guard.on || reply.kind != ReplyKind::held || !reply.counted) return;
+  if (reply.time_left > core::longest_life(config_.max_ttl)) host_.trim(node, key, config_.guard.settings);
 }
 
 // ---- the guard's commands --------------------------------------------------------------------------------
 
 void NodeGuard::run(const GuardCommand& command) {
-  if (command.kind == GuardCommand::Kind::mend && !may_write(command.node, command.order.mark.server)) {
-    core::GuardCommands none;  // a failed order causes no command
-    return guard_.mended(command.node, core::MendResult::failed, scheduler_.now(), none);
+  switch (command.kind) {
+    case GuardCommand::Kind::verify:
+      return host_.verify(command.node);
+    case GuardCommand::Kind::read_clock:
+      return host_.read_clock(command.node);
+    case GuardCommand::Kind::mend:
+      return send_order(command);
+    case GuardCommand::Kind::clock_stopped:
+    case GuardCommand::Kind::clock_fast:
+      return log_.own_clock(command.kind == GuardCommand::Kind::clock_fast, scheduler_.now());
   }
-  if (config_.log) log(command);
-  if (command.kind == GuardCommand::Kind::verify) host_.verify(command.node);
-  if (command.kind == GuardCommand::Kind::read_clock) host_.read_clock(command.node);
-  if (command.kind == GuardCommand::Kind::mend) host_.mend(command.node, command.order);
 }
 
-void NodeGuard::log(const GuardCommand& command) const {
-  if (command.kind == GuardCommand::Kind::verify || command.kind == GuardCommand::Kind::read_clock) return;
-  if (command.kind == GuardCommand::Kind::clock_stopped)
-    return config_.log(LogLevel::warning,
-                       "the clock of this machine stood still; its leases are lost, and its votes wait for " +
-                           core::duration_text(core::longest_life(config_.max_ttl)));
-  const std::string label =
-      "node " + config_.node_labels[static_cast<std::size_t>(core::index(command.node))];
-  const core::GuardOrder& order = command.order;
-  if (!order.settle)
-    return config_.log(LogLevel::info,
-                       label + ": a replica was attached or its counters were reset; nothing was forgotten");
-  const char* why = order.why == core::Why::endless ? "it settled for much too long, and begins anew"
-                    : order.of_slot && order.expected != core::Mark{}
-                        ? "its slot has a new owner, or its master was restarted or resharded"
-                    : order.why == core::Why::again  ? "it evicted keys, or its clock was stepped"
-                    : order.expected == core::Mark{} ? "it has no guard: it is new, or was emptied"
-                    : order.expected.server != order.mark.server ? "it was restarted"
-                                                                 : "it was a replica meanwhile";
-  config_.log(LogLevel::warning, label + ": " + why + "; it does not vote for " +
-                                     core::duration_text(core::settle_time(config_.max_ttl, order.grace)));
+void NodeGuard::send_order(const GuardCommand& command) {
+  // A failed order adds no command, so the caller may go on iterating over them.
+  if (!may_write(command.node, command.order.mark.server))
+    return on_mended(command.node, core::MendResult::failed);
+  // An owner that filters the writes has asked the other nodes itself.
+  const bool is_first_mark = command.order.expected == core::Mark{} && !hooks_.may_write;
+  const core::Instant now = scheduler_.now();
+  if (is_first_mark && !marks_.may_mark_empty_nodes(now)) return deferred_.push_back(command);
+  log_.order(command.node, command.order, now);
+  host_.mend(command.node, command.order);
 }
 
 void NodeGuard::log_unlisted() {

@@ -2,7 +2,8 @@
 // it also reads a *check*: what the node reports about itself. This class passes checks and other events to
 // the guard, and applies the guard's verdicts to votes. It also carries out the guard's commands: to read all
 // facts about a node, or to make it settle. It also ignores votes of servers that are not on the list of nodes
-// (core/guard/voters.h). It knows nothing about calls and leases.
+// (core/guard/voters.h), and deals with nodes that have other settings (core/guard/marks.h). It knows
+// nothing about calls and leases.
 #pragma once
 
 #include <array>
@@ -14,8 +15,10 @@
 #include "client/interface/host.h"
 #include "client/interface/types.h"
 #include "client/loop/scheduler.h"
+#include "client/nodes/guard_log.h"
 #include "core/base/time.h"
 #include "core/guard/guard.h"
+#include "core/guard/marks.h"
 #include "core/guard/voters.h"
 #include "core/messages/request.h"
 
@@ -25,7 +28,12 @@ class NodeGuard {
  public:
   // `config` must outlive this object. Its guard settings must include the number of nodes and max_ttl.
   NodeGuard(Host& host, Scheduler& scheduler, const ClientConfig& config)
-      : host_(host), scheduler_(scheduler), config_(config), guard_(config.guard) {
+      : host_(host),
+        scheduler_(scheduler),
+        config_(config),
+        guard_(config.guard),
+        marks_(config.guard.settings),
+        log_(config) {
     if (config.guard.on)
       voters_ = core::Voters(
           {config.guard.settings.deployment, core::names_on_list(config.node_labels, config.machine)});
@@ -58,14 +66,17 @@ class NodeGuard {
     return verdict(node, reading).cause == Cause::none;
   }
   // True if it is not known yet whether this reply counts, because too few nodes have reported the list of voting
-  // nodes.
+  // nodes, or because a node is being repaired.
   [[nodiscard]] bool must_wait(const core::Reply& reply) const {
     return !closed_ && reply.counted && is_vote(reply) && undecided();
   }
   [[nodiscard]] bool undecided() const;
   // Returns `reply`. If it is a vote and the latest check of the node failed, the reply is marked as not
   // counted (rule S7 in docs/internals/protocol.md).
-  [[nodiscard]] core::Reply check_vote(core::Node node, const core::Reply& reply) const;
+  [[nodiscard]] core::Reply check_vote(core::Node node, const core::Reply& reply,
+                                       bool is_extension = false) const;
+  // See Client::withheld().
+  [[nodiscard]] std::optional<core::Reply> withheld(core::Node node) const;
   // Returns the vote that a hand-over message stands for: the node gave its key to a waiting call. `reading`
   // is the check that came with the message, or null. The message names the last heartbeat that the node got
   // from the call. `t0` is when the call sent this heartbeat, or none if that is no longer known.
@@ -102,7 +113,10 @@ class NodeGuard {
   void write_lists();
   void log_unlisted();
   void run(const core::GuardCommand& command);
-  void log(const core::GuardCommand& command) const;
+  void send_order(const core::GuardCommand& command);
+  void drop_order(core::Node node);
+  void act_on_marks(core::Instant now);
+  [[nodiscard]] core::NodeVerdict with_marks(core::Node node, core::NodeVerdict own, bool is_extension) const;
   [[nodiscard]] std::optional<core::NodeVerdict> second_vote(core::Node node) const;
   void set_timer();
 
@@ -111,6 +125,12 @@ class NodeGuard {
   const ClientConfig& config_;
   GuardHooks hooks_;
   core::Guard guard_;
+  core::Marks marks_;
+  GuardLog log_;
+  core::GuardCommands
+      deferred_;  // orders to mark empty nodes; they wait until other nodes confirm our settings
+  core::NodeSet
+      strangers_;  // aliases, and servers with foreign marks: their lists of nodes say nothing about this node
   std::array<core::NodeVerdict, core::kMaxNodes> verdicts_{};  // the result of each node's latest check
   core::GuardCommands commands_;
   core::Voters voters_;

@@ -195,7 +195,7 @@ std::string_view meaning(Cause cause) {
     case Cause::evicting:
       return "may evict locks (set maxmemory-policy noeviction)";
     case Cause::own_clock:
-      return "not counted, since the clock of this machine stood still";
+      return "not counted, since the clock of this machine stood still or is off by more than 1 %";
     case Cause::mismatch:
       return "not counted, since the guards differ";
     case Cause::no_owner:

@@ -27,6 +27,10 @@ class NodeSet {
   [[nodiscard]] constexpr bool has(Node node) const { return ((bits_ >> index(node)) & 1U) != 0; }
   constexpr void add(Node node) { bits_ = static_cast<std::uint16_t>(bits_ | (1U << index(node))); }
   constexpr void remove(Node node) { bits_ = static_cast<std::uint16_t>(bits_ & ~(1U << index(node))); }
+  constexpr void set(Node node, bool member) {
+    remove(node);
+    if (member) add(node);
+  }
   [[nodiscard]] constexpr int count() const { return std::popcount(bits_); }
   [[nodiscard]] constexpr bool empty() const { return bits_ == 0; }
   [[nodiscard]] constexpr std::uint16_t bits() const { return bits_; }

@@ -11,56 +11,60 @@ namespace redlock::core {
 
 void Guard::connected(Node node, ServerId server, Instant now) {
   NodeState& state = at(node);
-  forget_server(node, now);
   state.up = true;
   state.verified = state.verifying = state.mending = false;
   state.missing = {};
-  state.server = server;
-  find_duplicates();
+  identify(node, server, now);
 }
 
 void Guard::disconnected(Node node, Instant now) {
   NodeState& state = at(node);
-  forget_server(node, now);
   state.up = state.verified = state.verifying = state.mending = state.mismatched = false;
-  find_duplicates();
+  identify(node, {}, now);
 }
 
-void Guard::forget_server(Node node, Instant now) {
+// ---- one server, one vote --------------------------------------------------------------------------------
+
+void Guard::identify(Node node, ServerId server, Instant now) {
   NodeState& state = at(node);
-  const bool voted = state.server.known() && state.alone;
+  const bool voted = state.server.known() && !aliases_.has(node);
   std::erase_if(former_, [&](const Former& it) {
     return passed(it.until, now) || (voted && it.node == node && it.server == state.server);
   });
   if (voted) former_.push_back({node, state.server, now + Micros{longest_life(setup_.settings.max_ttl)}});
   state.server = {};
-  state.alone = false;
+  const NodeSet earlier = where([&](const NodeState& other) { return other.server == server; }) - aliases_;
+  aliases_.set(node, server.known() && !earlier.empty());
+  state.server = server;
+  find_duplicates(now);
+}
+
+// An alias inherits the vote only when the first address has been gone for max_ttl. So a short interruption does not
+// move the vote, which would suspend it for that long.
+void Guard::find_duplicates(Instant now) {
+  duplicates_ = {};
+  all().each([&](Node node) {
+    const ServerId server = at(node).server;
+    const NodeSet same = where([&](const NodeState& other) { return other.server == server; });
+    if (server.known() && same.count() > 1) duplicates_.add(node);
+    if ((same - aliases_).empty() && (!setup_.on || moved(node, now) == nullptr)) aliases_.remove(node);
+  });
+}
+
+const Guard::Former* Guard::moved(Node node, Instant now) const {
+  const auto found = std::find_if(former_.begin(), former_.end(), [&](const Former& it) {
+    return it.node != node && it.server == at(node).server && !passed(it.until, now);
+  });
+  return found == former_.end() ? nullptr : &*found;
 }
 
 std::optional<NodeVerdict> Guard::second_vote(Node node, Instant now) const {
-  if (!duplicates_.empty()) return NodeVerdict{Cause::same_server, kNoTimeLeft};
-  for (const Former& it : former_) {
-    if (it.node != node && it.server == at(node).server && !passed(it.until, now))
-      return NodeVerdict{Cause::settling, std::chrono::ceil<Millis>(remaining(it.until, now))};
-  }
+  if (setup_.on ? (aliases_ & duplicates_).has(node) : !duplicates_.empty())
+    return NodeVerdict{Cause::same_server, kNoTimeLeft};
+  if (const Former* const former = moved(node, now))
+    return NodeVerdict{Cause::settling, std::chrono::ceil<Millis>(remaining(former->until, now))};
+  if (aliases_.has(node)) return NodeVerdict{Cause::unverified, kNoTimeLeft};
   return std::nullopt;
-}
-
-void Guard::find_duplicates() {
-  duplicates_ = {};
-  all().each([&](Node a) {
-    all().each([&](Node b) {
-      if (a != b && at(a).server.known() && at(a).server == at(b).server) duplicates_.add(a);
-    });
-  });
-  all().each([&](Node node) {
-    if (at(node).server.known() && !duplicates_.has(node)) at(node).alone = true;
-  });
-}
-
-std::optional<DeploymentSettings> Guard::foreign_settings(Node node) const {
-  if (!at(node).mismatched) return std::nullopt;
-  return at(node).settings;
 }
 
 // ---- verification ----------------------------------------------------------------------------------------
@@ -85,11 +89,9 @@ void Guard::verified(Node node, const Verification& found, Instant now, GuardCom
   state.missing = found.missing;
   if (!state.verified) return;
   state.verified_at = found.reading.sent;
-  if (state.server != found.server) {
-    forget_server(node, now);
-    state.server = found.server;
-    find_duplicates();
-  }
+  if (state.server != found.server) identify(node, found.server, now);
+  if (aliases_.has(node)) find_duplicates(now);
+  if (aliases_.has(node)) return;
   state.evicts = found.evicts;
   if (found.evicts) owe(state);
   note_settings(node, found.reading);
@@ -102,30 +104,72 @@ void Guard::note_settings(Node node, const Reading& reading) {
   const bool garbled = reading.mark_state == MarkState::garbled;
   const bool foreign = reading.mark_state == MarkState::present && reading.mark.settings != setup_.settings;
   state.mismatched = garbled || foreign;
-  state.settings = foreign ? reading.mark.settings : DeploymentSettings{};
+}
+
+// ---- clocks ----------------------------------------------------------------------------------------------
+
+// An alias shows another node's clock, which would look like a step.
+void Guard::clock_read(Node node, const Reading& reading, Instant now, GuardCommands& out) {
+  if (!setup_.on || aliases_.has(node)) return;
+  clocks_.add(node, {reading.sent, reading.received, reading.node_time}, now);
+  investigate(now, out);
+}
+
+void Guard::investigate(Instant now, GuardCommands& out) {
+  if (!clocks_.has_doubts()) return;
+  const ClockFindings found =
+      clocks_.investigate(where([](const NodeState& p) { return p.up; }) - aliases_, now);
+  if (found.own == Skew::behind) out.push_back({.kind = GuardCommand::Kind::clock_stopped});
+  if (found.own == Skew::ahead) out.push_back({.kind = GuardCommand::Kind::clock_fast});
+  found.faulty.each([&](Node node) { owe(at(node)); });
+  (found.faulty | found.to_sample).each([&](Node node) { verify(node, out); });
+}
+
+std::optional<NodeVerdict> Guard::own_clock(Instant now) const {
+  const auto since = clocks_.own_fault_at();
+  if (!since) return std::nullopt;
+  const Micros left = remaining(*since + Micros{longest_life(setup_.settings.max_ttl)}, now);
+  if (left <= Micros{0}) return std::nullopt;
+  return NodeVerdict{Cause::own_clock, std::chrono::ceil<Millis>(left)};
 }
 
 // ---- orders to a node ------------------------------------------------------------------------------------
 
-// Orders what the node needs before it may vote: to settle, or a new mark. Orders nothing if the node matches
-// its mark.
-void Guard::mend(Node node, const Verification& found, bool listed, GuardCommands& out) {
+// The order that makes the node settle under our mark, if it may begin to settle now.
+std::optional<GuardOrder> Guard::order_for(const Verification& found) const {
   const Reading& reading = found.reading;
-  const NodeState& state = at(node);
   // The settling of a slot's new owner must not begin while the old one can still get a majority (rule C3).
-  if (reading.ownership && !is_recent(reading.ownership->sole, reading)) return;
+  if (reading.ownership && !is_recent(reading.ownership->sole, reading)) return std::nullopt;
   GuardOrder order;
   order.mark = {found.server, reading.history, reading.lost, setup_.settings};
   order.expected = reading.mark;
   order.of_slot = reading.ownership.has_value();
   order.grace = reading.needs_grace() ? setup_.grace : Millis{0};
+  return order;
+}
+
+void Guard::repair(Node node, const Verification& found, GuardCommands& out) {
+  auto order = order_for(found);
+  if (!order) return;
+  order->why = Why::repair;
+  order->voters = found.voters.value_or("");
+  this->order(node, *order, out);
+}
+
+// Orders what the node needs before it may vote: to settle, or a new mark. Orders nothing if the node matches
+// its mark.
+void Guard::mend(Node node, const Verification& found, bool listed, GuardCommands& out) {
+  auto allowed = order_for(found);
+  if (!allowed) return;
+  GuardOrder& order = *allowed;
+  const Reading& reading = found.reading;
+  const NodeState& state = at(node);
   const Mark& mark = reading.mark;
   const bool another = reading.mark_state == MarkState::missing || mark.server != found.server;
   if (another || (mark.history != reading.history && reading.was_replica))
     return this->order(node, order, out);
-  // Do not order the node to settle yet. While it may still evict keys, settling would not help. While it is
-  // unclear whose clock jumped, settling may not be needed.
-  if (state.suspect || found.evicts) return;
+  // While the node may still evict keys, settling would not help.
+  if (found.evicts) return;
   order.why = Why::again;
   const bool evicted = reading.lost > mark.lost || (reading.lost < mark.lost && reading.lost > 0);
   if (state.owes || evicted) return this->order(node, order, out);
@@ -188,10 +232,10 @@ NodeVerdict Guard::judge(Node node, const Reading& reading, Instant now) const {
   if (!state.missing.empty()) return {Cause::unverified, kNoTimeLeft};
   if (!setup_.on) return {Cause::none, kNoTimeLeft};
   if (reading.failed != Cause::none) return {reading.failed, kNoTimeLeft};
-  if (!where([](const NodeState& p) { return p.mismatched; }).empty()) return {Cause::mismatch, kNoTimeLeft};
   if (!reading.master) return {Cause::read_only, kNoTimeLeft};
-  if (stopped_until_ && !passed(*stopped_until_, now))
-    return {Cause::own_clock, std::chrono::ceil<Millis>(remaining(*stopped_until_, now))};
+  if (reading.mark_state == MarkState::garbled) return {Cause::unverified, kNoTimeLeft};
+  if (state.mismatched) return {Cause::mismatch, kNoTimeLeft};
+  if (const auto wrong = own_clock(now)) return *wrong;
   if (state.evicts) return {Cause::evicting, kNoTimeLeft};
   if (reading.ownership && !is_recent(reading.ownership->majority, reading))
     return {Cause::no_owner, kNoTimeLeft};
@@ -200,16 +244,15 @@ NodeVerdict Guard::judge(Node node, const Reading& reading, Instant now) const {
   const Millis grace = reading.needs_grace() ? setup_.grace : Millis{0};
   if (!as_marked && reading.ownership && !is_recent(reading.ownership->sole, reading))
     return {Cause::no_owner, kNoTimeLeft};  // it cannot even begin to settle
-  if (!as_marked || state.owes || state.suspect)
-    return {Cause::settling, settle_time(setup_.settings.max_ttl, grace)};
+  if (!as_marked || state.owes) return {Cause::settling, settle_time(setup_.settings.max_ttl, grace)};
+  if (const auto until = clocks_.distrusted_until(node, now))
+    return {Cause::settling, std::chrono::ceil<Millis>(remaining(*until, now))};
   if (reading.settling) return {Cause::settling, reading.settling_left};
   // After an order to settle, ignore checks that were sent before the node confirmed it. The node may have
   // executed such a check before it began to settle, because replies to checks and to orders can overtake
   // each other.
   if (state.mended_at && !passed(*state.mended_at, reading.sent)) return {Cause::unverified, kNoTimeLeft};
-  // A clock jumped after this check was sent. Perhaps our own clock stood still, and the votes are older than
-  // they seem. So do not count them.
-  if (doubt_ && !passed(*doubt_, reading.sent)) return {Cause::unverified, kNoTimeLeft};
+  if (clocks_.is_outdated(reading.sent)) return {Cause::unverified, kNoTimeLeft};
   if (!state.verified || elapsed(state.verified_at, reading.sent) > kVerifiedFor)
     return {Cause::unverified, kNoTimeLeft};
   return {Cause::none, kNoTimeLeft};
@@ -218,32 +261,48 @@ NodeVerdict Guard::judge(Node node, const Reading& reading, Instant now) const {
 // What the masters of a cluster said before our clock stood still is older than it seems.
 bool Guard::is_recent(std::optional<Instant> named, const Reading& reading) const {
   if (!named || elapsed(*named, reading.received) > setup_.named_for) return false;
-  return !stopped_until_ ||
-         passed(*stopped_until_ - Micros{settle_time(setup_.settings.max_ttl, Millis{0})}, *named);
+  return passed(clocks_.own_fault_at().value_or(*named), *named);
 }
 
 void Guard::on_wake(Instant now, bool in_use, GuardCommands& out) {
   const bool rested = std::exchange(rests_, !in_use && may_rest());
   if (rested && !rests_) end_rest(now);
-  all().each([&](Node node) {
-    NodeState& state = at(node);
-    if (!passed(state.verify_at, now)) return;
-    if (!rests_) return verify(node, out);
-    const Instant next = state.sampled_at + rest_period(setup_.settings.max_ttl);
-    const bool due = passed(next, now);
-    if (due && state.up) out.push_back({.kind = GuardCommand::Kind::read_clock, .node = node});
-    state.verify_at = due ? now + kVerifyEvery : next;  // read it again if there is no answer
+  // Nodes that are due soon go with the first, because only simultaneous samples show whether their clocks agree.
+  const auto due = [&](Instant by) {
+    return where([&](const NodeState& p) { return p.up && !p.verifying && passed(p.verify_at, by); });
+  };
+  if (rests_) {
+    read_clocks(now, out);
+  } else if (!due(now).empty()) {
+    due(now + kVerifyEvery / 2).each([&](Node node) { verify(node, out); });
+  }
+  investigate(now, out);
+}
+
+void Guard::read_clocks(Instant now, GuardCommands& out) {
+  const Micros period = rest_period(setup_.settings.max_ttl);
+  const NodeSet connected = where([](const NodeState& p) { return p.up; });
+  const NodeSet overdue = connected.where([&](Node node) {
+    return passed(at(node).verify_at, now) && passed(clocks_.sampled_at(node) + period, now);
   });
-  resolve(now, out);
+  connected.each([&](Node node) {
+    Instant& next = at(node).verify_at;
+    if (!overdue.empty() && passed(clocks_.sampled_at(node) + period / 2, now)) {
+      out.push_back({.kind = GuardCommand::Kind::read_clock, .node = node});
+      next = now + kVerifyEvery;  // read it again if there is no answer
+    } else if (passed(next, now)) {
+      next = clocks_.sampled_at(node) + period;
+    }
+  });
 }
 
 // This client may be the only one that knows that a node must settle, or that a clock jumped. So the guard rests
 // only when every connected node is verified, and none may need an order to settle.
 bool Guard::may_rest() const {
-  return !doubt_ && where([](const NodeState& p) {
-                      return p.up &&
-                             (!p.verified || p.mending || p.evicts || p.owes || p.suspect || p.mismatched);
-                    }).empty();
+  return !clocks_.has_doubts() && aliases_.empty() &&
+         where([](const NodeState& p) {
+           return p.up && (!p.verified || p.mending || p.evicts || p.owes || p.mismatched);
+         }).empty();
 }
 
 void Guard::end_rest(Instant now) {
@@ -258,7 +317,7 @@ std::optional<Instant> Guard::deadline(Instant now) const {
   all().each([&](Node node) {
     if (at(node).up && !at(node).verifying) also(at(node).verify_at);
   });
-  if (doubt_) also(*doubt_ + kVerifyEvery);
+  if (const auto inquiry = clocks_.deadline()) also(*inquiry);
   return first;
 }
 

@@ -23,7 +23,7 @@
 #include <optional>
 #include <vector>
 
-#include "core/guard/clock_offset.h"
+#include "core/guard/clock_watch.h"
 #include "core/guard/guard_facts.h"
 #include "core/messages/request.h"
 
@@ -38,10 +38,11 @@ enum class MendResult : std::uint8_t {
 
 struct GuardCommand {
   enum class Kind : std::uint8_t {
-    verify,        // ask `node` for a Verification
-    mend,          // carry out `order` on `node`
-    read_clock,    // ask `node` for its time alone
-    clock_stopped  // our own clock stood still: every lease of this client may be over
+    verify,         // ask `node` for a Verification
+    mend,           // carry out `order` on `node`
+    read_clock,     // ask `node` for its time alone
+    clock_stopped,  // our own clock stood still or ran slow: every lease of this client may be over
+    clock_fast      // our own clock ran fast, which only shortens leases
   };
   Kind kind = Kind::verify;
   Node node{};
@@ -74,14 +75,15 @@ class Guard {
   static constexpr Micros kVerifyAgain{1500000};
   // While the client is not in use, the guard *rests*: it does not verify the nodes, and only reads their clocks at
   // this interval. A jump of a clock goes unnoticed if it is less than a thousandth of the interval
-  // (clock_offset.h). So the interval is at most ten times max_ttl, which keeps such a jump within the 1 % that
+  // (clock_watch.h). So the interval is at most ten times max_ttl, which keeps such a jump within the 1 % that
   // leases allow for drift.
   static constexpr Micros rest_period(Millis max_ttl) {
     return std::clamp(Micros{max_ttl} * 10, kVerifyEvery, Micros{60000000});
   }
 
   Guard() = default;
-  explicit Guard(const Setup& setup) : setup_(setup) {}
+  explicit Guard(const Setup& setup)
+      : setup_(setup), clocks_(setup.on ? setup.settings.nodes : 0, longest_life(setup.settings.max_ttl)) {}
 
   // Call this for each new connection. `server` identifies the server behind it. The verification of the
   // previous connection does not count any more.
@@ -90,6 +92,9 @@ class Guard {
   // `listed` is true if the node is on the list of voting nodes (voters.h).
   void verified(Node node, const Verification& found, Instant now, GuardCommands& out, bool listed = false);
   void not_verified(Node node, Instant now);
+  // Replaces the foreign mark that the verification found. marks.h decides when that is allowed.
+  void repair(Node node, const Verification& found, GuardCommands& out);
+  void verify(Node node, GuardCommands& out);
   void mended(Node node, MendResult result, Instant now, GuardCommands& out);
   // Call this with the result of each check. It decides whether the votes count that were requested in the
   // same write.
@@ -110,17 +115,20 @@ class Guard {
   [[nodiscard]] const Setup& setup() const { return setup_; }
   // Nodes of the list that are the same server as another node. They are found even if the guard is off.
   [[nodiscard]] NodeSet duplicates() const { return duplicates_; }
+  // Those of them that reached their server second. They have no vote; the first address keeps it.
+  [[nodiscard]] NodeSet aliases() const { return aliases_; }
+  // The verdict on all votes while our own clock is considered wrong.
+  [[nodiscard]] std::optional<NodeVerdict> own_clock(Instant now) const;
+  [[nodiscard]] bool ever_doubted_own_clock() const { return clocks_.own_fault_at().has_value(); }
   // Rejects a vote that may be the second vote of the same server (S6). Returns nothing if there is no such
   // risk. This check also runs with the guard off. There are two cases:
-  //   - Two nodes of the list are the same server now. Then no vote of any node counts.
+  //   - The node is an alias. With the guard off, no vote of any node counts then.
   //   - The client reached this server as another node before. The votes that the server gave as that node
   //     may still count. So its new votes count only after the old ones have expired.
   [[nodiscard]] std::optional<NodeVerdict> second_vote(Node node, Instant now) const;
   // True if second_vote() may reject a vote. Otherwise the caller can skip that call, and need not read the
   // clock for it.
-  [[nodiscard]] bool suspects_second_votes() const { return !duplicates_.empty() || !former_.empty(); }
-  // The deployment settings stored on the node, if they differ from ours.
-  [[nodiscard]] std::optional<DeploymentSettings> foreign_settings(Node node) const;
+  [[nodiscard]] bool suspects_second_votes() const { return !aliases_.empty() || !former_.empty(); }
   // The lines that the node's INFO lacks. While any is missing, none of the node's votes counts.
   [[nodiscard]] InfoLines missing(Node node) const { return at(node).missing; }
 
@@ -138,19 +146,12 @@ class Guard {
     bool owes = false;  // it lost keys, so it has to settle even if its mark looks right
     // The node lost more keys after the order to settle was sent, so it needs another order.
     bool owes_anew = false;
-    bool suspect = false;  // its clock or ours jumped, and it is not yet clear which
-    bool heard = false;    // its clock was read since some clock jumped
-    bool mismatched = false;
-    bool alone = false;  // at some time no other node was the same server, so its votes counted
+    bool mismatched = false;  // its mark is corrupt, or has other settings
     InfoLines missing;
     ServerId server;
     Instant verified_at;               // when the last successful verification was sent
     Instant verify_at;                 // when to verify the node, or to read its clock
-    Instant sampled_at;                // when its clock was read last
     std::optional<Instant> mended_at;  // when it confirmed that it settles because of lost keys
-    Micros jump{0};
-    ClockOffset clock;
-    DeploymentSettings settings;  // if mismatched: the settings stored on the node
     friend bool operator==(const NodeState&, const NodeState&) = default;
   };
 
@@ -175,23 +176,23 @@ class Guard {
 
   [[nodiscard]] bool may_rest() const;
   [[nodiscard]] bool is_recent(std::optional<Instant> named, const Reading& reading) const;
-  void find_duplicates();
-  void forget_server(Node node, Instant now);
+  void identify(Node node, ServerId server, Instant now);
+  void find_duplicates(Instant now);
+  [[nodiscard]] const Former* moved(Node node, Instant now) const;
+  void read_clocks(Instant now, GuardCommands& out);
   void note_settings(Node node, const Reading& reading);
-  void verify(Node node, GuardCommands& out);
+  [[nodiscard]] std::optional<GuardOrder> order_for(const Verification& found) const;
   void mend(Node node, const Verification& found, bool listed, GuardCommands& out);
   void order(Node node, const GuardOrder& order, GuardCommands& out);
   void owe(NodeState& state);
-  void resolve(Instant now, GuardCommands& out);
-  void convict(NodeSet suspects, GuardCommands& out);
-  [[nodiscard]] bool ours_stopped(NodeSet suspects) const;
+  void investigate(Instant now, GuardCommands& out);
 
   Setup setup_;
   std::array<NodeState, kMaxNodes> states_{};
   NodeSet duplicates_;
+  NodeSet aliases_;
   std::vector<Former> former_;
-  std::optional<Instant> doubt_;          // since when it is unclear whose clock jumped
-  std::optional<Instant> stopped_until_;  // until then no vote counts, because our own clock stood still
+  ClockWatch clocks_;
   bool rests_ = false;
 };
 
@@ -200,21 +201,17 @@ void Guard::visit(V&& v) {
   v(duplicates_);
   // For the state search (docs/internals/simulation.md). Leaves out former_, which matters only if two nodes are the
   // same server. That never happens in the search.
-  if (doubt_) v(*doubt_);
-  if (stopped_until_) v(*stopped_until_);
+  clocks_.visit(v);
   all().each([&](Node node) {
     visit_node(v, node, [&] {
       NodeState& state = at(node);
       for (const bool flag : {state.up, state.verified, state.verifying, state.mending, state.evicts,
-                              state.owes, state.owes_anew, state.suspect, state.heard, state.mismatched,
-                              state.alone, !state.missing.empty()})
+                              state.owes, state.owes_anew, state.mismatched, !state.missing.empty()})
         v(flag);
       v(state.server);
       if (state.verified) v(state.verified_at);
       if (state.up && !state.verifying) v(state.verify_at);
       if (state.mended_at) v(*state.mended_at);
-      if (state.suspect) v(state.jump);
-      state.clock.visit(v);
     });
   });
 }

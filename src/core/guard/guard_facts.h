@@ -148,7 +148,9 @@ enum class Why : std::uint8_t {
   again,
   // The node's remaining settling time is far too long, so the settling starts again with the normal time. Either
   // its data were copied from a replaced node, which settles for ever (replacement.h), or its clock was set back.
-  endless
+  endless,
+  // A client with other settings has marked the node, which still settles (marks.h).
+  repair
 };
 
 // What a node needs before it may vote. If it may have forgotten votes, it must settle: its votes do not
@@ -156,12 +158,13 @@ enum class Why : std::uint8_t {
 struct GuardOrder {
   bool settle = true;
   Why why = Why::lost;
-  Mark expected;  // without `settle`: replace the mark only if it equals this one
+  Mark expected;  // without `settle`, and for a repair: replace the mark only if it equals this one
   Mark mark;      // the new mark
   Millis grace{0};
   bool of_slot = false;  // the node is a slot of a cluster
+  std::string voters{};  // for a repair: the list of nodes that the node must still have
 
-  friend constexpr bool operator==(const GuardOrder&, const GuardOrder&) = default;
+  friend bool operator==(const GuardOrder&, const GuardOrder&) = default;
 };
 
 }  // namespace redlock::core

@@ -35,9 +35,20 @@ void Voters::expire(Node node) {
   if (std::exchange(copies_[static_cast<std::size_t>(index(node))].fresh, false)) count_fresh();
 }
 
+void Voters::forget(Node node) {
+  copies_[static_cast<std::size_t>(index(node))] = {};
+  count_fresh();
+  find_list();
+}
+
 void Voters::count_fresh() {
   const bool any = !where([](const Copy& copy) { return copy.known; }).empty();
   undecided_ = any && fresh().count() < quorum_of(all().count());
+}
+
+bool Voters::names(Node node) const {
+  const auto found = list_ ? place_by_name(node) : std::nullopt;
+  return found && !list_->nodes[*found].leaving;
 }
 
 bool Voters::has_list(const Copy& copy) const {

@@ -45,6 +45,8 @@ class Voters {
 
   // Marks the node's copy as expired: it was read so long ago that it may have changed.
   void expire(Node node);
+  // Forgets what was read at this address, because it has turned out to lead to another node's server.
+  void forget(Node node);
 
   // True until a majority of the nodes was read, and again when their copies have expired. Meanwhile a vote must
   // wait: the client cannot know whether the node is on the list.
@@ -57,6 +59,8 @@ class Voters {
   [[nodiscard]] NodeSet unlisted() const { return unlisted_; }
   // The newest list that this client has read, or null if there was none.
   [[nodiscard]] const VoterList* list() const { return list_ ? &*list_ : nullptr; }
+  // Whether the list has a voting node with the name that this client uses for `node`.
+  [[nodiscard]] bool names(Node node) const;
   // The server whose copy was read last at this node's address.
   [[nodiscard]] ServerId server(Node node) const { return at(node).server; }
   // What to write on this node. Nothing if its copy is right, or if this client cannot tell.

@@ -43,6 +43,10 @@ struct ValueRecord {
   // Whether the key should still exist at this time. If it is missing nevertheless, a client that does not use
   // records has deleted it early.
   [[nodiscard]] bool outlasts_key(Millis node_time) const { return node_time + Millis{2} < key_end; }
+  // Whether this is a long lock: the first number of the body, what remains after the key's end, is not 0.
+  [[nodiscard]] bool is_long() const {
+    return body.size() > 2 && body[1] == ' ' && body[2] >= '1' && body[2] <= '9';
+  }
   friend bool operator==(const ValueRecord&, const ValueRecord&) = default;
 };
 

@@ -81,10 +81,10 @@ ErrorCode Votes::reason() const {
     return obstacles > 0 && within_reach >= q;
   };
   // The client's configuration is wrong, so waiting does not help.
-  if (count(Cause::mismatch) + count(Cause::same_server) > 0) return ErrorCode::invalid;
-  // The configuration is also wrong if too many of its nodes are not on the list of voting nodes
+  if (count(Cause::mismatch) > 0) return ErrorCode::invalid;
+  // The configuration is also wrong if too many of its nodes are aliases, or are not on the list of voting nodes
   // (guard/voter_list.h).
-  if (count(Cause::not_listed) > tally_.nodes() - q) return ErrorCode::invalid;
+  if (count(Cause::not_listed) + count(Cause::same_server) > tally_.nodes() - q) return ErrorCode::invalid;
   if (without(count(Cause::held))) return ErrorCode::contended;
   if (without(count(Cause::settling) + count(Cause::own_clock))) return ErrorCode::settling;
   if (without(count(Cause::authentication) + count(Cause::permission))) return ErrorCode::denied;

@@ -8,7 +8,8 @@
 -- ARGV[4]  max_ttl in ms
 -- ARGV[5]  deployment
 -- ARGV[6]  grace in ms
--- ARGV[7]  for remark and init: the mark that is expected; "": none
+-- ARGV[7]  for remark, init and repair: the mark that is expected; "": none
+-- ARGV[8]  for repair: the list of nodes that is expected; "": none
 --
 -- settle       makes the node settle, unless it has the new mark: then another client has done this already
 -- again        makes the node settle in any case
@@ -16,6 +17,7 @@
 -- remark       replaces the mark if it is the expected one; the node does not settle
 -- init         does what remark does, and ends settling: the operator says that the node is new
 -- reconfigure  makes the node settle, even if its mark has other deployment settings
+-- repair       does the same, but only while the node settles and has the expected mark and list
 --
 -- Returns 1: done. 0: not needed. -1: the node's mark has other deployment settings.
 --
@@ -23,7 +25,7 @@
 -- node is settling already, the time is never shortened. The settling key is written before the mark. So if the
 -- second write fails, the node still settles.
 local mark, what = ARGV[1], ARGV[2]
-local old = redis.call('GET', KEYS[1])
+local old = redis.call('MGET', KEYS[1])[1] -- as in the guard's check, a key of another type is no mark
 if what == 'remark' then
   if old ~= ARGV[7] then return 0 end
   redis.call('SET', KEYS[1], mark)
@@ -34,6 +36,11 @@ if what == 'init' then
   redis.call('DEL', KEYS[2])
   redis.call('SET', KEYS[1], mark)
   return 1
+end
+if what == 'repair' then
+  local list = redis.call('GET', 'redlock:voters') or ''
+  if old ~= ARGV[7] or list ~= ARGV[8] or redis.call('PTTL', KEYS[2]) < 0 then return 0 end
+  what = 'reconfigure'
 end
 local max_ttl = tonumber(ARGV[4])
 if old then

@@ -6,6 +6,8 @@
 #include <utility>
 #include <variant>
 
+#include "core/base/hex.h"
+#include "core/messages/value.h"
 #include "record/lock_record.h"
 #include "sql/access/facts.h"
 #include "sql/table/hand_over_text.h"
@@ -224,23 +226,30 @@ void LockTable::read_hand_over(Connection& connection, const std::string& key,
   });
 }
 
-void LockTable::trim(Connection& connection, const std::string& key, core::Millis longest) {
-  connection.execute(dialect_.read, {Bytes{key}}, [this, &connection, key, longest](const Outcome& outcome) {
-    if (outcome.end != End::done || outcome.rows.empty()) return;
-    const auto facts = read_facts(outcome.rows.front(), {}, {});
-    if (!facts) return;
-    const core::Micros clock = facts->reading.node_time;
-    auto row = read_row(outcome.rows.front(), std::chrono::floor<core::Millis>(clock));
-    if (!row || !row->version) return;
-    const record::LockRecord before = row->record;
-    record::trim(row->record, clock, longest);
-    if (row->record == before) return;
-    Parameters parameters{Bytes{key}, *row->version};
-    append_columns(row->record, parameters);
-    parameters.emplace_back(std::string("[]"));
-    // If somebody has changed the row meanwhile, this does nothing. The client trims again after its next refusal.
-    connection.execute(dialect_.write, std::move(parameters), [](const Outcome&) {});
-  });
+void LockTable::trim(Connection& connection, const std::string& key, const core::DeploymentSettings& ours) {
+  connection.execute(
+      dialect_.read_value, {Bytes{key}, nullptr}, [this, &connection, key, ours](const Outcome& outcome) {
+        if (outcome.end != End::done || outcome.rows.empty()) return;
+        Row cells = outcome.rows.front();
+        const auto facts = cells.size() > kFacts + kColumnsBeside ? read_facts(cells, {}, {}) : std::nullopt;
+        if (!facts || facts->reading.mark.settings != ours) return;
+        // No other library writes to this table, so every row but the agent's long locks is a lease.
+        const auto value =
+            core::read_record(core::unhex(cells[cells.size() - kColumnsBeside].value_or("")).value_or(""));
+        if (value && value->is_long()) return;
+        cells.resize(cells.size() - kColumnsBeside);
+        const core::Micros clock = facts->reading.node_time;
+        auto row = read_row(cells, std::chrono::floor<core::Millis>(clock));
+        if (!row || !row->version) return;
+        const record::LockRecord before = row->record;
+        record::trim(row->record, clock, core::longest_life(ours.max_ttl));
+        if (row->record == before) return;
+        Parameters parameters{Bytes{key}, *row->version};
+        append_columns(row->record, parameters);
+        parameters.emplace_back(std::string("[]"));
+        // If somebody has changed the row meanwhile, this does nothing. The client trims again after its next refusal.
+        connection.execute(dialect_.write, std::move(parameters), [](const Outcome&) {});
+      });
 }
 
 }  // namespace redlock::sql

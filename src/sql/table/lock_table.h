@@ -31,7 +31,7 @@ class LockTable {
   void read_hand_over(Connection& connection, const std::string& key, const core::HandOverMessage& message,
                       Done done);
   // Shortens the life of a lock to `longest` if it is longer.
-  void trim(Connection& connection, const std::string& key, core::Millis longest);
+  void trim(Connection& connection, const std::string& key, const core::DeploymentSettings& ours);
 
  private:
   const Dialect& dialect_;

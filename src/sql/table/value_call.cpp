@@ -45,7 +45,6 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
   using Next = void (ValueCall::*)(const Outcome&);
   // The limit of conflicts with other transactions for one request. Each conflict means that another client progressed.
   static constexpr int kMostTries = 200;
-  static constexpr std::size_t kColumnsBeside = 3;
 
   [[nodiscard]] core::Millis stay() const { return core::longest_life(request_.max_ttl); }
 

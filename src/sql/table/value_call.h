@@ -11,6 +11,9 @@
 
 namespace redlock::sql {
 
+// Dialect::read_value returns this many columns after those of the lock's row. The first is the agent's record.
+inline constexpr std::size_t kColumnsBeside = 3;
+
 // Calls `done` exactly once, never from inside the call. The connection must last until then.
 void execute_value(Connection& connection, const Dialect& dialect, const core::ValueRequest& request,
                    const std::string& key, Answered done);

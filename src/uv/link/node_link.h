@@ -52,13 +52,17 @@ class NodeLink {
   virtual void start() = 0;
   virtual void send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
                     core::Micros timeout_cap) = 0;
+  // Removes those of the requests stored for the first connection for which `remove` returns true. The link does not
+  // answer them. Call this from inside Events::up. A link to a database has already started them by then.
+  using RequestFilter = std::function<bool(const client::RequestTag&, const core::Request&)>;
+  virtual void withdraw(const RequestFilter& /*remove*/) {}
   virtual void verify() = 0;
   // Asks for the node's time. A link that has no cheaper request for that verifies the node instead.
   virtual void read_clock() { verify(); }
   virtual void mend(const core::GuardOrder& order) = 0;
   // Replaces the node's stored list of the nodes that vote. Called only if its verifications contain such a list.
   virtual void write_voters(const core::Voters::Write& /*write*/) {}
-  virtual void trim(std::string_view key, core::Millis longest) = 0;
+  virtual void trim(std::string_view key, const core::DeploymentSettings& ours) = 0;
   virtual void note_holder(const core::HolderNote& note) = 0;
   // Asks for hand-over messages to this client, now and after each new connection.
   virtual void subscribe(core::Waiter waiter) = 0;

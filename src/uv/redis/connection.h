@@ -78,6 +78,7 @@ class Connection {
   // Call this when the client ends. Requests may still wait for the first connection. They are dropped if
   // together they would leave the node unchanged: a request for a lock and its release, for instance.
   void drop_needless();
+  void withdraw(const NodeLink::RequestFilter& remove) { pipeline_.withdraw(remove); }
   // After this call, none of the Events is called. libuv still uses the memory of this object, so keep it
   // until the host's Lifetime (lifetime.h) is over.
   void close();

@@ -56,7 +56,28 @@ void Pipeline::push(const client::RequestTag& tag, const core::Request& request,
     pending.by_text = !note_script(script);
     pending.key.assign(key);
   }
+  pending.begin = out_.size();
   encoder_.append(request, key, pending.by_text, out_);
+  pending.end = out_.size();
+}
+
+void Pipeline::withdraw(const NodeLink::RequestFilter& remove) {
+  if (awaits_answers()) return;
+  std::string kept;
+  std::size_t from = 0;
+  for (std::size_t left = pending_.size(); left > 0; --left) {
+    Pending pending = std::move(pending_.front());
+    pending_.pop_front();
+    if (pending.kind != Pending::Kind::request || !remove(pending.tag, pending.request)) {
+      pending_.push_back() = std::move(pending);
+      continue;
+    }
+    kept.append(out_, from, pending.begin - from);
+    from = pending.end;
+    if (pending.by_text) std::erase(known_, redis::script_of(pending.request));
+    --unsent_;
+  }
+  out_.replace(0, from, kept);
 }
 
 void Pipeline::push_raw(std::string_view resp, int replies, Micros timeout, std::unique_ptr<RawCall> call) {

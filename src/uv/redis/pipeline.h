@@ -22,6 +22,7 @@
 #include "core/vote/rtt.h"
 #include "redis/codec.h"
 #include "redis/guard_wire.h"
+#include "uv/link/node_link.h"
 #include "uv/link/raw_answer.h"
 #include "uv/redis/pending.h"
 
@@ -65,6 +66,9 @@ class Pipeline {
             core::Micros timeout_cap);
   void push_raw(std::string_view resp, int replies, core::Micros timeout, std::unique_ptr<RawCall> call);
   void push_silent(std::string_view resp);
+
+  // Removes the requests for which `remove` returns true. Does nothing once anything was sent.
+  void withdraw(const NodeLink::RequestFilter& remove);
 
   // The bytes to write next. Call sent() right before the write: it starts the timeouts of these requests,
   // and appends the guard's check if there are votes among them.

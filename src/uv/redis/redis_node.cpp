@@ -140,9 +140,9 @@ void RedisNode::write_voters(const core::Voters::Write& write) {
   });
 }
 
-void RedisNode::trim(std::string_view key, core::Millis longest) {
+void RedisNode::trim(std::string_view key, const core::DeploymentSettings& ours) {
   std::string resp;
-  redis::append_trim(resp, key, longest);
+  redis::append_trim(resp, key, ours);
   raw(resp, 1, core::Guard::kVerifyEvery, [](const RawAnswer&) {});
 }
 

@@ -29,7 +29,7 @@ class RedisNode final : public NodeLink {
   void read_clock() override;
   void mend(const core::GuardOrder& order) override;
   void write_voters(const core::Voters::Write& write) override;
-  void trim(std::string_view key, core::Millis longest) override;
+  void trim(std::string_view key, const core::DeploymentSettings& ours) override;
   void note_holder(const core::HolderNote& note) override;
   void subscribe(core::Waiter waiter) override { subscription_.want(waiter); }
   void listen(const std::string& channel, const std::function<void(std::string_view)>& heard) override;
@@ -38,6 +38,7 @@ class RedisNode final : public NodeLink {
   void raw(const std::string& resp, int replies, core::Micros timeout, std::function<void(RawAnswer)> done) {
     connection_.raw(resp, replies, timeout, std::move(done));
   }
+  void withdraw(const RequestFilter& remove) override { connection_.withdraw(remove); }
   void drop_needless() override { connection_.drop_needless(); }
   [[nodiscard]] std::string delay() const override { return connection_.delay(); }
   [[nodiscard]] bool idle() const override { return connection_.unanswered() == 0; }

@@ -70,7 +70,8 @@ class Player final : public client::Host {
   void verify(core::Node /*node*/) override {}
   void read_clock(core::Node /*node*/) override {}
   void mend(core::Node /*node*/, const core::GuardOrder& /*order*/) override {}
-  void trim(core::Node /*node*/, std::string_view /*key*/, core::Millis /*longest*/) override {}
+  void trim(core::Node /*node*/, std::string_view /*key*/,
+            const core::DeploymentSettings& /*ours*/) override {}
   void note_holder(core::Node /*node*/, const core::HolderNote& /*note*/) override {}
   void subscribe(core::Waiter /*waiter*/) override {}
   void wake_at(std::optional<core::Instant> at) override { wake = at ? at->boot : Micros::max(); }

@@ -95,6 +95,7 @@ void Model::command(State& state, int client, const core::GuardCommands& command
   for (const auto& command : commands) {
     const int n = core::index(command.node);
     const bool verifies = command.kind == GuardCommand::Kind::verify;
+    if (command.kind == GuardCommand::Kind::clock_fast) continue;  // it is only logged
     if (command.kind == GuardCommand::Kind::clock_stopped) {
       if (state.callers[at(client)].session.phase() == core::Session::Phase::held)
         step_session(state, client, {.kind = core::EventKind::invalidate});

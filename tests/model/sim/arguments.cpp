@@ -18,7 +18,7 @@ constexpr std::string_view kUsage =
                [--expect KIND | --expect-two-holders | --expect-fault]
                                                        fails unless a seed has such a fault
        always: [--unguarded] [--turns] [--several | --ring] [--lists | --agents | --libraries]
-               [--cluster] [--settle-percent N] [--apart-percent N]
+               [--cluster | --isolation] [--settle-percent N] [--apart-percent N]
        to shorten a history: [--without A,B,...] [--only crash.0,cut.3,... | none] [--nodes N]
                [--processes N] [--actors N] [--names N] [--calls N] [--until MS]
 )";
@@ -71,6 +71,7 @@ class Parser {
              {"--several", &args_.several},
              {"--ring", &args_.ring},
              {"--lists", &args_.lists},
+             {"--isolation", &args_.isolation},
              {"--cluster", &args_.cluster},
              {"--agents", &args_.agents},
              {"--libraries", &args_.libraries},
@@ -160,6 +161,7 @@ Swarm Arguments::drawn(std::uint64_t seed) const {
   if (lists) swarm.use_lists(seed);
   if (agents && !libraries) swarm.use_agents(seed);
   if (libraries) swarm.use_libraries(seed);
+  if (isolation) swarm.use_isolation(seed);
   if (cluster) swarm.use_cluster(seed);
   if (unguarded) swarm.guard = false;
   swarm.check_turns = turns;
@@ -184,6 +186,7 @@ std::string Arguments::replay(std::uint64_t seed, const Smaller& with) const {
   if (several) line += " --several";
   if (ring) line += " --ring";
   if (lists) line += " --lists";
+  if (isolation) line += " --isolation";
   if (cluster) line += " --cluster";
   if (agents) line += " --agents";
   if (libraries) line += " --libraries";

@@ -33,6 +33,7 @@ struct Arguments {
   bool ring = false;       // ten callers in a ring: each takes two neighbouring locks
   bool cluster = false;    // the nodes are slots of a cluster
   bool lists = false;      // clients with different lists of nodes, and nodes that are replaced
+  bool isolation = false;  // misconfigured clients, a bad node and an operator
   bool agents = false;     // most processes are agents
   bool libraries = false;  // and their clients do what lock libraries do
   std::uint64_t settle_percent = 100;

@@ -291,7 +291,8 @@ TEST(RedisModel, CutsALifeLongerThanMaxTtl) {
   RedisModel node(SkewedClock{});
   node.execute(10s, acquire_by(1, 1000ms), "k");
   node.clock.step(-9s);
-  node.trim(10s, "k", 1012ms);
+  node.data.mark.emplace().settings.max_ttl = 1000ms;
+  node.trim(10s, "k", node.data.mark->settings, true);
   EXPECT_EQ(node.keys(10s).at("k").expires, 2012ms);
   node.clock.step(-1s);
   auto extend = extend_by(1, 500ms);

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <functional>
 #include <memory>
+#include <optional>
 
 #include "model/sim/clients/agent_workload.h"
 #include "model/sim/clients/multi_workload.h"
@@ -11,6 +12,7 @@
 #include "model/sim/clients/process.h"
 #include "model/sim/clients/workload.h"
 #include "model/sim/faults.h"
+#include "model/sim/isolation/troublemakers.h"
 #include "model/sim/nodes/node_changes.h"
 #include "model/sim/nodes/server.h"
 #include "model/sim/world/world.h"
@@ -41,6 +43,8 @@ class Simulation {
     if (!at_once) end_idle_time();
     faults_.plan();
     changes_.plan();
+    if (world_.swarm.trouble != Swarm::Trouble::none)
+      troublemakers_.emplace(world_, observer_, servers_).plan();
     world_.queue.run_until(world_.swarm.faults_stop);
     end_changes();
     for (auto& workload : workloads_) workload->wind_down();
@@ -95,10 +99,17 @@ class Simulation {
     multi_workloads_.back()->start();
   }
 
+  void end_trouble() {
+    for (auto& workload : workloads_) workload->wind_down();
+    if (troublemakers_->finish()) return;
+    for (const auto& process : processes_) process->die();
+  }
+
   // A process whose list has too few nodes in common with the others can get no lock. That is right, but its calls would
   // never end.
   void end_changes() {
-    if (world_.swarm.spares == 0) return;
+    if (troublemakers_) end_trouble();
+    if (!world_.swarm.lists_vary()) return;
     changes_.finish([this](Micros until) { world_.queue.run_until(until); });
     // A node may have restarted before its list had the names of all living processes. Then another process must tell
     // it which node it is, and one of an older version cannot.
@@ -230,6 +241,7 @@ class Simulation {
   std::vector<std::unique_ptr<Server>> servers_;
   Cluster cluster_{world_, servers_};
   NodeChanges changes_{world_, servers_};
+  std::optional<Troublemakers> troublemakers_;
   std::vector<std::unique_ptr<Process>> processes_;
   std::vector<std::unique_ptr<Workload>> workloads_;
   std::vector<std::unique_ptr<MultiWorkload>> multi_workloads_;

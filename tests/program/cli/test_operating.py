@@ -96,6 +96,7 @@ class OwnNodes(OperatingTest):
         node.kill()
         node.start()
         self.expect(self.redlock(*PATIENT, "--nodes", node.url(), "run", "--try", "probe", "--", "true"), 69)
+        eventually(lambda: not node.command("EXISTS", "redlock:settling"), "it is too late for clients to repair the node")
         marks = [other.command("GET", "redlock:guard") for other in self.cluster.nodes[:4]]
 
         refusals = (self.redlock("run", "--try", "other", "--", "true") for _ in range(100))

@@ -182,6 +182,17 @@ TEST_F(BreakTest, WithoutAMajorityNothingIsBroken) {
   EXPECT_EQ(lease->release(), Released::released);
 }
 
+// The holder has nodes 0 to 2. Only nodes 2 and 3 accept the takeover.
+TEST_F(BreakTest, AFailedBreakDoesNotFreeTheHoldersNodes) {  // S1
+  leaves_keys();
+  for (int i = 0; i < 3; ++i) servers()[i].command({"SET", "lock:a", "holder", "PX", "600000"});
+  for (const int i : {0, 1, 4}) servers()[i].command({"CONFIG", "SET", "min-replicas-to-write", "1"});
+  EXPECT_FALSE(break_it({}));
+  for (const int i : {0, 1, 4}) servers()[i].command({"CONFIG", "SET", "min-replicas-to-write", "0"});
+  EXPECT_EQ(copies("a"), 3);
+  EXPECT_FALSE(manager().try_acquire("a"));
+}
+
 TEST_F(BreakTest, StoppedWhileWaitingItLeavesOnlyKeysThatExpire) {
   leaves_keys();
   for (int i = 0; i < 5; ++i) servers()[i].command({"SET", "lock:a", "x", "PX", "600000"});

@@ -184,12 +184,13 @@ TEST_F(GuardTest, OtherDeploymentSettingsAreRefusedAndNamed) {
       << refused.error().message();
 }
 
-// Two addresses of one server must not count as two nodes, with or without the guard.
+// Two addresses of one server must not count as two nodes, with or without the guard. Here the rest is no majority.
 TEST_F(GuardTest, TheSameServerTwiceIsRefused) {
   for (const bool guard : {true, false}) {
     auto twice = options(guard);
     Relay second(servers[0]->port(), Relay::Options{});
     twice.nodes[1] = "redis://127.0.0.1:" + std::to_string(second.port());
+    if (guard) twice.nodes.resize(2);
     auto locks = manager(twice);
     std::optional<Error> error;
     // The client detects the duplicate only when it has read the run id on both connections.

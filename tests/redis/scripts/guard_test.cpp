@@ -125,19 +125,81 @@ TEST_F(ServerGuard, ReplacesOnlyTheExpectedMark) {
   EXPECT_EQ(mend(renewed), MendResult::unneeded) << "it is not what was seen any more";
 }
 
-TEST_F(ServerGuard, TrimCutsOnlyLongerLives) {
-  const auto trim = [&](core::Millis longest) {
+TEST_F(ServerGuard, RepairNeedsTheExpectedMarkAndListAndASettlingNode) {  // I4
+  core::GuardOrder stray = order;
+  stray.mark.settings.nodes = 1;
+  order.why = core::Why::repair;
+  order.expected = stray.mark;
+  EXPECT_EQ(mend(order), MendResult::unneeded) << "there is no mark";
+  ASSERT_EQ(mend(stray), MendResult::done);
+  wire.command({"SET", kVotersKey, "a list"});
+  EXPECT_EQ(mend(order), MendResult::unneeded) << "the list has changed";
+  wire.command({"DEL", kVotersKey, kSettlingKey});
+  EXPECT_EQ(mend(order), MendResult::unneeded) << "the stray client may have a lease";
+  EXPECT_EQ(mark(), format_mark(stray.mark));
+  wire.command({"SET", kSettlingKey, "1", "PX", "50000"});
+  EXPECT_EQ(mend(order), MendResult::done);
+  EXPECT_EQ(mark(), format_mark(order.mark));
+  expect_settling(settle_time(100s, 0ms));
+}
+
+TEST_F(ServerGuard, AKeyOfAnotherTypeIsNoMark) {
+  wire.command({"HSET", kGuardKey, "a", "b"});
+  EXPECT_EQ(mend(order), MendResult::done);
+  expect_settling(settle_time(100s, 0ms));
+}
+
+class ServerTrim : public ServerGuard {
+ protected:
+  ServerTrim() {
+    mend(order);
+    wire.command({"SET", "lock:x", token, "PX", "500000"});
+    wire.command({"SET", "redlock:holder:" + token, "a note"});
+  }
+  // Trims the key. Returns whether it now expires within max_ttl.
+  bool cuts() {
     std::string resp;
-    append_trim(resp, "lock:x", longest);
-    return wire.raw(resp).integer;
-  };
-  EXPECT_EQ(trim(10s), 0) << "there is no key";
-  wire.command({"SET", "lock:x", "t", "PX", "500000"});
-  EXPECT_EQ(trim(600s), 0);
-  EXPECT_EQ(trim(100s), 1);
-  EXPECT_LE(wire.command({"PTTL", "lock:x"}).integer, 100000);
-  wire.command({"SET", "lock:x", "t"});
-  EXPECT_EQ(trim(100s), 0) << "without expiry it is no lock of ours";
+    append_trim(resp, "lock:x", order.mark.settings);
+    EXPECT_EQ(wire.raw(resp).type, Value::Type::integer);
+    const core::Millis left{wire.command({"PTTL", "lock:x"}).integer};
+    return left > 0ms && left <= settle_time(100s, 0ms);
+  }
+  void store_record(const std::string& body) {
+    wire.command({"SET", "redlock:value1:" + token, core::record_text({.body = body})});
+  }
+
+  const std::string token = std::string(32, 'a');
+};
+
+TEST_F(ServerTrim, CutsALeaseThatOutlivesMaxTtl) {
+  EXPECT_TRUE(cuts());
+  expect_left(core::Millis{wire.command({"PTTL", "lock:x"}).integer}, settle_time(100s, 0ms));
+}
+
+TEST_F(ServerTrim, NeedsOurMark) {  // I1
+  order.mark.settings.max_ttl = 50s;
+  EXPECT_FALSE(cuts());
+  wire.command({"DEL", kGuardKey});
+  EXPECT_FALSE(cuts());
+}
+
+TEST_F(ServerTrim, LeavesWhatMayBelongToOthers) {  // I1
+  wire.command({"PERSIST", "lock:x"});
+  EXPECT_FALSE(cuts()) << "our leases always expire";
+  wire.command({"PEXPIRE", "lock:x", "500000"});
+  wire.command({"DEL", "redlock:holder:" + token});
+  EXPECT_FALSE(cuts()) << "the token only looks like ours";
+  wire.command({"DEL", "lock:x"});
+  wire.command({"HSET", "lock:x", "field", "value"});
+  wire.command({"PEXPIRE", "lock:x", "500000"});
+  EXPECT_FALSE(cuts());
+}
+
+TEST_F(ServerTrim, LeavesALongLockOfTheAgent) {
+  store_record("s 400000 50 1 1\nvalue");
+  EXPECT_FALSE(cuts());
+  store_record("s 0 50 1 1\nvalue");
+  EXPECT_TRUE(cuts());
 }
 
 }  // namespace

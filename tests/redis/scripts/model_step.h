@@ -17,7 +17,7 @@ struct Step {
   enum class Kind : std::uint8_t { request, verify, mend, trim, flush } kind = Kind::request;
   core::Request request;
   core::GuardOrder order;
-  core::Millis longest{0};  // only for `trim`
+  core::DeploymentSettings settings;  // only for `trim`
   std::string key;
   std::size_t replies = 1;
 

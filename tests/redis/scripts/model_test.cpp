@@ -76,7 +76,7 @@ class ModelAndServer : public testing::Test, protected StepDrawer {
       case Step::Kind::mend:
         return redis::append_mend(out, step.order);
       case Step::Kind::trim:
-        return redis::append_trim(out, step.key, step.longest);
+        return redis::append_trim(out, step.key, step.settings);
       case Step::Kind::flush:
         return redis::append_command(out, {"FLUSHALL"});
     }
@@ -117,7 +117,7 @@ class ModelAndServer : public testing::Test, protected StepDrawer {
       case Step::Kind::mend:
         return redis::read_mend(*replies) == model.mend(at, step.order);
       case Step::Kind::trim:
-        model.trim(at, step.key, step.longest);
+        model.trim(at, step.key, step.settings, false);
         return replies->type == redis::Value::Type::integer;
       case Step::Kind::flush:
         model.data = {};

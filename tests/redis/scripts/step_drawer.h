@@ -49,7 +49,7 @@ class StepDrawer {
       step.order = draw_order();
     } else if (kind < 98) {
       step.kind = Step::Kind::trim;
-      step.longest = Millis{dice_.between(1, 5)};
+      step.settings = draw_mark().settings;
     } else {
       step.kind = Step::Kind::flush;
     }
@@ -180,7 +180,8 @@ class StepDrawer {
   core::GuardOrder draw_order() {
     core::GuardOrder order;
     order.settle = dice_.chance(700000);
-    order.why = dice_.coin() ? core::Why::lost : core::Why::again;
+    constexpr core::Why reasons[] = {core::Why::lost, core::Why::again, core::Why::repair};
+    order.why = dice_.pick(reasons);
     order.grace = dice_.coin() ? Millis{0} : Millis{2};
     order.mark = draw_mark();
     order.expected = draw_mark();

@@ -191,6 +191,28 @@ TEST_F(ClientGuardTest, AKeyThatOutlivesEveryTtlIsTrimmed) {
   EXPECT_EQ(host.trims[0], std::make_tuple(node_at(1), std::string("lock:x"), core::longest_life(30s)));
 }
 
+TEST_F(ClientGuardTest, ARefusedClientNeitherTrimsNorAsksForVotes) {  // I1
+  Caller a(host);
+  a.acquire("x", {.want_time_left = true});
+  host.finish_iteration();
+  EXPECT_FALSE(host.client->withheld(node_at(0), core::AcquireRequest{}));
+  auto held = kHeld;
+  held.time_left = 1h;
+  auto foreign = reading(0);
+  foreign.mark.settings.max_ttl = 1h;
+  answer(0, held, foreign);
+  EXPECT_TRUE(host.trims.empty());
+  EXPECT_TRUE(host.client->withheld(node_at(0), core::AcquireRequest{}));
+  EXPECT_FALSE(host.client->withheld(node_at(0), core::RemoveRequest{})) << "it still cleans up";
+}
+
+TEST_F(ClientGuardTest, AnExtensionByTokenNeverShortensTheKey) {  // I1
+  host.client->extend_by_token(*LockName::make("x"), {1, 2}, 1s, [](const auto&...) {});
+  host.finish_iteration();
+  ASSERT_FALSE(host.sent.empty());
+  EXPECT_FALSE(host.sent.back().as<core::ExtendRequest>().cut_life);
+}
+
 TEST_F(ClientGuardTest, NamesThatCouldBeTheGuardsKeysAreRefused) {
   ClientConfig config;
   config.node_labels = {"a"};

@@ -91,8 +91,8 @@ class FakeHost final : public Host {
   Random random() override { return {{0, ++tokens}, jitter}; }
   void verify(core::Node node) override { verifications.push_back(node); }
   void read_clock(core::Node node) override { clock_readings.push_back(node); }
-  void trim(core::Node node, std::string_view key, core::Millis longest) override {
-    trims.emplace_back(node, std::string(key), longest);
+  void trim(core::Node node, std::string_view key, const core::DeploymentSettings& ours) override {
+    trims.emplace_back(node, std::string(key), core::longest_life(ours.max_ttl));
   }
   void note_holder(core::Node node, const core::HolderNote& note) override {
     notes.push_back({node, note.token, std::string(note.text), note.life});

@@ -30,7 +30,19 @@ void Process::send(core::Node node, client::RequestTag tag, const core::Request&
   }
   o.key = std::string(key);
   o.cap = timeout_cap;
-  ask(node, std::move(o));
+  if (!withhold(core::index(node), o)) ask(node, std::move(o));
+}
+
+bool Process::withhold(int node, const Outstanding& what) {
+  const auto reply =
+      what.ask == Ask::request ? client_->withheld(core::node_at(node), what.request) : std::nullopt;
+  if (!reply) return false;
+  Readable& event = readable_.emplace_back();
+  event.kind = Readable::Kind::unsent;
+  event.node = node;
+  event.tag = what.tag;
+  event.withheld = reply;
+  return true;
 }
 
 // Sends the request at the end of this loop iteration. If that is impossible, reports the failure in the next
@@ -91,7 +103,7 @@ void Process::transmit(Link& link, const Outstanding& o) {
   flight.ask = o.ask;
   flight.request = o.request;
   flight.texts = o.texts;
-  flight.longest = o.longest;
+  flight.settings = settings;
   flight.key = o.key;
   flight.mend = o.mend;
   flight.voters = o.voters;
@@ -171,7 +183,8 @@ void Process::handle(const Readable& event) {
       client_->on_subscribed(core::node_at(event.node), event.kind == Readable::Kind::subscribed);
       break;
     case Readable::Kind::unsent:
-      unanswered(event.node, event.ask, event.tag, {ReplyKind::unknown, event.why});
+      unanswered(event.node, event.ask, event.tag,
+                 event.withheld.value_or(core::Reply{ReplyKind::unknown, event.why}));
       break;
   }
 }
@@ -238,7 +251,8 @@ void Process::on_connected(int node, const Readable& made) {
        (next = std::find_if(readable_.begin(), readable_.end(), unsent)) != readable_.end();) {
     const Readable event = *next;
     readable_.erase(next);
-    unanswered(node, event.ask, event.tag, {ReplyKind::unknown, event.why});
+    unanswered(node, event.ask, event.tag,
+               event.withheld.value_or(core::Reply{ReplyKind::unknown, event.why}));
   }
   link.state = LinkState::up;
   link.silence.connected(truth());
@@ -251,6 +265,7 @@ void Process::on_connected(int node, const Readable& made) {
   client_->on_identified(core::node_at(node), link.slot ? link.slot->node_id(run_id) : run_id);
   link.verified_at = link.hello;
   if (world_.swarm.guard) on_verification(node, made.answer->found, link.hello);
+  link.unsent -= std::erase_if(link.outstanding, [&](const Outstanding& o) { return withhold(node, o); });
   client_->on_node_up(core::node_at(node));
 }
 
@@ -292,6 +307,7 @@ void Process::try_connect(int node) {
         world_, server, *this, link.way, ++world_.connections, id_,
         world_.dice_for(World::Luck::connection, static_cast<std::uint64_t>(id_),
                         static_cast<std::uint64_t>(node) << 32U | ++connections_));
+    link.voter = world_.swarm.trouble == Swarm::Trouble::alias ? server.index() : node;
     server.accept(link.connection);
     event.kind = Readable::Kind::connected;
     event.connection = link.connection->id();

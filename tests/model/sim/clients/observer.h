@@ -61,6 +61,10 @@ class Observer {
   // A process adopts a detached lease. The new lease keeps the token of the detached one.
   void adopts(Process& process, Token token);
   void died(Process& process);
+  // Records a lease of a client that this observer does not follow.
+  void held_by_outsider(const std::string& name, core::Micros from, core::Micros until) {
+    history_.granted(from, "outsider", name, "outsider/" + std::to_string(from.count()), until);
+  }
 
   [[nodiscard]] const verify::History& history() const { return history_; }
   verify::Calls& calls() { return calls_; }

@@ -12,7 +12,8 @@ using core::Micros;
 
 Process::Process(World& world, Observer& observer, std::vector<std::unique_ptr<Server>>& servers,
                  std::vector<int> list, int id)
-    : world_(world),
+    : settings(world.swarm.settings()),
+      world_(world),
       observer_(observer),
       servers_(servers),
       list_(std::move(list)),
@@ -42,7 +43,7 @@ void Process::start(std::vector<std::string> names) {
   client::ClientConfig config;
   config.node_labels = std::move(names);
   config.prefix = "lock:";
-  config.guard = {world_.swarm.guard, world_.swarm.settings(), world_.swarm.grace, world_.swarm.named_for};
+  config.guard = {world_.swarm.guard, settings, world_.swarm.grace, world_.swarm.named_for};
   config.max_ttl = config.guard.on || world_.swarm.agents ? config.guard.settings.max_ttl : config.max_ttl;
   // In half of the processes, only two callers may wait for the same lock, and further calls fail. If some
   // calls take several locks, more callers wait at the same time. So the limit is always high in such runs.
@@ -93,6 +94,15 @@ void Process::freeze(Micros how_long) {
   }
 }
 
+void Process::slew(std::int64_t ppm, bool both) {
+  if (!alive() || world_.queue.now() < stopped_until_) return;
+  world_.trace(world_.queue.now(), name_, both ? "has clocks at ppm" : "is slewed by ppm", ppm);
+  clocks_.boot.slew(world_.queue.now(), ppm);
+  if (both) clocks_.raw.slew(world_.queue.now(), ppm);
+  if (wake_) wake_at(wake_wanted_);
+  arm();
+}
+
 void Process::die() {
   if (!alive()) return;
   world_.trace(world_.queue.now(), name_, "dies");
@@ -125,6 +135,7 @@ client::Random Process::random() {
 }
 
 void Process::wake_at(std::optional<core::Instant> at) {
+  wake_wanted_ = at;
   if (!at) {
     wake_.reset();
     return;

@@ -46,6 +46,8 @@ class Process final : public client::Host, public Listener, public Subscriber {
   void pause(core::Micros how_long);
   // Pauses the whole machine, as a suspended virtual machine: the process and its clocks stand still.
   void freeze(core::Micros how_long);
+  // Changes the rate of CLOCK_BOOTTIME, as NTP does, or that of both clocks.
+  void slew(std::int64_t ppm, bool both);
   void die();
   void partition(int node, core::Micros until, bool out, bool back);
 
@@ -65,6 +67,7 @@ class Process final : public client::Host, public Listener, public Subscriber {
   [[nodiscard]] bool is_old() const { return is_old_; }
   // The observer follows only the library. What an agent does is judged by the answers that its clients get.
   [[nodiscard]] bool is_agent() const { return is_agent_; }
+  core::DeploymentSettings settings;   // those of the swarm, unless they are changed before start()
   std::function<void()> before_death;  // may be empty
   [[nodiscard]] static bool is_old(const World& world, int id);
   [[nodiscard]] Dice& dice() { return dice_; }
@@ -89,7 +92,7 @@ class Process final : public client::Host, public Listener, public Subscriber {
   void read_clock(core::Node node) override;
   void mend(core::Node node, const core::GuardOrder& order) override;
   void write_voters(core::Node node, const core::Voters::Write& write) override;
-  void trim(core::Node node, std::string_view key, core::Millis longest) override;
+  void trim(core::Node node, std::string_view key, const core::DeploymentSettings& ours) override;
   void note_holder(core::Node /*node*/, const core::HolderNote& /*note*/) override {}  // it decides nothing
 
   // ---- Listener
@@ -108,7 +111,6 @@ class Process final : public client::Host, public Listener, public Subscriber {
     client::RequestTag tag;
     core::Request request;
     std::shared_ptr<const core::ValueTexts> texts;  // of the request; they outlive the process
-    core::Millis longest{0};                        // for trim: the longest life that the key may keep
     std::string key;
     core::GuardOrder mend;
     core::Voters::Write voters;
@@ -147,6 +149,7 @@ class Process final : public client::Host, public Listener, public Subscriber {
     core::Micros next_due = core::Micros::max();  // no request times out before this
     client::Silence silence;
     Way way;
+    int voter = 0;  // the node whose server answers here; another one if this address is an alias
     std::optional<core::SlotWatch> slot;
   };
   // An event that the process's event loop has not handled yet.
@@ -168,8 +171,9 @@ class Process final : public client::Host, public Listener, public Subscriber {
     AnswerPtr answer;  // for `reply`; for `connected`: the verification with which a connection begins
     client::RequestTag tag;
     Ask ask = Ask::request;
-    Cause why = Cause::none;  // for `unsent`; for `answers`: `none` if the server answered
-    HeardPtr heard;           // for `hand_over`
+    Cause why = Cause::none;              // for `unsent`; for `answers`: `none` if the server answered
+    std::optional<core::Reply> withheld;  // for `unsent`
+    HeardPtr heard;                       // for `hand_over`
   };
   // The subscription to the hand-over messages of one server.
   struct SubscriptionState {
@@ -205,6 +209,7 @@ class Process final : public client::Host, public Listener, public Subscriber {
   void ask(core::Node node, Outstanding&& what);
   // Asks the node about its state, for the guard. Returns when it asked.
   core::Instant ask_for_facts(core::Node node, Ask what);
+  bool withhold(int node, const Outstanding& what);
   void enqueue(Link& link, Outstanding&& what);
   void unanswered(int node, Ask ask, const client::RequestTag& tag, const core::Reply& why);
   void append_check(Link& link);
@@ -230,7 +235,8 @@ class Process final : public client::Host, public Listener, public Subscriber {
   World& world_;
   Observer& observer_;
   [[nodiscard]] Server& server(int node) const {
-    return *servers_[static_cast<std::size_t>(list_[static_cast<std::size_t>(node)])];
+    Server& named = *servers_[static_cast<std::size_t>(list_[static_cast<std::size_t>(node)])];
+    return named.alias_of() != nullptr ? *named.alias_of() : named;
   }
 
   std::vector<std::unique_ptr<Server>>& servers_;
@@ -256,6 +262,7 @@ class Process final : public client::Host, public Listener, public Subscriber {
   core::Micros stopped_until_{0};  // until when the process is paused, or busy with the last loop iteration
   core::Micros lag_{0};            // how long the current loop iteration has run
   core::Micros stolen_{0};         // for how long the process has not run, in total
+  std::optional<core::Instant> wake_wanted_;
   std::optional<core::Micros> wake_;
   core::Micros armed_ = core::Micros::max();  // when the next loop iteration is scheduled
   std::uint64_t next_token_ = 0;

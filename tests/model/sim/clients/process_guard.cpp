@@ -51,13 +51,12 @@ void Process::write_voters(core::Node node, const core::Voters::Write& write) {
   ask(node, std::move(o));
 }
 
-void Process::trim(core::Node node, std::string_view key, core::Millis longest) {
+void Process::trim(core::Node node, std::string_view key, const core::DeploymentSettings& /*ours*/) {
   preempt();
   Outstanding o;
   o.ask = Ask::trim;
   o.cap = core::Guard::kVerifyEvery;
   o.key = std::string(key);
-  o.longest = longest;
   ask(node, std::move(o));
 }
 
@@ -113,7 +112,8 @@ void Process::on_vote(int node, const Outstanding& o, const Answer& found) {
   // A server that is not on the list of nodes keeps nobody out. Nor does a slot's new owner, while the old one may vote.
   if (keep != nullptr && found.reply.kind == ReplyKind::granted && server(node).is_listed() &&
       (cluster_ == nullptr || server(node).may_vote()))
-    observer_.kept(*this, node, {token, found.share}, o.sent, keep->life);
+    observer_.kept(*this, links_[static_cast<std::size_t>(node)].voter, {token, found.share}, o.sent,
+                   keep->life);
   if (vote && world_.swarm.guard && found.reply.kind != ReplyKind::failed) {
     links_[static_cast<std::size_t>(node)].votes.push_back(
         {o.tag, token, found.reply, found.kept, o.timed_out, found.text});
@@ -136,7 +136,8 @@ void Process::on_check(int node, const Outstanding& o, const Answer& found) {
   client_->on_check(core::node_at(node), reading);
   for (const auto& vote : votes) {
     if (!is_agent_ && vote.reply.kind == ReplyKind::granted)
-      observer_.voted(node, vote.token, vote.tag, vote.kept, found.may_vote && reading.failed == Cause::none);
+      observer_.voted(link.voter, vote.token, vote.tag, vote.kept,
+                      found.may_vote && reading.failed == Cause::none);
     answer(node, vote.tag, vote.reply, vote.text);
   }
 }

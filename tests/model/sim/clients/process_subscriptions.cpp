@@ -96,7 +96,8 @@ void Process::on_hand_over(int node, const Heard& heard) {
                static_cast<std::uint32_t>(message.hand_over.heartbeat));
   const bool checked = reading && reading->failed == Cause::none;
   if (!is_agent_)
-    observer_.handed(node, message.hand_over, heard.may_vote && (checked || !world_.swarm.guard));
+    observer_.handed(world_.swarm.trouble == Swarm::Trouble::alias ? heard.server : node, message.hand_over,
+                     heard.may_vote && (checked || !world_.swarm.guard));
   client_->on_hand_over(core::node_at(node), message.key, message.hand_over, reading ? &*reading : nullptr);
 }
 

@@ -23,6 +23,7 @@ void RedisModel::read(core::Micros truth, Command from, Command to, core::Verifi
   auto& reading = found.reading;
   const auto has = [&](Command command) { return from <= command && command < to; };
   if (has(mget)) {
+    if (data.mark_is_corrupt) reading.mark_state = core::MarkState::garbled;
     if (data.mark) {
       reading.mark_state = core::MarkState::present;
       reading.mark = *data.mark;
@@ -69,16 +70,28 @@ core::MendResult RedisModel::mend(core::Micros truth, const core::GuardOrder& or
     mark = order.mark;
     return MendResult::done;
   }
-  const auto max_ttl = order.mark.settings.max_ttl;
+  if (order.why == core::Why::repair) {
+    const bool unchanged = mark == order.expected && data.voters == order.voters;
+    return unchanged && settling(truth) ? reconfigure(truth, order, percent) : MendResult::unneeded;
+  }
+  if (data.mark_is_corrupt) return MendResult::mismatched;
   if (mark) {
     if (mark->settings != order.mark.settings) return MendResult::mismatched;
     if (order.why == core::Why::lost && *mark == order.mark) return MendResult::unneeded;
   }
+  return reconfigure(truth, order, percent);
+}
+
+core::MendResult RedisModel::reconfigure(core::Micros truth, const core::GuardOrder& order, int percent) {
+  using core::MendResult;
+  auto& mark = data.mark;
+  const auto max_ttl = std::max(order.mark.settings.max_ttl, mark ? mark->settings.max_ttl : Millis{0});
   const Millis life = ((max_ttl * 101 + Millis{99}) / 100 + Millis{2} + order.grace) * percent / 100;
   const auto now = this->now(truth);
   const auto left = settling(truth) ? *data.settles_until - now : Millis{-2};
   if (order.why == core::Why::endless && left <= life) return MendResult::unneeded;
   if (order.why == core::Why::endless || left < life) data.settles_until = now + life;
+  data.mark_is_corrupt = false;
   mark = order.mark;
   return MendResult::done;
 }

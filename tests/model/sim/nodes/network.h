@@ -54,8 +54,8 @@ struct Flight {
   std::string key;
   core::GuardOrder mend;
   core::Voters::Write voters;
-  core::Millis longest{0};  // for trim: the longest life that the key may keep
-  core::Micros asked{0};    // when the client wanted to send it; the connection may have begun later
+  core::DeploymentSettings settings;  // of the client, for trim
+  core::Micros asked{0};  // when the client wanted to send it; the connection may have begun later
   core::Micros sent{0};
   bool by_old_client = false;
 };

@@ -122,9 +122,15 @@ record::ValueResult RedisModel::execute_value(core::Micros truth, const core::Va
   return result;
 }
 
-void RedisModel::trim(core::Micros truth, std::string_view key, Millis longest) {
+void RedisModel::trim(core::Micros truth, std::string_view key, const core::DeploymentSettings& ours,
+                      bool has_note) {
+  const auto entry = data.keys.find(key);
+  if (entry == data.keys.end() || !data.mark || data.mark->settings != ours) return;
+  const auto value = data.values.find(entry->second.owner);
+  const bool has_record = value != data.values.end() && now(truth) <= value->second.expires;
+  if (!entry->second.shared() && (has_record ? value->second.record.is_long() : !has_note)) return;
   record::LockRecord record = take(key);
-  record::trim(record, clock.read(truth), longest);
+  record::trim(record, clock.read(truth), core::longest_life(ours.max_ttl));
   put(key, std::move(record));
 }
 

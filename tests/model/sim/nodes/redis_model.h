@@ -48,6 +48,7 @@ class RedisModel {
     std::optional<core::Mark> mark;
     std::optional<core::Millis> settles_until;
     std::string voters{};  // the list of the nodes that vote
+    bool mark_is_corrupt = false;
     std::map<Token, Value> values{};
     std::map<Token, LongLock> long_locks{};
     // Ignores when counters and wait queues expire. No run takes as long as a counter lives, and the entries
@@ -103,13 +104,15 @@ class RedisModel {
   // Makes the node settle, or only renews its mark. `percent` is below 100 if the script is broken on
   // purpose: then the node settles for a shorter time.
   core::MendResult mend(core::Micros truth, const core::GuardOrder& order, int percent = 100);
+  // Makes the node settle under the order's mark, whatever mark it has.
+  core::MendResult reconfigure(core::Micros truth, const core::GuardOrder& order, int percent = 100);
   // Replaces the list of nodes if it is as expected. Returns the list that the node has then.
   std::string write_voters(const core::Voters::Write& write) {
     if (data.voters == write.expected) data.voters = write.text;
     return data.voters;
   }
-  // Shortens the life of a lock's key to `longest` if it is longer.
-  void trim(core::Micros truth, std::string_view key, core::Millis longest);
+  // Shortens a lease that outlives max_ttl. Holders' notes are not modelled, so the caller says whether there is one.
+  void trim(core::Micros truth, std::string_view key, const core::DeploymentSettings& ours, bool has_note);
   [[nodiscard]] bool settling(core::Micros truth) const;
 
   // Returns the lock's fencing counter if `owner` has the key, otherwise kNoFencing. Only the observer uses

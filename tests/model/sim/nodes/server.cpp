@@ -56,7 +56,7 @@ bool Server::publish(core::Waiter waiter, const RedisModel::Message& message) {
   for (const auto& subscription : subscriptions_) {
     if (subscription->waiter() != waiter || !subscription->counted()) continue;
     if (what == nullptr) {
-      Heard heard{message, may_vote()};
+      Heard heard{message, may_vote(), index_};
       if (is_migrating_ && heard.message.reading) heard.message.reading->failed = Cause::no_owner;
       what = std::make_shared<const Heard>(std::move(heard));
     }
@@ -142,7 +142,7 @@ Answer Server::ask(Connection& connection, const Flight& flight) {
       if (answer.mended == core::MendResult::done && flight.mend.settle) stepped_at_.reset();
       break;
     case Ask::trim:
-      if (!loading && !refuses && !demoted()) redis_.trim(now, flight.key, flight.longest);
+      if (!loading && !refuses && !demoted()) redis_.trim(now, flight.key, flight.settings, true);
       break;
     case Ask::voters:
       if (!loading && !refuses && !demoted()) answer.voters = redis_.write_voters(flight.voters);
@@ -187,6 +187,7 @@ void Server::note_lateness(const Connection& connection, const Flight& flight) {
 void Server::execute(Connection& connection, const Flight& flight) {
   const auto answer = ask(connection, flight);
   const auto now = world_.queue.now();
+  if (on_executed) on_executed(connection.process(), flight, answer);
   if (flight.to != RedisModel::all_commands) {
     world_.trace(now, "node", index_, "has read half of a check by connection", connection.id());
     connection.half = answer;

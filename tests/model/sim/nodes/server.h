@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -56,6 +57,13 @@ class Server {
   void step_clock(core::Micros by);
   void slew_clock(std::int64_t ppm);
   void slow_down(core::Micros how_long, core::Micros by);
+
+  // Lets this node's address lead to another server from now on, or to this one again if `to` is null.
+  void redirect(Server* to);
+  [[nodiscard]] Server* alias_of() const { return alias_of_; }
+  // Becomes a replica of another deployment's master, until it restarts.
+  void replicate_foreign_master();
+  std::function<void(int process, const Flight&, const Answer&)> on_executed;  // may be empty
 
   // ---- as a member of a cluster; see cluster.h
   [[nodiscard]] bool has_slot() const { return has_slot_; }
@@ -122,6 +130,7 @@ class Server {
   bool writable_replica_ = false;
   bool has_slot_ = true;
   bool is_migrating_ = false;
+  Server* alias_of_ = nullptr;
   bool off_ = false;
   bool settles_for_ever_ = false;
   RedisModel::Data saved_;

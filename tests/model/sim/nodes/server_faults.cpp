@@ -137,6 +137,26 @@ void Server::demote(Micros how_long, Server* source) {
   });
 }
 
+void Server::redirect(Server* to) {
+  world_.trace(world_.queue.now(), "the address of node", index_, "leads to node",
+               to != nullptr ? to->index_ : index_);
+  alias_of_ = to;
+  note_later_ends();
+  for (const auto& connection : connections()) connection->sever(false);
+  for (const auto& subscription : subscriptions_) subscription->sever(false);
+}
+
+void Server::replicate_foreign_master() {
+  if (state_ != State::up) return;
+  const core::Deployment theirs("foreign");
+  redis_.identity.master = writable_replica_ = false;
+  redis_.identity.history = new_id();
+  store({});
+  redis_.data.mark = {new_id(), redis_.identity.history, 0, {1, 1s, theirs}};
+  redis_.data.voters = core::format_voters({new_id(), 0, theirs, {0, 0, 0, {{{"elsewhere"}, false}}}});
+  forget("replicates a foreign master");
+}
+
 void Server::promote() {
   auto& self = redis_.identity;
   self.master = true;

@@ -20,6 +20,7 @@ namespace redlock::sim {
 struct Heard {
   RedisModel::Message message;
   bool may_vote = true;
+  int server = 0;
 };
 using HeardPtr = std::shared_ptr<const Heard>;
 

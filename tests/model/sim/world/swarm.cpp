@@ -86,8 +86,8 @@ void draw_creep(Dice& dice, Swarm& s) {
   s.creep_ppm = dice.between(14000, 16000);
 }
 
-// The guard treats a node's clock as wrong if its rate differs by more than 0.1 %. So with the guard, all
-// clocks stay within that limit.
+// The guard treats a node's clock as wrong if its rate differs from the others' by more than 0.1 %. So with the guard,
+// all clocks stay within that limit.
 constexpr std::int64_t kMostPpm = 450;
 
 void draw_guard(Dice& dice, Swarm& s) {
@@ -295,6 +295,8 @@ std::string Swarm::describe() const {
       << " crowd=" << crowd << " crowd_hold_us=" << us(crowd_hold) << " share_ppm=" << share_per_million
       << " permits=" << permits << " permits_vary=" << permits_vary << " old_ppm=" << old_per_million
       << " idle_us=" << us(idle_first);
+  if (trouble != Trouble::none)
+    out << " trouble=" << static_cast<int>(trouble) << " background=" << static_cast<int>(background);
   if (spares > 0) out << " spares=" << spares << " replace_us=" << us(replace_every);
   if (agents)
     out << " native_every=" << native_every << " long_ppm=" << long_per_million

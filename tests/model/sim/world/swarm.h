@@ -104,6 +104,29 @@ struct Swarm {
   core::Micros replace_every{0};  // a node is replaced by a spare server
   void use_lists(std::uint64_t seed);
 
+  // ---- misconfigured clients, a bad node and an operator: see troublemakers.h
+  enum class Trouble : std::uint8_t {
+    none,
+    client_settings,
+    client_clock,
+    node_clock,
+    alias,
+    corrupt_mark,
+    foreign_replica,
+    stray_mark,
+    stray_lease,
+    reconfiguration
+  };
+  // Which other faults happen: `network` includes those of processes, and `all` adds nodes that restart or lose data.
+  enum class Background : std::uint8_t { none, network, all };
+  Trouble trouble = Trouble::none;
+  Background background = Background::all;
+  void use_isolation(std::uint64_t seed);
+  // Whether ordinary processes may have outdated or wrong lists of nodes.
+  [[nodiscard]] bool lists_vary() const {
+    return spares > 0 && (trouble == Trouble::none || replace_every > core::Micros{0});
+  }
+
   // ---- nodes that are slots of a cluster: see cluster.h
   int masters = 0;  // of the cluster; 0: there is none
   core::Millis named_for = core::kNamedFor;

@@ -1,9 +1,10 @@
-// How a client notices that a node's clock was set (clock_offset.h). Clocks that only drift are never
-// reported. A clock that is set in many small steps is reported, too.
+// The interval that tracks the difference between two clocks (clock_offset.h), and what a client concludes from a single
+// node's clock (clock_watch.h). guard_clock_test.cpp has the cases with several nodes.
 #include "core/guard/clock_offset.h"
 
 #include <gtest/gtest.h>
 
+#include "core/guard/clock_watch.h"
 #include "unit/core/shorthand.h"
 
 namespace redlock::core::test {
@@ -11,68 +12,52 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Micros kWall{1'700'000'000'000'000};
-
-// The client asks for the node's time when its own clock shows `ours`. The answer takes `round_trip`, and the
-// node reads its clock after `share` per mille of that time. The node's clock is ahead by `off`.
-std::optional<Micros> sample(ClockOffset& clock, Micros ours, Micros round_trip, Micros off,
-                             int share = 500) {
-  return clock.sample(ours, ours + round_trip, kWall + ours + round_trip * share / 1000 + off);
+TEST(ClockOffset, ReportsTheDirectionOfAJumpAndStartsOver) {
+  ClockOffset offset;
+  EXPECT_EQ(offset.add({10ms, 12ms}, {}), Skew::none);
+  EXPECT_EQ(offset.add({13ms, 15ms}, {}), Skew::ahead);
+  EXPECT_EQ(offset.add({13ms, 15ms}, {}), Skew::none);
+  EXPECT_EQ(offset.compare({10ms, 12ms}, {-1ms, 1ms}), Skew::none) << "drift explains it";
+  EXPECT_EQ(offset.add({10ms, 12ms}, {}), Skew::behind);
 }
 
-TEST(ClockOffset, TheFirstSampleIsTaken) {
-  ClockOffset clock;
-  EXPECT_FALSE(clock.known());
-  EXPECT_FALSE(sample(clock, 10s, 4ms, 0us));
-  EXPECT_TRUE(clock.known());
-  EXPECT_LE(clock.low(), kWall);
-  EXPECT_GE(clock.high(), kWall);
-  EXPECT_EQ(clock.high() - clock.low(), 4ms);
+TEST(ClockOffset, ManySmallStepsAreReported) {
+  ClockOffset offset;
+  for (const Micros low : {0ms, 8ms, 16ms}) EXPECT_EQ(offset.add({low, low + 20ms}, {}), Skew::none);
+  EXPECT_EQ(offset.add({24ms, 44ms}, {}), Skew::ahead);
 }
 
-TEST(ClockOffset, HonestClocksNeverJump) {
-  for (const int ppm : {-900, -100, 0, 100, 900}) {
-    ClockOffset clock;
-    for (int i = 0; i < 5000; ++i) {
-      const Micros ours = 1s + i * 317ms;
+TEST(ClockWatch, HonestClocksRaiseNoDoubts) {
+  for (const int ppm : {-9900, -100, 0, 100, 9900}) {
+    ClockWatch watch(3, 30s);
+    for (int i = 0; i < 6000; ++i) {
       // Round trips of 0.1 to 50 ms. The node may read its clock at any moment in them.
+      const Micros sent = i / 3 * 317ms;
       const Micros round_trip{100 + (i * 7919) % 50000};
-      ASSERT_FALSE(sample(clock, ours, round_trip, ours * ppm / 1000000, (i * 31) % 1001)) << ppm << " " << i;
+      const Micros read = sent + round_trip * ((i * 31) % 1001) / 1000;
+      const Instant received = kStart + sent + round_trip;
+      watch.add(node_at(i % 3), {kStart + sent, received, read + read * ppm / 1000000}, received);
+      ASSERT_FALSE(watch.has_doubts()) << ppm << " " << i;
     }
   }
 }
 
-TEST(ClockOffset, AJumpIsReportedWithItsSizeAndSign) {
-  for (const Micros jump : {Micros{1h}, Micros{-1h}, Micros{20ms}, Micros{-20ms}}) {
-    ClockOffset clock;
-    sample(clock, 10s, 2ms, 0us);
-    const auto seen = sample(clock, 11s, 2ms, jump);
-    ASSERT_TRUE(seen) << jump.count();
-    EXPECT_NEAR(static_cast<double>(seen->count()), static_cast<double>(jump.count()), 5000.0);
-    EXPECT_FALSE(sample(clock, 12s, 2ms, jump)) << "from there on it is what is known";
-  }
+// Samples a single node twice, a second apart. In between, its clock gains `gain`.
+ClockFindings after_gain(Micros gain) {
+  ClockWatch watch(1, 30s);
+  const Instant later = kStart + 1s;
+  watch.add(node_at(0), {kStart, kStart, 0s}, kStart);
+  watch.add(node_at(0), {later, later, 1s + gain}, later);
+  return watch.investigate(NodeSet::first(1), later);
 }
 
-TEST(ClockOffset, AJumpShorterThanTheRoundTripIsNotReported) {
-  ClockOffset clock;
-  sample(clock, 10s, 500ms, 0us);
-  EXPECT_FALSE(sample(clock, 10s + 600ms, 500ms, 200ms));
-}
-
-// Each step of the node's clock is smaller than the round trip. So the client cannot notice it by comparing
-// one sample with the next.
-TEST(ClockOffset, ManySmallStepsAreReported) {
-  ClockOffset clock;
-  bool seen = false;
-  for (int i = 0; i < 100 && !seen; ++i) seen = sample(clock, 10s + i * 100ms, 20ms, i * 5ms).has_value();
-  EXPECT_TRUE(seen);
-}
-
-TEST(ClockOffset, AfterALongSilenceMoreDriftIsAllowed) {
-  ClockOffset clock;
-  sample(clock, 10s, 2ms, 0us);
-  EXPECT_FALSE(sample(clock, 10s + 1h, 2ms, 3s));
-  EXPECT_TRUE(sample(clock, 11s + 1h, 2ms, 6s));
+TEST(ClockWatch, ASingleNodeSettlesOnlyIfItMayHaveDroppedKeys) {
+  EXPECT_EQ(after_gain(9ms).own, Skew::none);
+  EXPECT_TRUE(after_gain(9ms).faulty.empty());
+  EXPECT_EQ(after_gain(-70ms).own, Skew::ahead);
+  EXPECT_TRUE(after_gain(-70ms).faulty.empty());
+  EXPECT_EQ(after_gain(70ms).own, Skew::behind);
+  EXPECT_FALSE(after_gain(70ms).faulty.empty());
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// How the guard finds out whose clock jumped (guard_clock.cpp): that of one node, of several nodes, or the
+// How the guard finds out whose clock jumped (clock_watch.h): that of one node, of several nodes, or the
 // client's own. If the client's own clock stood still, the clocks of all nodes seem to jump ahead.
 #include "unit/core/guard/guard_driver.h"
 
@@ -98,14 +98,87 @@ TEST_F(GuardClockTest, StepsOfDifferentSizesAreThoseOfTheNodes) {
   for (const auto& node : nodes) EXPECT_TRUE(node.settling);
 }
 
-// The clocks of all nodes were set back by the same amount. The client's own clock cannot be the cause: if it
-// had stood still, the others would seem to jump ahead.
-TEST_F(GuardClockTest, StepsBackAreNeverThoseOfOurOwnClock) {
+// No key expires early when clocks go back, and our own clock may have run ahead instead.
+TEST_F(GuardClockTest, IfAllClocksFallBehindAlikeNoNodeSettles) {  // I2
   all_ready();
   for (auto& node : nodes) node.clock -= 1h;
   pass(3s);
-  for (const auto& node : nodes) EXPECT_TRUE(node.settling);
+  for (const auto& node : nodes) EXPECT_FALSE(node.settling);
+  EXPECT_EQ(check(0).cause, Cause::own_clock);
   EXPECT_EQ(stops, 0);
+}
+
+class GuardClockRate : public GuardTest {
+ protected:
+  void SetUp() override { all_ready(); }
+  // Takes a lock every 100 ms for 5 s. In each step, `drift` moves the clocks. Returns the nodes that always voted.
+  template <class Drift>
+  NodeSet work(Drift&& drift) {
+    NodeSet voted = NodeSet::first(5);
+    for (int step = 0; step < 50; ++step) {
+      now = now + 100ms;
+      drift();
+      for (int i = 0; i < 5; ++i)
+        if (check(i) != kCounts) voted.remove(node_at(i));
+      guard.on_wake(now, in_use, commands);
+      obey();
+    }
+    return voted;
+  }
+  // Our clocks gain this much. The fake nodes derive their time from ours, so they must lose it.
+  void gain(Micros boot, Micros raw) {
+    now = {now.boot + boot, now.raw + raw};
+    for (auto& node : nodes) node.clock -= boot;
+  }
+  [[nodiscard]] NodeSet settling() const {
+    return NodeSet::first(5).where(
+        [&](Node node) { return nodes[static_cast<std::size_t>(index(node))].settling; });
+  }
+};
+
+TEST_F(GuardClockRate, WithinOnePercentNothingHappens) {  // I2
+  for (const Micros by : {1000us, -1000us}) EXPECT_EQ(work([&] { gain(by, by); }).count(), 5) << by.count();
+}
+
+TEST_F(GuardClockRate, NtpMaySlewOurClockAtAnyRate) {  // I2
+  for (const Micros by : {10ms, -10ms}) EXPECT_EQ(work([&] { gain(by, 0us); }).count(), 5) << by.count();
+}
+
+TEST_F(GuardClockRate, OurFastClockStopsOnlyUs) {  // I2
+  work([&] { gain(7ms, 7ms); });
+  EXPECT_EQ(check(0).cause, Cause::own_clock);
+  EXPECT_GT(found_fast, 0);
+  EXPECT_TRUE(settling().empty());
+  pass(kMaxTtl + 2s);
+  EXPECT_EQ(check(0), kCounts);
+}
+
+TEST_F(GuardClockRate, OurSlowClockEndsOurLeases) {  // I2
+  work([&] { gain(-7ms, -7ms); });
+  EXPECT_EQ(check(0).cause, Cause::own_clock);
+  EXPECT_GT(stops, 0);
+  EXPECT_TRUE(settling().empty());
+}
+
+TEST_F(GuardClockRate, AFastNodeCostsOneVoteAndFewRequests) {  // I3
+  verifications = 0;
+  EXPECT_EQ(work([&] { nodes[2].clock += 8ms; }), NodeSet::first(5) - NodeSet::of(node_at(2)));
+  EXPECT_EQ(settling(), NodeSet::of(node_at(2)));
+  EXPECT_LE(verifications, 5 * 5 * 3);
+}
+
+// Each step is smaller than a round trip, and the rate is within the 1 % that we allow against our own clock.
+TEST_F(GuardClockRate, ACreepingNodeIsFoundByComparisonWithTheOthers) {  // S7
+  work([&] { nodes[2].clock += 300us; });
+  EXPECT_EQ(settling(), NodeSet::of(node_at(2)));
+}
+
+TEST_F(GuardClockRate, AFastHostWithUsAndANodeDoesNotStopTheOtherNodes) {  // I2
+  work([&] {
+    gain(7ms, 7ms);
+    nodes[2].clock += 7ms;
+  });
+  EXPECT_EQ(settling(), NodeSet::of(node_at(2)));
 }
 
 TEST_F(GuardClockTest, ASecondStepWhileTheNodeSettlesMakesItSettleAgain) {

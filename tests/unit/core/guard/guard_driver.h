@@ -105,6 +105,7 @@ class GuardTest : public testing::Test {
       commands.clear();
       for (const GuardCommand& command : given) {
         if (command.kind == GuardCommand::Kind::clock_stopped) ++stops;
+        if (command.kind == GuardCommand::Kind::clock_fast) ++found_fast;
         if (command.kind == GuardCommand::Kind::verify) verify(index(command.node));
         if (command.kind == GuardCommand::Kind::read_clock) read_clock(index(command.node));
         if (command.kind != GuardCommand::Kind::mend) continue;
@@ -141,6 +142,7 @@ class GuardTest : public testing::Test {
   GuardCommands commands;
   Instant now = kStart;
   int stops = 0;
+  int found_fast = 0;
   bool in_use = true;  // the client of the guard
   int clock_readings = 0;
   int verifications = 0;

@@ -133,36 +133,48 @@ TEST_F(GuardTest, ANewConnectionNeedsAVerificationOfItsOwn) {
   EXPECT_EQ(check(0).cause, Cause::unverified);
 }
 
-TEST_F(GuardTest, OtherDeploymentSettingsOnOneNodeVoidAllVotes) {
+// marks_test.cpp shows what such a node means for the votes of the others.
+TEST_F(GuardTest, ANodeWithOtherSettingsOrACorruptMarkDoesNotVoteAndIsLeftAlone) {
   all_ready();
   for (const DeploymentSettings& settings : {DeploymentSettings{3, kMaxTtl, Deployment("default")},
                                              DeploymentSettings{5, 11s, Deployment("default")},
                                              DeploymentSettings{5, kMaxTtl, Deployment("shop")}}) {
-    const Mark ours = nodes[4].mark;
     nodes[4].mark.settings = settings;
     EXPECT_EQ(check(4).cause, Cause::mismatch);
-    EXPECT_EQ(check(0).cause, Cause::mismatch) << "on any node";
-    EXPECT_EQ(guard.foreign_settings(node_at(4)), settings);
-    EXPECT_EQ(guard.foreign_settings(node_at(0)), std::nullopt);
-    EXPECT_TRUE(obey().empty()) << "and is left alone";
-    nodes[4].mark = ours;
+    EXPECT_TRUE(obey().empty());
+    nodes[4].mark.settings = kSettings;
     EXPECT_EQ(check(4), kCounts);
-    EXPECT_EQ(check(0), kCounts);
-    obey();
   }
   nodes[4].mark_state = MarkState::garbled;
-  EXPECT_EQ(check(4).cause, Cause::mismatch);
+  EXPECT_EQ(check(4).cause, Cause::unverified);
   EXPECT_TRUE(obey().empty());
 }
 
-TEST_F(GuardTest, TwoNodesWithOneRunIdAreOneServerAndNoVoteCounts) {
+TEST_F(GuardTest, AnAliasCostsOneVote) {  // S6, I3
+  nodes[3].clock += 1h;
   all_ready();
   guard.disconnected(node_at(1), now);
-  nodes[1].run_id = nodes[0].run_id;
+  nodes[1] = nodes[3];
   connect(1);
-  for (int i = 0; i < 5; ++i) EXPECT_EQ(check(i).cause, Cause::same_server) << i;
-  guard.disconnected(node_at(1), now);
-  EXPECT_EQ(check(0), kCounts);
+  pass(5s);
+  EXPECT_EQ(check(1).cause, Cause::same_server);
+  for (const int i : {0, 2, 3, 4}) EXPECT_EQ(check(i), kCounts) << i;
+  EXPECT_FALSE(nodes[1].settling) << "the other server's clock is not mistaken for a step";
+}
+
+TEST_F(GuardTest, AnAliasInheritsTheVoteOnlyAfterMaxTtl) {  // S6
+  all_ready();
+  nodes[1] = nodes[3];
+  connect(1);
+  guard.disconnected(node_at(3), now);
+  pass(2s);
+  connect(3);
+  EXPECT_EQ(check(3), kCounts) << "a short interruption does not move the vote";
+  guard.disconnected(node_at(3), now);
+  pass(kMaxTtl - 1s);
+  EXPECT_NE(check(1), kCounts);
+  pass(3s);
+  EXPECT_EQ(check(1), kCounts);
 }
 
 // A server may return under the address of another node. Its votes under the old address may still count, so

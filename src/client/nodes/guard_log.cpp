@@ -1,0 +1,89 @@
+#include "client/nodes/guard_log.h"
+
+#include <chrono>
+
+#include "core/base/duration_text.h"
+#include "redlock/duration.h"
+
+namespace redlock::client {
+namespace {
+
+// Returns true, and notes the time, unless the message was logged within the last minute.
+bool claim_log_turn(std::optional<core::Instant>& logged_at, core::Instant now) {
+  if (logged_at && core::elapsed(*logged_at, now) < std::chrono::minutes{1}) return false;
+  logged_at = now;
+  return true;
+}
+
+std::string settings_text(const core::DeploymentSettings& settings) {
+  return std::to_string(settings.nodes) + (settings.nodes == 1 ? " node" : " nodes") + ", max_ttl " +
+         format_duration(settings.max_ttl) + ", deployment " + std::string(settings.deployment.view());
+}
+
+std::string why_it_settles(const core::GuardOrder& order) {
+  if (order.why == core::Why::repair)
+    return "repairing a mark left by a client with other settings (" +
+           settings_text(order.expected.settings) + ")";
+  if (order.why == core::Why::endless) return "it settled for much too long, and begins anew";
+  if (order.expected == core::Mark{}) return "it has no guard: it is new, or was emptied";
+  if (order.of_slot) return "its slot has a new owner, or its master was restarted or resharded";
+  if (order.why == core::Why::again)
+    return "it evicted keys, or its clock was stepped or runs at the wrong rate";
+  return order.expected.server != order.mark.server ? "it was restarted" : "it was a replica meanwhile";
+}
+
+}  // namespace
+
+void GuardLog::write(LogLevel level, core::Node node, const std::string& text) const {
+  if (config_.log)
+    config_.log(level,
+                "node " + config_.node_labels[static_cast<std::size_t>(core::index(node))] + ": " + text);
+}
+
+void GuardLog::order(core::Node node, const core::GuardOrder& order, core::Instant now) {
+  if (!order.settle)
+    return write(LogLevel::info, node,
+                 "a replica was attached or its counters were reset; nothing was forgotten");
+  auto& logged_at = node_logged_at_[static_cast<std::size_t>(core::index(node))];
+  if (order.why == core::Why::again && !claim_log_turn(logged_at, now)) return;
+  write(LogLevel::warning, node,
+        why_it_settles(order) + "; it does not vote for " +
+            core::duration_text(core::settle_time(config_.max_ttl, order.grace)));
+}
+
+void GuardLog::own_clock(bool is_fast, core::Instant now) {
+  if (!config_.log || !claim_log_turn(clock_logged_at_, now)) return;
+  config_.log(LogLevel::warning,
+              std::string("the clock of this machine ") +
+                  (is_fast ? "runs more than 1 % faster" : "stood still, or runs more than 1 % slower") +
+                  " than those of the nodes; this client loses its leases, and gets no lock until the clocks "
+                  "have agreed for " +
+                  core::duration_text(core::longest_life(config_.max_ttl)));
+}
+
+void GuardLog::unusable(core::NodeSet aliases, core::NodeSet corrupt) {
+  (aliases - unusable_).each([&](core::Node node) {
+    write(LogLevel::warning, node,
+          "it is the same server as another node, so it has no vote; check its address");
+  });
+  (corrupt - unusable_).each([&](core::Node node) {
+    write(LogLevel::warning, node,
+          "its mark is corrupt, so it has no vote; repair it with 'redlock init --heal'");
+  });
+  unusable_ = aliases | corrupt;
+}
+
+std::string explain_mismatch(const ClientConfig& config, const core::Marks& marks, core::Node node) {
+  if (marks.conflicts().has(node))
+    return "its guard says " + settings_text(marks.found(node).reading.mark.settings) +
+           "; this client says " + settings_text(config.guard.settings);
+  std::string others;
+  (marks.conflicts() | marks.corrupt()).each([&](core::Node other) {
+    (others += others.empty() ? "" : ", ") +=
+        config.node_labels[static_cast<std::size_t>(core::index(other))];
+  });
+  return "its own guard is this client's, but that of " + (others.empty() ? "another node" : others) +
+         " is of another deployment";
+}
+
+}  // namespace redlock::client

@@ -1,0 +1,259 @@
+#include "model/sim/isolation/troublemakers.h"
+
+#include <algorithm>
+#include <chrono>
+#include <numeric>
+
+namespace redlock::sim {
+
+using namespace std::chrono_literals;
+using core::Micros;
+using core::Millis;
+using Trouble = Swarm::Trouble;
+using Background = Swarm::Background;
+
+namespace {
+
+constexpr int kFirstTroublemaker = 500;  // above the ids of the ordinary processes
+constexpr std::int64_t kBrokenPpm = 100000;
+constexpr std::int64_t kPromisedPpm = 9500;  // with the nodes' own error, this stays within 1 %
+
+}  // namespace
+
+Troublemakers::Troublemakers(World& world, Observer& observer, std::vector<std::unique_ptr<Server>>& servers)
+    : world_(world),
+      swarm_(world.swarm),
+      observer_(observer),
+      unchecked_(world),
+      servers_(servers),
+      dice_(world.dice_for(World::Luck::isolation, 0)),
+      operator_(world, servers),
+      nodes_(static_cast<std::size_t>(swarm_.nodes)),
+      settings_(swarm_.settings()) {
+  std::iota(nodes_.begin(), nodes_.end(), 0);
+  operator_.on_healed = [this] { check_no_stray_lease(); };
+}
+
+void Troublemakers::plan() {
+  for (const auto& server : servers_)
+    server->on_executed = [this, &server](int process, const Flight& flight, const Answer& answer) {
+      check_write(*server, process, flight, answer);
+    };
+  const bool has_outage =
+      swarm_.trouble == Trouble::stray_lease || swarm_.trouble == Trouble::reconfiguration;
+  if (swarm_.background == Background::none && !has_outage) add_canary(start(nodes_, settings_));
+  if (dice_.chance(300000)) repeat(4s, [this] { operator_.break_lock(nodes_, "lock:n0"); });
+  if (swarm_.trouble == Trouble::reconfiguration)
+    return world_.queue.after(dice_.between(1ms, 1s), [this] { reconfigure(); });
+  if (swarm_.trouble == Trouble::client_settings || dice_.chance(200000))
+    repeat(1s, [this] { start_misconfigured(); });
+  if (swarm_.trouble == Trouble::client_clock ||
+      (swarm_.trouble != Trouble::node_clock && dice_.chance(200000)))
+    start_with_wrong_clock();
+  repeat(2s, [this] { disturb_node(); });
+  // With a canary, the clients must get by without the operator.
+  if (canaries_.empty() && swarm_.replace_every == 0us)
+    repeat(3s, [this] { operator_.restore(nodes_, settings_); });
+}
+
+void Troublemakers::repeat(Micros max_pause, const std::function<void()>& what) {
+  world_.queue.after(dice_.between(1ms, max_pause), [=, this] {
+    if (world_.calm()) return;
+    what();
+    repeat(max_pause, what);
+  });
+}
+
+// ---- clients ---------------------------------------------------------------------------------------------
+
+Process& Troublemakers::start(const std::vector<int>& list, const core::DeploymentSettings& settings) {
+  const int id = kFirstTroublemaker + static_cast<int>(processes_.size());
+  Process& process = processes_.try_emplace(id, world_, unchecked_, servers_, list, id).first->second;
+  process.settings = {static_cast<std::uint8_t>(list.size()), settings.max_ttl, settings.deployment};
+  world_.trace(world_.queue.now(), process.name(), "starts with nodes", list.size(), "max_ttl",
+               settings.max_ttl.count(), settings.deployment.view());
+  process.start(node_names(list));
+  return process;
+}
+
+// Lets the process compete with the correct clients for their first lock.
+Caller& Troublemakers::contend(Process& process) {
+  Caller::Plan plan{"n0", {.ttl = process.settings.max_ttl, .wait = Millis{dice_.between(0, 1) * 1000}}};
+  plan.options.want_time_left = true;
+  plan.options.fencing = swarm_.fenced_per_million > 0;
+  plan.hold = dice_.skewed(4s);
+  plan.pause = dice_.between(50ms, 400ms);
+  if (swarm_.trouble != Trouble::reconfiguration && dice_.coin()) plan.sharing = core::Sharing::readers;
+  return callers_.emplace_back(process, plan);
+}
+
+void Troublemakers::add_canary(Process& process) {
+  const AcquireOptions options{.ttl = swarm_.max_ttl, .wait = 0ms};
+  canaries_.push_back(
+      &callers_.emplace_back(process, Caller::Plan{"held-" + process.name(), options, 1h, 1ms}));
+  canaries_.push_back(
+      &callers_.emplace_back(process, Caller::Plan{"free-" + process.name(), options, 1ms, 200ms}));
+}
+
+// A client with one wrong setting. It names two nodes or more, so it can know that it is wrong.
+void Troublemakers::start_misconfigured() {
+  std::vector<int> list = nodes_;
+  core::DeploymentSettings wrong = settings_;
+  switch (dice_.below(5)) {
+    case 0:
+      wrong.max_ttl /= dice_.between(2, 10);
+      break;
+    case 1:
+      wrong.max_ttl *= dice_.between(2, 5);
+      break;
+    case 2:
+      wrong.deployment = core::Deployment("other");
+      break;
+    case 3:
+      list.resize(2 + dice_.below(list.size() - 2));
+      break;
+    default:
+      list.push_back(swarm_.nodes);
+  }
+  Process& process = start(list, wrong);
+  contend(process);
+  world_.queue.after(dice_.between(1ms, 2s), [&process] { process.die(); });
+}
+
+void Troublemakers::start_with_wrong_clock() {
+  Process& process = start(nodes_, settings_);
+  const bool by_ntp = dice_.chance(300000);  // which slews only one of the two clocks
+  const std::int64_t limit = by_ntp || dice_.chance(700000) ? kBrokenPpm : kPromisedPpm;
+  const bool must_work = by_ntp || limit == kPromisedPpm;
+  if (must_work && !canaries_.empty()) add_canary(process);
+  contend(process);
+  repeat(dice_.between(100ms, 2s),
+         [=, this, &process] { process.slew(dice_.between(-limit, limit), !by_ntp); });
+}
+
+// A health check that names node 0 alone. If it `votes_at_once`, somebody has run `redlock init` with its settings.
+void Troublemakers::start_stray_client(bool votes_at_once) {
+  const core::DeploymentSettings theirs{1, swarm_.max_ttl * dice_.between(1, 2), settings_.deployment};
+  RedisModel& redis = servers_.front()->redis();
+  if (votes_at_once && !redis.data.mark)
+    redis.data.mark = {redis.identity.run_id, redis.identity.history, redis.identity.lost, theirs};
+  Process& process = start({0}, theirs);
+  strays_.push_back(&contend(process));
+}
+
+// ---- the bad node, and new settings ----------------------------------------------------------------------
+
+void Troublemakers::disturb_node() {
+  Server& bad = *servers_.front();
+  switch (swarm_.trouble) {
+    case Trouble::client_settings:
+      if (swarm_.replace_every == 0us) bad.flush();
+      return;
+    case Trouble::node_clock:
+      ++node_clock_changes_;
+      return bad.slew_clock(dice_.between(-kBrokenPpm, kBrokenPpm));
+    case Trouble::alias:
+      return bad.redirect(bad.alias_of() == nullptr || dice_.coin() ? servers_[1].get() : nullptr);
+    case Trouble::corrupt_mark:
+      bad.redis().data.mark.reset();
+      bad.redis().data.mark_is_corrupt = true;
+      return;
+    case Trouble::foreign_replica:
+      return bad.replicate_foreign_master();
+    case Trouble::stray_mark:
+    case Trouble::stray_lease:
+      if (!strays_.empty()) return;
+      bad.flush();
+      return start_stray_client(swarm_.trouble == Trouble::stray_lease);
+    default:
+      return;
+  }
+}
+
+// Keeps some of the nodes, may add the spare servers, and changes max_ttl. The ordinary processes keep the old settings.
+void Troublemakers::reconfigure() {
+  nodes_.resize(1 + dice_.below(nodes_.size()));
+  for (int spare = dice_.coin() ? swarm_.spares : 0; spare > 0; --spare)
+    nodes_.push_back(swarm_.nodes + spare - 1);
+  settings_.nodes = static_cast<std::uint8_t>(nodes_.size());
+  settings_.max_ttl = dice_.coin() ? settings_.max_ttl / 4 : settings_.max_ttl + 100ms;
+  operator_.reconfigure(nodes_, settings_);
+  // As the runbook says, hosts get the new settings once the command has succeeded.
+  repeat(300ms, [this] {
+    const bool is_done = std::all_of(nodes_.begin(), nodes_.end(), [this](int i) {
+      return servers_[static_cast<std::size_t>(i)]->introduce().reading.mark.settings == settings_;
+    });
+    if (!is_done) operator_.restore(nodes_, settings_);
+    if (is_done && successors_.empty()) successors_.push_back(&contend(start(nodes_, settings_)));
+  });
+}
+
+bool Troublemakers::finish() {
+  check_canaries();
+  check_successors();
+  for (auto& [id, process] : processes_) process.die();
+  if (swarm_.trouble == Trouble::reconfiguration) return false;
+  Server& bad = *servers_.front();
+  if (swarm_.trouble == Trouble::node_clock) bad.slew_clock(0);
+  if (swarm_.trouble == Trouble::foreign_replica) bad.crash(1ms, Server::Memory::none);
+  // Late requests of the dead processes arrive first. An alias stays: the clients must make progress in spite of it.
+  world_.queue.run_until(world_.queue.now() + swarm_.late_most + swarm_.outage_most + 10ms);
+  while (swarm_.replace_every == 0us && operator_.restore(nodes_, settings_))
+    world_.queue.run_until(world_.queue.now() + 100ms);
+  // Clients refuse until they have read the new marks, for which they may have to replace a silent connection.
+  world_.queue.run_until(world_.queue.now() + (swarm_.background == Background::none ? 2s : 15s));
+  return true;
+}
+
+// ---- checks ----------------------------------------------------------------------------------------------
+
+void Troublemakers::check_write(const Server& server, int process, const Flight& flight,
+                                const Answer& answer) {
+  const auto found = processes_.find(process);
+  // These processes are killed, so their keys stay until they expire.
+  if (found != processes_.end()) world_.very_late.insert(core::token_of(flight.request));
+  const bool settles =
+      flight.ask == Ask::mend && flight.mend.settle && answer.mended == core::MendResult::done;
+  if (settles && flight.mend.why == core::Why::repair) check_no_stray_lease();
+  if (swarm_.background == Background::all || swarm_.trouble == Trouble::reconfiguration ||
+      server.index() >= swarm_.nodes)
+    return;
+  const std::string what = "p" + std::to_string(process) + " on node " + std::to_string(server.index());
+  // A client that reaches a server only through the alias sees a step of that node's clock.
+  const bool is_healthy =
+      server.index() != 0 && (swarm_.trouble != Trouble::alias || swarm_.background == Background::none);
+  if (settles && is_healthy) observer_.fault("I2: a healthy node was made to settle: " + what);
+  if (found == processes_.end() || found->second.settings == settings_ || found->second.settings.nodes == 1)
+    return;
+  const bool asks_for_vote = flight.ask == Ask::request && core::is_vote(flight.request);
+  if (settles ||
+      (server.index() != 0 && (asks_for_vote || flight.ask == Ask::trim || flight.ask == Ask::voters)))
+    observer_.fault("I1: a client with other settings wrote: " + what);
+}
+
+// A restart of node 0 lets it settle although the stray client has a lease: see docs/concepts/safety.md.
+void Troublemakers::check_no_stray_lease() {
+  if (swarm_.background == Background::all) return;
+  for (const Caller* stray : strays_)
+    if (stray->holds_at(world_.queue.now()))
+      observer_.fault("I5: node 0 got our settings while a lease under its old ones was valid");
+}
+
+// When two nodes' clocks first disagree, the client cannot know which is wrong, and discards one round of votes.
+void Troublemakers::check_canaries() {
+  for (std::size_t i = 0; i < canaries_.size(); ++i) {
+    const Caller& canary = *canaries_[i];
+    const std::size_t allowed = i % 2 == 0 ? 0 : node_clock_changes_;
+    if (canary.held().empty()) observer_.fault("I3: a correct client never got its lock");
+    if (canary.errors().size() > allowed)
+      observer_.fault("I3: a correct client was disturbed at " + canary.errors().front());
+  }
+}
+
+void Troublemakers::check_successors() {
+  for (const Caller* successor : successors_)
+    for (const auto& [from, until] : successor->held())
+      observer_.held_by_outsider("n0", from, std::min(until, world_.queue.now()));
+}
+
+}  // namespace redlock::sim
