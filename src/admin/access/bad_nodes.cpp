@@ -7,10 +7,10 @@
 namespace redlock::admin {
 namespace {
 
-// Whether the server's copy of the list says that it is the node with this name.
+// Whether the server's copy of the list says that it is the node that was first listed under this name.
 bool answers_to(const NodeProbe& probe, const std::string& name) {
   const auto copy = core::parse_voters(probe.found.voters.value_or(""));
-  return copy && copy->place && copy->place == copy->list.find(name);
+  return copy && copy->place && copy->list.nodes[*copy->place].names.front() == name;
 }
 
 }  // namespace

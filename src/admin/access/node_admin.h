@@ -58,6 +58,8 @@ struct ClockAnswer {
 
 // The arguments of NodeAdmin::write_mark().
 struct MarkOrder {
+  // If set, only this order of core::Why::repair is carried out. Only Redis servers can be repaired.
+  std::optional<core::GuardOrder> repair;
   core::Mark mark;
   std::string expected;  // the mark that the node has now, as NodeProbe::mark; empty if it has none
   // If true, overwrite the mark whatever deployment settings it has, and make the node settle. If false, the node is

@@ -162,7 +162,7 @@ bool is_healable(const NodeProbe& probe, const std::vector<NodeProbe>& all) {
 std::string mismatch_text(const NodeProbe& probe, const core::DeploymentSettings& ours) {
   const core::Reading& reading = probe.found.reading;
   if (reading.mark_state == core::MarkState::garbled)
-    return "its " + probe.mark_name + " holds what no guard wrote";
+    return "its mark is corrupt: the " + probe.mark_name + " holds what no guard wrote";
   return "it is marked for " + text_of(reading.mark.settings) + "; we are " + text_of(ours) +
          (probe.repairable ? "; the next client repairs that while the node settles" : "") +
          (probe.stranger ? "; it is not on the list of the nodes that vote" : "");

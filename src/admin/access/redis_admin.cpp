@@ -233,7 +233,9 @@ class RedisAdmin final : public NodeAdmin {
 
   void write_mark(const MarkOrder& order, Done<MarkAnswer> done) override {
     Question question{{}, 1};
-    if (order.reconfigure) {
+    if (order.repair) {
+      redis::append_mend(question.resp, *order.repair);
+    } else if (order.reconfigure) {
       core::GuardOrder mend;
       mend.mark = order.mark;
       mend.grace = order.grace;

@@ -40,9 +40,10 @@ void check_clocks(const std::vector<NodeFacts>& nodes, Findings& out) {
       out.add(
           Severity::error, "clocks-apart", node,
           what + ", more than a quarter of max_ttl: fencing tokens may run backwards after a loss of memory",
-          "run NTP (chrony) there; let it slew, since a step makes the node settle");
+          "run NTP (chrony) there; let it slew with maxslewrate 400, since a step makes the node settle");
     else
-      out.add(Severity::warning, "clocks-apart", node, what, "run NTP (chrony) there, and let it slew");
+      out.add(Severity::warning, "clocks-apart", node, what,
+              "run NTP (chrony) there, and let it slew with maxslewrate 400");
   }
 }
 

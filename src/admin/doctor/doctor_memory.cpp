@@ -76,6 +76,7 @@ void check_state(const NodeFacts& node, Findings& out) {
     case GuardState::mismatched:
       return out.add(Severity::error, "guard-mismatch", node,
                      mismatch_text(probe, settings_of(out.options)) + consequence(probe),
+                     "check that its address leads to the right server, and "
                      "give all clients the same nodes, max_ttl and deployment; if most nodes have ours: "
                      "redlock init --heal NODE; to change them for all: redlock init --reconfigure");
     case GuardState::evicting:

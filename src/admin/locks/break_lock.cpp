@@ -54,8 +54,8 @@ bool has_key(const NodeKey& key) {
 
 class Breaker {
  public:
-  Breaker(OneShot& shot, const ClientOptions& options, const LockName& name, const BreakOptions& call)
-      : shot_(shot), options_(options), name_(name), call_(call) {}
+  Breaker(OneShot& shot, ClientOptions options, const LockName& name, const BreakOptions& call)
+      : shot_(shot), options_(std::move(options)), name_(name), call_(call) {}
 
   expected<Break, Error> run();
 
@@ -66,6 +66,7 @@ class Breaker {
   [[nodiscard]] std::size_t number_broken() const;
   [[nodiscard]] std::vector<NodeReport> reports() const;
   std::optional<Error> probe_first();
+  void read_marks();
   void take_over(Millis life);
   void read(TakenOver taken, BrokenKey& key);
   [[nodiscard]] Error not_enough() const;
@@ -74,7 +75,8 @@ class Breaker {
   void finish(bool waited);
 
   OneShot& shot_;
-  const ClientOptions& options_;
+  ClientOptions options_;
+  std::vector<bool> aliases_;
   const LockName& name_;
   const BreakOptions& call_;
   TakeOver request_;
@@ -157,6 +159,22 @@ std::optional<Error> Breaker::probe_first() {
   return std::nullopt;
 }
 
+// The nodes' max_ttl applies, not this client's: too long a one would block the lock for everybody (rule I1). One server
+// must not count twice, either.
+void Breaker::read_marks() {
+  std::vector<Millis> marked;
+  std::vector<core::ServerId> servers;
+  for (const NodeProbe& probe : probe_nodes(shot_, options_)) {
+    aliases_.push_back(!probe.same_as.empty() &&
+                       std::count(servers.begin(), servers.end(), probe.found.server) > 0);
+    servers.push_back(probe.found.server);
+    if (probe.found.reading.mark_state == core::MarkState::present)
+      marked.push_back(probe.found.reading.mark.settings.max_ttl);
+  }
+  std::sort(marked.begin(), marked.end());
+  if (options_.guard.enabled && !marked.empty()) options_.max_ttl = marked[marked.size() / 2];
+}
+
 void Breaker::read(TakenOver taken, BrokenKey& key) {
   // The first takeover of this key succeeded, and only the second one failed. The second one only makes the
   // key live longer. So the key still counts as taken over.
@@ -170,6 +188,11 @@ void Breaker::read(TakenOver taken, BrokenKey& key) {
 void Breaker::take_over(Millis life) {
   request_.ttl = life;
   auto taken = shot_.ask_all<TakenOver>([&](std::size_t n, auto done) {
+    if (aliases_[n]) {
+      TakenOver skipped;
+      skipped.before.cause = Cause::same_server;
+      return done(std::move(skipped));
+    }
     shot_.node(n).take_over(options_.prefix + name_.str(), request_, std::move(done));
   });
   for (std::size_t n = 0; n < taken.size(); ++n) read(std::move(taken[n]), result_.nodes[n]);
@@ -213,6 +236,7 @@ void Breaker::finish(bool waited) {
 expected<Break, Error> Breaker::run() {
   if (auto error = probe_first()) return unexpected<Error>(std::move(*error));
   if (result_.result == BreakResult::nothing) return std::move(result_);
+  read_marks();
   if (call_.stop.stop_requested()) return unexpected<Error>(Error{ErrorCode::cancelled, {}, {}, {}});
   request_.token = shot_.engine().host().random().token;
   const Millis life = with_drift(std::max(longest(), options_.max_ttl)) + kMargin;

@@ -3,6 +3,7 @@
 // 1. Close the node with a mark that fits no client. That lease can no longer be extended, and our clients still refuse.
 // 2. Wait until the lease must be over.
 // 3. Write our mark. The node is then like one that restarted empty: it settles, and clients store their list on it.
+// If clients could still repair the node, there is no such lease, and the call repairs it in the same way.
 #include <algorithm>
 #include <chrono>
 #include <optional>
@@ -55,12 +56,14 @@ class HealCall {
     const core::Voters voters = voters_of(probes_, options_, shot_.engine());
     std::vector<core::Verification> strays;
     core::Millis wait{0};
+    bool all_repairable = true;
     for (std::size_t i = 0; i < probes_.size(); ++i) {
       if (!named_[i]) continue;
+      all_repairable = all_repairable && probes_[i].repairable;
       strays.push_back(probes_[i].found);
       wait = std::max(wait, core::wait_before_healing(probes_[i].found, ours_, voters.list()));
     }
-    if (wait == core::Millis{0}) return true;
+    if (wait == core::Millis{0} || all_repairable) return true;
     const core::DeploymentSettings closed = core::closed_settings(ours_, strays);
     if (!mark(closed) || !are_marked(closed)) return false;
     if (call_.on_wait) call_.on_wait(wait);
@@ -97,6 +100,12 @@ class HealCall {
       MarkOrder anew = mark_order(probes_[i], options_);
       anew.mark.settings = settings;
       anew.reconfigure = true;
+      if (const core::Verification& found = probes_[i].found; probes_[i].repairable && settings == ours_)
+        anew.repair = {.why = core::Why::repair,
+                       .expected = found.reading.mark,
+                       .mark = anew.mark,
+                       .grace = anew.grace,
+                       .voters = *found.voters};
       shot_.node(i).write_mark(anew, std::move(done));
     });
     bool all = true;

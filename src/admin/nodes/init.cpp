@@ -130,6 +130,11 @@ std::vector<core::Verification> InitCall::found() const {
 bool InitCall::may_drop_nodes(const uv::Engine& engine) {
   const core::DroppedNodes dropped =
       core::dropped_nodes(found(), core::names_on_list(engine.labels(), engine.machine()));
+  const auto is_empty = [](const NodeProbe& probe) { return probe.state == GuardState::unmarked; };
+  if (!old_is_off_ && std::all_of(probes_.begin(), probes_.end(), is_empty))
+    result_.notes.emplace_back(
+        "none of these nodes remembers the old settings; shut down all other old nodes now, or they keep "
+        "granting locks");
   if (dropped.count == 0 || old_is_off_) return true;
   std::string names;
   for (const std::string& name : dropped.names) (names += names.empty() ? "" : ", ") += name;

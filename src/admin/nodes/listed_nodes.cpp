@@ -88,7 +88,8 @@ expected<ListedNodes, Error> nodes_that_vote(const ClientOptions& options) {
   for (const core::VoterNode& node : newest->nodes) {
     const auto is_it = [&](std::size_t i) {
       if (node.has(core::name_on_list(probes[i].node, machine))) return true;
-      return records[i] && records[i]->server == probes[i].found.server && records[i]->place &&
+      return probes[i].state != GuardState::same_server && records[i] &&
+             records[i]->server == probes[i].found.server && records[i]->place &&
              records[i]->list.nodes[*records[i]->place].is_same_as(node);
     };
     std::size_t i = 0;

@@ -36,12 +36,12 @@ class NodeWatch {
       : options_(options), call_(call), ours_(ours), shot_(std::move(shot)) {
     shot_.engine().client().set_guard_hooks(
         {[this](core::Node to, core::ServerId server) {
-           const bool allowed = to == node() && approved_ == server;
+           const bool allowed = addresses_.has(to) && approved_ == server;
            wrote_ = wrote_ || allowed;
            return allowed;
          },
          [this](core::Node from, const core::Verification& found, core::NodeVerdict verdict) {
-           if (from == node()) latest_ = {found, verdict};
+           if (addresses_.has(from) && verdict.cause != Cause::same_server) latest_ = {found, verdict};
          }});
   }
   NodeWatch(const NodeWatch&) = delete;
@@ -126,6 +126,11 @@ class NodeWatch {
     approved_.reset();
     const auto probes = read_nodes();
     const NodeProbe& own = probes[ours_];
+    addresses_ = core::NodeSet::first(static_cast<int>(probes.size())).where([&](core::Node other) {
+      return other == node() ||
+             (!own.same_as.empty() &&
+              probes[static_cast<std::size_t>(core::index(other))].found.server == own.found.server);
+    });
     Probed result{own.node, false, own.state};
     if (own.known() && call_.local && !shot_.engine().host().link(node()).is_local())
       result.why = "its name leads to a server on another machine";
@@ -148,7 +153,7 @@ class NodeWatch {
   // Lets the guard verify the node now. If it writes a mark then, waits until it has verified that, too.
   void ask_guard() {
     latest_.reset();
-    shot_.engine().host().verify(node());
+    addresses_.each([this](core::Node address) { shot_.engine().host().verify(address); });
     shot_.engine().run_until([this] { return latest_.has_value(); }, kLongestVerification);
     if (!wrote_) return;
     shot_.engine().run_until(
@@ -161,6 +166,7 @@ class NodeWatch {
   const ClientOptions& options_;
   const ProbeOptions& call_;
   const std::size_t ours_;
+  core::NodeSet addresses_;  // of the node, with its aliases: the guard uses whichever connected first
   std::optional<core::ServerId> approved_;  // the only server to which the client may write
   std::optional<Verified> latest_;
   bool wrote_ = false;

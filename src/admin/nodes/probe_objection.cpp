@@ -17,7 +17,8 @@ std::string objection_to_state(const std::vector<NodeProbe>& probes, std::size_t
                                const ClientOptions& options) {
   const NodeProbe& node = probes[ours];
   if (!node.known()) return message_of(node.cause, node.text);
-  if (node.state == GuardState::mismatched) return mismatch_text(node, settings_of(options));
+  if (node.state == GuardState::mismatched && !node.repairable)
+    return mismatch_text(node, settings_of(options));
   if (node.state == GuardState::not_listed) return "it is not on the list: " + node.list_text;
   if (node.state == GuardState::replica) return "it is a replica";
   if (node.state == GuardState::refused) return node.full;

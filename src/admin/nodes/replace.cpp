@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "admin/access/node_admin.h"
@@ -73,6 +74,7 @@ class ReplaceCall {
   void look() {
     probes_ = shot_.ask_all<NodeProbe>(
         [&](std::size_t i, auto done) { shot_.node(i).probe(true, std::move(done)); });
+    ignore_aliases();
     if (old_ == probes_.size()) probes_.emplace_back().fail(Cause::not_connected, {});
     for (NodeProbe& probe : probes_)
       if (probe.known()) probe.state = state_of(probe, options_);
@@ -91,6 +93,19 @@ class ReplaceCall {
         node.settles = settles_for_ever(i);
       }
       seen_.push_back(std::move(node));
+    }
+  }
+
+  // An address that leads to another node's server counts as silent. Otherwise that healthy server would be retired.
+  void ignore_aliases() {
+    for (std::size_t i = 0; i < probes_.size(); ++i) {
+      const core::Verification& found = probes_[i].found;
+      const auto copy = core::parse_voters(found.voters.value_or(""));
+      const auto place =
+          copy ? copy->list.find(core::name_on_list(label(i), shot_.engine().machine())) : std::nullopt;
+      if (i != new_ && place && copy->server == found.server && copy->place && place != copy->place)
+        aliases_.insert(i);
+      if (aliases_.contains(i)) probes_[i].fail(Cause::not_connected, {});
     }
   }
 
@@ -232,6 +247,7 @@ class ReplaceCall {
   std::optional<core::Instant> left_at_;  // when the old node had left
   core::ListState left_with_;             // the state of the list of nodes at `left_at_`
   std::vector<std::string> refusals_;     // why nodes did not write, if they answered with an error
+  std::set<std::size_t> aliases_;         // remembered, since the old name leaves the list
   int rounds_ = 0;
   bool begun_ = false;
 };

@@ -128,6 +128,9 @@ std::string_view remedy(const Error& error) {
     case ErrorCode::contended:
       return error.detail.empty() ? "wait for it (--wait), or see whose it is with 'redlock inspect'" : "";
     case ErrorCode::settling:
+      if (std::any_of(error.nodes.begin(), error.nodes.end(),
+                      [](const NodeReport& node) { return node.cause == Cause::own_clock; }))
+        return "check the clock source of this machine";
       return "wait: this ends by itself, and 'redlock status' shows when; new nodes need no wait if "
              "'redlock init' comes before their first client";
     case ErrorCode::denied:

@@ -76,7 +76,7 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "\n  unmarked       new or emptied: run 'redlock init', or it will settle"
             "\n  changed        restarted or promoted: the next client makes it settle"
             "\n  evicting       may drop locks: set maxmemory-policy noeviction"
-            "\n  mismatched     belongs to another deployment"
+            "\n  mismatched     has other settings, or a corrupt mark"
             "\n  replica        not a master, so it has no vote"
             "\n  same server    two URLs lead to it"
             "\n  joining        votes when 'redlock replace' has ended"

@@ -39,6 +39,7 @@ struct SessionSlot {
   bool detached = false;
   // The agent makes this call on behalf of a client that polls, so its tokens get core::kPollerMark.
   bool for_poller = false;
+  bool clock_failed = false;       // the lease was given up because this machine's clock fell behind
   PartId part;                     // set if this is one of several locks that a call takes together
   std::string note;                // AcquireOptions::note
   std::string value;               // AcquireOptions::value
@@ -57,6 +58,7 @@ struct SessionSlot {
   // allocated.
   void recycle() {
     acquired = nullptr;
+    clock_failed = false;
     events = {};
     extended = nullptr;
     messages.clear();

@@ -319,6 +319,7 @@ void Sessions::on_subscription(core::Node node, bool subscribed) {
 void Sessions::invalidate() {
   slots_.each([&](Entry& entry) {
     const core::Session& session = entry.value.session;
+    entry.value.clock_failed = session.phase() == Phase::held;
     if (session.phase() == Phase::held || session.waits_in_queue())
       step(entry, {.kind = EventKind::invalidate});
   });
@@ -450,7 +451,9 @@ void Sessions::run(Entry& entry, const core::Action& action, core::Instant now) 
     case ActionKind::lost:
       if (slot.begin_removal() && slot.events.lost)
         scheduler_.call_back([lost = std::move(slot.events.lost),
-                              why = reporter_.loss(slot.session, slot.messages, now)] { lost(why); });
+                              why = slot.clock_failed
+                                        ? reporter_.clock_loss()
+                                        : reporter_.loss(slot.session, slot.messages, now)] { lost(why); });
       break;
     case ActionKind::clean:
       if (slot.session.phase() != Phase::ended || slot.begin_removal()) remove_keys(entry, action);

@@ -253,7 +253,8 @@ std::string NodeGuard::why_uncounted(core::Node node, Cause cause) const {
     return "the nodes that vote are " + core::without_host(core::names_of(*voters_.list()), config_.machine) +
            "; this client's settings name " + ours + ": correct these";
   }
-  if (marks_.corrupt().has(node)) return "its key redlock:guard holds what no guard wrote";
+  if (marks_.corrupt().has(node))
+    return "its mark is corrupt: the key redlock:guard holds what no guard wrote";
   return cause == Cause::mismatch ? explain_mismatch(config_, marks_, node) : std::string();
 }
 
@@ -276,6 +277,7 @@ void NodeGuard::run(const GuardCommand& command) {
       return send_order(command);
     case GuardCommand::Kind::clock_stopped:
     case GuardCommand::Kind::clock_fast:
+      if (!guard_.own_clock(scheduler_.now())) return;
       return log_.own_clock(command.kind == GuardCommand::Kind::clock_fast, scheduler_.now());
   }
 }
@@ -283,7 +285,7 @@ void NodeGuard::run(const GuardCommand& command) {
 void NodeGuard::send_order(const GuardCommand& command) {
   // A failed order adds no command, so the caller may go on iterating over them.
   if (!may_write(command.node, command.order.mark.server))
-    return on_mended(command.node, core::MendResult::failed);
+    return guard_.mended(command.node, core::MendResult::failed, scheduler_.now(), commands_);
   // An owner that filters the writes has asked the other nodes itself.
   const bool is_first_mark = command.order.expected == core::Mark{} && !hooks_.may_write;
   const core::Instant now = scheduler_.now();

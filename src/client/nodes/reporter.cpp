@@ -22,6 +22,13 @@ Error Reporter::error(ErrorCode code, const core::Votes& votes, const Messages& 
   return error;
 }
 
+Error Reporter::clock_loss() const {
+  Error error{ErrorCode::lost, {}, {}, {}};
+  for (const std::string& label : *labels_)
+    error.nodes.push_back({label, Vote::unknown, Cause::own_clock, {}, {}, {}});
+  return error;
+}
+
 // If the lease expired while the machine was suspended, do not list the nodes' answers: they are not the
 // reason.
 Error Reporter::loss(const core::Session& session, const Messages& messages, core::Instant now) const {

@@ -23,6 +23,8 @@ class Reporter {
   [[nodiscard]] Error error(ErrorCode code, const core::Votes& votes, const Messages& messages) const;
   // Explains why a lease was lost. `session` is its state machine.
   [[nodiscard]] Error loss(const core::Session& session, const Messages& messages, core::Instant now) const;
+  // Explains the loss of a lease that was given up because this machine's clock fell behind.
+  [[nodiscard]] Error clock_loss() const;
 
  private:
   Host& host_;

@@ -195,7 +195,7 @@ std::string_view meaning(Cause cause) {
     case Cause::evicting:
       return "may evict locks (set maxmemory-policy noeviction)";
     case Cause::own_clock:
-      return "not counted, since the clock of this machine stood still or is off by more than 1 %";
+      return "the clock of this machine stood still or runs at the wrong rate, so votes are ignored";
     case Cause::mismatch:
       return "not counted, since the guards differ";
     case Cause::no_owner:
@@ -265,7 +265,10 @@ std::string all_answers(const std::vector<NodeReport>& nodes) {
 }  // namespace
 
 std::string Error::message() const {
-  std::string line(meaning(code));
+  const bool own_clock = code == ErrorCode::settling &&
+                         std::any_of(nodes.begin(), nodes.end(),
+                                     [](const NodeReport& node) { return node.cause == Cause::own_clock; });
+  std::string line(own_clock ? "this client gets no lock" : meaning(code));
   if (time_left) {
     line += " for another " + core::duration_text(*time_left);
     if (code == ErrorCode::contended) line += " at most, unless extended";

@@ -160,7 +160,10 @@ ClockFindings ClockWatch::investigate(NodeSet reachable, Instant now) {
   if (!found.to_sample.empty()) return found;
 
   found.own = own_skew(sampled, now);
-  if (found.own != Skew::none) own_fault_at_ = now;
+  // A gradual gain on a minority is more likely the fault of those nodes, so the others still count when they answer.
+  const bool only_in_doubt =
+      stepped_.empty() && skewed(opposite(found.own), now).count() < quorum_of(all_.count());
+  if (found.own != Skew::none && !only_in_doubt) own_fault_at_ = now;
   // Without enough nodes to compare, a node that may have dropped keys settles although the fault may be ours.
   const NodeSet unexplained = suspects_.where([&](Node node) {
     const bool only_node_gained = all_.count() == 1 && at(node).skew == Skew::ahead;
@@ -200,17 +203,18 @@ bool ClockWatch::is_corroborated(Node node, NodeSet sampled, Instant now) const 
   return agreeing.count() + 1 >= std::max(quorum_of(all_.count()), 2);
 }
 
+NodeSet ClockWatch::skewed(Skew skew, Instant now) const {
+  return all_.where([&](Node node) { return skew_from_us(node, now) == skew; });
+}
+
 Skew ClockWatch::own_skew(NodeSet sampled, Instant now) const {
-  const auto with = [&](Skew skew) {
-    return all_.where([&](Node node) { return skew_from_us(node, now) == skew; });
-  };
   for (const Skew skew : {Skew::ahead, Skew::behind})
-    if (with(skew).count() >= quorum_of(all_.count()) && !(with(skew) & suspects_).empty())
+    if (skewed(skew, now).count() >= quorum_of(all_.count()) && !(skewed(skew, now) & suspects_).empty())
       return opposite(skew);
   // Too few nodes answer to tell. Unless one of them vouches for our clock, assume the worst.
   const NodeSet gained =
-      (with(Skew::ahead) & suspects_).where([&](Node node) { return !was_blamed(node, now); });
-  return !gained.empty() && (sampled & with(Skew::none)).empty() ? Skew::behind : Skew::none;
+      (skewed(Skew::ahead, now) & suspects_).where([&](Node node) { return !was_blamed(node, now); });
+  return !gained.empty() && (sampled & skewed(Skew::none, now)).empty() ? Skew::behind : Skew::none;
 }
 
 // Settling takes over from here, so the comparisons of these nodes start afresh.

@@ -97,6 +97,7 @@ class ClockWatch {
   [[nodiscard]] bool is_refuted_by(Node suspect, Node witness, Instant now) const;
   [[nodiscard]] bool is_outlier(Node node, NodeSet sampled, Instant now) const;
   [[nodiscard]] bool is_corroborated(Node node, NodeSet sampled, Instant now) const;
+  [[nodiscard]] NodeSet skewed(Skew skew, Instant now) const;
   [[nodiscard]] Skew own_skew(NodeSet sampled, Instant now) const;
   void compare_with_others(Node node, Instant now);
   void inquire(Instant now);

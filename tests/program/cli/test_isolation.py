@@ -127,6 +127,47 @@ class Operators(IsolationTest):
         self.assertEqual(stray.wait(LIMIT), 76)
         self.expect(self.try_lock(self.name), 0)
 
+    def test_healing_and_probing_repair_a_settling_node_at_once(self) -> None:
+        node = self.cluster.nodes[0]
+        mark = node.command("GET", "redlock:guard")
+        for command, code in ((["init", "--yes", "--heal"], 0), (["probe"], 69)):
+            node.command("FLUSHALL")
+            self.expect(self.try_lock("check", "--nodes", node.url(), "--max-ttl", "1h"), 69)
+            self.expect(self.redlock("probe", label(self.cluster.nodes[1])), 0)
+            self.expect(self.redlock(*command, label(node)), code)
+            self.assertEqual(node.command("GET", "redlock:guard"), mark, command)
+
+    def test_break_uses_the_max_ttl_of_the_nodes(self) -> None:
+        node = self.cluster.nodes[0]
+        for each in self.cluster.nodes:
+            each.command("SET", "lock:x", "holder", "PX", "30000")
+        self.start("--max-ttl", "1h", "break", "--yes", "x")
+        eventually(lambda: node.command("GET", "lock:x") != "holder", "the key is taken over")
+        self.assertLess(node.command("PTTL", "lock:x"), 40000)
+
+    def test_break_does_not_count_an_alias(self) -> None:
+        first, second, _ = self.cluster.nodes
+        first.command("SET", "lock:x", "holder", "PX", "30000")
+        second.kill()
+        urls = f"{first.url()},{second.url()},redis://localhost:{first.port}"
+        self.expect(self.redlock("--nodes", urls, "break", "--yes", "--now", "x"), 69)
+
+    def test_replacing_an_alias_leaves_its_server_alone(self) -> None:
+        others = Cluster(3)
+        self.addCleanup(others.close)
+        healthy, third, new = others.nodes
+        gone = self.cluster.nodes[0]
+        gone.command("FLUSHALL")
+        gone.command("CONFIG", "SET", "bind", "127.0.0.2", "port", str(healthy.port))
+        old = f"127.0.0.2:{healthy.port}"
+        options = ("--nodes", f"redis://{old},{healthy.url()},{third.url()}", "--max-ttl", "1s", "--guard-grace", "1s")
+        self.expect(self.redlock(*options, "init"), 0)
+        gone.kill()
+        healthy.command("CONFIG", "SET", "bind", "127.0.0.1 127.0.0.2")
+        replaced = self.expect(self.redlock(*options, "--json", "replace", "--old-is-off", old, label(new)), 0)
+        self.assertEqual(json.loads(replaced.stdout)["nodes"], [label(new), label(healthy), label(third)])
+        self.assertFalse(healthy.command("EXISTS", "redlock:settling"))
+
     def test_dropping_most_nodes_needs_a_confirmation_that_they_are_off(self) -> None:
         kept, *dropped = self.cluster.nodes
         before = self.changes()

@@ -51,6 +51,16 @@ ClockFindings after_gain(Micros gain) {
   return watch.investigate(NodeSet::first(1), later);
 }
 
+TEST(ClockWatch, AFastNodeThatAnswersFirstDoesNotStopTheClient) {  // I3
+  ClockWatch watch(5, 30s);
+  const Instant later = kStart + 1s;
+  watch.add(node_at(0), {kStart, kStart, 0s}, kStart);
+  watch.add(node_at(0), {later, later, 1080ms}, later);
+  EXPECT_TRUE(watch.investigate(NodeSet::first(1), later).faulty.empty());
+  EXPECT_TRUE(watch.distrusted_until(node_at(0), later));
+  EXPECT_FALSE(watch.own_fault_at());
+}
+
 TEST(ClockWatch, ASingleNodeSettlesOnlyIfItMayHaveDroppedKeys) {
   EXPECT_EQ(after_gain(9ms).own, Skew::none);
   EXPECT_TRUE(after_gain(9ms).faulty.empty());
