@@ -81,10 +81,11 @@ class Member:
 
 
 class Server:
-    """A member of the cluster. `settings`, `announced_port` and `announced_bus_port` may be changed before it starts."""
+    """A member of the cluster. `settings`, `host` and the ports may be changed before it starts."""
 
     def __init__(self, program: str, folder: Path, settings: Iterable[str], password: str) -> None:
         self.name, self.folder, self.settings = folder.name, folder, list(settings)
+        self.host = HOST
         self.port = self.announced_port = free_port()
         self.bus_port = self.announced_bus_port = free_port()
         self.id = ""
@@ -93,7 +94,7 @@ class Server:
 
     @property
     def address(self) -> str:
-        return f"{HOST}:{self.announced_port}"
+        return f"{self.host}:{self.announced_port}"
 
     @property
     def up(self) -> bool:
@@ -103,10 +104,10 @@ class Server:
         """Starts the process, without waiting for it. After kill(), it is the same member again, without its keys."""
         self.folder.mkdir(parents=True, exist_ok=True)
         (self.folder / "dump.rdb").unlink(missing_ok=True)  # a replica stores its first copy there
-        lines = [f"bind {HOST}", f"port {self.port}", f'dir "{self.folder}"', 'save ""', "repl-diskless-sync-delay 0"]
+        lines = [f"bind {self.host}", f"port {self.port}", f'dir "{self.folder}"', 'save ""', "repl-diskless-sync-delay 0"]
         lines += ["cluster-enabled yes", f"cluster-port {self.bus_port}", "cluster-allow-replica-migration no"]
         if (self.announced_port, self.announced_bus_port) != (self.port, self.bus_port):
-            lines += [f"cluster-announce-ip {HOST}", f"cluster-announce-port {self.announced_port}"]
+            lines += [f"cluster-announce-ip {self.host}", f"cluster-announce-port {self.announced_port}"]
             lines += [f"cluster-announce-bus-port {self.announced_bus_port}"]
         if self._password:
             lines += [f"requirepass {self._password}", f"masterauth {self._password}"]
@@ -134,7 +135,7 @@ class Server:
     def call(self, *words: object, timeout: float = 10) -> Any:
         """Sends a command to the server's own port. Raises ClusterError for an error, and OSError without an answer."""
         commands = [("AUTH", self._password), words] if self._password else [words]
-        with socket.create_connection((HOST, self.port), timeout) as line, line.makefile("rb") as stream:
+        with socket.create_connection((self.host, self.port), timeout) as line, line.makefile("rb") as stream:
             for command in commands:
                 raw = [str(word).encode(errors="surrogateescape") for word in command]
                 line.sendall(b"*%d\r\n" % len(raw) + b"".join(b"$%d\r\n%s\r\n" % (len(w), w) for w in raw))
@@ -200,7 +201,7 @@ class Cluster:
             if i < count:
                 server.call("CLUSTER", "ADDSLOTSRANGE", SLOTS * i // count, SLOTS * (i + 1) // count - 1)
         for one, other in itertools.combinations(self.servers, 2):
-            one.call("CLUSTER", "MEET", HOST, other.announced_port, other.announced_bus_port)
+            one.call("CLUSTER", "MEET", other.host, other.announced_port, other.announced_bus_port)
         ids = {server.id for server in self.servers}
         wait_until(lambda: all(set(server.view()) == ids for server in self.servers), "the servers know each other")
         for i, server in enumerate(self.servers[count:]):
@@ -285,7 +286,7 @@ class Migration:
 
     def move(self, keys: list[str]) -> bool:
         """Returns False if none of the keys exists any more."""
-        words = ["MIGRATE", HOST, self.target.port, "", 0, 10000, "REPLACE", *self._login, "KEYS", *keys]
+        words = ["MIGRATE", self.target.host, self.target.port, "", 0, 10000, "REPLACE", *self._login, "KEYS", *keys]
         return bool(keys) and self.source.call(*words) == "OK"
 
     def finish(self) -> None:

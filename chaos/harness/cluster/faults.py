@@ -6,7 +6,8 @@ import signal
 from collections.abc import AsyncIterator
 from typing import Any
 
-from shared.redis_cluster import Server, wait_until
+from shared.ports import free_port
+from shared.redis_cluster import Cluster, Server, wait_until
 
 from ..child import wait_state
 from ..faults import fault
@@ -140,3 +141,38 @@ async def cluster_abort(c: Any, f: Any, target: Server) -> Lasting:
         f"{len(stranded)} keys, {locks} of them locks, went to {target.name}, and {owner.name} owns the slot",
     )
     yield
+
+
+async def announce(slot: Slot, server: Server, port: int) -> None:
+    await slot.network.route(server.name, port, server.port)
+    await blocking(server.call, "CONFIG", "SET", "cluster-announce-port", port)
+    server.announced_port = port
+
+    def is_known() -> bool:
+        return all(f"{server.address}@" in one.call("CLUSTER", "NODES") for one in slot.cluster.servers)
+
+    await blocking(wait_until, is_known, f"all members know the address of {server.name}")
+
+
+@fault("cluster_stranger", "a member in the clients' URL moves, and a master of another cluster takes over its address")
+async def cluster_stranger(c: Any, f: Any) -> Lasting:
+    (slot,) = f.nodes
+    seeds = slot.cluster.servers[:3]
+    mover = slot.master if slot.master in seeds else seeds[0]
+    old_port = mover.announced_port
+    users = [line for line in mover.settings if line.startswith("user ")]
+    foreign = Cluster(masters=2, settings=users, place=mover.folder.parent)
+    try:
+        for server in foreign.servers:
+            server.start()
+        await blocking(foreign.form)
+        await announce(slot, mover, free_port())
+        await slot.network.route("stranger", old_port, foreign.servers[0].port)
+        yield
+        visitors = (await blocking(foreign.servers[0].call, "CLIENT", "LIST")).count("user=door-")
+        f.prove(visitors > 0, f"{visitors} connections for {mover.name} have reached the other cluster")
+        if any([await blocking(server.call, "DBSIZE") for server in foreign.servers]):
+            c.problem("a client has written to the other cluster")
+        await announce(slot, mover, old_port)
+    finally:
+        foreign.stop()

@@ -26,6 +26,7 @@ class Network:
         self.cuts: set[frozenset[str]] = set()
         self.ends: set["End"] = set()
         self.held: collections.Counter[str] = collections.Counter()  # bytes that met a cut, by who had connected
+        self._routes: dict[int, tuple[str, int]] = {}  # the name and own port of the server at each public port
         self._listeners: list[asyncio.AbstractServer] = []
         for source, server in zip(self.sources, servers):
             server.announced_port, server.announced_bus_port = free_port(), free_port()
@@ -34,11 +35,18 @@ class Network:
 
     async def open(self, server: Server) -> None:
         for public, own in ((server.announced_port, server.port), (server.announced_bus_port, server.bus_port)):
-            await self._listen(server.name, public, own)
+            await self.route(server.name, public, own)
 
-    async def _listen(self, name: str, public: int, own: int) -> None:
-        loop = asyncio.get_running_loop()
-        self._listeners.append(await loop.create_server(lambda: Caller(self, name, own), HOST, public))
+    async def route(self, name: str, public: int, own: int) -> None:
+        """Gives a public port to this server, and breaks the connections to the server that had it before."""
+        is_new = public not in self._routes
+        self._routes[public] = name, own
+        for end in list(self.ends):
+            if end is end.caller and end.transport.get_extra_info("sockname")[1] == public:
+                end.transport.abort()
+        if is_new:
+            loop = asyncio.get_running_loop()
+            self._listeners.append(await loop.create_server(lambda: Caller(self, *self._routes[public]), HOST, public))
 
     def cut(self, ones: list[str], others: list[str]) -> None:
         """Holds back all bytes between these servers or users, until heal()."""

@@ -8,9 +8,18 @@ from typing import Any
 from shared.redis_cluster import Server
 
 from ..faults import once
-from .faults import cluster_abort, cluster_crash, cluster_failover, cluster_partition, cluster_pause, cluster_reshard
+from .faults import (
+    cluster_abort,
+    cluster_crash,
+    cluster_failover,
+    cluster_partition,
+    cluster_pause,
+    cluster_reshard,
+    cluster_stranger,
+)
 from .slots import NODE_TIMEOUT_S, Slot, blocking
 
+CONFIRMATION_S = 10  # for this long, clients may rely on what the masters said before a fault
 Body = Callable[[Any, Slot], Awaitable[None]]
 
 
@@ -64,6 +73,13 @@ async def abort(c: Any, slot: Slot) -> None:
     await recover(c)
 
 
+async def stranger(c: Any, slot: Slot) -> None:
+    async with cluster_stranger(c, [slot]):
+        await asyncio.sleep(CONFIRMATION_S)
+        await recover(c)
+    await c.last()
+
+
 def by_command(how: str) -> Body:
     return functools.partial(passing, cluster_failover, how=how)
 
@@ -77,5 +93,6 @@ BODIES: dict[str, tuple[str, Body]] = {
     "cluster-takeover": ("CLUSTER FAILOVER TAKEOVER by a stale replica", by_command("TAKEOVER")),
     "cluster-reshard": ("a slot moves to another master, and later back", reshard),
     "cluster-abort": ("the move of a slot is aborted, and keys are lost", abort),
+    "cluster-stranger": ("a foreign cluster takes over the former address of a member", stranger),
 }
 CLUSTER_SCENARIOS = {name: (title, on_a_slot(body)) for name, (title, body) in BODIES.items()}

@@ -58,9 +58,13 @@ std::optional<ClusterView> read_cluster_view(std::string_view text) {
     member.id = parse_server_id(take_until(line, ' '));
     member.address = read_member_address(take_until(line, ' '));
     const std::string_view flags = take_until(line, ' ');
-    for (int skipped = 0; skipped < 3; ++skipped) take_until(line, ' ');
-    member.epoch = parse_number<std::int64_t>(take_until(line, ' ')).value_or(-1);
     take_until(line, ' ');
+    const bool awaits_pong = take_until(line, ' ') != "0";
+    take_until(line, ' ');
+    member.epoch = parse_number<std::int64_t>(take_until(line, ' ')).value_or(-1);
+    const bool is_connected = take_until(line, ' ') == "connected";
+    // The flag alone stays for a while after a master has come back.
+    member.is_down = has_flag(flags, "fail") && (awaits_pong || !is_connected);
     if (!member.id.known() || member.epoch < 0 || !read_slots(line, member)) return std::nullopt;
     if (has_flag(flags, "myself")) view.self = member.id;
     view.members.push_back(member.id);
@@ -78,9 +82,8 @@ const ClusterView::Master* ClusterView::owner_of(std::uint16_t slot) const {
   return nullptr;
 }
 
-bool ClusterView::is_of_another_cluster(const ClusterView& other) const {
-  const auto is_common = [&](core::ServerId id) { return std::ranges::binary_search(other.members, id); };
-  return !masters.empty() && !other.masters.empty() && std::ranges::none_of(members, is_common);
+core::Roster ClusterView::roster() const {
+  return {self, {masters.begin(), masters.end()}, members};
 }
 
 core::SlotView ClusterView::about(std::uint16_t slot, core::Instant asked) const {

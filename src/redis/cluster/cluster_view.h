@@ -7,15 +7,15 @@
 #include <utility>
 #include <vector>
 
+#include "core/guard/cluster_members.h"
 #include "core/guard/slot_watch.h"
 #include "redlock/node_url.h"
 
 namespace redlock::redis {
 
 struct ClusterView {
-  struct Master {
-    core::ServerId id;
-    NodeUrl::Endpoint address;  // by its host name, if it announces one; without a host if it has no address
+  // Its address has its host name, if it announces one.
+  struct Master : core::Roster::Master {
     std::int64_t epoch = 0;
     std::vector<std::pair<std::uint16_t, std::uint16_t>> slots;  // ranges, from the first to the last
   };
@@ -25,8 +25,7 @@ struct ClusterView {
 
   // Returns null if the slot has no owner.
   [[nodiscard]] const Master* owner_of(std::uint16_t slot) const;
-  // Whether both have slots, and no member in common.
-  [[nodiscard]] bool is_of_another_cluster(const ClusterView& other) const;
+  [[nodiscard]] core::Roster roster() const;
   [[nodiscard]] core::SlotView about(std::uint16_t slot, core::Instant asked) const;
 };
 

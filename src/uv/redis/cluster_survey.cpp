@@ -9,6 +9,8 @@
 namespace redlock::uv {
 namespace {
 
+using MemberStatus = core::ClusterMembers::Status;
+
 // Two surveys fit into core::kNamedFor, so one may fail.
 constexpr core::Millis kSurveyEvery{4000};
 constexpr core::Millis kHurriedSurvey{250};
@@ -24,9 +26,11 @@ struct ClusterSurvey::Witness {
   std::optional<redis::ClusterView> view{};
   core::Micros heard_at{0};  // of the view; for a dismissed witness, when that was
   std::optional<Failure> failure{};
+  std::optional<core::Instant> unpublished{};  // when the view was requested, until the listeners have got it
 };
 
-ClusterSurvey::ClusterSurvey(HostContext& shared, const NodeUrl& url) : shared_(shared), url_(url) {
+ClusterSurvey::ClusterSurvey(HostContext& shared, const NodeUrl& url)
+    : shared_(shared), url_(url), members_(url.members) {
   url_.tag.clear();
 }
 
@@ -52,17 +56,9 @@ void ClusterSurvey::expire(core::Micros now) {
   for (const auto& witness : witnesses_) ask(*witness);
 }
 
-// A view stays a source of addresses after its witness has failed, until another witness answers later.
 void ClusterSurvey::choose_witnesses() {
-  core::Micros latest{0};
-  for (const auto& witness : witnesses_) latest = std::max(latest, witness->heard_at);
-  std::vector<NodeUrl::Endpoint> wanted = url_.members;
-  for (const auto& witness : witnesses_) {
-    if (!witness->view || witness->heard_at + core::kNamedFor < latest) continue;
-    for (const auto& master : witness->view->masters)
-      if (!master.address.host.empty() && std::ranges::find(wanted, master.address) == wanted.end())
-        wanted.push_back(master.address);
-  }
+  members_.update();
+  std::vector<NodeUrl::Endpoint> wanted = members_.addresses();
   const core::Micros now = transport_clock();
   std::erase_if(dismissed_, [now](const auto& old) { return old->heard_at + kKeepDismissed < now; });
   for (auto& witness : witnesses_) {
@@ -98,67 +94,59 @@ void ClusterSurvey::ask(Witness& witness) {
 void ClusterSurvey::on_answer(Witness& witness, core::Instant asked, const RawAnswer& answer) {
   witness.is_asked = false;
   shared_.iteration_end->request();
-  if (answer.cause != Cause::none) {
-    witness.failure.emplace(unknown(answer.cause), answer.text.empty() ? "no answer" : answer.text);
-    return;
-  }
-  const redis::Value& value = answer.values.front();
-  auto view = redis::read_cluster_view(value.text);
-  if (!view) {
-    const bool is_error = value.type == redis::Value::Type::error;
-    witness.failure.emplace(
-        unknown(is_error ? redis::cause_of_error(value.text) : Cause::protocol),
-        "CLUSTER NODES: " + (is_error ? redis::clean_text(value.text) : "a strange answer"));
-    return;
-  }
-  witness.failure.reset();
-  witness.view = std::move(view);
-  witness.heard_at = transport_clock();
   has_news_ = true;
-  if (stranger_to(witness) != nullptr) return;
-  for (const Listener& listener : listeners_) listener(*witness.view, asked);
+  if (answer.cause != Cause::none)
+    return on_failure(witness, answer.cause, answer.text.empty() ? "no answer" : answer.text);
+  const redis::Value& value = answer.values.front();
+  if (value.type == redis::Value::Type::error)
+    return on_failure(witness, redis::cause_of_error(value.text),
+                      "CLUSTER NODES: " + redis::clean_text(value.text));
+  witness.view = redis::read_cluster_view(value.text);
+  if (!witness.view) return on_failure(witness, Cause::protocol, "CLUSTER NODES: a strange answer");
+  witness.failure.reset();
+  witness.heard_at = transport_clock();
+  witness.unpublished = asked;
+  members_.answered(witness.address, witness.view->roster());
 }
 
-// A member that the URL names may answer under two addresses. The one that it announces comes first, since a name in
-// the URL may stand for all members.
-std::optional<NodeUrl::Endpoint> ClusterSurvey::address_of(core::ServerId member) const {
-  const Witness* latest = nullptr;
-  for (const auto& witness : witnesses_)
-    if (witness->view && witness->view->self == member &&
-        (latest == nullptr || witness->heard_at > latest->heard_at))
-      latest = witness.get();
-  if (latest == nullptr) return std::nullopt;
-  const auto& masters = latest->view->masters;
-  const auto own = std::ranges::find(masters, member, &redis::ClusterView::Master::id);
+void ClusterSurvey::on_failure(Witness& witness, Cause cause, const std::string& text) {
+  witness.view.reset();
+  witness.failure.emplace(unknown(cause), text);
+  members_.failed(witness.address, cause == Cause::authentication || cause == Cause::permission);
+}
+
+void ClusterSurvey::publish() {
   for (const auto& witness : witnesses_) {
-    if (own == masters.end() || witness->address != own->address || witness->failure) continue;
-    if (!witness->view) return std::nullopt;  // its first answer is still to come
-    if (witness->view->self == member) return witness->address;
+    if (!witness->unpublished || !witness->view || !members_.counts(witness->address)) continue;
+    for (const Listener& listener : listeners_) listener(*witness->view, *witness->unpublished);
+    witness->unpublished.reset();
   }
-  return latest->address;
 }
 
-// A member that the URL names may have left the cluster and joined another. Nobody can tell which of them has the locks.
-const ClusterSurvey::Witness* ClusterSurvey::stranger_to(const Witness& witness) const {
-  if (!witness.view || witness.failure) return nullptr;
-  for (const auto& other : witnesses_)
-    if (other->view && !other->failure && witness.view->is_of_another_cluster(*other->view))
-      return other.get();
-  return nullptr;
+std::optional<NodeUrl::Endpoint> ClusterSurvey::address_of(core::ServerId member, core::Micros since) const {
+  const auto address = members_.address_of(member);
+  for (const auto& witness : witnesses_)
+    if (witness->address == address && witness->heard_at >= since) return witness->address;
+  return std::nullopt;
 }
 
 bool ClusterSurvey::is_usable() const {
-  return !first_until_ &&
-         std::ranges::none_of(witnesses_, [this](const auto& one) { return stranger_to(*one) != nullptr; });
+  return !first_until_ && !members_.conflict();
 }
 
 std::string ClusterSurvey::failed_witnesses() const {
   constexpr int kMostNamed = 3;
   std::string text;
   int failed = 0;
-  for (const auto& witness : witnesses_)
-    if (witness->failure && ++failed <= kMostNamed)
-      text += (failed == 1 ? "" : "; ") + witness->address.label() + ": " + witness->failure->text;
+  const auto add = [&](const NodeUrl::Endpoint& address, const std::string& why) {
+    if (++failed <= kMostNamed) text += (failed == 1 ? "" : "; ") + address.label() + ": " + why;
+  };
+  for (const auto& witness : witnesses_) {
+    if (witness->failure) add(witness->address, witness->failure->text);
+    if (members_.status(witness->address) == MemberStatus::stranger)
+      add(witness->address, "it belongs to another cluster");
+  }
+  for (const auto& address : members_.skipped()) add(address, "the cluster reports it as failed");
   return failed > kMostNamed ? text + "; and " + std::to_string(failed - kMostNamed) + " more" : text;
 }
 
@@ -174,19 +162,27 @@ std::string ClusterSurvey::delay() const {
 }
 
 Failure ClusterSurvey::failure(std::uint16_t slot) const {
+  if (const auto& conflict = members_.conflict())
+    return {unknown(Cause::other),
+            conflict->member == conflict->seed
+                ? conflict->seed.label() +
+                      " now belongs to another cluster; if that is intended, restart this client"
+                : conflict->member.label() + " and " + conflict->seed.label() +
+                      " are members of different clusters; name only those of one"};
+  const std::string silent = failed_witnesses();
   const redis::ClusterView* view = nullptr;
   Cause cause = Cause::connecting;
   for (const auto& witness : witnesses_) {
-    if (const Witness* other = stranger_to(*witness))
-      return {unknown(Cause::other), witness->address.label() + " and " + other->address.label() +
-                                         " are members of different clusters; name only those of one"};
-    if (witness->view && !witness->failure) view = &*witness->view;
-    if (witness->failure && cause != Cause::authentication && cause != Cause::permission)
+    const MemberStatus status = members_.status(witness->address);
+    if (witness->view &&
+        (status == MemberStatus::member || (status == MemberStatus::unformed && view == nullptr)))
+      view = &*witness->view;
+    if (!witness->failure) continue;
+    if (status != MemberStatus::denied)
       cause = witness->failure->reply.cause;
+    else if (members_.is_denied())
+      return {{core::ReplyKind::failed, witness->failure->reply.cause, core::kNoTimeLeft}, silent};
   }
-  const std::string silent = failed_witnesses();
-  if (cause == Cause::authentication || cause == Cause::permission)
-    return {{core::ReplyKind::failed, cause, core::kNoTimeLeft}, silent};
   if (view == nullptr) return {unknown(cause), silent.empty() ? "no member answers" : silent};
   if (view->masters.size() == 1)
     return {unknown(Cause::other),
@@ -206,6 +202,7 @@ void ClusterSurvey::deliver() {
   for (const auto& witness : witnesses_) witness->connection->deliver();
   if (!closed_ && std::exchange(has_news_, false)) choose_witnesses();
   if (first_until_ && is_complete()) first_until_.reset();
+  if (!first_until_) publish();  // the first seed to answer may be a stranger
 }
 
 void ClusterSurvey::flush() {

@@ -1,5 +1,6 @@
 // Asks the members of one Redis Cluster who owns which slot: every master, and the members that the URL names. Each is
 // a *witness*, with a connection of its own. All slots of a client that name the same members share one survey.
+// core::ClusterMembers decides whom to ask, and whose answers count.
 #pragma once
 
 #include <algorithm>
@@ -9,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "core/guard/cluster_members.h"
 #include "redis/cluster/cluster_view.h"
 #include "redlock/node_url.h"
 #include "uv/link/failure.h"
@@ -19,7 +21,7 @@ namespace redlock::uv {
 
 class ClusterSurvey {
  public:
-  // Gets each answer, and when the witness was asked.
+  // Gets each answer that counts, and when the witness was asked.
   using Listener = std::function<void(const redis::ClusterView&, core::Instant asked)>;
 
   ClusterSurvey(HostContext& shared, const NodeUrl& url);
@@ -36,13 +38,13 @@ class ClusterSurvey {
   [[nodiscard]] core::Micros due() const { return std::min(due_, first_until_.value_or(due_)); }
   void expire(core::Micros now);
 
-  // The address at which this member has answered last.
-  [[nodiscard]] std::optional<NodeUrl::Endpoint> address_of(core::ServerId member) const;
+  // Where this member is, if it has answered there at `since` or later.
+  [[nodiscard]] std::optional<NodeUrl::Endpoint> address_of(core::ServerId member, core::Micros since) const;
   // Whether every witness has answered or failed, since it was asked last.
   [[nodiscard]] bool is_complete() const;
   // See NodeLink::delay(). Counts only witnesses that have not answered or failed yet.
   [[nodiscard]] std::string delay() const;
-  // False while the first survey waits for more answers, and if the witnesses belong to different clusters.
+  // False while the first survey waits for more answers, and while it is unclear which cluster the URL means.
   [[nodiscard]] bool is_usable() const;
   // Names the witnesses that have failed, and says why; empty if none has.
   [[nodiscard]] std::string failed_witnesses() const;
@@ -59,12 +61,14 @@ class ClusterSurvey {
   struct Witness;
 
   void choose_witnesses();
-  [[nodiscard]] const Witness* stranger_to(const Witness& witness) const;
+  void publish();
   void ask(Witness& witness);
   void on_answer(Witness& witness, core::Instant asked, const RawAnswer& answer);
+  void on_failure(Witness& witness, Cause cause, const std::string& text);
 
   HostContext& shared_;
   NodeUrl url_;  // without a tag
+  core::ClusterMembers members_;
   std::vector<Listener> listeners_;
   std::vector<std::unique_ptr<Witness>> witnesses_;
   std::vector<std::unique_ptr<Witness>> dismissed_;  // libuv may still use their memory

@@ -86,7 +86,7 @@ class MasterLocator {
   SentinelQuery query_;
   bool connected_ = false;
   bool is_replica_ = false;
-  core::Micros asked_at_{0};  // when the Sentinels were last asked
+  core::Micros asked_at_{0};  // when the Sentinels, or a cluster's masters, were last asked
   core::Micros ask_at_{0};    // when to ask them next, while connected
 };
 

@@ -11,6 +11,8 @@ void MasterLocator::locate_owner(Done done) {
   address_.host.clear();
   locating_ = std::move(done);
   const core::Micros now = transport_clock();
+  // Only answers from now on show where the owner is: a stranger may have taken over its address.
+  asked_at_ = now;
   // A first search connects twice: to a member, and then to the masters that it names.
   ask_at_ = now + 2 * shared_.connect_timeout;
   slot_->survey.hurry();
@@ -27,7 +29,7 @@ void MasterLocator::follow_owner(core::Micros now) {
   if (std::exchange(was_delayed_, delayed) || delayed) ask_at_ = now + 2 * shared_.connect_timeout;
   const auto owner = slot_->watch.owner(read_clocks());
   const auto address = owner && (locating_ || *owner != member_) && survey.is_usable()
-                           ? survey.address_of(*owner)
+                           ? survey.address_of(*owner, asked_at_)
                            : std::nullopt;
   if (connected_) {
     if (address) events_.leave({unknown(Cause::no_owner), "the slot has moved to " + address->label()});

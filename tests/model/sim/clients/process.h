@@ -151,6 +151,7 @@ class Process final : public client::Host, public Listener, public Subscriber {
     Way way;
     int voter = 0;  // the node whose server answers here; another one if this address is an alias
     std::optional<core::SlotWatch> slot;
+    std::optional<core::ClusterMembers> members;
   };
   // An event that the process's event loop has not handled yet.
   struct Readable {
@@ -222,7 +223,7 @@ class Process final : public client::Host, public Listener, public Subscriber {
 
   // ---- in process_slots.cpp
   void survey();
-  void on_survey(int node, const std::vector<core::SlotView>& views);
+  void on_survey(int node, const std::vector<Cluster::Report>& reports);
   bool aim_at_owner(int node);
   void complete(int node, core::Reading& reading, bool is_whole);
 

@@ -1,5 +1,7 @@
 // What a simulated process does if its nodes are slots of a cluster: it asks the masters who owns each slot, connects to
-// that server, and completes each reading for the guard. core::SlotWatch decides, as in a real client.
+// that server, and completes each reading for the guard. core::ClusterMembers and core::SlotWatch decide, as in a real
+// client.
+#include <algorithm>
 #include <utility>
 
 #include "model/sim/clients/process.h"
@@ -8,10 +10,28 @@ namespace redlock::sim {
 
 using core::Micros;
 
+namespace {
+
+// Asks the addresses that `members` wants, and then those that it learns from the answers.
+void ask_members(core::ClusterMembers& members, const std::vector<Cluster::Report>& reports) {
+  for (const bool only_new : {false, true}) {
+    for (const NodeUrl::Endpoint& address : members.addresses()) {
+      if (only_new && members.status(address) != core::ClusterMembers::Status::pending) continue;
+      const auto report = std::ranges::find(reports, address, &Cluster::Report::address);
+      report != reports.end() ? members.answered(address, report->roster) : members.failed(address, false);
+    }
+    members.update();
+  }
+}
+
+}  // namespace
+
 void Process::use_cluster(Cluster& cluster) {
   cluster_ = &cluster;
-  for (std::size_t slot = 0; slot < links_.size(); ++slot)
+  for (std::size_t slot = 0; slot < links_.size(); ++slot) {
+    links_[slot].members.emplace(cluster.seeds());
     links_[slot].slot.emplace(static_cast<std::uint16_t>(slot), world_.swarm.named_for);
+  }
   post(world_.queue.now(), [this] { survey(); });
 }
 
@@ -19,7 +39,7 @@ void Process::survey() {
   post(truth() + Micros{world_.swarm.named_for} * 2 / 5, [this] { survey(); });
   world_.queue.at(truth() + world_.network_delay(dice_), [this, asked = read_clocks()] {
     if (!alive()) return;
-    std::vector<std::vector<core::SlotView>> views;
+    std::vector<std::vector<Cluster::Report>> views;
     for (int slot = 0; slot < std::ssize(links_); ++slot) views.push_back(cluster_->survey(slot, id_, asked));
     post(world_.queue.now() + world_.network_delay(dice_), [this, views = std::move(views)] {
       for (std::size_t slot = 0; slot < views.size(); ++slot) on_survey(static_cast<int>(slot), views[slot]);
@@ -27,11 +47,14 @@ void Process::survey() {
   });
 }
 
-void Process::on_survey(int node, const std::vector<core::SlotView>& views) {
+void Process::on_survey(int node, const std::vector<Cluster::Report>& reports) {
   const auto n = static_cast<std::size_t>(node);
   core::SlotWatch& watch = *links_[n].slot;
   const core::Instant now = read_clocks();
-  for (const core::SlotView& view : views) watch.heard(view, now);
+  core::ClusterMembers& members = *links_[n].members;
+  ask_members(members, reports);
+  for (const Cluster::Report& report : reports)
+    if (members.counts(report.address)) watch.heard(report.view, now);
   const auto owner = watch.owner(now);
   if (links_[n].state == LinkState::up && owner && Cluster::server_of(*owner) != list_[n]) reconnect(node);
 }
@@ -40,7 +63,7 @@ void Process::on_survey(int node, const std::vector<core::SlotView>& views) {
 bool Process::aim_at_owner(int node) {
   const auto n = static_cast<std::size_t>(node);
   const auto owner = links_[n].slot->owner(clocks_.read(world_.queue.now()));
-  if (!owner) return false;
+  if (!owner || Cluster::is_foreign(*owner)) return false;
   links_[n].slot->connected(*owner);
   const int server = Cluster::server_of(*owner);
   const bool has_moved = std::exchange(list_[n], server) != server;

@@ -7,6 +7,19 @@ namespace redlock::sim {
 using namespace std::chrono_literals;
 using core::Micros;
 
+namespace {
+
+// An address is a number. At first, that is the position of its witness in Slot::views.
+constexpr std::size_t kMovingWitness = 2;
+constexpr std::size_t kNewAddress = 50;
+constexpr std::array<std::size_t, 3> kForeignAddresses = {kMovingWitness, 60, 61};
+
+NodeUrl::Endpoint endpoint(std::size_t address) {
+  return {"host", static_cast<std::uint16_t>(address)};
+}
+
+}  // namespace
+
 Cluster::Cluster(World& world, std::vector<std::unique_ptr<Server>>& servers)
     : world_(world), servers_(servers), dice_(world.dice_for(World::Luck::cluster, 0)) {}
 
@@ -20,35 +33,90 @@ void Cluster::begin() {
     // The mark that `redlock init` would write.
     core::SlotWatch watch(static_cast<std::uint16_t>(slot));
     watch.connected(id_of(slot));
-    for (const core::SlotView& view : survey(slot, 0, {})) watch.heard(view, {});
+    for (const Report& report : survey(slot, 0, {})) watch.heard(report.view, {});
     core::Verification found = at(slot).introduce();
     watch.complete(found);
     if (auto& mark = at(slot).redis().data.mark)
       mark = {found.server, found.reading.history, found.reading.lost, swarm.settings()};
   }
   plan();
+  plan_address_change();
 }
 
-std::vector<core::SlotView> Cluster::survey(int slot, int process, core::Instant asked) {
+void Cluster::plan_address_change() {
+  Dice dice = world_.dice_for(World::Luck::cluster, 1);
+  if (dice.coin()) return;
+  const Micros at = dice.coin() ? 0us : dice.between(0us, world_.swarm.faults_stop);
+  change_ = {at, until_calm(at + dice.skewed(2s)), dice.coin(), dice.coin()};
+}
+
+std::vector<NodeUrl::Endpoint> Cluster::seeds() const {
+  if (change_.is_of_seed) return {endpoint(kMovingWitness), endpoint(0), endpoint(1)};
+  return {endpoint(0), endpoint(1)};
+}
+
+int Cluster::member_at(int slot, std::size_t witness) const {
+  return witness >= 2 ? 100 + static_cast<int>(witness) : witness == 0 ? slot : other(slot);
+}
+
+// As in Redis, the witness that has moved keeps reporting its old address.
+core::Roster Cluster::roster_of(int slot, std::size_t witness) const {
+  const auto& views = slots_[static_cast<std::size_t>(slot)].views;
+  const bool knows_move = witness != kMovingWitness && world_.queue.now() >= change_.known_at;
+  core::Roster roster{id_of(member_at(slot, witness)), {}, {}};
+  roster.members.reserve(views.size());
+  roster.masters.reserve(views.size());
+  for (std::size_t i = 0; i < views.size(); ++i) {
+    const int member = member_at(slot, i);
+    roster.members.push_back(id_of(member));
+    if (i >= 2 || member == views[witness].server)
+      roster.masters.push_back(
+          {id_of(member), endpoint(i == kMovingWitness && knows_move ? kNewAddress : i)});
+  }
+  std::ranges::sort(roster.members);
+  return roster;
+}
+
+// The foreign masters agree on an owner whose epoch is larger than any of ours.
+void Cluster::add_foreign_reports(std::vector<Report>& reports, core::Instant asked) const {
+  core::Roster roster;
+  if (change_.shares_an_id) roster.members.push_back(id_of(member_at(0, kMovingWitness)));
+  for (const std::size_t address : kForeignAddresses) {
+    roster.members.push_back(id_of(kFirstForeigner + static_cast<int>(address)));
+    roster.masters.push_back({roster.members.back(), endpoint(address)});
+  }
+  const core::ServerId owner = roster.members.back();
+  for (const core::Roster::Master& master : roster.masters) {
+    roster.self = master.id;
+    reports.push_back(
+        {master.address, roster, {master.id, asked, true, kForeignAddresses.size(), owner, owner, 100000}});
+  }
+}
+
+std::vector<Cluster::Report> Cluster::survey(int slot, int process, core::Instant asked) {
   const Slot& now = state(slot);
-  std::vector<core::SlotView> views;
+  const bool has_moved = world_.queue.now() >= change_.at;
+  std::vector<Report> reports;
   for (std::size_t i = 0; i < now.views.size(); ++i) {
     const Tenure& view = now.views[i];
     const bool has_slots = i >= 2;
-    const int member = has_slots ? 100 + static_cast<int>(i) : i == 0 ? slot : other(slot);
+    const int member = member_at(slot, i);
     const bool is_cut_off = now.is_split && process % 2 == 1 && view.epoch == now.latest.epoch;
     const bool is_lost = world_.queue.now() > 0us && dice_.chance(world_.swarm.refusal_per_million / 2);
     if (!world_.calm() && (is_cut_off || is_lost)) continue;
     if (!has_slots && at(member).state() != Server::State::up) continue;
-    views.push_back({.witness = id_of(member),
-                     .asked = asked,
-                     .is_master = has_slots || view.server == member,
-                     .masters = world_.swarm.masters,
-                     .masters_digest = id_of(view.server),
-                     .owner = id_of(view.server),
-                     .epoch = view.epoch});
+    reports.push_back({endpoint(i == kMovingWitness && has_moved ? kNewAddress : i),
+                       roster_of(slot, i),
+                       {.witness = id_of(member),
+                        .asked = asked,
+                        .is_master = has_slots || view.server == member,
+                        .masters = world_.swarm.masters,
+                        .masters_digest = id_of(view.server),
+                        .owner = id_of(view.server),
+                        .epoch = view.epoch}});
   }
-  return views;
+  if (has_moved) add_foreign_reports(reports, asked);
+  return reports;
 }
 
 // One slot is hurt, or all at once: only a majority of them can give a lock twice.

@@ -1,12 +1,15 @@
 // Nodes that are hash slots of a Redis Cluster (docs/internals/cluster.md). Each slot has two servers, and belongs to
 // one of them at a time. The other masters are only witnesses. Each of them, and the former owner, hears of a change at
 // a time of its own, perhaps long after all locks have ended. Meanwhile some clients reach only those that have not.
+//
+// In half of the runs one witness moves to a new address, and a member of a foreign cluster takes over the old one.
 #pragma once
 
 #include <array>
 #include <memory>
 #include <vector>
 
+#include "core/guard/cluster_members.h"
 #include "core/guard/slot_watch.h"
 #include "model/sim/nodes/server.h"
 #include "model/sim/world/world.h"
@@ -15,18 +18,37 @@ namespace redlock::sim {
 
 class Cluster {
  public:
+  // The reply to CLUSTER NODES from one address.
+  struct Report {
+    NodeUrl::Endpoint address;
+    core::Roster roster;
+    core::SlotView view;
+  };
+
   // With N nodes, the servers of node i are at i and N + i.
   Cluster(World& world, std::vector<std::unique_ptr<Server>>& servers);
 
   // Call this when the servers exist, and before any process does.
   void begin();
-  // What the members that this process reaches say about the slot.
-  std::vector<core::SlotView> survey(int slot, int process, core::Instant asked);
+  // The hosts in the clients' URL.
+  [[nodiscard]] std::vector<NodeUrl::Endpoint> seeds() const;
+  // What the servers that this process can reach say about the slot.
+  std::vector<Report> survey(int slot, int process, core::Instant asked);
   // A member's id has its position among the servers.
   static core::ServerId id_of(int server) { return {1, static_cast<std::uint64_t>(server)}; }
   static int server_of(core::ServerId member) { return static_cast<int>(member.low); }
+  // The foreign cluster stores no locks, so a client that follows it makes no progress.
+  static bool is_foreign(core::ServerId member) { return server_of(member) >= kFirstForeigner; }
 
  private:
+  static constexpr int kFirstForeigner = 200;
+
+  struct AddressChange {
+    core::Micros at = core::Micros::max();
+    core::Micros known_at = core::Micros::max();  // from then on, the other members report the new address
+    bool is_of_seed = false;
+    bool shares_an_id = false;  // the foreign cluster lists one of our members
+  };
   struct Tenure {
     int server = 0;
     std::int64_t epoch = 0;
@@ -38,6 +60,10 @@ class Cluster {
     bool is_migrating = false;
   };
 
+  void plan_address_change();
+  [[nodiscard]] int member_at(int slot, std::size_t witness) const;
+  [[nodiscard]] core::Roster roster_of(int slot, std::size_t witness) const;
+  void add_foreign_reports(std::vector<Report>& reports, core::Instant asked) const;
   void plan();
   void fail_over(int slot);
   void migrate(int slot);
@@ -55,6 +81,7 @@ class Cluster {
   std::vector<std::unique_ptr<Server>>& servers_;
   Dice dice_;
   std::vector<Slot> slots_;
+  AddressChange change_;
   std::int64_t epoch_ = 1;
 };
 
