@@ -17,6 +17,7 @@
 #include "cli/parse/command_line.h"
 #include "cli/settings/secrets.h"
 #include "cli/system/standard_error.h"
+#include "options/text/prefix.h"
 #include "process/descriptors.h"
 #include "process/thread.h"
 #include "redlock/name.h"
@@ -50,6 +51,8 @@ int dispatch(Arguments& arguments, Output& output) {
     output.note("settings from " + printable(arguments.config_file));
   if ((client.nodes.size() % 2 == 0 && !client.nodes.empty()) || !client.tls.verify)
     for (const std::string& line : warnings(client)) output.note(line);
+  else if (const auto line = options::prefix_warning(client.prefix))
+    output.note(*line);
 
   struct Visitor {
     const ClientOptions& client;

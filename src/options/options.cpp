@@ -17,6 +17,7 @@
 #include "options/database_parameters.h"
 #include "options/password_file.h"
 #include "options/redis_parameters.h"
+#include "options/text/prefix.h"
 #include "options/url_parts.h"
 #include "redlock/duration.h"
 #include "redlock/name.h"
@@ -298,6 +299,7 @@ std::optional<Error> validate(const AcquireOptions& options, const ClientOptions
 
 std::vector<std::string> warnings(const ClientOptions& options) {
   std::vector<std::string> lines;
+  if (auto line = options::prefix_warning(options.prefix)) lines.push_back(std::move(*line));
   const auto n = options.nodes.size();
   // A single database is usual: the work under the lock needs it anyway, and it keeps what it has confirmed.
   if (n == 1 && !is_database(options.nodes[0]))

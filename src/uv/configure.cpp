@@ -113,6 +113,7 @@ expected<Configuration, Error> configure(const ClientOptions& options, bool admi
   // the client knows when they are lost.
   const bool guarded = options.guard.enabled && !made.client.session_locks;
   made.host.guarded = guarded;
+  made.host.deployment = options.guard.deployment;
   made.client.guard.on = guarded;
   made.client.guard.settings.deployment = core::Deployment(options.guard.deployment);
   made.client.guard.grace = options.guard.grace;

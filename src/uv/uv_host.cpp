@@ -61,6 +61,7 @@ UvHost::Impl::Impl(uv_loop_t* loop, HostConfig config)
   shared.password_file = std::move(config.password_file);
   shared.credentials = std::move(config.credentials);
   shared.only_looks = config.only_looks;
+  shared.deployment = std::move(config.deployment);
   shared.log = std::move(config.log);
   for (std::size_t i = 0; i < config.nodes.size(); ++i) {
     const NodeUrl& url = config.nodes[i];

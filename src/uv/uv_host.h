@@ -29,6 +29,7 @@ struct HostConfig {
   CredentialsProvider credentials;  // likewise
   core::Millis connect_timeout{1000};
   core::Millis min_node_timeout{50};
+  std::string deployment;
   bool guarded = false;
   bool only_looks = false;                              // the client creates no database file and no table
   std::function<void(LogLevel, std::string_view)> log;  // may be empty

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "admin/doctor/known_faults.h"
+#include "admin/doctor/lock_space.h"
 #include "redis/info.h"
 #include "redlock/name.h"
 #include "redlock/node_url.h"
@@ -157,6 +158,7 @@ std::vector<Finding> run_checks(const ClientOptions& options, const std::vector<
   check_clocks(nodes, out);
   check_hosts(nodes, out);
   check_slots(nodes, out);
+  check_lock_space(nodes, out);
   check_versions(nodes, out);
   return out.sorted();
 }

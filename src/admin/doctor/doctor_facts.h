@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -38,7 +39,8 @@ struct NodeFacts {
   std::string rights_refusal;
   bool open = false;  // the node serves clients without a password
   int connections = 0;
-  int most_connections = 0;  // 0: not known
+  int most_connections = 0;                    // 0: not known
+  std::vector<std::uint32_t> other_databases;  // of this server, in which the same deployment exists
 
   // Returns the value of this server setting, as CONFIG GET reported it; empty if it is not known.
   [[nodiscard]] std::string setting(std::string_view name) const {

@@ -11,6 +11,7 @@
 
 #include "admin/access/ask.h"
 #include "admin/doctor/acl_rules.h"
+#include "admin/doctor/lock_space.h"
 #include "core/messages/holder_note.h"
 #include "options/redis_parameters.h"
 #include "redis/codec.h"
@@ -260,6 +261,7 @@ class Gathering {
 void add_redis_facts(const ClientOptions& options, OneShot& shot, const DoctorOptions& call,
                      std::vector<NodeFacts>& nodes) {
   Gathering(options, shot, nodes).run(call.lock_user);
+  find_other_databases(options, shot, nodes);
 }
 
 }  // namespace redlock::admin

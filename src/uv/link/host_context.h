@@ -33,6 +33,8 @@ struct HostContext {
   std::string password_file;        // for nodes whose URL has no password; may be empty
   CredentialsProvider credentials;  // likewise
   bool only_looks = false;          // the client creates no database file and no table
+  std::string deployment;
+  bool warned_of_database = false;  // see redis/other_databases.h
   redis::Encoder encoder;
   RandomPool random;
   ReadBuffer read_buffer{};

@@ -90,6 +90,7 @@ class Connection {
   void deliver();
   void flush();
 
+  [[nodiscard]] const NodeUrl& url() const { return url_; }
   [[nodiscard]] bool is_up() const { return state_ == State::up; }
   [[nodiscard]] bool is_local() const { return is_up() && stream_->is_local(); }
   [[nodiscard]] std::size_t unanswered() const { return pipeline_.size(); }

@@ -5,18 +5,40 @@
 #include "core/guard/guard.h"
 #include "redis/guard_wire.h"
 #include "redis/holder_note.h"
+#include "redis/other_databases.h"
 #include "uv/loop/clocks.h"
 
 namespace redlock::uv {
+namespace {
+
+// Warns, once per client, if its deployment also exists under another database number. The check shares a write with
+// the first requests of a connection, and no call waits for it.
+void check_other_databases(HostContext& shared, Connection& connection, core::ServerId server) {
+  if (!shared.log || shared.deployment.empty() || shared.warned_of_database) return;
+  const NodeUrl& url = connection.url();
+  std::string resp;
+  redis::append_other_databases(resp, url.database);
+  connection.raw(resp, 1, shared.connect_timeout, [&shared, &url, server](const RawAnswer& answer) {
+    if (answer.cause != Cause::none) return;
+    const auto other = redis::read_other_database(answer.values.front(), server, shared.deployment);
+    if (!other || std::exchange(shared.warned_of_database, true)) return;
+    // Mutual exclusion is at stake, so this has the level that the CLI and the agent show by default.
+    shared.log(LogLevel::error, "node " + url.label() + ": " +
+                                    redis::other_database_problem(url.database, *other, shared.deployment) +
+                                    "; " + std::string(redis::kOtherDatabaseRemedy));
+  });
+}
+
+}  // namespace
 
 RedisNode::RedisNode(HostContext& shared, const NodeUrl& url, Events events, ClusterSurvey* survey)
     : events_(std::move(events)),
       slot_(survey != nullptr ? std::make_unique<Slot>(*survey, url.tag) : nullptr),
       subscription_(url.label(), subscription_events(shared)),
       notices_(url.label(), subscription_events(shared)),
-      connection_(shared, url, connection_events(), slot_.get()) {}
+      connection_(shared, url, connection_events(shared), slot_.get()) {}
 
-Connection::Events RedisNode::connection_events() {
+Connection::Events RedisNode::connection_events(HostContext& shared) {
   if (slot_) watch_slot();
   Connection::Events events;
   events.reply = std::move(events_.reply);
@@ -25,9 +47,11 @@ Connection::Events RedisNode::connection_events() {
   events.heard = [this](const redis::Value& value) {
     return subscription_.on_push(value) || notices_.on_push(value);
   };
-  events.up = [this](core::ServerId run_id, const core::Verification* found) {
+  events.up = [this, &shared](core::ServerId run_id, const core::Verification* found) {
     subscription_.on_up();
     notices_.on_up();
+    if (found != nullptr && found->reading.failed == Cause::none && !slot_)
+      check_other_databases(shared, connection_, run_id);
     events_.up(run_id, found);
   };
   events.down = [this] {

@@ -50,7 +50,7 @@ class RedisNode final : public NodeLink {
   void flush() override { connection_.flush(); }
 
  private:
-  Connection::Events connection_events();
+  Connection::Events connection_events(HostContext& shared);
   Subscription::Events subscription_events(const HostContext& shared);
 
   void watch_slot();

@@ -1,0 +1,18 @@
+// Detects a key prefix that was probably damaged by copy and paste. It is never corrected, since other clients may
+// already use it as it is.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace redlock::options {
+
+// Says what is suspicious about the prefix, if anything.
+std::optional<std::string> prefix_problem(std::string_view prefix);
+inline constexpr std::string_view kPrefixRemedy = "retype it, unless all clients use exactly this prefix";
+
+// The problem and its remedy in one line.
+std::optional<std::string> prefix_warning(std::string_view prefix);
+
+}  // namespace redlock::options

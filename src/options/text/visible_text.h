@@ -1,0 +1,19 @@
+// Finds and shows the characters of a text that a reader cannot see.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace redlock::options {
+
+// Returns the position of the first byte that is not UTF-8, or is a control character or a line break;
+// nothing if all of `text` is printable.
+std::optional<std::size_t> first_unprintable(std::string_view text);
+
+// Makes `text` safe to show in a message. An invisible character, or a blank other than the ordinary one,
+// becomes its number, such as <U+00A0>. A byte that is not printable UTF-8 becomes \xNN.
+std::string visible(std::string_view text);
+
+}  // namespace redlock::options
