@@ -28,6 +28,8 @@ THROUGH_AGENTS = {"workers": [(6, 100), (7, 30), (7, 30)], "worker_options": ["-
 
 # Few threads, since the harness itself relays all traffic of a cluster.
 ON_A_CLUSTER = {"scenarios": list(CLUSTER_SCENARIOS), "workers": [(1, 100), (3, 0), (3, 0), (3, 0)]}
+# A plain client follows the stranger into its cluster, which would spoil the scenarios after that one.
+ON_A_PLAIN_CLUSTER = {**ON_A_CLUSTER, "scenarios": [name for name in CLUSTER_SCENARIOS if name != "cluster-stranger"]}
 
 
 @dataclass
@@ -89,7 +91,7 @@ ALL = [
     Series("cluster-five", "five slots on five masters, which grant locks all through these faults", "clean", slots=5,
            worker_options=HOLDING, **ON_A_CLUSTER),
     Series("plain-cluster", "SET NX on a Redis Cluster, under the same faults", "overlaps", slots=1, guard=False,
-           worker_options=PLAIN, adapter="redis-py", adapter_options=f"cluster {ONLY_TAG}", **ON_A_CLUSTER),
+           worker_options=PLAIN, adapter="redis-py", adapter_options=f"cluster {ONLY_TAG}", **ON_A_PLAIN_CLUSTER),
     Series("plain-database", "without the guard, PostgreSQL loses its latest rows", "overlaps", ["database-restored"],
            guard=False, rounds=12, database="postgresql", near=True, worker_options=PLAIN),
     Series("plain-memory", "plain Redlock, nodes lose their memory", "overlaps", MEMORY, guard=False, rounds=12, worker_options=PLAIN),
