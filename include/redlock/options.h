@@ -28,7 +28,7 @@ class Observer;
 // - info: a failure that the client will retry
 // - warning: something that an operator should look into
 // - error: no lock can be acquired and calls wait, or a held lock cannot be extended and will be lost. The
-//   client repeats such a message every minute.
+//   client repeats such a message every minute. Also, once: its deployment exists in another Redis database.
 enum class LogLevel : std::uint8_t { trace, info, warning, error };
 
 // TLS settings for rediss:// and rediss+sentinel://, and for databases whose URL asks for it, such as with
