@@ -142,7 +142,7 @@ Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOption
                   options.strict_ttl),
       own_(keeper_, client, moving_ != nullptr),
       signals_(keeper_.nodes, operations_),
-      channels_(keeper_.nodes.random().token.low, channel_events()),
+      channels_(keeper_.nodes, channel_events()),
       shared_{operations_, own_, channels_, signals_, journal_} {
   operations_.publish = [this](const keeper::Message& message) { channels_.publish(message); };
   keeper_.leases.released_for_another = [this](const std::string& name, Token token) {

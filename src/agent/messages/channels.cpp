@@ -16,7 +16,6 @@ constexpr std::size_t kBytesOfASubscription = 256;
 // Every message is matched against every pattern, so these limit its time.
 constexpr std::size_t kMostPatterns = 256;
 constexpr std::size_t kLongestPattern = 256;
-constexpr std::size_t kMostAgents = 10'000;
 
 // A notice is "KIND AGENT NUMBER SIZE " and then a name of that size, and the text.
 constexpr char kMessage = 'm';
@@ -29,6 +28,13 @@ Reply confirmation(std::string what, Reply name, std::size_t count) {
 }
 
 }  // namespace
+
+Channels::Channels(keeper::Nodes& nodes, Events events)
+    : nodes_(nodes),
+      id_(nodes.random().token.low),
+      events_(std::move(events)),
+      order_([this](const Notice& notice) { dispatch(notice); }),
+      gap_alarm_(nodes) {}
 
 std::optional<std::string> Channels::refusal(std::uint64_t client, By by, const Words& words) const {
   const auto found = subscribers_.find(client);
@@ -144,7 +150,6 @@ void Channels::announce(char kind, const std::string& name, const std::string& t
   events_.announce(notice + ' ' + name + text);
 }
 
-// Each node passes an agent's notices on in their order. So one whose number is not the largest has come before.
 void Channels::on_notice(std::string_view notice) {
   if (notice.size() < 2 || notice.size() > 2 * keeper::Message::kMostBytes) return;
   std::string_view rest = notice.substr(2);
@@ -157,14 +162,23 @@ void Channels::on_notice(std::string_view notice) {
     rest.remove_prefix(end + 1);
   }
   const auto [sender, number, size] = numbers;
-  if (latest_.size() > kMostAgents) latest_.clear();
-  if (sender == id_ || size > rest.size() || number <= latest_[sender]) return;
-  latest_[sender] = number;
-  const std::string name(rest.substr(0, size));
-  if (notice.front() == kMessage) deliver({name, std::string(rest.substr(size))});
-  if (notice.front() == kSignal) events_.signalled(name);
-  if (notice.front() != kReleased) return;
-  if (const auto token = Token::parse(rest.substr(size))) events_.released(name, *token);
+  if (sender == id_ || size > rest.size()) return;
+  const bool was_waiting = order_.is_waiting();
+  order_.add(sender, number,
+             {notice.front(), std::string(rest.substr(0, size)), std::string(rest.substr(size))},
+             nodes_.now());
+  if (!was_waiting && order_.is_waiting()) nodes_.later([this] { expire_gaps(); });
+}
+
+void Channels::expire_gaps() {
+  if (const auto next = order_.expire(nodes_.now())) gap_alarm_.set(*next, [this] { expire_gaps(); });
+}
+
+void Channels::dispatch(const Notice& notice) {
+  if (notice.kind == kMessage) deliver({notice.name, notice.text});
+  if (notice.kind == kSignal) events_.signalled(notice.name);
+  if (notice.kind != kReleased) return;
+  if (const auto token = Token::parse(notice.text)) events_.released(notice.name, *token);
 }
 
 }  // namespace redlock::agent

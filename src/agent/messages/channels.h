@@ -15,6 +15,7 @@
 #include <utility>
 
 #include "agent/base/names.h"
+#include "agent/messages/notice_order.h"
 
 namespace redlock::agent {
 
@@ -29,8 +30,7 @@ class Channels {
     std::function<void(const std::string& name, Token)> released;  // another agent has released this lease
     std::function<void(bool)> hears_losses;                        // whether kLost has a subscriber now
   };
-  // `id` is random. It tells this agent's notices from those of others.
-  Channels(std::uint64_t id, Events events) : id_(id), events_(std::move(events)) {}
+  Channels(keeper::Nodes& nodes, Events events);
 
   // ---- the commands of a client. They return its answer. `push` sends it a message
   Reply subscribe(std::uint64_t client, By by, const Words& words, const std::function<void(Reply)>& push);
@@ -59,15 +59,19 @@ class Channels {
   [[nodiscard]] std::optional<std::string> refusal(std::uint64_t client, By by, const Words& words) const;
   void leave(std::uint64_t client, By by, const std::string& name);
   void announce(char kind, const std::string& name, const std::string& text);
+  void dispatch(const Notice& notice);
+  void expire_gaps();
   Clients& clients(By by) { return by == By::name ? by_name_ : by_pattern_; }
 
-  const std::uint64_t id_;
+  keeper::Nodes& nodes_;
+  const std::uint64_t id_;  // random; tells this agent's notices from those of others
   Events events_;
   std::unordered_map<std::uint64_t, Subscriber> subscribers_;
   Clients by_name_;
   Clients by_pattern_;
-  std::uint64_t notices_ = 0;                                // how many this agent has sent
-  std::unordered_map<std::uint64_t, std::uint64_t> latest_;  // the number of each agent's latest notice
+  std::uint64_t notices_ = 0;  // how many this agent has sent
+  NoticeOrder order_;
+  keeper::Nodes::Alarm gap_alarm_;
 };
 
 }  // namespace redlock::agent

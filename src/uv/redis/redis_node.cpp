@@ -184,7 +184,7 @@ void RedisNode::listen(const std::string& channel, const std::function<void(std:
 // Drops the notice if the node is behind, so that notices never take the room of requests for locks.
 void RedisNode::announce(std::string_view notice) {
   constexpr int kMostUnanswered = 4096;
-  if (unanswered_notices_ == kMostUnanswered || !connection_.is_up()) return;
+  if (unanswered_notices_ == kMostUnanswered) return;
   ++unanswered_notices_;
   std::string resp;
   redis::append_command(resp, {"PUBLISH", notice_channel_, notice});

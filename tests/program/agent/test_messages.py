@@ -11,6 +11,7 @@ import support  # noqa: E402
 from agent_client import EXTEND, HASH_RELEASE, HASH_TAKE, RELEASE, SIGNAL_RELEASE, AgentTest, Client, take  # noqa: E402
 
 LOST = "redlock:lost"
+NOTICES = "redlock:line:agents:" + b"lock:".hex()
 
 
 class Messages(AgentTest):
@@ -21,10 +22,33 @@ class Messages(AgentTest):
         for listener in listeners:
             self.assertEqual([listener.read() for _ in texts], [["message", "news", text] for text in texts])
 
+    def wait_for_subscribers(self, agents: int) -> None:
+        for node in self.cluster.nodes:
+            support.eventually(lambda: node.command("PUBSUB", "NUMSUB", NOTICES)[1] == agents, "the agents have subscribed")
+
+    def test_overtaken_message_arrives_and_lost_one_is_skipped(self) -> None:
+        listener = self.listener(self.agent()[1], "news")
+        self.wait_for_subscribers(1)
+        publish = "for i = 2, #ARGV do redis.call('publish', ARGV[1], ARGV[i]) end"
+        self.cluster.nodes[0].command("EVAL", publish, 0, NOTICES, *(f"m 7 {number} 4 news{number}" for number in "132356"))
+        self.assertEqual([listener.read()[2] for _ in range(4)], list("1235"))
+
+    def test_message_sent_while_the_agent_connects_arrives(self) -> None:
+        listener = self.listener(self.agent()[1], "news")
+        self.wait_for_subscribers(1)
+        for node in self.cluster.nodes:
+            node.pause()
+            self.addCleanup(node.resume)
+        self.connect(self.agent()[1]).ask("PUBLISH", "news", "early")
+        for node in self.cluster.nodes:
+            node.resume()
+        self.assertEqual(listener.read(), ["message", "news", "early"])
+
     def test_messages_arrive_in_order_also_with_a_dead_node(self) -> None:
         ports = self.linked_agents()
         listeners, sender = [self.listener(port, "news") for port in ports], self.connect(ports[0])
         self.assert_each_arrives_once(listeners, sender)
+        self.wait_for_subscribers(2)  # the first node may have been the only link so far
         self.cluster.nodes[0].kill()
         self.addCleanup(self.cluster.nodes[0].start)
         self.assert_each_arrives_once(listeners, sender)
