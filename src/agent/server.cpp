@@ -76,9 +76,7 @@ std::uint16_t port_of(const uv_tcp_t& tcp) {
                                           : reinterpret_cast<const sockaddr_in&>(name).sin_port);
 }
 
-expected<std::unique_ptr<OldServer>, Error> connect_old(uv_loop_t* loop, ClientOptions client,
-                                                        const std::string& url) {
-  if (url.empty()) return nullptr;
+ClientOptions old_server_options(ClientOptions client, const std::string& url) {
   client.nodes = {url};
   client.user.reset();  // the login is for the nodes alone
   client.password.reset();
@@ -86,7 +84,13 @@ expected<std::unique_ptr<OldServer>, Error> connect_old(uv_loop_t* loop, ClientO
   client.password_file.reset();
   client.credentials = {};
   if (!parse_node_url(url)->tls) client.tls = {};  // the TLS settings are meant for the nodes
-  return OldServer::connect(loop, client);
+  return client;
+}
+
+expected<std::unique_ptr<OldServer>, Error> connect_old(uv_loop_t* loop, const ClientOptions& client,
+                                                        const std::string& url) {
+  if (url.empty()) return nullptr;
+  return OldServer::connect(loop, old_server_options(client, url));
 }
 
 // Returns a hook for the guard that logs when no lock can be given because nodes settle. The level is `error`, as for
@@ -104,6 +108,10 @@ auto settling_logger(const ClientOptions& client) {
 }
 
 }  // namespace
+
+bool is_cluster_member(const ClientOptions& client, const std::string& url) {
+  return plain::is_cluster_member(old_server_options(client, url));
+}
 
 expected<std::unique_ptr<Server>, std::string> Server::start(uv_loop_t* loop, const ServerOptions& options,
                                                              const ClientOptions& client,

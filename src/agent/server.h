@@ -41,6 +41,9 @@ struct ServerOptions {
   std::size_t most_clients = 20'000;
 };
 
+// Asks the server of ServerOptions::also whether it belongs to a Redis Cluster. Blocks for up to the connect timeout.
+bool is_cluster_member(const ClientOptions& client, const std::string& url);
+
 class Connection;
 
 class Server {

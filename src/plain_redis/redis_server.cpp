@@ -1,9 +1,11 @@
 #include "plain_redis/redis_server.h"
 
+#include <optional>
 #include <string_view>
 #include <utility>
 
 #include "redis/codec.h"
+#include "redis/info.h"
 #include "uv/configure.h"
 #include "uv/hosted_client.h"
 
@@ -16,6 +18,12 @@ Answer answer_of(redis::Value& value) {
   if (value.type == Type::status || value.type == Type::bulk)
     return {Answer::Kind::text, 0, std::move(value.text)};
   return {};
+}
+
+auto configure(ClientOptions options) {
+  options.guard.enabled = false;  // the guard would store its mark on this server
+  options.waiting_line = false;
+  return uv::configure(options);
 }
 
 }  // namespace
@@ -43,10 +51,7 @@ struct RedisServer::Impl {
 
 expected<std::unique_ptr<RedisServer>, Error> RedisServer::connect(uv_loop_t* loop,
                                                                    const ClientOptions& options) {
-  ClientOptions plain = options;
-  plain.guard.enabled = false;  // the guard would store its mark on this server
-  plain.waiting_line = false;
-  auto configuration = uv::configure(plain);
+  auto configuration = configure(options);
   if (!configuration) return unexpected<Error>(std::move(configuration.error()));
   auto impl = std::make_unique<Impl>(loop, std::move(*configuration));
   impl->hosted.host().start();
@@ -68,6 +73,27 @@ void RedisServer::ask(const std::vector<Command>& commands, std::chrono::millise
 
 void RedisServer::close() {
   impl_->hosted.close();
+}
+
+bool is_cluster_member(const ClientOptions& options) {
+  auto configuration = configure(options);
+  uv_loop_t loop{};
+  if (!configuration || uv_loop_init(&loop) != 0) return false;
+  configuration->host.allows_cluster_members = true;
+  const auto timeout = configuration->host.connect_timeout;
+  uv::HostedClient hosted(&loop, std::move(*configuration));
+  hosted.host().start();
+  std::string command;
+  redis::append_command(command, {"INFO", "server"});
+  std::optional<bool> is_member;
+  hosted.host().raw(core::node_at(0), command, 1, timeout, [&is_member](const uv::RawAnswer& info) {
+    is_member = info.cause == Cause::none && redis::server_mode(info.values.front().text) == "cluster";
+  });
+  while (!is_member) uv_run(&loop, UV_RUN_ONCE);
+  hosted.close();
+  uv_run(&loop, UV_RUN_DEFAULT);
+  uv_loop_close(&loop);
+  return *is_member;
 }
 
 }  // namespace redlock::plain

@@ -49,4 +49,8 @@ class RedisServer {
   std::unique_ptr<Impl> impl_;
 };
 
+// Asks the server whether it belongs to a Redis Cluster, and blocks until it answers. Returns false if it does not
+// answer within the connect timeout.
+bool is_cluster_member(const ClientOptions& options);
+
 }  // namespace redlock::plain

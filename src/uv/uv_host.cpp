@@ -62,6 +62,7 @@ UvHost::Impl::Impl(uv_loop_t* loop, HostConfig config)
   shared.credentials = std::move(config.credentials);
   shared.only_looks = config.only_looks;
   shared.deployment = std::move(config.deployment);
+  shared.allows_cluster_members = config.allows_cluster_members;
   shared.log = std::move(config.log);
   for (std::size_t i = 0; i < config.nodes.size(); ++i) {
     const NodeUrl& url = config.nodes[i];

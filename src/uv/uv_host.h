@@ -33,6 +33,8 @@ struct HostConfig {
   bool guarded = false;
   bool only_looks = false;                              // the client creates no database file and no table
   std::function<void(LogLevel, std::string_view)> log;  // may be empty
+  // A redis:// URL may name a member of a Redis Cluster. Never set this for a host that stores locks.
+  bool allows_cluster_members = false;
 };
 
 class NodeLink;

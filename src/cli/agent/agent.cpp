@@ -61,6 +61,8 @@ int run_until_signal(uv_loop_t& loop, Signals& signals, LastIteration* last) {
 }  // namespace
 
 int agent(const ClientOptions& given, const AgentArguments& arguments, Signals& signals, Output& output) {
+  if (!arguments.also.empty() && agent::is_cluster_member(given, arguments.also))
+    return output.fail(usage(fmt::format("--also: {}", AgentArguments::kAlsoIsCluster)));
   ClientOptions client = given;
   std::optional<OwnNode> own;
   if (arguments.dev) {

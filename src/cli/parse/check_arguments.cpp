@@ -228,6 +228,11 @@ class ArgumentChecker {
 
   // Reads the value of --also, which must be the URL of exactly one Redis server.
   std::string old_server(const Given& given) {
+    // Checked first, because the parser would ask for a hash tag, which does not help here.
+    if (given.text.starts_with("redis+cluster:") || given.text.starts_with("rediss+cluster:")) {
+      values_.reject(given.where + ": " + AgentArguments::kAlsoIsCluster);
+      return {};
+    }
     const auto urls = values_.take(parse_nodes(given.where, given.text));
     if (!urls) return {};
     if (urls->size() != 1 || parse_node_url(urls->front())->is_database())

@@ -210,7 +210,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "measure although locks are held; their clients have to wait longer for the nodes meanwhile"},
   {.name = "also", .kind = Kind::nodes, .value = "URL", .commands = "agent", .variable = "REDLOCK_ALSO",
    .help = "take each lock on this Redis server, too, as long as some clients still use it instead of the agent",
-   .more = "It is the server that all clients used before. If it does not answer, the agent gives no locks."},
+   .more = "It is the server that all clients used before. If it does not answer, the agent gives no locks. "
+           "A Redis Cluster is not supported."},
   {.name = "strict-ttl", .commands = "agent",
    .help = "refuse locks that are to last longer than --max-ttl, or have no end",
    .more = "Without it the agents renew such locks. They end early if no agent reaches a majority of the nodes for two "

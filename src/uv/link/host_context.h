@@ -36,6 +36,7 @@ struct HostContext {
   std::string deployment;
   bool warned_of_database = false;  // see redis/other_databases.h
   redis::Encoder encoder;
+  bool allows_cluster_members = false;  // see HostConfig
   RandomPool random;
   ReadBuffer read_buffer{};
 };

@@ -55,6 +55,7 @@ Connection::Connection(HostContext& shared, const NodeUrl& url, Events events, S
       pipeline_(shared.encoder, shared.min_node_timeout, locator_.watched(events_.reply),
                 locator_.watched(events_.check), events_.verified) {
   if (locator_.has_sentinels()) handshake_.want_master();
+  if (shared.allows_cluster_members) handshake_.allow_cluster_member();
   if (slot == nullptr) pipeline_.skip_migrations();
   if (NodeCredentials::are_needed(shared, url))
     credentials_ = std::make_unique<NodeCredentials>(shared, url, [this] { renew_login(); });

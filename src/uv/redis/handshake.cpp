@@ -113,7 +113,7 @@ Handshake::Step Handshake::on_info(std::string_view info) {
   identity_.run_id = redis::info_field(info, "run_id");
   const auto mode = redis::server_mode(info);
   if (url_.transport == NodeUrl::Transport::cluster) return on_member_info(info);
-  if (mode == "cluster")
+  if (mode == "cluster" && !allows_cluster_member_)
     return refuse("it is a member of a Redis Cluster, whose keys move and fail over; write " +
                   std::string(url_.tls ? "rediss" : "redis") + "+cluster://" +
                   (url_.host.empty() ? "host:port" : NodeUrl::Endpoint{url_.host, url_.port}.label()) +

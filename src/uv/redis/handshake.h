@@ -51,6 +51,7 @@ class Handshake {
 
   // Makes later handshakes refuse a server that is not a master. Takes effect at the next begin().
   void want_master() { wants_master_ = true; }
+  void allow_cluster_member() { allows_cluster_member_ = true; }
   // Sets the password for the next begin().
   void use_password(std::string password) {
     url_.password = std::move(password);
@@ -109,6 +110,7 @@ class Handshake {
   NodeUrl url_;
   bool guarded_;
   bool wants_master_ = false;
+  bool allows_cluster_member_ = false;
   std::vector<redis::Value> facts_;
   core::Verification verification_;
   redis::Sections sections_ = redis::Sections::apart;

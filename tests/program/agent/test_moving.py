@@ -122,6 +122,20 @@ class MovingTest(AgentTest):
         self.assertEqual([client.answer() for client in clients], [True] * 4)
         self.assertEqual(file.read_text(encoding="utf-8"), "100")
 
+    def test_cluster_is_refused_at_startup(self) -> None:
+        member = support.Node(self.folder, "--cluster-enabled", "yes", "--cluster-port", str(support.free_port()))
+        self.addCleanup(member.kill)
+        cluster = f"redis+cluster://127.0.0.1:{member.port}"
+        for url in (member.url(), cluster, f"{cluster}/locks"):
+            result = self.redlock(*support.PATIENT, "agent", "--listen", "127.0.0.1:0", "--also", url)
+            self.expect(result, 64, "--also: a Redis Cluster is not supported")
+
+    def test_agent_starts_while_the_old_server_is_down(self) -> None:
+        self.old.kill()
+        moved = self.moving()
+        self.old.start()
+        support.eventually(lambda: take(moved, self.name) == "OK", "the lock is granted")
+
     def test_mistakes(self) -> None:
         file = "sqlite:" + self.path("locks.db")
         for url in (file, "redis://127.0.0.1:1,redis://127.0.0.1:2", "nonsense://a", "redis://user@127.0.0.1"):
