@@ -19,6 +19,7 @@ option(REDLOCK_UNITY "Compile the sources of a folder together, in a third of th
 option(REDLOCK_BUILD_FUZZERS "Build the libFuzzer targets (clang only)" OFF)
 set(REDLOCK_PROMETHEUS AUTO CACHE STRING "Build redlock::prometheus and `redlock exporter`: ON, OFF, or AUTO, which is ON if prometheus-cpp is installed")
 set(REDLOCK_AGENT AUTO CACHE STRING "Build `redlock agent`: ON, OFF, or AUTO, which is ON if Lua 5.1 is installed")
+option(REDLOCK_REQUIRE_CJSON "Fail if Lua CJSON is missing, instead of building the agent without it" OFF)
 set(REDLOCK_PORTABLE "" CACHE PATH "For scripts/release: the folder with the libraries that the program of the archives links")
 foreach(database POSTGRESQL MARIADB SQLITE)
   set(REDLOCK_${database} AUTO CACHE STRING "Build the component for this database: ON, OFF, or AUTO, which is ON if its client library is installed")

@@ -54,6 +54,15 @@ if(REDLOCK_AGENT STREQUAL "AUTO" AND NOT redlock_with_agent)
 elseif(REDLOCK_AGENT)
   redlock_needs(liblua5.1-0-dev redlock_with_agent)
 endif()
+# Optional, because many distributions ship CJSON only as a Lua module, which cannot be linked.
+if(redlock_with_agent)
+  pkg_check_modules(lua_cjson QUIET IMPORTED_TARGET lua5.1-cjson)
+  if(REDLOCK_REQUIRE_CJSON)
+    redlock_needs(lua-cjson-dev lua_cjson_FOUND)
+  elseif(NOT lua_cjson_FOUND)
+    message(STATUS "redlock: lua-cjson-dev is not installed, so the agent's scripts have no `cjson`")
+  endif()
+endif()
 
 # The databases whose components are built, and the client library of each.
 set(redlock_drivers "")

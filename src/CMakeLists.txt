@@ -18,6 +18,10 @@ endif()
 if(redlock_with_agent)
   redlock_layer(plain_redis LINK redlock_uv)
   redlock_layer(agent LINK redlock_keeper redlock_plain_redis PkgConfig::libuv PkgConfig::lua OpenSSL::Crypto)
+  if(lua_cjson_FOUND)
+    target_link_libraries(redlock_agent PUBLIC PkgConfig::lua_cjson)
+    target_compile_definitions(redlock_agent PRIVATE REDLOCK_HAS_CJSON)
+  endif()
 endif()
 # The drivers of databases. Nothing refers to a driver, so its target makes the linker keep it. It is a library's flag and
 # no link option, since CMake drops the options of private dependencies in projects for versions before 3.17.

@@ -14,6 +14,8 @@
 #include <string_view>
 #include <utility>
 
+#include "agent/base/digest.h"
+#include "agent/lua/json.h"
 #include "agent/lua/lua_values.h"
 
 namespace redlock::agent {
@@ -89,6 +91,12 @@ Input& input_of(lua_State* state) {
   return input;
 }
 
+// Counts work on this many bytes in C, where Lua counts no steps.
+void charge(lua_State* state, Input& input, std::size_t bytes) {
+  input.steps += 1 + bytes / kBytesOfAStep;
+  if (input.all_steps() > input.most_steps) luaL_error(state, Script::kTooLong);
+}
+
 void read_words(lua_State* state, Input& input) {
   Words& words = input.words;
   words.clear();
@@ -103,8 +111,7 @@ void read_words(lua_State* state, Input& input) {
     }
     const char* const text = lua_tolstring(state, i, &size);
     if (text == nullptr) luaL_error(state, "ERR Lua redis lib command arguments must be strings or integers");
-    input.steps += 1 + size / kBytesOfAStep;
-    if (input.all_steps() > input.most_steps) luaL_error(state, Script::kTooLong);
+    charge(state, input, size);
     words.emplace_back(text, size);
   }
   if (words.empty()) luaL_error(state, "ERR Please specify at least one argument for this redis lib call");
@@ -138,6 +145,48 @@ int reply_table(lua_State* state) {
   answer = Make(std::string(text, size));
   push(state, answer);
   return 1;
+}
+
+int sha1hex(lua_State* state) {
+  if (lua_gettop(state) != 1) luaL_error(state, "ERR wrong number of arguments");
+  std::size_t size = 0;
+  const char* const text = lua_tolstring(state, 1, &size);
+  Input& input = input_of(state);
+  charge(state, input, size);
+  input.answer = Reply::bulk(digest(text == nullptr ? "" : std::string(text, size), EVP_sha1()));
+  push(state, input.answer);
+  return 1;
+}
+
+// Calls the function of CJSON that is its upvalue, within the script's limits.
+template <std::size_t (*MaxSize)(lua_State*, std::size_t)>
+int convert_json(lua_State* state) {
+  constexpr std::size_t kLimit = Script::kMostBytes * 3 / 4;  // Lua's stack and string table may grow, too
+  luaL_argcheck(state, lua_gettop(state) == 1, 1, "expected 1 argument");
+  Input& input = input_of(state);
+  const std::size_t size = MaxSize(state, kLimit);
+  charge(state, input, std::min(size, kLimit));
+  if (input.memory.used + size > kLimit) luaL_error(state, "ERR the value is too large for cjson");
+  lua_pushvalue(state, lua_upvalueindex(1));
+  lua_insert(state, 1);
+  lua_call(state, 1, 1);
+  return 1;
+}
+
+// Leaves out the functions that configure CJSON, since they could lift the limits.
+void open_json(lua_State* state) {
+  if (!push_cjson(state)) return;
+  lua_newtable(state);
+  for (const auto& [name, convert] : {std::pair{"encode", &convert_json<max_encoded_size>},
+                                      std::pair{"decode", &convert_json<max_decoded_size>}}) {
+    lua_getfield(state, -2, name);
+    lua_pushcclosure(state, convert, 1);
+    lua_setfield(state, -2, name);
+  }
+  lua_getfield(state, -2, "null");
+  lua_setfield(state, -2, "null");
+  lua_setglobal(state, "cjson");
+  lua_pop(state, 1);
 }
 
 int do_nothing(lua_State* /*state*/) {
@@ -216,6 +265,7 @@ int open_libraries(lua_State* state) {
                         {"pcall", &protected_call},
                         {"error_reply", &reply_table<&Reply::error>},
                         {"status_reply", &reply_table<&Reply::status>},
+                        {"sha1hex", &sha1hex},
                         {"log", &do_nothing},
                         {"setresp", &do_nothing},
                         {"set_repl", &do_nothing},
@@ -225,7 +275,10 @@ int open_libraries(lua_State* state) {
     lua_pushinteger(state, level);
     lua_setfield(state, -2, name);
   }
+  lua_pushvalue(state, -1);
   lua_setglobal(state, "redis");
+  lua_setglobal(state, "server");  // Valkey's name for it
+  open_json(state);
   return 0;
 }
 

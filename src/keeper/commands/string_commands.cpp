@@ -13,6 +13,8 @@ namespace redlock::keeper {
 namespace {
 
 constexpr auto kString = Contents::Type::string;
+constexpr const char* kUnsupportedCondition =
+    "ERR redlock agent does not support this condition; compare the lock's value with IFEQ";
 
 Reply get(Transaction& keys, const Words& words) {
   Key& key = keys.at(words[1]);
@@ -40,7 +42,7 @@ expected<SetOptions, const char*> read_options(const Transaction& keys, const Wo
     const std::string option = upper(words[i]);
     const bool has_value = i + 1 < words.size();
     const bool is_time = option == "EX" || option == "PX" || option == "EXAT" || option == "PXAT";
-    if (option == "NX" && !options.if_exists) {
+    if (option == "NX" && !options.has_condition()) {
       options.if_missing = true;
     } else if (option == "XX" && !options.if_missing) {
       options.if_exists = true;
@@ -48,8 +50,10 @@ expected<SetOptions, const char*> read_options(const Transaction& keys, const Wo
       options.wants_old = true;
     } else if (option == "KEEPTTL" && !options.life) {
       options.keeps_life = true;
-    } else if (option == "IFEQ" && has_value) {
+    } else if (option == "IFEQ" && has_value && !options.if_missing) {
       options.expected = words[++i];
+    } else if (option == "IFNE" || option == "IFDEQ" || option == "IFDNE") {
+      return Wrong(kUnsupportedCondition);
     } else if (is_time && has_value && !options.keeps_life) {
       options.life =
           keys.life(words[++i], option.front() == 'E' ? kSecond : kMillisecond, option.size() == 4);
@@ -170,12 +174,25 @@ Reply get_and_remove(Transaction& keys, const Words& words) {
   return value;
 }
 
-Reply remove_if_equal(Transaction& keys, const Words& words) {
-  if (words.size() == 2) return keys.execute({"DEL", words[1]});
-  if (words.size() != 4 || upper(words[2]) != "IFEQ") return Reply::error(kSyntaxError);
-  Reply value = get(keys, words);
+Reply compare_and_remove(Transaction& keys, const std::string& key, const std::string& text, bool if_equal) {
+  Reply value = get(keys, {"GET", key});
   if (value.is_error()) return value;
-  return value == Reply::bulk(words[3]) ? keys.execute({"DEL", words[1]}) : Reply::integer(0);
+  const bool matches = value.kind == Reply::Kind::bulk && (value.text == text) == if_equal;
+  return matches ? keys.execute({"DEL", key}) : Reply::integer(0);
+}
+
+// DELIFEQ of Valkey 9.
+Reply remove_if_equal(Transaction& keys, const Words& words) {
+  return compare_and_remove(keys, words[1], words[2], true);
+}
+
+// DELEX of Redis 8.4.
+Reply remove_on_condition(Transaction& keys, const Words& words) {
+  if (words.size() == 2) return keys.execute({"DEL", words[1]});
+  if (words.size() != 4) return wrong_number(words);
+  const std::string condition = upper(words[2]);
+  if (condition != "IFEQ" && condition != "IFNE") return Reply::error(kUnsupportedCondition);
+  return compare_and_remove(keys, words[1], words[3], condition == "IFEQ");
 }
 
 }  // namespace
@@ -196,7 +213,8 @@ std::span<const Command> string_commands() {
       {"GETRANGE", 4, 4, reads, get_range},
       {"STRLEN", 2, 2, reads, length},
       {"GETDEL", 2, 2, writes, get_and_remove},
-      {"DELEX", 2, 4, writes, remove_if_equal},
+      {"DELEX", 2, 4, writes, remove_on_condition},
+      {"DELIFEQ", 3, 3, writes, remove_if_equal},
   };
   return kCommands;
 }

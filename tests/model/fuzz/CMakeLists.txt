@@ -46,10 +46,14 @@ target_link_libraries(redlock_fuzzed PUBLIC tl::expected PkgConfig::libuv PkgCon
 if(redlock_with_agent)
   foreach(file keeper/commands/lock_place keeper/commands/reply keeper/commands/transaction keeper/commands/key_commands
       keeper/commands/member_commands keeper/commands/string_commands keeper/state/contents keeper/state/value
-      agent/request_parser agent/lua/lua_values agent/lua/script)
+      agent/request_parser agent/base/digest agent/lua/json agent/lua/lua_values agent/lua/script)
     target_sources(redlock_fuzzed PRIVATE "${PROJECT_SOURCE_DIR}/src/${file}.cpp")
   endforeach()
   target_link_libraries(redlock_fuzzed PUBLIC PkgConfig::lua)
+  if(lua_cjson_FOUND)
+    target_link_libraries(redlock_fuzzed PUBLIC PkgConfig::lua_cjson)
+    target_compile_definitions(redlock_fuzzed PRIVATE REDLOCK_HAS_CJSON)
+  endif()
 endif()
 if(TARGET redlock_program)
   target_link_libraries(redlock_fuzzed PUBLIC nlohmann_json::nlohmann_json)

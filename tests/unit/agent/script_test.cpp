@@ -68,6 +68,14 @@ TEST(AgentScript, AnswersThatRepeatALargeTextAreRefused) {
   EXPECT_TRUE(run("local t = {('x'):rep(1e5)} for i = 1, 19 do t = {t, t} end return t").is_error());
 }
 
+TEST(AgentScript, JsonStaysWithinTheLimits) {
+  const Reply too_large = Reply::error("ERR the value is too large for cjson");
+  EXPECT_EQ(run("local t = {} for i = 1, 60 do t = {t, t} end return cjson.encode(t)"), too_large);
+  EXPECT_EQ(run("return cjson.decode('[' .. ('{},'):rep(3e5) .. '1]')"), too_large);
+  EXPECT_EQ(run("return #cjson.decode(cjson.encode(('x'):rep(65536)))"), Reply::integer(65536));
+  EXPECT_EQ(run("return cjson.new or cjson.encode_sparse_array"), Reply::nil());
+}
+
 TEST(AgentScript, RunThatTookTooMuchDoesNotHarmTheNext) {
   const auto script =
       Script::compile("kept = {} for i = 1, tonumber(ARGV[1]) do kept[i] = {} end return #kept");
