@@ -77,6 +77,12 @@ bool OwnCommands::waits(const Words& words) {
   return wanted && wanted->options.wait != Millis{0};
 }
 
+Words OwnCommands::keys_of(const Words& words) {
+  if (words.size() > 3 && upper(words.front()) == "REDLOCK.ACQUIRE")
+    if (auto wanted = read_wanted(words)) return std::move(wanted->keys);
+  return {words[1]};
+}
+
 void OwnCommands::execute(Caller caller, const Words& words, Answer answer) {
   const std::string command = upper(words.front());
   const std::size_t least = words_of(command);

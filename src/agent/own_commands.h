@@ -33,6 +33,8 @@ class OwnCommands {
   void execute(Caller caller, const Words& words, Answer answer);
   // Whether the answer to this command may take long.
   static bool waits(const Words& words);
+  // The keys that such a command names. It must have at least one argument.
+  static Words keys_of(const Words& words);
   // The client has gone, so its leases are released.
   void end(std::uint64_t client) { keeper_.leases.end(client); }
   // The agent ends the client's connection. The client may still be at work, so its leases are left to expire.

@@ -151,7 +151,7 @@ Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOption
       own_(keeper_, client, moving_ != nullptr),
       signals_(keeper_.nodes, operations_),
       channels_(keeper_.nodes, channel_events()),
-      shared_{operations_, own_, channels_, signals_, journal_} {
+      shared_{operations_, own_, channels_, signals_, journal_, KeyPolicy(options.keys, journal_)} {
   operations_.publish = [this](const keeper::Message& message) { channels_.publish(message); };
   keeper_.leases.released_for_another = [this](const std::string& name, Token token) {
     channels_.announce_release(name, token);

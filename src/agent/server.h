@@ -35,6 +35,7 @@ struct Address {
 
 struct ServerOptions {
   std::vector<Address> listen{};
+  std::vector<std::string> keys{};  // patterns of the keys that clients may use; empty: all
   std::string password{};
   bool strict_ttl = false;  // refuse locks that last longer than max_ttl
   std::string also{};       // the URL of a server where other clients still lock; empty: there is none

@@ -50,11 +50,13 @@ void Session::execute(Words words, Answer answer) {
   const std::string name = upper(words.front());
   if (!logged_in_ && name != "AUTH" && name != "HELLO" && name != "QUIT" && name != "RESET")
     return answer(Reply::error("NOAUTH Authentication required."), {});
+  if (!watched_) shared_.keys.warn_of_misuse(name, words);  // WATCH makes a plain write conditional
   if (name == "EXEC") return execute_queue(std::move(answer));
   if (queued_ && name != "DISCARD" && name != "MULTI" && name != "WATCH" && name != "RESET" && name != "QUIT")
     return answer(queue(std::move(words)), {});
   if (name == "WATCH") return watch(words, std::move(answer));
   if (auto reply = answer_at_once(name, words)) return answer(std::move(*reply), {});
+  if (auto refusal = shared_.keys.refusal(words)) return answer(Reply::error(std::move(*refusal)), {});
   if (name.starts_with("REDLOCK.") || name == "INCR" || name == "BLPOP" || name == "BRPOP")
     return execute_own(name, words, std::move(answer));
   if (name == "PUBLISH" && words.size() == 3 &&

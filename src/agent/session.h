@@ -15,6 +15,7 @@
 
 #include "agent/base/journal.h"
 #include "agent/base/names.h"
+#include "agent/key_policy.h"
 #include "agent/lua/scripts.h"
 #include "agent/messages/channels.h"
 #include "agent/messages/signal_waits.h"
@@ -39,6 +40,7 @@ struct Shared {
   Channels& channels;
   SignalWaits& signals;
   Journal& journal;
+  KeyPolicy keys;
   Scripts scripts{};
   SpareSteps steps{};
   std::string password{};     // empty: none is needed

@@ -39,6 +39,7 @@ Reply Session::queue(Words words) {
     return refuse(Reply::error("ERR a transaction has " + std::to_string(kMostQueued) + " commands at most"));
   if (queued_bytes_ + cost > kMostQueuedBytes)
     return refuse(Reply::error("ERR the transaction is too large"));
+  if (auto refusal = shared_.keys.refusal(words)) return refuse(Reply::error(std::move(*refusal)));
   auto program = program_of(std::move(words), true);
   if (!program) return refuse(std::move(program.error()));
   if (!queue_is_broken_) {
@@ -51,6 +52,10 @@ Reply Session::queue(Words words) {
 void Session::watch(const Words& words, Answer answer) {
   if (queued_) return answer(Reply::error("ERR WATCH inside MULTI is not allowed"), {});
   if (words.size() < 2) return answer(wrong_number(words), {});
+  if (auto refusal = shared_.keys.refusal(words)) {
+    watch_is_broken_ = true;
+    return answer(Reply::error(std::move(*refusal)), {});
+  }
   if (!watched_) {
     watched_ = std::make_shared<Watched>();
     watched_database_ = database_;
@@ -157,7 +162,7 @@ expected<Program, Reply> Session::script_program(Words words, bool by_sha) {
   if (!pause_) pause_ = std::make_shared<std::chrono::steady_clock::time_point>();
   words.erase(words.begin(), words.begin() + 3);
   Program program{{words.begin(), words.begin() + static_cast<std::ptrdiff_t>(*keys)}, database_, {}};
-  program.run = [=, &steps = shared_.steps, pause = pause_, keys = *keys,
+  program.run = [=, &steps = shared_.steps, &policy = shared_.keys, pause = pause_, keys = *keys,
                  words = std::move(words)](Transaction& transaction) {
     if (std::chrono::steady_clock::now() < *pause)
       return transaction.fail("ERR a script of this connection has just run for too long");
@@ -166,7 +171,8 @@ expected<Program, Reply> Session::script_program(Words words, bool by_sha) {
     transaction.is_in_script = true;
     transaction.is_read_only = is_read_only;
     Reply reply =
-        script->run(transaction, std::span(words).first(keys), std::span(words).subspan(keys), steps.left());
+        script->run(transaction, std::span(words).first(keys), std::span(words).subspan(keys), steps.left(),
+                    [&policy](const Words& command) { return policy.refusal(command); });
     transaction.is_in_script = transaction.is_read_only = false;
     transaction.database = database;
     if (transaction.fault() == Script::kTooLong) *pause = std::chrono::steady_clock::now() + kPause;

@@ -60,6 +60,8 @@ if(redlock_with_agent)
     ENVIRONMENT "${program}" "REDLOCK_CLIENTS_DIR=${CMAKE_CURRENT_BINARY_DIR}/packages")
   redlock_python_test(agent_php_and_python GROUP outside SECONDS 30 FILE clients/test_php_and_python.py NEEDS redlock_program
     ENVIRONMENT "${program}" "REDLOCK_CLIENTS_DIR=${CMAKE_CURRENT_BINARY_DIR}/packages")
+  redlock_python_test(agent_frameworks GROUP outside FILE clients/test_frameworks.py NEEDS redlock_program
+    ENVIRONMENT "${program}" "REDLOCK_CLIENTS_DIR=${CMAKE_CURRENT_BINARY_DIR}/packages")
   redlock_python_test(agent_redisson GROUP outside SECONDS 90 FILE clients/test_redisson.py NEEDS redlock_program
     ENVIRONMENT "${program}")
   redlock_python_test(agent_order_service GROUP outside SECONDS 120 FILE clients/test_order_service.py NEEDS redlock_program

@@ -28,6 +28,18 @@ void Journal::on_turned_away(std::string_view why, Clock::time_point now) {
   write(turned_away, now, [&] { return "closed a connection: " + std::string(why); });
 }
 
+void Journal::on_misuse(Misuse misuse, const std::string& command, Clock::time_point now) {
+  if (!log_ || now < next_warning_[misuse]) return;
+  next_warning_[misuse] = now + kMisusePeriod;
+  const char* const problem =
+      misuse == Misuse::cache
+          ? " looks like a cache write, but the agent treats every key as a lock and will not overwrite it."
+          : " looks like a counter or rate limiter, but the agent answers with a fencing token, not a count.";
+  // Lower levels are shown only with -v.
+  log_(LogLevel::error,
+       command + problem + " Use a separate connection for locks, and list their keys with --keys");
+}
+
 void Journal::write(Kind kind, Clock::time_point now, const std::function<std::string()>& line) {
   if (!log_) return;
   Limit& limit = limits_.at(kind);

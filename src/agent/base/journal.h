@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <string_view>
 
@@ -20,6 +21,8 @@ class Journal {
   using Clock = std::chrono::steady_clock;
   static constexpr int kLines = 3;
   static constexpr std::chrono::seconds kPeriod{10};
+  static constexpr std::chrono::hours kMisusePeriod{1};
+  enum class Misuse : std::uint8_t { cache, counter };
 
   // `log` may be empty.
   Journal(Statistics& statistics, std::function<void(LogLevel, std::string_view)> log)
@@ -31,6 +34,8 @@ class Journal {
   void on_answer(const Reply& reply, bool is_quiet, Clock::time_point now);
   void on_lost(const std::string& name, std::string_view why, Clock::time_point now);
   void on_turned_away(std::string_view why, Clock::time_point now);
+  // Warns of a command that is probably not meant for a lock, once per kMisusePeriod for each kind.
+  void on_misuse(Misuse misuse, const std::string& command, Clock::time_point now);
 
  private:
   enum Kind : std::uint8_t { no_quorum, refused, lost, turned_away, kinds };
@@ -45,6 +50,7 @@ class Journal {
   Statistics& statistics_;
   std::function<void(LogLevel, std::string_view)> log_;
   std::array<Limit, kinds> limits_{};
+  std::map<Misuse, Clock::time_point> next_warning_;
 };
 
 }  // namespace redlock::agent

@@ -69,6 +69,7 @@ struct Input {
   Transaction& transaction;
   std::span<const std::string> keys;
   std::span<const std::string> arguments;
+  const Script::Filter& filter;
   const ScriptMemory& memory;
   std::int64_t most_steps = 0;
   std::size_t steps = 0;
@@ -120,7 +121,8 @@ void read_words(lua_State* state, Input& input) {
 const Reply& execute(lua_State* state) {
   Input& input = input_of(state);
   read_words(state, input);
-  input.answer = input.transaction.execute(input.words);
+  const auto refusal = input.filter ? input.filter(input.words) : std::nullopt;
+  input.answer = refusal ? input.transaction.fail(*refusal) : input.transaction.execute(input.words);
   input.steps += kStepsOfACommand * std::max<std::size_t>(keeper::keys_of(input.words).size(), 1) +
                  input.answer.text.size() / kBytesOfAStep;
   return input.answer;
@@ -359,14 +361,15 @@ expected<std::unique_ptr<Script>, std::string> Script::compile(const std::string
 }
 
 Reply Script::run(Transaction& transaction, std::span<const std::string> keys,
-                  std::span<const std::string> arguments, std::int64_t& spare) {
+                  std::span<const std::string> arguments, std::int64_t& spare, const Filter& filter) {
   if (!state_) return Reply::error("ERR no memory for the script");
   lua_State* const state = state_.get();
   memory_->allocated = 0;
   std::size_t own = kStepsOfARun + (keys.size() + arguments.size()) * kStepsOfAWord;
   for (const std::string& argument : arguments) own += argument.size() * 8 / kBytesOfAStep;
   const std::int64_t granted = std::min(static_cast<std::int64_t>(own), kMostSteps);
-  Input input{transaction, keys, arguments, *memory_, std::clamp(granted + spare, granted, kMostSteps)};
+  Input input{transaction, keys,     arguments,
+              filter,      *memory_, std::clamp(granted + spare, granted, kMostSteps)};
   const int status = lua_cpcall(state, &run_protected, &input);
   lua_sethook(state, nullptr, 0, 0);
   if (status != 0) input.reply = Reply::error(error_text(state));

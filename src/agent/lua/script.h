@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -25,6 +26,8 @@ class Script {
   static constexpr std::int64_t kMostSteps = 500'000;
   static constexpr const char* kTooLong = "ERR the script runs for too long";
   static constexpr std::size_t kMostBytes = 8U << 20U;
+  // Checks each command that the script calls. An error fails the whole script.
+  using Filter = std::function<std::optional<std::string>(const Words&)>;
 
   // The error is an answer for the client.
   static expected<std::unique_ptr<Script>, std::string> compile(const std::string& text);
@@ -35,7 +38,7 @@ class Script {
   // Each run gets a free allowance of steps that is enough for any work on locks. Further steps are deducted from
   // `spare`, the budget that all clients share. No run takes more than kMostSteps.
   Reply run(Transaction& transaction, std::span<const std::string> keys,
-            std::span<const std::string> arguments, std::int64_t& spare);
+            std::span<const std::string> arguments, std::int64_t& spare, const Filter& filter = {});
   // The bytes that the script needs between runs.
   [[nodiscard]] std::size_t size() const { return size_; }
 

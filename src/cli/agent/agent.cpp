@@ -82,6 +82,7 @@ int agent(const ClientOptions& given, const AgentArguments& arguments, Signals& 
   }
   agent::ServerOptions options;
   options.strict_ttl = arguments.strict_ttl;
+  options.keys = arguments.keys;
   options.also = arguments.also;
   options.password = arguments.password;
   for (const AgentAddress& address : arguments.listen)

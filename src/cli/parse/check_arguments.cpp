@@ -251,6 +251,9 @@ class ArgumentChecker {
       values_.reject("--strict-ttl refuses the locks that --long-locks asks for; leave one out");
     agent.metrics = address("metrics");
     agent.health = address("health");
+    agent.keys = raw_.options.texts("keys");
+    for (const std::string& pattern : agent.keys)
+      if (pattern.empty()) values_.reject("--keys needs a pattern, such as 'lock:*'");
     agent.dev = raw_.options.has("dev");
     if (const auto also = settings_.find("also")) agent.also = old_server(*also);
     auto texts = raw_.options.texts("listen");

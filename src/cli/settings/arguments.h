@@ -135,6 +135,7 @@ struct AgentArguments {
   std::vector<AgentAddress> listen;
   std::string password;  // the password that clients must give; empty: none
   bool strict_ttl = false;
+  std::vector<std::string> keys{};  // patterns of the keys that clients may use; empty: all
   std::optional<ListenAddress> metrics{};
   std::optional<ListenAddress> health{};
   std::string also{};  // the URL of a Redis server where other clients still lock; empty: there is none
