@@ -87,8 +87,8 @@ int main(int argc, char** argv) {
   }
   bool must_find = false;
 #ifdef REDLOCK_SIM_BREAKS
-  if (!activate_mutant(words.back())) return 64;
-  must_find = true;
+  must_find = words.size() > 1;
+  if (must_find && !activate_mutant(words.back())) return 64;
 #endif
   agents::Search search{*most};
   if (!search.try_rare_run()) return must_find ? 0 : 1;

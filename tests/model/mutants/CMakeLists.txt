@@ -26,29 +26,56 @@ foreach(program redlock_mutated_world sim_mutants search_mutants search_agents_m
   target_link_libraries(${program} PRIVATE redlock_mutated_core redlock_verify redlock_flags)
 endforeach()
 
-# `finder` is sim, search or search_agents. Further arguments are its options.
+# redlock_finder_test(finder what option... FAULT option...) adds a test in which the finder (sim, search or search_agents)
+# must find a violation. It also asks for a control: without the options after FAULT, the finder must find nothing.
 function(redlock_finder_test finder what)
+  cmake_parse_arguments(ARG "" "" FAULT ${ARGN})
+  set(options ${ARG_UNPARSED_ARGUMENTS})
   if(finder STREQUAL "search")
-    list(APPEND ARGN --expect-violation)
+    list(APPEND options --expect-violation)
+  elseif(finder STREQUAL "sim" AND NOT options MATCHES "--expect")
+    message(FATAL_ERROR "${what}: without --expect, the test would pass if the simulator finds nothing")
   endif()
   redlock_command_test(${finder}_finds_${what} GROUP mutants NEEDS ${finder}_mutants
-    COMMAND $<TARGET_FILE:${finder}_mutants> ${ARGN})
+    COMMAND $<TARGET_FILE:${finder}_mutants> ${options} ${ARG_FAULT})
+
+  # Tests that differ only in what they expect, or in their number of seeds, share a control.
+  string(JOIN " " control ${finder} ${options})
+  string(REGEX MATCH " --count [0-9]+" count "${control}")
+  string(REGEX REPLACE " --(count |expect |expect-)[^ ]+" "" control "${control}")
+  set_property(DIRECTORY APPEND PROPERTY controls "${control}")
+  set_property(DIRECTORY APPEND PROPERTY "runs of ${control}" "${control}${count}")
 endfunction()
 function(redlock_must_find finder mutant)
-  redlock_finder_test(${finder} ${mutant} ${ARGN} --break ${mutant})
+  redlock_finder_test(${finder} ${mutant} ${ARGN} FAULT --break ${mutant})
 endfunction()
 include("${copy}/tests.cmake")
 
 # The correct core, with nodes that an option of the model breaks.
-redlock_finder_test(search settling-a-tick-short --space loss --settle-ticks 3)
-redlock_finder_test(search settling-begun-again-shorter --space alarm --restart-shorter)
-redlock_finder_test(search a-reader-that-ends-all-shares --calls 1,1,1 --readers 3 --nodes 1 --ticks 6 --first-share-ends-all)
-redlock_finder_test(search clocks-unread-while-idle --space silent-clock --unread)
-redlock_finder_test(search check-before-vote --space loss --apart --check-first)
-redlock_finder_test(sim half-a-settling --count 2000 --settle-percent 50 --expect-two-holders)
-redlock_finder_test(sim no-guard --count 500 --unguarded --expect-two-holders)
+redlock_finder_test(search settling-a-tick-short --space loss FAULT --settle-ticks 3)
+redlock_finder_test(search settling-begun-again-shorter --space alarm FAULT --restart-shorter)
+redlock_finder_test(search a-reader-that-ends-all-shares --calls 1,1,1 --readers 3 --nodes 1 --ticks 6 FAULT --first-share-ends-all)
+redlock_finder_test(search clocks-unread-while-idle --space silent-clock FAULT --unread)
+redlock_finder_test(search check-before-vote --space loss --apart FAULT --check-first)
+redlock_finder_test(sim half-a-settling --count 2000 --expect-two-holders FAULT --settle-percent 50)
+redlock_finder_test(sim no-guard --count 500 --expect-two-holders FAULT --unguarded)
 # A known limit of the protocol: fencing tokens lose their order if nodes forget them and the nodes' clocks are too far
 # apart.
-redlock_finder_test(sim clocks-too-far-apart --count 10000 --apart-percent 150 --expect S5)
+redlock_finder_test(sim clocks-too-far-apart --count 10000 --expect S5 FAULT --apart-percent 150)
+
+# Each control runs as many seeds as the longest of its tests.
+get_directory_property(controls controls)
+list(REMOVE_DUPLICATES controls)
+foreach(control IN LISTS controls)
+  get_directory_property(runs "runs of ${control}")
+  list(SORT runs COMPARE NATURAL)
+  list(GET runs -1 options)
+  separate_arguments(options)
+  list(POP_FRONT options finder)
+  string(REGEX REPLACE " -*" "_" name "control ${control}")
+  redlock_command_test(${name} GROUP mutants SECONDS 200 NEEDS ${finder}_mutants
+    COMMAND $<TARGET_FILE:${finder}_mutants> ${options})
+endforeach()
+
 redlock_python_test(sim_shrinks_what_it_finds GROUP mutants FILE ../sim/replays.py NEEDS sim_mutants
   ARGUMENTS $<TARGET_FILE:sim_mutants> --break restart-unseen --count 2000 --expect-two-holders)

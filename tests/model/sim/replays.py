@@ -34,6 +34,12 @@ def main():
         return f"{line} replays another history:\n{again[-3000:]}"
     if f"\nFAULT {kind}" not in again:
         return f"{line} shows no {kind}"
+    for options, wanted in (([], 1), (["--expect", kind], 0), (["--expect-fault"], 0), (["--expect", "A4"], 1)):
+        code = subprocess.run([program, *words[1:], *options], stdout=subprocess.DEVNULL, check=False).returncode
+        if code != wanted:
+            return f"{line} {' '.join(options)} exits with {code}, not {wanted}"
+    if subprocess.run([program, "--seed", "1", "--expect-fault"], stdout=subprocess.DEVNULL, check=False).returncode != 1:
+        return "a replay without a fault satisfies --expect-fault"
     print(f"{before} events were reduced to {after}: {line}")
     return None
 

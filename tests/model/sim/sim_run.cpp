@@ -51,16 +51,15 @@ std::string_view wanted_kind(const Arguments& args, const Outcome& outcome) {
   return named ? std::string_view(args.expect) : kind_of(outcome.faults.front());
 }
 
-int replay(const Arguments& args) {
-  const auto outcome = show(args.from, args, args.smaller, args.trace ? SIZE_MAX : kLast);
-  if (outcome.faults.empty()) return 0;
-  if (args.shrink) show_shrunk(args.from, args, wanted_kind(args, outcome));
-  return 1;
-}
-
 bool is_wanted(const Arguments& args, const Outcome& outcome) {
   if (args.expect.empty() || args.expect == "any") return !outcome.faults.empty();
   return has_fault(outcome, args.expect);
+}
+
+int replay(const Arguments& args) {
+  const auto outcome = show(args.from, args, args.smaller, args.trace ? SIZE_MAX : kLast);
+  if (args.shrink && !outcome.faults.empty()) show_shrunk(args.from, args, wanted_kind(args, outcome));
+  return is_wanted(args, outcome) == args.expect.empty() ? 1 : 0;
 }
 
 class Sweep {
