@@ -42,7 +42,7 @@ expected<SetOptions, const char*> read_options(const Transaction& keys, const Wo
     const std::string option = upper(words[i]);
     const bool has_value = i + 1 < words.size();
     const bool is_time = option == "EX" || option == "PX" || option == "EXAT" || option == "PXAT";
-    if (option == "NX" && !options.has_condition()) {
+    if (option == "NX" && !options.if_exists) {
       options.if_missing = true;
     } else if (option == "XX" && !options.if_missing) {
       options.if_exists = true;

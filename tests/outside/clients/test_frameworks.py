@@ -12,7 +12,7 @@ from installed import CLIENTS, left_out  # noqa: E402
 from shared import manual  # noqa: E402
 
 PAGE = "docs/reference/frameworks.md"
-# Takes a lock, tries ten logins with a limit of five, and prints how many were allowed.
+# Takes a lock, tries some logins with a limit of five, and prints how many were allowed.
 LARAVEL = r"""
 require 'Illuminate/Cache/autoload.php';
 require 'Illuminate/Redis/autoload.php';
@@ -23,7 +23,7 @@ $app['config'] = ['cache.prefix' => '', 'cache.stores.redis' => [%s]['redis']];
 $cache = (new Illuminate\Cache\CacheManager($app))->store('redis');
 $cache->lock($argv[1], 25)->get();
 $limiter = new Illuminate\Cache\RateLimiter($cache);
-echo count(array_filter(range(1, 10), fn () => $limiter->attempt('login', 5, fn () => true)));
+echo count(array_filter(range(1, (int) $argv[2]), fn () => $limiter->attempt('login', 5, fn () => true)));
 """
 DJANGO = """
 from django.conf import settings
@@ -55,8 +55,8 @@ class Frameworks(AgentTest):
         self.redis = support.Node(self.folder)
         self.addCleanup(self.redis.kill)
 
-    def laravel(self, cache: int, agent: int) -> str:
-        return output_of("php", "-r", LARAVEL % (cache, *lines_for("php", agent)), self.name)
+    def laravel(self, cache: int, agent: int, logins: int = 10) -> str:
+        return output_of("php", "-r", LARAVEL % (cache, *lines_for("php", agent)), self.name, str(logins))
 
     @needs_php
     def test_laravel(self) -> None:
@@ -66,7 +66,7 @@ class Frameworks(AgentTest):
     @needs_php
     def test_laravel_with_one_connection_causes_a_warning(self) -> None:
         agent, port = self.agent()
-        self.laravel(port, port)
+        self.laravel(port, port, logins=1)
         agent.terminate()
         self.assertIn("'login' looks like a counter or rate limiter", agent.stderr.read())
 

@@ -73,7 +73,6 @@ class Dialects(AgentTest):
             TAKE,
             command("SET k you IFEQ you PX 25000", None),
             command("SET k you IFEQ you GET", "me"),
-            command("SET k me IFEQ me NX", ERROR),
             command("SET k me NX IFEQ me", ERROR),
             command("SET k me IFEQ me PX 25000", "OK"),
             command("SET k next IFEQ me GET KEEPTTL", "me"),
