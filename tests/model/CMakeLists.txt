@@ -22,6 +22,8 @@ if(REDLOCK_SANITIZE)
   set(seeds_with_lists 100)
 endif()
 redlock_test(sim_test GROUP main OPTIMISED SECONDS 60 SOURCES ${sim_tests} LINK redlock_sim_world ENVIRONMENT REDLOCK_SIM_SEEDS=${seeds})
+# Fairness among waiting clients (L5).
+redlock_command_test(sim_turns GROUP main SECONDS 15 NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --turns --count ${seeds_with_lists})
 # Clients with different lists of nodes, and nodes that are replaced meanwhile.
 redlock_command_test(sim_lists GROUP main SECONDS 20 NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --lists --count ${seeds_with_lists})
 redlock_command_test(sim_isolation GROUP main SECONDS 10 NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --isolation --count ${seeds_with_lists})
