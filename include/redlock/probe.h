@@ -23,9 +23,15 @@ struct Probed {
   // As status() shows it. A `ready` node may still not vote, for example if another node has other settings.
   GuardState state = GuardState::unreachable;
   std::optional<std::chrono::milliseconds> votes_in{};  // only if time alone is missing
-  std::string why{};                                    // if it does not vote: the reason, in one line
+  // If it does not vote: the reason, in one line. If it does: empty, or a warning.
+  std::string why{};
   // The node has no mark, and is the only one in ClientOptions::nodes. It needs ProbeOptions::single.
   bool needs_single = false;
+
+  // The node has settled, but agents have yet to repair long locks on it. `votes` stays false until they have.
+  [[nodiscard]] bool awaits_repair() const {
+    return !votes && state == GuardState::ready && votes_in == std::chrono::milliseconds{0};
+  }
 };
 
 // The options of probe().

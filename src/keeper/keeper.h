@@ -15,7 +15,7 @@ namespace redlock::keeper {
 
 // Call nodes.close() before the client is destroyed. This object must exist until the client's host has closed.
 struct Keeper {
-  // Keeping (locks/lock.h) describes `noted_value` and `lost`. `lost` is also called for the leases in `leases`.
+  // LockContext (jobs/lock.h) describes `noted_value` and `lost`. `lost` is also called for the leases in `leases`.
   Keeper(client::Client& client, std::function<std::string(const std::string&)> noted_value,
          const Leases::Lost& lost)
       : nodes(client), locks({nodes, std::move(noted_value), lost}), leases(nodes, locks, lost) {

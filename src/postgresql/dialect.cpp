@@ -23,6 +23,7 @@ using sql::Statement;
 constexpr sql::Word kWords[] = {
     {"{old row}", "used < {ms} - 86400000 AND {old note}"},
     {"{old note}", "expires < {ms} - 86400000"},
+    {"{indexed key}", "decode(substr(n.note, 73), 'hex')"},
     {"{with lock}", "(SELECT) one LEFT JOIN redlock_locks l ON l.name = $1::bytea"},
     {"{returned facts}", "{facts}"},
     {"{facts}",

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "core/guard/guard_facts.h"
 #include "record/execution.h"
 
 namespace redlock::record {
@@ -20,11 +21,20 @@ struct ValueExecution {
 
   [[nodiscard]] bool is_refused() const { return beside.record && beside.record->refuses(request.version); }
 
+  [[nodiscard]] Millis stay() const { return core::longest_life(request.max_ttl); }
+
+  // A record outlives its key.
+  [[nodiscard]] Millis record_ttl() const {
+    const Millis left = lock.key && lock.key->owner == request.token ? lock.key->expires - now : Millis{0};
+    return left > stay() ? left + stay() : stay();
+  }
+
   [[nodiscard]] ValueResult reply(ReplyKind kind) const {
     ValueResult result{{kind}};
     if (kind != ReplyKind::granted) result.reply.cause = lock.key ? Cause::held : Cause::missing;
     if (lock.key) result.reply.time_left = lock.key->expires - now;
     result.reply.node_time = now;
+    result.record_ttl = record_ttl();
     return result;
   }
 
@@ -70,13 +80,16 @@ struct ValueExecution {
 
   ValueResult write() {
     if (is_refused() || (lock.key ? lock.key->owner != request.token : !may_set_key())) return found();
-    if (lock.key && beside.record && beside.record->version == request.version)
+    Millis end = now + request.ttl;
+    const bool is_repeated = lock.key && beside.record && beside.record->version == request.version;
+    if (is_repeated && (request.rest == Millis{0} || lock.key->expires >= end))
       return reply(ReplyKind::granted);
-    const Millis end = now + request.ttl;
     // The node may have forgotten this lock's release. Then the key must expire before the node votes again.
     if (lock.key && end > lock.key->expires && request.unconfirmed && beside.settling) return found();
-    lock.key = Entry{request.token, lock.key && !request.shortens ? std::max(lock.key->expires, end) : end};
-    store(lock.key->expires);
+    // A client without records may have extended the key. More than that is left over from an earlier version.
+    if (lock.key && !request.shortens) end = std::max(end, std::min(lock.key->expires, now + stay()));
+    lock.key = Entry{request.token, end};
+    store(std::max(end - request.rest, Millis{0}));
     ValueResult result = reply(ReplyKind::granted);
     result.stores = result.applied = true;
     return result;
@@ -90,6 +103,7 @@ struct ValueExecution {
     record::execute(lock, remove, clock, publish, scripts);
     result.stores = request.tombstone || beside.record;
     result.applied = true;
+    result.record_ttl = stay();
     request.tombstone ? store(Millis{0}) : beside.record.reset();
     return result;
   }

@@ -23,14 +23,14 @@ struct Beside {
 struct ValueResult {
   core::Reply reply{};
   std::string text{};  // the result of core::found_text(); empty if the request was granted
-  // `Beside::record` has changed. The node must store it together with the lock, and keep it for
-  // core::longest_life().
+  // `Beside::record` has changed. The node must store it together with the lock, and keep it for `record_ttl`.
   bool stores = false;
-  // A write or a release was accepted. The node must then also update the holder note and its list of long locks.
+  // A write or a release was accepted. The node must then also update the holder note and its directories of long locks.
   bool applied = false;
+  core::Millis record_ttl{0};  // also that of the holder note
 };
 
-// Executes any step but `overdue`, at the time `now` of the node's clock.
+// Executes any step but a listing, at the time `now` of the node's clock.
 ValueResult execute(LockRecord& lock, Beside& beside, const core::ValueRequest& request, core::Micros now,
                     const Publish& publish = {}, Scripts scripts = {});
 

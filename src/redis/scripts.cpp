@@ -100,6 +100,9 @@ const Script& value_write_script() {
 const Script& value_release_script() {
   return script_of_text<lua::kValueRelease>();
 }
+const Script& value_index_script() {
+  return script_of_text<lua::kValueIndex>();
+}
 const Script& value_overdue_script() {
   return script_of_text<lua::kValueOverdue>();
 }

@@ -105,5 +105,6 @@ const Script& value_read_script();
 const Script& value_write_script();
 const Script& value_release_script();
 const Script& value_overdue_script();
+const Script& value_index_script();
 
 }  // namespace redlock::redis

@@ -25,14 +25,15 @@ TakenOver read_take_over(const Value& value) {
   }
   const auto& items = value.items;
   const bool right = value.type == Type::array && items.size() == 4 && items[0].type == Type::integer &&
-                     (items[0].integer == 0 || items[0].integer == 1) && items[1].type == Type::bulk &&
+                     items[0].integer >= 0 && items[0].integer <= 2 && items[1].type == Type::bulk &&
                      items[2].type == Type::bulk && items[3].type == Type::integer && items[3].integer >= -2;
   if (!right) {
     result.cause = Cause::protocol;
     result.text = "not the answer that was asked for";
     return result;
   }
-  result.done = items[0].integer == 1;
+  result.done = items[0].integer != 0;
+  result.of_agent = items[0].integer == 2;
   result.type = items[1].text;
   result.owner = items[2].text;
   // Limit the life, since the server may claim any number. The caller waits for this time, and may use it for

@@ -28,6 +28,7 @@ struct TakenOver {
   core::Millis life{0};       // PTTL before the takeover; negative if there was no key or no expiry
   Cause cause = Cause::none;  // if set, the request failed and changed nothing
   std::string text;
+  bool of_agent = false;  // the owner has an agent's record
 };
 
 TakenOver read_take_over(const Value& value);

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <cstdio>
 #include <filesystem>
 #include <thread>
 #include <utility>
+#include <vector>
 
 #include "sqlite/dialect.h"
 #include "sqlite/epoch.h"
@@ -52,6 +54,15 @@ bool loses_commits() {
   const int version = sqlite3_libversion_number();
   const auto is_within = [&](int first, int mended) { return version >= first && version < mended; };
   return is_within(3007000, 3044006) || is_within(3045000, 3050007) || is_within(3051000, 3051003);
+}
+
+// SQLite has unhex() only since 3.41.
+void from_hex(sqlite3_context* context, int /*count*/, sqlite3_value** arguments) {
+  const auto* digits = static_cast<const char*>(sqlite3_value_blob(arguments[0]));
+  std::vector<unsigned char> bytes(static_cast<std::size_t>(sqlite3_value_bytes(arguments[0])) / 2);
+  for (std::size_t i = 0; i < bytes.size(); ++i)
+    std::from_chars(digits + 2 * i, digits + 2 * i + 2, bytes[i], 16);
+  sqlite3_result_blob(context, bytes.data(), static_cast<int>(bytes.size()), SQLITE_TRANSIENT);
 }
 
 }  // namespace
@@ -136,6 +147,7 @@ void Database::add_functions() {
         sqlite3_result_text(context, text.c_str(), static_cast<int>(text.size()), SQLITE_STATIC);
       },
       nullptr, nullptr);
+  sqlite3_create_function(database_, "from_hex", 1, kFunction, nullptr, from_hex, nullptr, nullptr);
 }
 
 std::optional<Fault> Database::identify() {

@@ -11,6 +11,7 @@ namespace {
 constexpr sql::Word kWords[] = {
     {"{old row}", "used < {ms} - 86400000 AND ifnull(expires, 0) < {ms} - 86400000"},
     {"{old note}", "expires < {ms} - 86400000"},
+    {"{indexed key}", "from_hex(substr(n.text, 73))"},
     {"{with lock}", "redlock_node n LEFT JOIN redlock_locks l ON l.name = $1 WHERE n.id = 1"},
     // `n` is the row of redlock_node.
     {"{facts}", "now_us(), n.server || file_id(), '', 1, n.mark, n.settles"},

@@ -31,25 +31,6 @@ redlock_command_test(sim_cluster GROUP main SECONDS 10 NEEDS sim_run COMMAND $<T
 redlock_command_test(sim_agents GROUP main SECONDS 20 NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --agents --count ${seeds_with_lists})
 redlock_command_test(sim_libraries GROUP main SECONDS 20 NEEDS sim_run
   COMMAND $<TARGET_FILE:sim_run> --libraries --count ${seeds_with_lists})
-function(redlock_agent_seed name seed) # further arguments are options of sim_run
-  redlock_command_test(sim_agents_${name} GROUP main NEEDS sim_run
-    COMMAND $<TARGET_FILE:sim_run> --agents --from ${seed} --count 1 ${ARGN})
-endfunction()
-# Histories that few seeds have.
-redlock_agent_seed(slow_release 100018340)
-redlock_agent_seed(firm_take 110024887 --calls 8 --until 1500)
-redlock_agent_seed(adopted_change 112007483 --calls 8 --until 1500)
-redlock_agent_seed(stale_queue_entry 200008520 --calls 8 --until 1500)
-redlock_agent_seed(partial_release 190803644705960)
-redlock_agent_seed(release_forgotten 420141812 --calls 8 --until 1500)
-redlock_agent_seed(promise_before_repair 500634998 --calls 8 --until 1500)
-# Limits of docs/concepts/safety.md and docs/reference/agent.md, which the checker must know.
-redlock_agent_seed(orphan_on_bare_majority 220009417)
-redlock_agent_seed(waiter_beside_bare_majority 410488498 --calls 8 --until 1500)
-redlock_agent_seed(older_data_behind_a_stepped_clock 500406865 --calls 8 --until 1500)
-redlock_agent_seed(release_beside_waiters_keys 521033375 --calls 8 --until 1500)
-redlock_agent_seed(no_agent_runs 544187045 --calls 8 --until 1500)
-redlock_agent_seed(read_on_bare_majority 210044733)
 redlock_command_test(sim_few_seeds GROUP quick NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --count 200)
 
 # The search. With sanitizers it takes ten times as long, and small spaces are enough for the errors that they report.
@@ -70,6 +51,7 @@ endif()
 file(GLOB agents_sources CONFIGURE_DEPENDS agents/*.cpp)
 add_executable(search_agents ${agents_sources})
 target_link_libraries(search_agents PRIVATE redlock_sim_world redlock_flags)
+redlock_command_test(agent_histories GROUP main NEEDS search_agents COMMAND $<TARGET_FILE:search_agents> histories)
 redlock_command_test(search_agents_quick GROUP main NEEDS search_agents COMMAND $<TARGET_FILE:search_agents> 2)
 redlock_command_test(search_agents_deep GROUP search SECONDS 200 NEEDS search_agents COMMAND $<TARGET_FILE:search_agents> 3)
 

@@ -3,6 +3,8 @@
 # The layers without input and output, with a program of their own: mutants of the core then compile nothing else.
 redlock_test(core_test GROUP quick FOLDERS core/* client record verify LINK redlock_client redlock_record redlock_verify)
 
+redlock_test(keeper_test GROUP quick FOLDERS keeper LINK redlock_keeper)
+
 # Layers with threads.
 redlock_test(threads_test GROUP quick LABELS threads FOLDERS uv blocking testing
   LINK redlock::testing redlock::redlock PkgConfig::hiredis)

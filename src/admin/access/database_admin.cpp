@@ -271,7 +271,12 @@ void DatabaseAdmin::describe(std::vector<HolderQuestion> questions, Done<std::ve
 // earlier than the former owner's lease, however long the writing takes.
 void DatabaseAdmin::take_over(const std::string& key, const TakeOver& request, Done<TakenOver> done,
                               Clock::time_point begin, int tries) {
-  queries_.execute(dialect().read, {sql::Bytes{key}}, [=, this](const Outcome& outcome) {
+  queries_.execute(dialect().read_value, {sql::Bytes{key}, nullptr}, [=, this](Outcome outcome) {
+    // The owner's record, if an agent has stored one, follows the columns of the lock's row.
+    constexpr std::size_t kRecord = sql::kFacts + 5;
+    const bool has_row = !outcome.rows.empty() && outcome.rows.front().size() > kRecord;
+    const bool of_agent = has_row && outcome.rows.front()[kRecord].has_value();
+    if (has_row) outcome.rows.front().resize(kRecord);
     const Found found = read(outcome);
     TakenOver taken{false, key_of(found)};
     taken.before.elapsed = since(begin);
@@ -284,8 +289,8 @@ void DatabaseAdmin::take_over(const std::string& key, const TakeOver& request, D
       row.record.counter.value = sql::number(outcome.rows.front()[sql::kFacts + 3]).value_or(0);
     }
     auto& entry = row.record.key;
-    entry =
-        record::Entry{request.token, std::max(found.now + request.ttl, entry ? entry->expires : Millis{0})};
+    entry = record::Entry{request.token,
+                          std::max(found.now + request.ttl, entry && !of_agent ? entry->expires : Millis{0})};
     sql::Parameters parameters{sql::Bytes{key}};
     if (row.version) parameters.emplace_back(*row.version);
     sql::append_columns(row.record, parameters);
@@ -299,7 +304,7 @@ void DatabaseAdmin::take_over(const std::string& key, const TakeOver& request, D
                        if (end.refusal.cause == Cause::none && written.changed == 0)
                          end.refusal = {Cause::other, "too many clients change this lock at the same time"};
                        const bool failed = end.refusal.cause != Cause::none;
-                       TakenOver result{!failed, failed ? key_of(end) : taken.before};
+                       TakenOver result{!failed, failed ? key_of(end) : taken.before, of_agent};
                        result.before.elapsed = since(begin);
                        done(std::move(result));
                      });

@@ -34,13 +34,15 @@ struct HolderAnswer {
 
 // Takes a lock from its owner, for `redlock break`.
 struct TakeOver {
-  Token token;                      // the new owner
-  core::Millis ttl{0};              // the key's new ttl; a key that has more time left keeps that time
+  Token token;  // the new owner
+  core::Millis ttl{
+      0};  // the key's new ttl; a key that has more time left keeps that time, unless it is an agent's
   std::vector<std::string> owners;  // only locks of these owners may be taken
 };
 struct TakenOver {
   bool done = false;  // false if the lock has an owner that is not in `owners`, or if the node did not answer
   NodeKey before;     // what the node stored before; `cause` and `text` say why it did not answer
+  bool of_agent = false;  // the owner has an agent's record
 };
 
 // Some of the keys that match a pattern.

@@ -73,6 +73,7 @@ TakenOver read_taken_over(const uv::RawAnswer& answer) {
   if (answer.cause == Cause::none) taken = redis::read_take_over(answer.values.front());
   TakenOver result;
   result.done = taken.cause == Cause::none && taken.done;
+  result.of_agent = taken.of_agent;
   NodeKey& key = result.before;
   key.elapsed = answer.elapsed;
   if (taken.cause != Cause::none) {

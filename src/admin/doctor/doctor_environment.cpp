@@ -115,11 +115,11 @@ void check_unknown(const NodeFacts& node, Findings& out) {
 void check_keys(const NodeFacts& node, Findings& out) {
   std::vector<std::string> endless, lasting, forgotten;
   const Millis longest = core::longest_life(out.options.max_ttl);
-  for (const auto& [key, left, owner, renewed_for] : node.lives) {
+  for (const auto& [key, left, owner, renewed_for, of_agent] : node.lives) {
     if (renewed_for > std::chrono::hours(1)) forgotten.push_back(key);
     if (!left)
       endless.push_back(key);
-    else if (*left > longest)
+    else if (*left > longest && !of_agent)
       lasting.push_back(key);
   }
   if (!endless.empty())
@@ -129,7 +129,7 @@ void check_keys(const NodeFacts& node, Findings& out) {
         "redlock inspect NAME shows such a key; delete it if it is not in use, or take a prefix of your own");
   if (!forgotten.empty())
     out.add(Severity::warning, "old-locks", node,
-            "agents have renewed locks without an end for more than an hour: " + some(forgotten),
+            "locks without an end have been held for more than an hour: " + some(forgotten),
             "if the holder has died, end the lock with redlock break NAME");
   if (!lasting.empty())
     out.add(Severity::warning, "lasting-keys", node,

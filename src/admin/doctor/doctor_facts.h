@@ -21,8 +21,9 @@ struct KeyLife {
   std::string key;
   std::optional<core::Millis> left;  // empty if the key never expires
   Token owner{};
-  // Set if an agent renews this lock until somebody releases it: how long the lock has been held.
+  // Set if this lock of an agent lasts until somebody releases it: how long the lock has been held.
   std::optional<core::Millis> renewed_for{};
+  bool of_agent = false;  // so it may be a long lock
 };
 
 struct NodeFacts {

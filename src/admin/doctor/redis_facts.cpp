@@ -159,6 +159,7 @@ class Gathering {
         [](NodeFacts& node, const Answer& answer) {
           for (std::size_t k = 0; answer.whole() && k < node.lives.size(); ++k) {
             const auto holder = core::read_holder_text(answer.raw.values[k].text);
+            node.lives[k].of_agent = holder && holder->value;
             if (holder && holder->note == core::kWithoutEnd)
               node.lives[k].renewed_for =
                   std::chrono::floor<core::Millis>(std::chrono::system_clock::now() - holder->since);

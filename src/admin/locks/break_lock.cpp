@@ -9,6 +9,7 @@
 // - The holder may have extended its lease on a quorum of the nodes just before the takeover. Two quorums
 //   share at least one node. On that node, the takeover finds a key that lives at least as long as the lease.
 //   So the wait lasts for the longest life that the takeover found on any node, plus the drift.
+// - A long lock of an agent counts as max_ttl. That outlasts the lease under which an agent may set its keys again.
 // - The clock of the wait stops while this machine is suspended. That only makes the wait longer.
 // - The new keys live longer than the wait, so no other client gets a majority before the wait ends. If this
 //   process is killed, the new keys expire by themselves.
@@ -18,6 +19,7 @@
 #include <algorithm>
 #include <chrono>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -82,18 +84,22 @@ class Breaker {
   TakeOver request_;
   Clock::time_point taken_;
   Break result_;
+  std::set<std::string> of_agents_;  // owners that have an agent's record
 };
 
 // How long the owner of this key may still rely on the lock. Clients always set a key with an expiry. If the
 // key has none, somebody else has removed the expiry. Then assume the longest possible lease, max_ttl.
 Millis Breaker::holders_time(const NodeKey& key) const {
   if (key.state == KeyState::no_expiry) return options_.max_ttl;
-  return key.state == KeyState::held ? key.time_left.value_or(Millis{0}) : Millis{0};
+  const Millis left = key.state == KeyState::held ? key.time_left.value_or(Millis{0}) : Millis{0};
+  return of_agents_.contains(key.owner) ? std::min(left, options_.max_ttl) : left;
 }
 
 Millis Breaker::longest() const {
   Millis life{0};
-  for (const auto& key : result_.nodes) life = std::max(life, holders_time(key.found));
+  // A key that was not taken over may be a long lock's. The quorum of the others shows any longer lease.
+  for (const auto& [found, broken] : result_.nodes)
+    life = std::max(life, broken ? holders_time(found) : std::min(holders_time(found), options_.max_ttl));
   return life;
 }
 
@@ -181,6 +187,7 @@ void Breaker::read(TakenOver taken, BrokenKey& key) {
   if (key.broken && taken.before.cause != Cause::none) return;
   if (key.broken && taken.before.owner == request_.token.to_string()) return;
   key.broken = taken.done;
+  if (taken.of_agent) of_agents_.insert(taken.before.owner);
   taken.before.node = std::move(key.found.node);
   key.found = std::move(taken.before);
 }
@@ -228,7 +235,7 @@ void Breaker::finish(bool waited) {
   for (std::size_t n = 0; n < clean.size(); ++n) {
     const auto& [found, broken] = result_.nodes[n];
     if (!broken || clean[n]) continue;
-    const Millis life = std::max(request_.ttl, found.time_left.value_or(Millis{0})) - result_.waited;
+    const Millis life = std::max(request_.ttl, holders_time(found)) - result_.waited;
     result_.expires_in = std::max(result_.expires_in, life);
   }
 }
@@ -239,7 +246,7 @@ expected<Break, Error> Breaker::run() {
   read_marks();
   if (call_.stop.stop_requested()) return unexpected<Error>(Error{ErrorCode::cancelled, {}, {}, {}});
   request_.token = shot_.engine().host().random().token;
-  const Millis life = with_drift(std::max(longest(), options_.max_ttl)) + kMargin;
+  const Millis life = with_drift(options_.max_ttl) + kMargin;
   take_over(life);
   // The new keys must outlive the holder's lease. The holder may have other settings than this client, and a
   // ttl above our max_ttl. Then take the keys over again, with a longer life.

@@ -10,6 +10,7 @@
 #include "admin/access/node_admin.h"
 #include "admin/access/one_shot.h"
 #include "admin/nodes/probe_objection.h"
+#include "admin/nodes/repair_watch.h"
 #include "core/guard/voter_list.h"
 #include "redlock/node_url.h"
 #include "redlock/observer.h"
@@ -70,6 +71,25 @@ class NodeWatch {
       result.state = GuardState::ready;  // it may have settled since the survey
     }
     return result;
+  }
+
+  // A node that votes is ready only when it has its long locks again. Without an agent, waiting would never end.
+  Probed with_repairs(Probed found) {
+    if (!found.votes) repairs_.reset();
+    const auto backlog = found.votes ? repairs_.check(shot_, node()) : RepairWatch::Backlog{};
+    if (backlog.is_complete && backlog.locks == 0) return found;
+    const std::string locks =
+        std::to_string(backlog.locks) + (backlog.locks == 1 ? " long lock" : " long locks");
+    if (backlog.is_complete && !backlog.has_agent) {
+      found.why =
+          "no agent is running to repair " + locks + " on it; start one before you restart another node";
+      return found;
+    }
+    found.votes = false;
+    found.votes_in = milliseconds{0};
+    found.why = backlog.is_complete ? "waiting for an agent to repair " + locks + " on it"
+                                    : "too few nodes have listed their long locks";
+    return found;
   }
 
   // Whether a name may have led to the wrong server. A connection stays with its server, so only a new client would
@@ -171,6 +191,7 @@ class NodeWatch {
   std::optional<Verified> latest_;
   bool wrote_ = false;
   bool doubts_addresses_ = false;
+  RepairWatch repairs_;
   OneShot shot_;  // the last member, since its hooks use the others
 };
 
@@ -199,12 +220,13 @@ expected<Probed, Error> probe(const ClientOptions& options, const ProbeOptions& 
       if (!made) return unexpected<Error>(std::move(made.error()));
       watch = std::move(*made);
     }
-    const Probed found = watch->look();
+    const Probed found = watch->with_repairs(watch->look());
     if (call.progress) call.progress(found);
     const milliseconds left = call.wait - std::chrono::ceil<milliseconds>(steady_clock::now() - start);
     if (!call.stay && (found.votes || found.needs_single || left <= milliseconds{0})) return found;
     milliseconds pause = found.state == GuardState::unreachable ? kShortPause : kPauseBetweenSurveys;
-    if (found.votes_in) pause = std::min(pause, std::max(*found.votes_in, milliseconds{0}) + milliseconds{5});
+    if (found.votes_in && !found.awaits_repair())
+      pause = std::min(pause, std::max(*found.votes_in, milliseconds{0}) + milliseconds{5});
     watch->pause(call.stay ? pause : std::min(pause, left));
     if (call.stop.stop_requested()) return found;
     if (watch->doubts_addresses()) watch.reset();

@@ -28,7 +28,8 @@ class AgentMetrics final : public ::prometheus::Collectable {
       add(name, help, Type::Gauge).emplace_back().gauge.value = static_cast<double>(count);
     };
     gauge("clients", "Connections of clients.", statistics_.clients);
-    gauge("long_locks", "Locks longer than max_ttl that this agent renews.", statistics_.long_locks);
+    gauge("long_locks", "Locks longer than max_ttl that this agent wrote last and still looks after.",
+          statistics_.long_locks);
     gauge("leases", "Locks of REDLOCK.ACQUIRE that this agent extends.", statistics_.leases);
     gauge("buffered_bytes", "Memory for commands and answers of clients.", statistics_.buffered);
     add("locks_lost_total", "Long locks and leases that this agent could not keep.", Type::Counter)

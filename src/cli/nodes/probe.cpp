@@ -17,7 +17,8 @@ namespace redlock::cli {
 namespace {
 
 std::string probe_line(const admin::Probed& found) {
-  if (found.votes) return found.node + " votes";
+  if (found.votes) return found.node + (found.why.empty() ? " votes" : " votes, but " + found.why);
+  if (found.awaits_repair()) return found.node + " is not ready: " + found.why;
   std::string line = fmt::format("{} does not vote: {}", found.node, found.why);
   if (found.votes_in)
     line += ", and votes in " + format_duration(std::chrono::ceil<std::chrono::seconds>(*found.votes_in));

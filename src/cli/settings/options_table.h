@@ -217,10 +217,10 @@ inline constexpr auto kOptions = std::to_array<Option>({
            "A Redis Cluster is not supported."},
   {.name = "strict-ttl", .commands = "agent",
    .help = "refuse locks that are to last longer than --max-ttl, or have no end",
-   .more = "Without it the agents renew such locks. They end early if no agent reaches a majority of the nodes for two "
-           "thirds of --max-ttl."},
+   .more = "Without it such locks are stored with their full lifetime. Agents must repair them on a node that has lost "
+           "its data, before the next one does."},
   {.name = "long-locks", .commands = "agent",
-   .help = "changes nothing: long locks are renewed unless --strict-ttl is given"},
+   .help = "changes nothing: long locks are granted unless --strict-ttl is given"},
   {.name = "metrics", .kind = Kind::text, .value = "ADDRESS:PORT", .commands = "agent",
    .help = "serve the agent's metrics to Prometheus at this IP address and port"},
   {.name = "health", .kind = Kind::text, .value = "ADDRESS:PORT", .commands = "run probe exporter agent",

@@ -287,13 +287,14 @@ void Acquisition::fail_attempt(ErrorCode why, Instant now, Actions& out) {
   pause(why, running<Attempt>().last_votes().time_left(), now);
 }
 
-// Decides which client gets the keys of the failed attempt. If another client has a majority, it holds the
-// lock, and nobody gets our keys. They are on nodes that may have lost the holder's key in a restart, and the
-// holder will set its key again. Without such a holder, the first client in the queue gets our keys, because
+// Decides which client gets the keys of the failed attempt. If another client may hold the lock, perhaps
+// on nodes that have failed, nobody gets our keys: the holder will set its key on the nodes that
+// become free. Without such a holder, the first client in the queue gets our keys, because
 // they may have kept it from winning.
 HandOver Acquisition::removal() const {
   const int refused = running<Attempt>().votes().count(Cause::held);
-  const bool has_majority = refused > setup_.nodes - quorum_of(setup_.nodes);
+  const int unknown = running<Attempt>().votes().tally().unknown().count();
+  const bool has_majority = refused > 0 && refused + unknown > setup_.nodes - quorum_of(setup_.nodes);
   return setup_.queue && !has_majority ? HandOver::ours : HandOver::not_queued;
 }
 
@@ -312,6 +313,7 @@ void Acquisition::join_queue(const Event& event, Instant now, Actions& out) {
   setup.max_ttl = setup_.max_ttl;
   setup.arrival = arrival_;
   setup.take_free = take_free_;
+  setup.yielded_to = yielded_to_;
   setup.soon = setup_.once;
   setup.sharing = setup_.sharing;
   const Fencing proposed = setup_.fenced ? proposal(event.wall) : kNoFencing;
@@ -389,7 +391,8 @@ void Acquisition::after_confirming(Instant now, Actions& out) {
 void Acquisition::queue_again(HandOver removal, Instant now, Actions& out) {
   const QueueWait& wait = *claim_.wait;
   arrival_ = wait.arrival();
-  take_free_ = !wait.somebody_has_it(now);
+  yielded_to_ = wait.possible_holder(now);
+  take_free_ = yielded_to_ == 0;
   claim_.clean(removal, setup_.ttl, out);
   if (!take_free_ || !wait.mostly_unsubscribed()) return await_token(out);
   // Most nodes cannot send hand-over messages to us, and perhaps not to other clients either. A node hands
@@ -416,7 +419,7 @@ void Acquisition::queue_after_a_pause(Instant now, Actions& out) {
 void Acquisition::queue_at_the_end(Instant now, Actions& out) {
   last_error_ = claim_.wait->votes().reason();
   arrival_ = kNoArrival;
-  take_free_ = !claim_.wait->somebody_has_it(now);
+  take_free_ = claim_.wait->possible_holder(now) == 0;
   claim_.clean(HandOver::ours, setup_.ttl, out);
   pause(last_error_, claim_.wait->votes().time_left(), now);
 }

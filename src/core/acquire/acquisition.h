@@ -154,6 +154,7 @@ class Acquisition {
   std::optional<Instant> answers_until_;  // attempting: how long a refused attempt waits for more answers
   Instant retry_at_;                      // backing off: when the pause ends
   Arrival arrival_ = kNoArrival;          // when this client first joined the queue; kept for the next wait
+  std::uint64_t yielded_to_ = 0;          // for QueueWait::Setup
   bool take_free_ = true;                 // whether the next wait in the queue may take free keys
 };
 
@@ -165,6 +166,7 @@ void Acquisition::visit(V&& v) {
   v(retrying_);
   if (claim_.queued) v(arrival_);
   if (claim_.queued) v(take_free_);
+  if (claim_.queued) v(yielded_to_);
   backoff_.visit(v);
   if (state_ == State::attempting) running<Attempt>().visit(v);
   if (state_ == State::attempting && answers_until_) v(*answers_until_);

@@ -176,9 +176,11 @@ struct ValueRequest {
     release,  // deletes the key, unless the record refuses `version`
     // Lists the long locks (value.h) whose renewal is overdue. The text of the reply has their keys in hexadecimal
     // digits, one per line.
-    overdue
+    overdue,
+    index  // reads a page of the index of long locks (long_index.h); the request's key is the prefix of the locks
   };
-  // Whether the node adds the lock to its list of long locks, or removes it from that list.
+  // Whether the node adds the lock to its list of renewed locks, or removes it from that list. Unless this is `none`,
+  // the node also updates its index: that has the lock after a write with a `rest`, and otherwise does not.
   enum class Listing : std::uint8_t { none, add, remove };
 
   Token token{};
@@ -190,13 +192,19 @@ struct ValueRequest {
   // For a write that no majority has confirmed yet: a node that settles refuses to lengthen the key's life.
   bool unconfirmed = false;
   bool tombstone = false;  // release: the record stays, and refuses earlier writes
+  bool announces = false;  // index: the node notes that an agent is running, and drops expired entries
   Version version{};
+  IndexRange range{};  // index
   Millis ttl{0};
+  Millis rest{
+      0};  // write: the part of `ttl` that lies after the record's `key_end`; 0 unless the lock is long
   Millis sets_until{0};           // write: no key is set after this time of the node's clock; 0: no limit
   Fencing proposal = kNoFencing;  // release: as in RemoveRequest
   Millis max_ttl{0};
   const ValueTexts* texts = nullptr;  // for write and release
 
+  // True if the request is about all long locks, and so is no vote.
+  [[nodiscard]] constexpr bool is_listing() const { return step == Step::overdue || step == Step::index; }
   friend constexpr bool operator==(const ValueRequest&, const ValueRequest&) = default;
 };
 
@@ -229,8 +237,7 @@ constexpr bool is_cleanup(const Request& request) {
 // True for requests that ask for a vote. The client sends the guard's check of the node behind them, which
 // decides whether the vote counts.
 constexpr bool is_vote(const Request& request) {
-  if (const auto* value = std::get_if<ValueRequest>(&request))
-    return value->step != ValueRequest::Step::overdue;
+  if (const auto* value = std::get_if<ValueRequest>(&request)) return !value->is_listing();
   return !is_cleanup(request) && !std::holds_alternative<LookRequest>(request);
 }
 

@@ -33,8 +33,10 @@ struct Version {
 };
 
 struct ValueRecord {
-  Epoch promised{};   // the node refuses smaller epochs
-  Millis key_end{0};  // until when the latest write keeps the lock's key, on the node's clock
+  Epoch promised{};  // the node refuses smaller epochs
+  // Until when the latest write keeps the lock's key, on the node's clock. A long lock's key outlives this time by the
+  // rest that the body names.
+  Millis key_end{0};
   Version version{};
   std::string body{};
 
@@ -84,8 +86,20 @@ constexpr bool is_for_poller(Token token) {
   return token.high >> 32U == kPollerMark;
 }
 
-// A *long lock* is one that must last longer than max_ttl, so an agent has to renew its key. The agent does so
-// after renewal_due(). If it has not done so after renewal_overdue(), another agent takes the lock over.
+// Some consecutive buckets of the index of long locks (long_index.h).
+struct IndexRange {
+  static constexpr std::uint16_t kBuckets = 1024;
+  std::uint16_t first = 0;
+  std::uint16_t count = kBuckets;
+
+  static constexpr std::uint16_t bucket_of(Token token) {
+    return static_cast<std::uint16_t>(token.low % kBuckets);
+  }
+  friend constexpr bool operator==(const IndexRange&, const IndexRange&) = default;
+};
+
+// A *long lock* is one that lasts longer than max_ttl. An agent that renews it does so after renewal_due(). If it has
+// not done so after renewal_overdue(), another agent takes the lock over.
 constexpr Millis renewal_due(Millis max_ttl) {
   return max_ttl / 5;
 }

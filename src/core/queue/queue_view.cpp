@@ -22,26 +22,37 @@ void QueueView::record(Node node, Round heartbeat, const Reply& reply, Instant n
   answer.earlier_waiter = reply.after && reply.counted;
   answer.holder = reply.kind == ReplyKind::held ? reply.holder : 0;
   answer.free = reply.kind == ReplyKind::missing;
+  answer.counted = reply.counted;
   // If the reply's vote does not count, time_left says how long the node settles. Then it is unknown when the
   // key expires.
   answer.timed = reply.counted && reply.time_left >= Millis{0};
   answer.free_at = now + Micros{std::max(reply.time_left, Millis{0})} + kExpiryDelay;
 }
 
-bool QueueView::somebody_has(int quorum, NodeSet others, Round since, Instant now) const {
-  bool has = false;
-  others.each([&](Node one) {
-    if (at(one).holder == 0) return;
-    int keys = 0;
-    others.each([&](Node node) {
-      const Answer& answer = at(node);
-      const bool recent = answer.heartbeat != Round{} && answer.heartbeat >= since;
-      const bool expired = answer.timed && passed(answer.free_at, now);
-      keys += recent && !expired && answer.holder == at(one).holder ? 1 : 0;
-    });
-    has = has || keys >= quorum;
+NodeSet QueueView::answered_since(NodeSet others, Round since) const {
+  return others.where(
+      [&](Node node) { return at(node).heartbeat != Round{} && at(node).heartbeat >= since; });
+}
+
+std::uint64_t QueueView::majority_owner(int quorum, NodeSet nodes, NodeSet assumed, Instant now) const {
+  const NodeSet live = nodes.where(
+      [&](Node node) { return at(node).holder != 0 && !(at(node).timed && passed(at(node).free_at, now)); });
+  std::uint64_t owner = 0;
+  live.each([&](Node one) {
+    const NodeSet keys = live.where([&](Node node) { return at(node).holder == at(one).holder; });
+    if ((keys | assumed).count() >= quorum) owner = std::max(owner, at(one).holder);
   });
-  return has;
+  return owner;
+}
+
+bool QueueView::somebody_has(int quorum, NodeSet others, Round since, Instant now) const {
+  return majority_owner(quorum, answered_since(others, since), {}, now) != 0;
+}
+
+std::uint64_t QueueView::possible_holder(int quorum, NodeSet others, Round since, Instant now) const {
+  const NodeSet recent = answered_since(others, since);
+  const NodeSet voting = recent.where([&](Node node) { return at(node).counted; });
+  return majority_owner(quorum, recent, others - voting, now);
 }
 
 NodeSet QueueView::answered(NodeSet others, Round heartbeat) const {

@@ -26,6 +26,9 @@ class QueueView {
   // True if one owner holds the keys of at least `quorum` nodes. Only replies to `since` or a later heartbeat
   // count, and only keys that have not expired.
   [[nodiscard]] bool somebody_has(int quorum, NodeSet others, Round since, Instant now) const;
+  // Identifies the owner that has `quorum` keys if the nodes that do not answer or do not vote have its key, too.
+  // Returns 0 if there is none. While there is one, nobody else can get a majority.
+  [[nodiscard]] std::uint64_t possible_holder(int quorum, NodeSet others, Round since, Instant now) const;
   // The nodes among `others` that have answered this heartbeat.
   [[nodiscard]] NodeSet answered(NodeSet others, Round heartbeat) const;
   // True if the key is free on one of the nodes in `others` that answered this heartbeat.
@@ -53,6 +56,7 @@ class QueueView {
         v(answer.earlier_waiter);
         v(answer.holder);
         v(answer.free);
+        v(answer.counted);
         v(answer.timed);
         if (answer.timed) v(answer.free_at);
       });
@@ -68,10 +72,14 @@ class QueueView {
     bool earlier_waiter = false;
     std::uint64_t holder = 0;  // identifies the owner of the key; 0: there is no owner
     bool free = false;
+    bool counted = false;
     bool timed = false;
     Instant free_at;  // only if `timed`: when the key expires
     friend bool operator==(const Answer&, const Answer&) = default;
   };
+  [[nodiscard]] NodeSet answered_since(NodeSet others, Round since) const;
+  // The owner whose live keys on `nodes` reach `quorum` together with the nodes in `assumed`, or 0.
+  [[nodiscard]] std::uint64_t majority_owner(int quorum, NodeSet nodes, NodeSet assumed, Instant now) const;
   Answer& at(Node node) { return answers_[static_cast<std::size_t>(index(node))]; }
   [[nodiscard]] const Answer& at(Node node) const { return answers_[static_cast<std::size_t>(index(node))]; }
 

@@ -16,6 +16,9 @@ constexpr Micros kLeastProbe{20000};
 constexpr Micros kMostProbe{250000};
 // How long a client keeps votes that do not win the lock. Then it gives the keys up, so that others can win.
 constexpr Micros kTooLong{2000000};
+// If a holder may need our nodes because others have failed, we keep their votes only for so many heartbeats. That is
+// 0.3 s on a fast network, and enough for a later waiter to give its votes back.
+constexpr int kMaxProbesAgainstHolder = 4;
 // All waiting clients know when the holder's key expires. To keep them from asking all at once, each asks
 // this much later than the client before it in the queue.
 constexpr Micros kSpread{2000};
@@ -54,7 +57,7 @@ void QueueWait::send_heartbeat(Instant now, Actions& out) {
   const bool first = last_round_ < first_round_;
   if (!first) setup_.arrival = arrival();
   if (!first) request_.stay = kEntryLife + std::chrono::duration_cast<Millis>(pace() - kHeartbeatEvery);
-  request_.take_free = first ? setup_.take_free : !somebody_has_it(now);
+  request_.take_free = first ? setup_.take_free : possible_holder(now) == 0;
   last_round_ = next(last_round_);
   std::copy_backward(heartbeats_.begin(), heartbeats_.end() - 1, heartbeats_.end());
   heartbeats_.front() = {last_round_, now};
@@ -318,22 +321,26 @@ void QueueWait::on_split_votes(Instant now) {
   }
   const bool all_answered = votes_.tally().pending().empty();
   const bool permits_split = all_answered && voted_.count() >= quorum();
+  const std::uint64_t rival = has_permits(setup_.sharing) ? 0 : possible_holder(now);
   if (permits_split) {
     // Return our permits, and pause so that other clients can take them. If we asked again at once, we would
     // get the same permits.
     outcome_ = Outcome::pause;
   } else if (all_answered && view_.has_earlier_waiter(others(), heartbeats_.front().round)) {
-    outcome_ = Outcome::give_back;
+    // Keys that we have given back once did not reach the rival. So it waits no more, and may hold the lock.
+    outcome_ = rival != 0 && rival == setup_.yielded_to ? Outcome::withdraw : Outcome::give_back;
+  } else if (rival != 0 && (too_long || (all_answered && probes_ >= kMaxProbesAgainstHolder))) {
+    outcome_ = Outcome::withdraw;
   } else if (too_long) {
     outcome_ = Outcome::back_off;
   }
 }
 
-// True if some node has a free key, and no client has a majority of the keys.
+// True if some node has a free key, and no client can have a majority of the keys.
 bool QueueWait::is_free(Instant now) const {
   const Round latest = heartbeats_.front().round;
   const int known = voted_.count() + view_.answered(others(), latest).count();
-  return known >= quorum() && view_.has_free_key(others(), latest) && !somebody_has_it(now);
+  return known >= quorum() && view_.has_free_key(others(), latest) && possible_holder(now) == 0;
 }
 
 }  // namespace redlock::core

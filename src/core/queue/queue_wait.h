@@ -16,11 +16,13 @@
 //   one client has a majority             | waiting, since we are probably next; after 2 s withdraw
 //   split, a client before us has some    | give_back
 //   split, we are first in the queue      | waiting, since the others give back; after 2 s back_off
+//   one client may have a majority, with  | as if split, but withdraw instead of back_off, and instead of a
+//   nodes that do not answer or vote      | second give_back: a holder needs these nodes for its extension
 //   we have different permits             | pause, since no permit has a majority
 //   too few nodes answer us               | back_off: other clients may reach more nodes
 //
 // A key can be free although another client holds the lock. The node may have lost the key in a restart, and
-// the holder will set it again. So the client takes no free key while it knows of a holder.
+// the holder will set it again. So the client takes no free key while another client may hold the lock.
 //
 // After each outcome except `won`, acquisition.h starts the next wait under a new token. Late messages for
 // the old token are then ignored.
@@ -60,6 +62,7 @@ class QueueWait {
     // The caller does not want to wait: find out within a few round trips who has the lock.
     bool soon = false;
     Sharing sharing = Sharing::exclusive;
+    std::uint64_t yielded_to = 0;  // the possible_holder() when the previous wait gave up its keys
     friend constexpr bool operator==(const Setup&, const Setup&) = default;
   };
 
@@ -107,11 +110,18 @@ class QueueWait {
   [[nodiscard]] Share share() const { return share_; }                // only if won
 
   // True if another client has a majority, according to the replies to the last two heartbeats.
-  [[nodiscard]] bool somebody_has_it(Instant now) const { return somebody_has_it(heartbeats_[1].round, now); }
-  // True if some nodes gave us their keys although another client still had a majority. These nodes may have
+  [[nodiscard]] bool somebody_has_it(Instant now) const {
+    return view_.somebody_has(quorum(), others(), heartbeats_[1].round, now);
+  }
+  // Identifies a client that may have a majority, or is 0. See QueueView::possible_holder().
+  [[nodiscard]] std::uint64_t possible_holder(Instant now) const {
+    return view_.possible_holder(quorum(), others(), heartbeats_[1].round, now);
+  }
+  // True if some nodes gave us their keys although another client may have a majority. These nodes may have
   // lost the holder's key in a restart, and the holder will set it again.
   [[nodiscard]] bool keys_may_be_the_holders(Instant now) const {
-    return too_few_ && probes_ > 0 && somebody_has_it(heartbeats_.front().round, now);
+    return too_few_ && probes_ > 0 &&
+           view_.possible_holder(quorum(), others(), heartbeats_.front().round, now) != 0;
   }
   // How long the nodes keep the entry that was sent last.
   [[nodiscard]] Millis entry_life() const { return request_.stay; }
@@ -160,9 +170,6 @@ class QueueWait {
   void on_majority(const Grant& grant, Instant now, Actions& out);
   void raise_counters(const Grant& grant, Actions& out);
   void on_split_votes(Instant now);
-  [[nodiscard]] bool somebody_has_it(Round since, Instant now) const {
-    return view_.somebody_has(quorum(), others(), since, now);
-  }
   [[nodiscard]] bool is_free(Instant now) const;
   // The largest group of nodes whose votes count together. Votes for different permits do not.
   [[nodiscard]] Shares::Group counted() const {

@@ -7,6 +7,7 @@
 
 #include "core/api/lock_names.h"
 #include "core/guard/guard_facts.h"
+#include "keeper/state/drift.h"
 #include "keeper/state/value.h"
 #include "redlock/duration.h"
 
@@ -188,7 +189,7 @@ std::optional<std::string> Operations::refusal(const std::vector<Change>& change
     value.plan(change.life, kStrictMargin, max_ttl);
     if (value.is_long())
       return "ERR '" + printable(change.name) + "' was to last " + format_duration(change.life) + ", and " +
-             format_duration((max_ttl - kStrictMargin - Millis{3}) * 99 / 100) +
+             format_duration(without_drift(max_ttl - kStrictMargin - drift_allowance({}))) +
              " is the most with --strict-ttl; ask for less, or raise max_ttl of the whole deployment";
   }
   return std::nullopt;
@@ -285,8 +286,8 @@ void Operations::on_made(Operation& one, const Change& change, const KeyState& b
     Change& made = one.made.emplace(change.name, change).first->second;
     made.token = outcome->token;
     made.change = outcome->change;
-    // The reply must reach the client while the lock is still valid. A long lock sets no such deadline, because the
-    // agent renews it.
+    // The reply must reach the client while the lock is still valid. A long lock sets no such deadline, because its
+    // keys outlive the agent's lease.
     const bool is_momentary = !one.second.empty() && change.life <= kMomentary;
     const bool promises_time = change.kind != Change::Kind::release && !change.keeps_life && !is_momentary;
     if (promises_time && outcome->valid_until != Instant{} && !outcome->is_long)

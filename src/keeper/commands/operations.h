@@ -39,7 +39,7 @@ class Operations {
   // If the program has taken or extended locks, its reply must not reach the client after `good_until`.
   using Done = std::function<void(Reply reply, std::optional<Instant> good_until)>;
 
-  // With `strict_ttl`, locks that would need a renewal are refused.
+  // With `strict_ttl`, locks that last longer than max_ttl are refused.
   Operations(Nodes& nodes, Store& store, bool strict_ttl)
       : nodes_(nodes), store_(store), strict_ttl_(strict_ttl) {}
 

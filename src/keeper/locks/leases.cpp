@@ -10,7 +10,7 @@ namespace redlock::keeper {
 namespace {
 
 // Limits the memory: each lease takes about 2 KB.
-constexpr std::size_t kMostLeases = 50'000;
+constexpr std::size_t kMaxLeases = 50'000;
 // For count(). If the agent dies with the lock, others wait for its ttl.
 constexpr Millis kCountingTtl{2000};
 constexpr Millis kCountingWait{5000};
@@ -24,9 +24,9 @@ void report(const Leases::Released& done, redlock::Released result) {
 }  // namespace
 
 void Leases::acquire(std::uint64_t client, Wish wish, const Acquired& done) {
-  if (leases_.size() + *further_names_ + wish.names.size() > kMostLeases)
+  if (leases_.size() + *further_names_ + wish.names.size() > kMaxLeases)
     return done(
-        unexpected<std::string>("ERR this agent holds " + std::to_string(kMostLeases) + " leases already"));
+        unexpected<std::string>("ERR this agent holds " + std::to_string(kMaxLeases) + " leases already"));
   const bool is_plain = wish.names.size() == 1 && wish.sharing == core::Sharing::exclusive;
   AcquireOptions& options = wish.options;
   options.watchdog = !is_plain;
@@ -92,7 +92,7 @@ bool Leases::keep(std::uint64_t client, const Change& extension, const client::G
   return true;
 }
 
-void Leases::count(const LockName& name, const Counting::Done& done) {
+void Leases::count(const LockName& name, const FenceJob::Done& done) {
   AcquireOptions options;
   options.ttl = std::min(kCountingTtl, nodes_.config().max_ttl);
   options.wait = kCountingWait;

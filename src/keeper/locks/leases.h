@@ -41,7 +41,7 @@ class Leases {
   void acquire(std::uint64_t client, Wish wish, const Acquired& done);
   // Gets a number that is larger than all that any agent has given for this name before. It is the fencing token of a
   // lock that is taken and released for this purpose.
-  void count(const LockName& name, const Counting::Done& done);
+  void count(const LockName& name, const FenceJob::Done& done);
   void release(const LockName& name, Token token, Released done);
   // The watchdog of client::Client sets missing keys again. So an agent that releases another one's lease tells it,
   // through `released_for_another`, which may be empty. That agent then calls on_released().

@@ -6,48 +6,40 @@
 #include <utility>
 #include <vector>
 
-#include "core/base/hex.h"
-#include "keeper/locks/changing.h"
-#include "keeper/locks/taking.h"
+#include "keeper/jobs/acquire_job.h"
+#include "keeper/jobs/change_job.h"
 #include "keeper/state/contents.h"
 #include "redlock/name.h"
 
 namespace redlock::keeper {
 namespace {
 
-// How often the agent searches for overdue locks within max_ttl. A lock is overdue a quarter of max_ttl after its
-// last renewal, so it is found within a third of max_ttl.
-constexpr int kSearchesInMaxTtl = 15;
-// If a node lists this many overdue locks, it may have cut the list short. The next search then follows after
-// kSoon.
-constexpr std::size_t kManyOverdue = 500;
-constexpr Micros kSoon{100'000};
-constexpr int kMostTriesToFence = 4;
+constexpr int kMaxTriesToFence = 4;
 
 }  // namespace
 
-Locks::Locks(Keeping keeping)
-    : keeping_(std::move(keeping)),
-      nodes_(keeping_.nodes),
+Locks::Locks(LockContext context)
+    : context_(std::move(context)),
+      nodes_(context_.nodes),
       polling_(nodes_),
-      losses_(nodes_, [this](const std::string& name, Reading::Done done) { read(name, std::move(done)); }),
-      alarm_(nodes_) {
-  keeping_.idle = [this](const std::string& name) {
+      losses_(nodes_, [this](const std::string& name, ReadJob::Done done) { read(name, std::move(done)); }),
+      audit_(context_, std::bind_front(&Locks::repair, this, RepairJob::Aim::restore)),
+      overdue_(nodes_, std::bind_front(&Locks::take_over, this)) {
+  context_.idle = [this](const std::string& name) {
     if (const auto found = locks_.find(name); found != locks_.end()) locks_.erase(found);
   };
-  nodes_.later([this] { find_overdue(); });
 }
 
 Lock& Locks::at(const std::string& name) {
   auto& lock = locks_[name];
-  if (!lock) lock = std::make_shared<Lock>(keeping_, name);
+  if (!lock) lock = std::make_shared<Lock>(context_, name);
   return *lock;
 }
 
 KeyState Locks::known(const std::string& name) {
   const auto found = locks_.find(name);
   if (found == locks_.end() || !found->second->known) return {};
-  const Known& known = *found->second->known;
+  const LastWrite& known = *found->second->known;
   if (!known.confirmed || known.value.kind != Value::Kind::stored || !found->second->leads(known.token))
     return {};
   const auto life = std::chrono::floor<Millis>(core::remaining(known.key_end, nodes_.now()));
@@ -60,9 +52,9 @@ KeyState Locks::known(const std::string& name) {
           true};
 }
 
-void Locks::read(const std::string& name, Reading::Done done) {
+void Locks::read(const std::string& name, ReadJob::Done done) {
   Lock& lock = at(name);
-  lock.add(std::make_shared<Reading>(lock, std::move(done)));
+  lock.add(std::make_shared<ReadJob>(lock, std::move(done)));
 }
 
 void Locks::look(const std::string& name, Looked done) {
@@ -72,6 +64,13 @@ void Locks::look(const std::string& name, Looked done) {
 }
 
 void Locks::make(const Change& change, Made done) {
+  const bool adds_long_lock = change.kind == Change::Kind::take && change.life > nodes_.config().max_ttl;
+  if (adds_long_lock && context_.stored_long_locks >= kMaxLongLocks)
+    return nodes_.later([done = std::move(done)] {
+      done(unexpected<std::string>(
+          "ERR the nodes have reached the limit of " + std::to_string(kMaxLongLocks) +
+          " locks that last longer than max_ttl; release some, or use a shorter TTL"));
+    });
   losses_.before(change);
   const auto sent = losses_.is_wanted() ? std::optional(nodes_.now()) : std::nullopt;
   const auto ended = [this, change, sent, done = std::move(done)](expected<Outcome, std::string> outcome) {
@@ -80,16 +79,15 @@ void Locks::make(const Change& change, Made done) {
     if (outcome && sent) losses_.after(change, *outcome, *sent);
     done(std::move(outcome));
   };
+  if (change.kind != Change::Kind::take) return add_change(change, false, ended);
   Lock& lock = at(change.name);
-  if (change.kind != Change::Kind::take)
-    return lock.add(std::make_shared<Changing>(lock, change, false, ended));
-  lock.add(std::make_shared<Taking>(lock, change, polling_.take(change.name), ended));
+  lock.add(std::make_shared<AcquireJob>(lock, change, polling_.take(change.name), ended));
 }
 
 // The lock is read before and after the nodes count. Otherwise it could pass to another holder in between, whose
 // fencing token would be the smaller one.
-void Locks::fence(const std::string& name, const std::string& owner, Counting::Done done, int tries) {
-  if (tries == kMostTriesToFence)
+void Locks::fence(const std::string& name, const std::string& owner, FenceJob::Done done, int tries) {
+  if (tries == kMaxTriesToFence)
     return done(unexpected<std::string>("NOQUORUM too few nodes have stored a fencing token for '" +
                                         printable(name) + "'"));
   const auto if_held = [=, this](const std::function<void(Token)>& next) {
@@ -106,7 +104,7 @@ void Locks::fence(const std::string& name, const std::string& owner, Counting::D
   };
   if_held([=, this](Token token) {
     Lock& lock = at(name);
-    lock.add(std::make_shared<Counting>(
+    lock.add(std::make_shared<FenceJob>(
         lock, token, [=, this](const expected<core::Fencing, std::string>& fencing) {
           if (!fencing) return done(fencing);
           if (*fencing == core::kNoFencing) return fence(name, owner, done, tries + 1);
@@ -122,7 +120,7 @@ void Locks::adopt(const std::string& name, const client::Granted& lease, std::st
   if (lock.is_busy())
     return;  // the running job relies on `known`; the lease's first extension will get an epoch instead
   lock.forget();
-  Known& known = lock.known.emplace(Known{lease.token, kSeen});
+  LastWrite& known = lock.known.emplace(LastWrite{lease.token, kSeen});
   known.value = {.kind = Value::Kind::lease,
                  .since = std::chrono::floor<Millis>(nodes_.wall()),
                  .text = std::move(note)};
@@ -134,8 +132,14 @@ void Locks::adopt(const std::string& name, const client::Granted& lease, std::st
 }
 
 void Locks::change_lease(const Change& change, Made done) {
+  add_change(change, true, std::move(done));
+}
+
+void Locks::add_change(const Change& change, bool is_lease, Made done) {
   Lock& lock = at(change.name);
-  lock.add(std::make_shared<Changing>(lock, change, true, std::move(done)));
+  if (change.kind == Change::Kind::release)
+    return lock.add(std::make_shared<ReleaseJob>(lock, change, is_lease, std::move(done)));
+  lock.add(std::make_shared<UpdateJob>(lock, change, is_lease, std::move(done)));
 }
 
 void Locks::distrust() {
@@ -143,7 +147,7 @@ void Locks::distrust() {
   all.reserve(locks_.size());
   for (const auto& [name, lock] : locks_) all.push_back(lock);
   for (const auto& lock : all) {
-    lock->forget("the clock of this machine stood still");
+    lock->forget();
     lock->plan();
   }
   losses_.lose_all();
@@ -151,46 +155,22 @@ void Locks::distrust() {
 
 // ---- long locks of other agents
 
-void Locks::find_overdue() {
-  const Instant now = nodes_.now();
-  alarm_.set(now + Micros{nodes_.config().max_ttl} / kSearchesInMaxTtl, [this] { find_overdue(); });
-  const auto search =
-      std::make_shared<Round>(Round{nodes_.config().prefix, {.step = core::ValueRequest::Step::overdue}});
-  search->t0 = now;
-  search->watch = [this](Round& round, Node node) {
-    const std::string list =
-        std::exchange(round.answers[static_cast<std::size_t>(core::index(node))].text, {});
-    if (round.at(node).reply.kind != core::ReplyKind::granted) return;
-    const std::string& prefix = nodes_.config().prefix;
-    std::size_t found = 0;
-    for (std::size_t begin = 0, end = 0; (end = list.find('\n', begin)) != std::string::npos;
-         begin = end + 1) {
-      const auto key = core::unhex(std::string_view(list).substr(begin, end - begin));
-      if (key && key->starts_with(prefix) && take_over(key->substr(prefix.size()))) ++found;
-    }
-    if (found >= kManyOverdue) alarm_.set(nodes_.now() + kSoon, [this] { find_overdue(); });
-  };
-  nodes_.ask(search, nodes_.all());
+void Locks::repair(RepairJob::Aim aim, const std::string& name, Token token, RepairBatch::Done done) {
+  Lock& lock = at(name);
+  lock.add(std::make_shared<RepairJob>(lock, aim, token, [done = std::move(done)](const auto&) { done(); }));
 }
 
 // A node that has missed a renewal or a release also lists the lock as overdue. So read the lock first, and take it
-// over only if it really is. Returns false if this agent already renews the lock or is taking it over.
-bool Locks::take_over(const std::string& name) {
+// over only if it really is.
+void Locks::take_over(const std::string& name, RepairBatch::Done done) {
   const auto found = locks_.find(name);
   const bool is_renewed =
       found != locks_.end() && found->second->known && found->second->known->value.is_long();
-  if (is_renewed || !overdue_.insert(name).second) return false;
-  read(name, [this, name](const expected<Seen, std::string>& seen) {
-    const Millis max_ttl = nodes_.config().max_ttl;
-    if (!seen || !seen->is_long || seen->key_life > max_ttl - core::renewal_due(max_ttl)) {
-      overdue_.erase(name);
-      return;
-    }
-    Lock& lock = at(name);
-    lock.add(std::make_shared<Changing>(lock, Changing::Aim::take_over, seen->state.token,
-                                        [this, name](const auto&) { overdue_.erase(name); }));
+  if (is_renewed && context_.renews()) return nodes_.later(std::move(done));
+  read(name, [this, name, done = std::move(done)](const expected<Seen, std::string>& seen) {
+    if (!seen || !seen->is_due) return done();
+    repair(RepairJob::Aim::take_over, name, seen->state.token, done);
   });
-  return true;
 }
 
 }  // namespace redlock::keeper

@@ -1,34 +1,38 @@
 // All locks of this agent's clients. The nodes store the whole state of a lock, so any agent can extend and release
-// any lock. What this class remembers only saves rounds. It also takes over long locks (lock.h) whose agent no
-// longer renews them.
+// any lock. What this class remembers only saves rounds. It also repairs long locks (jobs/lock.h), whichever
+// agent has taken them.
 #pragma once
 
 #include <cstddef>
 #include <memory>
 #include <string>
 #include <unordered_map>
-#include <unordered_set>
 
-#include "keeper/locks/counting.h"
-#include "keeper/locks/lock.h"
+#include "keeper/jobs/fence_job.h"
+#include "keeper/jobs/lock.h"
+#include "keeper/jobs/read_job.h"
+#include "keeper/locks/audit.h"
 #include "keeper/locks/losses.h"
+#include "keeper/locks/overdue_search.h"
 #include "keeper/locks/polling.h"
-#include "keeper/locks/reading.h"
 
 namespace redlock::keeper {
 
 class Locks final : public Store {
  public:
-  explicit Locks(Keeping keeping);
+  // With about so many long locks on the nodes, further ones are refused. It bounds the time to repair an empty node.
+  static constexpr std::size_t kMaxLongLocks = 100'000;
+
+  explicit Locks(LockContext context);
 
   KeyState known(const std::string& name) override;
   void look(const std::string& name, Looked done) override;
   void make(const Change& change, Made done) override;
 
-  void read(const std::string& name, Reading::Done done);
+  void read(const std::string& name, ReadJob::Done done);
   // Gets a new fencing token for the holder of a lock, or core::kNoFencing if `owner` does not hold it. `owner` is what
   // the holder has stored (Contents::names()), or the lock's token.
-  void fence(const std::string& name, const std::string& owner, Counting::Done done, int tries = 0);
+  void fence(const std::string& name, const std::string& owner, FenceJob::Done done, int tries = 0);
   // Takes over a lease that client::Client has just granted, so that the agent can extend and release it. `note` is
   // the text for its holder note.
   void adopt(const std::string& name, const client::Granted& lease, std::string note);
@@ -38,20 +42,21 @@ class Locks final : public Store {
   void distrust();
 
   [[nodiscard]] Losses& losses() { return losses_; }
-  [[nodiscard]] std::size_t long_locks() const { return keeping_.long_locks; }
+  [[nodiscard]] std::size_t long_locks() const { return context_.long_locks; }
 
  private:
   Lock& at(const std::string& name);
-  void find_overdue();
-  bool take_over(const std::string& name);
+  void add_change(const Change& change, bool is_lease, Made done);
+  void repair(RepairJob::Aim aim, const std::string& name, Token token, RepairBatch::Done done);
+  void take_over(const std::string& name, RepairBatch::Done done);
 
-  Keeping keeping_;
+  LockContext context_;
   Nodes& nodes_;
   Polling polling_;
   Losses losses_;
-  Nodes::Alarm alarm_;
+  Audit audit_;
+  OverdueSearch overdue_;
   std::unordered_map<std::string, std::shared_ptr<Lock>> locks_;
-  std::unordered_set<std::string> overdue_;  // locks that are being taken over
 };
 
 }  // namespace redlock::keeper

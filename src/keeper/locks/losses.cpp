@@ -4,12 +4,13 @@
 #include <utility>
 
 #include "keeper/state/contents.h"
+#include "keeper/state/drift.h"
 
 namespace redlock::keeper {
 namespace {
 
-constexpr std::size_t kMostWatches = 50'000;
-constexpr std::size_t kLongestOwner = 1024;  // of a longer one, only the beginning is kept and reported
+constexpr std::size_t kMaxWatches = 50'000;
+constexpr std::size_t kMaxOwnerBytes = 1024;  // of a longer one, only the beginning is kept and reported
 constexpr Micros kInterval{1'000'000};
 // With many locks, the interval grows, so that the nodes get at most one read in this time.
 constexpr Micros kBetweenReads{500};
@@ -17,7 +18,7 @@ constexpr Micros kBetweenReads{500};
 constexpr Micros kLastRead{100'000};
 
 std::string owner_of(const std::string& value) {
-  return read_contents(value).owner().substr(0, kLongestOwner);
+  return read_contents(value).owner().substr(0, kMaxOwnerBytes);
 }
 
 }  // namespace
@@ -45,7 +46,7 @@ void Losses::after(const Change& change, const Outcome& outcome, Instant sent) {
   if (const auto old = watches_.find(change.name);
       old != watches_.end() && old->second.token != outcome.token)
     lose(change.name);
-  if (!report_ || (watches_.size() >= kMostWatches && !watches_.contains(change.name))) return;
+  if (!report_ || (watches_.size() >= kMaxWatches && !watches_.contains(change.name))) return;
   Watch& watch = watches_.try_emplace(change.name, nodes_).first->second;
   watch.token = outcome.token;
   watch.owner = owner_of(change.value);
@@ -74,7 +75,7 @@ void Losses::check(const std::string& name) {
     Watch& watch = found->second;
     if (seen && (seen->state.token != watch.token || owner_of(seen->state.value.value_or("")) != watch.owner))
       return void(lose(name));
-    if (seen) watch.end = sent + std::min(seen->state.left, seen->key_life * 99 / 100);
+    if (seen) watch.end = sent + std::min(seen->state.left, without_drift(seen->key_life));
     plan(name, watch);
   });
 }

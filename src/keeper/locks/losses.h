@@ -7,13 +7,13 @@
 #include <string>
 #include <unordered_map>
 
-#include "keeper/locks/reading.h"
+#include "keeper/jobs/read_job.h"
 
 namespace redlock::keeper {
 
 class Losses {
  public:
-  using Read = std::function<void(const std::string& name, Reading::Done done)>;
+  using Read = std::function<void(const std::string& name, ReadJob::Done done)>;
   using Report = std::function<void(const std::string& name, const std::string& owner)>;
 
   Losses(Nodes& nodes, Read read) : nodes_(nodes), read_(std::move(read)) {}

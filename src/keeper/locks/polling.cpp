@@ -6,29 +6,29 @@
 namespace redlock::keeper {
 namespace {
 
-constexpr Micros kLeastPatience{100'000};
-constexpr Micros kMostPatience{3'000'000};  // the longest wait for a client's next try
+constexpr Micros kMinPatience{100'000};
+constexpr Micros kMaxPatience{3'000'000};  // the longest wait for a client's next try
 constexpr Millis kKeptLife{4000};
-constexpr std::size_t kMostWishes = 20'000;
+constexpr std::size_t kMaxWishes = 20'000;
 
 // How long to wait for the next try of a client that polls at this interval. It is about twice the interval, since
 // lock libraries add random pauses.
 Micros patience_for(Micros interval) {
-  return std::clamp(2 * interval + kLeastPatience / 2, kLeastPatience, kMostPatience);
+  return std::clamp(2 * interval + kMinPatience / 2, kMinPatience, kMaxPatience);
 }
 
 }  // namespace
 
 void Polling::on_refusal(const std::string& name, bool contested) {
   if (!contested) return forget(name);
-  if (nodes_.config().waiter == core::kNobody || (wishes_.size() >= kMostWishes && !wishes_.contains(name)))
+  if (nodes_.config().waiter == core::kNobody || (wishes_.size() >= kMaxWishes && !wishes_.contains(name)))
     return;
   const auto [found, is_first] = wishes_.try_emplace(name, nodes_);
   Wish& wish = found->second;
   const Instant now = nodes_.now();
   if (!is_first) wish.interval = std::max(core::elapsed(wish.last_try, now), wish.interval / 2);
   wish.last_try = now;
-  wish.alarm.set(now + (is_first ? kMostPatience : patience_for(wish.interval)),
+  wish.alarm.set(now + (is_first ? kMaxPatience : patience_for(wish.interval)),
                  [this, name] { forget(name); });
   if (!is_first && !wish.call) wait(name, wish);
 }

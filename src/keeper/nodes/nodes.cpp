@@ -6,7 +6,9 @@
 
 #include "client/loop/scheduler.h"
 #include "client/nodes/reporter.h"
+#include "core/guard/guard_facts.h"
 #include "core/vote/validity.h"
+#include "keeper/state/drift.h"
 
 namespace redlock::keeper {
 namespace {
@@ -14,7 +16,9 @@ namespace {
 using core::ReplyKind;
 
 // A node that hangs gets no further requests once this many bytes of requests are unanswered.
-constexpr std::size_t kMostWaitingBytes = 32U << 20U;
+constexpr std::size_t kMaxWaitingBytes = 32U << 20U;
+
+constexpr Micros kTrimInterval{20'000};
 
 constexpr std::uint32_t kNoSlot = UINT32_MAX;
 
@@ -59,12 +63,12 @@ Millis Nodes::on_clock_of(Node node, Instant at) const {
   const Link& known = links_.at(static_cast<std::size_t>(core::index(node)));
   if (known.clock == Micros{0}) return Millis{0};
   const Micros ahead = core::remaining(at, known.received);
-  return std::max(std::chrono::floor<Millis>(known.clock + ahead - std::chrono::abs(ahead) / 100), Millis{1});
+  return std::max(std::chrono::floor<Millis>(known.clock + without_drift(ahead)), Millis{1});
 }
 
 void Nodes::ask(const SharedRound& round, NodeSet nodes, const Setting& setting) {
   if (closed_ || nodes.empty()) return;
-  const bool votes = round->request.step != core::ValueRequest::Step::overdue;
+  const bool votes = !round->request.is_listing();
   if (votes) client_.stay_in_use(config().max_ttl);
   round->request.max_ttl = config().max_ttl;
   round->request.texts = &round->texts;
@@ -76,7 +80,7 @@ void Nodes::ask(const SharedRound& round, NodeSet nodes, const Setting& setting)
                                client::Machine::guest};
   core::ValueRequest request = round->request;
   nodes.each([&](Node node) {
-    if ((link(node).bytes += size_of(*round)) > kMostWaitingBytes)
+    if ((link(node).bytes += size_of(*round)) > kMaxWaitingBytes)
       return later([=, this] { on_reply(node, tag, {ReplyKind::unknown, Cause::backlog}, {}); });
     request.sets_key = setting.nodes.has(node);
     request.sets_until = request.sets_key ? on_clock_of(node, setting.until) : Millis{0};
@@ -100,7 +104,7 @@ void Nodes::record(Round& round, Node node, const core::Reply& reply, std::strin
     link(node).clock = reply.node_time;
     link(node).received = now();
   }
-  const bool is_list = round.request.step == core::ValueRequest::Step::overdue;
+  const bool is_list = round.request.is_listing();
   if (reply.kind == ReplyKind::unknown || reply.kind == ReplyKind::failed || !reply.counted || is_list) {
     answer.text = text;
     return;
@@ -113,7 +117,13 @@ void Nodes::record(Round& round, Node node, const core::Reply& reply, std::strin
   }
   answer.found = std::move(*found);
   round.counted.add(node);
-  client_.trim(node, round.key, reply);
+  // Nearly every key with such a TTL is a long lock, which the node will not trim. So do not ask it each time.
+  const bool may_need_trim =
+      reply.kind == ReplyKind::held && reply.time_left > core::longest_life(config().max_ttl);
+  if (may_need_trim && core::passed(link(node).next_trim, now())) {
+    link(node).next_trim = now() + kTrimInterval;
+    client_.trim(node, round.key, reply);
+  }
 }
 
 void Nodes::on_reply(Node node, client::RequestTag tag, const core::Reply& reply, std::string_view text) {

@@ -50,6 +50,10 @@ class Nodes final : public client::Guest {
     NodeSet nodes;
     Instant until;
   };
+  // The nodes whose clocks are known. Only these can enforce Setting::until.
+  [[nodiscard]] NodeSet with_known_clock() const {
+    return all().where([this](Node node) { return on_clock_of(node, now()) != Millis{0}; });
+  }
   // Sends the round's request to these nodes. They answer later, never from inside the call.
   void ask(const SharedRound& round, NodeSet nodes, const Setting& setting = {});
   // Deletes the key of this release with a plain RemoveRequest, which ignores the node's record. The answer is
@@ -83,6 +87,7 @@ class Nodes final : public client::Guest {
   struct Link {
     Micros clock{0};  // what the node's clock showed before `received`; 0: not known
     Instant received{};
+    Instant next_trim{};
     std::size_t bytes = 0;  // of requests without a final reply
   };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "core/lease/long_index.h"
 #include "core/vote/validity.h"
 
 namespace redlock::keeper {
@@ -37,6 +38,13 @@ NodeSet Round::behind() const {
   return counted - owned_by(request.token) - ahead() - with(request.version);
 }
 
+NodeSet Round::promised() const {
+  return counted.where([&](Node node) {
+    const auto& record = at(node).found.record;
+    return record && record->promised == request.version.epoch;
+  });
+}
+
 NodeSet Round::untouched() const {
   return (all() - open).where([&](Node node) {
     const core::Reply& reply = at(node).reply;
@@ -65,18 +73,49 @@ Node Round::newest(NodeSet nodes) const {
   return *best;
 }
 
-// A key lives longer than max_ttl only on a node whose clock was set back, or if it is no lock.
-Millis Round::longest_life(NodeSet nodes) const {
-  Millis longest{0};
-  nodes.each([&](Node node) { longest = std::max(longest, at(node).reply.time_left); });
-  return std::min(longest, request.max_ttl);
+std::optional<Value> Round::value_at(Node node) const {
+  const auto& record = at(node).found.record;
+  return record ? read_body(record->body) : std::nullopt;
+}
+
+std::uint32_t Round::highest_promised_round() const {
+  std::uint32_t highest = 0;
+  counted.each([&](Node node) {
+    if (const auto& record = at(node).found.record) highest = std::max(highest, record->promised.round);
+  });
+  return highest;
+}
+
+// A long lock ends when its record says so, or with its key if that is later. Other locks end with their key. More than
+// max_ttl is left only on a node whose clock was set back.
+std::vector<Millis> Round::key_lives(NodeSet nodes, const Value& value) const {
+  std::vector<Millis> lives;
+  nodes.each([&](Node node) {
+    const Answer& answer = at(node);
+    Millis life = std::max(answer.reply.time_left, Millis{0}) - value.rest;
+    if (value.is_long() && answer.found.record)
+      life =
+          std::max(life, answer.found.record->key_end - std::chrono::floor<Millis>(answer.reply.node_time));
+    lives.push_back(std::min(life, request.max_ttl));
+  });
+  std::ranges::sort(lives, std::greater<>());
+  return lives;
+}
+
+NodeSet Round::cut_short(NodeSet nodes, const Value& value) const {
+  if (!value.is_long()) return {};
+  return nodes.where([&](Node node) {
+    const Millis expected = value.full_ttl(key_lives(NodeSet::of(node), value).front());
+    return core::is_cut_short(at(node).reply.time_left, expected, request.max_ttl);
+  });
 }
 
 Millis Round::life_on_quorum(NodeSet nodes) const {
   REDLOCK_ASSERT(is_quorum(nodes));
   std::array<Millis, core::kMaxNodes> lives{};
   nodes.each([&](Node node) {
-    lives.at(static_cast<std::size_t>(core::index(node))) = longest_life(NodeSet::of(node));
+    lives.at(static_cast<std::size_t>(core::index(node))) =
+        std::clamp(at(node).reply.time_left, Millis{0}, request.max_ttl);
   });
   auto* const last_of_quorum = lives.begin() + core::quorum_of(all().count()) - 1;
   std::nth_element(lives.begin(), last_of_quorum, lives.end(), std::greater<>());

@@ -1,6 +1,7 @@
 // A *round* of the agent: one request to the nodes, their answers, and functions that evaluate these answers.
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <optional>
 #include <string>
@@ -8,7 +9,7 @@
 
 #include "core/messages/request.h"
 #include "core/vote/quorum.h"
-#include "keeper/state/key_state.h"
+#include "keeper/state/value.h"
 
 namespace redlock::keeper {
 
@@ -20,10 +21,14 @@ inline constexpr core::Version kTaken{{}, 1};
 inline constexpr core::Version kWithdrawn{{}, 2};  // the take has failed, and its agent removes the keys
 inline constexpr core::Version kSeen{{}, 3};       // a client was told of the lock, so it cannot be withdrawn
 
+constexpr core::Version next_version(const core::Version& version) {
+  return {version.epoch, std::max(version.write, kSeen.write) + 1};
+}
+
 struct Answer {
   core::Reply reply{};
   core::Found found{};
-  std::string text{};  // why the answer does not count; for `overdue`, the list
+  std::string text{};  // why the answer does not count; for a listing, the list
 };
 
 struct Round {
@@ -58,6 +63,8 @@ struct Round {
   [[nodiscard]] NodeSet ahead() const;
   // Nodes that have neither the token's key, nor a record of this or a later write.
   [[nodiscard]] NodeSet behind() const;
+  // Nodes that have promised exactly the epoch of the request.
+  [[nodiscard]] NodeSet promised() const;
 
   // Nodes that certainly did not set the key in this round.
   [[nodiscard]] NodeSet untouched() const;
@@ -66,9 +73,15 @@ struct Round {
   [[nodiscard]] core::Version version_at(Node node) const;
   // The node with the newest record. `nodes` must not be empty.
   [[nodiscard]] Node newest(NodeSet nodes) const;
-  // How long the key still lives on a quorum among these nodes, and on the one that keeps it longest.
+  // The body of the node's record. Only answers to reads and promises have one.
+  [[nodiscard]] std::optional<Value> value_at(Node node) const;
+  [[nodiscard]] std::uint32_t highest_promised_round() const;
+  // How long the key still lives on a quorum among these nodes, but at most max_ttl: the guard covers no more.
   [[nodiscard]] Millis life_on_quorum(NodeSet nodes) const;
-  [[nodiscard]] Millis longest_life(NodeSet nodes) const;
+  // The `key_life` (state/value.h) on these nodes, which have the key and this value; the longest first.
+  [[nodiscard]] std::vector<Millis> key_lives(NodeSet nodes, const Value& value) const;
+  // Those of these nodes whose key ends before the long lock does.
+  [[nodiscard]] NodeSet cut_short(NodeSet nodes, const Value& value) const;
   // Until when a majority of these nodes certainly keeps the key (rule S2 in docs/internals/protocol.md).
   [[nodiscard]] Instant valid_until(NodeSet nodes) const;
 };

@@ -60,8 +60,8 @@ struct Change {
 struct Outcome {
   bool made = false;         // otherwise the lock has another holder or value than the client believed
   Token token{};             // of a lock that was taken
-  Instant valid_until{};     // of a lock that was taken or extended: until when no renewal is needed
-  bool is_long = false;      // the lock lasts longer than max_ttl, so the agent renews it
+  Instant valid_until{};     // of a lock that was taken or extended: the end of the agent's lease
+  bool is_long = false;      // the lock lasts longer than max_ttl
   bool contested = false;    // of a refused take: a client of the library has the lock or waits for it
   std::uint64_t change = 0;  // of a take: its id, as in KeyState::change
 };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "keeper/state/drift.h"
 #include "keeper/state/number.h"
 
 namespace redlock::keeper {
@@ -13,7 +14,7 @@ bool Value::has(std::uint64_t change) const {
 void Value::add(std::uint64_t change) {
   std::erase_if(ids, [change](std::uint64_t id) { return id >> 32U == change >> 32U; });
   ids.insert(ids.begin(), change);
-  if (ids.size() > kMostIds) ids.pop_back();
+  if (ids.size() > kMaxIds) ids.pop_back();
   ++changes;
 }
 
@@ -21,10 +22,15 @@ Millis Value::left(Millis key_life) const {
   return rest == kEndless ? kEndless : std::max(key_life + rest - slack, Millis{1});
 }
 
-// The slack allows for a node's clock that runs 1 % faster than the client's (rule A1 in
+Millis Value::full_ttl(Millis key_life) const {
+  constexpr Millis kCentury = std::chrono::years(100);
+  return rest >= kCentury ? kCentury : std::max(key_life + rest, Millis{1});
+}
+
+// The slack allows for a node's clock that runs faster than the client's (rule A1 in
 // docs/internals/agent-protocol.md).
 Millis Value::plan(Millis life, Millis margin, Millis max_ttl) {
-  slack = life == kEndless ? Millis{0} : life / 99 + Millis{3} + margin;
+  slack = life == kEndless ? Millis{0} : drift_allowance(life) + margin;
   rest = life == kEndless ? kEndless : life + slack;
   return renew(Millis{0}, max_ttl);
 }
@@ -59,7 +65,7 @@ std::optional<Value> read_body(std::string_view body) {
     numbers.push_back(*number);
     at = next;
   }
-  if (numbers.size() < kFixed || numbers.size() > kFixed + Value::kMostIds) return std::nullopt;
+  if (numbers.size() < kFixed || numbers.size() > kFixed + Value::kMaxIds) return std::nullopt;
   const auto time = [&](std::size_t at) { return Millis{static_cast<std::int64_t>(numbers[at])}; };
   if ((numbers[0] > kLongest && time(0) != kEndless) || numbers[1] > kLongest || numbers[2] > kLongest / 1000)
     return std::nullopt;

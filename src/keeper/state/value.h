@@ -23,10 +23,12 @@ struct Value {
     released = 'r',  // a tombstone
   };
   static constexpr std::size_t kMostBytes = 64 * 1024;  // the largest size of `text`
-  static constexpr std::size_t kMostIds = 16;
+  static constexpr std::size_t kMaxIds = 16;
 
   Kind kind = Kind::stored;
-  Millis rest{0};   // how much longer the lock lasts than its key, or kEndless; 0 unless it is a long lock
+  // How long the lock lasts after the record's `key_end`, or kEndless; 0 unless it is a long lock. Below, `key_life` is
+  // the time until that `key_end`. It is at most max_ttl, and negative if a long lock was not written for longer.
+  Millis rest{0};
   Millis slack{0};  // how much longer the lock lasts than its client may rely on it
   Millis since{0};  // when it was taken, as the time since 1970
   // `changes` counts the commands that have changed the lock. `ids` has the id of each agent's latest change,
@@ -40,13 +42,14 @@ struct Value {
   [[nodiscard]] std::uint64_t id() const { return ids.empty() ? 0 : ids.front(); }
   [[nodiscard]] bool has(std::uint64_t change) const;
   void add(std::uint64_t change);
-  // How long the client may rely on the lock, if its key lives for this time.
+  // How long the client may rely on the lock.
   [[nodiscard]] Millis left(Millis key_life) const;
+  // The TTL that makes the key last as long as the lock.
+  [[nodiscard]] Millis full_ttl(Millis key_life) const;
 
-  // Sets `rest` and `slack` for a lock that a client relies on for `life`. Returns the life of its key.
+  // Sets `rest` and `slack` for a lock that a client relies on for `life`. Returns `key_life`.
   Millis plan(Millis life, Millis margin, Millis max_ttl);
-  // Renews a key that has `key_life` left: moves as much time from `rest` to the key as max_ttl allows. Returns the
-  // key's new life.
+  // Moves as much time from `rest` to `key_life` as max_ttl allows, and returns the new `key_life`.
   Millis renew(Millis key_life, Millis max_ttl);
 
   friend bool operator==(const Value&, const Value&) = default;

@@ -44,10 +44,11 @@ const Script* slot_script(std::string_view word, bool by_text) {
   static const auto& all = *new std::vector<const SlotScript*>([] {
     std::vector<const SlotScript*> made;
     for (const auto script :
-         {release_script, remove_script, extend_script, count_script, extend_fenced_script, enter_script,
-          value_write_script, value_release_script, value_read_script, value_overdue_script, raise_script,
-          join_script, extend_share_script, keep_script, look_script, take_over_script, trim_script,
-          mend_script, voters_script})
+         {release_script,       remove_script,        extend_script,      count_script,
+          extend_fenced_script, enter_script,         value_write_script, value_release_script,
+          value_read_script,    value_overdue_script, value_index_script, raise_script,
+          join_script,          extend_share_script,  keep_script,        look_script,
+          take_over_script,     trim_script,          mend_script,        voters_script})
       made.push_back(new SlotScript(script()));
     return made;
   }());
@@ -73,7 +74,6 @@ std::string slot_script_text(std::string_view text) {
       {":' .. KEYS[1]", ":' .. bare"},
       {"#KEYS[1]) .. KEYS[1]", "#bare) .. bare"},  // in a hand-over message
       {"'redlock:", "tag .. 'redlock:"},
-      {"if list ~= '' then", "if list ~= '' then list = tag .. list"},
       {"'PUBLISH'", "'SPUBLISH'"},
       {"'replication', 'stats'", "'replication', 'stats', 'errorstats'"}};
   std::string made(text);

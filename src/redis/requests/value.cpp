@@ -4,6 +4,7 @@
 
 #include "core/base/hex.h"
 #include "core/guard/guard_facts.h"
+#include "core/lease/long_index.h"
 #include "redis/requests/reading.h"
 #include "redis/requests/request_codec.h"
 
@@ -13,12 +14,9 @@ namespace {
 using ValueStep = core::ValueRequest::Step;
 using Listing = core::ValueRequest::Listing;
 
-// Returns the key of the list to which this lock is added, or from which it is removed; empty if neither. These lists
-// name the locks that last longer than max_ttl, which agents must renew.
-std::string list_of(const core::ValueRequest& request) {
-  constexpr std::uint64_t kLists = 64;
-  return request.listing == Listing::none ? ""
-                                          : "redlock:long1:" + std::to_string(request.token.low % kLists);
+// Returns the lock's bucket in the index of long locks; empty if the request leaves the index alone.
+std::string bucket_of(const core::ValueRequest& request) {
+  return request.listing == Listing::none ? "" : std::to_string(core::IndexRange::bucket_of(request.token));
 }
 
 }  // namespace
@@ -26,6 +24,7 @@ std::string list_of(const core::ValueRequest& request) {
 const Script* script_of(const core::ValueRequest& request) {
   if (request.step == ValueStep::write) return &value_write_script();
   if (request.step == ValueStep::release) return &value_release_script();
+  if (request.step == ValueStep::index) return &value_index_script();
   return request.step == ValueStep::overdue ? &value_overdue_script() : &value_read_script();
 }
 
@@ -41,16 +40,21 @@ void append(const core::ValueRequest& request, const Target& to) {
     case ValueStep::promise:
       return append_script(to, script, token, Text(version).substr(0, 30), stay);
     case ValueStep::write:
-      return append_script(to, script, token, version, Digits(request.ttl), flag(request.shortens),
-                           request.sets_key ? Text(Digits(request.sets_until)) : Text(), stay,
-                           request.texts->body, request.texts->note, list_of(request),
-                           request.listing == Listing::add ? core::hex(to.key) : "",
-                           Digits(core::renewal_overdue(request.max_ttl)), flag(request.unconfirmed));
+      return append_script(
+          to, script, token, version, Digits(request.ttl), flag(request.shortens),
+          request.sets_key ? Text(Digits(request.sets_until)) : Text(), stay, request.texts->body,
+          request.texts->note, bucket_of(request), request.listing == Listing::add ? core::hex(to.key) : "",
+          Digits(core::renewal_overdue(request.max_ttl)), flag(request.unconfirmed), Digits(request.rest),
+          request.rest > core::Millis{0} ? version + ' ' + core::escape_key(to.key) : "");
     case ValueStep::release:
       return append_script(to, script, token, WaiterDigits(core::kNobody), Digits(request.proposal),
                            Digits(request.max_ttl),
                            Text(request.hand_over == core::HandOver::ours ? "2" : "0"), version,
-                           request.tombstone ? Text(request.texts->body) : Text(), stay, list_of(request));
+                           request.tombstone ? Text(request.texts->body) : Text(), stay, bucket_of(request));
+    case ValueStep::index:
+      return append_script(to, script, core::escape_key(to.key), std::to_string(request.range.first),
+                           std::to_string(request.range.count), std::to_string(core::IndexPage::kMaxBytes),
+                           request.announces ? Text(Digits(core::agent_timeout(request.max_ttl))) : Text());
     case ValueStep::overdue:
       return append_script(to, script, stay);
   }

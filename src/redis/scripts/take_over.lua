@@ -8,7 +8,8 @@
 --
 -- Returns {1, type, owner, PTTL} if the token has the key now. Type, owner and PTTL are those from before. The token
 -- gets the key if there was none, if the key was no string, or if it had this token or one of the listed owners. The
--- key then lives for ttl, or for the time that it had left, whichever is longer.
+-- key then lives for ttl, or for the time that it had left, whichever is longer. A lock of an agent is the exception:
+-- no agent relies on a key for longer than max_ttl without asking again. Its key lives for ttl, and the 1 is a 2.
 --
 -- Returns {0, type, owner, PTTL} if another owner has the key. The script has then changed nothing. This matters if a
 -- server hangs and executes the script late: a client that got the lock in the meantime keeps it.
@@ -34,6 +35,7 @@ if kind == 'string' then
   if not listed then return {0, kind, owner, left} end
 end
 local life = ARGV[2]
-if left > tonumber(life) then life = string.format('%.0f', left) end
+local of_agent = #owner == 32 and (tonumber(redis.pcall('PTTL', 'redlock:value1:' .. owner)) or -2) > -2
+if left > tonumber(life) and not of_agent then life = string.format('%.0f', left) end
 redis.call('SET', KEYS[1], ARGV[1], 'PX', life)
-return {1, kind, owner, left}
+return {of_agent and 2 or 1, kind, owner, left}

@@ -11,6 +11,6 @@
 
 if ARGV[2] ~= '' and (not record or string.sub(record, 1, 30) < ARGV[2]) then
   record = ARGV[2] .. (record and string.sub(record, 31) or string.rep('0', 53))
-  redis.call('SET', name, record, 'PX', ARGV[3])
+  redis.call('SET', name, record, 'PX', record_ttl(holder == ARGV[1] and redis.call('PTTL', KEYS[1]) or 0, ARGV[3]))
 end
 return found(true)

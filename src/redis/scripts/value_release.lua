@@ -5,7 +5,7 @@
 -- ARGV[6]     version
 -- ARGV[7]     the body of a record that stays as a tombstone; empty: the record is deleted
 -- ARGV[8]     how long a record stays, in ms
--- ARGV[9]     list of value_list.lua
+-- ARGV[9]     bucket of value_list.lua
 --
 -- Returns {1, 0, clock} if the key had our token; otherwise found() of value_functions.lua, as it was before.
 
@@ -24,7 +24,7 @@ else
   redis.call('DEL', 'redlock:holder:' .. ARGV[1])
   redis.call('SET', name, string.sub(ARGV[6], 1, 30) .. '0000000000000' .. ARGV[6] .. ARGV[7], 'PX', ARGV[8])
 end
-local list, entry, wait, stay = ARGV[9], '', 0, ARGV[8]
+local bucket, entry, wait, stay, indexed, left = ARGV[9], '', 0, ARGV[8], '', 0
 
 --include parts/value_list
 

@@ -180,7 +180,7 @@ struct Dialect {
   // row and the note, or neither.
   Statement write_value;
   // $1 time in ms. Returns the texts of up to 1000 notes long1:TOKEN that expire within this time. These notes list
-  // the locks that last longer than max_ttl, which agents must renew.
+  // the long locks that agents renew.
   Statement overdue;
 
   // ---- since version 2. New members come last, since older drivers have the others at these places.
@@ -190,6 +190,12 @@ struct Dialect {
   // $1 key, $2 owner, $3 expires, $4 fence, all as they were read; $5 new expires, $6 new fence. Changes the row if it
   // still has the first four, and gives it the next version. Leaves `more` as it is, so waiters cannot make it fail.
   Statement renew;
+
+  // ---- since version 3
+  // $1, $2 names of notes, $3 how many. Reads the index of long locks: the live notes between these names, whose texts
+  // are a token, a version of 40 digits, and a key in hexadecimal digits. Returns each note's text and TTL, and the
+  // owner and TTL of its lock.
+  Statement index;
 };
 
 inline constexpr char kObjection = '!';
@@ -208,7 +214,7 @@ struct SessionDialect {
 };
 
 struct Driver {
-  static constexpr int kVersion = 2;
+  static constexpr int kVersion = 3;
   int version = kVersion;
   NodeUrl::Transport transport{};
   const Dialect* dialect = nullptr;

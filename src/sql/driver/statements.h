@@ -31,6 +31,7 @@ inline std::string expanded(std::string text, Words words) {
 //   {us} {ms}                           the server's clock, in microseconds and in milliseconds since 1970
 //   {greatest}                          the function that returns the larger of two values
 //   {note}                              the column with the text of a note
+//   {indexed key}                       the key that the note `n` of the index names (Dialect::index)
 //   {facts}                             the columns with the facts (driver.h)
 //   {with lock}                         the FROM clause for {facts}, with the row of the key $1, or NULLs, as `l`
 //   {returned facts}                    the facts in a RETURNING clause
@@ -68,6 +69,11 @@ inline Dialect common_statements(Words words) {
   d.overdue = make(
       "SELECT {note} FROM redlock_notes WHERE token > 'long' AND token < 'lonh'"
       " AND expires BETWEEN {ms} AND {ms} + $1{bigint} LIMIT 1000");
+  d.index = make(
+      "SELECT n.{note}, n.expires - {ms}, l.owner, l.expires - {ms} FROM (SELECT {note}, expires FROM "
+      "redlock_notes"
+      " WHERE token > $1{text} AND token < $2{text} AND expires > {ms} LIMIT $3{bigint}) n"
+      " LEFT JOIN redlock_locks l ON l.name = {indexed key}");
   d.old_rows.page = make(
       "SELECT name, ({old row}){integer} FROM redlock_locks WHERE name > $1{bytes} ORDER BY name LIMIT "
       "$2{bigint}");

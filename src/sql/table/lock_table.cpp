@@ -206,8 +206,12 @@ Answer failure(const Outcome& outcome) {
 
 void LockTable::execute(Connection& connection, const core::Request& request, const std::string& key,
                         Done done) {
-  if (const auto* value = std::get_if<core::ValueRequest>(&request))
-    return execute_value(connection, dialect_, *value, key, std::move(done));
+  const auto* value = std::get_if<core::ValueRequest>(&request);
+  if (value != nullptr && value->step == core::ValueRequest::Step::index && !has_index_)
+    return connection.execute(dialect_.facts, {}, [done = std::move(done)](const Outcome& /*outcome*/) {
+      done({{ReplyKind::failed, Cause::other}, "this database driver is too old to list long locks"});
+    });
+  if (value != nullptr) return execute_value(connection, dialect_, *value, key, std::move(done));
   std::make_shared<Call>(connection, dialect_, can_renew_, request, key, std::move(done))->begin();
 }
 

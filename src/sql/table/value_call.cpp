@@ -1,11 +1,13 @@
 #include "sql/table/value_call.h"
 
+#include <algorithm>
 #include <chrono>
 #include <memory>
 #include <utility>
 #include <vector>
 
 #include "core/base/hex.h"
+#include "core/lease/long_index.h"
 #include "record/values.h"
 #include "sql/access/facts.h"
 #include "sql/table/hand_over_text.h"
@@ -14,6 +16,26 @@
 
 namespace redlock::sql {
 namespace {
+
+// The names of the notes in a bucket of the index of long locks begin with this. All have the same number of digits.
+std::string index_prefix(int bucket) {
+  return "index" + std::to_string(10'000 + bucket);
+}
+
+std::optional<core::IndexEntry> read_index_row(const Row& row) {
+  constexpr std::size_t kTokenDigits = 32;
+  constexpr std::size_t kVersionDigits = 40;
+  const std::string text = row.at(0).value_or("");
+  if (text.size() < kTokenDigits + kVersionDigits) return std::nullopt;
+  const auto token = Token::parse(text.substr(0, kTokenDigits));
+  const auto key = core::unhex(text.substr(kTokenDigits + kVersionDigits));
+  if (!token || !key) return std::nullopt;
+  const auto ttl = [](const Cell& cell) {
+    return core::Millis{std::max<std::int64_t>(number(cell).value_or(0), 0)};
+  };
+  return core::IndexEntry{*token, *key, text.substr(kTokenDigits, kVersionDigits), ttl(row.at(1)),
+                          row.at(2) == token->to_string() ? ttl(row.at(3)) : core::Millis{0}};
+}
 
 class ValueCall : public std::enable_shared_from_this<ValueCall> {
  public:
@@ -33,6 +55,11 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
     if (request_.step == Step::overdue)
       return execute(dialect_.overdue, {(stay() - core::renewal_overdue(request_.max_ttl)).count()},
                      &ValueCall::on_overdue);
+    if (request_.step == Step::index)
+      return execute(dialect_.index,
+                     {index_prefix(request_.range.first),
+                      index_prefix(request_.range.first + request_.range.count), kMaxIndexRows},
+                     &ValueCall::on_index);
     sent_ = uv::read_clocks();
     execute(dialect_.read_value,
             {Bytes{key_}, request_.token == Token{} ? Parameter(nullptr) : Parameter(token_)},
@@ -45,6 +72,8 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
   using Next = void (ValueCall::*)(const Outcome&);
   // The limit of conflicts with other transactions for one request. Each conflict means that another client progressed.
   static constexpr int kMostTries = 200;
+  static constexpr std::int64_t kMaxIndexRows = 1500;
+  static constexpr const char* kAgentNote = "running";
 
   [[nodiscard]] core::Millis stay() const { return core::longest_life(request_.max_ttl); }
 
@@ -64,6 +93,24 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
     Answer answer{{core::ReplyKind::granted}};
     for (const Row& row : outcome.rows) answer.text += row.at(0).value_or("") + '\n';
     done_(std::move(answer));
+  }
+
+  void on_index(const Outcome& outcome) {
+    page_ = {.overflows = std::ssize(outcome.rows) == kMaxIndexRows && request_.range.count > 1};
+    for (const Row& row : outcome.rows)
+      if (auto entry = read_index_row(row); entry && entry->key.starts_with(key_) && !page_.overflows)
+        page_.entries.push_back(std::move(*entry));
+    if (page_.entries.empty()) return on_agent_note({});
+    if (!request_.announces)
+      return execute(dialect_.notes, {std::string(kAgentNote)}, &ValueCall::on_agent_note);
+    execute(dialect_.note,
+            {std::string(kAgentNote), std::string("1"), core::agent_timeout(request_.max_ttl).count()},
+            &ValueCall::on_agent_note);
+  }
+
+  void on_agent_note(const Outcome& outcome) {
+    page_.has_agent = request_.announces || !outcome.rows.empty();
+    done_({{core::ReplyKind::granted}, core::index_text(page_)});
   }
 
   void on_read(const Outcome& outcome) {
@@ -90,6 +137,7 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
                         },
                         {.later = 0});
     record::remove_expired(row->record, clock);
+    record_ttl_ = result.record_ttl;
     answer_.reply = result.reply;
     answer_.text = std::move(result.text);
     if (!result.stores && !result.applied) return done_(answer_);
@@ -109,12 +157,12 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
     append_columns(row.record, parameters);
     parameters.emplace_back("value1:" + token_);
     parameters.emplace_back(beside.record ? core::hex(core::record_text(*beside.record)) : "");
-    parameters.emplace_back(beside.record ? stay().count() : -stay().count());
+    parameters.emplace_back(beside.record ? record_ttl_.count() : -stay().count());
     parameters.emplace_back(std::move(messages));
     execute(dialect_.write_value, std::move(parameters), &ValueCall::on_written);
   }
 
-  // No grant depends on the holder's note or on the list of locks that last longer than max_ttl. So separate statements
+  // No grant depends on the holder's note or on the directories of long locks. So separate statements
   // change them afterwards.
   void plan_notes(bool has_record) {
     const auto plan = [this](const Statement& statement, Parameters parameters) {
@@ -123,10 +171,19 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
     if (request_.listing == Listing::add)
       plan(dialect_.note, {"long1:" + token_, core::hex(key_), stay().count()});
     if (request_.listing == Listing::remove) plan(dialect_.forget, {"long1:" + token_});
+    if (request_.listing != Listing::none) {
+      const std::string entry = index_prefix(core::IndexRange::bucket_of(request_.token)) + token_;
+      if (request_.rest > core::Millis{0}) {
+        plan(dialect_.note, {entry, token_ + core::version_text(request_.version) + core::hex(key_),
+                             answer_.reply.time_left.count()});
+      } else {
+        plan(dialect_.forget, {entry});
+      }
+    }
     if (!has_record) plan(dialect_.forget, {"value1:" + token_});
     if (request_.step == Step::release) return plan(dialect_.forget, {token_});
-    if (texts_.note.empty()) return plan(dialect_.prolong, {token_, stay().count()});
-    plan(dialect_.note, {token_, texts_.note, stay().count()});
+    if (texts_.note.empty()) return plan(dialect_.prolong, {token_, record_ttl_.count()});
+    plan(dialect_.note, {token_, texts_.note, record_ttl_.count()});
   }
 
   void on_written(const Outcome& outcome) { outcome.changed == 0 ? again() : go_on(); }
@@ -150,6 +207,8 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
   const Answered done_;
   core::Instant sent_;  // when the rows were asked for
   int tries_ = 0;
+  core::Millis record_ttl_{0};
+  core::IndexPage page_;
   Answer answer_;  // valid once the rows are written
   std::vector<std::pair<const Statement*, Parameters>> afterwards_;
 };

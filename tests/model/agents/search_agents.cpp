@@ -2,12 +2,15 @@
 // same time. See docs/internals/simulation.md.
 //
 //   search_agents DEVIATIONS [--break MUTANT]     with a mutant, the search must find a fault
+//   search_agents HISTORY [--break MUTANT]        runs one scripted history (histories.h) instead, or all "histories"
+#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <string>
 #include <vector>
 
 #include "keeper/state/number.h"
+#include "model/agents/histories.h"
 #include "model/agents/stage.h"
 
 namespace redlock::agents {
@@ -33,6 +36,17 @@ std::vector<Play> plays() {
        {command(Kind::extend, "a", "b"), command(Kind::extend, "a", "a", 1ms), release})
     for (const Command& second : {other_take, get, release, command(Kind::extend, "a", "c")})
       all.push_back({{take}, {first, get}, {second, get}});
+  const Command long_take = command(Kind::take, "a", "", 1h);
+  const Command lengthen = command(Kind::extend, "a", "b", 1h);
+  const Command shorten = command(Kind::extend, "a", "c", 1s);
+  for (const Command& second : {command(Kind::take, "c", "", 1h), get, release})
+    all.push_back({{}, {long_take}, {second}});
+  for (const Command& second : {get, release, shorten}) all.push_back({{take}, {lengthen}, {second}});
+  for (const Damage damage : {Damage::missing_key, Damage::seems_leftover, Damage::trimmed}) {
+    for (const Command& first : {release, lengthen, shorten})
+      all.push_back({{long_take}, {first}, {other_take}, damage});
+    all.push_back({{long_take}, {}, {release}, damage});
+  }
   return all;
 }
 
@@ -81,15 +95,17 @@ int main(int argc, char** argv) {
   using namespace redlock;
   const std::vector<std::string> words(argv + 1, argv + argc);
   const auto most = words.empty() ? std::nullopt : keeper::read_number<std::size_t>(words[0]);
-  if (!most) {
-    std::fputs("usage: search_agents DEVIATIONS\n", stderr);
+  const auto histories = agents::histories_named(words.empty() ? "" : words[0]);
+  if (!most && histories.empty()) {
+    std::fputs("usage: search_agents DEVIATIONS | HISTORY | histories\n", stderr);
     return 64;
   }
   bool must_find = false;
 #ifdef REDLOCK_SIM_BREAKS
-  must_find = words.size() > 1;
+  must_find = std::ranges::count(words, "--break") > 0;
   if (must_find && !activate_mutant(words.back())) return 64;
 #endif
+  if (!most) return agents::run_histories(histories) == must_find ? 1 : 0;
   agents::Search search{*most};
   if (!search.try_rare_run()) return must_find ? 0 : 1;
   for (const agents::Play& play : agents::plays())

@@ -1,7 +1,6 @@
 #include "model/agents/stage.h"
 
 #include <algorithm>
-#include <array>
 #include <deque>
 #include <memory>
 #include <utility>
@@ -17,6 +16,7 @@ using core::Micros;
 
 constexpr int kNodes = 3;
 constexpr int kLibrary = 2;  // the process that is no agent
+constexpr int kAuditor = 3;  // an agent that starts later
 constexpr Micros kQuiet = 20ms;
 constexpr Micros kLongest = 5s;
 
@@ -102,16 +102,24 @@ class Player final : public client::Host {
 class Stage {
  public:
   Performance perform(const Play& play, const std::vector<Deviation>& deviations) {
+    for (int id = 0; id < kAuditor; ++id) players_.emplace_back(network_, id);
     send(0, play.before, 0);
     run({});
+    if (play.damage != Damage::none) begin_audit(play.damage);
     steps_ = 0;
     send(0, play.first, 0);
     send(1, play.second, 0);
     try_library();
     run(deviations);
+    const std::size_t steps = steps_;
+    // Trimmed keys depend on an agent: if their repair was disturbed, the next pass of the audit must succeed.
+    for (int pass = 0; play.damage == Damage::trimmed && pass < 2; ++pass) run({}, true);
+    if (open_ == 0 &&
+        std::ranges::any_of(entries_, [](const auto& entry) { return entry.command.life > 1min; }))
+      come_back_later();
     std::vector<verify::Command> commands;
     for (const auto& entry : entries_) commands.push_back(entry.command);
-    Performance done{steps_, verify::breaches(commands)};
+    Performance done{steps, verify::breaches(commands)};
     if (open_ > 0) done.faults.emplace_back("L2: a command has no answer");
     // One node whose connections break is a minority. It does not keep the only take of a lock from its answer.
     const bool is_only_take = play.before.empty() && play.second.front().kind == verify::Command::Kind::get;
@@ -127,6 +135,40 @@ class Stage {
   }
 
  private:
+  // Returns when the audit has sent the first request of its repair.
+  void begin_audit(Damage damage) {
+    if (damage == Damage::trimmed) {
+      for (auto& node : nodes_) node.data.keys.begin()->second.expires = 31s;
+    } else {
+      nodes_[2].data = {};
+      if (damage == Damage::seems_leftover) nodes_[1].data.index.clear();
+    }
+    Player& auditor = players_.emplace_back(network_, kAuditor);
+    for (auditor.run_loop(); network_.sent.empty() || !core::is_vote(network_.sent.front().request);
+         auditor.run_loop()) {
+      REDLOCK_ASSERT(network_.now < kLongest);
+      if (!network_.sent.empty()) {
+        take_turn(std::nullopt);
+        continue;
+      }
+      network_.now = auditor.wake;
+      auditor.client().on_wake();
+    }
+  }
+
+  void come_back_later() {
+    using Kind = verify::Command::Kind;
+    static const std::vector<verify::Command> commands{{Kind::get, {}, "n"},
+                                                       {Kind::take, {}, "n", "z", {}, 1s}};
+    players_.clear();
+    network_.sent.clear();
+    stalled_.clear();
+    network_.now += 10min;
+    players_.emplace_back(network_, 0);
+    send(0, commands, 0);
+    run({});
+  }
+
   void send(std::size_t agent, const std::vector<verify::Command>& commands, std::size_t next) {
     if (next == commands.size()) return;
     const std::size_t at = entries_.size();
@@ -164,7 +206,7 @@ class Stage {
                        .has_value());
   }
 
-  void run(const std::vector<Deviation>& deviations) {
+  void run(const std::vector<Deviation>& deviations, bool also_when_idle = false) {
     const Micros end = network_.now + kLongest;
     Micros busy_at = network_.now;
     for (auto deviation = deviations.begin(); network_.now < end;) {
@@ -181,10 +223,11 @@ class Stage {
       if (!stalled_.empty() && next.wake > busy_at + kQuiet) {
         network_.now = busy_at + kQuiet;
         network_.sent = std::exchange(stalled_, {});
-      } else if (open_ == 0 && stalled_.empty()) {
+      } else if (open_ == 0 && stalled_.empty() && !also_when_idle) {
         return;
       } else {
-        network_.now = std::max(network_.now, std::min(std::exchange(next.wake, Micros::max()), end));
+        if (next.wake > end) return void(network_.now = end);
+        network_.now = std::max(network_.now, std::exchange(next.wake, Micros::max()));
         next.client().on_wake();
       }
     }
@@ -241,7 +284,7 @@ class Stage {
   std::deque<Sent> stalled_;
   std::vector<sim::RedisModel> nodes_{kNodes, sim::RedisModel({})};
   std::vector<sim::AgentHistory::Entry> entries_;
-  std::array<Player, 3> players_{Player(network_, 0), Player(network_, 1), Player(network_, kLibrary)};
+  std::deque<Player> players_;
   core::NodeSet broken_;
   int open_ = 0;
   std::size_t steps_ = 0;

@@ -72,12 +72,14 @@ class Sweep {
       const auto outcome = redlock::sim::run(seed, args_.swarm(seed), false);
       calls_ += outcome.calls;
       grants_ += outcome.grants;
+      exemptions_.add(outcome.exemptions);
       most_overtaken_ = std::max(most_overtaken_, outcome.most_overtaken);
       if (is_wanted(args_, outcome)) found(seed, outcome);
       if (found_ > 0 && !args_.keep_going) return args_.expect.empty() ? 1 : 0;
       if (Clock::now() - said_ > std::chrono::seconds{args_.keep_going ? 1 : 10}) progress();
     }
     summary();
+    if (args_.expect.empty() && exemptions_.exceed_a_bound()) return 1;
     return (found_ > 0) == args_.expect.empty() ? 1 : 0;
   }
 
@@ -117,6 +119,7 @@ class Sweep {
     std::printf("%llu seeds %s, %llu calls, %llu grants, %.1f s, %.0f calls/s of processor time\n",
                 number(done_), faults.c_str(), number(calls_), number(grants_), took.count(),
                 static_cast<double>(calls_) / busy);
+    say(exemptions_.report());
     if (args_.ring) std::printf("nobody was overtaken more than %zu times\n", most_overtaken_);
   }
 
@@ -127,6 +130,7 @@ class Sweep {
   std::uint64_t calls_ = 0;
   std::uint64_t grants_ = 0;
   std::uint64_t found_ = 0;
+  Exemptions exemptions_;
   std::size_t most_overtaken_ = 0;
 };
 

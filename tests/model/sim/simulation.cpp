@@ -62,7 +62,8 @@ class Simulation {
     world_.queue.run_until(world_.queue.now() + world_.swarm.delay_most * 2);
     observer_.check_leftovers(servers_);
     observer_.check_history();
-    for (auto& fault : agent_history_.faults(world_, observer_.history())) observer_.fault(std::move(fault));
+    for (auto& fault : agent_history_.faults(world_.swarm, truth_, observer_.history()))
+      observer_.fault(std::move(fault));
     return outcome();
   }
 
@@ -76,7 +77,7 @@ class Simulation {
     servers_.push_back(std::make_unique<Server>(world_, i, clock));
   }
   void add_process(bool calls = true) {
-    // Long locks need some agent that lives.
+    // The repair of long locks needs some agent that lives.
     if (world_.swarm.only_a_minority && !world_.swarm.is_agent(static_cast<int>(processes_.size())))
       start_process(calls);
     start_process(calls);
@@ -89,8 +90,7 @@ class Simulation {
     if (world_.swarm.masters > 0) processes_.back()->use_cluster(cluster_);
     processes_.back()->start(changes_.draw_names(processes_.back()->list()));
     if (processes_.back()->is_agent()) {
-      agents_.push_back(
-          std::make_unique<AgentWorkload>(world_, agent_history_, bare_majority_, *processes_.back()));
+      agents_.push_back(std::make_unique<AgentWorkload>(world_, agent_history_, truth_, *processes_.back()));
       return calls ? agents_.back()->start() : void();
     }
     if (calls) workloads_.back()->start();
@@ -230,6 +230,7 @@ class Simulation {
     out.grants = observer_.grants();
     out.events = world_.queue.done();
     out.most_overtaken = observer_.crossings().most_overtaken();
+    out.exemptions = agent_history_.exemptions;
     out.happened = faults_.happened();
     out.trace = world_.trace.lines();
     return out;
@@ -246,7 +247,7 @@ class Simulation {
   std::vector<std::unique_ptr<Workload>> workloads_;
   std::vector<std::unique_ptr<MultiWorkload>> multi_workloads_;
   AgentHistory agent_history_;
-  BareMajority bare_majority_{world_, servers_};
+  GroundTruth truth_{world_, servers_};
   std::vector<std::unique_ptr<AgentWorkload>> agents_;
   Faults faults_{world_, servers_, processes_, [this] { add_process(); }};
 };

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "model/sim/world/exemptions.h"
 #include "model/sim/world/swarm.h"
 
 namespace redlock::sim {
@@ -17,6 +18,7 @@ struct Outcome {
   std::uint64_t calls = 0;
   std::uint64_t grants = 0;
   std::uint64_t events = 0;
+  Exemptions exemptions;
   std::size_t most_overtaken = 0;     // the most times that a call for several locks was overtaken
   std::vector<std::string> happened;  // the injected faults, by kind and number, such as crash.0
   std::vector<std::string> trace;     // all events as text; empty without `keep_trace`

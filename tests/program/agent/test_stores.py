@@ -15,7 +15,7 @@ import support  # noqa: E402
 from agent_client import EXTEND, HASH_RELEASE, HASH_TAKE, RELEASE, SIGNAL_RELEASE, AgentTest, take  # noqa: E402
 from stores import STORES, Missing  # noqa: E402
 
-MAX_TTL = "9s"  # a long lock is renewed after a third of it
+MAX_TTL = "9s"
 
 
 class Common:
@@ -105,16 +105,21 @@ class Common:
             self.assertEqual(self.connect(port).ask("SET", self.name, "me", "NX", "EX", "600"), "OK")
             agent.kill()
             agent.wait()
-            lives = [self.key_life(self.name)]
             client = self.connect(self.agent()[1])
-
-            def is_renewed() -> bool:
-                lives.append(self.key_life(self.name))
-                return lives[-1] > min(lives) + 1000
-
-            support.eventually(is_renewed, "the new agent renews the lock")
+            self.assertEqual([client.ask("GET", self.name) for _ in range(3)], ["me"] * 3)
+            self.assertGreater(self.key_life(self.name), 500_000, "a reader does not trim it")
             self.assertIsNone(client.ask("SET", self.name, "you", "NX", "EX", "600"))
             self.assertEqual(client.ask("EVAL", RELEASE, "1", self.name, "me"), 1)
+
+        def test_break_blocks_a_long_lock_only_for_max_ttl(self) -> None:
+            self.assertEqual(self.connect(self.agent()[1]).ask("SET", self.name, "me", "NX"), "OK")
+            self.start("break", "--yes", self.name)
+
+            def is_short() -> bool:
+                seen = json.loads(self.redlock("--json", "inspect", self.name).stdout)["locks"][0]
+                return bool(seen["verdict"] == "held" and seen["time_left_ms"] < 12_000)
+
+            support.eventually(is_short, "the keys of break replace the lock")
 
         def test_one_holder_at_a_time(self) -> None:
             ports = [self.agent()[1] for _ in range(2)]

@@ -4,6 +4,7 @@
 #include <random>
 
 #include "core/base/hex.h"
+#include "core/lease/long_index.h"
 #include "record/values.h"
 #include "redis/scripts/queue_fixture.h"
 
@@ -26,6 +27,8 @@ class ServerValues : public QueueFixture {
     request.tombstone = below(2) == 0;
     request.version = {{below(3), 4'000'000'000U, below(2)}, 1 + below(3)};
     request.ttl = kLongLife * (1 + below(3));
+    request.rest = below(3) == 0 ? 2 * kQueueMaxTtl : 0s;
+    request.ttl += request.rest;
     request.sets_until = core::Millis{below(6) == 0 ? 1 : 0};
     request.max_ttl = kQueueMaxTtl;
     texts_ = {std::string("body\n\0", 6) + std::to_string(below(100)), "note"};
@@ -88,6 +91,10 @@ TEST_F(ServerValues, AnswerAsTheModelDoes) {
                                                            << expected.text;
     ASSERT_EQ(owner(), lock_.key ? lock_.key->owner.to_string() : "") << step;
     if (lock_.key) expect_life_near(lock_.key->expires - core::Millis{clock() / 1000} + 50s);
+    if (expected.stores && records_[request.token]) {
+      const core::Millis kept{wire_.command({"PTTL", "redlock:value1:" + request.token.to_string()}).integer};
+      ASSERT_LT(std::chrono::abs(kept - expected.record_ttl), 50s) << step;
+    }
   }
 }
 
@@ -117,6 +124,47 @@ TEST_F(ServerValues, LongLockIsListedOnceItIsOverdue) {
   write.listing = Ask::Listing::remove;
   ask(write);
   EXPECT_EQ(wire_.command({"DBSIZE"}).integer, 0);
+}
+
+TEST_F(ServerValues, IndexShowsWhatHasBecomeOfALongLocksKey) {
+  const std::string key = "a b:odd\n%41";
+  const auto page = [this](const std::string& prefix, bool announces = false) {
+    const Ask read{.step = Ask::Step::index, .announces = announces, .max_ttl = 30s};
+    return core::read_index(wire_.ask(read, prefix).text).value();
+  };
+  wire_.ask(Ask{.token = kHolder,
+                .step = Ask::Step::write,
+                .listing = Ask::Listing::remove,
+                .sets_key = true,
+                .version = {{}, 3},
+                .ttl = 1h,
+                .rest = 1h - 30s,
+                .max_ttl = 30s,
+                .texts = &texts_},
+            key);
+  const core::IndexEntry entry = page("a b:").entries.at(0);
+  EXPECT_EQ(entry,
+            (core::IndexEntry{kHolder, key, core::version_text({{}, 3}), entry.expected_ttl, entry.ttl}));
+  EXPECT_GT(std::min(entry.ttl, entry.expected_ttl), 59min);
+  EXPECT_TRUE(page("other:").entries.empty());
+  EXPECT_FALSE(page("").has_agent);
+  page("", true);
+  EXPECT_TRUE(page("").has_agent);
+  wire_.command({"PEXPIRE", key, "30000"});
+  EXPECT_LE(page("").entries.at(0).ttl, 30s);
+  wire_.command({"SET", key, "another", "PX", "30000"});
+  EXPECT_EQ(page("").entries.at(0).ttl, 0s);
+
+  const std::string bucket = "redlock:index1:" + std::to_string(core::IndexRange::bucket_of(kHolder));
+  const std::string line = wire_.command({"GET", bucket}).text;
+  const std::string expired = "0000000000001" + line.substr(13);
+  wire_.command({"SET", bucket, expired + line + expired});
+  EXPECT_EQ(page("").entries.size(), 1U);
+  EXPECT_NE(wire_.command({"GET", bucket}).text, line) << "only agents drop entries";
+  page("", true);
+  EXPECT_EQ(wire_.command({"GET", bucket}).text, line);
+  wire_.command({"SET", bucket, std::string(core::IndexPage::kMaxBytes + 1, '1')});
+  EXPECT_TRUE(page("").overflows);
 }
 
 TEST_F(ServerValues, OnlyWaitersOfTheLibraryContestALock) {

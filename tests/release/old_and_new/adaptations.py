@@ -59,6 +59,10 @@ ADAPTATIONS = {
             'self.assertEqual(other.ask("SET", "seen", "you", "XX", "PX", "10000"), "OK")',
         ),
     ],
+    "9174648": [
+        # A long lock's keys have their full lifetime now, so no renewal raises it.
+        ("agent/test_stores.py", "return lives[-1] > min(lives) + 1000", "return lives[-1] > 500_000"),
+    ],
 }
 
 

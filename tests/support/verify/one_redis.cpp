@@ -63,6 +63,10 @@ class States {
 struct Numbered : Command {
   int from = kFree;
   int to = kFree;
+  bool met_holder = false;  // in some state that explains its answer
+  [[nodiscard]] bool is_refusal() const {
+    return answer == Answer::foreign || (kind == Kind::take && answer == Answer::no);
+  }
   [[nodiscard]] bool only_reads() const { return kind == Kind::get || answer != Answer::yes; }
   [[nodiscard]] TrueTime end() const { return sent + life; }
 };
@@ -86,6 +90,8 @@ class Model {
     }
     return std::nullopt;
   }
+
+  [[nodiscard]] std::size_t excused() const { return excused_; }
 
  private:
   void send(std::size_t i) {
@@ -112,8 +118,11 @@ class Model {
       for (Key* key : {&state.key, &state.ghost})
         if (key->value != kFree) key->sure = std::max(key->sure, now_);
       // A read changes nothing, so it is executed as soon as it fits.
-      for (const std::size_t other : open_)
-        if (commands_[other].only_reads() && execute(commands_[other], state.key)) state.reads.insert(other);
+      for (const std::size_t other : open_) {
+        if (!commands_[other].only_reads() || !execute(commands_[other], state.key)) continue;
+        state.reads.insert(other);
+        if (state.key.value != kFree) commands_[other].met_holder = true;
+      }
       if (!seen.add(state)) continue;
       if (state.reads.erase(i) + state.writes.erase(i) == 1) {
         after.add(state);
@@ -122,6 +131,7 @@ class Model {
       }
     }
     open_.erase(i);
+    if (commands_[i].is_refusal() && !commands_[i].met_holder) ++excused_;
     states_ = after.all();
   }
 
@@ -185,6 +195,7 @@ class Model {
 
   std::vector<Numbered> commands_;
   TrueTime now_{0};
+  std::size_t excused_ = 0;
   std::vector<State> states_{State{}};
   std::set<std::size_t> open_;
   std::map<int, Key> doubtful_takes_;         // by value
@@ -230,14 +241,16 @@ std::string line_of(const Command& command) {
 
 }  // namespace
 
-std::vector<std::string> breaches(const std::vector<Command>& commands) {
+std::vector<std::string> breaches(const std::vector<Command>& commands, std::size_t* excused) {
   constexpr std::size_t kShown = 14;
   std::map<std::string, std::vector<Command>> by_name;
   for (const Command& command : commands) by_name[command.name].push_back(command);
   std::vector<std::string> found;
   for (auto& [name, list] : by_name) {
     const std::vector<Numbered> all = numbered(std::move(list));
-    const auto wrong = Model(all).check();
+    Model model(all);
+    const auto wrong = model.check();
+    if (excused != nullptr) *excused += model.excused();
     if (!wrong) continue;
     const Command& command = all[*wrong];
     const bool gets_it =

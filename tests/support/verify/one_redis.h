@@ -5,6 +5,7 @@
 // later time. If that is a release or a shortening, the lock may also seem free and then come back.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -41,7 +42,9 @@ struct Command {
 };
 
 // Returns a text for each lock whose answers no Redis could have given. It begins with "A1" if a client got a lock that
-// another one had, otherwise with "A2", and lists the latest commands.
-[[nodiscard]] std::vector<std::string> breaches(const std::vector<Command>& commands);
+// another one had, otherwise with "A2", and lists the latest commands. Adds to `excused` the number of answers that only
+// `meets_keys` explains.
+[[nodiscard]] std::vector<std::string> breaches(const std::vector<Command>& commands,
+                                                std::size_t* excused = nullptr);
 
 }  // namespace redlock::verify

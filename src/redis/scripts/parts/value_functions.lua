@@ -8,6 +8,7 @@
 --   name, record    the key of the token's record, and its text or false
 --   clock           the node's time in ms
 --   refuses(v)      whether the record refuses a write of version v
+--   record_ttl(left, stay)  how long to keep the record of a key with this TTL: `stay`, or beyond a long key
 --   found(whole)    the reply {-1 or 0, PTTL, clock, text of core::Found}; -1: the key exists. Without `whole`, the
 --                   text has neither the record's body nor the holder's note
 local holder = redis.call('GET', KEYS[1])
@@ -18,6 +19,9 @@ local clock = redis.call('TIME')
 clock = clock[1] * 1000 + math.floor(clock[2] / 1000)
 local function refuses(version)
   return record and (string.sub(record, 1, 30) > string.sub(version, 1, 30) or string.sub(record, 44, 83) > version)
+end
+local function record_ttl(left, stay)
+  return left > tonumber(stay) and string.format('%.0f', left + stay) or stay
 end
 local function found(whole)
   local owner, left, note, contested, waiting = string.rep('0', 32), -1, '', false, 0

@@ -1,8 +1,10 @@
 #include "model/sim/clients/agent_history.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
+#include "keeper/state/contents.h"
 #include "keeper/state/value.h"
 
 namespace redlock::sim {
@@ -15,104 +17,122 @@ constexpr core::Micros kUndelayed{45'000};
 // By so much a key outlives its lock on a fast network.
 constexpr core::Micros kLongestMargin{100'000};
 
-// A node that is emptied while all clients are idle settles from the next command on. In a rolling restart, that may be the
-// turn of the next node, and then no minority fails.
-bool were_idle(const World& world, const AgentHistory& history, core::Micros now) {
-  const core::Micros turn = world.swarm.roll_time();
-  core::Micros last{0};
-  for (const Entry& entry : history.entries) {
-    const core::Micros sent = entry.command.sent;
-    if (world.swarm.rolls && sent <= now && sent > now - turn && sent - last > turn / 2) return true;
-    last = sent;
-  }
-  return false;
+// A script has an entry for each of its locks.
+std::vector<const Entry*> parts_of(const AgentHistory& history, const Entry& entry) {
+  std::vector<const Entry*> parts;
+  for (const Entry& part : history.entries)
+    if (part.command.sent == entry.command.sent && part.command.who == entry.command.who &&
+        part.command.answered == entry.command.answered)
+      parts.push_back(&part);
+  return parts;
 }
 
-// A script changes its locks one after the other, and one of them may expire in between.
-bool meets_an_end(const AgentHistory& history, const Entry& entry) {
-  if (entry.error.find("came between") == std::string::npos) return false;
-  return std::any_of(history.entries.begin(), history.entries.end(), [&](const Entry& earlier) {
+// Whether some lock's time runs out during this command.
+bool meets_an_end(const AgentHistory& history, const verify::Command& command) {
+  return std::ranges::any_of(history.entries, [&](const Entry& earlier) {
     const verify::Command& gave = earlier.command;
     const core::Micros end = gave.sent + gave.life;
-    return gave.answer == verify::Command::Answer::yes && gave.life > core::Micros{0} &&
-           end <= entry.command.answered && entry.command.sent < end + kLongestMargin;
+    return gave.name == command.name && gave.answer == verify::Command::Answer::yes &&
+           gave.life > core::Micros{0} && end <= command.answered &&
+           command.sent < end + kLongestMargin + gave.life / 50;
   });
 }
 
-// Only a minority fails, and the network is fast. So no command gets an error, and one that meets no other is quick.
-// The exception: the nodes that answer cannot tell who has a lock, since a process has set its keys on a bare majority.
-// Agents mend that within moments, unless they die first. The library does with its next extension.
-std::vector<std::string> hurt_by_minority(const World& world, const AgentHistory& history, bool has_library) {
-  std::vector<std::string> faults;
+bool meets_a_change(const AgentHistory& history, const verify::Command& command) {
+  return std::ranges::any_of(history.entries, [&](const Entry& entry) {
+    const verify::Command& other = entry.command;
+    const bool is_same = other.sent == command.sent && other.who == command.who;
+    return !is_same && other.name == command.name && other.sent <= command.answered &&
+           other.answered + kUndelayed >= command.sent;
+  });
+}
+
+// Why this command may have been slow, or have got its error. A conflict never excuses NOQUORUM.
+std::optional<Exemption> excuse_for(const AgentHistory& history, const Entry& entry) {
+  const auto parts = parts_of(history, entry);
+  const bool lacks_quorum = entry.error.starts_with("NOQUORUM");
+  for (const Entry* part : parts) {
+    if (part->met.few_voters) return Exemption::majority_settles;
+    if (entry.error.empty() ? part->met.undecided : part->met.unattended) return Exemption::bare_majority;
+  }
+  for (const Entry* part : parts) {
+    if (!lacks_quorum && meets_a_change(history, part->command)) return Exemption::concurrent_change;
+    if (!lacks_quorum && parts.size() > 1 && meets_an_end(history, part->command))
+      return Exemption::expiry_in_script;
+  }
+  return std::nullopt;
+}
+
+// Rule A4. Only a minority fails, and the network is fast. So every command is quick, and gets no error.
+void check_availability(AgentHistory& history, std::vector<std::string>& faults) {
+  using enum Exemption;
   for (const Entry& entry : history.entries) {
     const verify::Command& command = entry.command;
-    const bool has_orphans =
-        std::any_of(history.deaths.begin(), history.deaths.end(), [&](core::Micros death) {
-          return death <= command.answered && command.sent < death + world.swarm.max_ttl * 2;
-        });
-    const bool is_undecided = entry.error.find("do not agree") != std::string::npos ||
-                              (entry.met_bare_majority && command.answered - command.sent > kUndelayed);
-    // A script has an entry for each of its locks.
-    const auto is_alone_in = [&](const Entry& part) {
-      return std::none_of(history.entries.begin(), history.entries.end(), [&](const Entry& other) {
-        return &other != &part && other.command.name == part.command.name &&
-               other.command.sent <= command.answered && other.command.answered + kUndelayed >= command.sent;
-      });
-    };
-    const bool is_alone = std::all_of(history.entries.begin(), history.entries.end(), [&](const Entry& part) {
-      return part.command.sent != command.sent || part.command.who != command.who || is_alone_in(part);
-    });
-    const bool has_raced = (!is_alone && entry.error.starts_with("ERR")) || meets_an_end(history, entry);
-    const std::string what =
-        "A4: " + command.who + " at " + verify::seconds(command.sent) + " about " + command.name;
-    if (entry.error.find("do not vote yet") != std::string::npos && were_idle(world, history, command.sent))
-      continue;
-    if (!entry.error.empty() && !has_raced && !(is_undecided && (has_orphans || has_library)))
-      faults.push_back(what + ": " + entry.error);
-    const bool may_wait = has_orphans || has_library || entry.met_bare_majority;
-    if (is_alone && !may_wait && command.answered - command.sent > kUndelayed)
-      faults.push_back(what + " waited until " + verify::seconds(command.answered));
+    if (command.answered == command.sent) continue;  // no command of a client
+    const bool is_hurt = !entry.error.empty() || command.answered - command.sent > kUndelayed;
+    const auto excuse = is_hurt ? excuse_for(history, entry) : std::nullopt;
+    for (const Exemption one : {bare_majority, majority_settles, concurrent_change, expiry_in_script})
+      history.exemptions.count(one, excuse == one ? 1 : 0);
+    if (is_hurt && !excuse)
+      faults.push_back("A4: " + command.who + " at " + verify::seconds(command.sent) + " about " +
+                       command.name + " waited until " + verify::seconds(command.answered) + " " +
+                       entry.error);
   }
-  return faults;
+}
+
+// After the loss, earlier grants are sure only for as long as the guard covers them. A value that some node still has
+// may be back, as if its holder had taken the lock once more. Returns whether a grant was cut short.
+bool excuse_data_loss(const GroundTruth::DataLoss& loss, core::Millis max_ttl,
+                      std::vector<verify::Command>& commands) {
+  const core::Micros guarded = max_ttl * 99 / 100 - core::Millis{3};
+  bool has_cut = false;
+  for (verify::Command& command : commands) {
+    const core::Micros sure = std::max(guarded, loss.at - command.sent);
+    if (command.name != loss.name || command.kind == verify::Command::Kind::hold || command.sent > loss.at ||
+        command.life <= sure)
+      continue;
+    command.life = sure;
+    has_cut = has_cut || command.answer == verify::Command::Answer::yes;
+  }
+  for (const std::string& body : loss.bodies)
+    if (const auto value = keeper::read_body(body))
+      commands.push_back({verify::Command::Kind::take,
+                          "older data",
+                          loss.name,
+                          keeper::read_contents(value->text).owner(),
+                          {},
+                          {},
+                          loss.at,
+                          loss.at});
+  return has_cut;
 }
 
 }  // namespace
 
-void AgentHistory::note_blocked(const std::string& name, core::Millis max_ttl) {
-  const core::Micros sure = max_ttl * 99 / 100 - core::Millis{3};
-  for (Entry& entry : entries)
-    if (entry.command.name == name) entry.command.life = std::min(entry.command.life, sure);
-}
-
-void AgentHistory::note_start(core::Micros now, core::Millis max_ttl) {
-  const bool were_all_dead = starts++ == deaths.size() && !deaths.empty();
-  if (were_all_dead && now - deaths.back() > max_ttl * 2 / 3)
-    for (const auto& [name, value] : latest) note_blocked(name, max_ttl);
-}
-
-std::vector<std::string> AgentHistory::faults(const World& world, const verify::History& library) const {
-  std::vector<verify::Command> commands;
-  for (const Entry& entry : entries) commands.push_back(entry.command);
+std::vector<std::string> AgentHistory::faults(const Swarm& swarm, const GroundTruth& truth,
+                                              const verify::History& library) {
+  using verify::Command;
+  std::vector<Command> commands;
+  for (const Entry& entry : entries) {
+    const Command& command = commands.emplace_back(entry.command);
+    const bool is_refusal = command.answer == Command::Answer::foreign ||
+                            (command.kind == Command::Kind::take && command.answer == Command::Answer::no);
+    if (is_refusal) exemptions.count(Exemption::stray_keys, 0);
+    if (command.answer == Command::Answer::yes && command.life >= swarm.max_ttl)
+      exemptions.count(Exemption::data_loss, 0);
+    if (command.kind == Command::Kind::release)
+      exemptions.count(Exemption::failed_release, command.answer == Command::Answer::unknown ? 1 : 0);
+  }
+  for (const auto& loss : truth.data_losses())
+    if (excuse_data_loss(loss, swarm.max_ttl, commands)) exemptions.count(Exemption::data_loss, 1, 0);
   for (const verify::Hold& hold : library.holds())
     commands.push_back(
-        {verify::Command::Kind::hold, hold.who, hold.name, {}, {}, hold.end() - hold.granted, hold.granted});
-  // A limit of docs/reference/agent.md: such a lock may be back, as if its holder had taken it once more.
-  for (const auto& [token, lock] : world.revived)
-    if (const auto value = keeper::read_body(lock.body);
-        value && std::ssize(lock.nodes) > world.swarm.nodes / 2)
-      commands.push_back({verify::Command::Kind::take,
-                          "older data",
-                          lock.key.substr(lock.key.find(':') + 1),
-                          value->text,
-                          {},
-                          {},
-                          lock.at,
-                          lock.at});
-  std::vector<std::string> found = verify::breaches(commands);
+        {Command::Kind::hold, hold.who, hold.name, {}, {}, hold.end() - hold.granted, hold.granted});
+  std::size_t unexplained = 0;
+  std::vector<std::string> found = verify::breaches(commands, &unexplained);
+  exemptions.count(Exemption::stray_keys, unexplained, 0);
   for (std::string& fault : of_libraries.faults()) found.push_back(std::move(fault));
-  const bool has_library = world.swarm.native_every > 0 || world.swarm.leases_per_million > 0;
-  if (world.swarm.only_a_minority)
-    for (std::string& fault : hurt_by_minority(world, *this, has_library)) found.push_back(std::move(fault));
+  if (swarm.only_a_minority) check_availability(*this, found);
   return found;
 }
 

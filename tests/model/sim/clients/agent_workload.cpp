@@ -54,34 +54,37 @@ void note_answer(AgentHistory::Entry& entry, const Reply& reply) {
   if (reply.text.size() == kTokenDigits) command.answer = Told::foreign;
 }
 
-AgentWorkload::AgentWorkload(World& world, AgentHistory& history, BareMajority& nodes, Process& process)
+AgentWorkload::AgentWorkload(World& world, AgentHistory& history, GroundTruth& truth, Process& process)
     : world_(world),
       history_(history),
-      bare_majority_(nodes),
+      truth_(truth),
       process_(process),
       dice_(world.dice_for(World::Luck::callers, static_cast<std::uint64_t>(process.id()))),
       keeper_(
           process.client(), [](const std::string& value) { return value; },
           [this](const std::string& name, Token token, std::string_view why) {
             world_.trace(process_.truth(), process_.name(), "LOST", name, why);
-            if (why == keeper::kBlocked) history_.note_blocked(name, world_.swarm.max_ttl);
             end_lease(token);
           }),
       operations_(keeper_.nodes, keeper_.locks, false),
       library_(world, history.of_libraries, process, keeper_, operations_),
       actors_(static_cast<std::size_t>(world.swarm.actors)) {
-  history.note_start(process.truth(), world.swarm.max_ttl);
   if (world.swarm.hears_losses) keeper_.locks.losses().report_to([](const auto&, const auto&) {});
   process.before_death = [this] { on_death(); };
 }
 
+void AgentWorkload::close_entry(std::size_t at) {
+  AgentHistory::Entry& entry = history_.entries[at];
+  entry.command.answered = process_.truth();
+  entry.met = truth_.since(entry.command.sent - 1ms, process_.id(), entry.command.name);
+  entry.command.meets_keys = entry.met.met_keys;
+  open_.erase(at);
+}
+
 void AgentWorkload::on_death() {
-  bare_majority_.after_death([&history = history_, max_ttl = world_.swarm.max_ttl](const std::string& name) {
-    history.note_blocked(name, max_ttl);
-  });
+  truth_.on_death(process_.id());
   keeper_.nodes.close();
-  history_.deaths.push_back(process_.truth());
-  for (const std::size_t at : open_) history_.entries[at].command.answered = process_.truth();
+  while (!open_.empty()) close_entry(*open_.begin());
   while (!leases_.empty()) end_lease(leases_.begin()->first);
 }
 
@@ -162,33 +165,25 @@ void AgentWorkload::send(const verify::Command& command, Millis life, Then then)
 
 void AgentWorkload::run(std::vector<verify::Command> commands, Millis life, keeper::Program program,
                         bool may_refuse, Then then) {
-  const Swarm& swarm = world_.swarm;
   const std::size_t first = history_.entries.size();
-  // If a majority may fail, a long lock is only sure for as long as its first key.
-  const Millis sure = std::min(life, swarm.only_a_minority ? Millis{1h} : swarm.max_ttl * 99 / 100 - 3ms);
+  const Millis sure = std::min(life, Millis{1h});  // no run lasts longer
   for (verify::Command& command : commands) {
     command.sent = process_.truth();
     if (command.kind == Act::take || command.kind == Act::extend) command.life = sure;
     world_.trace(command.sent, process_.name(), "COMMAND", first, static_cast<int>(command.kind),
                  command.name, command.value, command.next, life.count());
     open_.insert(history_.entries.size());
-    history_.entries.push_back({command, {}, true, bare_majority_.is_undecided(command.name)});
+    history_.entries.push_back({command});
   }
-  // An agent that releases a lock does not report it as lost, if it ends meanwhile.
-  const bool is_blocked = commands[0].kind == Act::release && bare_majority_.is_blocked(commands[0].name);
-  operations_.start(std::move(program), [this, first, end = history_.entries.size(), may_refuse, is_blocked,
+  operations_.start(std::move(program), [this, first, end = history_.entries.size(), may_refuse,
                                          then = std::move(then)](const Reply& reply, auto good_until) {
     const bool is_late = good_until && core::passed(*good_until, process_.now());
     for (std::size_t at = first; at < end; ++at) {
       note_answer(history_.entries[at], is_late ? Reply::error("NOQUORUM the lock was over") : reply);
-      verify::Command& command = history_.entries[at].command;
-      command.answered = process_.truth();
-      command.meets_keys = world_.key_met_at["lock:" + command.name] >= command.sent - 1ms;
-      open_.erase(at);
+      close_entry(at);
     }
     const verify::Command answered = history_.entries[first].command;
-    if (is_blocked && answered.answer == Told::no && answered.answered - answered.sent > 1s)
-      history_.note_blocked(answered.name, world_.swarm.max_ttl);
+    history_.exemptions.count(Exemption::refused_script, may_refuse && answered.answer == Told::no ? 1 : 0);
     world_.trace(process_.truth(), process_.name(), "ANSWER", first, static_cast<int>(answered.answer),
                  reply.text);
     for (std::size_t at = first; at < end && may_refuse && answered.answer == Told::no; ++at) {
@@ -263,7 +258,8 @@ void AgentWorkload::acquire(std::size_t who) {
     if (!lease || !*lease) return think(who);
     const Token token = (*lease)->token;
     world_.trace(process_.truth(), process_.name(), "LEASE", name.str(), token.high, token.low);
-    leases_[token] = {name.str(), process_.truth(), process_.clocks().when((*lease)->valid_until)};
+    leases_[token] = {name.str(), process_.truth(), process_.clocks().when((*lease)->valid_until),
+                      process_.truth() - process_.own_time()};
     process_.post(process_.truth() + dice_.skewed(world_.swarm.hold_most), [this, who, name, token] {
       end_lease(token);
       dice_.coin() ? keeper_.leases.end(who) : keeper_.leases.release(name, token, [](const auto&) {});
@@ -272,13 +268,20 @@ void AgentWorkload::acquire(std::size_t who) {
   });
 }
 
-// A paused agent reports a loss late. So where agents are paused, a lease only counts until its first validity ends.
+// An agent that is paused, or whose timers are late, reports a loss late. Its lease then counts only until its first
+// validity ends, and not at all if the agent's clocks may have stood still.
 void AgentWorkload::end_lease(Token token) {
   const auto lease = leases_.extract(token);
   if (!lease) return;
-  const auto& [name, granted, sure] = lease.mapped();
-  const Micros end = world_.swarm.only_a_minority ? process_.truth() : std::min(process_.truth(), sure);
-  if (end > granted && world_.swarm.freeze_every == 0us)
+  const auto& [name, granted, sure, stalled] = lease.mapped();
+  const Swarm& swarm = world_.swarm;
+  const Micros now = process_.truth();
+  const bool is_late = now - process_.own_time() > stalled || swarm.timer_lost_per_million > 0 ||
+                       swarm.timer_late_most > core::kSignalMargin;
+  Micros end = is_late ? std::min(now, sure) : now;
+  if (swarm.freeze_every > 0us && now > process_.own_time()) end = granted;
+  history_.exemptions.count(Exemption::stalled_agent, end < now ? 1 : 0);
+  if (end > granted)
     history_.entries.push_back(
         {{Act::hold, process_.name(), name, {}, {}, end - granted, granted, granted}, {}, false});
 }

@@ -15,7 +15,7 @@
 #include "model/sim/clients/agent_history.h"
 #include "model/sim/clients/library_workload.h"
 #include "model/sim/clients/process.h"
-#include "model/sim/nodes/bare_majority.h"
+#include "model/sim/nodes/ground_truth.h"
 
 namespace redlock::sim {
 
@@ -26,7 +26,7 @@ void note_answer(AgentHistory::Entry& entry, const keeper::Reply& reply);
 
 class AgentWorkload {
  public:
-  AgentWorkload(World& world, AgentHistory& history, BareMajority& nodes, Process& process);
+  AgentWorkload(World& world, AgentHistory& history, GroundTruth& truth, Process& process);
   AgentWorkload(const AgentWorkload&) = delete;
   AgentWorkload& operator=(const AgentWorkload&) = delete;
   ~AgentWorkload() { process_.die(); }
@@ -48,7 +48,8 @@ class AgentWorkload {
   struct Lease {
     std::string name;
     core::Micros granted;
-    core::Micros sure;  // until when it holds even if the agent is paused
+    core::Micros sure;     // until when it holds even if the agent is paused
+    core::Micros stalled;  // for how long the agent had been paused before
   };
 
   void think(std::size_t who);
@@ -65,11 +66,12 @@ class AgentWorkload {
   void use_two(std::size_t who, verify::Command::Kind kind, const std::string& value);
   void acquire(std::size_t who);
   void end_lease(Token token);
+  void close_entry(std::size_t at);
   void on_death();
 
   World& world_;
   AgentHistory& history_;
-  BareMajority& bare_majority_;
+  GroundTruth& truth_;
   Process& process_;
   Dice dice_;
   keeper::Keeper keeper_;

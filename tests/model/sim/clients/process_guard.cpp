@@ -107,7 +107,6 @@ void Process::unanswered(int node, Ask ask, const client::RequestTag& tag, const
 void Process::on_vote(int node, const Outstanding& o, const Answer& found) {
   const bool vote = core::is_vote(o.request);
   const Token token = core::token_of(o.request);
-  if (is_agent_ && found.reply.kind == ReplyKind::held) world_.key_met_at[o.key] = truth();
   const auto* keep = std::get_if<core::KeepRequest>(&o.request);
   // A server that is not on the list of nodes keeps nobody out. Nor does a slot's new owner, while the old one may vote.
   if (keep != nullptr && found.reply.kind == ReplyKind::granted && server(node).is_listed() &&

@@ -92,6 +92,21 @@ std::string RedisModel::overdue(Millis at, Millis stay) const {
   return list;
 }
 
+core::IndexPage RedisModel::index_page(Millis at, core::IndexRange range) const {
+  constexpr std::size_t kMaxEntries = 2000;
+  core::IndexPage page;
+  for (const auto& [token, line] : data.index) {
+    const int bucket = core::IndexRange::bucket_of(token);
+    if (line.end <= at || bucket < range.first || bucket >= range.first + range.count) continue;
+    if (page.entries.size() == kMaxEntries) return {.overflows = true};
+    const auto key = data.keys.find(line.key);
+    const bool has_key = key != data.keys.end() && key->second.owner == token && key->second.expires > at;
+    page.entries.push_back({token, line.key, core::version_text(line.version), line.end - at,
+                            has_key ? key->second.expires - at : Millis{0}});
+  }
+  return page;
+}
+
 record::ValueResult RedisModel::execute_value(core::Micros truth, const core::ValueRequest& request,
                                               std::string_view key, const Publish& publish,
                                               record::Scripts scripts) {
@@ -100,6 +115,9 @@ record::ValueResult RedisModel::execute_value(core::Micros truth, const core::Va
   const Millis stay = core::longest_life(request.max_ttl);
   if (request.step == core::ValueRequest::Step::overdue)
     return {{core::ReplyKind::granted}, overdue(at, stay)};
+  if (request.step == core::ValueRequest::Step::index)
+    return {{.kind = core::ReplyKind::granted, .node_time = at},
+            core::index_text(index_page(at, request.range))};
   std::erase_if(data.values, [at](const auto& value) { return at > value.second.expires; });
   record::LockRecord lock = take(key);
   const Token owner = lock.key ? lock.key->owner : Token{};
@@ -115,7 +133,11 @@ record::ValueResult RedisModel::execute_value(core::Micros truth, const core::Va
   record::ValueResult result = record::execute(lock, beside, request, clock.read(truth), tell, scripts);
   put(key, std::move(lock));
   if (result.stores) data.values.erase(request.token);
-  if (result.stores && beside.record) data.values[request.token] = {std::move(*beside.record), at + stay};
+  if (result.stores && beside.record)
+    data.values[request.token] = {std::move(*beside.record), at + result.record_ttl};
+  if (result.applied && request.listing != Listing::none) data.index.erase(request.token);
+  if (result.applied && request.rest > Millis{0})
+    data.index[request.token] = {std::string(key), request.version, at + result.reply.time_left};
   if (result.applied && request.listing == Listing::remove) data.long_locks.erase(request.token);
   if (result.applied && request.listing == Listing::add)
     data.long_locks[request.token] = {std::string(key), at + core::renewal_overdue(request.max_ttl)};

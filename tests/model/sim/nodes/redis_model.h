@@ -16,6 +16,7 @@
 
 #include "core/guard/guard.h"
 #include "core/guard/voters.h"
+#include "core/lease/long_index.h"
 #include "core/messages/request.h"
 #include "model/sim/world/clock.h"
 #include "record/lock_record.h"
@@ -31,7 +32,7 @@ class RedisModel {
   using Keys = std::map<std::string, Entry, std::less<>>;
   using Counter = record::Counter;
   using WaitQueue = record::WaitQueue;
-  // The agent's record for a token, and the line of a long lock in their list.
+  // The agent's record for a token, and the lines of a long lock in the list of renewed locks and in the index.
   struct Value {
     core::ValueRecord record;
     core::Millis expires{0};
@@ -39,6 +40,11 @@ class RedisModel {
   struct LongLock {
     std::string key;
     core::Millis overdue{0};
+  };
+  struct Indexed {
+    std::string key;
+    core::Version version;
+    core::Millis end{0};
   };
   // The data that are saved in a snapshot and copied to a replica.
   struct Data {
@@ -51,6 +57,7 @@ class RedisModel {
     bool mark_is_corrupt = false;
     std::map<Token, Value> values{};
     std::map<Token, LongLock> long_locks{};
+    std::map<Token, Indexed> index{};
     // Ignores when counters and wait queues expire. No run takes as long as a counter lives, and the entries
     // of a queue expire before the queue.
     friend bool operator==(const Data& a, const Data& b);
@@ -137,6 +144,7 @@ class RedisModel {
   record::LockRecord take(std::string_view key);
   void put(std::string_view key, record::LockRecord record);
   [[nodiscard]] std::string overdue(core::Millis at, core::Millis stay) const;
+  [[nodiscard]] core::IndexPage index_page(core::Millis at, core::IndexRange range) const;
   [[nodiscard]] core::Millis now(core::Micros truth) const;
 };
 

@@ -101,6 +101,8 @@ Answer Server::ask(Connection& connection, const Flight& flight) {
     case Ask::request:
       if (loading) {
         answer.reply = {core::ReplyKind::failed, Cause::loading};
+      } else if (rejects && rejects(connection.process(), flight.request)) {
+        answer.reply = {core::ReplyKind::failed, Cause::out_of_memory};
       } else if (refuses) {
         answer.reply = refusal();
       } else if (demoted() && !writable_replica_) {
@@ -111,7 +113,7 @@ Answer Server::ask(Connection& connection, const Flight& flight) {
         };
         record::ValueResult result =
             redis_.execute_value(now, *value, flight.key, tell, world_.swarm.scripts());
-        if (value->step != core::ValueRequest::Step::overdue)
+        if (!value->is_listing())
           world_.trace(now, "node", index_, "step", static_cast<int>(value->step), "epoch",
                        value->version.epoch.round, "write", value->version.write, "ttl", value->ttl.count(),
                        value->sets_key ? "sets" : "");
@@ -128,6 +130,7 @@ Answer Server::ask(Connection& connection, const Flight& flight) {
         answer.share = redis_.share_of(core::token_of(flight.request), flight.key);
         note_lateness(connection, flight);
       }
+      if (world_.on_request) world_.on_request(index_, connection.process(), flight.key);
       break;
     case Ask::check:
     case Ask::verify:

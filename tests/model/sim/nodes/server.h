@@ -32,6 +32,8 @@ class Server {
   [[nodiscard]] State state() const { return state_; }
   [[nodiscard]] int index() const { return index_; }
   RedisModel& redis() { return redis_; }
+  // For scripted histories: the requests that get an error. May be empty.
+  std::function<bool(int process, const core::Request&)> rejects;
 
   void accept(std::shared_ptr<Connection> connection);
   void arrived(Connection& connection, Flight flight);

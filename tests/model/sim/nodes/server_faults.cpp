@@ -18,6 +18,7 @@ core::ServerId Server::new_id() {
 void Server::forget(std::string_view how) {
   forgot_at_ = world_.queue.now();
   world_.trace(world_.queue.now(), "node", index_, how);
+  if (world_.on_data_loss) world_.on_data_loss(index_);
 }
 
 // Replaces the node's data by a snapshot, or by those of another node. Keys that clients have removed may
@@ -26,14 +27,6 @@ void Server::forget(std::string_view how) {
 void Server::take(RedisModel::Data data) {
   store(std::move(data));
   note_later_ends();
-  const Micros now = world_.queue.now();
-  for (const auto& [key, entry] : redis_.data.keys) {
-    const auto value = redis_.data.values.find(entry.owner);
-    const bool outlasts = entry.expires - redis_.clock.read(now) > core::longest_life(world_.swarm.max_ttl);
-    if (!outlasts || value == redis_.data.values.end()) continue;
-    world_.revived.try_emplace(entry.owner, World::Revived{key, value->second.record.body, now})
-        .first->second.nodes.insert(index_);
-  }
 }
 
 // If all nodes that a client reaches forget the list of nodes, it has only its own settings. To rule that out, only

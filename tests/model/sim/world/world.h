@@ -3,7 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
+#include <functional>
 #include <set>
 #include <string>
 
@@ -54,16 +54,9 @@ struct World {
   //   - A node got its data from an old snapshot or from another node.
   //   - A node's clock was stepped back, so its keys live longer.
   std::set<Token> very_late;
-  std::map<std::string, core::Micros> key_met_at;  // when an agent last heard from a node that the key exists
-  // A lock of an agent that came back with a node's older data, and outlasts the settling, since the node's clock was
-  // stepped back in between.
-  struct Revived {
-    std::string key;
-    std::string body;  // of its record
-    core::Micros at;
-    std::set<int> nodes{};
-  };
-  std::map<Token, Revived> revived;
+  // Both may be empty. They are called when a node has executed a request for a key, and when it may have lost data.
+  std::function<void(int node, int process, const std::string& key)> on_request;
+  std::function<void(int node)> on_data_loss;
 
   // Whether the injected faults have stopped. After that nothing breaks, stops or is refused.
   [[nodiscard]] bool calm() const { return queue.now() >= swarm.faults_stop; }

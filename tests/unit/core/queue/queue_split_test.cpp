@@ -146,19 +146,23 @@ TEST(QueueSplit, ADeadNodeDoesNotPreventGivingBack) {  // L5
 }
 
 TEST(QueueSplit, TheEarliestGivesUpAfterTwoSeconds) {  // L5
-  WaitDriver stuck(5);
-  stuck.all(Round{3}, queued(30s, 40), 1ms, 5);
-  stuck.hand_over(0, Round{3}, 10ms);
-  stuck.hand_over(1, Round{3}, 10ms);
-  for (Micros now = 15ms; now < 2010ms && stuck.wait.outcome() == Outcome::waiting; now += 100ms) {
-    if (!stuck.wake(now)) continue;
-    const Round round = stuck.wait.last_round();
-    for (int node = 0; node < 2; ++node) stuck.reply(node, round, test::granted(), now + 1ms);
-    for (int node = 2; node < 4; ++node) stuck.reply(node, round, queued(4s, 40), now + 1ms);
+  // If node 4 is silent, the client with nodes 2 and 3 may hold the lock, and need our nodes.
+  for (const bool is_silent : {false, true}) {
+    WaitDriver stuck(5);
+    stuck.all(Round{3}, queued(30s, 40), 1ms, 5);
+    stuck.hand_over(0, Round{3}, 10ms);
+    stuck.hand_over(1, Round{3}, 10ms);
+    for (Micros now = 15ms; now < 2010ms && stuck.wait.outcome() == Outcome::waiting; now += 100ms) {
+      if (!stuck.wake(now)) continue;
+      const Round round = stuck.wait.last_round();
+      for (int node = 0; node < 2; ++node) stuck.reply(node, round, test::granted(), now + 1ms);
+      for (int node = 2; node < 4; ++node) stuck.reply(node, round, queued(4s, 40), now + 1ms);
+      if (!is_silent) stuck.reply(4, round, queued(4s, 40, 0, false, 99), now + 1ms);
+    }
+    EXPECT_EQ(stuck.wait.outcome(), Outcome::waiting);
+    stuck.wake(2010ms);
+    EXPECT_EQ(stuck.wait.outcome(), is_silent ? Outcome::withdraw : Outcome::back_off);
   }
-  EXPECT_EQ(stuck.wait.outcome(), Outcome::waiting);
-  stuck.wake(2010ms);
-  EXPECT_EQ(stuck.wait.outcome(), Outcome::back_off);
 
   WaitDriver behind(3);
   behind.all(Round{3}, queued(30s, 40), 1ms, 3);

@@ -1,4 +1,4 @@
-#include "keeper/locks/removal.h"
+#include "keeper/jobs/removal.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "keeper/locks/job.h"
+#include "keeper/jobs/job.h"
 
 #include <algorithm>
 #include <chrono>
@@ -10,13 +10,13 @@ namespace redlock::keeper {
 namespace {
 
 // How long a round waits for a majority, unless the nodes' own timeouts are longer. A job also stops retrying after
-// this time, once it has made kLeastRetries retries.
-constexpr Micros kPatience{1'000'000};
-constexpr int kLeastRetries = 8;
+// this time, once it has made kMinRetries retries.
+constexpr Micros kRoundTimeout{1'000'000};
+constexpr int kMinRetries = 8;
 // If the answers of a majority do not decide the round, the job waits for the other nodes as long as the majority
 // took, within these limits.
-constexpr Micros kLeastGrace{2'000};
-constexpr Micros kMostGrace{50'000};
+constexpr Micros kMinGrace{2'000};
+constexpr Micros kMaxGrace{50'000};
 
 }  // namespace
 
@@ -47,19 +47,19 @@ void Job::judge() {
   if (has_quorum && !last_at_) {
     const Micros took = core::elapsed(round->t0, now);
     nodes_.sample(took);
-    last_at_ = now + std::clamp(took, kLeastGrace, kMostGrace) * (1 + retries_ / 2);
+    last_at_ = now + std::clamp(took, kMinGrace, kMaxGrace) * (1 + retries_ / 2);
   }
   const bool last = has_quorum && (round->silent.empty() || core::passed(*last_at_, now));
   if (const Judge decides = judge_; decides(*round, last)) return;
   REDLOCK_ASSERT(!last);
-  const Instant impatient = round->t0 + kPatience;
+  const Instant impatient = round->t0 + kRoundTimeout;
   const bool is_patient = !core::passed(impatient, now);
   if (!round->is_quorum(round->counted | (is_patient ? round->open : round->silent))) {
     leave_round();
     const NodeSet doubted =
         round->all().where([&](Node node) { return round->at(node).reply.cause == Cause::unverified; });
     const bool may_pass = round->is_quorum(round->counted | round->open | doubted) && !doubted.empty();
-    if (may_pass && core::elapsed(began_, now) < kPatience / 2 && ask_again()) return;
+    if (may_pass && core::elapsed(began_, now) < kRoundTimeout / 2 && ask_again()) return;
     return fail(nodes_.failure(*round));
   }
   // No alarm is needed if the round only waits for silent nodes: each answer or timeout calls this function again.
@@ -70,7 +70,7 @@ void Job::judge() {
 void Job::retry(std::function<void()> again) {
   leave_round();
   const Instant now = nodes_.now();
-  if (++retries_ > kLeastRetries && core::elapsed(began_, now) > kPatience)
+  if (++retries_ > kMinRetries && core::elapsed(began_, now) > kRoundTimeout)
     return fail("NOQUORUM the nodes that answer do not agree about '" + printable(lock_.name()) + "'");
   // Each retry doubles the range, so that of two agents one soon has the lock to itself.
   const Micros unit = std::max(nodes_.round_trip(), Micros{500});

@@ -1,21 +1,21 @@
-#include "keeper/locks/counting.h"
+#include "keeper/jobs/fence_job.h"
 
 #include "core/vote/fencing.h"
 
 namespace redlock::keeper {
 
-void Counting::send(const core::Request& request, Judge judge) {
+void FenceJob::send(const core::Request& request, Judge judge) {
   SharedRound round = lock_.request(core::ValueRequest::Step::read, token_);
   round->on_counter = request;
   ask(std::move(round), std::move(judge));
 }
 
-void Counting::begin() {
+void FenceJob::begin() {
   send(core::CountRequest{token_, core::proposal(nodes_.wall()), nodes_.config().max_ttl},
        [this](const Round& round, bool last) { return on_count(round, last); });
 }
 
-bool Counting::on_count(const Round& round, bool last) {
+bool FenceJob::on_count(const Round& round, bool last) {
   const NodeSet counted =
       round.granted().where([&](Node node) { return core::usable(round.at(node).reply.fencing); });
   if (!round.is_quorum(counted)) {
@@ -29,7 +29,7 @@ bool Counting::on_count(const Round& round, bool last) {
   return true;
 }
 
-void Counting::raise(core::Fencing fencing) {
+void FenceJob::raise(core::Fencing fencing) {
   send(core::RaiseRequest{token_, fencing, nodes_.config().max_ttl},
        [this, fencing](const Round& round, bool last) {
          const bool is_stored = round.is_quorum(
@@ -39,16 +39,16 @@ void Counting::raise(core::Fencing fencing) {
        });
 }
 
-void Counting::answer(core::Fencing fencing) {
+void FenceJob::answer(core::Fencing fencing) {
   end([&] { done_(fencing); });
 }
 
-bool Counting::ask_again() {
+bool FenceJob::ask_again() {
   retry([this] { begin(); });
   return true;
 }
 
-void Counting::fail(std::string error) {
+void FenceJob::fail(std::string error) {
   end([&] { done_(unexpected<std::string>(std::move(error))); });
 }
 

@@ -1,6 +1,6 @@
 // The base class of what the agent does for one lock, in one or more rounds of requests. It decides how long a
-// round may take, and when a job gives up. The derived classes in reading.h, taking.h and changing.h interpret the
-// answers.
+// round may take, and when a job gives up. The derived classes act on the answers, which
+// nodes/verdicts.h interprets.
 #pragma once
 
 #include <functional>
@@ -8,7 +8,8 @@
 #include <optional>
 #include <string>
 
-#include "keeper/locks/lock.h"
+#include "keeper/jobs/lock.h"
+#include "keeper/state/drift.h"
 
 namespace redlock::keeper {
 
@@ -46,10 +47,9 @@ class Job : public std::enable_shared_from_this<Job> {
   void end(const std::function<void()>& report);
   // Runs another job as a part of this one.
   void include(const std::shared_ptr<Job>& part);
-  // Whether the nodes still have the record of a write that was sent at this time. They keep it for max_ttl; 1 % is
-  // subtracted for clock drift.
+  // Whether the nodes still have the record of a write that was sent at this time. They keep it for max_ttl at least.
   [[nodiscard]] bool is_on_record(Instant sent) const {
-    return core::elapsed(sent, nodes_.now()) < nodes_.config().max_ttl * 99 / 100;
+    return core::elapsed(sent, nodes_.now()) < without_drift(nodes_.config().max_ttl);
   }
 
   Lock& lock_;

@@ -1,26 +1,27 @@
-#include "keeper/locks/lock.h"
+#include "keeper/jobs/lock.h"
 
 #include <algorithm>
 #include <chrono>
 #include <utility>
 
 #include "core/messages/holder_note.h"
-#include "keeper/locks/changing.h"
+#include "keeper/jobs/repair_job.h"
 
 namespace redlock::keeper {
 namespace {
 
-// The most memory for remembered writes (Known). Further locks are not remembered. Changing them takes more rounds,
-// and long ones are renewed only when they are overdue.
-constexpr std::size_t kMostKnownBytes = 96U << 20U;
+// The most memory for remembered writes (LastWrite). Further locks are not remembered. Changing them takes more rounds.
+constexpr std::size_t kMaxKnownBytes = 96U << 20U;
 constexpr std::size_t kBytesOfALock = 1536;
 constexpr Micros kFirstRepair{5'000};
 constexpr Micros kSeldomRepair{1'000'000};
+// After so many tries, a long lock that is not renewed is left to the audit, whose rate is limited.
+constexpr int kMaxUnrenewedRepairs = 3;
 
 }  // namespace
 
-Lock::Lock(Keeping& keeping, std::string name)
-    : keeping_(keeping), name_(std::move(name)), alarm_(keeping.nodes) {}
+Lock::Lock(LockContext& context, std::string name)
+    : context_(context), name_(std::move(name)), alarm_(context.nodes) {}
 
 Lock::~Lock() {
   known.reset();
@@ -44,18 +45,25 @@ void Lock::on_job_ended() {
 }
 
 bool Lock::leads(Token token) const {
-  return known && known->token == token && !core::passed(known->valid_until, nodes().now());
+  return knows(token) && !core::passed(known->valid_until, nodes().now());
 }
 
-void Lock::forget(std::string_view why) {
-  const auto was = std::exchange(known, std::nullopt);
+void Lock::forget() {
+  known.reset();
   next_repair_.reset();
-  if (was && was->value.is_long() && !why.empty() && keeping_.lost) keeping_.lost(name_, was->token, why);
 }
 
-void Lock::lapse() {
-  if (known && !leads(known->token))
-    forget(known->blocked.empty() ? "no majority of the nodes confirmed its renewal in time" : kBlocked);
+// Whether this is a long lock on which its client may still rely.
+bool Lock::has_time_left() const {
+  const auto key_life = std::chrono::floor<Millis>(core::remaining(known->key_end, nodes().now()));
+  return known->value.is_long() && known->value.left(key_life) > Millis{1};
+}
+
+void Lock::on_ended(Token token, bool by_client) {
+  if (!knows(token)) return;
+  const bool is_lost = !by_client && has_time_left();
+  forget();
+  if (is_lost && context_.lost) context_.lost(name_, token, "its keys have gone from the nodes");
 }
 
 // ---- requests
@@ -67,10 +75,15 @@ SharedRound Lock::request(core::ValueRequest::Step step, Token token, core::Vers
   return round;
 }
 
-SharedRound Lock::write(Token token, core::Version version, const Value& value, Millis ttl) const {
+SharedRound Lock::write(Token token, core::Version version, const Value& value, Millis key_life) const {
   SharedRound round = request(core::ValueRequest::Step::write, token, version);
-  round->request.ttl = std::clamp(ttl, Millis{1}, nodes().config().max_ttl);
-  if (value.is_long()) round->request.listing = core::ValueRequest::Listing::add;
+  key_life = std::min(key_life, nodes().config().max_ttl);
+  round->request.ttl = value.full_ttl(key_life);
+  if (value.is_long()) {
+    using Listing = core::ValueRequest::Listing;
+    round->request.rest = round->request.ttl - key_life;
+    round->request.listing = context_.renews() ? Listing::add : Listing::remove;
+  }
   round->texts.body = body_of(value);
   const std::string& holder = nodes().config().holder;
   if (value.kind == Value::Kind::lease)
@@ -78,7 +91,7 @@ SharedRound Lock::write(Token token, core::Version version, const Value& value, 
   if (value.kind == Value::Kind::stored)
     round->texts.note =
         core::holder_text(holder, value.since, value.rest == kEndless ? core::kWithoutEnd : "",
-                          keeping_.noted_value(value.text));
+                          context_.noted_value(value.text));
   return round;
 }
 
@@ -96,7 +109,7 @@ SharedRound Lock::write_known() {
 
 // A missing key may be set only until Job::kQuickRead before the existing keys expire. Otherwise a quick read could
 // reach one node before its key is set and another after its key has expired, and report the lock as free
-// (reading.cpp).
+// (read_job.cpp).
 Nodes::Setting Lock::healing() const {
   return {known->free | known->blocked, known->valid_until - Job::kQuickRead};
 }
@@ -108,12 +121,17 @@ void Lock::on_written(const Round& round, Node node) {
   if (known->version != std::max(round.request.version, kSeen)) return;
   known->free.remove(node);
   if (!round.owned_by({}).has(node)) known->blocked.remove(node);
-  if (round.granted().has(node)) return known->lacking.remove(node);
+  // A long lock outlasts a node's settling, so the node should have it before it votes again.
+  const bool settles = known->value.is_long() && answer.reply.cause == Cause::settling;
+  if (answer.reply.kind == core::ReplyKind::granted && (settles || round.counted.has(node)))
+    return known->lacking.remove(node);
   known->lacking.add(node);
+  const bool is_missing =
+      round.owned_by({}).has(node) || (settles && answer.reply.kind == core::ReplyKind::missing);
   const auto& record = answer.found.record;
   const bool was_deleted = record && record->outlasts_key(std::chrono::floor<Millis>(answer.reply.node_time));
   const bool is_outdated = round.version_at(node) > known->version;
-  if (round.owned_by({}).has(node) && !is_outdated && !was_deleted) known->free.add(node);
+  if (is_missing && !is_outdated && !was_deleted) known->free.add(node);
   if (known->free.has(node) && std::exchange(is_probing_, false)) next_repair_ = nodes().now();
   if ((round.counted - round.owned_by({}) - round.owned_by(known->token)).has(node)) known->blocked.add(node);
   if (jobs_.empty()) plan();
@@ -122,43 +140,43 @@ void Lock::on_written(const Round& round, Node node) {
 // ---- between the jobs
 
 std::optional<Instant> Lock::renewal() const {
-  if (!known->value.is_long()) return std::nullopt;
-  // If only a little of the lock's life is not yet covered by its key (Value::rest), renew as soon as that much
-  // time has passed. This one renewal then covers all of it.
+  if (!has_time_left() || !context_.renews()) return std::nullopt;
   const Millis due = core::renewal_due(nodes().config().max_ttl);
-  // A repair writes without lengthening the key's life.
+  // A repair writes without moving `key_end`.
   const Instant renewed =
       core::sooner(known->written, known->key_end - nodes().config().max_ttl, known->written);
+  // A lock that is only a little longer than max_ttl is renewed as soon as that makes it an ordinary one.
   const Instant at = renewed + (known->value.rest < due ? known->value.rest + Millis{2} : due);
   return core::later(known->confirmed ? at : known->written, not_before_, at);
 }
 
 void Lock::count() {
-  keeping_.known_bytes -= bytes_;
+  context_.known_bytes -= bytes_;
   bytes_ = known ? kBytesOfALock + name_.size() + known->value.text.size() : 0;
-  keeping_.known_bytes += bytes_;
-  keeping_.long_locks -= is_renewed_ ? 1 : 0;
+  context_.known_bytes += bytes_;
+  context_.long_locks -= is_renewed_ ? 1 : 0;
   is_renewed_ = known && known->value.is_long();
-  keeping_.long_locks += is_renewed_ ? 1 : 0;
+  context_.long_locks += is_renewed_ ? 1 : 0;
 }
 
 void Lock::plan() {
-  if (bytes_ == 0 && keeping_.known_bytes > kMostKnownBytes) forget();
+  if (bytes_ == 0 && context_.known_bytes > kMaxKnownBytes) forget();
   count();
   if (!known) {
     alarm_.clear();
-    if (jobs_.empty()) keeping_.idle(name_);
+    if (jobs_.empty()) context_.idle(name_);
     return;
   }
   const Instant now = nodes().now();
-  if (known->lacking.empty()) {
+  const bool is_left_to_audit =
+      known->value.is_long() && !context_.renews() && known->repairs >= kMaxUnrenewedRepairs;
+  if (known->lacking.empty() || is_left_to_audit || !leads(known->token)) {
     next_repair_.reset();
   } else if (!next_repair_) {
     next_repair_ = now + std::min(kFirstRepair * (1 << std::min(known->repairs, 8)), kSeldomRepair);
   }
-  Instant next = known->valid_until;
-  for (const auto& at : {renewal(), next_repair_})
-    if (at) next = core::sooner(next, *at, now);
+  Instant next = renewal().value_or(known->valid_until);
+  if (next_repair_) next = core::sooner(next, *next_repair_, now);
   alarm_.set(next, [this] { care(); });
 }
 
@@ -166,17 +184,18 @@ void Lock::care() {
   if (!jobs_.empty()) return;  // plan() runs when the last job ends
   const auto self = shared_from_this();
   const Instant now = nodes().now();
-  lapse();
+  // A renewal that comes after the lease has ended gets a new epoch, and so finds out whether the lock is still held.
+  if (known && !leads(known->token) && !renewal()) forget();
   if (!known) return plan();
   if (const auto due = renewal(); due && core::passed(*due, now)) {
     not_before_ = now + std::min(Micros{nodes().config().max_ttl} / 30, kSeldomRepair);
-    return add(std::make_shared<Changing>(*this, Changing::Aim::renew, known->token));
+    return add(std::make_shared<RepairJob>(*this, RepairJob::Aim::renew, known->token));
   }
-  if (next_repair_ && core::passed(*next_repair_, now)) {
+  if (next_repair_ && core::passed(*next_repair_, now) && leads(known->token)) {
     next_repair_.reset();
     ++known->repairs;
     is_probing_ = known->free.empty() && known->confirmed;
-    if (!is_probing_) return add(std::make_shared<Changing>(*this, Changing::Aim::repair, known->token));
+    if (!is_probing_) return add(std::make_shared<RepairJob>(*this, RepairJob::Aim::repeat, known->token));
     // The lacking nodes are down or settling, or another token has the key there. Repeat the write only to them, to
     // learn whether that has changed.
     nodes().ask(write_known(), std::exchange(known->lacking, {}));

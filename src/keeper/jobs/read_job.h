@@ -6,30 +6,32 @@
 #include <functional>
 #include <string>
 
-#include "keeper/locks/job.h"
+#include "keeper/jobs/repair_job.h"
 
 namespace redlock::keeper {
 
 struct Seen {
   KeyState state;
-  Millis key_life{0};
+  Millis key_life{0};  // at most max_ttl
   bool is_long = false;
+  bool is_due = false;        // the time for the renewal of this long lock has passed
   std::uint32_t waiting = 0;  // clients in the queue
   std::string note;           // the holder note (core/messages/holder_note.h)
 };
 
-class Reading final : public Job {
+class ReadJob final : public Job {
  public:
   using Done = std::function<void(expected<Seen, std::string>)>;
 
-  Reading(Lock& lock, Done done) : Job(lock), done_(std::move(done)) {}
+  ReadJob(Lock& lock, Done done) : Job(lock), done_(std::move(done)) {}
   void begin() override;
 
  private:
   bool on_read(const Round& round, bool last);
-  void on_held(const Round& round, Token token);
-  void spread(const Round& read, NodeSet newest, Seen seen);
-  void let_write(Token token, bool as_leader);
+  void on_free(const Round& round);
+  void spread(const Round& read);
+  void repair(RepairJob::Aim aim, Token token);
+  void read_again();
   void answer(Seen seen);
   bool ask_again() override;
   void fail(std::string error) override;

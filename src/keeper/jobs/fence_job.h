@@ -6,16 +6,16 @@
 #include <string>
 #include <utility>
 
-#include "keeper/locks/job.h"
+#include "keeper/jobs/job.h"
 
 namespace redlock::keeper {
 
-class Counting final : public Job {
+class FenceJob final : public Job {
  public:
   // Gets core::kNoFencing if too few nodes have the key, or could store the token.
   using Done = std::function<void(expected<core::Fencing, std::string>)>;
 
-  Counting(Lock& lock, Token token, Done done) : Job(lock), token_(token), done_(std::move(done)) {}
+  FenceJob(Lock& lock, Token token, Done done) : Job(lock), token_(token), done_(std::move(done)) {}
   void begin() override;
 
  private:

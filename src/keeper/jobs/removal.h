@@ -1,13 +1,18 @@
 // Deletes a lock's key on the nodes that may have it. It continues in the background until each node has answered,
-// or the key must have expired (rule L3 in docs/internals/protocol.md). If a write of the token could still arrive
+// or for max_ttl (rule L3 in docs/internals/protocol.md); the audit finds keys that last longer.
+// If a write of the token could still arrive
 // after the release, the release leaves a *tombstone*: a record that makes the node refuse that write.
 #pragma once
 
 #include <memory>
+#include <string_view>
 
-#include "keeper/locks/lock.h"
+#include "keeper/jobs/lock.h"
 
 namespace redlock::keeper {
+
+// The text of a tombstone that no client's release has left: the audit has found the lock's majority gone.
+inline constexpr std::string_view kLeftoverMark = "leftover";
 
 class Removal : public std::enable_shared_from_this<Removal> {
  public:

@@ -1,8 +1,9 @@
-#include "keeper/locks/taking.h"
+#include "keeper/jobs/acquire_job.h"
 
 #include <utility>
 
 #include "core/vote/validity.h"
+#include "keeper/jobs/repair_job.h"
 
 namespace redlock::keeper {
 namespace {
@@ -10,89 +11,87 @@ namespace {
 // If the same token blocks this many attempts, the lock is reported as taken. A competing attempt would have been
 // withdrawn by then. So either that token has a majority that includes nodes that do not answer us, or its process
 // has died.
-constexpr int kMostObstructed = 4;
+constexpr int kMaxObstructed = 4;
 
 constexpr const char* kMayBeTaken =
     "NOQUORUM the nodes answered too late; the lock may be taken until its end";
 
-// Returns the nodes that vote for this take. If the take was repeated, a read may have raised its version to kSeen
-// meanwhile. Those nodes refuse the repetition, but they have our key, so they count.
-NodeSet votes(const Round& take) {
-  return take.granted() | (take.owned_by(take.request.token) & take.with(kSeen));
-}
-
 }  // namespace
 
-void Taking::begin() {
+void AcquireJob::begin() {
   const Token token = kept_ != Token{} ? std::exchange(kept_, {}) : nodes_.random().token;
   value_ = {.since = std::chrono::floor<Millis>(nodes_.wall()), .text = change_.value};
   value_.add(nodes_.next_change());
-  const Millis ttl = value_.plan(change_.life, nodes_.margin(), nodes_.config().max_ttl);
+  key_life_ = value_.plan(change_.life, nodes_.margin(), nodes_.config().max_ttl);
   is_repeated_ = false;
   first_sent_ = nodes_.now();
-  send(token, ttl);
+  send(token);
 }
 
-void Taking::send(Token token, Millis ttl) {
-  attempt_ = lock_.write(token, is_seen_ ? kSeen : kTaken, value_, ttl);
+void AcquireJob::send(Token token) {
+  attempt_ = lock_.write(token, is_seen_ ? kSeen : kTaken, value_, key_life_);
+  // A lock that is hardly longer than max_ttl is not worth a second round. That includes the common TTL of 30 s.
+  if (value_.rest > core::renewal_due(nodes_.config().max_ttl))
+    attempt_->request.ttl -= std::exchange(attempt_->request.rest, {});
   attempt_->request.shortens = true;  // the key of a lock that was kept may live for longer
   ask(attempt_, [this](const Round& round, bool last) { return on_take(round, last); },
-      {nodes_.all(), core::vote_end(first_sent_, ttl)});
+      {nodes_.all(), core::vote_end(first_sent_, key_life_)});
 }
 
 // Repeats the same take. Nodes that have accepted it already just confirm it. The repetition has the same deadline
 // for setting keys as the first request, since a client may have seen and released the lock meanwhile.
-bool Taking::ask_again() {
+bool AcquireJob::ask_again() {
   if (withdrawal_) retry([this] { send_withdrawal(); });
   if (!attempt_) return withdrawal_ != nullptr;
   is_repeated_ = true;
   retry([this] {
-    const core::ValueRequest first = attempt_->request;
-    if (!core::passed(core::vote_end(first_sent_, first.ttl), nodes_.now()))
-      return send(first.token, first.ttl);
+    if (!core::passed(core::vote_end(first_sent_, key_life_), nodes_.now()))
+      return send(attempt_->request.token);
     fail(kMayBeTaken);
   });
   return true;
 }
 
-bool Taking::on_take(const Round& round, bool last) {
-  const bool has_votes = round.is_quorum(votes(round));
-  if (has_votes && !core::passed(round.valid_until(votes(round)), nodes_.now())) {
+bool AcquireJob::on_take(const Round& round, bool last) {
+  const TakeVerdict verdict = judge_take(round, nodes_.now(), last);
+  if (verdict == TakeVerdict::wait) return false;
+  if (verdict == TakeVerdict::won) {
     win();
     return true;
   }
-  const Token other = round.commonest(round.request.token);
-  const bool is_held = other != Token{} && round.is_quorum(round.owned_by(other));
-  if (!has_votes && !is_held && !last) return false;
   if (is_seen_) {
-    if (has_votes || is_held || !ask_again()) fail(kMayBeTaken);
+    if (verdict != TakeVerdict::split || !ask_again()) fail(kMayBeTaken);
     return true;
   }
   const bool is_same = obstacle_ != Token{} && !round.owned_by(obstacle_).empty();
-  if (!is_same) obstacle_ = other;
-  obstructed_ = has_votes ? 0 : is_same ? obstructed_ + 1 : 1;
+  if (!is_same) obstacle_ = round.commonest(round.request.token);
+  obstructed_ = is_same ? obstructed_ + 1 : 1;
+  if (verdict == TakeVerdict::too_slow) obstructed_ = 0;
   Outcome refusal;
   refusal.contested = !round.counted.where([&](Node node) { return round.at(node).found.contested; }).empty();
-  const bool gives_up = is_held || obstructed_ >= kMostObstructed;
-  withdraw([this, gives_up, refusal] { gives_up ? answer(refusal) : retry([this] { begin(); }); });
+  const bool gives_up = verdict == TakeVerdict::held_by_another || obstructed_ >= kMaxObstructed;
+  withdraw([this, gives_up, refusal] {
+    if (gives_up) return answer(refusal);
+    retry([this] { begin(); });
+  });
   return true;
 }
 
 // Returns the nodes that certainly do not have our key. The answers do not show that if the take was repeated, or
 // if its token was kept for a polling client and so had keys before.
-NodeSet Taking::untouched(const Round& take) const {
+NodeSet AcquireJob::untouched(const Round& take) const {
   return is_repeated_ || core::is_for_poller(take.request.token) ? NodeSet() : take.untouched();
 }
 
-void Taking::win() {
-  Round& round = *attempt_;
-  lock_.lapse();
-  lock_.forget();
-  Known& known = lock_.known.emplace(Known{round.request.token, kSeen, std::move(value_)});
+void AcquireJob::win() {
+  const SharedRound take = std::exchange(attempt_, nullptr);
+  Round& round = *take;
+  lock_.on_replaced();
+  LastWrite& known = lock_.known.emplace(LastWrite{round.request.token, kSeen, std::move(value_)});
   known.listed = known.value.is_long();
   known.written = known.affirmed = round.t0;
-  known.key_end = round.t0 + round.request.ttl;
-  known.valid_until = round.valid_until(votes(round));
+  known.key_end = round.t0 + key_life_;
+  known.valid_until = round.valid_until(votes_for(round));
   known.confirmed = true;
   known.stray = is_repeated_;
   known.touched = round.all() - untouched(round);
@@ -100,13 +99,24 @@ void Taking::win() {
   round.watch = [weak = lock_.weak_from_this()](const Round& answered, Node node) {
     if (const auto lock = weak.lock()) lock->on_written(answered, node);
   };
-  answer({true, known.token, known.valid_until, known.value.is_long(), false, known.value.id()});
+  const Outcome taken{true, known.token, known.valid_until, known.value.is_long(), false, known.value.id()};
+  if (taken.is_long && round.request.rest == Millis{0}) return lengthen(taken);
+  answer(taken);
+}
+
+// If the lock turns out to have ended while the lease of the take was valid, another client's command has ended it.
+void AcquireJob::lengthen(const Outcome& taken) {
+  const auto done = [this, taken](const expected<Outcome, std::string>& written) {
+    if (written && (written->made || !core::passed(taken.valid_until, nodes_.now()))) return answer(taken);
+    fail(kMayBeTaken);
+  };
+  include(std::make_shared<RepairJob>(lock_, RepairJob::Aim::lengthen, taken.token, done));
 }
 
 // Removes the keys of a failed take. If the take may have a majority, a read may have reported the lock to a client
 // and raised its version to kSeen, so that it must stay. Calls `withdrawn`, which may be empty, once that is ruled
 // out.
-void Taking::withdraw(std::function<void()> withdrawn) {
+void AcquireJob::withdraw(std::function<void()> withdrawn) {
   const SharedRound take = std::exchange(attempt_, nullptr);
   const SharedRound release = release_of(lock_, take->request.token, kWithdrawn, value_, value_.is_long());
   const bool is_lost = take->blocks(untouched(*take));
@@ -122,13 +132,12 @@ void Taking::withdraw(std::function<void()> withdrawn) {
     return;
   }
   if (!withdrawn) return void(removal->send(nodes_.all()));
-  first_ttl_ = take->request.ttl;
   withdrawal_ = removal;
   withdrawn_ = std::move(withdrawn);
   send_withdrawal();
 }
 
-void Taking::send_withdrawal() {
+void AcquireJob::send_withdrawal() {
   await(withdrawal_->send(nodes_.all()), [this](const Round& round, bool last) {
     if (round.blocks(round.counted - round.ahead()) && is_on_record(first_sent_)) {
       withdrawal_.reset();
@@ -144,21 +153,21 @@ void Taking::send_withdrawal() {
 
 // The nodes have refused the withdrawal. If a read has raised the version, the take had a majority, and a client may
 // have been told of it. Then the take is repeated with that version, which also sets the keys that were withdrawn.
-void Taking::complete(const Round& withdrawal) {
+void AcquireJob::complete(const Round& withdrawal) {
   const Token token = withdrawal.request.token;
   const bool was_seen = !(withdrawal.owned_by(token) & withdrawal.with(kSeen)).empty();
-  if (!was_seen || core::passed(core::vote_end(first_sent_, first_ttl_), nodes_.now()))
+  if (!was_seen || core::passed(core::vote_end(first_sent_, key_life_), nodes_.now()))
     return fail(kMayBeTaken);
   std::exchange(withdrawal_, nullptr)->stop();
   is_seen_ = is_repeated_ = true;
-  send(token, first_ttl_);
+  send(token);
 }
 
-void Taking::answer(Outcome outcome) {
+void AcquireJob::answer(Outcome outcome) {
   end([&] { done_(outcome); });
 }
 
-void Taking::fail(std::string error) {
+void AcquireJob::fail(std::string error) {
   if (attempt_ && !is_seen_) withdraw({});
   end([&] { done_(unexpected<std::string>(std::move(error))); });
 }

@@ -1,0 +1,84 @@
+#include "admin/nodes/repair_watch.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "client/client.h"
+
+namespace redlock::admin {
+namespace {
+
+constexpr core::Millis kPageTimeout{2000};
+// As long as no node has shown a long lock: how long to wait for the answers of a majority.
+constexpr core::Millis kMajorityTimeout{200};
+constexpr core::Millis kStragglerTimeout{20};
+
+}  // namespace
+
+RepairWatch::Backlog RepairWatch::check(OneShot& shot, core::Node node) {
+  if (shot.size() == 1) return {};
+  if (!hosting_) hosting_.emplace(shot.engine().client().admit(*this));
+  if (!pending_) compare(shot, node);
+  if (pending_ && pending_->empty()) return {};
+  // Reading all indexes is much work for the nodes if they have many locks, so it takes a quarter of the time at most.
+  if (const auto began = Clock::now(); began >= next_comparison_) {
+    backlog_ = compare(shot, node);
+    next_comparison_ = began + 4 * (Clock::now() - began);
+  }
+  return backlog_;
+}
+
+RepairWatch::Backlog RepairWatch::compare(OneShot& shot, core::Node node) {
+  Backlog backlog;
+  std::set<Token> found;
+  core::IndexCursor cursor;
+  do {
+    read_page(shot, cursor.range(), node);
+    // Nodes that are down do not keep the first one of a deployment from becoming ready.
+    const bool needs_majority = has_locks_ && (pending_ || !open_.empty());
+    if (open_.has(node) || (needs_majority && !has_majority())) return {.is_complete = false};
+    for (const auto& page : pages_) backlog.has_agent = backlog.has_agent || (page && page->has_agent);
+    for (const core::Defect& defect : core::find_defects(pages_, hosting_->config.max_ttl))
+      if (defect.nodes.has(node) && (!pending_ || pending_->contains(defect.token)))
+        found.insert(defect.token);
+  } while (!cursor.advance(pages_));
+  backlog.locks = found.size();
+  pending_ = std::move(found);
+  return backlog;
+}
+
+bool RepairWatch::has_majority() const {
+  return std::ranges::count_if(pages_, [](const auto& page) { return page.has_value(); }) >
+         std::ssize(pages_) / 2;
+}
+
+// Waits for the probed node and a majority, so a node that hangs causes little delay.
+void RepairWatch::read_page(OneShot& shot, core::IndexRange range, core::Node own) {
+  const client::Hosting& hosting = hosting_.value();
+  const core::ValueRequest request{
+      .step = core::ValueRequest::Step::index, .range = range, .max_ttl = hosting.config.max_ttl};
+  const client::RequestTag tag{++request_, 0, kNoVote, client::Machine::guest};
+  pages_.assign(shot.size(), std::nullopt);
+  open_ = core::NodeSet::first(static_cast<int>(shot.size()));
+  open_.each(
+      [&](core::Node node) { hosting.host.send(node, tag, request, hosting.config.prefix, kPageTimeout); });
+  const auto wait_for = [&](const auto& condition, core::Millis timeout) {
+    if (!open_.empty() && !condition())
+      shot.engine().run_until([&] { return open_.empty() || condition(); }, timeout);
+  };
+  wait_for([&] { return !open_.has(own); }, kPageTimeout);
+  wait_for([&] { return has_majority(); }, kMajorityTimeout);
+  wait_for([&] { return !has_locks_ || has_majority(); }, kPageTimeout);
+  wait_for([&] { return !has_locks_; }, kStragglerTimeout);
+}
+
+void RepairWatch::on_reply(core::Node node, client::RequestTag tag, const core::Reply& reply,
+                           std::string_view text) {
+  if (tag.slot != request_ || !reply.final()) return;
+  open_.remove(node);
+  auto& page = pages_[static_cast<std::size_t>(core::index(node))];
+  if (reply.kind == core::ReplyKind::granted) page = core::read_index(text);
+  has_locks_ = has_locks_ || (page && (page->overflows || !page->entries.empty()));
+}
+
+}  // namespace redlock::admin

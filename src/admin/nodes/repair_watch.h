@@ -1,0 +1,54 @@
+// Tells `redlock probe` whether a node still lacks long locks that the other nodes have, or has leftovers of ended
+// ones. Agents repair both. Until then, the restart of another node could lose these locks. It only reads.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <optional>
+#include <set>
+
+#include "admin/access/one_shot.h"
+#include "client/interface/guest.h"
+#include "core/lease/long_index.h"
+
+namespace redlock::admin {
+
+class RepairWatch final : public client::Guest {
+ public:
+  struct Backlog {
+    std::size_t locks = 0;
+    bool has_agent = false;   // an agent has run lately, so waiting will help
+    bool is_complete = true;  // false: too few nodes answered in time
+  };
+
+  // This object must outlive `shot`, which must be the same in each call. A lock counts only if it has needed a repair
+  // ever since the first call, so locks that clients are just changing delay nothing.
+  Backlog check(OneShot& shot, core::Node node);
+  // Call this when the node may have lost data again.
+  void reset() {
+    pending_.reset();
+    next_comparison_ = {};
+  }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  Backlog compare(OneShot& shot, core::Node node);
+  void read_page(OneShot& shot, core::IndexRange range, core::Node own);
+  [[nodiscard]] bool has_majority() const;
+  void on_reply(core::Node node, client::RequestTag tag, const core::Reply& reply,
+                std::string_view text) override;
+  void on_timer(std::uint32_t /*slot*/) override {}
+  void on_clock_stopped() override {}
+
+  std::optional<client::Hosting> hosting_;
+  std::optional<std::set<Token>> pending_;
+  Backlog backlog_;
+  Clock::time_point next_comparison_{};
+  std::uint32_t request_ = 0;  // numbers the pages that were asked for
+  core::NodeSet open_;         // nodes that have not answered the latest one
+  core::IndexPages pages_;
+  bool has_locks_ = false;  // some node has shown a long lock
+};
+
+}  // namespace redlock::admin

@@ -1,0 +1,161 @@
+// A page is a line with two flags, followed by a line "TTL EXPECTED_TTL TOKEN VERSION KEY" for each entry.
+#include "core/lease/long_index.h"
+
+#include <algorithm>
+#include <array>
+#include <bit>
+#include <charconv>
+#include <map>
+#include <utility>
+
+#include "core/base/hex.h"
+#include "core/guard/guard_facts.h"
+#include "core/vote/quorum.h"
+
+namespace redlock::core {
+namespace {
+
+constexpr std::size_t kBytesPerEntry = 100;  // without its key
+constexpr std::size_t kBytesPerPage = IndexPage::kMaxBytes / 4;
+// A node reads its clock and a key's TTL at slightly different moments.
+constexpr Millis kTtlTolerance{20};
+
+std::string_view take_until(std::string_view& text, char separator) {
+  const std::string_view field = text.substr(0, text.find(separator));
+  text.remove_prefix(std::min(field.size() + 1, text.size()));
+  return field;
+}
+
+std::optional<Millis> read_ttl(std::string_view digits) {
+  constexpr std::size_t kMaxDigits = 15;
+  std::uint64_t ms = 0;
+  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), ms);
+  if (error != std::errc{} || end != digits.data() + digits.size() || digits.size() > kMaxDigits)
+    return std::nullopt;
+  return Millis{static_cast<std::int64_t>(ms)};
+}
+
+std::optional<std::string> unescape_key(std::string_view text) {
+  std::string key(take_until(text, '%'));
+  while (!text.empty()) {
+    const auto byte = unhex(text.substr(0, 2));
+    if (!byte) return std::nullopt;
+    text.remove_prefix(2);
+    (key += *byte) += take_until(text, '%');
+  }
+  return key;
+}
+
+using Copies = std::array<const IndexEntry*, kMaxNodes>;
+
+std::optional<Defect> compare_copies(const Copies& copies, NodeSet answered, int nodes, Millis max_ttl) {
+  const auto at = [&](Node node) { return copies.at(static_cast<std::size_t>(index(node))); };
+  const NodeSet listing = answered.where([&](Node node) { return at(node) != nullptr; });
+  const NodeSet holders = listing.where([&](Node node) { return at(node)->ttl > Millis{0}; });
+  const IndexEntry& best = **std::ranges::max_element(copies, {}, [](const IndexEntry* copy) {
+    return copy != nullptr ? std::pair(std::string_view(copy->version), copy->ttl)
+                           : std::pair(std::string_view(), Millis::min());
+  });
+  if (nodes - (answered - holders).count() < quorum_of(nodes))
+    return Defect{best.token, best.key, Defect::Kind::leftover, listing};
+  const NodeSet intact = holders.where([&](Node node) {
+    const IndexEntry& copy = *at(node);
+    // A key ends much earlier than the others if its node's clock was stepped.
+    return copy.version == best.version && copy.ttl + max_ttl / 4 >= best.ttl &&
+           !is_cut_short(copy.ttl, copy.expected_ttl, max_ttl);
+  });
+  if (intact == answered) return std::nullopt;
+  const auto kind = holders.count() < quorum_of(nodes) ? Defect::Kind::undecided : Defect::Kind::incomplete;
+  return Defect{best.token, best.key, kind, answered - intact};
+}
+
+}  // namespace
+
+std::string escape_key(std::string_view key) {
+  std::string text;
+  for (const char& byte : key) {
+    if (static_cast<unsigned char>(byte) <= ' ' || byte == '%') {
+      (text += '%') += hex({&byte, 1});
+    } else {
+      text += byte;
+    }
+  }
+  return text;
+}
+
+std::string index_text(const IndexPage& page) {
+  std::string text{page.has_agent ? '1' : '0', page.overflows ? '1' : '0', '\n'};
+  for (const IndexEntry& entry : page.entries)
+    text += std::to_string(entry.ttl.count()) + ' ' + std::to_string(entry.expected_ttl.count()) + ' ' +
+            entry.token.to_string() + ' ' + entry.version + ' ' + escape_key(entry.key) + '\n';
+  return text;
+}
+
+std::optional<IndexPage> read_index(std::string_view text) {
+  const std::string_view flags = take_until(text, '\n');
+  if (flags.size() != 2) return std::nullopt;
+  IndexPage page{flags[0] == '1', flags[1] == '1'};
+  while (!text.empty()) {
+    std::string_view line = take_until(text, '\n');
+    const auto ttl = read_ttl(take_until(line, ' '));
+    const auto expected_ttl = read_ttl(take_until(line, ' '));
+    const auto token = Token::parse(take_until(line, ' '));
+    const std::string_view version = take_until(line, ' ');
+    auto key = unescape_key(line);
+    if (!ttl || !expected_ttl || !token || !key) return std::nullopt;
+    page.entries.push_back({*token, std::move(*key), std::string(version), *expected_ttl, *ttl});
+  }
+  return page;
+}
+
+bool is_cut_short(Millis ttl, Millis expected_ttl, Millis max_ttl) {
+  return ttl <= longest_life(max_ttl) && ttl + kTtlTolerance < expected_ttl;
+}
+
+std::vector<Defect> find_defects(const IndexPages& pages, Millis max_ttl) {
+  NodeSet answered;
+  std::map<Token, Copies> locks;
+  for (std::size_t i = 0; i < pages.size(); ++i) {
+    const auto& page = pages[i];
+    if (!page || page->overflows) continue;
+    answered.add(node_at(static_cast<int>(i)));
+    for (const IndexEntry& entry : page->entries) locks[entry.token].at(i) = &entry;
+  }
+  std::vector<Defect> defects;
+  for (const auto& [token, copies] : locks)
+    if (auto defect = compare_copies(copies, answered, static_cast<int>(pages.size()), max_ttl))
+      defects.push_back(std::move(*defect));
+  return defects;
+}
+
+// An odd stride reaches every page, since their number is a power of two.
+IndexRange IndexCursor::range() const {
+  const std::uint64_t page = (order_ + visited_ * (order_ >> 32U | 1U)) % pages_;
+  const unsigned count = IndexRange::kBuckets / pages_;
+  return {static_cast<std::uint16_t>(page * count), static_cast<std::uint16_t>(count)};
+}
+
+bool IndexCursor::advance(const IndexPages& answers) {
+  const auto restart = [this](std::size_t pages) {
+    pages_ = static_cast<unsigned>(std::min<std::size_t>(std::bit_ceil(pages), IndexRange::kBuckets));
+    visited_ = 0;
+    bytes_ = 0;
+  };
+  std::size_t largest = 0;
+  for (const auto& page : answers) {
+    if (!page) continue;
+    if (page->overflows && pages_ < IndexRange::kBuckets) {
+      restart(std::size_t{pages_} * 8);
+      return false;
+    }
+    std::size_t bytes = 0;
+    for (const IndexEntry& entry : page->entries) bytes += kBytesPerEntry + entry.key.size();
+    largest = std::max(largest, bytes);
+  }
+  bytes_ += largest;
+  if (++visited_ < pages_) return false;
+  restart(bytes_ / kBytesPerPage + 1);
+  return true;
+}
+
+}  // namespace redlock::core

@@ -1,0 +1,164 @@
+#include "keeper/jobs/change_job.h"
+
+#include <algorithm>
+#include <chrono>
+
+#include "keeper/jobs/removal.h"
+#include "redlock/name.h"
+
+namespace redlock::keeper {
+namespace {
+
+// The error for a release whose result is unknown: another agent may have released the lock first, and the nodes'
+// records of that may have expired.
+constexpr const char* kTooLate = "NOQUORUM the nodes answered too late";
+
+}  // namespace
+
+ChangeJob::ChangeJob(Lock& lock, Change change, bool is_lease, Made done)
+    : PaxosJob(lock, change.token, std::move(done)), change_(std::move(change)), is_lease_(is_lease) {
+  REDLOCK_ASSERT(change_.kind != Change::Kind::take);
+  pending_ = {.based_on = change_.change, .releases = change_.kind == Change::Kind::release};
+}
+
+void ChangeJob::begin() {
+  const bool builds_on = lock_.leads(token_) && (lock_.known->confirmed || !change_.change);
+  if (builds_on && pending_.applies_to(lock_.known->value) && !is_about_to_end()) return apply();
+  promise();
+}
+
+PendingChange ChangeJob::pending() const {
+  PendingChange change = pending_;
+  change.is_off_record = change.id != 0 && !is_on_record(first_sent_);
+  return change;
+}
+
+std::optional<Value> ChangeJob::initial_value() const {
+  return Value{.kind = is_lease_ ? Value::Kind::lease : Value::Kind::noted,
+               .since = std::chrono::floor<Millis>(nodes_.wall())};
+}
+
+void ChangeJob::on_lead() {
+  const Value& value = lock_.known->value;
+  // An earlier try may have found the change refused, but another agent may have completed it since.
+  is_refused_ = false;
+  if (pending_.is_in(value)) return write_next();
+  if (pending().may_be_forgotten_by(value))
+    return fail("ERR others have changed '" + printable(lock_.name()) + "' meanwhile");
+  if (is_about_to_end()) {
+    lock_.forget();
+    return promise_after_a_pause();
+  }
+  is_refused_ = !pending_.applies_to(value);
+  if (is_refused_) return write_next();
+  apply();
+}
+
+void ChangeJob::apply() {
+  if (pending_.id == 0) {
+    pending_.id = nodes_.next_change();
+    first_sent_ = nodes_.now();
+  }
+  Value& value = lock_.known->value;
+  REDLOCK_ASSERT(pending_.applies_to(value) && !pending_.is_in(value));
+  if (!is_lease_ || pending_.releases) value.add(pending_.id);
+  pending_.number = value.changes;
+  send_change();
+}
+
+bool ChangeJob::ask_again() {
+  promise_after_a_pause();
+  return true;
+}
+
+// ---- updates
+
+// True if the time that the client asked for is over, and the key is in the last moments of its margin. A write
+// could then arrive after the key has expired on most nodes. It would extend the key on the others, and block the
+// next holder.
+bool UpdateJob::is_about_to_end() const {
+  if (is_lease_ || pending_.id != 0 || lock_.known->value.is_long()) return false;
+  const Micros write = std::min(4 * nodes_.round_trip() + Micros{1'000}, kHalfAMargin);
+  return core::passed(lock_.known->valid_until - write, nodes_.now());
+}
+
+void UpdateJob::send_change() {
+  LastWrite& known = *lock_.known;
+  Value& value = known.value;
+  const Millis max_ttl = nodes_.config().max_ttl;
+  const Instant now = nodes_.now();
+  const auto left = std::chrono::ceil<Millis>(core::remaining(known.key_end, now));
+  const Millis ttl_before = value.full_ttl(left);
+  if (value.kind != Value::Kind::noted) value.text = change_.value;
+  Millis key_life = change_.life;
+  if (!is_lease_)
+    key_life =
+        change_.keeps_life ? value.renew(left, max_ttl) : value.plan(change_.life, nodes_.margin(), max_ttl);
+  known.key_end = now + key_life;
+  known.shortens = !change_.keeps_life && !is_lease_;
+  pending_.shortens = pending_.shortens || value.full_ttl(key_life) < ttl_before - Millis{1};
+  write_next();
+}
+
+// ---- releases
+
+PendingChange ReleaseJob::pending() const {
+  PendingChange change = ChangeJob::pending();
+  change.lease_is_over = core::passed(valid_until_, nodes_.now());
+  for (const SharedRound& release : releases_)
+    change.deleted = change.deleted | (release->all() - release->untouched());
+  return change;
+}
+
+void ReleaseJob::release(LastWrite ended) {
+  lock_.forget();
+  affirmed_ = ended.affirmed;
+  valid_until_ = ended.valid_until;
+  const SharedRound release =
+      release_of(lock_, token_, next_version(ended.version), std::move(ended.value), ended.listed);
+  // A tombstone makes the nodes refuse later writes that would set the key again. It is needed if such a write of
+  // ours may still be under way, or if an agent with an earlier epoch may still believe that the lock is held. For a
+  // long lock, it also tells an audit why keys are missing.
+  release->request.tombstone = ended.stray || ended.version.epoch != core::Epoch{} || ended.listed;
+  releases_.push_back(std::make_shared<Removal>(nodes_, *release, ended.touched)->send(nodes_.all()));
+  await(releases_.back(), [this](const Round& round, bool last) { return on_release(round, last); });
+}
+
+bool ReleaseJob::on_release(const Round& round, bool last) {
+  switch (judge_release(round, pending(), nodes_.now(), last)) {
+    case ReleaseVerdict::wait:
+      return false;
+    case ReleaseVerdict::accepted:
+      if (!is_on_record(affirmed_)) {
+        fail(kTooLate);
+        break;
+      }
+      [[fallthrough]];
+    case ReleaseVerdict::deleted:
+      answer(!is_refused_);
+      break;
+    case ReleaseVerdict::ended_before:
+      answer(false);
+      break;
+    case ReleaseVerdict::interrupted:
+      on_interrupted(round);
+  }
+  return true;
+}
+
+void ReleaseJob::on_few_keys(const Round& round) {
+  if (pending_.id != 0 && !is_on_record(affirmed_)) return fail(kTooLate);
+  if (judge_few_keys(round, pending()) != FewKeysVerdict::finish_release) return PaxosJob::on_few_keys(round);
+  // If another agent has released the lock as well, only one of the two releases may be reported as made.
+  Value tombstone = newest_promised(round, pending_);
+  if (tombstone.kind != Value::Kind::released) tombstone.add(pending_.id);
+  is_refused_ = !pending_.is_in(tombstone);
+  release({.token = token_,
+           .version = round.request.version,
+           .value = std::move(tombstone),
+           .listed = true,
+           .affirmed = round.t0,
+           .touched = round.all()});
+}
+
+}  // namespace redlock::keeper

@@ -1,0 +1,163 @@
+#include "keeper/jobs/read_job.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "core/messages/holder_note.h"
+#include "redlock/name.h"
+
+namespace redlock::keeper {
+namespace {
+
+// An agent of version 0.2 lets a key live longer than its client asked for, by the drift and this time.
+constexpr Millis kOldMargin{52};
+// After this many retries, a read gets an epoch of its own to make the nodes agree. It does not do so earlier,
+// because that would interrupt the agent with the current epoch, which may be about to write.
+constexpr int kRetriesBeforeEpoch = 2;
+
+Seen no_holder() {
+  Seen seen;
+  seen.state.kind = KeyState::Kind::missing;
+  return seen;
+}
+
+// Describes the lock that a majority has.
+Seen seen_in(const Round& round) {
+  const NodeSet holders = round.owned_by(round.commonest());
+  const Node source = round.newest(holders);
+  Seen seen;
+  seen.state.kind = KeyState::Kind::held;
+  seen.state.token = round.at(source).found.owner;
+  seen.key_life = round.life_on_quorum(holders);
+  holders.each([&](Node node) {
+    const core::Found& found = round.at(node).found;
+    seen.waiting = std::max(seen.waiting, found.waiting);
+    if (found.note.size() > seen.note.size() || (node == source && !found.note.empty()))
+      seen.note = found.note;
+  });
+  KeyState& state = seen.state;
+  const auto value = round.value_at(source);
+  // A lock that an agent only keeps for the next try of a polling client (polling.h) is reported as free.
+  if (!value && core::is_for_poller(state.token)) return no_holder();
+  state.left =
+      value ? value->left(seen.key_life) : std::max(without_drift(seen.key_life) - kOldMargin, Millis{1});
+  state.change = value ? value->id() : 0;
+  if (value && value->is_long()) {
+    const auto lives = round.key_lives(holders & round.with(round.version_at(source)), *value);
+    const Millis max_ttl = round.request.max_ttl;
+    state.left = value->left(lives.back());
+    seen.is_long = true;
+    seen.is_due = lives.front() <= max_ttl - core::renewal_due(max_ttl);
+  }
+  if (value && value->kind == Value::Kind::stored) state.value = value->text;
+  if (!value || value->kind == Value::Kind::noted) {
+    if (const auto holder = core::read_holder_text(seen.note)) state.value = holder->value;
+    state.noted = state.value.has_value();
+  }
+  return seen;
+}
+
+}  // namespace
+
+void ReadJob::begin() {
+  ask(lock_.request(core::ValueRequest::Step::read),
+      [this](const Round& round, bool last) { return on_read(round, last); });
+}
+
+void ReadJob::read_again() {
+  retry([this] { begin(); });
+}
+
+bool ReadJob::on_read(const Round& round, bool last) {
+  const Token own = lock_.known ? lock_.known->token : Token{};
+  switch (judge_read(round, own, last)) {
+    case ReadVerdict::wait:
+      return false;
+    case ReadVerdict::free:
+      on_free(round);
+      break;
+    case ReadVerdict::held:
+      answer(seen_in(round));
+      break;
+    case ReadVerdict::unstable:
+      spread(round);
+      break;
+    case ReadVerdict::cut_short:
+      // The agent of a take is about to lengthen it. Otherwise this needs a new epoch: an agent of version 0.3 that went
+      // on renewing the lock would let its record expire before its keys.
+      if (!round.with(kTaken).empty() && retries() < kRetriesBeforeEpoch) {
+        read_again();
+      } else {
+        repair(RepairJob::Aim::take_over, round.commonest());
+      }
+      break;
+    case ReadVerdict::corrupt:
+      fail("ERR the record of '" + printable(lock_.name()) + "' is none that redlock wrote");
+      break;
+    case ReadVerdict::undecided:
+      if (lock_.leads(own) && retries() % 2 == 0) {
+        repair(RepairJob::Aim::repeat, own);
+      } else {
+        read_again();
+      }
+  }
+  return true;
+}
+
+// A slow read can miss a held lock: the holder may set its key on a node that has already answered, while the key
+// expires on one that has not. So after a slow read, report "free" only if a second read agrees.
+void ReadJob::on_free(const Round& round) {
+  const bool is_quick = core::elapsed(round.t0, nodes_.now()) < kQuickRead;
+  if (std::exchange(seemed_free_, true) || is_quick) return answer(no_holder());
+  begin();
+}
+
+// Writes the newest record to a majority, so that later reads agree with this one. It keeps the record's epoch, so
+// the agent that wrote it can still write in one round.
+void ReadJob::spread(const Round& read) {
+  const Token token = read.commonest();
+  const Node source = read.newest(read.owned_by(token));
+  const Value value = read.value_at(source).value();
+  const NodeSet newest = read.owned_by(token) & read.with(read.version_at(source));
+  const Millis key_life = read.key_lives(newest, value).front() + Millis{1};
+  ask(lock_.write(token, std::max(read.version_at(source), kSeen), value, key_life),
+      [this, token, shared = std::make_shared<Seen>(seen_in(read))](const Round& round, bool last) {
+        if (round.is_quorum(round.granted())) {
+          answer(std::move(*shared));
+        } else if (!last) {
+          return false;
+        } else if (retries() >= kRetriesBeforeEpoch && !round.ahead().empty()) {
+          repair(RepairJob::Aim::take_over, token);
+        } else {
+          read_again();
+        }
+        return true;
+      });
+}
+
+// Makes the nodes agree, and reads again.
+void ReadJob::repair(RepairJob::Aim aim, Token token) {
+  include(std::make_shared<RepairJob>(lock_, aim, token, [this](const auto&) { read_again(); }));
+}
+
+void ReadJob::answer(Seen seen) {
+  if (const auto& known = lock_.known) {
+    const bool is_other = known->token != seen.state.token;
+    const bool is_outdated = is_other || (known->confirmed && known->value.id() != seen.state.change);
+    if (is_other) lock_.on_replaced();
+    if (is_outdated) lock_.forget();
+  }
+  end([&] { done_(std::move(seen)); });
+}
+
+bool ReadJob::ask_again() {
+  read_again();
+  return true;
+}
+
+void ReadJob::fail(std::string error) {
+  end([&] { done_(unexpected<std::string>(std::move(error))); });
+}
+
+}  // namespace redlock::keeper

@@ -1,0 +1,23 @@
+// Scripted histories: sequences of events that random faults rarely produce. Unlike a seed, a script stays the same history
+// when the code changes. Each has a mutant in tests/model/mutants/agent.toml that makes it fail.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+namespace redlock::agents {
+
+class Script;
+
+struct History {
+  const char* name;
+  void (*play)(Script&);
+  int nodes = 3;
+};
+
+// Returns all of them for the name "histories".
+std::vector<History> histories_named(std::string_view name);
+// Prints the expectations that fail. Returns true if there are none.
+bool run_histories(const std::vector<History>& histories);
+
+}  // namespace redlock::agents

@@ -1,0 +1,140 @@
+#include "model/agents/script.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace redlock::agents {
+namespace {
+
+using namespace std::chrono_literals;
+
+sim::Swarm faultless(int nodes) {
+  sim::Swarm swarm;
+  swarm.nodes = nodes;
+  swarm.agents = swarm.guard = swarm.wait_queue = swarm.refused_fails_fast = true;
+  swarm.delay_min = swarm.delay_most = swarm.hand_over_most = swarm.subscribe_most = 1ms;
+  swarm.reconnect_most = 100ms;
+  swarm.backlog = 1000;
+  swarm.faults_stop = 24h;
+  return swarm;
+}
+
+std::string text_of(const keeper::Reply& reply) {
+  if (reply.is_error()) return "error";
+  if (reply == keeper::Reply::nil()) return "nil";
+  return reply.text.empty() ? std::to_string(reply.number) : reply.text;
+}
+
+}  // namespace
+
+Script::Script(int nodes) : world_(1, faultless(nodes), false) {
+  for (int i = 0; i < nodes; ++i)
+    servers_.push_back(std::make_unique<sim::Server>(world_, i, sim::SkewedClock{1h, 0}));
+}
+
+int Script::start_agent() {
+  const int id = static_cast<int>(agents_.size());
+  std::vector<int> list;
+  std::vector<std::string> names;
+  for (const auto& server : servers_)
+    names.push_back("node" + std::to_string(list.emplace_back(server->index())));
+  Agent& agent = agents_.emplace_back();
+  agent.process = std::make_unique<sim::Process>(world_, observer_, servers_, list, id);
+  agent.process->start(names);
+  agent.keeper.emplace(
+      agent.process->client(), [](const std::string& value) { return value; },
+      [this](const auto&...) { ++reported_losses; });
+  agent.operations.emplace(agent.keeper->nodes, agent.keeper->locks, false);
+  agent.process->before_death = [&agent] { agent.keeper->nodes.close(); };
+  wait(100ms);
+  return id;
+}
+
+void Script::stop_agents() {
+  for (Agent& agent : agents_) agent.process->die();
+}
+
+Script::Pending Script::send(int agent, keeper::Words command) {
+  auto pending = std::make_shared<std::string>();
+  const keeper::Program program{
+      {command.at(1)}, 0, [command](keeper::Transaction& keys) { return keys.execute(command); }};
+  at(agent).process->post(world_.queue.now(), [=, this] {
+    at(agent).operations->start(
+        program, [pending](const keeper::Reply& reply, auto /*good_until*/) { *pending = text_of(reply); });
+  });
+  return pending;
+}
+
+std::string Script::await(const Pending& reply) {
+  wait_until([&] { return !reply->empty(); });
+  return *reply;
+}
+
+Script::Pending Script::acquire(int agent) {
+  auto state = std::make_shared<std::string>();
+  at(agent).process->post(world_.queue.now(), [=, this] {
+    const auto granted = [state](const auto& lease) { *state = lease ? "held" : "error"; };
+    const auto lost = [state](const Error& /*why*/) { *state = "lost"; };
+    at(agent).call = at(agent)
+                         .process->client()
+                         .acquire(*LockName::make("n"), {.ttl = 10s, .wait = 1h}, granted, {{}, lost})
+                         .value();
+  });
+  return state;
+}
+
+void Script::release(int agent) {
+  at(agent).process->post(world_.queue.now(),
+                          [=, this] { at(agent).process->client().release(at(agent).call, nullptr); });
+}
+
+void Script::delay_requests(int agent, int node, core::Micros time) {
+  at(agent).process->partition(node, world_.queue.now() + time, true, false);
+}
+
+void Script::delay_replies(int agent, int node, core::Micros time) {
+  at(agent).process->partition(node, world_.queue.now() + time, false, true);
+}
+
+void Script::reject_new_keys(int node, bool rejects) {
+  server(node).rejects = [rejects](int /*process*/, const core::Request& request) {
+    const auto* value = std::get_if<core::ValueRequest>(&request);
+    return rejects && value != nullptr && value->sets_key;
+  };
+}
+
+Token Script::owner(int node) {
+  const auto& keys = server(node).redis().keys(world_.queue.now());
+  return keys.contains(kKey) ? keys.at(kKey).owner : Token{};
+}
+
+core::Millis Script::ttl(int node) {
+  if (owner(node) == Token{}) return 0ms;
+  const sim::RedisModel& redis = server(node).redis();
+  return std::chrono::ceil<core::Millis>(redis.data.keys.at(kKey).expires -
+                                         redis.clock.read(world_.queue.now()));
+}
+
+void Script::execute(int node, const core::Request& request) {
+  server(node).redis().execute(world_.queue.now(), request, kKey);
+}
+
+void Script::promise_to_another(int node, Token token) {
+  const core::ValueRequest promise{.token = token,
+                                   .step = core::ValueRequest::Step::promise,
+                                   .version = {{1, 0, 0}, 0},
+                                   .max_ttl = world_.swarm.max_ttl};
+  server(node).redis().execute_value(world_.queue.now(), promise, kKey);
+}
+
+void Script::wait_until(const std::function<bool()>& condition, int line) {
+  const core::Micros limit = world_.queue.now() + 1min;
+  while (!condition())
+    if (world_.queue.now() > limit || !world_.queue.run_one()) return expect(false, line);
+}
+
+void Script::expect(bool condition, int line) {
+  if (!condition) failed_lines.push_back(line);
+}
+
+}  // namespace redlock::agents

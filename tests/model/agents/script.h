@@ -1,0 +1,75 @@
+// A simulated deployment that a history (histories.h) drives step by step. It has the guard, the wait queue and the default
+// max_ttl of 30 s. A message takes 1 ms, and nothing fails by itself. All commands are about the lock "n".
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "keeper/commands/operations.h"
+#include "keeper/keeper.h"
+#include "model/sim/clients/process.h"
+
+namespace redlock::agents {
+
+class Script {
+ public:
+  // A reply as text: OK, nil, a number, a value, or "error". Empty until it has come.
+  using Pending = std::shared_ptr<std::string>;
+  static constexpr const char* kKey = "lock:n";
+
+  explicit Script(int nodes);
+  Script(const Script&) = delete;
+  Script& operator=(const Script&) = delete;
+  ~Script() { stop_agents(); }
+
+  // ---- agents, by their numbers
+  int start_agent();
+  void stop_agents();
+  Pending send(int agent, keeper::Words command);
+  std::string await(const Pending& reply);
+  std::string ask(int agent, keeper::Words command) { return await(send(agent, std::move(command))); }
+  // Waits for a lease of 10 s with the library in this agent's process. The text becomes "held", and perhaps "lost".
+  Pending acquire(int agent);
+  void release(int agent);
+
+  // ---- the network
+  void delay_requests(int agent, int node, core::Micros time);
+  void delay_replies(int agent, int node, core::Micros time);
+  // The node answers the requests that would set an agent's key with an error, or stops doing so.
+  void reject_new_keys(int node, bool rejects = true);
+
+  // ---- nodes
+  sim::Server& server(int node) { return *servers_.at(static_cast<std::size_t>(node)); }
+  Token owner(int node);
+  core::Millis ttl(int node);  // 0 without a key
+  // Executes a request of some process that then dies.
+  void execute(int node, const core::Request& request);
+  void promise_to_another(int node, Token token);
+
+  void wait(core::Micros time) { world_.queue.run_until(world_.queue.now() + time); }
+  void wait_until(const std::function<bool()>& condition, int line = __builtin_LINE());
+  void expect(bool condition, int line = __builtin_LINE());
+
+  std::vector<int> failed_lines;
+  int reported_losses = 0;
+
+ private:
+  struct Agent {
+    std::unique_ptr<sim::Process> process;
+    std::optional<keeper::Keeper> keeper;
+    std::optional<keeper::Operations> operations;
+    client::CallId call{};
+  };
+  Agent& at(int agent) { return agents_.at(static_cast<std::size_t>(agent)); }
+
+  sim::World world_;
+  sim::Observer observer_{world_};
+  std::vector<std::unique_ptr<sim::Server>> servers_;
+  std::deque<Agent> agents_;
+};
+
+}  // namespace redlock::agents

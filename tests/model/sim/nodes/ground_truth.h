@@ -1,0 +1,76 @@
+// Follows what the nodes really store, after every request and every loss of data. The checker decides its exemptions
+// from that, and never from what an agent reports.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "model/sim/nodes/server.h"
+#include "model/sim/world/world.h"
+
+namespace redlock::sim {
+
+class GroundTruth {
+ public:
+  // A node has lost data, and left a long lock on fewer nodes than a majority. Or its older data have given an ended lock
+  // a majority again.
+  struct DataLoss {
+    std::string name;
+    core::Micros at;
+    std::set<std::string> bodies;  // of the records that the nodes' keys had then
+  };
+  // What was true of a lock at some moment of a command.
+  struct Circumstances {
+    bool met_keys = false;  // a node had a key of the lock when it executed a request of this agent
+    bool undecided =
+        false;  // a token had too few keys on the working nodes, but a majority if the others had it
+    bool unattended =
+        false;  // and some key was the library's or a dead agent's, so no agent could resolve that
+    bool few_voters = false;  // a majority of the nodes did not work
+  };
+
+  GroundTruth(World& world, const std::vector<std::unique_ptr<Server>>& servers);
+  GroundTruth(const GroundTruth&) = delete;
+  GroundTruth& operator=(const GroundTruth&) = delete;
+
+  void on_death(int process) { dead_.insert(process); }
+  [[nodiscard]] Circumstances since(core::Micros sent, int process, const std::string& name);
+  [[nodiscard]] const std::vector<DataLoss>& data_losses() const { return data_losses_; }
+
+ private:
+  // A lock's key on one node.
+  struct Copy {
+    Token token{};  // {}: there is no key
+    core::Version version{};
+    core::Micros end{0};      // in the simulation's own time
+    bool is_long = false;     // by its record, or since it outlasts a settling
+    bool is_damaged = false;  // a step of the clock has shortened it
+    int writer = -1;
+  };
+  // The times are the latest at which each of the circumstances was true.
+  struct LockFacts {
+    std::vector<Copy> copies;
+    std::map<int, core::Micros> met_keys;  // by process
+    core::Micros undecided = core::Micros::min();
+    core::Micros unattended = core::Micros::min();
+    core::Micros few_voters = core::Micros::min();
+  };
+
+  [[nodiscard]] Copy stored(std::size_t node, const std::string& key) const;
+  [[nodiscard]] int count_copies(const LockFacts& lock, const Copy& like, bool intact) const;
+  void on_request(std::size_t node, int process, const std::string& key);
+  void on_data_loss(std::size_t node);
+  void note_data_loss(const std::string& key, const LockFacts& lock);
+  void check_majority(LockFacts& lock);
+
+  World& world_;
+  const std::vector<std::unique_ptr<Server>>& servers_;
+  std::map<std::string, LockFacts> locks_;  // by key
+  std::set<int> dead_;
+  std::vector<DataLoss> data_losses_;
+};
+
+}  // namespace redlock::sim

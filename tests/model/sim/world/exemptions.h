@@ -1,0 +1,42 @@
+// The cases in which the checker does not hold agents to a rule. Each is counted, and a sweep fails if one excuses more than
+// its bound: an exemption that covers everything checks nothing. docs/internals/simulation.md explains them.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+
+namespace redlock::sim {
+
+enum class Exemption : std::uint8_t {
+  data_loss,
+  stalled_agent,
+  stray_keys,
+  refused_script,
+  failed_release,
+  bare_majority,
+  majority_settles,
+  concurrent_change,
+  expiry_in_script
+};
+
+class Exemptions {
+ public:
+  // Adds cases to which the rule applies, and how many of them were excused.
+  void count(Exemption exemption, std::uint64_t excused, std::uint64_t cases = 1);
+  void add(const Exemptions& other);
+  // A line for each exemption with cases.
+  [[nodiscard]] std::string report() const;
+  [[nodiscard]] bool exceed_a_bound() const;
+
+ private:
+  static constexpr std::size_t kKinds = static_cast<std::size_t>(Exemption::expiry_in_script) + 1;
+  [[nodiscard]] double percent(std::size_t kind) const;
+  [[nodiscard]] bool exceeds(std::size_t kind) const;
+
+  std::array<std::uint64_t, kKinds> excused_{};
+  std::array<std::uint64_t, kKinds> cases_{};
+};
+
+}  // namespace redlock::sim

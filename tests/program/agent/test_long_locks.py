@@ -1,0 +1,119 @@
+"""Locks that last longer than max_ttl: their repair on real nodes, and what `probe`, `break` and `doctor` make of them."""
+
+import json
+import sqlite3
+import sys
+import time
+from contextlib import closing
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+sys.path[:0] = [str(HERE.parent / "cli"), str(HERE.parents[1] / "release" / "old_and_new")]
+
+import support  # noqa: E402
+from agent_client import AgentTest, take  # noqa: E402
+from stores import STORES  # noqa: E402
+
+HOUR_MS = 3_600_000
+
+
+class LongLockTest(support.OwnNodesTest, AgentTest):
+    count = 3
+    are_new = True
+    databases: tuple[str, ...] = ()
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.urls = [node.url() for node in self.cluster.nodes]
+        for kind in self.databases:
+            store = STORES[kind](Path(self.folder))
+            self.addCleanup(store.end)
+            store.start()
+            self.urls.append(store.nodes())
+        self.expect(self.redlock("init"), 0)
+
+    def env(self, **changes: str) -> dict[str, str]:
+        return super().env(REDLOCK_MAX_TTL="3s", REDLOCK_NODES=",".join(self.urls), **changes)
+
+    def take_and_stop(self) -> None:
+        """Leaves a lock of an hour on all nodes, and no agent."""
+        agent, port = self.agent()
+        self.assertEqual(take(self.connect(port), self.name, life=HOUR_MS), "OK")
+        support.eventually(lambda: min(self.ttls()) > HOUR_MS / 2, "all nodes have the lock")
+        self.end(agent)
+
+    def ttls(self) -> list[int]:
+        seen = json.loads(self.redlock("--json", "inspect", self.name).stdout)["locks"][0]
+        return [node.get("time_left_ms") or 0 for node in seen["nodes"]]
+
+    def empty_first_node(self) -> None:
+        """Returns when it has settled. By then the lock has left the list of renewed locks, so only an audit finds it."""
+        self.cluster.nodes[0].command("FLUSHALL")
+        self.expect(self.redlock("probe", self.urls[0]), 69, "it settles")
+        support.eventually(lambda: not self.cluster.nodes[0].command("EXISTS", "redlock:settling"), "it has settled")
+
+
+class OnRedis(LongLockTest):
+    def test_probe_waits_for_the_repair_unless_no_agent_runs(self) -> None:
+        self.take_and_stop()
+        self.empty_first_node()
+        others = self.cluster.nodes[1:]
+        for node in others:
+            node.command("DEL", "redlock:agent")  # as after four times max_ttl
+        self.assertIn("no agent is running to repair 1 long lock", self.expect(self.redlock("probe", self.urls[0]), 0).stdout)
+        self.cluster.nodes[0].command("SET", f"lock:{self.name}", "in the way")
+        self.agent()
+        support.eventually(lambda: all(node.command("EXISTS", "redlock:agent") for node in others), "the agent is noticed")
+        self.expect(self.redlock("probe", self.urls[0]), 69, "is not ready: waiting for an agent to repair 1 long lock")
+        self.expect(self.redlock("probe", self.urls[1]), 0)
+        self.cluster.nodes[0].command("DEL", f"lock:{self.name}")
+        self.assertEqual(self.redlock("probe", self.urls[0], "--wait", "20s").returncode, 0)
+        self.assertGreater(self.ttls()[0], HOUR_MS / 2)
+
+    def test_broken_lock_leaves_nothing_behind(self) -> None:
+        self.take_and_stop()
+        self.assertNotIn("lasting-keys", self.redlock("--json", "doctor").stdout)
+        token = self.cluster.holder(self.name)
+        self.expect(self.redlock("break", "--yes", self.name), 0)
+        self.assertEqual(take(self.connect(self.agent()[1]), self.name, life=1000), "OK")
+        for node in self.cluster.nodes:
+            support.eventually(lambda: not node.command("KEYS", "redlock:index1:*"), "the audit drops its entry")
+            self.assertLess(node.command("PTTL", f"redlock:value1:{token}"), 4000)
+
+
+class WithDatabases(LongLockTest):
+    count = 1
+    databases = ("postgresql", "mariadb")
+
+    def test_lock_is_repaired_from_the_indexes_of_both(self) -> None:
+        self.take_and_stop()
+        for url in self.urls:
+            self.assertRegex(self.expect(self.redlock("probe", url), 0).stdout, "votes$")
+        self.empty_first_node()
+        self.agent()
+        support.eventually(lambda: self.ttls()[0] > HOUR_MS / 2, "the lock is repaired")
+
+
+class OnSQLite(LongLockTest):
+    count = 0
+    databases = ("sqlite",)
+
+    def query(self, statement: str) -> list[object]:
+        with closing(sqlite3.connect(self.urls[0].removeprefix("sqlite:"), isolation_level=None)) as database:
+            return database.execute(statement).fetchall()
+
+    def test_audit_writes_a_lock_only_if_it_was_trimmed(self) -> None:
+        self.take_and_stop()
+        self.query("DELETE FROM redlock_notes WHERE token LIKE 'long1:%'")  # so that nobody renews it
+        before = self.query("SELECT version FROM redlock_locks")
+        self.agent()
+        for _ in range(3):
+            self.query("DELETE FROM redlock_notes WHERE token = 'running'")
+            support.eventually(lambda: self.query("SELECT 1 FROM redlock_notes WHERE token = 'running'"), "an audit")
+        self.assertEqual(self.query("SELECT version FROM redlock_locks"), before)
+        self.query(f"UPDATE redlock_locks SET expires = {int(time.time() * 1000) + 3000}")
+        support.eventually(lambda: self.ttls()[0] > HOUR_MS / 2, "the lock has its lifetime again")
+
+
+if __name__ == "__main__":
+    support.main()
