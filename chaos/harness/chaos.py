@@ -15,8 +15,9 @@ class Chaos:
         self.deployment, self.nodes, self.workers, self.poller = deployment, nodes, workers, poller
         self.settings = settings
         self.seed = settings.seed
+        self.programs = programs
         self.proxy_program = programs["chaos_proxy"]
-        self.events = None
+        self.folder = self.events = None
         self.problems = []
         self.faults = 0
         self.grants = None  # returns how many locks the series has granted so far
@@ -31,6 +32,7 @@ class Chaos:
         return time.time_ns() // 1000
 
     def begin_series(self, folder: Path):
+        self.folder = folder
         self.events = Events(folder / "events" / "harness.jsonl")
         self.problems, self.faults = [], 0
 

@@ -107,6 +107,11 @@ class Program:
         self._process.kill()
         return await self._process.wait()
 
+    async def terminate(self) -> None:
+        if self.code is None:
+            self._process.terminate()
+        await self._process.wait()
+
     def freeze(self):
         os.kill(self._process.pid, signal.SIGSTOP)
 

@@ -5,6 +5,7 @@ from .child import Failed
 
 PLACES = {"redlock": "src/cli/redlock", "chaos_proxy": "chaos/chaos_proxy", "chaos_worker": "chaos/worker/chaos_worker",
           "chaos_judge": "chaos/judge/chaos_judge", "clock_shim": "tests/support/libclock_shim.so",
+          "clock_rate_shim": "chaos/libclock_rate_shim.so",
           "chaos_worker_no_drift": "chaos/worker/chaos_worker_no_drift",
           "chaos_worker_q_minus_1": "chaos/worker/chaos_worker_q_minus_1"}
 

@@ -13,12 +13,14 @@ from .cluster.slots import ONLY_TAG, start_slots, stop_slots
 from .nodes.database_node import DatabaseNode
 from .faults.database import DATABASE_SCENARIOS, OF_A_FILE, OF_A_SERVER
 from .names import NAME_SCENARIOS
+from .operations.scenarios import ISOLATION_SCENARIOS
 from .sentinels import SENTINEL_SCENARIOS
 from .scenarios import CONTROLS, LONG_ONLY, SCENARIOS
+from .settings import Settings
 from .side_by_side import checks, complaints, judged, read_history, table
 
 EVERY_SCENARIO = {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS, **DATABASE_SCENARIOS,
-                  **CLUSTER_SCENARIOS}
+                  **CLUSTER_SCENARIOS, **ISOLATION_SCENARIOS}
 MEMORY = ["all-empty", "flushall", "rolling-fast", "restart-empty-two", "restart-old"]
 # Clients hold their locks for longer than usual, so that more leases are held when a node loses its data.
 HOLDING = ["--hold-max", "300ms", "--long-percent", "10"]
@@ -55,6 +57,7 @@ class Series:
     adapter_options: str = ""  # words to add to the adapter's command
     agents: int = 0          # how many of the two agents each client knows; 0: no agents run
     old_agents: bool = False  # the agents are of the version that --old names
+    max_ttl_s: float = Settings.max_ttl_s
     ttls: tuple = (1,)       # the client processes take turns with these multiples of the usual ttl
     # For each client process: its number of threads, and how often a thread uses its own lock, in percent. Empty: the
     # values of settings.py.
@@ -67,6 +70,9 @@ ALL = [
            sentinels=True),
     Series("names", "guarded and fenced, with a name server that hangs, fails and changes its answers", "clean",
            list(NAME_SCENARIOS), names=True),
+    # With this max_ttl, clients verify a node several times while it settles, as they do with the default.
+    Series("isolation", "misconfigured clients, one bad node, and an operator who follows the runbook", "clean",
+           list(ISOLATION_SCENARIOS), max_ttl_s=4.0, workers=[(1, 100), (4, 10), (4, 10)]),
     # A lock of the usual ttl, which is max_ttl, is one that the agent must renew. So half of that is tried too.
     Series("agent", "strings, hashes and sorted sets through two agents, fenced, every fault", "clean",
            [*SCENARIOS, *AGENT_SCENARIOS], adapter="redis-py", adapter_options="mixed", agents=2, ttls=(0.5, 1),
@@ -130,6 +136,7 @@ class Runner:
         c.begin_series(folder)
         c.grants = lambda: self.terminal.count(folder)
         c.reseed(series.id, "workers")
+        c.settings.max_ttl_s = series.max_ttl_s
         nodes = c.nodes
         if series.single:
             c.use_nodes(nodes[:1])
@@ -151,7 +158,7 @@ class Runner:
             ended = await c.workers.finish()
             for fault in ended:
                 c.problem(fault)
-        await asyncio.sleep(c.settings.ttl_s * (2 if series.agents else 1.1))  # an agent's keys may expire late
+        await asyncio.sleep(c.settings.max_ttl_s * (2 if series.agents else 1.1))  # an agent's keys may expire late
         await self.look_for_keys(used)
         await c.workers.end_agents()
         await c.poller.stop()

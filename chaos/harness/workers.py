@@ -11,7 +11,8 @@ from .names import HOME, name_of
 class Worker(Program):
     def __init__(self, number, door, argv, folder):
         name = f"w{number}"
-        super().__init__(name, door, [*argv, "--id", name, "--events", folder / "events" / f"{name}.jsonl"], folder)
+        self.events = folder / "events" / f"{name}.jsonl"
+        super().__init__(name, door, [*argv, "--id", name, "--events", self.events], folder)
         self.env = {"REDLOCK_COMMANDS": str(folder / "commands" / f"{name}.jsonl")}
 
     async def finish(self, timeout):
@@ -83,21 +84,25 @@ class Workers:
         known = (await output([self._programs["chaos_worker_old"], "--help"])).split()
         return options if all(word in known for word in options if word.startswith("--")) else []
 
-    async def _start(self, door):
+    def next_number(self) -> int:
         self._count += 1
+        return self._count
+
+    async def _start(self, door):
+        number = self.next_number()
         s, plan = self._settings, self._plan
         threads, own_percent = self._sizes[door]
         ttl_s = s.ttl_s * plan.ttls[door % len(plan.ttls)]
         old = plan.old and door % 2 == 1
         argv = [self._programs["chaos_worker_old" if old else plan.worker], "--nodes", self._servers(door), "--threads", threads,
                 "--names", ",".join(s.names), "--ttl", f"{round(ttl_s * 1000)}ms",
-                "--max-ttl", f"{round(s.max_ttl_s * 1000)}ms", "--seed", f"{s.seed * 1000 + self._count}",
+                "--max-ttl", f"{round(s.max_ttl_s * 1000)}ms", "--seed", f"{s.seed * 1000 + number}",
                 "--register", f"redis://{self._registers.address}", "--own-percent", own_percent,
                 "--deployment", "chaos",
                 *([] if plan.slots else ["--grace", f"{round(s.grace_s * 1000)}ms"]),  # a cluster needs the default
                 *plan.worker_options, *(self._old_options if old else plan.new_options),
                 *(["--adapter", f"{self.adapters[plan.adapter]} {plan.adapter_options}".strip()] if plan.adapter else [])]
-        worker = Worker(self._count, door, list(map(str, (self.names.wrapper if plan.names else []) + argv)), self._folder)
+        worker = Worker(number, door, list(map(str, (self.names.wrapper if plan.names else []) + argv)), self._folder)
         if plan.old:
             self._events.write("version", w=worker.id, version="old" if old else "new")
         await worker.start()

@@ -1,0 +1,1 @@
+"""Misconfigured clients and nodes, and an operator who follows the runbook."""
