@@ -56,7 +56,7 @@ class Series:
     alike: bool = True       # both versions must get locks as often and as soon
     adapter_options: str = ""  # words to add to the adapter's command
     agents: int = 0          # how many of the two agents each client knows; 0: no agents run
-    old_agents: bool = False  # the agents are of the version that --old names
+    old_agents: int = 0      # so many of the agents are of the version that --old names
     max_ttl_s: float = Settings.max_ttl_s
     ttls: tuple = (1,)       # the client processes take turns with these multiples of the usual ttl
     # For each client process: its number of threads, and how often a thread uses its own lock, in percent. Empty: the
@@ -86,7 +86,7 @@ ALL = [
     # The agent of 0.2.0 refuses a lock of max_ttl. After a slow answer it stops asking the nodes, so that faults of the
     # network would have no proof.
     Series("agent-old", "redis-py through two agents of 0.2.0, which refuse free locks", "broken", ["busy"], rounds=4,
-           adapter="redis-py", agents=2, old_agents=True, ttls=(0.5,), **THROUGH_AGENTS),
+           adapter="redis-py", agents=2, old_agents=2, ttls=(0.5,), **THROUGH_AGENTS),
     *(Series(kind, f"a table in {name}: crashes, promotion, restored backup, changed durability, cut connections", "clean",
              OF_A_SERVER, database=kind, near=True, worker_options=HOLDING)
       for kind, name in (("postgresql", "PostgreSQL"), ("mariadb", "MariaDB"), ("mysql", "MySQL"))),
@@ -116,6 +116,9 @@ ALL = [
     Series("shared", "readers and permits, beside a version that may know neither", "clean",
            ["two-down", "restart-empty-two", "flushall", "stop-long", "client-killed"], old=True, alike=False,
            workers=[(8, 10)] * 4, worker_options=["--wait-max", "60s"], new_options=["--share-percent", "70"]),
+    Series("agents-old-and-new", "strings, hashes and sorted sets through one agent of each version", "clean",
+           ["two-down", "restart-empty-two", "flushall", "stop-long", *AGENT_SCENARIOS], adapter="redis-py",
+           adapter_options="mixed", agents=2, old_agents=1, ttls=(0.5, 1), workers=THROUGH_AGENTS["workers"]),
 ]
 
 

@@ -61,7 +61,8 @@ class Workers:
         s = self._settings
         (self._folder / "commands").mkdir()
         for door in DOORS:
-            argv = [self._programs["redlock_old" if self._plan.old_agents else "redlock"], "--nodes", self.urls(door),
+            old = len(self.agents) < self._plan.old_agents
+            argv = [self._programs["redlock_old" if old else "redlock"], "--nodes", self.urls(door),
                     "--max-ttl", f"{round(s.max_ttl_s * 1000)}ms", "--deployment", "chaos",
                     "--guard-grace", f"{round(s.grace_s * 1000)}ms"]
             self.agents.append(Agent(door, argv, self._folder))

@@ -33,7 +33,12 @@ file(GLOB consumer tests/package/consumer/main.cpp tests/*/package/consumer/main
 add_executable(consumer ${consumer})
 target_link_libraries(consumer PRIVATE redlock::testing redlock::prometheus)
 include(cmake/RedlockTests.cmake OPTIONAL)
+# From 0.3 on, the tests of a folder can be compiled together, in a third of the time.
+if(RELEASED VERSION_GREATER_EQUAL 0.3)
+  set(CMAKE_UNITY_BUILD ON)
+endif()
 add_subdirectory(tests)
+set(CMAKE_UNITY_BUILD OFF)
 add_subdirectory(examples)
 
 # Parsing these headers takes longer than compiling most tests. Examples do without, so they still show whether the
@@ -62,6 +67,10 @@ function(keep_public target has_tests)
   if(kept)
     set_property(TARGET ${target} PROPERTY SOURCES ${kept})
   endif()
+  # Only tests of inner layers define wrappers, which cannot intercept the calls of a shared library anyway.
+  get_property(link_options TARGET ${target} PROPERTY LINK_OPTIONS)
+  list(FILTER link_options EXCLUDE REGEX "--wrap=")
+  set_property(TARGET ${target} PROPERTY LINK_OPTIONS ${link_options})
   get_target_property(libraries ${target} LINK_LIBRARIES)
   foreach(library IN LISTS libraries)
     if(library MATCHES "^redlock(_[a-z]+)?$" AND NOT TARGET ${library})

@@ -62,6 +62,13 @@ ADAPTATIONS = {
     "9174648": [
         # A long lock's keys have their full lifetime now, so no renewal raises it.
         ("agent/test_stores.py", "return lives[-1] > min(lives) + 1000", "return lives[-1] > 500_000"),
+        # Clients now repair a stray mark while its node settles. Only afterwards are they refused until `init --heal`.
+        (
+            "tests/program/cli/test_operating.py",
+            '        refusals = (self.redlock("run"',
+            '        eventually(lambda: not node.command("EXISTS", "redlock:settling"), "the node has settled")\n'
+            '        refusals = (self.redlock("run"',
+        ),
     ],
 }
 

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import sys
+import time
 from collections.abc import Iterator
-from contextlib import closing, contextmanager
+from contextlib import ExitStack, closing, contextmanager
+from dataclasses import replace
 
 from clients import Client, require
 from stores import Store
@@ -13,6 +15,13 @@ from versions import ROOT
 sys.path.append(str(ROOT / "tests/program/agent"))
 import agent_client  # noqa: E402
 from agent_client import EXTEND, RELEASE  # noqa: E402
+
+MAX_TTL_S = 30  # the default
+# A reentrant lock in a hash, as Redisson takes it. Returns how often the owner holds it.
+REENTER = """if redis.call('exists', KEYS[1]) == 1 and redis.call('hexists', KEYS[1], ARGV[1]) == 0 then return 0 end
+local count = redis.call('hincrby', KEYS[1], ARGV[1], 1)
+redis.call('pexpire', KEYS[1], 25000)
+return count"""
 
 
 class Agent:
@@ -51,3 +60,35 @@ def agents_continue_each_other(_: Store, first: Client, second: Client) -> None:
             other.answers(1, "EVAL", RELEASE, "1", name, value)
             giver.answers(0, "EVAL", EXTEND, "1", name, value, "28000")
             second.take(name)
+
+
+def agents_share_records(_: Store, first: Client, second: Client) -> None:
+    with agent_of(first) as giver, agent_of(second) as other:
+        for count, agent in enumerate((giver, other, giver, other), 1):
+            agent.answers(count, "EVAL", REENTER, "1", "hash", "me")
+            agent.answers(0, "EVAL", REENTER, "1", "hash", "you")
+        for name, expiry in (("one-hour", ["EX", "3600"]), ("no-expiry", [])):
+            giver.answers("OK", "SET", name, "me", "NX", *expiry)
+            other.answers(None, "SET", name, "you", "NX", *expiry)
+            other.answers(1, "EVAL", EXTEND, "1", name, "me", "7200000")
+            giver.answers(1, "EVAL", RELEASE, "1", name, "me")
+            second.take(name)
+
+
+def long_locks_outlive_their_agent(_: Store, *clients: Client) -> None:
+    """An upgrade and a downgrade. To wait only once, both run at the same time, under different prefixes."""
+    locks = {"one-hour": ["EX", "3600"], "no-expiry": []}
+    with ExitStack() as running:
+        successors = []
+        for before, after in (clients, clients[::-1]):
+            prefix = ("--prefix", f"from-{before.version}:")
+            with agent_of(replace(before, options=prefix)) as agent:
+                for name, expiry in locks.items():
+                    agent.answers("OK", "SET", name, "me", "NX", *expiry)
+            successors.append(running.enter_context(agent_of(replace(after, options=prefix))))
+        time.sleep(1.1 * MAX_TTL_S)
+        for agent in successors:
+            for name in locks:
+                agent.answers(None, "SET", name, "you", "NX", "EX", "10")
+                agent.answers(1, "EVAL", RELEASE, "1", name, "me")
+                agent.answers("OK", "SET", name, "you", "NX", "EX", "10")

@@ -1,4 +1,4 @@
-"""Lets the released program and today's use the same locks, in real databases and in Redis.
+"""Lets the released program and today's use the same locks, in real databases, in Redis and in a Redis Cluster.
 
 Each version in turn makes the tables and stores locks, which the other one must respect, show and continue, also
 through their agents. Then both contend for one lock while the server restarts. No check is ever repeated.
@@ -15,14 +15,13 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import replace
 from pathlib import Path
 
-from agents import agents_continue_each_other
+from agents import agents_continue_each_other, agents_share_records, long_locks_outlive_their_agent
 from clients import Broken, Client, require, wait_until
 from crowd import DURING_OUTAGE, Crowd
 from differences import Difference, report
 from stores import STORES, Missing, Store
-from versions import existing, intended_list, is_at_least, parser_for
+from versions import FORMAT_3, existing, intended_list, is_at_least, parser_for
 
-SINCE = "1bb6698"  # the first version with databases
 HAND_OVERS = 10  # in each direction, before the restart and after it
 Check = Callable[[Store, Client, Client], None]
 
@@ -142,10 +141,13 @@ def control_has_two_holders(store: Store, one: Client, other: Client) -> None:
     require(crowd.history().faults(), "the check found no fault")
 
 
-def differences(name: str, store: Store, programs: dict[str, Path]) -> Iterator[Difference]:
+def differences(name: str, store: Store, programs: dict[str, Path], released: str) -> Iterator[Difference]:
     each_way: list[Check] = [tables_are_accepted, lock_is_respected_and_shown, shares_are_respected_and_shown, waiters_are_served]
     each_way += [agents_continue_each_other]
     together: list[Check] = [contention_is_safe, control_has_two_holders]
+    if is_at_least(released, FORMAT_3):
+        each_way += [agents_share_records]
+        together += [long_locks_outlive_their_agent]
     if store.has_server:
         each_way += [documented_rights_are_enough, session_waiters_are_served, lock_survives_a_restart]
         together += [session_contention_is_safe]
@@ -171,12 +173,13 @@ def main() -> int:
     options = parser.parse_args()
     if unknown := set(options.store) - set(STORES):
         parser.error(f"no such store: {', '.join(sorted(unknown))}")
-    if not is_at_least(options.version, SINCE):
+    known = [name for name, kind in STORES.items() if is_at_least(options.version, kind.since)]
+    if not known:
         print("this version has no databases")
         return 0
 
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # so that servers end and folders are deleted
-    names = [name for name in options.store or STORES if not (options.short and STORES[name].has_server)]
+    names = [name for name in options.store or known if not (options.short and STORES[name].has_server)]
     found: list[Difference] = []
     for name in names:
         try:
@@ -184,10 +187,10 @@ def main() -> int:
                 store = STORES[name](Path(folder))
                 stack.callback(store.end)
                 store.start()
-                found += differences(name, store, {"old": options.old, "new": options.new})
+                found += differences(name, store, {"old": options.old, "new": options.new}, options.version)
         except Missing as missing:
             found.append(Difference(f"{name}: the server does not work", str(missing)))
-    return report("databases", found, intended_list(options.version), whole=len(names) == len(STORES))
+    return report("databases", found, intended_list(options.version), whole=len(names) == len(known))
 
 
 if __name__ == "__main__":

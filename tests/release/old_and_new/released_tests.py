@@ -25,8 +25,10 @@ from mistakes import released_module
 from versions import among_tests, existing, intended_list, parser_for
 
 # test_pages checks documents, not the program. test_clients installs packages from registries, and today's copy of it
-# runs the same clients.
-LEFT_OUT = ("test_pages", "test_clients")
+# runs the same clients. test_registry and test_timed check only the support code of the tests.
+LEFT_OUT = ("test_pages", "test_clients", "test_registry", "test_timed")
+# test_names has a name server in a network namespace. It enters that by itself only if it is the main program.
+OWN_NETWORK = ("unshare", "--map-root-user", "--net", "--mount", "env", "REDLOCK_TEST_IN_OWN_NETWORK=1")
 LIMIT = 900  # seconds for a file of tests
 
 
@@ -98,9 +100,15 @@ def failures(file: Path, options: argparse.Namespace, only: Sequence[str]) -> li
     """Runs one file of tests, or only some of its tests, in another process."""
     words = [sys.executable, "-B", __file__, "--version", options.version, "--released", options.released,
              "--new", options.new, "--module", file, *only]
+    if file.stem == "test_names":
+        if subprocess.run([*OWN_NETWORK, "true"], check=False).returncode != 0:
+            print(f"SKIPPED: {file.stem}, which needs a network namespace", flush=True)
+            return []
+        words = [*OWN_NETWORK, *words]
     with tempfile.TemporaryDirectory(prefix="redlock-clients-") as unused:
         env = {**os.environ, "REDLOCK_PROGRAM": str(options.new / "src/cli/redlock"), "REDLOCK_CLIENTS_DIR": unused,
                "REDLOCK_TEST_AS_ROOT": str(options.new / "tests/program/as_root"),
+               "REDLOCK_TEST_IN_A_PROCESS": str(options.new / "tests/support/in_a_process"), "REDLOCK_TEST_SANITIZER": "",
                "REDLOCK_TEST_CLOCK_SHIM": str(options.new / "tests/support/libclock_shim.so")}
         try:
             done = subprocess.run(words, env=env, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace",
@@ -122,7 +130,7 @@ def main() -> int:
     parser = parser_for(__doc__)
     parser.add_argument("--new", type=existing, required=True, help="today's build folder")
     parser.add_argument("--module", type=existing, help="run this file in this process; names are then those of its tests")
-    parser.add_argument("names", nargs="*", help="names of files, such as test_run (default: all)")
+    parser.add_argument("names", nargs="*", help="names of files, such as run/test_run (default: all)")
     options = parser.parse_args()
     if options.module:
         return run_module(options.module, options)
@@ -130,7 +138,8 @@ def main() -> int:
     # Imported late: the released tests must find their own package `shared`, not today's.
     from stalls import run_all  # pylint: disable=import-outside-toplevel
     files = [file for folder in ("cli", "run", "agent") for file in sorted((options.released / "tests").rglob(f"{folder}/test_*.py"))]
-    jobs = {file.stem: functools.partial(failures, file, options) for file in files if file.stem not in LEFT_OUT}
+    jobs = {f"{file.parent.name}/{file.stem}": functools.partial(failures, file, options)
+            for file in files if file.stem not in LEFT_OUT}
     if unknown := set(options.names) - set(jobs):
         parser.error(f"no such file of tests: {', '.join(sorted(unknown))}")
     listed = intended_list(options.version)

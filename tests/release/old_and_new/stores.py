@@ -4,18 +4,20 @@ from __future__ import annotations
 
 import os
 import sys
+from contextlib import ExitStack
 from pathlib import Path
 
-from versions import ROOT
+from versions import FORMAT_3, ROOT
 
 # support.py from tests/program/cli starts the masters. It requires this variable, but nothing here uses its value.
 os.environ.setdefault("REDLOCK_PROGRAM", "redlock")
-sys.path += [str(ROOT / "examples/order_service"), str(ROOT / "tests/program/cli")]
+sys.path += [str(ROOT / "examples/order_service"), str(ROOT / "tests/program/cli"), str(ROOT / "scripts")]
 from proof.databases import PASSWORD  # noqa: E402
 from proof.lock_table import LockTable  # noqa: E402
 from proof.mariadb import MariaDB  # noqa: E402
 from proof.postgresql import PostgreSQL  # noqa: E402
 from proof.processes import Missing  # noqa: E402
+from shared import redis_cluster  # noqa: E402
 from support import Cluster, environment  # noqa: E402
 
 __all__ = ["STORES", "Missing", "Store", "environment"]
@@ -25,6 +27,7 @@ class Store:
     """A place for locks. Its files are in a folder that the caller deletes."""
 
     has_server = False  # a database server: it can be restarted, and has session locks
+    since = "1bb6698"  # the first version that is checked with this store
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -140,9 +143,33 @@ class RedisStore(Store):
         self.cluster = None
 
 
+class ClusterStore(Store):
+    """Three slots on three masters of a Redis Cluster."""
+
+    since = FORMAT_3
+
+    def __init__(self, folder: Path) -> None:
+        super().__init__(folder)
+        self._cluster, self._running = redis_cluster.Cluster(place=folder), ExitStack()
+
+    def start(self) -> None:
+        self._running.enter_context(self._cluster)
+
+    def nodes(self) -> str:
+        return ",".join(map(self._cluster.url, self._cluster.tags()))
+
+    def empty(self) -> None:
+        for master in self._cluster.masters():
+            master.call("FLUSHALL")
+
+    def end(self) -> None:
+        self._running.close()
+
+
 STORES: dict[str, type[Store]] = {
     "postgresql": PostgreSQLStore,
     "mariadb": MariaDBStore,
     "sqlite": SQLiteStore,
     "redis": RedisStore,
+    "cluster": ClusterStore,
 }
