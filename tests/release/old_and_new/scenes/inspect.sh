@@ -16,10 +16,10 @@ nowhere a
 redlock --json break --yes a
 redlock break -y a
 redlock -q break --yes a
-quietly redlock acquire --ttl 1s a
+quietly redlock acquire --ttl 5s a
 everywhere a
 redlock --json break --yes a
-quietly redlock acquire --ttl 2s a
+quietly redlock acquire --ttl 5s a
 everywhere a
 redlock break --yes a
 quietly redlock acquire --ttl 30s a
