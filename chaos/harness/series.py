@@ -13,6 +13,7 @@ from .cluster.slots import ONLY_TAG, start_slots, stop_slots
 from .nodes.database_node import DatabaseNode
 from .faults.database import DATABASE_SCENARIOS, OF_A_FILE, OF_A_SERVER
 from .names import NAME_SCENARIOS
+from .operations.rollout import ROLLOUT_SCENARIOS
 from .operations.scenarios import ISOLATION_SCENARIOS
 from .sentinels import SENTINEL_SCENARIOS
 from .scenarios import CONTROLS, LONG_ONLY, SCENARIOS
@@ -20,7 +21,7 @@ from .settings import Settings
 from .side_by_side import checks, complaints, judged, read_history, table
 
 EVERY_SCENARIO = {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS, **DATABASE_SCENARIOS,
-                  **CLUSTER_SCENARIOS, **ISOLATION_SCENARIOS}
+                  **CLUSTER_SCENARIOS, **ISOLATION_SCENARIOS, **ROLLOUT_SCENARIOS}
 MEMORY = ["all-empty", "flushall", "rolling-fast", "restart-empty-two", "restart-old"]
 # Clients hold their locks for longer than usual, so that more leases are held when a node loses its data.
 HOLDING = ["--hold-max", "300ms", "--long-percent", "10"]
@@ -44,7 +45,7 @@ class Series:
     rounds: int = 1
     worker: str = "chaos_worker"
     worker_options: list = field(default_factory=list)
-    single: bool = False     # one node instead of five
+    nodes: int = 5
     database: str = ""       # the only node is a database of this kind (database_servers.py)
     slots: int = 0           # the nodes are so many slots of a Redis Cluster; several must grant locks all the time
     adapter: str = ""        # the folder in chaos/adapters of another client
@@ -83,6 +84,9 @@ ALL = [
     Series("agent-npm", "the npm package redlock through two agents, which are killed and stopped", "clean",
            [*MEMORY, "stop-long", "partition-client-majority", *AGENT_SCENARIOS], adapter="npm-redlock", agents=1,
            ttls=(0.5, 1), **THROUGH_AGENTS),
+    *(Series(f"rollout-{word}", f"a rolling restart of {word} hosts, whose agents hold ten-minute locks", "clean",
+             ["rollout-empty", other], nodes=count, max_ttl_s=12.0, workers=[(1, 100)])
+      for word, count, other in (("three", 3, "rollout-kept"), ("five", 5, "rollout-one-down"))),
     # The agent of 0.2.0 refuses a lock of max_ttl. After a slow answer it stops asking the nodes, so that faults of the
     # network would have no proof.
     Series("agent-old", "redis-py through two agents of 0.2.0, which refuse free locks", "broken", ["busy"], rounds=4,
@@ -102,7 +106,7 @@ ALL = [
            guard=False, rounds=12, database="postgresql", near=True, worker_options=PLAIN),
     Series("plain-memory", "plain Redlock, nodes lose their memory", "overlaps", MEMORY, guard=False, rounds=12, worker_options=PLAIN),
     Series("plain-one-node", "plain, on one node that fails over to a stale replica", "overlaps", ["failover-stale"],
-           guard=False, rounds=12, worker_options=PLAIN, single=True),
+           guard=False, rounds=12, worker_options=PLAIN, nodes=1),
     Series("broken-quorum", "a client to which one vote less than a majority is enough", "overlaps", ["busy"],
            rounds=6, worker="chaos_worker_q_minus_1"),
     Series("broken-drift", "a client that allows for no drift of clocks", "overlaps", ["fast-clocks"], guard=False,
@@ -141,8 +145,7 @@ class Runner:
         c.reseed(series.id, "workers")
         c.settings.max_ttl_s = series.max_ttl_s
         nodes = c.nodes
-        if series.single:
-            c.use_nodes(nodes[:1])
+        c.use_nodes(nodes[:series.nodes])
         if series.database:
             c.use_nodes([await DatabaseNode.start(self.databases[series.id], self.programs, c.settings)])
         if series.slots:
