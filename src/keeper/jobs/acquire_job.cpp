@@ -156,11 +156,24 @@ void AcquireJob::send_withdrawal() {
 void AcquireJob::complete(const Round& withdrawal) {
   const Token token = withdrawal.request.token;
   const bool was_seen = !(withdrawal.owned_by(token) & withdrawal.with(kSeen)).empty();
+  if (value_.is_long() && !was_seen) return reclaim(token);
   if (!was_seen || core::passed(core::vote_end(first_sent_, key_life_), nodes_.now()))
     return fail(kMayBeTaken);
   std::exchange(withdrawal_, nullptr)->stop();
   is_seen_ = is_repeated_ = true;
   send(token);
+}
+
+// A read may have lengthened the take under an epoch of its own. Then the lock is our client's, and an error would
+// leave it held by nobody for its whole lifetime.
+void AcquireJob::reclaim(Token token) {
+  withdrawal_.reset();
+  const auto done = [this](expected<Outcome, std::string> written) {
+    if (!written || !written->made) return fail(kMayBeTaken);
+    written->change = value_.id();
+    answer(*written);
+  };
+  include(std::make_shared<RepairJob>(lock_, RepairJob::Aim::lengthen, token, done));
 }
 
 void AcquireJob::answer(Outcome outcome) {

@@ -31,6 +31,7 @@ class AcquireJob final : public Job {
   void withdraw(std::function<void()> withdrawn);
   void send_withdrawal();
   void complete(const Round& withdrawal);
+  void reclaim(Token token);
   void answer(Outcome outcome);
   bool ask_again() override;
   void fail(std::string error) override;

@@ -1,7 +1,7 @@
 // The agent's state for one lock: the jobs that wait for their turn, and the agent's latest write if no other agent
 // is known to have written since. Between jobs, this class sets the key again on nodes that lack it, and renews a
 // *long lock*, which is one that lasts longer than max_ttl. Its keys do not depend on that: a renewal only keeps the
-// agent's lease, which allows quick repairs, and undoes the trimming by clients of version 0.3.
+// agent's lease, which allows quick repairs, and restores keys that clients of version 0.3 have trimmed.
 #pragma once
 
 #include <algorithm>

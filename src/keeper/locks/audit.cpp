@@ -7,7 +7,7 @@
 namespace redlock::keeper {
 namespace {
 
-// The pause after a page, for each of its entries. A node needs about 5 us to list one.
+// The pause after a page, for each of its entries. With the slow one, an agent costs a node under 1 % of a core.
 constexpr Micros kSlowPause{2000};
 constexpr Micros kFastPause{100};
 // So a node that has lost its data is visited several times while it settles.
@@ -22,6 +22,16 @@ core::IndexPages pages_of(const Round& round) {
     pages.push_back(answer.reply.kind == core::ReplyKind::granted ? core::read_index(answer.text)
                                                                   : std::nullopt);
   return pages;
+}
+
+std::size_t most_entries(const core::IndexPages& pages) {
+  std::size_t entries = 0;
+  for (const auto& page : pages) entries = std::max(entries, page ? page->entries.size() : 0);
+  return entries;
+}
+
+bool is_answered(const core::IndexPages& pages) {
+  return std::ranges::any_of(pages, [](const auto& page) { return page.has_value(); });
 }
 
 }  // namespace
@@ -59,6 +69,7 @@ void Audit::on_page(Step step) {
   const core::IndexPages pages = pages_of(*round);
   // The round stays in memory until a node that hangs has answered.
   for (Answer& answer : round->answers) std::string().swap(answer.text);
+  if (step == Step::find) estimate_total(pages);
   const auto before = std::exchange(defects_, core::find_defects(pages, nodes_.config().max_ttl));
   std::erase_if(defects_, [&](const core::Defect& defect) {
     const bool is_new =
@@ -80,22 +91,22 @@ void Audit::repair() {
   batch_.run(std::move(tasks), [this] { read_page(Step::verify); });
 }
 
-void Audit::next_page(const core::IndexPages& pages) {
-  std::size_t entries = 0;
-  for (const auto& page : pages) entries = std::max(entries, page ? page->entries.size() : 0);
-  const bool is_answered = std::ranges::any_of(pages, [](const auto& page) { return page.has_value(); });
+void Audit::estimate_total(const core::IndexPages& pages) {
   const bool overflows = std::ranges::any_of(pages, [](const auto& page) { return page && page->overflows; });
-  if (is_answered && !overflows) {
-    std::size_t& estimate = context_.stored_long_locks;
-    const std::size_t sample = entries * cursor_.pages();
-    const std::size_t weight =
-        sample > 2 * estimate ? 1 : std::min<std::size_t>(cursor_.pages(), kPagesInEstimate);
-    estimate = (estimate * (weight - 1) + sample) / weight;
-  }
+  if (overflows || !is_answered(pages)) return;
+  std::size_t& estimate = context_.stored_long_locks;
+  const std::size_t sample = most_entries(pages) * cursor_.pages();
+  const std::size_t weight =
+      sample > 2 * estimate ? 1 : std::min<std::size_t>(cursor_.pages(), kPagesInEstimate);
+  estimate = (estimate * (weight - 1) + sample) / weight;
+}
+
+void Audit::next_page(const core::IndexPages& pages) {
+  const std::size_t entries = most_entries(pages);
   const Instant now = nodes_.now();
   const Micros min_pass = Micros{nodes_.config().max_ttl} / kMaxPassesInMaxTtl;
   Instant next = now + (fast_passes_ > 0 ? kFastPause : kSlowPause) * static_cast<std::int64_t>(entries);
-  if (!is_answered) {
+  if (!is_answered(pages)) {
     next = now + min_pass;
   } else if (cursor_.advance(pages)) {
     next = pass_began_ = core::later(next, pass_began_ + min_pass, now);

@@ -30,6 +30,7 @@ class Audit {
 
   void read_page(Step step);
   void on_page(Step step);
+  void estimate_total(const core::IndexPages& pages);
   void repair();
   void next_page(const core::IndexPages& pages);
 

@@ -64,8 +64,10 @@ struct Search {
       std::puts(done.faults.front().c_str());
       return false;
     }
+    // A play with an audit has twice as many steps, so its damage counts as one of the deviations.
+    const std::size_t used = deviations.size() + (play.damage == Damage::none ? 0 : 1);
     for (std::size_t step = deviations.empty() ? 0 : deviations.back().step + 1;
-         step < done.steps && deviations.size() < most; ++step)
+         step < done.steps && used < most; ++step)
       for (int kind = 0; kind < Deviation::kKinds; ++kind) {
         deviations.push_back({step, static_cast<Deviation::Kind>(kind)});
         if (!explore(play, deviations)) return false;

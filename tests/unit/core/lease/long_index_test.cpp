@@ -1,3 +1,4 @@
+// The format of the index of long locks, the comparison of the nodes' pages, and the order of a pass.
 #include "core/lease/long_index.h"
 
 #include <gtest/gtest.h>
