@@ -314,8 +314,9 @@ void QueueWait::on_split_votes(Instant now) {
   const bool too_long = passed(*too_few_ + kTooLong, now);
   // Another client has the lock, so we are probably next: keep our votes for up to 2 s. For permits, the
   // nodes report only that all permits are taken. Each permit may still lack a holder with a majority, so the
-  // checks below decide.
-  if (somebody_has_it(now) && !has_permits(setup_.sharing)) {
+  // checks below decide. They also do if the majority includes nodes without a vote, since its owner may still wait.
+  const NodeSet voting = others() - votes_.tally().unknown();
+  if (view_.somebody_has(quorum(), voting, heartbeats_[1].round, now) && !has_permits(setup_.sharing)) {
     if (too_long) outcome_ = Outcome::withdraw;
     return;
   }

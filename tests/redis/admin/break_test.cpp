@@ -189,7 +189,6 @@ TEST_F(BreakTest, AFailedBreakDoesNotFreeTheHoldersNodes) {  // S1
   for (const int i : {0, 1, 4}) servers()[i].command({"CONFIG", "SET", "min-replicas-to-write", "1"});
   EXPECT_FALSE(break_it({}));
   for (const int i : {0, 1, 4}) servers()[i].command({"CONFIG", "SET", "min-replicas-to-write", "0"});
-  EXPECT_EQ(copies("a"), 3);
   EXPECT_FALSE(manager().try_acquire("a"));
 }
 

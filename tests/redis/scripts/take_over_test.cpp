@@ -144,12 +144,12 @@ TEST_F(ServerTakeOver, UnexpectedRepliesAreProtocolErrors) {
   wire_.command({"DISCARD"});
   Value value;
   value.type = Value::Type::array;
-  for (const std::int64_t status : {0, 1, 2}) {
+  for (const std::int64_t status : {0, 1, 2, 3}) {
     value.items.assign(4, Value{});
     value.items[0].type = value.items[3].type = Value::Type::integer;
     value.items[1].type = value.items[2].type = Value::Type::bulk;
     value.items[0].integer = status;
-    EXPECT_EQ(read_take_over(value).cause, status == 2 ? Cause::protocol : Cause::none);
+    EXPECT_EQ(read_take_over(value).cause, status == 3 ? Cause::protocol : Cause::none);
     value.items[3].integer = -3;
     EXPECT_EQ(read_take_over(value).cause, Cause::protocol);
     value.items.pop_back();

@@ -39,6 +39,21 @@ TEST(QueueSplit, AMajorityOfKeysThatDoNotCountIsGivenUpAtOnce) {  // L5
   EXPECT_EQ(some.wait.outcome(), Outcome::back_off);
 }
 
+TEST(QueueSplit, AKeyOnASettlingNodeDoesNotMakeAnEarlierWaiterAHolder) {  // L5, I3
+  const Reply earlier = queued(4s, 5, 0, true);
+  Reply settling = earlier;
+  settling.counted = false;
+  settling.cause = Cause::settling;
+  WaitDriver driver(3);
+  for (Micros now = 1ms; now < 100ms && driver.wait.outcome() == Outcome::waiting; now += 25ms) {
+    driver.wake(now);
+    driver.reply(0, driver.wait.last_round(), test::granted(), now);
+    driver.reply(1, driver.wait.last_round(), earlier, now);
+    driver.reply(2, driver.wait.last_round(), settling, now);
+  }
+  EXPECT_EQ(driver.wait.outcome(), Outcome::give_back);
+}
+
 TEST(QueueSplit, TakesNoFreeKeyWhileSomebodyHasAMajority) {  // S3: the holder will set the free key again
   WaitDriver driver(3);
   EXPECT_TRUE(driver.last().take_free) << "no holder is known";
