@@ -140,9 +140,10 @@ void NodeGuard::on_clock_read(core::Node node, const core::Reading* reading) {
 }
 
 // An observer gets the state of each node every second, from its verification. So with an observer, the client
-// always counts as in use.
+// always counts as in use. So does a client that knows of a conflict: it sends no lock requests to that node, so only a
+// verification can show that the node was healed.
 void NodeGuard::on_timer(core::Instant now, bool in_use) {
-  guard_.on_wake(now, in_use || config_.observer != nullptr, commands_);
+  guard_.on_wake(now, in_use || config_.observer != nullptr || !marks_.conflicts().empty(), commands_);
 }
 
 // Expires the copies of the list of voting nodes that were read too long ago, as after the client was idle or

@@ -206,6 +206,39 @@ TEST_F(ClientGuardTest, ARefusedClientNeitherTrimsNorAsksForVotes) {  // I1
   EXPECT_FALSE(host.client->withheld(node_at(0), core::RemoveRequest{})) << "it still cleans up";
 }
 
+TEST_F(ClientGuardTest, ALateHandOverDoesNotHideThatANodeWasHealed) {  // I3
+  FakeHost queued{3, 10000, {true, {0, 30s, deployment}, 0ms}, core::waiter_of(1)};
+  for (int i = 0; i < 3; ++i) {
+    const auto found = verification(i);
+    queued.event([&](Client& client) {
+      client.on_identified(node_at(i), run_id(i));
+      client.on_verified(node_at(i), &found);
+      client.on_check(node_at(i), found.reading);
+    });
+  }
+  Caller a(queued);
+  a.acquire("x");
+  queued.finish_iteration();
+  for (int i = 0; i < 3; ++i) queued.answer(node_at(i), kHeld);
+  queued.finish_iteration();
+  const auto enter = queued.sent.back().as<core::EnterRequest>();
+  const auto earlier = reading(0);
+  auto foreign = verification(0);
+  foreign.reading.mark.settings.nodes = 1;
+  queued.event([&](Client& client) { client.on_verified(node_at(0), &foreign); });
+  queued.event([&](Client& client) {
+    client.on_hand_over(node_at(0), "lock:x", {enter.token, enter.heartbeat}, &earlier);
+  });
+  queued.client->cancel(a.call);
+  queued.finish_iteration();
+  for (int i = 0; i < 3; ++i)
+    while (queued.outstanding(node_at(i)) > 0) queued.answer(node_at(i), kGranted);
+  ASSERT_TRUE(queued.client->quiet());
+  queued.verifications.clear();
+  queued.advance(1s);
+  EXPECT_EQ(queued.verifications.size(), 3U) << "the idle client keeps verifying";
+}
+
 TEST_F(ClientGuardTest, AnExtensionByTokenNeverShortensTheKey) {  // I1
   host.client->extend_by_token(*LockName::make("x"), {1, 2}, 1s, [](const auto&...) {});
   host.finish_iteration();
