@@ -264,8 +264,8 @@ class RedisAdmin final : public NodeAdmin {
   }
 
   void write_voters(const core::Voters::Write& write, Done<Written> done) override {
-    Question question{{}, 1};
-    redis::append_voters(question.resp, write);
+    const Question question = Question().add({"EVAL", redis::voters_script().text(), "1", redis::kVotersKey,
+                                              write.expected, write.text, "operator"});
     send(question, [done = std::move(done), text = write.text](const uv::RawAnswer& answer) {
       Written written = written_of(answer);
       written.done = written.done && redis::read_voters(answer.values.front()) == text;

@@ -33,7 +33,7 @@ std::vector<Space> without_queue() {
       // again.
       {"alarm", false, "--guard --prompt --ticks 5 --losses 1 --loss-kinds flush --alarms 1", 1975186, 19},
       // A node's clock jumps.
-      {"clock", false, "--guard --prompt --ticks 5 --jumps 1", 181659, 18},
+      {"clock", false, "--guard --prompt --ticks 5 --jumps 1", 177359, 18},
       // A node loses its data, and answers come late.
       {"late-answers", false, "--guard --ticks 4 --losses 1 --loss-kinds resync", 1294727, 21},
       // A node loses its data, and a broken connection delivers requests late.
@@ -49,7 +49,7 @@ std::vector<Space> without_queue() {
       // A and B were idle for an hour. A node loses its data.
       {"silent", false, "--guard --prompt --silent 3 --ticks 5 --losses 1", 469726, 18},
       // A and B were idle for an hour. A node's clock jumps.
-      {"silent-clock", false, "--guard --prompt --silent 3 --ticks 5 --jumps 1", 426733, 18},
+      {"silent-clock", false, "--guard --prompt --silent 3 --ticks 5 --jumps 1", 1028996, 18},
       // A node loses its data between a vote and the check that follows it.
       {"apart", false,
        "--guard --prompt --apart --keep --ticks 4 --losses 1 --loss-kinds flush --mended-at-once", 4961209,

@@ -143,6 +143,19 @@ TEST_F(ServerGuard, RepairNeedsTheExpectedMarkAndListAndASettlingNode) {  // I4
   expect_settling(settle_time(100s, 0ms));
 }
 
+TEST_F(ServerGuard, AClientStoresItsListOnlyUnderAFittingMark) {  // I4
+  const std::string list =
+      core::format_voters({{1, 2}, 0, core::Deployment("default"), {1, 0, 0, {{{"a b"}}, {{"c", "d"}}}}});
+  std::string resp;
+  append_voters(resp, {"", list});
+  EXPECT_EQ(wire.raw(resp).text, "") << "the node was emptied";
+  mend(order);
+  EXPECT_EQ(wire.raw(resp).text, "") << "the mark is for five nodes";
+  order.mark.settings.nodes = 2;
+  mend(order, true);
+  EXPECT_EQ(wire.raw(resp).text, list);
+}
+
 TEST_F(ServerGuard, AKeyOfAnotherTypeIsNoMark) {
   wire.command({"HSET", kGuardKey, "a", "b"});
   EXPECT_EQ(mend(order), MendResult::done);

@@ -7,6 +7,16 @@ namespace redlock::sim {
 
 using core::Micros;
 
+namespace {
+
+// As voters.lua does for clients.
+std::string write_list_under_mark(RedisModel& redis, const Flight& flight) {
+  const bool fits = redis.data.mark && redis.data.mark->settings.nodes == flight.settings.nodes;
+  return fits ? redis.write_voters(flight.voters) : redis.data.voters;
+}
+
+}  // namespace
+
 Server::Server(World& world, int index, SkewedClock clock)
     : world_(world),
       index_(index),
@@ -148,7 +158,7 @@ Answer Server::ask(Connection& connection, const Flight& flight) {
       if (!loading && !refuses && !demoted()) redis_.trim(now, flight.key, flight.settings, true);
       break;
     case Ask::voters:
-      if (!loading && !refuses && !demoted()) answer.voters = redis_.write_voters(flight.voters);
+      if (!loading && !refuses && !demoted()) answer.voters = write_list_under_mark(redis_, flight);
       break;
   }
   return answer;
