@@ -197,9 +197,9 @@ void Sessions::forget(CallId lease) {
   Entry* entry = find(lease);
   if (entry == nullptr) return;
   // Do not store a note with a value again. The nodes have it already, and another process may have replaced it
-  // with a newer one. The note proves that the key may be trimmed, so it outlasts the quarantine after a clock step.
+  // with a newer one.
   if (entry->value.value.empty())
-    notes_.store(entry->value, scheduler_.now(), entry->value.session.setup().ttl + 3 * config_.max_ttl);
+    notes_.store(entry->value, scheduler_.now(), entry->value.session.setup().ttl);
   drop(*entry);
 }
 

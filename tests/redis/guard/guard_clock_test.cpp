@@ -51,7 +51,10 @@ TEST_F(GuardClockTest, AWaiterCutsTheKeysOfAnAbandonedLock) {
   };
   auto held = held_everywhere(locks, kMaxTtl);
   ASSERT_TRUE(held);
+  const std::string note = "redlock:holder:" + held.token().to_string();  // it proves that the key is a lease
   held.detach();
+  for (const auto& server : servers)
+    ASSERT_TRUE(eventually([&] { return server->command({"EXISTS", note}) == "1"; }));
   step_all_clocks(-1h);
   ASSERT_TRUE(eventually(endless));
   auto next = locks.acquire("stock", {.ttl = 1000ms, .wait = 60s});
