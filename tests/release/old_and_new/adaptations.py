@@ -14,9 +14,18 @@ TOLD = [
     ("tests/cli/test_errors.py", '"refused, held by another token", "redlock inspect"', '"held by somebody else", "(--wait)"'),
     ("tests/cli/test_errors.py", "or somebody broke it; the command was killed; if it was slow nodes, a longer --ttl helps", "break"),
 ]
+# Only a key with a holder's note is trimmed now, so the note must arrive before the clocks are set back.
+NOTED = (
+    "guard_clock_test.cpp",
+    "held.detach();",
+    """const std::string note = "redlock:holder:" + held.token().to_string();
+    held.detach();
+    for (const auto& server : servers) ASSERT_TRUE(eventually([&] { return server->command({"EXISTS", note}) == "1"; }));""",
+)
 # For each released version: the file, a text in it, and what replaces that text.
 ADAPTATIONS = {
     "4ac4e93": [
+        NOTED,
         # Later formats store further keys, which these tests would count as keys that were left behind.
         (
             "tests/integration/redis_server.cpp",
@@ -31,6 +40,7 @@ ADAPTATIONS = {
         *TOLD,
     ],
     "1bb6698": [
+        NOTED,
         EXPIRED,
         *TOLD,
         # `redlock run` describes itself at once, and not only with its first extension.
@@ -60,6 +70,7 @@ ADAPTATIONS = {
         ),
     ],
     "9174648": [
+        NOTED,
         # A long lock's keys have their full lifetime now, so no renewal raises it.
         ("agent/test_stores.py", "return lives[-1] > min(lives) + 1000", "return lives[-1] > 500_000"),
         # Clients now repair a stray mark while its node settles. Only afterwards are they refused until `init --heal`.
