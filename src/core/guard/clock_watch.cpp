@@ -94,8 +94,8 @@ void ClockWatch::compare_with_others(Node node, Instant now) {
     const Skew skew = skew_between(node, other);
     if (skew == Skew::none) {
       pair.offset.add(node > other ? lead(sample, peer) : lead(peer, sample),
-                      node_drift(pair.updated_at, now));
-      pair.updated_at = now;
+                      node_drift(pair.updated_at, sample.received));
+      pair.updated_at = sample.received;  // not `now`: the process may have stalled since
     } else if (!pair.disagrees && is_trusted(node, now) && is_trusted(other, now)) {
       disputed_.add(skew == Skew::ahead ? node : other);
       // The other node's vote may already be counted, so its round must fail.

@@ -42,6 +42,14 @@ TEST(ClockWatch, HonestClocksRaiseNoDoubts) {
   }
 }
 
+TEST(ClockWatch, AStallAfterASampleDoesNotReduceTheAllowedDrift) {  // I2
+  ClockWatch watch(2, 30s);
+  const Instant later = kStart + 1s;
+  for (const int node : {0, 1}) watch.add(node_at(node), {kStart, kStart, 0s}, kStart + 500ms);
+  for (const int node : {0, 1}) watch.add(node_at(node), {later, later, 1s + node * 900us}, later);
+  EXPECT_FALSE(watch.has_doubts());
+}
+
 // Samples a single node twice, a second apart. In between, its clock gains `gain`.
 ClockFindings after_gain(Micros gain) {
   ClockWatch watch(1, 30s);
