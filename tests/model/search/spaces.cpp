@@ -45,7 +45,7 @@ std::vector<Space> without_queue() {
       // A node loses its data. Only the clients A and B make it settle, and no third party.
       {"watched", false, "--guard --prompt --alone --ticks 5 --losses 1 --looks 1", 3746522, 22},
       // A node's clock jumps. Only the clients A and B make the node settle, and no third party.
-      {"clock-mended", false, "--guard --prompt --alone --ticks 5 --jumps 1 --looks 1", 2833714, 20},
+      {"clock-mended", false, "--guard --prompt --alone --ticks 5 --jumps 1 --looks 1", 2770373, 20},
       // A and B were idle for an hour. A node loses its data.
       {"silent", false, "--guard --prompt --silent 3 --ticks 5 --losses 1", 469726, 18},
       // A and B were idle for an hour. A node's clock jumps.
