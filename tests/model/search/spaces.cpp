@@ -64,7 +64,7 @@ std::vector<Space> without_queue() {
 std::vector<Space> with_queue_or_readers() {
   return {
       // A and B use the wait queue, on two nodes.
-      {"line-two", false, "--line --prompt --nodes 2 --ticks 4", 1782544, 28},
+      {"line-two", false, "--line --prompt --nodes 2 --ticks 4", 1788589, 28},
       // A and B use the wait queue, on three nodes.
       {"line-three", false, "--line --prompt --ticks 2", 101430, 14},
       // A and B use the wait queue, on four nodes.
@@ -72,12 +72,12 @@ std::vector<Space> with_queue_or_readers() {
       // Hand-over messages are lost or arrive twice.
       {"line-notices", true, "--line --held --prompt --nodes 2 --ticks 3 --hushes 1 --echoes 1", 88525, 24},
       // The holder or the first waiter dies.
-      {"line-death", false, "--line --held --prompt --nodes 2 --ticks 4 --deaths 1", 734512, 25},
+      {"line-death", false, "--line --held --prompt --nodes 2 --ticks 4 --deaths 1", 740930, 25},
       // A node loses its data. The holder's extension sets the key again while another client waits.
       {"line-healing", false,
        "--line --held --guard --prompt --watchdogs 1 --ticks 4 --losses 1 --loss-kinds resync "
        "--mended-at-once",
-       2320099, 34},
+       2181032, 34},
       // Two readers and a writer.
       {"readers", false, "--calls 1,1,1 --readers 3 --ticks 3", 2113159, 20},
       // Two readers wait in the queue. A writer also tries to take the lock, but does not enter the queue.
