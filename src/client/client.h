@@ -17,6 +17,7 @@
 #include "client/interface/guest.h"
 #include "client/interface/host.h"
 #include "client/interface/types.h"
+#include "core/vote/live_votes.h"
 
 namespace redlock::client {
 
@@ -78,8 +79,8 @@ class Client {
   // then get core::kPollerMark (core/messages/value.h).
   void mark_for_poller(CallId call);
   // Forgets a lease at once, and leaves its keys to the guest. Call this only from inside an event.
-  // Returns false if the lease is lost.
-  [[nodiscard]] bool abandon(CallId lease);
+  // Returns its votes, or nothing if the lease is lost.
+  [[nodiscard]] std::optional<core::LiveVotes> abandon(CallId lease);
   // Shortens the life of a key if this reply shows that it is longer than any client asks for.
   void trim(core::Node node, const std::string& key, const core::Reply& reply);
 

@@ -20,12 +20,14 @@ void Client::mark_for_poller(CallId call) {
   impl_->sessions.mark_for_poller(call);
 }
 
-bool Client::abandon(CallId lease) {
-  if (impl_->sessions.held(lease) == nullptr) return false;
+std::optional<core::LiveVotes> Client::abandon(CallId lease) {
+  const SessionSlot* const held = impl_->sessions.held(lease);
+  if (held == nullptr) return std::nullopt;
+  const core::LiveVotes votes = held->session.live_votes();
   if (impl_->observed) impl_->observed->detached(lease);
   impl_->stay_in_use(impl_->config.max_ttl);
   impl_->sessions.forget(lease);
-  return true;
+  return votes;
 }
 
 void Client::trim(core::Node node, const std::string& key, const core::Reply& reply) {

@@ -91,6 +91,8 @@ class Session {
 
   // The votes that granted the lease. Without a lease, those of the last attempt.
   [[nodiscard]] const Votes& votes() const { return lease() ? lease()->votes() : acquisition()->votes(); }
+  // Only while the lock is held.
+  [[nodiscard]] const LiveVotes& live_votes() const { return std::get<HeldLease>(machine_).live_votes(); }
   // The latest extension of the lease, whether it succeeded or not.
   [[nodiscard]] const Extend& extension() const {
     return lease() ? lease()->extension() : acquisition()->extension();

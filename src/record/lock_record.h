@@ -108,6 +108,7 @@ struct Scripts {
   std::size_t entries = kQueueEntries;
   // 0: like the scripts of versions without later entries, which neither read nor change them
   std::size_t later = kLaterEntries;
+  bool settles = false;  // the node settles or has no mark, so it hands nothing to a client with the guard
 };
 
 // Executes the request at the time `now` of the node's clock. Returns the node's reply.

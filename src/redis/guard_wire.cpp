@@ -12,6 +12,8 @@ namespace redlock::redis {
 namespace {
 
 constexpr core::Millis kLongest = std::chrono::hours(10000);
+// The error code that mend.lua returns as a receipt. The number of the lock space follows.
+constexpr std::string_view kReceipt = "REDLOCK_WATCH_";
 
 std::string hex(const core::ServerId& id) {
   std::string text(32, '0');
@@ -67,6 +69,16 @@ void read_migrations(std::string_view stats, std::size_t& place, core::Migration
                          stats.find("errorstat_ERRORSTATS_", errors) != std::string_view::npos;
 }
 
+// Azure Cache for Redis shows the real server, but no more than its role of the replication. Proxies that answer for
+// a server, and so hide its failovers, lack the replication id too, but have other lines.
+bool shows_only_role(std::string_view info) {
+  constexpr std::string_view kHead = "# Replication\r\nrole:";
+  const auto head = info.find(kHead);
+  if (head == std::string_view::npos) return false;
+  const auto end = info.find('\n', head + kHead.size());
+  return end != std::string_view::npos && (end + 1 == info.size() || info[end + 1] == '\r');
+}
+
 void read_facts(std::string_view replication, std::string_view stats, CheckMemory& memory,
                 core::Reading& reading) {
   auto& places = memory.places;
@@ -75,6 +87,7 @@ void read_facts(std::string_view replication, std::string_view stats, CheckMemor
   const auto replicas = info_line(replication, "\nconnected_slaves:", places[1]);
   reading.replicas = parse_number<std::uint16_t>(replicas).value_or(1);
   reading.history = parse_server_id(info_line(replication, "\nmaster_replid:", places[2]));
+  if (!reading.history.known() && shows_only_role(replication)) reading.history = core::kHiddenHistory;
   const auto second = info_line(replication, "\nmaster_replid2:", places[3]);
   reading.was_replica = second.find_first_not_of('0') != std::string_view::npos;
   const auto evicted = parse_number<std::int64_t>(info_line(stats, "\nevicted_keys:", places[4]));
@@ -102,6 +115,28 @@ bool is_error(const Value& value) {
 
 bool text_or_nil(const Value& value) {
   return value.type == Value::Type::bulk || value.type == Value::Type::nil;
+}
+
+// For a server with a `volatile-*` policy. Before version 7, the errors of scripts are not counted; nor are they on a
+// server that has seen too many kinds of errors.
+void read_receipts(std::string_view server, std::string_view errors, core::Verification& found) {
+  const std::string_view version = info_field(server, "redis_version");
+  const bool keeps_receipts = parse_number<int>(version.substr(0, version.find('.'))).value_or(0) >= 7 &&
+                              errors.starts_with("# Errorstats") &&
+                              errors.find("errorstat_ERRORSTATS_") == std::string_view::npos;
+  if (!keeps_receipts && found.reading.history != core::kHiddenHistory) return;
+  found.evicts = false;
+  found.eviction = keeps_receipts ? core::Eviction::watched : core::Eviction::counted;
+  for (auto at = errors.find(kReceipt); at != std::string_view::npos; at = errors.find(kReceipt)) {
+    errors.remove_prefix(at + kReceipt.size());
+    if (const auto space = parse_number<std::uint32_t>(errors.substr(0, errors.find(':'))))
+      found.receipted_spaces.push_back(*space);
+  }
+}
+
+std::string format_receipt(const std::optional<core::Receipt>& receipt) {
+  if (!receipt) return {};
+  return std::string(kReceipt) + std::to_string(receipt->space) + ' ' + std::to_string(receipt->evicted);
 }
 
 }  // namespace
@@ -192,6 +227,8 @@ std::string_view verification_commands() {
     append_command(out, {"INFO", "server"});
     append_command(out, {"INFO", "memory"});
     append_command(out, {"GET", kVotersKey});
+    append_command(out, {"INFO", "errorstats"});
+    append_command(out, {"GET", kSettlingKey});
     return out;
   }());
   return commands;
@@ -250,7 +287,7 @@ std::optional<core::Verification> read_verification(const Value* values) {
   if (!reading) return std::nullopt;
   core::Verification found;
   found.reading = *reading;
-  const Value* const end = values + kVerificationReplies - 1;
+  const Value* const end = values + kCheckReplies + 2;  // the commands from here on may fail
   for (const Value* value = values + kCheckReplies; value != end; ++value)
     if (!is_error(*value) && value->type != Value::Type::bulk) return std::nullopt;
   found.voters = read_voters(*end);  // an ACL may forbid this key; locks work all the same
@@ -264,6 +301,12 @@ std::optional<core::Verification> read_verification(const Value* values) {
   const auto bound = parse_number<std::uint64_t>(info_field(memory, "maxmemory"));
   found.evicts = policy != "noeviction" && bound.value_or(1) != 0;
   const auto evicted = parse_number<std::int64_t>(info_field(values[3].text, "evicted_keys"));
+  if (found.evicts && policy.starts_with("volatile-") && text_or_nil(end[2])) {
+    read_receipts(values[kCheckReplies].text, end[1].text, found);
+    found.receipt.evicted = evicted.value_or(0);
+    // The receipt may be that of a settling which began after the check.
+    if (end[2].type == Value::Type::bulk) found.reading.settling = true;
+  }
   const std::array<bool, core::kInfoLines.size()> is_there = {!info_field(values[2].text, "role").empty(),
                                                               reading->history.known(),
                                                               evicted.value_or(-1) >= 0,
@@ -289,7 +332,8 @@ void append_mend(std::string& out, const core::GuardOrder& order, bool reconfigu
                                 : order.why == core::Why::repair  ? "repair"
                                                                   : "settle";
   append_command(out, {"EVAL", mend_script().text(), "2", kGuardKey, kSettlingKey, mark, what, nodes, max_ttl,
-                       order.mark.settings.deployment.view(), grace, expected, order.voters});
+                       order.mark.settings.deployment.view(), grace, expected, order.voters,
+                       format_receipt(order.receipt)});
 }
 
 void append_voters(std::string& out, const core::Voters::Write& write) {
@@ -306,13 +350,15 @@ void append_trim(std::string& out, std::string_view key, const core::DeploymentS
                        std::to_string(core::longest_life(ours.max_ttl).count()), format_settings(ours)});
 }
 
-void append_init(std::string& out, const core::Mark& mark, std::string_view instead_of) {
+void append_init(std::string& out, const core::Mark& mark, std::string_view instead_of,
+                 const std::optional<core::Receipt>& receipt) {
   append_command(out, {"EVAL", mend_script().text(), "2", kGuardKey, kSettlingKey, format_mark(mark), "init",
-                       "", "", "", "", instead_of});
+                       "", "", "", "", instead_of, "", format_receipt(receipt)});
 }
 
 std::optional<core::MendResult> read_mend(const Value& value) {
-  if (value.type == Value::Type::error) return core::MendResult::failed;
+  if (is_error(value))
+    return value.text.starts_with(kReceipt) ? core::MendResult::done : core::MendResult::failed;
   if (value.type != Value::Type::integer) return std::nullopt;
   switch (value.integer) {
     case 1:

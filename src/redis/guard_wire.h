@@ -66,10 +66,11 @@ std::optional<core::Reading> read_check(const Value* values, Sections sections);
 // Reads the reply to TIME. Returns nothing if the value is not such a reply.
 std::optional<core::Micros> read_time(const Value& value);
 
-// ---- verification: a check, INFO server, INFO memory, GET voters; made on connect and every second ---------
+// ---- verification: a check, INFO server, INFO memory, GET voters, INFO errorstats, GET settling -----------
 
-inline constexpr int kVerificationReplies = kCheckReplies + 3;
+inline constexpr int kVerificationReplies = kCheckReplies + 5;
 std::string_view verification_commands();
+// The caller must set `receipt.space` in the result.
 std::optional<core::Verification> read_verification(const Value* values);
 
 // ---- mending ---------------------------------------------------------------------------------------------
@@ -80,7 +81,8 @@ std::optional<core::Verification> read_verification(const Value* values);
 void append_mend(std::string& out, const core::GuardOrder& order, bool reconfigure = false);
 // Appends a script that marks the node ready without settling. The script does so only if the guard's key
 // still has the value `instead_of`. If `instead_of` is empty, there must be no such key.
-void append_init(std::string& out, const core::Mark& mark, std::string_view instead_of);
+void append_init(std::string& out, const core::Mark& mark, std::string_view instead_of,
+                 const std::optional<core::Receipt>& receipt = {});
 // Returns nothing on a protocol error.
 std::optional<core::MendResult> read_mend(const Value& value);
 

@@ -28,6 +28,10 @@ redlock_command_test(sim_turns GROUP main SECONDS 15 NEEDS sim_run COMMAND $<TAR
 redlock_command_test(sim_lists GROUP main SECONDS 20 NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --lists --count ${seeds_with_lists})
 redlock_command_test(sim_isolation GROUP main SECONDS 10 NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --isolation --count ${seeds_with_lists})
 redlock_command_test(sim_cluster GROUP main SECONDS 10 NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --cluster --count ${seeds_with_lists})
+redlock_command_test(sim_restarts GROUP main SECONDS 10 NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --restarts --count ${seeds_with_lists})
+foreach(mode agents cluster lists several)
+  redlock_command_test(sim_restarts_${mode} GROUP main SECONDS 5 NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --restarts --${mode} --count 300)
+endforeach()
 redlock_command_test(sim_agents GROUP main SECONDS 20 NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --agents --count ${seeds_with_lists})
 redlock_command_test(sim_libraries GROUP main SECONDS 20 NEEDS sim_run
   COMMAND $<TARGET_FILE:sim_run> --libraries --count ${seeds_with_lists})

@@ -73,6 +73,7 @@ struct MarkOrder {
   // instead.
   bool settles_anew = false;
   std::string voters{};  // with reconfigure: the list of nodes to store; empty: none
+  std::optional<core::Receipt> receipt{};
 };
 // The order that gives this node the settings of `options`.
 MarkOrder mark_order(const NodeProbe& probe, const ClientOptions& options);

@@ -85,9 +85,7 @@ GuardState state_of(const NodeProbe& probe, const ClientOptions& options) {
   // A new replication id does not prove that the node was promoted: a master also gets one when a replica is
   // attached. So also check whether the node was a replica before. Only a promoted replica may lack locks.
   const bool promoted = reading.mark.history != reading.history && reading.was_replica;
-  const std::int64_t evicted = reading.lost, before = reading.mark.lost;
-  if (reading.mark.server != found.server || promoted || evicted > before ||
-      (evicted < before && evicted > 0))
+  if (reading.mark.server != found.server || promoted || found.may_have_lost_keys())
     return GuardState::changed;
   return reading.settling ? GuardState::settling : GuardState::ready;
 }
@@ -183,6 +181,7 @@ MarkOrder mark_order(const NodeProbe& probe, const ClientOptions& options) {
   MarkOrder order;
   order.mark = {probe.found.server, reading.history, reading.lost, settings_of(options)};
   order.expected = probe.mark;
+  order.receipt = probe.found.needed_receipt();
   order.grace = reading.needs_grace() ? options.guard.grace : core::Millis{0};
   order.settling = settling_of(probe, options);
   return order;

@@ -218,11 +218,13 @@ class RedisAdmin final : public NodeAdmin {
 
   void probe(bool guarded, Done<NodeProbe> done) override {
     const Question question{std::string(redis::verification_commands()), redis::kVerificationReplies};
-    send(question, [guarded, slot = slot_, done = std::move(done)](const uv::RawAnswer& answer) {
-      NodeProbe found = read_probe(answer, guarded);
-      if (slot != nullptr && found.known()) add_slot_facts(*slot, found);
-      done(std::move(found));
-    });
+    send(question,
+         [guarded, slot = slot_, database = database_, done = std::move(done)](const uv::RawAnswer& answer) {
+           NodeProbe found = read_probe(answer, guarded);
+           found.found.receipt.space = database;
+           if (slot != nullptr && found.known()) add_slot_facts(*slot, found);
+           done(std::move(found));
+         });
   }
 
   void read_clock(Done<ClockAnswer> done) override {
@@ -240,6 +242,7 @@ class RedisAdmin final : public NodeAdmin {
       core::GuardOrder mend;
       mend.mark = order.mark;
       mend.grace = order.grace;
+      mend.receipt = order.receipt;
       redis::append_mend(question.resp, mend, true);
       if (order.settles_anew) {
         mend.settle = true;
@@ -251,7 +254,7 @@ class RedisAdmin final : public NodeAdmin {
       order.voters.empty() ? question.add({"DEL", redis::kVotersKey})
                            : question.add({"SET", redis::kVotersKey, order.voters});
     } else {
-      redis::append_init(question.resp, order.mark, order.expected);
+      redis::append_init(question.resp, order.mark, order.expected, order.receipt);
     }
     send(question, [done = std::move(done)](const uv::RawAnswer& answer) {
       if (answer.cause != Cause::none) return done({{}, false, answer.cause, redis::clean_text(answer.text)});

@@ -9,6 +9,8 @@
 // - The holder may have extended its lease on a quorum of the nodes just before the takeover. Two quorums
 //   share at least one node. On that node, the takeover finds a key that lives at least as long as the lease.
 //   So the wait lasts for the longest life that the takeover found on any node, plus the drift.
+// - A node that settles may have lost that key, so the wait then lasts for max_ttl. A holder can also renew its vote on a
+//   node that loses the new token. So unless a quorum still has that token after the wait, the steps are repeated.
 // - A long lock of an agent counts as max_ttl. That outlasts the lease under which an agent may set its keys again.
 // - The clock of the wait stops while this machine is suspended. That only makes the wait longer.
 // - The new keys live longer than the wait, so no other client gets a majority before the wait ends. If this
@@ -45,6 +47,7 @@ using Clock = std::chrono::steady_clock;
 constexpr Millis kMargin{2000};
 // How often `progress` is called and `stop` is checked during the wait.
 constexpr Millis kTick{100};
+constexpr int kMaxTakeovers = 3;
 
 Millis with_drift(Millis life) {
   return std::chrono::ceil<Millis>(life + core::drift(life));
@@ -69,6 +72,8 @@ class Breaker {
   [[nodiscard]] std::vector<NodeReport> reports() const;
   std::optional<Error> probe_first();
   void read_marks();
+  bool may_have_lost_keys();
+  bool has_kept_keys();
   void take_over(Millis life);
   void read(TakenOver taken, BrokenKey& key);
   [[nodiscard]] Error not_enough() const;
@@ -181,6 +186,28 @@ void Breaker::read_marks() {
   if (options_.guard.enabled && !marked.empty()) options_.max_ttl = marked[marked.size() / 2];
 }
 
+// Whether too few of the nodes that were taken over are known to remember their votes.
+bool Breaker::may_have_lost_keys() {
+  const auto probes = probe_nodes(shot_, options_);
+  std::size_t reliable = 0;
+  for (std::size_t n = 0; n < probes.size(); ++n) {
+    const core::Reading& reading = probes[n].found.reading;
+    const bool remembers = probes[n].known() && !reading.settling &&
+                           reading.mark.server == probes[n].found.server &&
+                           probes[n].state != GuardState::changed;
+    reliable += remembers && result_.nodes[n].broken ? 1 : 0;
+  }
+  return options_.guard.enabled && reliable < quorum();
+}
+
+bool Breaker::has_kept_keys() {
+  const Inspection seen = std::move(probe_keys(shot_, options_, {&name_, 1}).front());
+  std::size_t kept = 0;
+  for (std::size_t n = 0; n < seen.nodes.size(); ++n)
+    kept += result_.nodes[n].broken && seen.nodes[n].owner == request_.token.to_string() ? 1 : 0;
+  return kept >= quorum();
+}
+
 void Breaker::read(TakenOver taken, BrokenKey& key) {
   // The first takeover of this key succeeded, and only the second one failed. The second one only makes the
   // key live longer. So the key still counts as taken over.
@@ -247,19 +274,29 @@ expected<Break, Error> Breaker::run() {
   if (call_.stop.stop_requested()) return unexpected<Error>(Error{ErrorCode::cancelled, {}, {}, {}});
   request_.token = shot_.engine().host().random().token;
   const Millis life = with_drift(options_.max_ttl) + kMargin;
-  take_over(life);
-  // The new keys must outlive the holder's lease. The holder may have other settings than this client, and a
-  // ttl above our max_ttl. Then take the keys over again, with a longer life.
-  if (!call_.now && with_drift(longest()) + kMargin > life) take_over(with_drift(longest()) + kMargin);
-  if (number_broken() < quorum()) {
-    Error error = not_enough();
-    give_up(false);
-    shot_.drain();
-    return unexpected<Error>(std::move(error));
+  for (int takeovers = 0; takeovers < kMaxTakeovers; ++takeovers) {
+    take_over(life);
+    // The new keys must outlive the holder's lease. The holder may have other settings than this client, and a
+    // ttl above our max_ttl. Then take the keys over again, with a longer life.
+    if (!call_.now && with_drift(longest()) + kMargin > life) take_over(with_drift(longest()) + kMargin);
+    if (number_broken() < quorum()) {
+      Error error = not_enough();
+      give_up(false);
+      shot_.drain();
+      return unexpected<Error>(std::move(error));
+    }
+    const bool waited =
+        call_.now ||
+        wait(with_drift(may_have_lost_keys() ? std::max(longest(), options_.max_ttl) : longest()));
+    if (call_.now || !waited || has_kept_keys()) {
+      finish(waited);
+      shot_.drain();
+      return std::move(result_);
+    }
+    for (BrokenKey& key : result_.nodes) key.broken = false;
   }
-  finish(call_.now || wait(with_drift(longest())));
-  shot_.drain();
-  return std::move(result_);
+  return unexpected<Error>(Error{
+      ErrorCode::no_quorum, "the nodes keep losing data, so the holder may still have the lock", {}, {}});
 }
 
 // Returns an error if the only node is a database without redlock's tables. Otherwise a mistyped URL would create the

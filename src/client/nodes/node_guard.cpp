@@ -127,6 +127,9 @@ void NodeGuard::on_check(core::Node node, const core::Reading& reading) {
   expire_lists(now);
   const core::NodeVerdict verdict = guard_.checked(node, reading, now, commands_);
   verdicts_[static_cast<std::size_t>(core::index(node))] = verdict;
+  // A renewed vote outlasts the settling, so it needs a list of nodes that was read behind it.
+  const bool has_read_list = read_at_[static_cast<std::size_t>(core::index(node))] == reading.sent;
+  renewing_.set(node, guard_.renews(node) && (has_read_list || voters_.list() == nullptr));
   if (!guard_.aliases().has(node) && marks_.checked(node, reading, verdict.cause == Cause::none))
     guard_.verify(node, commands_);
   if (emptied_.has(node) && !reading.settling && !rereads_.has(node)) {
@@ -196,13 +199,22 @@ core::Reply NodeGuard::check_vote(core::Node node, const core::Reply& reply, boo
   if (!config_.guard.on) return reply;
   const core::NodeVerdict verdict =
       with_marks(node, verdicts_[static_cast<std::size_t>(core::index(node))], is_extension);
-  if (undecided() || !voters_.unlisted().has(node)) return with_verdict(reply, verdict);
+  if (undecided() || !voters_.unlisted().has(node)) {
+    core::Reply checked = with_verdict(reply, verdict);
+    checked.renews = !checked.counted && renews(node);
+    return checked;
+  }
   // The node is not on the list as far as this client can tell. But a node that lost its data has lost its copy of
   // the list, too, and another client may restore the copy while the node settles. So report `settling`, unless the
   // node settles for ever because it was replaced.
   const bool waits =
       verdict.cause == Cause::settling && verdict.time_left <= 10 * core::longest_life(config_.max_ttl);
   return with_verdict(reply, waits ? verdict : kNotListed);
+}
+
+bool NodeGuard::renews(core::Node node) const {
+  return renewing_.has(node) && voters_.allows_renewal(node) &&
+         marks_.decide(voters_, true) == Decision::serve;
 }
 
 // The guard needs to know when a check was sent. But the check in a hand-over message answers no request. Use

@@ -117,6 +117,7 @@ class NodeGuard {
   void drop_order(core::Node node);
   void act_on_marks(core::Instant now);
   [[nodiscard]] core::NodeVerdict with_marks(core::Node node, core::NodeVerdict own, bool is_extension) const;
+  [[nodiscard]] bool renews(core::Node node) const;
   [[nodiscard]] std::optional<core::NodeVerdict> second_vote(core::Node node) const;
   void set_timer();
 
@@ -132,6 +133,7 @@ class NodeGuard {
   core::NodeSet
       strangers_;  // aliases, and servers with foreign marks: their lists of nodes say nothing about this node
   std::array<core::NodeVerdict, core::kMaxNodes> verdicts_{};  // the result of each node's latest check
+  core::NodeSet renewing_;  // nodes whose latest check lets them renew votes
   core::GuardCommands commands_;
   core::Voters voters_;
   // For each node, the list that was sent to it and is not confirmed yet.

@@ -209,6 +209,14 @@ bool Acquisition::win(Instant valid_until, Instant extend_at, Instant t0, Instan
   return true;
 }
 
+// An attempt's second round is left out, since its replies do not name the share.
+LiveVotes Acquisition::live_votes() const {
+  const bool is_extended = extension().round() >= claim_.first;
+  if (claim_.queued && !is_extended) return claim_.wait->live_votes();
+  const Votes& won_by = is_extended ? extension().votes() : latest<Attempt>().votes();
+  return {won_by.alike().nodes, VoteEnds(vote_end(won_by.t0(), setup_.ttl))};
+}
+
 void Acquisition::fail(ErrorCode why, Instant now, Actions& out) {
   if (state_ == State::attempting) claim_.clean(removal(), setup_.ttl, out);
   if (state_ == State::queued || state_ == State::confirming) {
@@ -354,16 +362,18 @@ void Acquisition::after_queue(Instant now, Actions& out) {
   }
 }
 
-// A key that was handed over lives for at most 4 s. The watchdog extends it after a third of its validity. If
-// the validity certainly stays above the caller's `min_validity` until then, the lease is granted at once.
-// Otherwise the keys are first extended to a full ttl.
+// A key that was handed over lives for at most 4 s. If the validity certainly stays above the caller's `min_validity`
+// until the watchdog extends it, the lease is granted at once. Otherwise the keys are first extended to a full ttl.
 void Acquisition::after_hand_over(Instant now, Actions& out) {
   claim_.fencing = claim_.wait->fencing();
   claim_.share = claim_.wait->share();
   const Instant valid_until = term_.valid_until = claim_.wait->valid_until();
   const Micros left = remaining(valid_until, now);
   if (setup_.watchdog && left / 2 > Micros{setup_.min_validity}) {
-    if (!win(valid_until, now + left / 3, now, now, out)) claim_.wait->ask_soon(now);
+    // Short critical sections need no extension. Longer ones get their full ttl soon, so that they survive a restart.
+    constexpr Micros kShortSection{250000};
+    const Micros delay = setup_.ttl > QueueWait::kEntryLife ? std::min(left / 3, kShortSection) : left / 3;
+    if (!win(valid_until, now + delay, now, now, out)) claim_.wait->ask_soon(now);
     return;
   }
   if (left <= kSignalMargin) return claim_.wait->ask_soon(now);

@@ -84,7 +84,8 @@ class Acquisition {
   // Creates the lease. Call it once, in state `won`. Do not use the acquisition afterwards.
   [[nodiscard]] HeldLease take_lease(Instant now) {
     const Votes granted_by = votes();
-    return {setup_, std::move(claim_), term_, granted_by, extension(), now};
+    const LiveVotes live = live_votes();
+    return {setup_, std::move(claim_), term_, granted_by, extension(), now, live};
   }
 
   template <class V>
@@ -110,6 +111,7 @@ class Acquisition {
     return round != nullptr ? *round : none;
   }
 
+  [[nodiscard]] LiveVotes live_votes() const;
   void on_reply(const Event& event, Instant now, Actions& out);
   void on_wake(Instant now, Actions& out);
   [[nodiscard]] bool gives_up(Instant now);

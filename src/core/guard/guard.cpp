@@ -8,6 +8,15 @@
 #include <utility>
 
 namespace redlock::core {
+namespace {
+
+// Whether another client already knows of a later epoch of this server, and has marked it.
+bool is_marked_ahead(const Reading& reading, ServerId server) {
+  return reading.ownership && reading.mark.server == server &&
+         is_from_later_epoch(reading.mark.lost, reading.ownership->epoch);
+}
+
+}  // namespace
 
 void Guard::connected(Node node, ServerId server, Instant now) {
   NodeState& state = at(node);
@@ -93,10 +102,14 @@ void Guard::verified(Node node, const Verification& found, Instant now, GuardCom
   if (aliases_.has(node)) find_duplicates(now);
   if (aliases_.has(node)) return;
   state.evicts = found.evicts;
+  state.lacks_receipt = found.lacks_receipt();
   if (found.evicts) owe(state);
+  // Without a replication id, nothing shows later that the server was a replica.
+  if (!found.reading.master && found.reading.history == kHiddenHistory) owe(state);
   note_settings(node, found.reading);
   clock_read(node, found.reading, now, out);
-  if (found.reading.master && !state.mismatched) mend(node, found, listed, out);
+  if (found.reading.master && !state.mismatched) mend(node, found, listed, now, out);
+  follow(node, found.reading, now);
 }
 
 void Guard::note_settings(Node node, const Reading& reading) {
@@ -140,7 +153,9 @@ std::optional<GuardOrder> Guard::order_for(const Verification& found) const {
   const Reading& reading = found.reading;
   // The settling of a slot's new owner must not begin while the old one can still get a majority (rule C3).
   if (reading.ownership && !is_recent(reading.ownership->sole, reading)) return std::nullopt;
+  if (is_marked_ahead(reading, found.server)) return std::nullopt;
   GuardOrder order;
+  order.receipt = found.needed_receipt();
   order.mark = {found.server, reading.history, reading.lost, setup_.settings};
   order.expected = reading.mark;
   order.of_slot = reading.ownership.has_value();
@@ -158,7 +173,7 @@ void Guard::repair(Node node, const Verification& found, GuardCommands& out) {
 
 // Orders what the node needs before it may vote: to settle, or a new mark. Orders nothing if the node matches
 // its mark.
-void Guard::mend(Node node, const Verification& found, bool listed, GuardCommands& out) {
+void Guard::mend(Node node, const Verification& found, bool listed, Instant now, GuardCommands& out) {
   auto allowed = order_for(found);
   if (!allowed) return;
   GuardOrder& order = *allowed;
@@ -171,17 +186,25 @@ void Guard::mend(Node node, const Verification& found, bool listed, GuardCommand
   // While the node may still evict keys, settling would not help.
   if (found.evicts) return;
   order.why = Why::again;
-  const bool evicted = reading.lost > mark.lost || (reading.lost < mark.lost && reading.lost > 0);
+  const bool evicted = found.may_have_lost_keys() && !has_kept_slot(node, reading, now);
   if (state.owes || evicted) return this->order(node, order, out);
   const Millis enough = settle_time(setup_.settings.max_ttl, order.grace);
   if (listed && reading.settling && reading.settling_left > 10 * enough) {
     order.why = Why::endless;
     return this->order(node, order, out);
   }
-  // The node differs from its mark because a replica was attached, a backup ran, or a counter was reset. It
-  // forgot no locks, so it needs only a new mark.
+  // The node differs from its mark because a replica was attached, a backup ran, a counter was reset, or its
+  // server has received another slot. It forgot no locks, so it needs only a new mark.
   order.settle = false;
+  order.receipt.reset();
   if (mark.history != reading.history || reading.lost != mark.lost) this->order(node, order, out);
+}
+
+// The proof measures time, so it needs a clock that has never been in doubt.
+bool Guard::has_kept_slot(Node node, const Reading& reading, Instant now) const {
+  const NodeState& state = at(node);
+  return !state.lacks_receipt && !clocks_.own_fault_at() && !clocks_.distrusted_until(node, now) &&
+         state.succession.has_kept_slot(reading, limits(), now);
 }
 
 void Guard::order(Node node, const GuardOrder& order, GuardCommands& out) {
@@ -216,7 +239,7 @@ NodeVerdict Guard::checked(Node node, const Reading& reading, Instant now, Guard
     note_settings(node, reading);
     clock_read(node, reading, now, out);
   }
-  const NodeVerdict verdict = judge(node, reading, now);
+  const NodeVerdict verdict = follow(node, reading, now);
   // If votes do not count, the node's state may have changed, so verify it at once. Do not do that if our own
   // clock is the reason, or if the node settles: then only time helps.
   if (verdict.cause != Cause::none && verdict.cause != Cause::own_clock && !reading.settling)
@@ -224,38 +247,72 @@ NodeVerdict Guard::checked(Node node, const Reading& reading, Instant now, Guard
   return verdict;
 }
 
-NodeVerdict Guard::judge(Node node, const Reading& reading, Instant now) const {
+NodeVerdict Guard::follow(Node node, const Reading& reading, Instant now) {
+  const NodeVerdict verdict = judge(node, reading, now);
+  Succession& succession = at(node).succession;
+  renewing_.remove(node);
+  if (verdict.cause == Cause::none) {
+    succession.voted(reading);
+  } else if (only_settles(node, reading, now)) {
+    const bool is_sole = !reading.ownership || is_recent(reading.ownership->sole, reading);
+    renewing_.set(node, succession.is_unrivalled(reading, is_sole, limits(), now));
+  }
+  return verdict;
+}
+
+// The mark's counts need not fit: a node that has lost more keys gives no new vote before it has settled again. So
+// renewals continue on a master that keeps migrating keys. A node that settles for ever was replaced.
+bool Guard::only_settles(Node node, const Reading& reading, Instant now) const {
   const NodeState& state = at(node);
-  if (const auto second = second_vote(node, now)) return *second;
+  const bool is_replaced = reading.settling_left > 10 * settle_time(setup_.settings.max_ttl, setup_.grace);
+  return !objection(node, reading, now) && reading.mark.server == state.server && !is_replaced &&
+         !state.owes && !clocks_.distrusted_until(node, now) && is_fresh(node, reading);
+}
+
+// The verdict if it does not depend on what the node may have forgotten.
+std::optional<NodeVerdict> Guard::objection(Node node, const Reading& reading, Instant now) const {
+  const NodeState& state = at(node);
+  if (const auto second = second_vote(node, now)) return second;
   // The node's INFO lacks lines that the guard needs, so the node can never get a mark. Do not report
   // "settling", which would suggest that waiting helps.
-  if (!state.missing.empty()) return {Cause::unverified, kNoTimeLeft};
-  if (!setup_.on) return {Cause::none, kNoTimeLeft};
-  if (reading.failed != Cause::none) return {reading.failed, kNoTimeLeft};
-  if (!reading.master) return {Cause::read_only, kNoTimeLeft};
-  if (reading.mark_state == MarkState::garbled) return {Cause::unverified, kNoTimeLeft};
-  if (state.mismatched) return {Cause::mismatch, kNoTimeLeft};
-  if (const auto wrong = own_clock(now)) return *wrong;
-  if (state.evicts) return {Cause::evicting, kNoTimeLeft};
+  if (!state.missing.empty()) return NodeVerdict{Cause::unverified, kNoTimeLeft};
+  if (!setup_.on) return NodeVerdict{Cause::none, kNoTimeLeft};
+  if (reading.failed != Cause::none) return NodeVerdict{reading.failed, kNoTimeLeft};
+  if (!reading.master) return NodeVerdict{Cause::read_only, kNoTimeLeft};
+  if (reading.mark_state == MarkState::garbled) return NodeVerdict{Cause::unverified, kNoTimeLeft};
+  if (state.mismatched) return NodeVerdict{Cause::mismatch, kNoTimeLeft};
+  if (const auto wrong = own_clock(now)) return wrong;
+  if (state.evicts) return NodeVerdict{Cause::evicting, kNoTimeLeft};
   if (reading.ownership && !is_recent(reading.ownership->majority, reading))
-    return {Cause::no_owner, kNoTimeLeft};
+    return NodeVerdict{Cause::no_owner, kNoTimeLeft};
+  return std::nullopt;
+}
+
+NodeVerdict Guard::judge(Node node, const Reading& reading, Instant now) const {
+  if (const auto verdict = objection(node, reading, now)) return *verdict;
+  const NodeState& state = at(node);
+  if (!reading.settling && is_marked_ahead(reading, state.server)) return {Cause::unverified, kNoTimeLeft};
   const bool as_marked = reading.mark_state == MarkState::present && reading.mark.server == state.server &&
                          reading.mark.history == reading.history && reading.mark.lost == reading.lost;
   const Millis grace = reading.needs_grace() ? setup_.grace : Millis{0};
   if (!as_marked && reading.ownership && !is_recent(reading.ownership->sole, reading))
     return {Cause::no_owner, kNoTimeLeft};  // it cannot even begin to settle
-  if (!as_marked || state.owes) return {Cause::settling, settle_time(setup_.settings.max_ttl, grace)};
+  if (!as_marked || state.owes || state.lacks_receipt)
+    return {Cause::settling, settle_time(setup_.settings.max_ttl, grace)};
   if (const auto until = clocks_.distrusted_until(node, now))
     return {Cause::settling, std::chrono::ceil<Millis>(remaining(*until, now))};
   if (reading.settling) return {Cause::settling, reading.settling_left};
+  return {is_fresh(node, reading) ? Cause::none : Cause::unverified, kNoTimeLeft};
+}
+
+bool Guard::is_fresh(Node node, const Reading& reading) const {
+  const NodeState& state = at(node);
   // After an order to settle, ignore checks that were sent before the node confirmed it. The node may have
   // executed such a check before it began to settle, because replies to checks and to orders can overtake
   // each other.
-  if (state.mended_at && !passed(*state.mended_at, reading.sent)) return {Cause::unverified, kNoTimeLeft};
-  if (clocks_.is_outdated(reading.sent)) return {Cause::unverified, kNoTimeLeft};
-  if (!state.verified || elapsed(state.verified_at, reading.sent) > kVerifiedFor)
-    return {Cause::unverified, kNoTimeLeft};
-  return {Cause::none, kNoTimeLeft};
+  if (state.mended_at && !passed(*state.mended_at, reading.sent)) return false;
+  if (clocks_.is_outdated(reading.sent)) return false;
+  return state.verified && elapsed(state.verified_at, reading.sent) <= kVerifiedFor;
 }
 
 // What the masters of a cluster said before our clock stood still is older than it seems.

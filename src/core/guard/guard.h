@@ -12,9 +12,8 @@
 // If a verification shows that the node must settle or needs a new mark, the client *mends* the node: it
 // sends a request, called an *order*, that starts the settling or stores the mark.
 //
-// What the client remembers about a node can only reject a vote, never accept one. When a connection ends,
-// the client forgets what it verified. It still knows how far the node's clock is from its own, and whether
-// the node has to settle.
+// When a connection ends, the client forgets what it verified. It still knows how far the node's clock is from its
+// own, whether the node has to settle, and which server it was (succession.h).
 #pragma once
 
 #include <algorithm>
@@ -25,6 +24,7 @@
 
 #include "core/guard/clock_watch.h"
 #include "core/guard/guard_facts.h"
+#include "core/guard/succession.h"
 #include "core/messages/request.h"
 
 namespace redlock::core {
@@ -101,6 +101,8 @@ class Guard {
   NodeVerdict checked(Node node, const Reading& reading, Instant now, GuardCommands& out);
   // Returns the verdict that checked() would return, but learns nothing from the reading.
   [[nodiscard]] NodeVerdict judge(Node node, const Reading& reading, Instant now) const;
+  // Whether the node's latest reading shows that it may renew a holder's vote, although it gives no new ones (S12).
+  [[nodiscard]] bool renews(Node node) const { return renewing_.has(node); }
   // The answer to the command read_clock. Only the times in `reading` are used.
   void clock_read(Node node, const Reading& reading, Instant now, GuardCommands& out);
   // `in_use` is true if the client has a lease or a call, or removes keys. Otherwise the guard may rest (see
@@ -143,6 +145,7 @@ class Guard {
     bool verifying = false;
     bool mending = false;
     bool evicts = false;
+    bool lacks_receipt = false;
     bool owes = false;  // it lost keys, so it has to settle even if its mark looks right
     // The node lost more keys after the order to settle was sent, so it needs another order.
     bool owes_anew = false;
@@ -152,6 +155,7 @@ class Guard {
     Instant verified_at;               // when the last successful verification was sent
     Instant verify_at;                 // when to verify the node, or to read its clock
     std::optional<Instant> mended_at;  // when it confirmed that it settles because of lost keys
+    Succession succession;
     friend bool operator==(const NodeState&, const NodeState&) = default;
   };
 
@@ -174,7 +178,15 @@ class Guard {
     return all().where([&](Node node) { return predicate(at(node)); });
   }
 
+  [[nodiscard]] Succession::Limits limits() const {
+    return {setup_.settings.max_ttl, setup_.grace, setup_.named_for};
+  }
   [[nodiscard]] bool may_rest() const;
+  [[nodiscard]] std::optional<NodeVerdict> objection(Node node, const Reading& reading, Instant now) const;
+  [[nodiscard]] bool is_fresh(Node node, const Reading& reading) const;
+  [[nodiscard]] bool only_settles(Node node, const Reading& reading, Instant now) const;
+  [[nodiscard]] bool has_kept_slot(Node node, const Reading& reading, Instant now) const;
+  NodeVerdict follow(Node node, const Reading& reading, Instant now);
   [[nodiscard]] bool is_recent(std::optional<Instant> named, const Reading& reading) const;
   void identify(Node node, ServerId server, Instant now);
   void find_duplicates(Instant now);
@@ -182,7 +194,7 @@ class Guard {
   void read_clocks(Instant now, GuardCommands& out);
   void note_settings(Node node, const Reading& reading);
   [[nodiscard]] std::optional<GuardOrder> order_for(const Verification& found) const;
-  void mend(Node node, const Verification& found, bool listed, GuardCommands& out);
+  void mend(Node node, const Verification& found, bool listed, Instant now, GuardCommands& out);
   void order(Node node, const GuardOrder& order, GuardCommands& out);
   void owe(NodeState& state);
   void investigate(Instant now, GuardCommands& out);
@@ -191,6 +203,7 @@ class Guard {
   std::array<NodeState, kMaxNodes> states_{};
   NodeSet duplicates_;
   NodeSet aliases_;
+  NodeSet renewing_;
   std::vector<Former> former_;
   ClockWatch clocks_;
   bool rests_ = false;
@@ -200,7 +213,7 @@ template <class V>
 void Guard::visit(V&& v) {
   v(duplicates_);
   // For the state search (docs/internals/simulation.md). Leaves out former_, which matters only if two nodes are the
-  // same server. That never happens in the search.
+  // same server, and what concerns the grace or evictions. The search has none of these.
   clocks_.visit(v);
   all().each([&](Node node) {
     visit_node(v, node, [&] {

@@ -4,12 +4,14 @@
 // docs/internals/protocol.md, "Guard". Only src/redis knows the commands that read them.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <compare>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/base/assert.h"
 #include "core/base/time.h"
@@ -31,6 +33,20 @@ struct ServerId {
 
   [[nodiscard]] constexpr bool known() const { return high != 0 || low != 0; }
   friend constexpr auto operator<=>(const ServerId&, const ServerId&) = default;
+};
+
+// Stands for the replication id of a server that reports only its role, as Azure Cache for Redis does.
+inline constexpr ServerId kHiddenHistory{0, 1};
+
+// Who owns a slot of a cluster, and when the masters were asked that named this server as its owner.
+struct Ownership {
+  std::optional<Instant> majority{};  // enough to make a majority with the server itself
+  std::optional<Instant> sole{};      // so many others that no former owner has a majority
+  std::int64_t epoch = 0;
+  ServerId member{};
+  ServerId ceded_by{};  // the previous owner, if it names this one, too
+
+  friend constexpr bool operator==(const Ownership&, const Ownership&) = default;
 };
 
 // The name of a deployment: letters, digits, dot, dash, underscore.
@@ -116,16 +132,46 @@ struct Reading {
   friend constexpr bool operator==(const Reading&, const Reading&) = default;
 };
 
+// How the guard notices evictions on a node that votes although it has a `volatile-*` policy (rule S13).
+enum class Eviction : std::uint8_t {
+  none,
+  watched,  // by their count, and by a receipt which shows that the count was not reset
+  counted   // by their count alone, on a service whose users cannot reset it
+};
+
+// The script that starts the settling of a watched node leaves a line in INFO errorstats, which CONFIG RESETSTAT
+// removes. Each lock space of a server settles by itself, so each has its own line.
+struct Receipt {
+  std::uint32_t space = 0;   // the database number, or the slot
+  std::int64_t evicted = 0;  // the script refuses unless the server still has this count
+
+  friend constexpr bool operator==(const Receipt&, const Receipt&) = default;
+};
+
 // The result of a verification. It contains a check and some facts that change rarely.
 struct Verification {
   Reading reading;
   ServerId server;
-  bool evicts = false;  // its memory is limited, and its policy evicts keys
+  bool evicts = false;  // its memory is limited, and it may evict keys unnoticed
   InfoLines missing{};  // if any is missing, reading.failed is always `unverified`
   // The node's copy of the list of the nodes that vote (voter_list.h); empty if it has none. Not set if this
   // kind of node has no list, or if the client may not read it.
   std::optional<std::string> voters{};
+  Eviction eviction = Eviction::none;
+  Receipt receipt{};                              // the one that this node needs, if it is watched
+  std::vector<std::uint32_t> receipted_spaces{};  // those that the server has
 
+  [[nodiscard]] std::optional<Receipt> needed_receipt() const {
+    return eviction == Eviction::watched ? std::optional(receipt) : std::nullopt;
+  }
+  [[nodiscard]] bool lacks_receipt() const {
+    return eviction == Eviction::watched && std::ranges::count(receipted_spaces, receipt.space) == 0;
+  }
+  // A count that is back at 0 was reset. That hides nothing unless the node may evict keys.
+  [[nodiscard]] bool may_have_lost_keys() const {
+    const bool is_harmless_reset = reading.lost == 0 && eviction == Eviction::none;
+    return (reading.lost != reading.mark.lost && !is_harmless_reset) || lacks_receipt();
+  }
   friend bool operator==(const Verification&, const Verification&) = default;
 };
 
@@ -161,8 +207,9 @@ struct GuardOrder {
   Mark expected;  // without `settle`, and for a repair: replace the mark only if it equals this one
   Mark mark;      // the new mark
   Millis grace{0};
-  bool of_slot = false;  // the node is a slot of a cluster
-  std::string voters{};  // for a repair: the list of nodes that the node must still have
+  bool of_slot = false;              // the node is a slot of a cluster
+  std::string voters{};              // for a repair: the list of nodes that the node must still have
+  std::optional<Receipt> receipt{};  // with `settle`
 
   friend bool operator==(const GuardOrder&, const GuardOrder&) = default;
 };

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string_view>
 
 #include "core/base/time.h"
@@ -35,12 +34,15 @@ struct Migrations {
   friend constexpr bool operator==(const Migrations&, const Migrations&) = default;
 };
 
-// When the cluster's masters were asked who named this server as the owner of the slot.
-struct Ownership {
-  std::optional<Instant> majority{};  // enough to make a majority with the server itself
-  std::optional<Instant> sole{};      // so many others that no former owner has a majority
-
-  friend constexpr bool operator==(const Ownership&, const Ownership&) = default;
-};
+// A slot's count of lost keys (Mark::lost) has the owner's config epoch in its upper bits.
+inline constexpr std::int64_t kEpochs = 1 << 20;
+inline constexpr std::int64_t kLostPerEpoch = std::int64_t{1} << 40;
+constexpr std::int64_t with_epoch(std::int64_t lost, std::int64_t epoch) {
+  return (epoch % kEpochs + 1) * kLostPerEpoch + lost % kLostPerEpoch;
+}
+constexpr bool is_from_later_epoch(std::int64_t lost, std::int64_t epoch) {
+  const std::int64_t ahead = (lost / kLostPerEpoch - 1 - epoch % kEpochs + kEpochs) % kEpochs;
+  return lost >= kLostPerEpoch && ahead > 0 && ahead < kEpochs / 2;
+}
 
 }  // namespace redlock::core

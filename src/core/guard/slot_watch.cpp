@@ -61,21 +61,25 @@ void SlotWatch::complete(Verification& found) {
   if (reading.failed == Cause::none && reading.migrations.calls < 0) reading.failed = Cause::unverified;
   if (reading.failed == Cause::none) verified_ = reading.migrations;
   found.server = node_id(found.server);
+  found.receipt.space = slot_;
   complete(reading);
 }
 
 // The mark's count of lost keys also has the calls of MIGRATE, and the epoch in its upper bits. A check does not read
 // the calls, since INFO commandstats is long. Each call since the last verification has left a connection or a failure.
 void SlotWatch::complete(Reading& reading) const {
-  constexpr std::int64_t kEpochs = 1 << 20;
-  constexpr std::int64_t kCounts = std::int64_t{1} << 40;
   const Migrations& seen = reading.migrations;
   const bool may_have_more = seen.connected || seen.failures != verified_.failures;
   const std::int64_t calls = seen.calls >= 0 ? seen.calls : verified_.calls;
   const auto claim = std::ranges::find(claims_, member_, &Claim::member);
   const Claim known = claim != claims_.end() ? *claim : Claim{};
   reading.ownership = known.ownership;
-  reading.lost = (known.epoch % kEpochs + 1) * kCounts + reading.lost % kCounts + calls % kCounts;
+  reading.ownership->epoch = known.epoch;
+  reading.ownership->member = member_;
+  const auto previous = std::ranges::find(views_, previous_member_, &SlotView::witness);
+  if (previous != views_.end() && previous->owner == member_ && previous->epoch == known.epoch)
+    reading.ownership->ceded_by = previous_member_;
+  reading.lost = with_epoch(reading.lost, known.epoch) + calls % kLostPerEpoch;
   if (seen.calls < 0 && may_have_more) reading.lost = -1;  // no mark has that; a guessed count might fit one
 }
 

@@ -35,7 +35,10 @@ class SlotWatch {
   }
 
   // Call this for each new connection, before its first verification.
-  void connected(ServerId member) { member_ = member; }
+  void connected(ServerId member) {
+    if (member != member_) previous_member_ = member_;
+    member_ = member;
+  }
   void complete(Verification& found);
   void complete(Reading& reading) const;
   // Slots on one server are different nodes.
@@ -58,6 +61,7 @@ class SlotWatch {
   std::vector<SlotView> views_;  // the latest of each witness
   std::vector<Claim> claims_;
   ServerId member_;
+  ServerId previous_member_;
   Migrations verified_;
 };
 

@@ -51,6 +51,21 @@ bool Voters::names(Node node) const {
   return found && !list_->nodes[*found].leaving;
 }
 
+// After all nodes have lost their data, a new client may store a new list before the holder restores the old one. That
+// is harmless if it has the same nodes.
+bool Voters::allows_renewal(Node node) const {
+  if (!list_) return true;
+  const Copy& copy = at(node);
+  if (undecided_ || unlisted_.has(node) || !copy.record) return false;
+  // The address may lead to another node's server by now.
+  if (const auto named = place_by_name(node); named && named != place(node)) return false;
+  if (has_list(copy)) return !had_another_list_ || unlisted_.empty();
+  return std::ranges::all_of(setup_.names, [&](const std::string& name) {
+    const auto place = copy.record->list.find(name);
+    return place && !copy.record->list.nodes[*place].leaving;
+  });
+}
+
 bool Voters::has_list(const Copy& copy) const {
   return copy.record && copy.record->list.id == list_->id;
 }
@@ -67,6 +82,7 @@ void Voters::find_list() {
   });
   // Nodes may lose their copies, or get old ones back. So remember the newest list.
   const VoterList* const newest = newest_list(records);
+  if (newest != nullptr && list_ && newest->id != list_->id) had_another_list_ = true;
   if (newest != nullptr && (!list_ || newest->id != list_->id || *newest > *list_)) list_ = *newest;
   unlisted_ = {};
   if (!list_) return;

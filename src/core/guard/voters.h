@@ -61,6 +61,9 @@ class Voters {
   [[nodiscard]] const VoterList* list() const { return list_ ? &*list_ : nullptr; }
   // Whether the list has a voting node with the name that this client uses for `node`.
   [[nodiscard]] bool names(Node node) const;
+  // Whether the node may renew a vote while it settles (S12). It must not if it settles because the deployment got
+  // other nodes: the holder's majority could then include one that was left out.
+  [[nodiscard]] bool allows_renewal(Node node) const;
   // The server whose copy was read last at this node's address.
   [[nodiscard]] ServerId server(Node node) const { return at(node).server; }
   // What to write on this node. Nothing if its copy is right, or if this client cannot tell.
@@ -107,6 +110,7 @@ class Voters {
   std::optional<VoterList> list_;
   NodeSet unlisted_;
   bool undecided_ = false;
+  bool had_another_list_ = false;
 };
 
 }  // namespace redlock::core

@@ -1,4 +1,4 @@
-// Extends, ends and releases a lease. It is specified in docs/internals/protocol.md: "Hold"; rules S2, S3, S8 and L4.
+// Extends, ends and releases a lease. It is specified in docs/internals/protocol.md: "Hold"; rules S2, S3, S8, S12 and L4.
 #include "core/lease/held_lease.h"
 
 #include <algorithm>
@@ -16,8 +16,13 @@ Micros retry_after(Millis ttl) {
 }  // namespace
 
 HeldLease::HeldLease(const SessionSetup& setup, Claim claim, const LeaseTerm& term, const Votes& votes,
-                     const Extend& extension, Instant now)
-    : setup_(setup), claim_(std::move(claim)), term_(term), votes_(votes), extension_(extension) {
+                     const Extend& extension, Instant now, const LiveVotes& live_votes)
+    : setup_(setup),
+      claim_(std::move(claim)),
+      term_(term),
+      votes_(votes),
+      extension_(extension),
+      live_votes_(live_votes) {
   if (setup.min_hold > Millis{0}) keep_until_ = now + Micros{setup.min_hold};
 }
 
@@ -65,10 +70,28 @@ void HeldLease::join(const CommonLease& common, Instant now) {
   term_.limit();
 }
 
+// When the votes of a round expire. None if the round asked for no votes, or is too old to be known.
+std::optional<Instant> HeldLease::end_of_votes(Round round) const {
+  if (round < claim_.first) return std::nullopt;
+  if (round == extension_.round()) return vote_end(extension_.t0(), extension_.ttl());
+  if (claim_.queued) {
+    const auto t0 = claim_.wait->t0_of(round);
+    return t0 ? std::optional(vote_end(*t0, claim_.wait->key_life())) : std::nullopt;
+  }
+  return round == claim_.first && !claim_.adopted ? std::optional(vote_end(votes_.t0(), setup_.ttl))
+                                                  : std::nullopt;
+}
+
 void HeldLease::on_reply(const Event& event, Instant now, Actions& out) {
+  const bool extends = event.round == extension_.round() && event.round > claim_.first;
+  const Reply reply = extends ? live_votes_.with_renewal(event.node, event.reply, now) : event.reply;
+  // Votes that arrive after their round was decided can be renewed, too.
+  const bool is_for_our_share = reply.share == claim_.share || reply.share == Share::whole;
+  if (const auto end = end_of_votes(event.round); end && is_for_our_share)
+    live_votes_.record(event.node, reply, *end, now);
   if (event.round <= claim_.first) return;
   const Extend::Outcome before = extension_.outcome();
-  extension_.on_reply(event.node, event.round, event.reply, now);
+  extension_.on_reply(event.node, event.round, reply, now);
   // An extension has no result if too few nodes answer in time. Late replies may still decide it, which
   // spares the nodes another request.
   const bool late_news = before == Extend::Outcome::unknown && extension_.outcome() != before &&

@@ -22,6 +22,7 @@
 #include "core/messages/action.h"
 #include "core/messages/session_input.h"
 #include "core/queue/claim.h"
+#include "core/vote/live_votes.h"
 
 namespace redlock::core {
 
@@ -46,7 +47,7 @@ class HeldLease {
   // The lease was granted at `now` by `votes`. `extension` is the extension that adopted the lease, or that
   // confirmed it after a hand-over. It is empty if there was none.
   HeldLease(const SessionSetup& setup, Claim claim, const LeaseTerm& term, const Votes& votes,
-            const Extend& extension, Instant now);
+            const Extend& extension, Instant now, const LiveVotes& live_votes = {});
 
   void step(const Event& event, Instant now, Actions& out);
   void join(const CommonLease& common, Instant now);
@@ -59,6 +60,7 @@ class HeldLease {
   [[nodiscard]] const LeaseTerm& term() const { return term_; }
   // The votes that granted the lease.
   [[nodiscard]] const Votes& votes() const { return votes_; }
+  [[nodiscard]] const LiveVotes& live_votes() const { return live_votes_; }
   // The latest extension of the lease, whether it succeeded or not.
   [[nodiscard]] const Extend& extension() const { return extension_; }
   // If the lease expired while the machine was suspended: for how long it was suspended since the last
@@ -74,6 +76,7 @@ class HeldLease {
     if (term_.max_until) v(*term_.max_until);
     if (setup_.min_hold > Millis{0}) v(keep_until_);
     if (setup_.watchdog) v(term_.extend_at);
+    if (setup_.watchdog) live_votes_.visit(v);
     if (waiting_extension_) v(*waiting_extension_);
     if (extension_.round() > claim_.first) extension_.visit(v);
   }
@@ -81,6 +84,7 @@ class HeldLease {
 
  private:
   void on_reply(const Event& event, Instant now, Actions& out);
+  [[nodiscard]] std::optional<Instant> end_of_votes(Round round) const;
   void on_wake(Instant now, Actions& out);
   void on_extend(Millis ttl, Instant now, Actions& out);
   void begin_extension(Millis ttl, State state, Instant now, Actions& out);
@@ -98,6 +102,7 @@ class HeldLease {
   LeaseTerm term_;
   Votes votes_;
   Extend extension_;
+  LiveVotes live_votes_;
   // The ttl of the caller's extension, while it waits until the watchdog's extension has finished.
   std::optional<Millis> waiting_extension_;
   Instant keep_until_;  // the end of min_hold, if that is set

@@ -36,6 +36,7 @@
 #include "core/queue/queue_view.h"
 #include "core/vote/fencing.h"
 #include "core/vote/grant.h"
+#include "core/vote/live_votes.h"
 #include "core/vote/validity.h"
 #include "core/vote/votes.h"
 
@@ -108,6 +109,8 @@ class QueueWait {
   [[nodiscard]] Instant valid_until() const { return valid_until_; }  // only if won
   [[nodiscard]] Fencing fencing() const { return fencing_; }          // only if won, with a fencing token
   [[nodiscard]] Share share() const { return share_; }                // only if won
+  [[nodiscard]] LiveVotes live_votes() const { return {counted().nodes, ends_}; }  // only if won
+  [[nodiscard]] Millis key_life() const { return setup_.key_life; }
 
   // True if another client has a majority, according to the replies to the last two heartbeats.
   [[nodiscard]] bool somebody_has_it(Instant now) const {

@@ -6,7 +6,7 @@ namespace redlock::keeper {
 
 void FenceJob::send(const core::Request& request, Judge judge) {
   SharedRound round = lock_.request(core::ValueRequest::Step::read, token_);
-  round->on_counter = request;
+  round->plain_request = request;
   ask(std::move(round), std::move(judge));
 }
 

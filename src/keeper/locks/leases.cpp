@@ -23,6 +23,13 @@ void report(const Leases::Released& done, redlock::Released result) {
 
 }  // namespace
 
+Leases::Leases(Nodes& nodes, Locks& locks, Lost lost) : nodes_(nodes), locks_(locks), lost_(std::move(lost)) {
+  nodes_.written = [this](const Round& round, Node node) {
+    const auto lease = leases_.find(round.request.token);
+    if (lease != leases_.end() && lease->second.renewal) lease->second.renewal->on_written(round, node);
+  };
+}
+
 void Leases::acquire(std::uint64_t client, Wish wish, const Acquired& done) {
   if (leases_.size() + *further_names_ + wish.names.size() > kMaxLeases)
     return done(
@@ -77,13 +84,18 @@ void Leases::acquire(std::uint64_t client, Wish wish, const Acquired& done) {
 // Returns false if the lease is lost already.
 bool Leases::keep(std::uint64_t client, const Change& extension, const client::Granted& lease,
                   bool is_plain) {
-  if (is_plain && !nodes_.client().abandon(lease.call)) return false;
+  const auto votes = is_plain ? nodes_.client().abandon(lease.call) : std::nullopt;
+  if (is_plain && !votes) return false;
   holders_.at(client).tokens.insert(lease.token);
   Lease& held = leases_.try_emplace(lease.token, nodes_).first->second;
   held.client = client;
   held.change = extension;
   held.change.token = lease.token;
-  if (is_plain) {
+  if (votes) {
+    const core::ExtendRequest request{lease.token, extension.life, false, lease.fencing,
+                                      nodes_.config().max_ttl};
+    held.renewal = std::make_shared<Renewal>(nodes_, nodes_.config().prefix + extension.name, request, *votes,
+                                             std::bind_front(&Leases::on_renewed, this, lease.token));
     locks_.adopt(extension.name, lease, extension.value);
     hold(lease.token, lease.valid_until);
   } else {
@@ -112,6 +124,8 @@ void Leases::count(const LockName& name, const FenceJob::Done& done) {
 
 void Leases::hold(Token token, Instant valid_until) {
   Lease& lease = leases_.at(token);
+  lease.valid_until = valid_until;
+  lease.is_renewing = false;
   lease.extension.set(valid_until - Micros{lease.change.life} * 2 / 3, [this, token] { extend(token); });
   lease.end.set(valid_until - core::kSignalMargin, [this, token] {
     const std::string name = leases_.at(token).change.name;
@@ -128,7 +142,15 @@ void Leases::extend(Token token) {
     if (outcome) return lose(token, "it was released or broken elsewhere");
     const Micros pause = std::min(Micros{lease->second.change.life} / 20, Micros{250'000});
     lease->second.extension.set(nodes_.now() + pause, [this, token] { extend(token); });
+    lease->second.renewal->begin();
   });
+}
+
+void Leases::on_renewed(Token token, Instant valid_until) {
+  Lease& lease = leases_.at(token);
+  if (core::passed(lease.valid_until, nodes_.now()) || core::passed(valid_until, lease.valid_until)) return;
+  hold(token, valid_until);
+  lease.is_renewing = true;
 }
 
 std::string Leases::drop(Token token) {
@@ -157,9 +179,16 @@ void Leases::lose_all_of(std::uint64_t client, std::string_view why) {
 
 void Leases::give_back(Token token, const Released& done) {
   const auto call = leases_.at(token).call;
-  nodes_.later([this, name = drop(token), token, call, done] {
-    if (!call) return remove(name, token, done);
-    nodes_.client().release(*call, [done](redlock::Released result, const auto&) { report(done, result); });
+  const bool is_renewing = leases_.at(token).is_renewing;
+  nodes_.later([this, name = drop(token), token, call, is_renewing, done] {
+    const auto released = [done](redlock::Released result, const auto&) { report(done, result); };
+    if (call) return nodes_.client().release(*call, released);
+    if (!is_renewing) return remove(name, token, done);
+    // The record cannot be changed while the nodes settle, but the keys can be deleted.
+    remove(name, token, [=, this](const auto& had) {
+      if (!had) return nodes_.client().release_by_token(*LockName::make(name), token, released);
+      if (done) done(had);
+    });
   });
 }
 
@@ -174,7 +203,8 @@ void Leases::release(const LockName& name, Token token, Released done) {
   nodes_.later([this, name, token, done = std::move(done)] {
     const auto lease = leases_.find(token);
     if (lease != leases_.end() && lease->second.change.name == name.str())
-      return lease->second.call ? give_back(token, done) : remove(drop(token), token, done);
+      return lease->second.call || lease->second.is_renewing ? give_back(token, done)
+                                                             : remove(drop(token), token, done);
     locks_.look(name.str(), [this, name, token, done](const expected<KeyState, std::string>& state) {
       if (!state) return done(unexpected<std::string>(state.error()));
       const auto tell = [this, name, token, done](const expected<bool, std::string>& had) {
@@ -192,7 +222,7 @@ void Leases::release(const LockName& name, Token token, Released done) {
 
 void Leases::on_released(const std::string& name, Token token) {
   const auto lease = leases_.find(token);
-  if (lease == leases_.end() || !lease->second.call || lease->second.change.name != name) return;
+  if (lease == leases_.end() || lease->second.change.name != name) return;
   give_back(token, {});
   lost_(name, token, "it was released or broken elsewhere");
 }

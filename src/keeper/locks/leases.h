@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "keeper/locks/locks.h"
+#include "keeper/locks/renewal.h"
 
 namespace redlock::keeper {
 
@@ -29,7 +30,7 @@ class Leases {
   using Released = std::function<void(expected<bool, std::string>)>;  // whether the token had the lock
 
   // If a lease is lost, `lost` is called before its validity ends (rule L4 in docs/internals/protocol.md).
-  Leases(Nodes& nodes, Locks& locks, Lost lost) : nodes_(nodes), locks_(locks), lost_(std::move(lost)) {}
+  Leases(Nodes& nodes, Locks& locks, Lost lost);
 
   struct Wish {
     std::vector<LockName> names;  // all different. The lease is known by the first name and its token
@@ -43,7 +44,7 @@ class Leases {
   // lock that is taken and released for this purpose.
   void count(const LockName& name, const FenceJob::Done& done);
   void release(const LockName& name, Token token, Released done);
-  // The watchdog of client::Client sets missing keys again. So an agent that releases another one's lease tells it,
+  // client::Client and Renewal set missing keys again. So an agent that releases another one's lease tells it,
   // through `released_for_another`, which may be empty. That agent then calls on_released().
   std::function<void(const std::string& name, Token token)> released_for_another;
   void on_released(const std::string& name, Token token);
@@ -61,6 +62,9 @@ class Leases {
     std::uint64_t client = 0;
     Change change;                       // the change that extends this lease
     std::optional<client::CallId> call;  // set if client::Client extends it instead
+    std::shared_ptr<Renewal> renewal;    // otherwise
+    bool is_renewing = false;            // its latest extension came from `renewal`
+    Instant valid_until;
     Nodes::Alarm extension;
     Nodes::Alarm end;
   };
@@ -72,6 +76,7 @@ class Leases {
   bool keep(std::uint64_t client, const Change& extension, const client::Granted& lease, bool is_plain);
   void hold(Token token, Instant valid_until);
   void extend(Token token);
+  void on_renewed(Token token, Instant valid_until);
   void lose(Token token, std::string_view why);
   // Forgets the lease without releasing it. Returns the name of its lock.
   std::string drop(Token token);

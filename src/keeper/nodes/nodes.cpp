@@ -84,7 +84,7 @@ void Nodes::ask(const SharedRound& round, NodeSet nodes, const Setting& setting)
       return later([=, this] { on_reply(node, tag, {ReplyKind::unknown, Cause::backlog}, {}); });
     request.sets_key = setting.nodes.has(node);
     request.sets_until = request.sets_key ? on_clock_of(node, setting.until) : Millis{0};
-    hosting_.host.send(node, tag, round->on_counter.value_or(request), round->key,
+    hosting_.host.send(node, tag, round->plain_request.value_or(request), round->key,
                        core::longest_node_timeout(config().max_ttl));
   });
 }
@@ -109,7 +109,7 @@ void Nodes::record(Round& round, Node node, const core::Reply& reply, std::strin
     answer.text = text;
     return;
   }
-  if (round.on_counter) return round.counted.add(node);
+  if (round.plain_request) return round.counted.add(node);
   auto found = reply.kind == ReplyKind::granted ? core::Found{round.request.token} : core::read_found(text);
   if (!found) {
     answer = {{ReplyKind::failed, Cause::wrong_type}, {}, "the lock's record is none that redlock wrote"};
@@ -117,6 +117,7 @@ void Nodes::record(Round& round, Node node, const core::Reply& reply, std::strin
   }
   answer.found = std::move(*found);
   round.counted.add(node);
+  if (written && round.request.step == core::ValueRequest::Step::write) written(round, node);
   // Nearly every key with such a TTL is a long lock, which the node will not trim. So do not ask it each time.
   const bool may_need_trim =
       reply.kind == ReplyKind::held && reply.time_left > core::longest_life(config().max_ttl);

@@ -62,7 +62,8 @@ class Nodes final : public client::Guest {
   // Returns the text of an error reply that says why too few answers of this round count.
   [[nodiscard]] std::string failure(const Round& round) const;
 
-  std::function<void()> clock_stopped;  // called if this machine's clock stood still
+  std::function<void()> clock_stopped;              // called if this machine's clock stood still
+  std::function<void(const Round&, Node)> written;  // called for each counted reply to a write
 
   // Calls a function at a time. Destroy it before the Nodes.
   class Alarm {

@@ -35,8 +35,8 @@ struct Round {
   std::string key;
   core::ValueRequest request;
   core::ValueTexts texts{};
-  std::optional<core::Request> on_counter{};  // if set, this request for the fencing counter is sent instead
-  Instant t0{};                               // before the first request was sent
+  std::optional<core::Request> plain_request{};  // if set, this request of the library is sent instead
+  Instant t0{};                                  // before the first request was sent
   std::vector<Answer> answers{};
   NodeSet silent{};   // nodes that have neither answered nor timed out
   NodeSet open{};     // nodes whose final reply is missing

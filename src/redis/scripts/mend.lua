@@ -10,6 +10,7 @@
 -- ARGV[6]  grace in ms
 -- ARGV[7]  for remark, init and repair: the mark that is expected; "": none
 -- ARGV[8]  for repair: the list of nodes that is expected; "": none
+-- ARGV[9]  for a node that may evict keys: the error code of its receipt, and its count of evicted keys; "": none
 --
 -- settle       makes the node settle, unless it has the new mark: then another client has done this already
 -- again        makes the node settle in any case
@@ -21,11 +22,21 @@
 --
 -- Returns 1: done. 0: not needed. -1: the node's mark has other deployment settings.
 --
+-- With ARGV[9], "done" is an error with that code. INFO errorstats then lists it until the statistics are reset. The
+-- count is confirmed first: after a reset, an older count could come to fit by the eviction of the settling key.
+--
 -- How long the node settles depends on max_ttl: the given one or that of the old mark, whichever is larger. If the
 -- node is settling already, the time is never shortened. The settling key is written before the mark. So if the
 -- second write fails, the node still settles.
 local mark, what = ARGV[1], ARGV[2]
 local old = redis.call('MGET', KEYS[1])[1] -- as in the guard's check, a key of another type is no mark
+local done, receipt, evicted = 1, string.match(ARGV[9] or '', '^(%S+) (%d+)$')
+if receipt then
+  if string.match(redis.call('INFO', 'stats'), 'evicted_keys:(%d+)') ~= evicted then
+    return redis.error_reply('OOM the server is evicting keys')
+  end
+  done = redis.error_reply(receipt .. ' is not a failure: it lets redlock detect CONFIG RESETSTAT')
+end
 if what == 'remark' then
   if old ~= ARGV[7] then return 0 end
   redis.call('SET', KEYS[1], mark)
@@ -35,7 +46,7 @@ if what == 'init' then
   if (old or '') ~= ARGV[7] then return 0 end
   redis.call('DEL', KEYS[2])
   redis.call('SET', KEYS[1], mark)
-  return 1
+  return done
 end
 if what == 'repair' then
   local list = redis.call('GET', 'redlock:voters') or ''
@@ -58,4 +69,4 @@ if what == 'endless' or left < life then
   redis.call('SET', KEYS[2], string.format('%.0f', ends), 'PX', string.format('%.0f', life))
 end
 redis.call('SET', KEYS[1], mark)
-return 1
+return done

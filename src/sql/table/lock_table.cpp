@@ -132,7 +132,7 @@ class Call : public std::enable_shared_from_this<Call> {
                           messages.add(waiter, key_, message);
                           return true;
                         },
-                        {.later = 0});
+                        {.later = 0, .settles = answer.facts->reading.settling});
     record::remove_expired(row->record, clock);
     answer_ = std::move(answer);
     if (row->record == before || write_can_wait(request_, before, row->record, now)) return done_(answer_);

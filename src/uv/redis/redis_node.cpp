@@ -36,9 +36,10 @@ RedisNode::RedisNode(HostContext& shared, const NodeUrl& url, Events events, Clu
       slot_(survey != nullptr ? std::make_unique<Slot>(*survey, url.tag) : nullptr),
       subscription_(url.label(), subscription_events(shared)),
       notices_(url.label(), subscription_events(shared)),
-      connection_(shared, url, connection_events(shared), slot_.get()) {}
+      connection_(shared, url, connection_events(shared, url), slot_.get()) {}
 
-Connection::Events RedisNode::connection_events(HostContext& shared) {
+Connection::Events RedisNode::connection_events(HostContext& shared, const NodeUrl& url) {
+  watch_verifications(url.database);
   if (slot_) watch_slot();
   Connection::Events events;
   events.reply = std::move(events_.reply);
@@ -62,7 +63,32 @@ Connection::Events RedisNode::connection_events(HostContext& shared) {
   return events;
 }
 
-// Makes all that the guard learns of this node pass through the slot's watch.
+// Adds to each verification what only the connection knows.
+void RedisNode::watch_verifications(std::uint32_t database) {
+  const auto completed = [this, database](core::Verification found) {
+    found.receipt.space = database;
+    settles_ = found.reading.settling;
+    if (slot_) {
+      slot_->watch.complete(found);
+      doubt(found.reading);
+    }
+    return found;
+  };
+  events_.verified = [completed, verified = std::move(events_.verified)](const core::Verification* found) {
+    if (found == nullptr) return verified(nullptr);
+    const core::Verification whole = completed(*found);
+    verified(&whole);
+  };
+  events_.up = [this, completed, up = std::move(events_.up)](core::ServerId run_id,
+                                                             const core::Verification* found) {
+    const core::ServerId server = slot_ ? slot_->watch.node_id(run_id) : run_id;
+    if (found == nullptr) return up(server, nullptr);
+    const core::Verification whole = completed(*found);
+    up(server, &whole);
+  };
+}
+
+// Makes each check pass through the slot's watch.
 void RedisNode::watch_slot() {
   if (events_.check)
     events_.check = [this, check = std::move(events_.check)](core::Reading reading) {
@@ -70,20 +96,6 @@ void RedisNode::watch_slot() {
       doubt(reading);
       check(reading);
     };
-  events_.verified = [this, verified = std::move(events_.verified)](const core::Verification* found) {
-    if (found == nullptr) return verified(nullptr);
-    core::Verification whole = *found;
-    slot_->watch.complete(whole);
-    doubt(whole.reading);
-    verified(&whole);
-  };
-  events_.up = [this, up = std::move(events_.up)](core::ServerId run_id, const core::Verification* found) {
-    if (found == nullptr) return up(slot_->watch.node_id(run_id), nullptr);
-    core::Verification whole = *found;
-    slot_->watch.complete(whole);
-    doubt(whole.reading);
-    up(slot_->watch.node_id(run_id), &whole);
-  };
 }
 
 void RedisNode::doubt(const core::Reading& reading) {
@@ -109,6 +121,8 @@ Subscription::Events RedisNode::subscription_events(const HostContext& shared) {
 void RedisNode::send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
                      core::Micros timeout_cap) {
   if (std::holds_alternative<core::EnterRequest>(request)) subscription_.on_enter();
+  // A node that settles renews a vote only if a whole verification follows it.
+  if (settles_ && std::holds_alternative<core::ExtendRequest>(request)) connection_.verified_at({});
   connection_.send(tag, request, key, timeout_cap);
 }
 

@@ -50,15 +50,17 @@ class RedisNode final : public NodeLink {
   void flush() override { connection_.flush(); }
 
  private:
-  Connection::Events connection_events(HostContext& shared);
+  Connection::Events connection_events(HostContext& shared, const NodeUrl& url);
   Subscription::Events subscription_events(const HostContext& shared);
 
+  void watch_verifications(std::uint32_t database);
   void watch_slot();
   void doubt(const core::Reading& reading);
 
   Events events_;
   std::unique_ptr<Slot> slot_;
   bool closed_ = false;
+  bool settles_ = false;  // as of the latest verification
   Subscription subscription_;
   Subscription notices_;
   std::string notice_channel_;

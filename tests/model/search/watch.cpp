@@ -164,6 +164,7 @@ core::Reply Model::counted(State& state, int client, int n, const Answer& answer
   if (verdict.cause == Cause::none) return reply;
   reply.counted = false;
   reply.cause = verdict.cause;
+  reply.renews = state.guards[at(client)].renews(core::node_at(n));
   return reply;
 }
 

@@ -18,7 +18,7 @@ constexpr std::string_view kUsage =
                [--expect KIND | --expect-two-holders | --expect-fault]
                                                        fails unless a seed has such a fault
        always: [--unguarded] [--turns] [--several | --ring] [--lists | --agents | --libraries]
-               [--cluster | --isolation] [--settle-percent N] [--apart-percent N]
+               [--cluster | --isolation] [--restarts] [--settle-percent N] [--apart-percent N]
        to shorten a history: [--without A,B,...] [--only crash.0,cut.3,... | none] [--nodes N]
                [--processes N] [--actors N] [--names N] [--calls N] [--until MS]
 )";
@@ -73,6 +73,7 @@ class Parser {
              {"--lists", &args_.lists},
              {"--isolation", &args_.isolation},
              {"--cluster", &args_.cluster},
+             {"--restarts", &args_.restarts},
              {"--agents", &args_.agents},
              {"--libraries", &args_.libraries},
              {"--trace", &args_.trace},
@@ -163,6 +164,7 @@ Swarm Arguments::drawn(std::uint64_t seed) const {
   if (libraries) swarm.use_libraries(seed);
   if (isolation) swarm.use_isolation(seed);
   if (cluster) swarm.use_cluster(seed);
+  if (restarts) swarm.use_restarts(seed);
   if (unguarded) swarm.guard = false;
   swarm.check_turns = turns;
   // An older client does not hand the lock to later waiters. With a short queue, that would happen all the
@@ -188,6 +190,7 @@ std::string Arguments::replay(std::uint64_t seed, const Smaller& with) const {
   if (lists) line += " --lists";
   if (isolation) line += " --isolation";
   if (cluster) line += " --cluster";
+  if (restarts) line += " --restarts";
   if (agents) line += " --agents";
   if (libraries) line += " --libraries";
   if (settle_percent != 100) line += " --settle-percent " + std::to_string(settle_percent);

@@ -29,8 +29,9 @@ struct Arguments {
   // ---- changes to the simulated system, whose other properties the seed decides (swarm.h)
   bool unguarded = false;
   bool turns = false;
-  bool several = false;    // some callers take several locks at once
-  bool ring = false;       // ten callers in a ring: each takes two neighbouring locks
+  bool several = false;  // some callers take several locks at once
+  bool ring = false;     // ten callers in a ring: each takes two neighbouring locks
+  bool restarts = false;
   bool cluster = false;    // the nodes are slots of a cluster
   bool lists = false;      // clients with different lists of nodes, and nodes that are replaced
   bool isolation = false;  // misconfigured clients, a bad node and an operator

@@ -133,7 +133,15 @@ void Faults::forget() {
   }
 }
 void Faults::power_failure() {
+  if (world_.swarm.keeps_leases) return restart_all();
   for (auto& server : servers_) server->crash(outage(), Server::Memory::none);
+}
+// The holders get time for one extension between two restarts.
+void Faults::restart_all() {
+  if (world_.queue.now() < next_restart_) return;
+  next_restart_ = world_.queue.now() + world_.swarm.outage_most + 4s;
+  for (auto& server : servers_)
+    server->crash(dice_.between(1ms, world_.swarm.outage_most), Server::Memory::none);
 }
 void Faults::demote() {
   auto* const source = dice_.chance(200000) ? &any_server() : nullptr;
@@ -143,7 +151,10 @@ void Faults::attach() {
   any_server().attach_replica();
 }
 void Faults::evict() {
-  any_server().evict_for(outage());
+  if (!world_.swarm.is_volatile) return any_server().evict_for(outage());
+  if (dice_.coin()) return any_server().evict_and_reset();
+  // While nobody is connected, only the receipt can show an eviction that a reset has followed.
+  for (auto& server : servers_) server->evict_and_reset();
 }
 void Faults::slew() {
   any_server().slew_clock(dice_.between(world_.swarm.node_ppm_low, world_.swarm.node_ppm_high));

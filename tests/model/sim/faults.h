@@ -50,6 +50,7 @@ class Faults {
   void demote();
   void attach();
   void evict();
+  void restart_all();
   void step();
   void slew();
   void slow();
@@ -57,6 +58,7 @@ class Faults {
   void end_subscriptions();
   void silence();
 
+  core::Micros next_restart_{0};
   World& world_;
   std::vector<std::unique_ptr<Server>>& servers_;
   std::vector<std::unique_ptr<Process>>& processes_;

@@ -57,7 +57,7 @@ class Promises {
     std::uint64_t slot = 0;
     std::uint64_t generation = 0;
     std::uint64_t round = 0;
-    friend bool operator==(const RoundId&, const RoundId&) = default;
+    friend auto operator<=>(const RoundId&, const RoundId&) = default;
   };
   enum class Kind : unsigned char {
     vote,     // asks for the lock or extends the lease: needs a quorum in its own round

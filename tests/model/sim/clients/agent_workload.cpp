@@ -64,6 +64,7 @@ AgentWorkload::AgentWorkload(World& world, AgentHistory& history, GroundTruth& t
           process.client(), [](const std::string& value) { return value; },
           [this](const std::string& name, Token token, std::string_view why) {
             world_.trace(process_.truth(), process_.name(), "LOST", name, why);
+            ++world_.lost_leases;
             end_lease(token);
           }),
       operations_(keeper_.nodes, keeper_.locks, false),

@@ -80,6 +80,10 @@ void Observer::sent(Process& process, int node, client::RequestTag tag, const co
   }
   if (const auto* enter = std::get_if<core::EnterRequest>(&request))
     lease.heartbeats.emplace(enter->heartbeat, tag);
+  if (world_.swarm.guard && core::is_vote(request))
+    lease.round_ends.try_emplace(id(tag), process.clocks().read(at).raw + Micros{life});
+  if (const auto* extend = std::get_if<core::ExtendRequest>(&request); extend != nullptr && extend->heal)
+    lease.extensions.insert(id(tag));
   const bool begins =
       promises_.sent(process.name(), id(token),
                      {kind_of(request), id(tag), both(process.clocks().read(at)), Micros{life}, cap});
@@ -89,7 +93,18 @@ void Observer::sent(Process& process, int node, client::RequestTag tag, const co
 void Observer::voted(int node, Token token, const client::RequestTag& tag, core::Fencing kept,
                      bool may_count) {
   promises_.voted(id(token), id(tag), node, may_count);
-  if (may_count) kept_.kept(id(token), node, static_cast<std::uint64_t>(kept));
+  if (!may_count) return;
+  kept_.kept(id(token), node, static_cast<std::uint64_t>(kept));
+  if (const auto lease = leases_.find(token); lease != leases_.end()) {
+    Micros& end = lease->second.vote_ends[node];
+    end = std::max(end, lease->second.round_ends[id(tag)]);
+  }
+}
+
+bool Observer::may_renew(int node, Token token, const client::RequestTag& tag, Instant now) {
+  const auto lease = leases_.find(token);
+  return lease != leases_.end() && lease->second.extensions.contains(id(tag)) &&
+         now.raw < lease->second.vote_ends[node];
 }
 
 void Observer::handed(int node, const core::HandOverMessage& hand_over, bool may_count) {
@@ -202,6 +217,7 @@ void Observer::kept(const Process& process, int node, const Kept& what, Micros s
 
 void Observer::lost(Process& process, Token token) {
   world_.trace(process.truth(), process.name(), "LOST", brief(token));
+  ++world_.lost_leases;
   if (promises_.lost(process.name(), id(token), process.own_time()))
     history_.ended(process.truth(), leases_[token].claim, verify::Ending::lost);
 }
@@ -246,6 +262,7 @@ void Observer::check_leftovers(const std::vector<std::unique_ptr<Server>>& serve
 }
 
 void Observer::check_history() {
+  if (world_.swarm.keeps_leases && world_.lost_leases > 0) fault("L7: a restart of the nodes ended a lease");
   for (auto& stuck : progress_.faults()) fault(std::move(stuck));
   if (world_.swarm.check_turns)
     for (auto& unfair : turns_.faults()) fault(std::move(unfair));

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -43,6 +44,9 @@ class Observer {
   // Called when a hand-over message arrives. The message names a heartbeat of the new holder. It counts as
   // the node's vote for that heartbeat.
   void handed(int node, const core::HandOverMessage& hand_over, bool may_count);
+
+  // Whether a node that may have forgotten votes may still vote in this round (S12). `now` is the process's time.
+  [[nodiscard]] bool may_renew(int node, Token token, const client::RequestTag& tag, core::Instant now);
 
   // ---- what the client reports to its caller
   void granted(Process& process, const std::string& name, const client::Granted& lease,
@@ -99,6 +103,10 @@ class Observer {
     // later, the copies run on. So the copies show when the lease truly ends.
     std::vector<ClockPair> clocks;
     std::map<core::Round, client::RequestTag> heartbeats;  // the heartbeats that were sent for its token
+    // By the process's raw clock: when the votes of each round end, and the latest one of each node.
+    std::map<verify::Promises::RoundId, core::Micros> round_ends;
+    std::map<int, core::Micros> vote_ends;
+    std::set<verify::Promises::RoundId> extensions;  // by a holder
     core::Micros true_end{0};
     std::optional<core::Micros> release_called;   // when the holder released it
     core::Micros keep_end = core::Micros::max();  // end of its minimum hold

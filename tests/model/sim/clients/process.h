@@ -143,6 +143,7 @@ class Process final : public client::Host, public Listener, public Subscriber {
     core::Micros attempt_began{0};
     core::Instant hello{};
     core::Instant verified_at{};  // when the last verification was sent
+    bool settles = false;         // as of that verification
     std::vector<Vote> votes;
     std::optional<core::Micros> clock_read_at;
     std::size_t unsent = 0;  // how many requests at the end of `outstanding` are not sent yet

@@ -69,10 +69,11 @@ void Process::append_check(Link& link) {
   for (auto i = link.outstanding.size() - link.unsent; i < link.outstanding.size(); ++i) {
     const auto& o = link.outstanding[i];
     if (o.ask == Ask::request && core::is_vote(o.request)) check.cap = std::min(check.cap, o.cap);
+    if (link.settles && std::holds_alternative<core::ExtendRequest>(o.request)) check.verifies = true;
   }
   if (check.cap == Micros::max()) return;
   check.asked = read_clocks();
-  check.verifies = core::elapsed(link.verified_at, check.asked) > core::Guard::kVerifyAgain;
+  check.verifies = check.verifies || core::elapsed(link.verified_at, check.asked) > core::Guard::kVerifyAgain;
   if (check.verifies) link.verified_at = check.asked;
   enqueue(link, std::move(check));
 }
@@ -135,8 +136,11 @@ void Process::on_check(int node, const Outstanding& o, const Answer& found) {
   client_->on_check(core::node_at(node), reading);
   for (const auto& vote : votes) {
     if (!is_agent_ && vote.reply.kind == ReplyKind::granted)
-      observer_.voted(link.voter, vote.token, vote.tag, vote.kept,
-                      found.may_vote && reading.failed == Cause::none);
+      observer_.voted(
+          link.voter, vote.token, vote.tag, vote.kept,
+          reading.failed == Cause::none &&
+              (found.may_vote ||
+               (reading.master && observer_.may_renew(link.voter, vote.token, vote.tag, reading.received))));
     answer(node, vote.tag, vote.reply, vote.text);
   }
 }
@@ -144,6 +148,7 @@ void Process::on_check(int node, const Outstanding& o, const Answer& found) {
 void Process::on_verification(int node, core::Verification found, core::Instant asked) {
   found.reading.sent = asked;
   found.reading.received = read_clocks();
+  links_[static_cast<std::size_t>(node)].settles = found.reading.settling;
   if (is_old_) found.voters.reset();
   if (auto& slot = links_[static_cast<std::size_t>(node)].slot) slot->complete(found);
   if (found.reading.failed == Cause::none)

@@ -123,12 +123,20 @@ std::vector<Cluster::Report> Cluster::survey(int slot, int process, core::Instan
 void Cluster::plan() {
   world_.queue.after(dice_.between(1us, world_.swarm.move_every * 2), [this] {
     if (world_.calm()) return;
+    const bool gets_another_slot = dice_.chance(150000);  // which only raises the owner's epoch
     const bool fails_over = dice_.coin();
     const auto nodes = static_cast<std::uint64_t>(world_.swarm.nodes);
     const int only = dice_.coin() ? static_cast<int>(dice_.below(nodes)) : -1;
-    for (int slot = 0; slot < world_.swarm.nodes; ++slot)
-      if ((only < 0 || slot == only) && !state(slot).is_migrating)
-        fails_over ? fail_over(slot) : migrate(slot);
+    for (int slot = 0; slot < world_.swarm.nodes; ++slot) {
+      if ((only >= 0 && slot != only) || state(slot).is_migrating) continue;
+      if (gets_another_slot) {
+        give(slot, state(slot).latest.server);
+      } else if (fails_over) {
+        fail_over(slot);
+      } else {
+        migrate(slot);
+      }
+    }
     plan();
   });
 }

@@ -52,6 +52,12 @@ void RedisModel::read(core::Micros truth, Command from, Command to, core::Verifi
     found.server = identity.run_id;
     found.evicts = identity.evicts;
     found.voters = data.voters;
+    if (is_volatile) {
+      found.eviction = core::Eviction::watched;
+      found.receipt.evicted = identity.lost;
+      if (identity.has_receipt) found.receipted_spaces = {0};
+      reading.settling = reading.settling || settling(truth);
+    }
   }
 }
 
@@ -64,6 +70,7 @@ core::Verification RedisModel::verify(core::Micros truth) const {
 core::MendResult RedisModel::mend(core::Micros truth, const core::GuardOrder& order, int percent) {
   using core::MendResult;
   if (!identity.master) return MendResult::failed;
+  if (order.receipt && order.receipt->evicted != identity.lost) return MendResult::failed;
   auto& mark = data.mark;
   if (!order.settle) {
     if (!mark || *mark != order.expected) return MendResult::unneeded;
@@ -92,6 +99,7 @@ core::MendResult RedisModel::reconfigure(core::Micros truth, const core::GuardOr
   if (order.why == core::Why::endless && left <= life) return MendResult::unneeded;
   if (order.why == core::Why::endless || left < life) data.settles_until = now + life;
   data.mark_is_corrupt = false;
+  if (order.receipt) identity.has_receipt = true;
   mark = order.mark;
   return MendResult::done;
 }

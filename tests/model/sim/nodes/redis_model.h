@@ -73,6 +73,7 @@ class RedisModel {
     std::int64_t lost = 0;
     core::Migrations migrations{0, 0, false};
     core::Micros connected_until{0};  // to the target of the last MIGRATE
+    bool has_receipt = false;
   };
 
   // The hand-over message that the server publishes to the new owner of a key.
@@ -138,6 +139,7 @@ class RedisModel {
   Data data;
   Identity identity;
   bool is_in_cluster = false;
+  bool is_volatile = false;
 
  private:
   // Takes the record of one lock out of the data, or stores it there.

@@ -27,6 +27,7 @@ Server::Server(World& world, int index, SkewedClock clock)
   if (world_.swarm.guard && world_.swarm.initialised)
     redis_.data.mark =
         core::Mark{redis_.identity.run_id, redis_.identity.history, 0, world_.swarm.settings()};
+  redis_.is_volatile = redis_.identity.has_receipt = world_.swarm.is_volatile;
   if (world_.swarm.spares > 0) join_list();
   saved_ = redis_.data;
 }

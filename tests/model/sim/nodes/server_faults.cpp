@@ -189,6 +189,18 @@ void Server::evict_for(Micros how_long) {
   });
 }
 
+// A reset hides an eviction from clients that have verified the node just before (docs/concepts/safety.md). So all
+// connections end first.
+void Server::evict_and_reset() {
+  if (state_ != State::up || demoted()) return;
+  evict_some();
+  if (dice_.coin()) return;
+  redirect(alias_of_);
+  redis_.identity.lost = 0;
+  redis_.identity.has_receipt = false;
+  world_.trace(world_.queue.now(), "node", index_, "resets its statistics");
+}
+
 void Server::evict_some() {
   auto& data = redis_.data;
   auto gone = static_cast<std::int64_t>(std::erase_if(data.keys, [&](const auto&) { return dice_.coin(); }));
@@ -197,7 +209,7 @@ void Server::evict_some() {
   gone += static_cast<std::int64_t>(std::erase_if(data.counters, [&](const auto&) { return dice_.coin(); }));
   gone += static_cast<std::int64_t>(std::erase_if(data.queues, [&](const auto&) { return dice_.coin(); }));
   gone += static_cast<std::int64_t>(std::erase_if(data.values, [&](const auto&) { return dice_.coin(); }));
-  if (dice_.chance(200000)) gone += std::exchange(data.mark, std::nullopt) ? 1 : 0;
+  if (dice_.chance(200000) && !redis_.is_volatile) gone += std::exchange(data.mark, std::nullopt) ? 1 : 0;
   if (gone == 0) return;
   redis_.identity.lost += gone;
   forget("evicts");

@@ -133,6 +133,11 @@ struct Swarm {
   core::Micros move_every{0};  // slots fail over or migrate
   void use_cluster(std::uint64_t seed);
 
+  // ---- holders while nodes settle
+  bool keeps_leases = false;  // all nodes restart at once, nothing else fails, and no lease may be lost (L7)
+  bool is_volatile = false;   // the nodes have a `volatile-*` policy, and their statistics are reset at times
+  void use_restarts(std::uint64_t seed);
+
   // ---- calls for several locks at once: see multi_workload.h
   int several = 0;        // callers per process that take several locks
   int ring_sections = 0;  // in a ring, how often each caller takes its two locks

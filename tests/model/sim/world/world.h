@@ -47,6 +47,7 @@ struct World {
   Trace trace;
   std::uint64_t connections = 0;
   std::uint64_t server_ids = 0;
+  int lost_leases = 0;
   // Tokens that may still have a key or a queue entry on a node, although their clients have removed it. That
   // is no fault: the key or entry expires by itself. So the check for leftovers (verify/rest.h) ignores these
   // tokens. The causes are:

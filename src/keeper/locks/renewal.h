@@ -1,0 +1,38 @@
+// Keeps a lease of REDLOCK.ACQUIRE alive while a majority of the nodes settles (rule S12 in
+// docs/internals/protocol.md). No record can be changed then, so this extends the keys alone, as the library does.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "core/vote/live_votes.h"
+#include "keeper/nodes/nodes.h"
+
+namespace redlock::keeper {
+
+class Renewal : public std::enable_shared_from_this<Renewal> {
+ public:
+  using Extended = std::function<void(Instant valid_until)>;
+
+  Renewal(Nodes& nodes, std::string key, const core::ExtendRequest& request, const core::LiveVotes& votes,
+          Extended extended);
+
+  // Call this for each node that has granted an ordinary extension.
+  void on_written(const Round& round, Node node);
+  // Call this when an ordinary extension has failed. `extended` is called whenever renewed votes move the lease's end.
+  void begin();
+
+ private:
+  void ask(NodeSet nodes, bool sets_keys);
+  void on_reply(const Round& round, Node node);
+
+  Nodes& nodes_;
+  const std::string key_;
+  const core::ExtendRequest request_;
+  core::LiveVotes votes_;
+  const Extended extended_;
+  NodeSet keyless_;  // settling nodes that have lost the key
+};
+
+}  // namespace redlock::keeper

@@ -1,0 +1,82 @@
+// The properties of runs in which holders keep their leases while nodes settle (rules S12, S13 and L7). They can be
+// combined with agents, lists, several names and clusters.
+#include <algorithm>
+
+#include "model/sim/world/random.h"
+#include "model/sim/world/swarm.h"
+
+namespace redlock::sim {
+
+using namespace std::chrono_literals;
+using core::Micros;
+
+namespace {
+
+// All nodes restart together, and nothing else fails. The TTL is the default.
+Swarm with_restarts_alone(Dice& dice, const Swarm& drawn) {
+  Swarm s;
+  s.keeps_leases = s.guard = s.refused_fails_fast = s.nodes_in_step = true;
+  s.nodes = drawn.nodes;
+  s.names = drawn.names;
+  s.several = drawn.several;
+  s.agents = drawn.agents;
+  s.wait_queue = drawn.wait_queue;
+  s.permits = drawn.permits;
+  s.share_per_million = drawn.share_per_million;
+  s.fenced_per_million = drawn.fenced_per_million;
+  s.processes = static_cast<int>(dice.between(2, dice.chance(50000) ? 12 : 4));
+  s.actors = 1;
+  s.calls_per_actor = 10;
+  s.delay_min = 50us;
+  s.delay_most = 2ms;
+  s.reconnect_most = 300ms;
+  s.hand_over_most = s.subscribe_most = 1ms;
+  s.backlog = 1000;
+  s.ttl_low = s.ttl_high = s.max_ttl = 10s;
+  s.watchdog_per_million = s.leases_per_million = 1000000;
+  s.expire_per_million = 300000;
+  s.think_most = 1s;
+  s.hold_most = 20s;
+  s.power_every = 2s;
+  // A lease that was handed over a moment ago has only the life of its queue entry.
+  s.outage_most = s.wait_queue ? 1500ms : 5s;
+  s.faults_stop = 16s;
+  return s;
+}
+
+}  // namespace
+
+void Swarm::use_restarts(std::uint64_t seed) {
+  Dice dice(seed ^ 0x2E57A275ULL);
+  const bool has_plain_nodes = spares == 0 && masters == 0;
+  if (has_plain_nodes && (!guard || creep_ppm != 0)) {
+    *this = with_restarts_alone(dice, *this);
+    return;
+  }
+  if (only_a_minority) return;
+  faults_stop -= std::exchange(idle_first, 0us);
+  crowd = 0;
+  processes = std::clamp(processes, 2, 3);
+  actors = std::min(actors, 2);
+  calls_per_actor = 20;
+  if (masters > 0) max_ttl = dice.coin() ? 1s : 3s;
+  ttl_high = max_ttl = std::clamp<core::Millis>(max_ttl, 1s, 3s);
+  ttl_low = dice.coin() ? ttl_high : ttl_high / 4;
+  hold_most = 8s;
+  think_most = std::max<Micros>(think_most, 300ms);
+  watchdog_per_million = 900000;
+  expire_per_million = 300000;
+  leases_per_million = 500000;
+  if (dice.coin()) outage_most = std::min<Micros>(outage_most, 300ms);
+  nodes_in_step = nodes_in_step || fenced_per_million > 0;
+  if (!has_plain_nodes) return;
+  forget_every = dice.between(Micros{300ms}, 4s);
+  if (dice.coin()) power_every = dice.between(Micros{1s}, 4s);
+  is_volatile = dice.chance(300000);
+  if (!is_volatile) return;
+  evict_every = dice.between(Micros{500ms}, 3s);
+  old_per_million = 0;  // they get no votes there
+  if (dice.coin()) forget_every = power_every = 0us;
+}
+
+}  // namespace redlock::sim
