@@ -38,6 +38,12 @@ TimeRange node_drift(Instant from, Instant to) {
   return {-slack, slack};
 }
 
+// lead() for two nodes. It holds from the first request to the last reply, which are far apart if this process stalls.
+TimeRange pair_offset(const ClockSample& sample, const ClockSample& other) {
+  const Instant first = sooner(sample.sent, other.sent, sample.sent);
+  return lead(sample, other) + node_drift(first, later(sample.received, other.received, first));
+}
+
 Skew opposite(Skew skew) {
   return static_cast<Skew>(-static_cast<int>(skew));
 }
@@ -93,7 +99,7 @@ void ClockWatch::compare_with_others(Node node, Instant now) {
       return;
     const Skew skew = skew_between(node, other);
     if (skew == Skew::none) {
-      pair.offset.add(node > other ? lead(sample, peer) : lead(peer, sample),
+      pair.offset.add(node > other ? pair_offset(sample, peer) : pair_offset(peer, sample),
                       node_drift(pair.updated_at, sample.received));
       pair.updated_at = sample.received;  // not `now`: the process may have stalled since
     } else if (!pair.disagrees && is_trusted(node, now) && is_trusted(other, now)) {
@@ -112,7 +118,7 @@ Skew ClockWatch::skew_between(Node node, Node other) const {
   const ClockSample& high = at(std::max(node, other)).last;
   const ClockSample& low = at(std::min(node, other)).last;
   const Instant latest = later(high.received, low.received, pair.updated_at);
-  const Skew skew = pair.offset.compare(lead(high, low), node_drift(pair.updated_at, latest));
+  const Skew skew = pair.offset.compare(pair_offset(high, low), node_drift(pair.updated_at, latest));
   return node > other ? skew : opposite(skew);
 }
 

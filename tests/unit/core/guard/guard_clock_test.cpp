@@ -108,6 +108,17 @@ TEST_F(GuardClockTest, IfAllClocksFallBehindAlikeNoNodeSettles) {  // I2
   EXPECT_EQ(stops, 0);
 }
 
+TEST(ClockWatch, TwoNodesMayDriftWhileTheClientIsTooBusyToReadAReply) {  // I2
+  ClockWatch clocks(2, 10s);
+  const Instant resumed = kStart + 300ms;
+  clocks.add(node_at(0), {kStart, kStart + 10us, 5s}, kStart + 10us);
+  clocks.add(node_at(1), {kStart, resumed, 5s}, resumed);
+  const Instant next = kStart + 500ms;
+  clocks.add(node_at(0), {next, next + 10us, 5500ms}, next + 10us);
+  clocks.add(node_at(1), {next, next + 10us, 5500ms + 450us}, next + 10us);  // 0.09 % faster
+  EXPECT_FALSE(clocks.has_doubts());
+}
+
 class GuardClockRate : public GuardTest {
  protected:
   void SetUp() override { all_ready(); }
