@@ -51,7 +51,7 @@ struct Client::Impl {
         extensions(scheduler, requests, reporter),
         notes(host, config),
         sessions(host, config, scheduler, subscriptions, requests, reporter, releases, notes),
-        multi(host, scheduler, requests, sessions, config.max_ttl) {
+        multi(host, scheduler, requests, sessions, config) {
     if (config.observer || config.log) observed.emplace(host, config);
     if (config.observer) nodes.emplace(config);
   }

@@ -25,6 +25,7 @@ expected<CallId, Error> MultiCalls::acquire(std::vector<LockName> names, const A
   setup.once = options.wait && options.wait->count() == 0;
   if (options.wait && !setup.once) call.give_up_at = call.began + core::Micros{*options.wait};
   setup.give_up_at = call.give_up_at;
+  setup.has_queue = config_.waiter != core::kNobody;
   setup.jitter = host_.random().jitter;
   call.machine = core::MultiAcquisition(setup);
   call.machine.begin(call.began, actions_);

@@ -29,8 +29,8 @@ namespace redlock::client {
 class MultiCalls {
  public:
   MultiCalls(Host& host, Scheduler& scheduler, const RequestSender& requests, Sessions& sessions,
-             core::Millis max_ttl)
-      : host_(host), scheduler_(scheduler), requests_(requests), sessions_(sessions), max_ttl_(max_ttl) {}
+             const ClientConfig& config)
+      : host_(host), scheduler_(scheduler), requests_(requests), sessions_(sessions), config_(config) {}
 
   // ---- calls; client.h describes them. This bit is set in their slots, so their ids never equal those of
   // calls for one lock.
@@ -129,7 +129,7 @@ class MultiCalls {
   Scheduler& scheduler_;
   const RequestSender& requests_;
   Sessions& sessions_;
-  core::Millis max_ttl_;
+  const ClientConfig& config_;
   Slots<Call> calls_;
   Slots<Part> parts_;
   core::MultiActions actions_;  // the actions of the current step

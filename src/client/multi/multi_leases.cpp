@@ -48,7 +48,7 @@ void MultiCalls::begin_raise(PartEntry& part, Call& call) {
   if (held == nullptr) return;
   ++call.rounds;
   part.value.round = core::next(part.value.round);
-  part.value.raise = core::CounterRaise(requests_.nodes(), part.value.token, call.fencing, max_ttl_,
+  part.value.raise = core::CounterRaise(requests_.nodes(), part.value.token, call.fencing, config_.max_ttl,
                                         call.options.ttl, part.value.round, scheduler_.now(), sends_);
   for (const core::Action& send : sends_)
     requests_.send(send, held->key, {part.slot, part.generation, {}, Machine::multi}, core::kNobody);

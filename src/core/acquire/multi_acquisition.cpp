@@ -16,6 +16,8 @@ using Kind = MultiAction::Kind;
 // node that is down delays the answer.
 constexpr Micros kLeastPatience{20000};
 constexpr Micros kSlowRoundTrip{125000};
+// Without the wait queue, only the end of their patience separates two calls that each have what the other needs.
+constexpr Micros kMaxPatienceWithoutQueue{1000000};
 // While the call keeps locks and waits for others, it asks the nodes whether an earlier client waits for its
 // locks. If so, it gives them up. These are the shortest and the longest time between two such questions.
 constexpr Micros kFirstLook{5000};
@@ -144,7 +146,8 @@ void MultiAcquisition::retreat(int name, bool contended, MultiActions& out) {
 void MultiAcquisition::collect(Instant now, MultiActions& out) {
   state_ = State::collecting;
   const Micros waited = elapsed(began_, now);
-  const Micros patience = std::max({kLeastPatience, std::min(round_trip_, kSlowRoundTrip) * 4, waited / 3});
+  const Micros earned = setup_.has_queue ? waited / 3 : std::min(waited / 3, kMaxPatienceWithoutQueue);
+  const Micros patience = std::max({kLeastPatience, std::min(round_trip_, kSlowRoundTrip) * 4, earned});
   const auto spread = static_cast<std::uint64_t>(patience.count() / 4);
   patience_ends_ = now + patience + Micros{static_cast<std::int64_t>(setup_.jitter % spread)};
   // Rotate the random bits, so that the next patience gets other ones.

@@ -62,6 +62,7 @@ class MultiAcquisition {
     bool once = false;                    // do not wait for other holders
     std::optional<Instant> give_up_at{};  // when the call stops waiting
     std::uint64_t jitter = 0;             // random bits, so that callers lose patience at different times
+    bool has_queue = true;
   };
   enum class State : std::uint8_t { idle, trying, waiting, collecting, finishing, pausing, won, failed };
 

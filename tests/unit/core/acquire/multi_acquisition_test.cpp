@@ -128,6 +128,14 @@ TEST_F(MultiAcquisitionTest, PatienceGrowsWithTheTimeThatItHasWaited) {  // L6
   EXPECT_LT(patience_at(3s, ~std::uint64_t{0}), 1251ms);
 }
 
+TEST_F(MultiAcquisitionTest, WithoutTheQueueItKeepsIdleLocksForASecondAtMost) {  // L6
+  begin({.names = 2, .has_queue = false});
+  call.on_refused(0, ErrorCode::contended, at(1ms), actions);
+  call.on_granted(0, at(300s), actions);
+  call.on_wake(at(301s), actions);
+  EXPECT_NE(call.state(), MultiAcquisition::State::collecting);
+}
+
 TEST_F(MultiAcquisitionTest, WhileItHoldsIdleLocksItAsksEverLessOftenWhoWaits) {
   collect_at(400s);
   int looks = 0;
