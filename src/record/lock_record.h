@@ -108,7 +108,10 @@ struct Scripts {
   std::size_t entries = kQueueEntries;
   // 0: like the scripts of versions without later entries, which neither read nor change them
   std::size_t later = kLaterEntries;
-  bool settles = false;  // the node settles or has no mark, so it hands nothing to a client with the guard
+  // Who gets no hand-over, because the node settles. In a database, the entry of a client that polls does not show
+  // whether it has the guard.
+  enum class Barred : std::uint8_t { nobody, guarded, guarded_and_polling };
+  Barred barred = Barred::nobody;
 };
 
 // Executes the request at the time `now` of the node's clock. Returns the node's reply.

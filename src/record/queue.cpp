@@ -251,7 +251,9 @@ std::optional<core::Reply> Execution::hand_over(const Giver& giver, WaitQueue& q
     if (!share || (exclusive && !holders.empty())) break;
     const bool gives_up = !giver.enters && waiter == giver.waiter;
     if (gives_up) continue;
-    if (scripts_.settles && (queued.with_check || queued.polls)) break;
+    const bool is_barred = queued.polls ? scripts_.barred == Scripts::Barred::guarded_and_polling
+                                        : queued.with_check && scripts_.barred != Scripts::Barred::nobody;
+    if (is_barred) break;
     const auto granted = hand_to(giver, waiter, queued, *share);
     if (!granted) {
       const bool is_new = clock_.count() - queued.arrival <= kTimeToSubscribe.count();

@@ -125,14 +125,16 @@ class Call : public std::enable_shared_from_this<Call> {
     auto row = read_row(outcome.rows.front(), now);
     if (!row) return done_(wrong_row());
     const record::LockRecord before = row->record;
+    record::Scripts scripts{.later = 0};
+    if (answer.facts->reading.settling) scripts.barred = record::Scripts::Barred::guarded_and_polling;
     HandOverList messages;
-    answer.reply =
-        record::execute(row->record, request_, clock,
-                        [&](core::Waiter waiter, const core::HandOverMessage& message, bool /*with_check*/) {
-                          messages.add(waiter, key_, message);
-                          return true;
-                        },
-                        {.later = 0, .settles = answer.facts->reading.settling});
+    answer.reply = record::execute(
+        row->record, request_, clock,
+        [&](core::Waiter waiter, const core::HandOverMessage& message, bool /*with_check*/) {
+          messages.add(waiter, key_, message);
+          return true;
+        },
+        scripts);
     record::remove_expired(row->record, clock);
     answer_ = std::move(answer);
     if (row->record == before || write_can_wait(request_, before, row->record, now)) return done_(answer_);

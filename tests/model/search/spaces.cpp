@@ -42,6 +42,9 @@ std::vector<Space> without_queue() {
       // A node loses its data while a lease is extended.
       {"healing", false, "--guard --prompt --watchdogs 1 --ticks 5 --losses 1 --loss-kinds resync", 1248555,
        26},
+      // All nodes lose their data while a lease is extended, and renew its votes.
+      {"renewal", false,
+       "--guard --prompt --watchdogs 1 --ticks 6 --outages 1 --loss-kinds flush --mended-at-once", 0, 0},
       // A node loses its data. Only the clients A and B make it settle, and no third party.
       {"watched", false, "--guard --prompt --alone --ticks 5 --losses 1 --looks 1", 3746522, 22},
       // A node's clock jumps. Only the clients A and B make the node settle, and no third party.

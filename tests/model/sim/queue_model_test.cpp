@@ -216,6 +216,7 @@ TEST_F(QueueModel, EachHandOverRaisesTheFencingCounterAndReportsIt) {
   auto second = enter_by(2);
   second.proposal = 1;
   second.with_check = true;
+  node_.data.mark.emplace();
   does(1s, second);
   auto release = release_by(1);
   release.proposal = 9000000;  // too far ahead; the limit is the node's clock plus a quarter of max_ttl

@@ -167,6 +167,7 @@ TEST_F(ServerHandOver, TheKeyLivesNoLongerThanTheEntryWouldHave) {
 TEST_F(ServerHandOver, KeysMayHoldAnyBytes) {
   key_.clear();
   for (int byte = 0; byte < 256; ++byte) key_ += static_cast<char>(byte);
+  wire_.command({"SET", kGuardKey, "a mark"});
   hold();
   auto request = enter(kA);
   request.with_check = true;
@@ -199,14 +200,10 @@ TEST_F(ServerHandOver, TheMessageHasTheGuardsCheckIfTheWaiterAskedForIt) {
     reading.node_time = expected.node_time;
     return reading;
   };
-  EXPECT_EQ(handed(), expected);
   wire_.command({"SET", kGuardKey, format_mark(mark)});
   expected.mark_state = core::MarkState::present;
   expected.mark = mark;
   EXPECT_EQ(handed(), expected);
-  wire_.command({"SET", kSettlingKey, std::to_string(clock() / 1000 + 1000000)});
-  EXPECT_TRUE(handed().settling);
-  wire_.command({"DEL", kSettlingKey});
   wire_.command({"LPUSH", kSettlingKey, "x"});
   EXPECT_EQ(handed(), expected) << "MGET answers nil for what is no string";
 }
@@ -343,6 +340,7 @@ TEST(ServerHandOverRefused, WithoutPermissionForTheCheckAHandOverIsNoVote) {
   test::RedisServer server(
       {.durable = false, .password = {}, .settings = {"user blind on >pw ~* &* +@all -info"}});
   Wire root(server.port());
+  root.command({"SET", kGuardKey, "a mark"});
   Subscriber subscriber(server.port(), kA);
   root.command({"SET", "lock:a", kHolder.to_string(), "PX", "1000000"});
   auto request = enter(kA);

@@ -21,6 +21,7 @@ const core::Mark kMark{{0x0123456789abcdef, 0x0123456789abcdef},
                        {5, 30s, core::Deployment("default")}};
 
 using Answers = std::array<Value, kVerificationReplies>;
+constexpr std::size_t kVotersReply = kCheckReplies + 2;  // from here on, commands may fail
 Answers healthy() {
   return {array({bulk(format_mark(kMark)), Value{}}),
           array({bulk("1700000000"), bulk("123456")}),
@@ -76,7 +77,7 @@ TEST(GuardWire, ANodeWithASettlingKeyOfAnyValueSettles) {
 }
 
 TEST(GuardWire, ARefusedCommandIsReportedWithItsCause) {
-  for (std::size_t i = 0; i + 1 < kVerificationReplies; ++i) {
+  for (std::size_t i = 0; i < kVotersReply; ++i) {
     auto answers = healthy();
     answers[i] = {Value::Type::error, 0, "NOPERM this user has no permissions", {}};
     const auto found = read_verification(answers.data());
@@ -88,9 +89,9 @@ TEST(GuardWire, ARefusedCommandIsReportedWithItsCause) {
 TEST(GuardWire, AUserWithoutTheListOfNodesCanUseLocks) {
   auto answers = healthy();
   EXPECT_EQ(read_verification(answers.data())->voters, "");
-  answers.back() = bulk("voters1 ...");
+  answers[kVotersReply] = bulk("voters1 ...");
   EXPECT_EQ(read_verification(answers.data())->voters, "voters1 ...");
-  answers.back() = {Value::Type::error, 0, "NOPERM this user has no permissions", {}};
+  answers[kVotersReply] = {Value::Type::error, 0, "NOPERM this user has no permissions", {}};
   const auto found = read_verification(answers.data());
   ASSERT_TRUE(found);
   EXPECT_EQ(found->reading.failed, Cause::none);
@@ -134,7 +135,7 @@ TEST(GuardWire, NamesTheMissingLinesOfInfo) {
 }
 
 TEST(GuardWire, RepliesOfAWrongTypeAreProtocolErrors) {
-  for (std::size_t i = 0; i + 1 < kVerificationReplies; ++i) {
+  for (std::size_t i = 0; i < kVotersReply; ++i) {
     auto answers = healthy();
     answers[i] = {Value::Type::integer, 1, {}, {}};
     EXPECT_FALSE(read_verification(answers.data())) << i;

@@ -68,7 +68,7 @@ AcquireOptions MultiWorkload::draw_options() {
   AcquireOptions options;
   options.ttl = Millis{dice_.between(s.ttl_low.count(), s.ttl_high.count())};
   options.fencing = s.fenced_per_million > 0 && dice_.coin();
-  options.watchdog = dice_.chance(800000);
+  options.watchdog = dice_.chance(800000) || s.keeps_leases;
   if (s.ring_sections > 0) return options;
   if (dice_.chance(200000)) {
     options.wait = Millis{0};
@@ -76,7 +76,8 @@ AcquireOptions MultiWorkload::draw_options() {
     options.wait = Millis{dice_.between(1, 3000)};
   }
   if (dice_.chance(200000)) options.min_validity = options.ttl / 2;
-  if (dice_.chance(100000)) options.max_hold = options.ttl * dice_.between(1, 4) / 2 + Millis{20};
+  if (dice_.chance(100000) && !s.keeps_leases)
+    options.max_hold = options.ttl * dice_.between(1, 4) / 2 + Millis{20};
   if (!options.max_hold && dice_.chance(s.min_hold_per_million)) options.min_hold = options.ttl / 2;
   return options;
 }

@@ -80,7 +80,7 @@ core::Reply RedisModel::execute(core::Micros truth, const core::Request& request
     return publish && publish(waiter, message);
   };
   record::LockRecord record = take(key);
-  scripts.settles = scripts.shares && (!data.mark || settling(truth));
+  if (scripts.shares && (!data.mark || settling(truth))) scripts.barred = record::Scripts::Barred::guarded;
   const auto reply = record::execute(record, request, clock.read(truth), std::cref(publish_here), scripts);
   put(key, std::move(record));
   return reply;
@@ -131,7 +131,7 @@ record::ValueResult RedisModel::execute_value(core::Micros truth, const core::Va
     if (with_check) message.reading = verify(truth).reading;
     return publish && publish(waiter, message);
   };
-  scripts.settles = !data.mark || settling(truth);
+  if (!data.mark || settling(truth)) scripts.barred = record::Scripts::Barred::guarded;
   record::ValueResult result = record::execute(lock, beside, request, clock.read(truth), tell, scripts);
   put(key, std::move(lock));
   if (result.stores) data.values.erase(request.token);

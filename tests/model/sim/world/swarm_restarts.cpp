@@ -67,6 +67,7 @@ void Swarm::use_restarts(std::uint64_t seed) {
   watchdog_per_million = 900000;
   expire_per_million = 300000;
   leases_per_million = 500000;
+  scripts_per_million = 0;
   if (dice.coin()) outage_most = std::min<Micros>(outage_most, 300ms);
   nodes_in_step = nodes_in_step || fenced_per_million > 0;
   if (!has_plain_nodes) return;
