@@ -44,7 +44,10 @@ int main(int argc, char** argv) {
   options.nodes.assign(argv + 1, argv + argc);  // redis://10.0.0.1, redis://10.0.0.2, ...
   uv_loop_t* const loop = uv_default_loop();
   auto made = redlock::AsyncClient::create(loop, options);
-  if (!made) return std::cerr << made.error().message() << '\n', 64;
+  if (!made) {
+    std::cerr << made.error().message() << '\n';
+    return 64;
+  }
   std::optional<redlock::AsyncClient> client(std::move(*made));
 
   int at_work = 3;

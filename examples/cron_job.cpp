@@ -38,21 +38,33 @@ bool work(const std::stop_token& lost) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  if (argc < 3) return std::cerr << "usage: cron_job MINUTE URL...\n", 64;
+  if (argc < 3) {
+    std::cerr << "usage: cron_job MINUTE URL...\n";
+    return 64;
+  }
   redlock::ClientOptions options;
   options.nodes.assign(argv + 2, argv + argc);
   auto manager = redlock::LockManager::create(options);
-  if (!manager) return std::cerr << manager.error().message() << '\n', 64;
+  if (!manager) {
+    std::cerr << manager.error().message() << '\n';
+    return 64;
+  }
 
   auto lease = manager->acquire(std::string("report/") + argv[1], {.ttl = kTtl, .wait = 0s});
   if (!lease && lease.error().code == redlock::ErrorCode::contended) {
     std::cout << "another host does it\n";
     return 0;
   }
-  if (!lease) return std::cerr << lease.error().message() << '\n', 69;
+  if (!lease) {
+    std::cerr << lease.error().message() << '\n';
+    return 69;
+  }
 
   std::cout << "we do it" << std::endl;
-  if (!work(lease->lost())) return std::cerr << "the lock was lost before the job was done\n", 76;
+  if (!work(lease->lost())) {
+    std::cerr << "the lock was lost before the job was done\n";
+    return 76;
+  }
   std::cout << "done" << std::endl;
   // Not release(): the keys must stay for a full ttl, so that a late host does not repeat the job.
   lease->detach();

@@ -11,10 +11,16 @@ int main(int argc, char** argv) {
   redlock::ClientOptions options;
   options.nodes.assign(argv + 1, argv + argc);  // redis://10.0.0.1, redis://10.0.0.2, ...
   auto manager = redlock::LockManager::create(options);
-  if (!manager) return std::cerr << manager.error().message() << '\n', 64;
+  if (!manager) {
+    std::cerr << manager.error().message() << '\n';
+    return 64;
+  }
 
   auto lease = manager->acquire("stock:42", {.ttl = 10s, .wait = 30s});
-  if (!lease) return std::cerr << lease.error().message() << '\n', 75;
+  if (!lease) {
+    std::cerr << lease.error().message() << '\n';
+    return 75;
+  }
   const std::stop_token lost = lease->lost();
   for (int step = 1; step <= 10 && !lost.stop_requested(); ++step) {
     std::cout << "step " << step << ", the lock is ours for " << lease->valid_for().count() << " ms\n";

@@ -82,12 +82,18 @@ void lead(const redlock::Lease& lease, const std::stop_token& ending) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  if (argc < 3) return std::cerr << "usage: leader NAME URL...\n", 64;
+  if (argc < 3) {
+    std::cerr << "usage: leader NAME URL...\n";
+    return 64;
+  }
   const auto ending = asked_to_end();
   redlock::ClientOptions options;
   options.nodes.assign(argv + 2, argv + argc);  // redis://10.0.0.1, redis://10.0.0.2, ...
   auto manager = redlock::LockManager::create(options);
-  if (!manager) return std::cerr << manager.error().message() << '\n', 64;
+  if (!manager) {
+    std::cerr << manager.error().message() << '\n';
+    return 64;
+  }
 
   while (!ending.stop_requested()) {
     say(now(), "stands by");
@@ -96,7 +102,8 @@ int main(int argc, char** argv) {
     auto lease = manager->acquire(argv[1], {.ttl = kTtl, .stop = ending});
     if (!lease) {
       if (lease.error().code == redlock::ErrorCode::cancelled) break;
-      return std::cerr << lease.error().message() << '\n', 69;
+      std::cerr << lease.error().message() << '\n';
+      return 69;
     }
     lead(*lease, ending);
     const auto at = now();  // a step must not start after this time

@@ -56,7 +56,10 @@ int main(int argc, char** argv) {
   options.nodes.assign(argv + 1, argv + argc);  // redis://10.0.0.1, redis://10.0.0.2, ...
   uv_loop_t* const loop = uv_default_loop();
   auto client = redlock::AsyncClient::create(loop, options);
-  if (!client) return std::cerr << client.error().message() << '\n', 64;
+  if (!client) {
+    std::cerr << client.error().message() << '\n';
+    return 64;
+  }
 
   Work work;
   work.client = std::move(*client);

@@ -12,7 +12,10 @@ int main(int argc, char** argv) {
   redlock::ClientOptions options;
   options.nodes.assign(argv + 1, argv + argc);  // redis://10.0.0.1, redis://10.0.0.2, ...
   auto manager = redlock::LockManager::create(options);
-  if (!manager) return std::cerr << manager.error().message() << '\n', 64;
+  if (!manager) {
+    std::cerr << manager.error().message() << '\n';
+    return 64;
+  }
 
   redlock::Mutex from(*manager, "account:1");
   redlock::Mutex to(*manager, "account:2");
@@ -26,6 +29,7 @@ int main(int argc, char** argv) {
     // Locking throws std::system_error if, for example, too few nodes answer. If another client holds the
     // lock, the program waits instead.
   } catch (const std::system_error& error) {
-    return std::cerr << error.what() << '\n', error.code() == redlock::ErrorCode::denied ? 77 : 69;
+    std::cerr << error.what() << '\n';
+    return error.code() == redlock::ErrorCode::denied ? 77 : 69;
   }
 }

@@ -18,7 +18,10 @@
 using namespace std::chrono_literals;
 
 int main(int argc, char** argv) {
-  if (argc < 3) return std::cerr << "usage: trace FILE URL...\n", 64;
+  if (argc < 3) {
+    std::cerr << "usage: trace FILE URL...\n";
+    return 64;
+  }
   const char* parent = std::getenv("TRACEPARENT");
   const std::string request = parent == nullptr ? "" : parent;
   if (!read_traceparent(request)) std::cerr << "TRACEPARENT is no recorded trace, so no spans are written\n";
@@ -28,13 +31,20 @@ int main(int argc, char** argv) {
   try {
     options.observer = std::make_shared<SpanWriter>(argv[1], "shop");
   } catch (const std::system_error& error) {
-    return std::cerr << error.what() << '\n', 73;
+    std::cerr << error.what() << '\n';
+    return 73;
   }
   auto manager = redlock::LockManager::create(options);
-  if (!manager) return std::cerr << manager.error().message() << '\n', 64;
+  if (!manager) {
+    std::cerr << manager.error().message() << '\n';
+    return 64;
+  }
 
   auto lease = manager->acquire("stock:42", {.wait = 30s, .note = "sell one item", .request_id = request});
-  if (!lease) return std::cerr << lease.error().message() << '\n', 75;
+  if (!lease) {
+    std::cerr << lease.error().message() << '\n';
+    return 75;
+  }
   std::this_thread::sleep_for(50ms);
   std::cout << to_string(lease->release()) << '\n';
 }

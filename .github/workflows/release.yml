@@ -1,5 +1,5 @@
 # For a tag such as v1.2.3: makes the files of a release, tests them, and attaches them to a draft.
-# docs/internals/releasing.md has the steps around it.
+# docs/internals/contributing.md has the steps around it.
 name: release
 
 on:

@@ -195,7 +195,7 @@ enum class Severity : std::uint8_t {
 
 // One problem that doctor() found.
 struct Finding {
-  // A fixed name such as "evicting" or "same-host", which programs can rely on. docs/reference/doctor.md lists
+  // A fixed name such as "evicting" or "same-host", which programs can rely on. docs/reference/errors.md lists
   // them.
   std::string id;
   Severity severity = Severity::note;

@@ -31,7 +31,7 @@
 //
 // For a server's Unix socket, leave the host out and append ?host=/run/postgresql (its folder), or
 // ?socket=/run/mysqld/mysqld.sock. PostgreSQL has a default for this, too. User, password and port may be parameters
-// as well. ?lock=session takes the locks of the database's sessions instead of a table (docs/operate/session-locks.md). It
+// as well. ?lock=session takes the locks of the database's sessions instead of a table (docs/operate/databases.md). It
 // needs a connection for each lock; ?lock=session&connections=50 allows up to 50 at a time.
 //
 // The forms of other client libraries are read as well: jdbc:postgresql://, postgresql+psycopg2://, several hosts with

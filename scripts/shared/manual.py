@@ -69,11 +69,11 @@ class Claim:
 
 
 DEMO = Claim("README.md", "scripts/demo", ("",))
+README_INSTALLATION = Claim("README.md", "cmake --build")
 IN_A_SHELL = Claim("README.md", "redlock run")
 FIRST_STEPS = Claim("docs/start.md")
 FIRST_INSTALLATION = Claim("docs/start.md", "cmake --build")
 RUN = Claim("docs/use/run.md", languages=("sh", "cron"))
-SEVERAL_AND_SHARED = Claim("docs/use/several-and-shared.md")
 FROM_AN_ARCHIVE = Claim("docs/use/install.md", "tar -x")
 FROM_A_PACKAGE = Claim("docs/use/install.md", "./redlock_")
 FROM_THE_SOURCE = Claim("docs/use/install.md", "cmake --install")

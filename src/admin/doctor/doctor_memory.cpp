@@ -26,7 +26,7 @@ std::string remedy_of_refusal(const NodeProbe& probe, bool guarded) {
       return "check the password and the rights of the user (docs/operate/acl.md)";
     default:
       return "see whether it is a Redis or Valkey master of its own, in no cluster "
-             "(docs/reference/servers.md)";
+             "(docs/reference/compatibility.md)";
   }
 }
 

@@ -1,4 +1,4 @@
-// The metrics of `redlock exporter`; docs/operate/monitoring/metrics.md explains them.
+// The metrics of `redlock exporter`; docs/operate/monitoring/README.md explains them.
 #pragma once
 
 #include <prometheus/metric_family.h>

@@ -1,5 +1,5 @@
 // Detects a wrong clock, and decides whether it is a node's or this client's. Redis expires keys by its wall clock, so a
-// node whose clock gains time drops locks early. It is specified in docs/internals/why-it-holds.md, "Clocks"; rules S7
+// node whose clock gains time drops locks early. It is specified in docs/internals/protocol.md, "Clocks"; rules S7
 // and I2.
 //
 // Two comparisons run side by side:

@@ -1,4 +1,4 @@
-"""With the lines of docs/reference/frameworks.md, locks go to the agent and everything else stays on Redis."""
+"""With the lines of docs/reference/agent.md, locks go to the agent and everything else stays on Redis."""
 
 import subprocess
 import sys
@@ -11,7 +11,7 @@ from agent_client import AgentTest, support  # noqa: E402
 from installed import CLIENTS, left_out  # noqa: E402
 from shared import manual  # noqa: E402
 
-PAGE = "docs/reference/frameworks.md"
+PAGE = "docs/reference/agent.md"
 # Takes a lock, tries some logins with a limit of five, and prints how many were allowed.
 LARAVEL = r"""
 require 'Illuminate/Cache/autoload.php';

@@ -92,7 +92,7 @@ class Using(ProgramTest):
     def test_each_command_runs_its_program_under_a_lock(self) -> None:
         self.write_programs(*self.COMMANDS)
         output = ""
-        for block in manual.RUN.blocks() + manual.SEVERAL_AND_SHARED.blocks():
+        for block in manual.RUN.blocks():
             command = ["sh", "-ec", block.code.removeprefix("0 * * * * ")]
             env = self.env(PATH=f"{self.folder}:{PATH}")
             done = subprocess.run(command, cwd=self.folder, env=env, capture_output=True, text=True, timeout=LIMIT)
@@ -101,6 +101,9 @@ class Using(ProgramTest):
 
 
 class Quotes(unittest.TestCase):
+    def test_the_readme_installs_as_the_tutorial_does(self) -> None:
+        self.assertEqual(manual.README_INSTALLATION.lines(), manual.FIRST_INSTALLATION.lines())
+
     def test_the_page_on_event_loops_quotes_the_examples(self) -> None:
         sources = "".join((ROOT / "examples" / name).read_text(encoding="utf-8") for name in ("own_loop.cpp", "coroutine.cpp"))
         blocks = [block for block in manual.blocks("docs/use/async.md") if block.language == "cpp"]

@@ -184,7 +184,7 @@ class Schema(ProgramTest):
                 self.assertFalse(self.validator.is_valid(wrong))
 
     def test_the_page_names_every_field(self):
-        with open(os.path.join(DOCS, "reference", "json.md"), encoding="utf-8") as file:
+        with open(os.path.join(DOCS, "reference", "errors.md"), encoding="utf-8") as file:
             page = file.read()
         names = set()
 
