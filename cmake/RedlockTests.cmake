@@ -67,7 +67,8 @@ function(redlock_python_test name)
   if(ARG_DEBIAN)
     set(python "${REDLOCK_DEBIAN_PYTHON}")
   endif()
-  list(APPEND ARG_ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
+  list(APPEND ARG_ENVIRONMENT PYTHONDONTWRITEBYTECODE=1
+    "PYTHONPATH=${PROJECT_SOURCE_DIR}/scripts:${PROJECT_SOURCE_DIR}/tests/program/cli") # for `shared` and `support`
   _redlock_entries(redlock_python_entries "${python}" "${CMAKE_CURRENT_SOURCE_DIR}/${ARG_FILE}" ${ARG_ARGUMENTS})
 endfunction()
 

@@ -4,16 +4,15 @@ import json
 import os
 import shutil
 import socket
-import subprocess
-import tempfile
-import time
 from pathlib import Path
 from typing import Any
+
+from shared.processes import Failed, Process, output
 
 from .clients import Peer, by_turns, ready, settle, summary
 from .nodes import Nodes
 from .peers import GUARDED_TTL_MS
-from .processes import Failed, end, output, start
+from .processes import folder
 
 PAIRS = 200
 TTL_MS = 1500  # the agent adds a little, and GUARDED_TTL_MS is the most
@@ -28,19 +27,13 @@ class Agent:
     def __init__(self, program, nodes):
         if not program.exists():
             raise Failed(f"{program} is missing; build the target redlock_program")
-        self._folder = tempfile.TemporaryDirectory(prefix="redlock-bench-")
-        self.path = f"{self._folder.name}/agent.sock"
+        place = folder()
+        self.path = f"{place}/agent.sock"
         self._urls = [f"redis://127.0.0.1:{port}" for port in nodes.ports]
         self._program = [program, "--nodes", ",".join(self._urls), "--deployment", "bench", "--max-ttl", f"{GUARDED_TTL_MS}ms"]
-        self._process = start([*self._program, "agent", "--listen", f"unix:{self.path}"], stdin=subprocess.DEVNULL,
-                              stderr=subprocess.DEVNULL)
-        for _ in range(1000):
-            if self._process.poll() is not None:
-                break
-            if self._grants():
-                return
-            time.sleep(0.02)
-        raise Failed("redlock agent gives no lock")
+        self._server = Process([*self._program, "agent", "--listen", f"unix:{self.path}"], place / "agent.log")
+        self._server.start()
+        self._server.wait_ready(self._grants, "redlock agent gives no lock")
 
     def await_all_nodes(self) -> None:
         """A first lock shows only that a majority has settled."""
@@ -59,12 +52,11 @@ class Agent:
             return False
 
     def cpu_us(self):
-        fields = Path(f"/proc/{self._process.pid}/stat").read_text(encoding="ascii").rsplit(")", 1)[1].split()
+        fields = Path(f"/proc/{self._server.process.pid}/stat").read_text(encoding="ascii").rsplit(")", 1)[1].split()
         return (int(fields[11]) + int(fields[12])) / TICKS * 1e6
 
     def stop(self):
-        end(self._process)
-        self._folder.cleanup()
+        self._server.kill()
 
 
 class Through:

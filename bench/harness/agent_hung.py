@@ -4,10 +4,12 @@ import socket
 import time
 from typing import Any
 
+from shared.processes import Failed
+from shared.resp import encode
+
 from . import figures
 from .agent import TTL_MS, Agent, program_of
 from .nodes import Nodes
-from .processes import Failed
 
 EXTEND = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], ARGV[2]) end return 0"
 CALLS = {
@@ -17,9 +19,9 @@ CALLS = {
 
 
 def timed(client: socket.socket, words: tuple[str, ...], answer: bytes) -> float:
-    request = f"*{len(words)}\r\n" + "".join(f"${len(word)}\r\n{word}\r\n" for word in words)
+    request = encode(*words)
     began = time.perf_counter()
-    client.sendall(request.encode())
+    client.sendall(request)
     if (got := client.recv(1000)) != answer:
         raise Failed(f"redlock agent answers {got!r} to {words[0]}")
     return (time.perf_counter() - began) * 1e6

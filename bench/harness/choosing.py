@@ -1,14 +1,18 @@
 """The set `choosing` of bench/run: what a lock costs in five Redis nodes, in one, in etcd, and in a database, beside the bare
 statements that such a lock needs, and beside the row itself. Its table is the one of docs/reference/performance.md."""
 import itertools
+import os
+import re
 import json
 from typing import Any
 
+from shared.databases import MariaDB, PostgreSQL, SQLite
+
 from . import etcd
 from .clients import Peer, by_turns, ready, settle, summary
-from .databases import MariaDB, PostgreSQL, SQLite
 from .nodes import Delay, Nodes
 from .peers import GUARDED_TTL_MS
+from .processes import folder
 
 CLIENTS = (1, 16)          # processes, each with a connection and a lock of its own
 PAIRS = {1: 200, 16: 60}   # pairs of each client in a batch; a pair is an acquire and its release
@@ -103,20 +107,37 @@ def clients(run, url, names):
             library(run, name, node=url + ("?lock=session" if name == "session" else "")) for name in names}
 
 
+def create_database(kind: Any) -> Any:
+    """Returns a running database with default settings, and the table for the bare statements (bench/bare/)."""
+    place = folder()
+    place.chmod(0o755)  # PostgreSQL may run as another user
+    if kind is SQLite:
+        created = SQLite(place / "locks.db")
+        created.query("PRAGMA journal_mode = WAL")
+    else:
+        created = kind(place / "server", "--max-connections=400")  # more than all clients have together
+        created.authentication = "trust"  # or PostgreSQL's password check would be measured, too
+        created.create()
+    created.query("CREATE TABLE bench_rows (name VARCHAR(100) NOT NULL PRIMARY KEY, owner VARCHAR(100), "
+                  "expires BIGINT NOT NULL, fence BIGINT NOT NULL, stock BIGINT NOT NULL)")
+    os.sync()  # or the new files would be flushed during a measurement
+    return created
+
+
 def database(run, kind):
-    place, name = kind(), kind.__name__
+    place, name = create_database(kind), kind.__name__
     locks = ["table", "bare-table", *(["session", "bare-session"] if place.port else [])]
-    rows = compare(run, name, clients(run, place.url, [*locks, *(["bare-row"] if place.port else []), "bare-condition"]))
+    rows = compare(run, name, clients(run, place.url(), [*locks, *(["bare-row"] if place.port else []), "bare-condition"]))
     if place.port:
         proxy = Delay(run.programs["bench_delay_proxy"], AWAY_MS / 2, [place.port])
-        url = place.url.replace(str(place.port), str(proxy.ports[0]))
+        url = place.url(port=proxy.ports[0])
         away = turns(run, f"{name}, {AWAY_MS} ms away", clients(run, url, locks), 1)
         proxy.stop()
         for row in rows:
             row["away"] = away.get(row["name"])
-    version = f"{name} {place.version()}"
-    place.stop()
-    return rows, version
+    [[version]] = place.query("SELECT version()" if place.port else "SELECT sqlite_version()")
+    place.end()
+    return rows, f"{name} {re.findall('[0-9.]+', version)[0]}"
 
 
 def rounded(value):

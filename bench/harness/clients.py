@@ -3,8 +3,10 @@ same commands and answer in the same way (bench/README.md)."""
 import json
 import time
 
+from shared.processes import Failed
+
 from . import figures
-from .processes import Failed, Talker
+from .processes import Talker
 
 
 class Peer:

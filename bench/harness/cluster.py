@@ -5,12 +5,13 @@ import contextlib
 from collections.abc import Iterator
 from typing import Any
 
-from shared.redis_cluster import Cluster, ClusterError, wait_until
+from shared.processes import Failed, output
+from shared.redis_cluster import Cluster, wait_until
 
 from .clients import by_turns, ready, settle, summary
 from .nodes import Delay, Nodes
 from .peers import GUARDED_TTL_MS
-from .processes import Failed, folder, output
+from .processes import folder
 
 COUNT = 5
 
@@ -31,12 +32,9 @@ def both_sides(run: Any, delay_ms: float) -> Iterator[tuple[Cluster, Nodes, list
                 server.announced_port = port
         for i, port in enumerate(ports):
             nodes.follow(COUNT + i, port)
-        try:
-            stack.enter_context(cluster)
-            wait_until(lambda: all(nodes.follows(COUNT + i) for i in range(COUNT)), "the replicas follow their masters")
-            yield cluster, nodes, ports
-        except ClusterError as fault:
-            raise Failed(f"the cluster: {fault}") from None
+        stack.enter_context(cluster)
+        wait_until(lambda: all(nodes.follows(COUNT + i) for i in range(COUNT)), "the replicas follow their masters")
+        yield cluster, nodes, ports
 
 
 def cpu_us(cluster: Cluster) -> float:

@@ -3,11 +3,12 @@ and release it at once. The results are how long they wait, how evenly they get 
 servers receive for each grant."""
 import json
 
+from shared.processes import Failed
+
 from . import figures
 from .clients import ready, settle
 from .nodes import Nodes
 from .peers import as_peer
-from .processes import Failed
 
 CASES = ((1, 16), (1, 100), (2, 1), (4, 1), (8, 1), (16, 1), (4, 4), (10, 10), (200, 10))
 NAMES = ("floor", "callbacks", "trying", "guarded", "blocking")

@@ -2,7 +2,7 @@
 Benchmark measures it (bench_core)."""
 import json
 
-from .processes import output
+from shared.processes import output
 
 
 def core(run):

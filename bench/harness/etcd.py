@@ -9,8 +9,9 @@ import urllib.request
 from pathlib import Path
 
 from shared.ports import free_port
+from shared.processes import Failed, end, output, start
 
-from .processes import Failed, end, folder, output, start
+from .processes import folder
 
 SOURCE = Path(__file__).resolve().parents[1] / "peers" / "etcd" / "driver.go"
 LIBRARIES = Path("/usr/share/gocode")  # where Debian installs them

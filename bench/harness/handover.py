@@ -10,11 +10,12 @@ import random
 import select
 import time
 
+from shared.processes import Failed
+
 from . import figures
 from .clients import ready, settle
 from .nodes import Nodes
 from .peers import as_peer
-from .processes import Failed
 
 PROCESSES = (2, 4, 8, 16, 200)
 MOST_OF_OTHERS = 16  # more processes only show how the wait queue grows

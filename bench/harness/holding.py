@@ -4,9 +4,10 @@ watchdog extends a lease every third of it."""
 import json
 from typing import Any
 
+from shared.processes import Failed
+
 from .clients import ready, settle
 from .nodes import Nodes
-from .processes import Failed
 
 TTL_MS = 10000
 LEASES = 10000

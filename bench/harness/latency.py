@@ -56,7 +56,7 @@ def group(run, place, count, delay_ms, peers):
     doors = dict(zip(ports, proxy.ports if proxy else ports))
     drivers = {}
     for name, peer in peers.items():
-        options = {"tls": place.secret.authority.ca} if name == "tls" else {}
+        options = {"tls": place.secret.ca} if name == "tls" else {}
         drivers[name] = peer.start("times", place.ports_of(name, doors), workers=1, warm=5, **options)
     ready(drivers)
     place.hurt()

@@ -4,8 +4,9 @@ import platform
 import re
 from pathlib import Path
 
+from shared.processes import Failed, output
+
 from .nodes import redis_version
-from .processes import Failed, output
 
 
 def cpu_model():

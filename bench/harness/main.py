@@ -8,9 +8,12 @@ import signal
 import sys
 from pathlib import Path
 
+from shared.processes import STOPS, Failed, need, output
+from shared.resp import RedisError
+
 from . import machine
 from .peers import Npm, loop_peers
-from .processes import STOPS, Failed, end_all, need, output
+from .processes import end_all
 from .progress import Progress
 from .promises import PROMISES
 from .sets import BUNDLES, SETS, explain, names_of
@@ -150,7 +153,7 @@ def main(argv):
             on_stop(not_now)
             # Ends all processes before the final message, so that this message is the last line of the output.
             end_all()
-    except (Failed, OSError) as fault:
+    except (Failed, OSError, RedisError) as fault:
         Progress().say(f"bench/run: {fault}")
         return 69
     except KeyboardInterrupt:

@@ -13,9 +13,10 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
+from shared.processes import Failed, end, start
+
 from .holding import hold
 from .nodes import Nodes
-from .processes import Failed, end, start
 
 LEASES = 100_000
 LOCKS = 1_000_000

@@ -3,7 +3,7 @@ import ctypes
 import os
 from types import TracebackType
 
-from .processes import Failed, need, output
+from shared.processes import Failed, need, output
 
 CLONE_NEWNET = 0x40000000
 

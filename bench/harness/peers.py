@@ -1,7 +1,8 @@
 """The clients that are measured: the interfaces of the library, the lower bounds, and clients from npm if npm is
 available."""
+from shared.processes import Failed, output
+
 from .clients import Peer
-from .processes import Failed, output
 
 GUARDED_TTL_MS = 2000  # also the time for which new nodes settle, once per set of nodes
 NPM = {"npm-redlock": ("redlock4", "npm: redlock 4"), "npm-redlock-5": ("redlock5", "npm: redlock 5 beta"),

@@ -4,13 +4,14 @@ each interface adds."""
 import json
 import time
 
+from shared.processes import Failed
+
 from . import figures
 from .agent_hung import with_a_hung_node
 from .clients import by_turns, middle, pair, ready, settle
 from .cluster import against_masters
 from .nodes import Delay, Nodes
 from .peers import GUARDED_TTL_MS
-from .processes import Failed
 
 DELAY_MS = 2
 

@@ -7,9 +7,10 @@ import time
 from pathlib import Path
 from typing import Any
 
+from shared.processes import Failed, output
+
 from .etcd import Etcd
 from .nodes import Nodes
-from .processes import Failed, output
 
 BATCH = 10  # runs of a command in its turn
 OURS, THEIRS = "redlock run x -- true", "etcdctl lock x true"

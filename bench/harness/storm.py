@@ -18,7 +18,7 @@ def one_storm(run, kind, count, tls, strike):
     """`strike` ends the connections of the nodes that it is given, and returns when the clients can connect again."""
     nodes = Nodes(3, tls=tls, most_clients=12000)
     settle()
-    options = {"tls": nodes.authority.ca} if tls else {}
+    options = {"tls": nodes.ca} if tls else {}
     drivers = {f"storm{i}": run.peers["callbacks"].start("idle", nodes.ports, n=min(CLIENTS, count), ttl=TTL_MS, guard=1,
                                                          prefix=f"storm{i}-", **options) for i in range(0, count, CLIENTS)}
     ready(drivers)

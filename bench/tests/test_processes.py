@@ -10,7 +10,6 @@ import signal
 import subprocess
 import sys
 import tempfile
-import time
 import unittest
 from pathlib import Path
 from unittest import mock
@@ -20,21 +19,12 @@ BENCH = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..")
 sys.path.insert(0, BENCH)
 # pylint: disable=wrong-import-position
 from harness import contention, handover, main, nodes, processes  # noqa: E402
-
-LIMIT_S = 60
+from shared.polling import eventually, poll  # noqa: E402
+from shared.processes import is_running, output  # noqa: E402
 
 
 def ended(pid):
-    """Returns true once the process has ended, even if its parent has not waited for it yet. Returns false after a time
-    limit."""
-    for _ in range(LIMIT_S * 50):
-        try:
-            if Path(f"/proc/{pid}/stat").read_text(encoding="ascii", errors="replace").rpartition(")")[2].split()[0] == "Z":
-                return True
-        except OSError:
-            return True
-        time.sleep(0.02)
-    return False
+    return poll(lambda: not is_running(pid))
 
 
 class Talking(unittest.TestCase):
@@ -66,11 +56,8 @@ class Ends(unittest.TestCase):
         return ["sh", "-c", f"sleep 600 & echo $! > {self.pids}.part; mv {self.pids}.part {self.pids}; wait"]
 
     def child(self):
-        for _ in range(LIMIT_S * 50):
-            if self.pids.exists():
-                return int(self.pids.read_text(encoding="ascii"))
-            time.sleep(0.02)
-        self.fail("it does not start")
+        eventually(self.pids.exists, "the command starts")
+        return int(self.pids.read_text(encoding="ascii"))
 
     def test_command_that_takes_too_long_ends_with_its_children(self):
         def wait(_, timeout):
@@ -78,24 +65,24 @@ class Ends(unittest.TestCase):
             raise subprocess.TimeoutExpired("sh", timeout)
         with mock.patch.object(subprocess.Popen, "communicate", wait), \
                 self.assertRaisesRegex(processes.Failed, "did not end within 7 s"):
-            processes.output(self.shell(), timeout=7)
+            output(self.shell(), timeout=7)
         self.assertTrue(ended(self.child()))
 
     def test_command_ends_when_the_runner_is_killed(self):
         command = f"echo $$ > {self.pids}.part; mv {self.pids}.part {self.pids}; exec sleep 600"
         runner = subprocess.Popen([sys.executable, "-B", "-c", f"import sys; sys.path.insert(0, {BENCH!r}); "
-                                   f"from harness import processes; processes.output(['sh', '-c', {command!r}])"])
+                                   f"import harness; from shared.processes import output; output(['sh', '-c', {command!r}])"])
         pid = self.child()
         runner.kill()
         runner.wait()
         self.assertTrue(ended(pid))
 
     def test_output_and_errors_of_a_command(self):
-        self.assertEqual(processes.output(["echo", "one"]), "one\n")
+        self.assertEqual(output(["echo", "one"]), "one\n")
         with self.assertRaisesRegex(processes.Failed, "failed: why$"):
-            processes.output(["sh", "-c", "echo no >&2; echo why >&2; exit 3"])
+            output(["sh", "-c", "echo no >&2; echo why >&2; exit 3"])
         with self.assertRaisesRegex(processes.Failed, "/nowhere/program"):
-            processes.output(["/nowhere/program"])
+            output(["/nowhere/program"])
 
     def keep_signals(self):
         before = [signal.getsignal(one) for one in main.STOPS]

@@ -4,12 +4,10 @@ starts all processes from one thread."""
 import asyncio
 import contextlib
 import os
-import shutil
 import signal
 
-
-def lasting(argv):
-    return ["setpriv", "--pdeathsig", "KILL", "--", *map(str, argv)]
+from shared.polling import poll_async
+from shared.processes import Failed as Failed, state, tied_to_parent
 
 
 async def begin(argv, env, **options):
@@ -33,20 +31,11 @@ async def end(process):
 
 async def spawn(argv, env=None, **options):
     options.setdefault("stdin", asyncio.subprocess.DEVNULL)
-    return await begin(lasting(argv), env, **options)
-
-
-class Failed(Exception):
-    """Something that the run needs is missing. The text is one line that also says what to do."""
+    return await begin(tied_to_parent(argv), env, **options)
 
 
 class Broken(RuntimeError):
     """A tool of the run failed, so the run says nothing about the library."""
-
-
-def need(program, remedy):
-    if shutil.which(program) is None:
-        raise Failed(f"{program} is missing; {remedy}")
 
 
 async def output(argv, env=None, timeout=60):
@@ -73,13 +62,8 @@ async def output(argv, env=None, timeout=60):
 async def wait_state(pid, wanted):
     """Waits until the process is in the wanted state, given as the kernel's letter. Stopping a process (T) may take a
     moment."""
-    for _ in range(100):
-        with open(f"/proc/{pid}/stat", encoding="ascii", errors="replace") as file:
-            state = file.read().rpartition(")")[2].split()[0]
-        if state == wanted:
-            break
-        await asyncio.sleep(0.02)
-    return state
+    await poll_async(lambda: state(pid) == wanted, 2, interval=0.02)
+    return state(pid)
 
 
 class Program:

@@ -9,7 +9,9 @@ import os
 import subprocess
 from pathlib import Path
 
-from .child import Failed, lasting, need, output
+from shared.processes import need, tied_to_parent
+
+from .child import Failed, output
 from .watcher import start_of
 
 CLONE_NEWNET = 0x40000000
@@ -46,7 +48,7 @@ class House:
         with open(self._place / "dockerd.log", "wb") as log:
             # Normally, the kernel ends the Docker engine together with this process. With `stays`, the engine must run
             # on after this process has ended.
-            process = subprocess.Popen(argv if stays else lasting(argv), stdin=subprocess.DEVNULL, stdout=log, stderr=log,
+            process = subprocess.Popen(argv if stays else tied_to_parent(argv), stdin=subprocess.DEVNULL, stdout=log, stderr=log,
                                        start_new_session=True)
         if watcher:
             watcher.tell_of(process.pid)

@@ -13,10 +13,12 @@ import sys
 import tempfile
 from pathlib import Path
 
+from shared.processes import need
+
 from . import settings as figures
 from .adapters import install
 from .chaos import Chaos
-from .child import Broken, Failed, need, output, until_told
+from .child import Broken, Failed, output, until_told
 from .nodes.containers import Containers
 from .nodes.database_servers import find_database
 from .faults import KINDS

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from shared.name_server import FAIL, HANG, NameServer
+from shared.polling import poll_async
 
 from .child import Failed, output
 from .faults import fault
@@ -100,11 +101,8 @@ async def locks_go_on(c: Any, what: str) -> None:
     """Waits for locks that were asked for after the fault began. The resolver gives up only after 10 s."""
     await c.last()
     before = c.grants()
-    for _ in range(50):
-        await asyncio.sleep(0.1)
-        if c.grants() > before:
-            return
-    c.problem(f"no lock was granted for 5 s, although only {what}")
+    if not await poll_async(lambda: c.grants() > before, 5, interval=0.1):
+        c.problem(f"no lock was granted for 5 s, although only {what}")
 
 
 def scenario(title: str, occur: Any, count: int) -> tuple[str, Any]:

@@ -2,6 +2,8 @@
 change of a state, and of the number of nodes that can vote."""
 import asyncio
 
+from shared.polling import poll_async
+
 
 class Poller:
     def __init__(self, period_s=0.1):
@@ -50,8 +52,4 @@ class Poller:
         """Waits until `count` nodes can vote. Returns False if that takes longer than `timeout` seconds."""
         # The last answers may be from before the fault. So wait until all nodes have been asked again.
         seen = self._rounds + 2
-        for _ in range(int(timeout * 20)):
-            if self._rounds >= seen and self.ready >= count:
-                return True
-            await asyncio.sleep(0.05)
-        return False
+        return await poll_async(lambda: self._rounds >= seen and self.ready >= count, timeout)

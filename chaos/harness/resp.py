@@ -2,19 +2,9 @@
 timeout. After an error, the next call opens a new connection."""
 import asyncio
 
+from shared.resp import RedisError as RedisError, encode, parse_info
+
 PATIENCE_S = 10  # a server that syncs every write to a busy disk may hang for a while
-
-
-class RedisError(Exception):
-    """The server answered with an error."""
-
-
-def encode(words):
-    parts = [b"*%d\r\n" % len(words)]
-    for word in words:
-        raw = word if isinstance(word, bytes) else str(word).encode()
-        parts.append(b"$%d\r\n%s\r\n" % (len(raw), raw))
-    return b"".join(parts)
 
 
 async def read_reply(reader):
@@ -74,7 +64,7 @@ class Redis:
     async def _exchange(self, commands):
         if self._writer is None:
             self._reader, self._writer = await asyncio.open_connection(self.host, self.port)
-        self._writer.write(b"".join(encode(c) for c in commands))
+        self._writer.write(b"".join(encode(*c) for c in commands))
         return [await read_reply(self._reader) for _ in commands]
 
     async def call(self, *words, timeout=PATIENCE_S):
@@ -92,7 +82,3 @@ class Redis:
             return await self.call("PING", timeout=0.5) == "PONG"
         except (OSError, RedisError):
             return False
-
-
-def parse_info(text):
-    return dict(line.split(":", 1) for line in text.splitlines() if ":" in line)

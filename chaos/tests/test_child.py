@@ -11,23 +11,10 @@ from unittest import mock
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from harness import child, proxy, watcher  # noqa: E402
+from shared.polling import poll_async  # noqa: E402
+from shared.processes import is_running  # noqa: E402
 
 LIMIT_S = 60
-
-
-async def wait_for(condition):
-    for _ in range(LIMIT_S * 50):
-        if condition():
-            return True
-        await asyncio.sleep(0.02)
-    return False
-
-
-def ended(pid):
-    try:
-        return Path(f"/proc/{pid}/stat").read_text(errors="replace").rpartition(")")[2].split()[0] == "Z"
-    except OSError:
-        return True
 
 
 class OutputTest(unittest.IsolatedAsyncioTestCase):
@@ -39,7 +26,7 @@ class OutputTest(unittest.IsolatedAsyncioTestCase):
         self.shell = ["sh", "-c", f"sleep 600 & echo $! $$ > {self.pids}.part; mv {self.pids}.part {self.pids}; wait"]
 
     async def started(self):
-        self.assertTrue(await wait_for(self.pids.exists))
+        self.assertTrue(await poll_async(self.pids.exists))
         return [int(word) for word in self.pids.read_text().split()]
 
     async def test_stopped_run_ends_the_command_that_it_waits_for(self):
@@ -48,7 +35,7 @@ class OutputTest(unittest.IsolatedAsyncioTestCase):
         task.cancel()
         with self.assertRaises(asyncio.CancelledError):
             await task
-        self.assertTrue(await wait_for(lambda: all(map(ended, pids))))
+        self.assertTrue(await poll_async(lambda: not any(map(is_running, pids))))
 
     async def test_run_can_be_stopped_while_a_command_starts(self):
         for turns in range(12):
@@ -66,7 +53,7 @@ class OutputTest(unittest.IsolatedAsyncioTestCase):
             raise asyncio.TimeoutError
         with mock.patch.object(asyncio, "wait_for", until_it_works), self.assertRaisesRegex(child.Failed, "within 7 s"):
             await child.output(self.shell, timeout=7)
-        self.assertTrue(await wait_for(lambda: all(map(ended, [int(word) for word in self.pids.read_text().split()]))))
+        self.assertTrue(await poll_async(lambda: not any(map(is_running, [int(word) for word in self.pids.read_text().split()]))))
 
     async def test_output_and_errors_of_a_command(self):
         self.assertEqual(await child.output(["echo", "one"]), "one\n")

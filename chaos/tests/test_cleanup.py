@@ -7,9 +7,10 @@ import signal
 import subprocess
 import sys
 import tempfile
-import time
 import unittest
 from pathlib import Path
+
+from shared.polling import poll
 
 CHAOS = Path(__file__).resolve().parents[1]
 BUILD = os.environ["CHAOS_BUILD"]
@@ -41,14 +42,6 @@ def in_network(name):
     return found
 
 
-def wait_for(condition, seconds=60):
-    for _ in range(seconds * 20):
-        if condition():
-            return True
-        time.sleep(0.05)
-    return False
-
-
 OWN_ENGINE = unittest.skipUnless(os.geteuid() == 0 and shutil.which("dockerd") and shutil.which("unshare"),
                                  "a Docker engine of our own takes root and docker.io")
 
@@ -69,12 +62,12 @@ class CleanupTest(unittest.TestCase):
         return list(self.place.glob("redlock-chaos-*"))
 
     def assert_nothing_left(self):
-        gone = wait_for(lambda: not self.folders() and not processes(str(self.place)))
+        gone = poll(lambda: not self.folders() and not processes(str(self.place)))
         self.assertTrue(gone, f"left: {self.folders()} {processes(str(self.place))}")
 
     def wait_until_it_works(self):
         grants = self.place / "out" / "series" / "guarded" / "events" / "w1.jsonl"
-        self.assertTrue(wait_for(lambda: grants.exists() and '"grant"' in grants.read_text()))
+        self.assertTrue(poll(lambda: grants.exists() and '"grant"' in grants.read_text()))
         self.assertGreater(len([line for line in processes(str(self.place)).values() if "redis-server" in line]), 10)
 
     def test_after_a_run(self):
@@ -109,7 +102,7 @@ class CleanupTest(unittest.TestCase):
         os.kill(cleaner, signal.SIGKILL)
         run.kill()
         run.communicate()
-        self.assertTrue(wait_for(lambda: not processes(str(self.place))), processes(str(self.place)))
+        self.assertTrue(poll(lambda: not processes(str(self.place))), processes(str(self.place)))
         self.assertEqual(len(self.folders()), 1)
         # chaos/run and its watcher clean up, but both were killed, so one folder is left. The next run with valid
         # arguments removes it. A run with wrong arguments must not touch it. This one names a scenario that does not
@@ -145,7 +138,7 @@ class CleanupTest(unittest.TestCase):
         up = subprocess.Popen([sys.executable, "-B", CHAOS / "up"], env={**os.environ, "XDG_RUNTIME_DIR": str(self.place)},
                               stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
         orders = self.place / f"redlock-chaos-up-{os.getuid()}" / "orders.json"
-        self.assertTrue(wait_for(lambda: orders.exists() and any(word in orders.read_text() for word in ('"kill"', '"run"'))))
+        self.assertTrue(poll(lambda: orders.exists() and any(word in orders.read_text() for word in ('"kill"', '"run"'))))
         up.terminate()
         _, said = up.communicate(timeout=60)
         self.assertEqual((up.returncode, len(said.splitlines())), (130, 1), said)
@@ -158,7 +151,7 @@ class CleanupTest(unittest.TestCase):
             self.skipTest("a Docker engine runs here and is used")
         run = self.start(mode=())
         grants = self.place / "out" / "series" / "guarded" / "events" / "w1.jsonl"
-        self.assertTrue(wait_for(lambda: grants.exists() and '"grant"' in grants.read_text(), 120))
+        self.assertTrue(poll(lambda: grants.exists() and '"grant"' in grants.read_text(), 120))
         network = os.readlink(f"/proc/{run.pid}/ns/net")
         self.assertNotEqual(network, os.readlink("/proc/self/ns/net"))
         self.assertTrue(list(Path("/sys/fs/cgroup").glob(f"**/redlock-chaos-{run.pid}")))
@@ -166,7 +159,7 @@ class CleanupTest(unittest.TestCase):
         run.communicate()
         self.assert_nothing_left()
         self.assertEqual(list(Path("/sys/fs/cgroup").glob(f"**/redlock-chaos-{run.pid}")), [])
-        self.assertTrue(wait_for(lambda: not in_network(network)), in_network(network))
+        self.assertTrue(poll(lambda: not in_network(network)), in_network(network))
 
 
 if __name__ == "__main__":

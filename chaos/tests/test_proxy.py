@@ -12,9 +12,9 @@ import unittest
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-sys.path.append(str(Path(__file__).resolve().parents[2] / "scripts"))
 
 from harness.proxy import Proxy  # noqa: E402
+from shared.polling import poll_async  # noqa: E402
 from shared.ports import free_port  # noqa: E402
 
 PROGRAM = Path(os.environ["CHAOS_BUILD"]) / "chaos" / "chaos_proxy"
@@ -52,11 +52,8 @@ class ProxyTest(unittest.IsolatedAsyncioTestCase):
 
     async def until(self, condition):
         """Waits until the condition is true. The limit is long enough for a slow machine."""
-        for _ in range(1500):
-            if await condition():
-                return
-            await asyncio.sleep(0.02)
-        self.fail(f"it did not come: received {self.received!r}, counters {await self.proxy.tell('counters')}")
+        if not await poll_async(condition, 30, interval=0.02):
+            self.fail(f"it did not come: received {self.received!r}, counters {await self.proxy.tell('counters')}")
 
     async def has_received(self, data):
         return self.received == data

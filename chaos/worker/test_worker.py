@@ -14,10 +14,9 @@ import tempfile
 import time
 import unittest
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-sys.path.insert(0, os.path.join(ROOT, "tests", "program", "cli"))
-from support import LIMIT, Cluster, Node, environment, eventually, free_port  # noqa: E402  pylint: disable=C0413
+from support import LIMIT, Cluster, Node, environment, eventually, free_port
 
+ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 WORKER = os.environ["CHAOS_WORKER"]
 JUDGE = os.environ["CHAOS_JUDGE"]
 MUTANTS = os.environ.get("CHAOS_MUTANTS") == "yes"

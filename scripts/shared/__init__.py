@@ -1,1 +1,1 @@
-"""Code that the Python programs of bench, chaos and the tests share."""
+"""Servers, clients and other code that the tests, chaos runs, benchmarks and examples share."""

@@ -32,3 +32,8 @@ def free_port() -> int:
         port = random.randrange(12000, 32000)
         if reserve(port):
             return port
+
+
+def listens(port: int) -> bool:
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", port)) == 0

@@ -11,60 +11,42 @@ import binascii
 import contextlib
 import itertools
 import shutil
-import socket
-import subprocess
 import tempfile
-import time
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, BinaryIO
 
+from .polling import LIMIT, poll
 from .ports import free_port
+from .processes import Failed
+from .redis_server import HOST as HOST, RedisServer  # noqa: F401
+from .resp import RedisError
 
-HOST = "127.0.0.1"
 SLOTS = 16384
-PATIENCE_S = 60
 
 
-class ClusterError(RuntimeError):
-    """A server answered with an error, or the cluster did not reach a state in time."""
+class ClusterError(Failed):
+    """The cluster is not in the expected state."""
 
 
 def slot_of(tag: str) -> int:
     return binascii.crc_hqx(tag.encode(), 0) % SLOTS
 
 
-def wait_until(holds: Callable[[], object], what: str, timeout: float = PATIENCE_S) -> None:
+def wait_until(holds: Callable[[], object], what: str, timeout: float = LIMIT) -> None:
     """Waits until `holds` returns a true value. An error of a server counts as false."""
-    end, last = time.monotonic() + timeout, ""
-    while time.monotonic() < end:
+    last = ""
+
+    def attempt() -> object:
+        nonlocal last
         try:
-            if holds():
-                return
-        except (OSError, ClusterError) as fault:
+            return holds()
+        except (OSError, RedisError, ClusterError) as fault:
             last = f"; the last error: {fault}"
-        time.sleep(0.1)
-    raise ClusterError(f"waited {timeout:.0f} s in vain until {what}{last}")
+            return False
 
-
-def _read_reply(stream: BinaryIO) -> Any:
-    line = stream.readline()
-    if not line.endswith(b"\r\n"):
-        raise ConnectionError("the server closed the connection")
-    kind, rest = line[:1], line[1:-2].decode()
-    if kind == b"-":
-        raise ClusterError(rest)
-    if kind == b"+":
-        return rest
-    number = int(rest)
-    if kind == b":":
-        return number
-    if number < 0:
-        return None
-    if kind == b"$":
-        return stream.read(number + 2)[:-2].decode(errors="surrogateescape")
-    return [_read_reply(stream) for _ in range(number)]
+    if not poll(attempt, timeout, interval=0.1):
+        raise ClusterError(f"waited {timeout:.0f} s in vain until {what}{last}")
 
 
 @dataclass
@@ -80,28 +62,22 @@ class Member:
         return any(slot in part for part in self.slots)
 
 
-class Server:
+class Server(RedisServer):
     """A member of the cluster. `settings`, `host` and the ports may be changed before it starts."""
 
     def __init__(self, program: str, folder: Path, settings: Iterable[str], password: str) -> None:
-        self.name, self.folder, self.settings = folder.name, folder, list(settings)
-        self.host = HOST
-        self.port = self.announced_port = free_port()
+        super().__init__(folder, *(["--requirepass", password, "--masterauth", password] if password else []))
+        self.name, self.settings, self._program = folder.name, list(settings), program
+        self.announced_port = self.port
         self.bus_port = self.announced_bus_port = free_port()
         self.id = ""
-        self.process: subprocess.Popen[bytes] | None = None
-        self._program, self._password = program, password
 
     @property
     def address(self) -> str:
         return f"{self.host}:{self.announced_port}"
 
-    @property
-    def up(self) -> bool:
-        return self.process is not None and self.process.poll() is None
-
-    def start(self) -> None:
-        """Starts the process, without waiting for it. After kill(), it is the same member again, without its keys."""
+    def server_line(self) -> list[str]:
+        """Prepares the folder. After kill(), the server comes back as the same member, without its keys."""
         self.folder.mkdir(parents=True, exist_ok=True)
         (self.folder / "dump.rdb").unlink(missing_ok=True)  # a replica stores its first copy there
         lines = [f"bind {self.host}", f"port {self.port}", f'dir "{self.folder}"', 'save ""', "repl-diskless-sync-delay 0"]
@@ -109,41 +85,13 @@ class Server:
         if (self.announced_port, self.announced_bus_port) != (self.port, self.bus_port):
             lines += [f"cluster-announce-ip {self.host}", f"cluster-announce-port {self.announced_port}"]
             lines += [f"cluster-announce-bus-port {self.announced_bus_port}"]
-        if self._password:
-            lines += [f"requirepass {self._password}", f"masterauth {self._password}"]
         (self.folder / "redis.conf").write_text("\n".join(lines + self.settings) + "\n", encoding="utf-8")
-        argv = ["setpriv", "--pdeathsig", "KILL", "--", self._program, str(self.folder / "redis.conf")]
-        with open(self.folder / "log", "ab") as log:
-            self.process = subprocess.Popen(argv, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
+        return [self._program, str(self.folder / "redis.conf"), *map(str, self.options)]
 
     def wait_up(self) -> None:
-        wait_until(lambda: not self.up or self.call("PING"), f"{self.name} answers")
-        if not self.up:
-            said = (self.folder / "log").read_text(errors="replace").strip().splitlines()[-3:]
-            raise ClusterError(f"{self.name} ended and said: {' '.join(said)}")
+        super().wait_up()
+        wait_until(lambda: self.call("PING"), f"{self.name} has loaded its data")
         self.id = self.call("CLUSTER", "MYID")
-
-    def kill(self) -> None:
-        if self.process:
-            self.process.kill()
-            self.process.wait()
-
-    def send_signal(self, number: int) -> None:
-        assert self.process
-        self.process.send_signal(number)
-
-    def call(self, *words: object, timeout: float = 10) -> Any:
-        """Sends a command to the server's own port. Raises ClusterError for an error, and OSError without an answer."""
-        commands = [("AUTH", self._password), words] if self._password else [words]
-        with socket.create_connection((self.host, self.port), timeout) as line, line.makefile("rb") as stream:
-            for command in commands:
-                raw = [str(word).encode(errors="surrogateescape") for word in command]
-                line.sendall(b"*%d\r\n" % len(raw) + b"".join(b"$%d\r\n%s\r\n" % (len(w), w) for w in raw))
-            return [_read_reply(stream) for _ in commands][-1]
-
-    def facts(self, *command: str) -> dict[str, str]:
-        """Returns the answer to INFO or CLUSTER INFO."""
-        return dict(line.split(":", 1) for line in self.call(*command).splitlines() if ":" in line)
 
     def view(self) -> dict[str, Member]:
         """Returns the members that this server knows, by id."""

@@ -3,17 +3,15 @@
 import os
 import subprocess
 import sys
-import time
 import unittest
 from collections.abc import Callable
 from pathlib import Path
 from typing import NoReturn
 
+from shared import polling
+from shared.engine import NoEngine, own_engine
+
 ROOT = Path(__file__).resolve().parents[2]
-sys.path.append(str(ROOT / "scripts"))
-
-from shared.engine import NoEngine, own_engine  # noqa: E402
-
 PROGRAM = Path(os.environ.get("REDLOCK_PROGRAM", ROOT / "build/dev/src/cli/redlock"))
 
 
@@ -26,11 +24,7 @@ def run(*words: str | Path, cwd: Path | None = None, given: str = "") -> str:
 
 
 def eventually(holds: Callable[[], object], what: str, seconds: float = 60) -> None:
-    deadline = time.monotonic() + seconds
-    while not holds():
-        if time.monotonic() > deadline:
-            raise AssertionError(f"not within {seconds} s: {what}")
-        time.sleep(0.3)
+    polling.eventually(holds, what, seconds, interval=0.3)
 
 
 def skip(why: str) -> NoReturn:

@@ -76,6 +76,6 @@ if(redlock_with_prometheus)
     redlock_flags)
   foreach(part rules dashboard)
     redlock_python_test(monitoring_${part} GROUP outside FILE monitoring/test_${part}.py NEEDS redlock_program monitoring_workload
-      ENVIRONMENT "${program}" "REDLOCK_WORKLOAD=$<TARGET_FILE:monitoring_workload>" "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/program/cli")
+      ENVIRONMENT "${program}" "REDLOCK_WORKLOAD=$<TARGET_FILE:monitoring_workload>")
   endforeach()
 endif()

@@ -20,8 +20,7 @@ foreach(file IN LISTS files)
   redlock_python_test(${name} GROUP ${group} SECONDS 20 LABELS redis threads FILE ${file} NEEDS redlock_program redlock_pages as_root clock_shim in_a_process
     ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>" "REDLOCK_PAGES=$<TARGET_FILE:redlock_pages>"
     "REDLOCK_TEST_AS_ROOT=$<TARGET_FILE:as_root>" "REDLOCK_TEST_CLOCK_SHIM=$<TARGET_FILE:clock_shim>"
-    "REDLOCK_TEST_IN_A_PROCESS=$<TARGET_FILE:in_a_process>" "REDLOCK_TEST_SANITIZER=${REDLOCK_SANITIZE}"
-    "PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}/cli")
+    "REDLOCK_TEST_IN_A_PROCESS=$<TARGET_FILE:in_a_process>" "REDLOCK_TEST_SANITIZER=${REDLOCK_SANITIZE}")
 endforeach()
 
 # The agent's many processes take long with sanitizers.

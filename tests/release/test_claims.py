@@ -1,15 +1,12 @@
 """A test runs each block of commands in the pages for starting and using. scripts/shared/manual.py lists the blocks."""
 
 import re
-import sys
 import unittest
 from pathlib import Path
 
+from shared import manual
+
 ROOT = Path(__file__).resolve().parents[2]
-sys.path.append(str(ROOT / "scripts"))
-
-from shared import manual  # noqa: E402
-
 PAGES = ["README.md", "docs/start.md", *sorted(str(page.relative_to(ROOT)) for page in ROOT.glob("docs/use/**/*.md"))]
 CLAIMS = {name: value for name, value in vars(manual).items() if isinstance(value, manual.Claim)}
 # examples_test runs all C++ of the first two pages. cli_manual and order_service_run find the others' C++ in the examples.

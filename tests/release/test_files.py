@@ -26,7 +26,7 @@ os.environ["REDLOCK_PROGRAM"] = ""  # the fixtures only start nodes here
 
 from shared import images, manual, registry  # noqa: E402
 from support import LIMIT, PATIENT, Cluster, Node, eventually, free_port  # noqa: E402
-from test_tls import issue, make_authority  # noqa: E402
+from shared.certificates import issue, make_authority  # noqa: E402
 
 COMPLETE = sys.argv[1] == "--complete"
 FOLDER, *OPTIONS = sys.argv[1 + COMPLETE :]

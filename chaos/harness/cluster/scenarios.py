@@ -5,6 +5,7 @@ import functools
 from collections.abc import Awaitable, Callable
 from typing import Any
 
+from shared.polling import poll_async
 from shared.redis_cluster import Server
 
 from ..faults import once
@@ -29,11 +30,8 @@ async def recover(c: Any) -> None:
     await c.ready()
     before = c.grants()
     await c.last()
-    for _ in range(100):
-        if c.grants() > before:
-            return
-        await asyncio.sleep(0.1)
-    c.problem("no lock was granted within 10 s, though all nodes can vote again")
+    if not await poll_async(lambda: c.grants() > before, 10, interval=0.1):
+        c.problem("no lock was granted within 10 s, though all nodes can vote again")
 
 
 def on_a_slot(body: Body) -> Callable[[Any], Awaitable[None]]:

@@ -7,7 +7,8 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any, TypeVar
 
-from shared.redis_cluster import HOST, Cluster, ClusterError, Server
+from shared.processes import Failed
+from shared.redis_cluster import HOST, Cluster, Server
 
 from ..child import Broken
 from ..resp import Redis, RedisError
@@ -28,7 +29,7 @@ async def blocking(call: Callable[..., T], *words: object) -> T:
         try:
             result.set_result(call(*words))
         except Exception as fault:
-            result.set_exception(Broken(f"the cluster: {fault}") if isinstance(fault, ClusterError) else fault)
+            result.set_exception(Broken(f"the cluster: {fault}") if isinstance(fault, (Failed, RedisError)) else fault)
 
     threading.Thread(target=work, daemon=True).start()
     return await asyncio.wrap_future(result)

@@ -3,8 +3,10 @@ machine, or else starts one (house.py)."""
 import os
 from pathlib import Path
 
+from shared.processes import need
+
 from . import image
-from ..child import Failed, need, output
+from ..child import Failed, output
 from ..house import House
 from .server import Server
 

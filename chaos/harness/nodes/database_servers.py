@@ -1,58 +1,56 @@
-"""The databases of a chaos run, as plain processes: how each is started, copied, promoted and restored."""
+"""The databases of a chaos run, which asyncio controls: how each is killed, copied, promoted and restored."""
 
 import asyncio
 import contextlib
-import copy
 import os
 import shutil
 import signal
 from pathlib import Path
 from typing import Any
 
+from shared import databases
+from shared.polling import poll_async
 from shared.ports import free_port
+from shared.processes import need, unprivileged
 
 from ..child import Broken, Failed, end, output, spawn, wait_state
 
-ON_PATH = os.environ.get("PATH", "") + ":/usr/sbin"
-
 
 class Database:
-    """What all kinds have in common. A server starts with durable settings."""
+    """Runs the command lines of shared.databases without blocking."""
 
-    def __init__(self, programs: Path, folder: Path) -> None:
-        self.programs, self.folder, self.port = programs, folder, free_port()
+    def __init__(self, server: databases.DatabaseServer) -> None:
+        self.server, self.programs, self.folder, self.port = server, server.programs, server.folder, server.port
         self.process: Any = None
 
-    def command(self) -> list[Any]:
-        raise NotImplementedError
-
     def url(self, port: int) -> str:
-        raise NotImplementedError
+        return self.server.url(port=port)
 
     async def sql(self, text: str) -> str:
-        raise NotImplementedError
+        return str(await output(self.server.client_line(text))).strip()
 
     async def create(self) -> None:
-        raise NotImplementedError
+        await output(self.server.install_line(), timeout=300)
+        await self.start()
+        if self.server.setup:
+            await output(self.server.client_line(self.server.setup, in_database=False))
 
     def successor(self) -> Any:
         """Returns a server of the same kind with a folder and a port of its own."""
-        other = copy.copy(self)
-        other.port, other.process = free_port(), None
-        other.folder = self.folder.with_suffix(f".{other.port}")
-        other.folder.mkdir()
-        other.folder.chmod(0o777)
-        return other
+        folder = self.folder.with_suffix(f".after-{self.port}")
+        return type(self)(type(self.server)(folder, *self.server.options, programs=self.programs))
 
     async def start(self) -> None:
-        with open(self.folder / "log", "ab") as log:
-            self.process = await spawn(self.command(), stdout=log, stderr=log, cwd=self.folder)
-        for _ in range(600):
-            with contextlib.suppress(Failed):
-                await self.sql("SELECT 1")
-                return
-            await asyncio.sleep(0.1)
-        raise Broken(f"the database does not answer: {(self.folder / 'log').read_text(errors='replace')[-300:]}")
+        with open(self.server.log, "ab") as log:
+            self.process = await spawn(self.server.server_line(), stdout=log, stderr=log, cwd=self.folder)
+        if not await poll_async(self._answers, interval=0.1):
+            raise Broken(f"the database does not answer: {self.server.log.read_text(errors='replace')[-300:]}")
+
+    async def _answers(self) -> bool:
+        try:
+            return bool(await output(self.server.client_line("SELECT 1", in_database=False)))
+        except Failed:
+            return False
 
     async def kill(self) -> int:
         await end(self.process)
@@ -64,23 +62,6 @@ class Database:
 
 class PostgreSQL(Database):
     durability = "SHOW synchronous_commit"
-    # The server refuses to run as root.
-    as_owner = ["setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups", "--pdeathsig=KILL"] * (os.geteuid() == 0)
-
-    def command(self) -> list[Any]:
-        settings = ["-k", "", "-c", "listen_addresses=127.0.0.1", "-c", "wal_writer_delay=10s"]
-        settings += ["-c", "dynamic_shared_memory_type=mmap"]  # so a killed server leaves nothing in /dev/shm
-        return [*self.as_owner, self.programs / "postgres", "-D", self.folder / "data", "-p", self.port, *settings]
-
-    def url(self, port: int) -> str:
-        return f"postgresql://chaos@127.0.0.1:{port}/postgres"
-
-    async def sql(self, text: str) -> str:
-        return str(await output([self.programs / "psql", "-XAtq", self.url(self.port), "-c", text])).strip()
-
-    async def create(self) -> None:
-        await output([*self.as_owner, self.programs / "initdb", self.folder / "data", "-U", "chaos", "-A", "trust", "--no-sync"])
-        await self.start()
 
     async def kill(self) -> int:
         children = Path(f"/proc/{self.process.pid}/task/{self.process.pid}/children").read_text(encoding="ascii").split()
@@ -101,8 +82,8 @@ class PostgreSQL(Database):
         """Returns a running replica that gets no further changes."""
         other = self.successor()
         data = other.folder / "data"
-        await output([*self.as_owner, self.programs / "pg_basebackup", "-D", data, "-d", self.url(self.port), "-c", "fast", "-N"])
-        await output([*self.as_owner, "touch", data / "standby.signal"])
+        await output(unprivileged(self.programs / "pg_basebackup", "-D", data, "-d", self.url(self.port), "-c", "fast", "-N"))
+        await output(unprivileged("touch", data / "standby.signal"))
         await other.start()
         return other
 
@@ -126,31 +107,6 @@ class PostgreSQL(Database):
 
 class MariaDB(Database):
     durability = "SELECT @@innodb_flush_log_at_trx_commit"
-    server, own_options = "mariadbd", ["--innodb-log-file-size=8M"]
-
-    def files(self) -> list[str]:
-        as_root = ["--user=root"] * (os.geteuid() == 0)
-        return ["--no-defaults", f"--datadir={self.folder}/data", f"--tmpdir={self.folder}", *as_root, *self.own_options]
-
-    def command(self) -> list[Any]:
-        where = ["--bind-address=127.0.0.1", f"--port={self.port}", f"--socket={self.folder}/socket", "--skip-name-resolve"]
-        return [self.programs / self.server, *self.files(), *where, f"--server-id={self.port}"]
-
-    def url(self, port: int) -> str:
-        return f"mysql://chaos:chaos@127.0.0.1:{port}/chaos"
-
-    async def sql(self, text: str) -> str:
-        client = ["mariadb", "--no-defaults", f"--socket={self.folder}/socket", "--user=root", "-BNe"]
-        return str(await output([*client, f"CREATE DATABASE IF NOT EXISTS chaos; USE chaos; {text}"])).strip()
-
-    def installation(self) -> list[Any]:
-        base = self.programs.parent
-        return [base / "bin/mariadb-install-db", *self.files(), f"--basedir={base}", "--auth-root-authentication-method=normal"]
-
-    async def create(self) -> None:
-        await output(self.installation(), timeout=300)
-        await self.start()
-        await self.sql("CREATE USER chaos@'127.0.0.1' IDENTIFIED BY 'chaos'; GRANT ALL ON chaos.* TO chaos@'127.0.0.1'")
 
     async def replica(self) -> Any:
         """Returns a running copy that gets no further changes."""
@@ -177,14 +133,11 @@ class MariaDB(Database):
         await self.sql(f"SET GLOBAL innodb_flush_log_at_trx_commit = {int(durable)}")
 
 
-class MySQL(MariaDB):
-    server, own_options = "mysqld", ["--innodb-redo-log-capacity=8M", "--loose-mysqlx=0"]
-
-    def installation(self) -> list[Any]:
-        return [self.programs / "mysqld", *self.files(), "--initialize-insecure"]
-
-
 class SQLite(Database):
+    def __init__(self, folder: Path) -> None:
+        self.folder, self.port = folder, free_port()
+        folder.mkdir()
+
     def url(self, port: int) -> str:
         return f"sqlite:{self.folder}/locks.db"
 
@@ -210,16 +163,15 @@ class SQLite(Database):
 
 async def find_database(kind: str, folder: Path, root: Path) -> Database:
     """Returns a database that has not started yet. A server that is first on PATH is preferred to Debian's."""
-    folder.mkdir()
-    folder.chmod(0o777)
     if kind == "sqlite":
-        return SQLite(folder, folder)
-    debian = ":".join(map(str, Path("/usr/lib/postgresql").glob("*/bin")))
-    found = shutil.which("initdb" if kind == "postgresql" else "mariadb", path=f"{ON_PATH}:{debian}")
-    if found and kind == "postgresql":
-        return PostgreSQL(Path(found).resolve().parent, folder)
-    if found and kind == "mysql":
-        return MySQL(Path((await output([root / "scripts/servers", "--path", "mysql-8.4"], timeout=900)).strip()), folder)
-    if found and (server := shutil.which("mariadbd", path=ON_PATH)):
-        return MariaDB(Path(server).resolve().parent, folder)
-    raise Failed(f"the programs of {kind} are missing; 'scripts/setup test' installs them")
+        return SQLite(folder)
+    if kind == "postgresql":
+        # With mmap, a killed server leaves nothing in /dev/shm.
+        server = databases.PostgreSQL(folder, "--wal_writer_delay=10s", "--dynamic_shared_memory_type=mmap")
+        server.authentication = "trust"  # clients reconnect all the time
+        return PostgreSQL(server)
+    need("mariadb", "'scripts/setup test' installs it")
+    if kind == "mysql":
+        programs = Path((await output([root / "scripts/servers", "--path", "mysql-8.4"], timeout=900)).strip())
+        return MariaDB(databases.MySQL(folder, "--innodb-redo-log-capacity=8M", "--loose-mysqlx=0", programs=programs))
+    return MariaDB(databases.MariaDB(folder, "--innodb-log-file-size=8M"))

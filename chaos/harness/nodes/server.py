@@ -1,9 +1,10 @@
 """One redis-server: its folder, its configuration, and the data that it starts with. The classes Processes and
 Containers know how to start, kill and pause it."""
-import asyncio
 import mmap
 import shutil
 import struct
+
+from shared.polling import poll_async
 
 from ..child import Broken
 from ..resp import Redis
@@ -60,10 +61,8 @@ class Server:
         return (await self.redis.info("server"))["run_id"]
 
     async def wait_up(self, timeout=20):
-        for _ in range(timeout * 50):
-            if await self.redis.answers():
-                return
-            await asyncio.sleep(0.02)
+        if await poll_async(self.redis.answers, timeout, interval=0.02):
+            return
         log = self.folder / "log"
         said = log.read_text(errors="replace").strip().splitlines()[-1:] if log.exists() else []
         raise Broken(f"{self.name} does not answer at {self.address}; its log ends: {' '.join(said)}")

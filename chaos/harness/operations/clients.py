@@ -8,6 +8,8 @@ from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass
 from typing import Any
 
+from shared.polling import poll_async
+
 from ..child import Broken, end, spawn
 from ..events import Events
 from ..workers import Worker
@@ -27,11 +29,7 @@ def urls(nodes: list[Any]) -> str:
 
 
 async def eventually(condition: Callable[[], object], timeout_s: float) -> bool:
-    for _ in range(round(timeout_s * 10)):
-        if condition():
-            return True
-        await asyncio.sleep(0.1)
-    return False
+    return await poll_async(condition, timeout_s, interval=0.1)
 
 
 @dataclass(frozen=True)

@@ -13,7 +13,8 @@ import unittest
 
 from support import make
 from made_up import Run
-from shared.headless import LIMIT, browser
+from shared.headless import browser
+from shared.polling import eventually
 from selenium.webdriver.common.action_chains import ActionChains
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
@@ -64,7 +65,7 @@ class InBrowser(unittest.TestCase):
 
     def open(self, hash=""):
         self.driver.get(f"file://{self.page}{hash}")
-        self.until(lambda: self.js("return document.documentElement.dataset.ready") == "yes", "the page is ready")
+        eventually(lambda: self.js("return document.documentElement.dataset.ready") == "yes", "the page is ready")
 
     def window(self, width, height, scheme="light"):
         self.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride",
@@ -73,13 +74,6 @@ class InBrowser(unittest.TestCase):
 
     def js(self, script, *arguments):
         return self.driver.execute_script(script, *arguments)
-
-    def until(self, condition, what):
-        end = time.monotonic() + LIMIT
-        while not condition():
-            if time.monotonic() > end:
-                raise AssertionError(f"never happened: {what}")
-            time.sleep(0.02)
 
     def settle(self):
         """Waits for two frames, so that everything requested is drawn."""
@@ -167,10 +161,10 @@ class Page(InBrowser):
         whole = self.width(self.GUARDED)
         self.hover(self.GUARDED, "faults", 0, x=300)
         self.wheel(-400)
-        self.until(lambda: self.width(self.GUARDED) < whole * 0.8, "the wheel zooms in")
+        eventually(lambda: self.width(self.GUARDED) < whole * 0.8, "the wheel zooms in")
         near = self.width(self.GUARDED)
         self.wheel(200)
-        self.until(lambda: self.width(self.GUARDED) > near, "the wheel zooms out")
+        eventually(lambda: self.width(self.GUARDED) > near, "the wheel zooms out")
 
     def wheel(self, delta):
         self.js("const s = document.querySelector('.timeline .stage'), b = s.getBoundingClientRect();"
@@ -252,8 +246,8 @@ class Page(InBrowser):
         link = self.driver.find_element(By.CSS_SELECTOR, ".cards a.jump")
         self.js("arguments[0].scrollIntoView({block: 'center'})", link)
         link.click()
-        self.until(lambda: self.width(self.PLAIN) < whole / 2, "the view is near the violation")
-        self.until(lambda: self.js("return document.querySelectorAll('.timeline')[1].getBoundingClientRect().top < innerHeight / 2"),
+        eventually(lambda: self.width(self.PLAIN) < whole / 2, "the view is near the violation")
+        eventually(lambda: self.js("return document.querySelectorAll('.timeline')[1].getBoundingClientRect().top < innerHeight / 2"),
                    "the drawing is in the window")
         self.assertGreater(self.pixels(self.PLAIN, "violations", "violation"), 500)
         detail = self.timeline(self.PLAIN).find_element(By.CSS_SELECTOR, ".detail")
@@ -267,7 +261,7 @@ class Page(InBrowser):
         self.assertEqual(len(overlaps), len(found))
         for link, overlap in zip(overlaps, found):
             self.js("arguments[0].click()", link)
-            self.until(lambda: self.view(self.PLAIN)[0] <= overlap["from"] - self.plain.began <= self.view(self.PLAIN)[1], "in view")
+            eventually(lambda: self.view(self.PLAIN)[0] <= overlap["from"] - self.plain.began <= self.view(self.PLAIN)[1], "in view")
             begin, end = self.view(self.PLAIN)
             self.assertLess(end - begin, 10 * max(2000, overlap["to"] - overlap["from"]))
             red = self.pixels(self.PLAIN, "violations", "violation")
@@ -310,7 +304,7 @@ class Page(InBrowser):
             self.window(width, 900)
             self.settle()
             self.assertLessEqual(self.js("return document.documentElement.scrollWidth"), width)
-            self.until(lambda: self.js("""
+            eventually(lambda: self.js("""
                 const stage = document.querySelector(".stage"), canvas = stage.querySelector("canvas");
                 return Math.abs(stage.clientWidth - canvas.clientWidth) <= 1""") or width < 320, f"drawn for {width}")
             self.assertGreater(self.pixels(self.PLAIN, "violations", "violation"), 30, width)
@@ -321,7 +315,7 @@ class Page(InBrowser):
         self.settle()
         self.assertNotEqual(self.js("return getComputedStyle(document.body).backgroundColor"), light)
         # The drawing must have the colours of the dark scheme as well, so wait until it is drawn again.
-        self.until(lambda: self.pixels(self.GUARDED, "node", "up") > 100, "drawn anew")
+        eventually(lambda: self.pixels(self.GUARDED, "node", "up") > 100, "drawn anew")
         self.assertGreater(self.pixels(self.GUARDED, "lock", "hold"), 100)
 
     def test_an_empty_series_is_named(self):

@@ -1,12 +1,10 @@
 """nginx, which spreads the requests over the instances."""
 import os
-import socket
 from collections.abc import Sequence
 from pathlib import Path
 
-from shared.ports import free_port
-
-from .processes import Process, need
+from shared.ports import free_port, listens
+from shared.processes import Process, need
 
 TEMPLATE = Path(__file__).with_name("nginx.conf")
 
@@ -24,15 +22,12 @@ class Balancer:
             text = text.replace(f"@{name}@", value)
         config = logs / "nginx.conf"
         config.write_text(text, encoding="utf-8")
-        self._process = Process([need("nginx", "nginx"), "-e", "stderr", "-c", config], logs / "nginx.log")
+        nginx = need("nginx", "install it: apt-get install nginx", "/usr/sbin")
+        self._process = Process([nginx, "-e", "stderr", "-c", config], logs / "nginx.log")
 
     def start(self) -> None:
         self._process.start()
-        self._process.wait_ready(self._listens)
-
-    def _listens(self) -> bool:
-        with socket.socket() as probe:
-            return probe.connect_ex(("127.0.0.1", self.port)) == 0
+        self._process.wait_ready(lambda: listens(self.port))
 
     def end(self) -> None:
         self._process.end()

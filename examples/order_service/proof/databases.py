@@ -1,34 +1,39 @@
-"""What the run needs of a database, and the three that it can start."""
-from collections.abc import Callable
+"""The service's database, and how to disturb it."""
+
+import contextlib
+import sqlite3
+import time
 from pathlib import Path
-from typing import Protocol
 
-PASSWORD = "only-for-this-run"  # the service gets it in ORDER_DATABASE_PASSWORD
+from shared.databases import USER, DatabaseServer, MariaDB, PostgreSQL, SQLite
+from shared.processes import Failed
 
-
-class Database(Protocol):
-    url: str  # how the service is told to find it; without the password
-    lock_name: str  # SQL for a lock's name as text; the column has bytes
-
-    def start(self) -> None: ...
-
-    def query(self, sql: str) -> list[list[str]]: ...
-
-    def disturb(self) -> str:
-        """Cuts the connections of the service, and returns what that did. Nothing if it had no effect."""
-
-    def end(self) -> None: ...
+Database = DatabaseServer | SQLite
+LOCKED_S = 2.0
 
 
 def create(kind: str, data: Path, logs: Path) -> Database:
-    from .mariadb import MariaDB
-    from .postgresql import PostgreSQL
-    from .sqlite import SQLite
-    kinds: dict[str, Callable[[Path, Path], Database]] = {
-        "sqlite": SQLite, "postgresql": PostgreSQL, "mariadb": MariaDB}
-    return kinds[kind](data, logs)
+    if kind == "sqlite":
+        return SQLite(logs / "shop.db")  # stays beside the logs, to look into after the run
+    server = (PostgreSQL if kind == "postgresql" else MariaDB)(data / kind)
+    server.log = logs / f"{kind}.log"
+    return server
 
 
-def rows(text: str) -> list[list[str]]:
-    """Reads what psql and mariadb print."""
-    return [line.split("\t") for line in text.splitlines()]
+def disturb(database: Database) -> str:
+    """Cuts the service's connections, or locks its file as some backups do. Returns the effect, if there was one."""
+    if isinstance(database, SQLite):
+        with contextlib.closing(sqlite3.connect(database.file, timeout=30, isolation_level=None)) as connection:
+            connection.execute("BEGIN EXCLUSIVE")
+            time.sleep(LOCKED_S)
+        return f"file locked for {LOCKED_S:.0f} s"
+    cut = 0
+    if isinstance(database, PostgreSQL):
+        others = "backend_type = 'client backend' AND pid <> pg_backend_pid()"
+        cut = len(database.query(f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE {others}"))
+    else:
+        for [number] in database.query(f"SELECT id FROM information_schema.processlist WHERE user = '{USER}'"):
+            with contextlib.suppress(Failed):  # it ended by itself meanwhile
+                database.query(f"KILL {number}")
+                cut += 1
+    return f"{cut} connections cut" if cut else ""

@@ -1,14 +1,15 @@
 """What goes wrong during a sale with --faults. Each fault has to prove that it hit, or the run fails."""
 import math
 import random
-import signal
 import time
 from collections.abc import Callable
 
+from shared.processes import wait_for
+
+from .databases import disturb
 from .lock_table import LockTable
 from .logs import selling_since
 from .nodes import Nodes
-from .processes import wait_for
 from .settings import PRODUCT, Settings
 from .shop import Instance, Shop
 
@@ -27,7 +28,7 @@ class Faults:
         kinds: dict[str, list[Callable[[], str]]] = {
             "nodes": [self._empty_nodes],
             "kill": [self._kill_instance, self._kill_holder],
-            "database": [shop.database.disturb, shop.database.disturb],
+            "database": [lambda: disturb(shop.database)] * 2,
         }
         faults = [fault for kind in settings.faults for fault in kinds.get(kind, [])]
         self._chance.shuffle(faults)
@@ -83,7 +84,7 @@ class Faults:
             return ""
         while (left := self._shop.left()) > 0 and time.monotonic() - began < STOPPED_S:
             time.sleep(0.1)
-        instance.process.send(signal.SIGCONT)
+        instance.process.resume()
         if left > 0:
             return ""
         return (f"{instance.name} stopped while it had the lock; woke after {time.monotonic() - began:.0f} s, "
@@ -94,12 +95,12 @@ class Faults:
         they may have handed it over to an instance that was stopped already."""
         for _ in range(TRIES):
             instance = self._chance.choice(self._shop.instances)
-            instance.process.send(signal.SIGSTOP)
+            instance.process.pause()
             now = time.time()
             token = self._nodes.owner(LOCK)
             since = selling_since(instance.process.log, token) if token else None
             if since is not None and now - since < within_s:
                 return instance
-            instance.process.send(signal.SIGCONT)
+            instance.process.resume()
             time.sleep(self._chance.uniform(0, 0.05))
         return None

@@ -1,14 +1,16 @@
 """The locks in a table of the service's own database, instead of Redis nodes."""
 from pathlib import Path
 
-from .databases import PASSWORD, Database
-from .processes import output
+from shared.databases import SQLite
+from shared.processes import output
+
+from .databases import Database
 
 
 class LockTable:
     def __init__(self, database: Database) -> None:
         self._database = database
-        self.urls = database.url.replace("//shop@", f"//shop:{PASSWORD}@")
+        self.urls = database.url()
 
     def start(self, redlock: Path) -> None:
         """`redlock init` makes the table, and marks it as ready, since a new one has no locks to forget."""
@@ -16,8 +18,9 @@ class LockTable:
 
     def owner(self, lock: str) -> str:
         """Returns the token of the holder; nothing if there is none."""
+        name = "CAST(name AS TEXT)" if isinstance(self._database, SQLite) else "name"  # the column has bytes
         found = self._database.query("SELECT owner FROM redlock_locks WHERE owner IS NOT NULL"
-                                     f" AND {self._database.lock_name} = 'lock:{lock}'")
+                                     f" AND {name} = 'lock:{lock}'")
         return found[0][0] if found else ""
 
     def end(self) -> None:

@@ -11,8 +11,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from shared.processes import Failed
+
 from . import arguments, programs, safeguards, series, speed, summary
-from .processes import Missing
 from .programs import Programs
 from .settings import Settings
 from .shop import Shop
@@ -76,7 +77,7 @@ def main(argv: list[str]) -> int:
                 records.append({**dataclasses.asdict(part.record), "as_promised": part.good})
             if part.text and not args.json:
                 print(part.text, flush=True)
-    except Missing as what:
+    except Failed as what:
         print(f"run: {what}", file=sys.stderr)
         return 69
     except KeyboardInterrupt:

@@ -5,8 +5,9 @@ import sys
 from dataclasses import dataclass
 from pathlib import Path
 
+from shared.processes import Failed
+
 from . import ROOT
-from .processes import Missing
 
 SERVICE = Path("examples/order_service/order_service")
 REDLOCK = Path("src/cli/redlock")
@@ -28,7 +29,7 @@ def find(build: Path | None) -> Programs:
         if service.exists() and redlock.exists():
             return Programs(service.resolve(), redlock.resolve())
     if build:
-        raise Missing(f"{build} has no order service yet; build it: ninja -C {build} {' '.join(TARGETS)}")
+        raise Failed(f"{build} has no order service yet; build it: ninja -C {build} {' '.join(TARGETS)}")
     return make(ROOT / "build" / "order_service")
 
 
@@ -44,6 +45,6 @@ def step(*command: str | Path) -> None:
     try:
         done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
     except FileNotFoundError:
-        raise Missing(f"{command[0]} is missing; 'scripts/setup build' installs it") from None
+        raise Failed(f"{command[0]} is missing; 'scripts/setup build' installs it") from None
     if done.returncode != 0:
-        raise Missing(f"{command[0]} failed:\n{done.stdout[-3000:]}")
+        raise Failed(f"{command[0]} failed:\n{done.stdout[-3000:]}")

@@ -3,11 +3,12 @@ import time
 from dataclasses import dataclass
 from pathlib import Path
 
+from shared.processes import Failed
+
 from .audit import Findings, audit
 from .customers import Crowd
 from .faults import Faults
 from .logs import caught
-from .processes import Missing
 from .programs import Programs
 from .progress import Progress
 from .settings import Settings
@@ -34,7 +35,7 @@ class Result:
 def sell(programs: Programs, settings: Settings, folder: Path) -> Result:
     with Shop(programs, settings, folder) as shop:
         if settings.faults and shop.nodes is None:
-            raise Missing("--faults needs nodes that it may hurt; unset REDLOCK_NODES")
+            raise Failed("--faults needs nodes that it may hurt; unset REDLOCK_NODES")
         faults = Faults(shop, shop.nodes, settings) if shop.nodes else None
         crowd, progress = Crowd(shop.balancer.port, settings), Progress(settings)
         began = time.monotonic()

@@ -6,13 +6,14 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Self
 
+from shared.databases import PASSWORD, USER
 from shared.ports import free_port
+from shared.processes import Process, output
 
 from . import databases
 from .balancer import Balancer
 from .lock_table import LockTable
 from .nodes import Nodes
-from .processes import Process, output
 from .programs import Programs
 from .settings import PRODUCT, Settings
 
@@ -49,10 +50,10 @@ class Shop:
             self.nodes = LockTable(self.database)
         elif "REDLOCK_NODES" not in os.environ:  # those nodes serve as well, but nobody may hurt them
             self.nodes = Nodes(self._data, folder)
-        self._env = {"ORDER_DATABASE_PASSWORD": databases.PASSWORD}
+        self._env = {"ORDER_DATABASE_PASSWORD": PASSWORD}
         if self.nodes:
             self._env["REDLOCK_NODES"] = self.nodes.urls
-        argv: list[str | Path] = [programs.service, "--database", self.database.url]
+        argv: list[str | Path] = [programs.service, "--database", self.database.url(USER)]
         if settings.without:
             argv += ["--without", ",".join(settings.without)]
         if settings.pause_ms:
@@ -64,10 +65,10 @@ class Shop:
 
     def __enter__(self) -> Self:
         try:
-            self.database.start()
+            self.database.create()
             if self.nodes:
                 self.nodes.start(self._programs.redlock)
-            output([self._programs.service, "--database", self.database.url, "--stock", f"{PRODUCT}={self._items}",
+            output([self._programs.service, "--database", self.database.url(USER), "--stock", f"{PRODUCT}={self._items}",
                     "init"], self._env)
             for instance in self.instances:
                 instance.start()

@@ -4,9 +4,9 @@ import os
 from pathlib import Path
 
 from proof.nodes import Nodes
-from proof.processes import Process
 from proof.programs import find
 from shared.ports import free_port
+from shared.processes import Process
 
 from .shop import LOCK
 

@@ -3,9 +3,10 @@
 from pathlib import Path
 
 from proof.nodes import Node
-from proof.processes import wait_for
 
-from .relay import Relay
+from shared.processes import wait_for
+from shared.relay import Relay
+
 from .shop import LOCK
 
 
@@ -43,7 +44,7 @@ class OneRedis:
 
     def end(self) -> None:
         if self._relay:
-            self._relay.end()
+            self._relay.close()
         for node in self._nodes:
             node.end()
 

@@ -11,8 +11,8 @@ from functools import partial
 from pathlib import Path
 from typing import Protocol
 
-from proof.processes import Missing, Process, need, output
 from shared.ports import free_port
+from shared.processes import Failed, Process, need, output
 
 PROJECT = Path(__file__).resolve().parents[1] / "OrderService.csproj"
 LOCK = "stock:teapot"
@@ -38,18 +38,10 @@ class Place(Protocol):
 
 def build(folder: Path) -> list[str | Path]:
     """Returns the words that start the service."""
-    words: list[str | Path] = [
-        need("dotnet", "dotnet-sdk-10.0"),
-        "build",
-        PROJECT,
-        "-c",
-        "Release",
-        "--nologo",
-        "--disable-build-servers",
-        "-p:RestoreLockedMode=true",
-    ]
-    output([*words, "--artifacts-path", folder / "build"])
-    return [need("dotnet", "dotnet-sdk-10.0"), folder / "build/bin/OrderService/release/OrderService.dll"]
+    dotnet = need("dotnet", "install it: apt-get install dotnet-sdk-10.0")
+    options = ["-c", "Release", "--nologo", "--disable-build-servers", "-p:RestoreLockedMode=true"]
+    output([dotnet, "build", PROJECT, *options, "--artifacts-path", folder / "build"], timeout=None)
+    return [dotnet, folder / "build/bin/OrderService/release/OrderService.dll"]
 
 
 class Shop:
@@ -112,7 +104,7 @@ def sell(shop: Shop, place: Place) -> int:
         end = time.monotonic() + PATIENCE_S
         while (status := ask(shop.ports[number % 2], "POST", "/api/stock/teapot/deduct")) not in (200, 409):
             if time.monotonic() > end:
-                raise Missing(f"the service answers {status} to every order; see its log")
+                raise Failed(f"the service answers {status} to every order; see its log")
             time.sleep(0.02)
 
     with ThreadPoolExecutor(AT_ONCE) as customers:

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from shared import manual
+from shared.polling import eventually
 
 CHART = manual.ROOT / "deploy/helm/redlock"
 EXAMPLES = manual.ROOT / "deploy/helm/examples"
@@ -62,10 +63,7 @@ def refused(reason: str, *words: str | Path, given: str = "") -> None:
 
 
 def wait_until(what: str, condition: Callable[[], object], seconds: float = 120) -> None:
-    deadline = time.monotonic() + seconds
-    while not condition():
-        assert time.monotonic() < deadline, f"waited {seconds} s in vain until {what}"
-        time.sleep(1)
+    eventually(condition, what, seconds, interval=1)
 
 
 def get(*words: str) -> Any:

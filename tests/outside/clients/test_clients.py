@@ -23,16 +23,14 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from pathlib import Path
 
+import connecting
+import support
+import table
+from client_process import LONG, TTL, Client, Failure
+from installed import CLIENTS, NO_END, NPM, NUGET, chosen, environment, install, left_out
+from shared import manual
+
 HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parents[1] / "program" / "cli")]
-
-import connecting  # noqa: E402
-import support  # noqa: E402
-import table  # noqa: E402
-from client_process import LONG, TTL, Client, Failure  # noqa: E402
-from installed import CLIENTS, NO_END, NPM, NUGET, chosen, environment, install, left_out  # noqa: E402
-from shared import manual  # noqa: E402
-
 PAGE = "docs/use/agent.md"
 AT_ONCE = 20  # clients in a scenario, which mostly waits
 STARTING = threading.Semaphore(2)  # to start a client takes most of its processor time

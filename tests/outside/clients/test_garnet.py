@@ -2,33 +2,17 @@
 
 import os
 import shutil
-import socket
 import subprocess
 import sys
-import time
-from collections.abc import Callable
 from contextlib import ExitStack
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[3] / "scripts"))
-
-from shared import registry  # noqa: E402
-from shared.ports import free_port  # noqa: E402
+from shared import registry
+from shared.polling import eventually
+from shared.ports import free_port, listens
 
 VERSION = "2.2.13"
 TOOLS = Path(os.environ["REDLOCK_CLIENTS_DIR"]) / f"garnet-{VERSION}"
-
-
-def wait_until(condition: Callable[[], bool], what: str) -> None:
-    end = time.monotonic() + 60
-    while not condition():
-        assert time.monotonic() < end, what
-        time.sleep(0.1)
-
-
-def listens(port: int) -> bool:
-    with socket.socket() as probe:
-        return probe.connect_ex(("127.0.0.1", port)) == 0
 
 
 def hand_over(redlock: list[str], name: str, options: list[str]) -> None:
@@ -41,7 +25,7 @@ def hand_over(redlock: list[str], name: str, options: list[str]) -> None:
     with ExitStack() as stack:
         words = [*redlock, "run", "--wait", "20s", *options, name, "--", "true"]
         waiters = [stack.enter_context(subprocess.Popen(words)) for _ in range(2)]
-        wait_until(lambda: '"waiting":2' in call("--json", "inspect", name).replace(" ", ""), "two clients wait")
+        eventually(lambda: '"waiting":2' in call("--json", "inspect", name).replace(" ", ""), "two clients wait")
         call("release", name, token)
     assert [waiter.returncode for waiter in waiters] == [0, 0], name
 
@@ -57,7 +41,7 @@ def main() -> int:
     options = ["--bind", "127.0.0.1", "--port", str(port), "--lua", "--memory", "64m", "--index", "8m"]
     with subprocess.Popen([TOOLS / "garnet-server", *options], stdout=subprocess.DEVNULL) as server:
         try:
-            wait_until(lambda: listens(port), "Garnet listens")
+            eventually(lambda: listens(port), "Garnet listens")
             hand_over(redlock, "plain", [])
             hand_over(redlock, "fenced", ["--fence"])
             hand_over(redlock, "shared", ["--shared"])

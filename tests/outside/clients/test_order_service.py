@@ -19,7 +19,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
 EXAMPLE = ROOT / "examples/order_service_dotnet"
-sys.path += [str(path) for path in (ROOT / "tests/program/cli", EXAMPLE, ROOT / "examples/order_service")]
+sys.path.append(str(EXAMPLE))
 
 import support  # noqa: E402
 from sale.shop import LOCK, Shop, build  # noqa: E402

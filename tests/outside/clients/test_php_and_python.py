@@ -1,16 +1,12 @@
 """What single libraries for PHP and Python need of `redlock agent`. test_clients.py checks what all clients have in common."""
-import sys
 import time
 import unittest
 from collections.abc import Sequence
 from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parents[1] / "program" / "cli")]
-
-import support  # noqa: E402
-from client_process import LONG, Client, Failure  # noqa: E402
-from installed import CLIENTS, PHPREDIS, left_out, script  # noqa: E402
+import support
+from client_process import LONG, Client, Failure
+from installed import CLIENTS, PHPREDIS, left_out, script
 
 needs_php = unittest.skipIf(left_out("php-laravel"), left_out("php-laravel"))
 

@@ -6,12 +6,10 @@ import time
 from collections import Counter
 from pathlib import Path
 
+import support
+from client_process import DEBIAN_PYTHON, LONG, Client
+
 HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parents[1] / "program" / "cli")]
-
-import support  # noqa: E402
-from client_process import DEBIAN_PYTHON, LONG, Client  # noqa: E402
-
 WATCHED = 0  # as a ttl: no lease time, so the watchdog renews the lock
 LEASE = 30  # seconds that such a lock lasts without a renewal
 

@@ -6,17 +6,14 @@ CMake configures the demo's build, and Ninja checks its targets. The programs co
 import os
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 from pathlib import Path
 
+from shared import manual
+from shared.ports import free_port, reserve
+
 ROOT = Path(__file__).resolve().parents[3]
-sys.path.append(str(ROOT / "scripts"))
-
-from shared import manual  # noqa: E402
-from shared.ports import free_port, reserve  # noqa: E402
-
 BUILD = Path(os.environ["REDLOCK_BUILD"])
 LIMIT = 300  # seconds
 # The demo calls `ninja -C FOLDER -j N TARGET...`. Other calls are those of CMake.

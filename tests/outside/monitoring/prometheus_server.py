@@ -3,20 +3,20 @@
 from __future__ import annotations
 
 import json
-import subprocess
 import urllib.error
 import urllib.parse
 import urllib.request
 from pathlib import Path
 from typing import Any
 
-from support import LIMIT, end_with_us, eventually, free_port
+from support import LIMIT, eventually, free_port
+from shared.processes import Process
 
 # An environment with a proxy must not send requests for the loopback interface there.
 direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
-class Prometheus:
+class Prometheus(Process):
     """Scrapes each job's targets, given as "address/path", and evaluates the rules."""
 
     def __init__(self, folder: Path, jobs: dict[str, list[str]], interval: str, rules: Path) -> None:
@@ -34,21 +34,12 @@ class Prometheus:
         file.write_text(json.dumps(config), encoding="utf-8")  # JSON is valid YAML
         self.jobs = jobs
         self.port = free_port()
-        self.log = folder / "prometheus.log"
-        with self.log.open("wb") as log:
-            self.process = subprocess.Popen(
-                ["prometheus", f"--config.file={file}", f"--storage.tsdb.path={folder / 'prometheus'}",
-                 f"--web.listen-address=127.0.0.1:{self.port}", "--log.level=warn"],
-                stdin=subprocess.DEVNULL, stdout=log, stderr=log, preexec_fn=end_with_us)
-        eventually(self.answers, f"Prometheus answers; its log: {self.log}")
-
-    def close(self) -> None:
-        self.process.terminate()
-        self.process.wait()
+        super().__init__(["prometheus", f"--config.file={file}", f"--storage.tsdb.path={folder / 'prometheus'}",
+                          f"--web.listen-address=127.0.0.1:{self.port}", "--log.level=warn"], folder / "prometheus.log")
+        self.start()
+        self.wait_ready(self.answers)
 
     def answers(self) -> bool:
-        if self.process.poll() is not None:
-            raise AssertionError(f"Prometheus ended:\n{self.log.read_text(encoding='utf-8')}")
         try:
             with direct.open(f"http://127.0.0.1:{self.port}/-/ready", timeout=LIMIT):
                 return True

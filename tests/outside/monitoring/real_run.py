@@ -70,7 +70,7 @@ class RealRun:
     def close(self) -> None:
         """Ends all programs. The masters end last, so that the programs can release their locks."""
         if hasattr(self, "prometheus"):
-            self.prometheus.close()
+            self.prometheus.end()
         for child in self.children:
             child.terminate()
         for child in self.children:

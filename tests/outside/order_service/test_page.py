@@ -7,14 +7,13 @@ import re
 import sqlite3
 import sys
 import tempfile
-import time
 import unittest
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 ROOT = Path(__file__).resolve().parents[3]
-sys.path[:0] = [str(ROOT / "examples" / "order_service"), str(ROOT / "scripts")]
+sys.path[:0] = [str(ROOT / "examples" / "order_service")]
 # pylint: disable=wrong-import-position
 from proof import programs  # noqa: E402
 from proof.arguments import OPEN_PAUSE_MS  # noqa: E402
@@ -23,6 +22,7 @@ from proof.shop import Shop  # noqa: E402
 from selenium.webdriver.common.by import By  # noqa: E402
 from selenium.webdriver.remote.webelement import WebElement  # noqa: E402
 from shared.headless import LIMIT, browser  # noqa: E402
+from shared.polling import poll  # noqa: E402
 
 ITEMS = 30
 MARKUP = "<img src=x onerror=\"document.title='broken'\">"
@@ -67,16 +67,14 @@ class PageTest(unittest.TestCase):
         return str(self.find(selector).text)
 
     def until(self, condition: Callable[[], bool], what: str) -> None:
-        end = time.monotonic() + LIMIT
-        while not condition():
-            self.assertLess(time.monotonic(), end, f"never: {what}; the page says:\n{self.text('body')}")
-            time.sleep(0.05)
+        if not poll(condition, interval=0.05):
+            self.fail(f"never: {what}; the page says:\n{self.text('body')}")
 
     def until_text(self, selector: str, text: str) -> None:
         self.until(lambda: text in self.text(selector), f"'{text}' in {selector}")
 
     def database(self) -> contextlib.closing[sqlite3.Connection]:
-        return contextlib.closing(sqlite3.connect(self.shop.database.url.removeprefix("sqlite:"), timeout=LIMIT))
+        return contextlib.closing(sqlite3.connect(self.shop.database.url().removeprefix("sqlite:"), timeout=LIMIT))
 
     def write(self, sql: str, *values: object) -> None:
         with self.database() as database, database:

@@ -1,18 +1,11 @@
-"""Agents for tests, and a client that speaks Redis' protocol by hand."""
+"""Agents for tests, and the scripts that their clients send."""
 
 import select
-import socket
 import subprocess
-import sys
-from pathlib import Path
-from typing import Any, NamedTuple
 
-sys.path[:0] = [str(Path(__file__).resolve().parents[1] / "cli")]
-
-import support  # noqa: E402
-
-RELEASE = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end"
-EXTEND = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], ARGV[2]) else return 0 end"
+import support
+from shared.relay import Relay
+from shared.resp import EXTEND, RELEASE, Client, Refusal, encode as command  # noqa: F401  (for the tests)
 
 # A hash that counts how often its owner has taken it, as with Redisson. ARGV is the owner and the life. HASH_RELEASE keeps
 # its result in the latch KEYS[2], so that it can be sent again.
@@ -39,55 +32,6 @@ redis.call('pexpire', KEYS[2], 60000)
 return redis.call('del', KEYS[1])"""
 
 
-class Refusal(NamedTuple):
-    """An answer that is an error."""
-
-    text: str
-
-
-def command(*words: str) -> bytes:
-    return b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(word), word.encode()) for word in words)
-
-
-class Client:
-    def __init__(self, port: int) -> None:
-        self.socket = socket.create_connection(("127.0.0.1", port), timeout=support.LIMIT)
-        self._lines = self.socket.makefile("rb")
-
-    def send(self, *words: str) -> None:
-        self.socket.sendall(command(*words))
-
-    def read(self) -> Any:
-        line = self._lines.readline().decode().rstrip("\r\n")
-        if not line:
-            raise ConnectionError("the agent has ended the connection")
-        kind, rest = line[0], line[1:]
-        if kind == "-":
-            return Refusal(rest)
-        if kind == ":":
-            return int(rest)
-        if kind in "$*" and rest == "-1":
-            return None
-        if kind == "$":
-            return self._lines.read(int(rest) + 2)[:-2].decode()
-        return [self.read() for _ in range(int(rest))] if kind == "*" else rest
-
-    def ask(self, *words: str) -> Any:
-        self.send(*words)
-        return self.read()
-
-    def bytes_until(self, end: bytes) -> bytes:
-        """What arrives, up to `end`."""
-        arrived = b""
-        while not arrived.endswith(end):
-            arrived += self._lines.read(1)
-        return arrived
-
-    def close(self) -> None:
-        self._lines.close()
-        self.socket.close()
-
-
 class AgentTest(support.ProgramTest):
     def agent(self, *options: str) -> tuple[subprocess.Popen[str], int]:
         """Starts an agent; returns it and its port."""
@@ -100,6 +44,13 @@ class AgentTest(support.ProgramTest):
         client = Client(port)
         self.addCleanup(client.close)
         return client
+
+    def distant_nodes(self, delay: float) -> list[Relay]:
+        """Returns a relay for each node that delays traffic by so many seconds in each direction."""
+        relays = [Relay(node.port, delay) for node in self.cluster.nodes]
+        for relay in relays:
+            self.addCleanup(relay.close)
+        return relays
 
     def two_agents(self) -> tuple[Client, Client]:
         return self.connect(self.agent()[1]), self.connect(self.agent()[1])

@@ -1,14 +1,10 @@
 """Two agents on slots of a real Redis Cluster, which fail over. Each failover costs the grace of 12 s."""
 
-import sys
 import time
-from pathlib import Path
 
-sys.path[:0] = [str(Path(__file__).resolve().parent.parent / "cli")]
-
-import support  # noqa: E402
-from agent_client import HASH_RELEASE, HASH_TAKE, RELEASE, Client, take  # noqa: E402
-from cluster_support import ClusterTest  # noqa: E402
+import support
+from agent_client import HASH_RELEASE, HASH_TAKE, RELEASE, Client, take
+from cluster_support import ClusterTest
 
 
 class Agents(ClusterTest):

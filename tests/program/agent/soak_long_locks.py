@@ -2,14 +2,10 @@
 
 import re
 import subprocess
-import sys
 import time
-from pathlib import Path
 
-sys.path[:0] = [str(Path(__file__).resolve().parents[1] / "cli")]
-
-import support  # noqa: E402
-from agent_client import AgentTest, command  # noqa: E402
+import support
+from agent_client import AgentTest, command
 
 NAMES = [f"unique-job:send-invoice:{number:08}" for number in range(50_000)]
 BATCH = 100

@@ -1,17 +1,11 @@
 """A holder keeps its lock, and no longer than it should, while agents end or pause and other clients contend."""
 
 import signal
-import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parent / "cli")]
-
-import support  # noqa: E402
-from agent_client import EXTEND, RELEASE, AgentTest, Client, command, take  # noqa: E402
-from slow_network import SlowNetwork  # noqa: E402
+import support
+from agent_client import EXTEND, RELEASE, AgentTest, Client, command, take
 
 
 class Holders(AgentTest):
@@ -117,7 +111,7 @@ class Holders(AgentTest):
 
     def rivals(self) -> list[Client]:
         """Clients of two agents. The nodes are so far away that both agents read before either one writes."""
-        nodes = ",".join(f"redis://127.0.0.1:{SlowNetwork(self, node.port, 0.01).port}" for node in self.cluster.nodes)
+        nodes = ",".join(f"redis://127.0.0.1:{relay.port}" for relay in self.distant_nodes(0.01))
         return [self.connect(self.agent("--nodes", nodes)[1]) for _ in range(2)]
 
     def test_scripts_that_take_one_lock_if_the_other_is_free(self) -> None:

@@ -11,13 +11,9 @@ import sys
 import threading
 import time
 import unittest
-from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parent / "cli")]
-
-import support  # noqa: E402
-from agent_client import AgentTest, Client, Refusal  # noqa: E402
+import support
+from agent_client import AgentTest, Client, Refusal
 
 KILLS = int(os.environ.get("REDLOCK_KILLS", "10"))
 TTL_MS = 1500

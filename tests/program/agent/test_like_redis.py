@@ -8,14 +8,10 @@ import random
 import sys
 import time
 from collections import Counter
-from pathlib import Path
 from typing import Any
 
-HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parent / "cli")]
-
-import support  # noqa: E402
-from agent_client import EXTEND, HASH_TAKE, RELEASE, AgentTest, Client, Refusal  # noqa: E402
+import support
+from agent_client import EXTEND, HASH_TAKE, RELEASE, AgentTest, Client, Refusal
 
 COMMANDS = int(os.environ.get("REDLOCK_COMMANDS", "4000"))
 SEED = int(os.environ.get("REDLOCK_SEED", "1"))

@@ -2,17 +2,13 @@
 
 import json
 import sqlite3
-import sys
 import time
 from contextlib import closing
 from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parent / "cli"), str(HERE.parents[1] / "release" / "old_and_new")]
-
-import support  # noqa: E402
-from agent_client import AgentTest, take  # noqa: E402
-from stores import STORES  # noqa: E402
+import support
+from agent_client import AgentTest, take
+from shared.stores import STORES
 
 HOUR_MS = 3_600_000
 

@@ -8,14 +8,9 @@ import os
 import resource
 import select
 import socket
-import sys
-from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parent / "cli")]
-
-import support  # noqa: E402
-from agent_client import EXTEND, RELEASE, AgentTest, Refusal, command  # noqa: E402
+import support
+from agent_client import EXTEND, RELEASE, AgentTest, Refusal, command
 
 GIGABYTE = 1 << 30
 CONNECTIONS = 10_000

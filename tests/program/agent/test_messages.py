@@ -1,14 +1,9 @@
 """Messages and signals between two agents, and the messages about lost locks."""
 
-import sys
 import time
-from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parent / "cli")]
-
-import support  # noqa: E402
-from agent_client import EXTEND, HASH_RELEASE, HASH_TAKE, RELEASE, SIGNAL_RELEASE, AgentTest, Client, take  # noqa: E402
+import support
+from agent_client import EXTEND, HASH_RELEASE, HASH_TAKE, RELEASE, SIGNAL_RELEASE, AgentTest, Client, take
 
 LOST = "redlock:lost"
 NOTICES = "redlock:line:agents:" + b"lock:".hex()

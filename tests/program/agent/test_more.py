@@ -4,15 +4,10 @@ import subprocess
 import sys
 import time
 import unittest
-from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parent / "cli")]
-
-import support  # noqa: E402
-from agent_client import HASH_RELEASE, HASH_TAKE, SIGNAL_RELEASE, AgentTest, take  # noqa: E402
-from shared.timed import on_time, with_margin  # noqa: E402
-from slow_network import SlowNetwork  # noqa: E402
+import support
+from agent_client import HASH_RELEASE, HASH_TAKE, SIGNAL_RELEASE, AgentTest, take
+from shared.timed import on_time, with_margin
 
 
 class MoreTest(AgentTest):
@@ -131,7 +126,7 @@ class MoreTest(AgentTest):
 
     def far_agent(self) -> int:
         """Starts an agent that does not know yet how long its nodes take. Returns its port."""
-        proxies = [SlowNetwork(self, node.port, 0.07) for node in self.cluster.nodes]
+        proxies = self.distant_nodes(0.07)
         _, port = self.agent("--nodes", ",".join(f"redis://127.0.0.1:{proxy.port}" for proxy in proxies))
         return port
 

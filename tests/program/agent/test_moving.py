@@ -6,14 +6,12 @@ import unittest
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parent / "cli"), str(HERE.parents[1] / "outside" / "clients")]
+sys.path[:0] = [str(HERE.parents[1] / "outside" / "clients")]
 
 import support  # noqa: E402
-from agent_client import HASH_TAKE, AgentTest, Client, take  # noqa: E402
+from agent_client import HASH_TAKE, RELEASE, AgentTest, Client, take  # noqa: E402
 from client_process import PYTHON_CLIENT  # noqa: E402
 from client_process import Client as Library  # noqa: E402
-
-RELEASE = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end"
 
 
 class MovingTest(AgentTest):

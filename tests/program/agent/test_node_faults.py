@@ -1,14 +1,7 @@
 """Nodes and the network fail: a holder keeps its lock, and what the agent does not know is an error."""
 
-import sys
-from pathlib import Path
-
-HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parent / "cli")]
-
-import support  # noqa: E402
-from agent_client import EXTEND, RELEASE, AgentTest, take  # noqa: E402
-from slow_network import SlowNetwork  # noqa: E402
+import support
+from agent_client import EXTEND, RELEASE, AgentTest, take
 
 
 class Nodes(support.OwnNodesTest, AgentTest):
@@ -78,7 +71,7 @@ class Nodes(support.OwnNodesTest, AgentTest):
 
     def test_connections_break_during_extensions(self) -> None:
         """Nothing that is left of a failed extension may end the lock after a later one."""
-        proxies = [SlowNetwork(self, node.port, 0.002) for node in self.cluster.nodes]
+        proxies = self.distant_nodes(0.002)
         _, port = self.agent("--nodes", ",".join(f"redis://127.0.0.1:{proxy.port}" for proxy in proxies))
         holders = {f"broken-{number}": self.connect(port) for number in range(10)}
         for name, holder in holders.items():
@@ -98,7 +91,7 @@ class Nodes(support.OwnNodesTest, AgentTest):
 
     def test_read_does_not_cut_an_extension(self) -> None:
         """`redlock extend` and released agents change only the key's life. Here that comes between two steps of a read."""
-        proxies = [SlowNetwork(self, node.port, 0.2) for node in self.cluster.nodes]
+        proxies = self.distant_nodes(0.2)
         reader = self.connect(self.agent("--nodes", ",".join(f"redis://127.0.0.1:{proxy.port}" for proxy in proxies))[1])
         self.assertIsNone(reader.ask("GET", self.name))
         self.assertEqual(take(self.connect(self.agent()[1]), self.name, life=10_000), "OK")

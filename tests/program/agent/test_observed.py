@@ -2,17 +2,12 @@
 
 import http.client
 import subprocess
-import sys
 import time
 from contextlib import closing
-from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parent / "cli")]
-
-import support  # noqa: E402
-from agent_client import AgentTest, Refusal  # noqa: E402
-from shared.metrics import Metrics, read_metrics  # noqa: E402
+import support
+from agent_client import AgentTest, Refusal
+from shared.metrics import Metrics, read_metrics
 
 LINES, PERIOD = 3, 10  # of each kind, and in so many seconds
 

@@ -2,16 +2,11 @@
 
 import re
 import signal
-import sys
 import time
-from pathlib import Path
 from typing import Any
 
-HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parent / "cli")]
-
-import support  # noqa: E402
-from agent_client import AgentTest, Client, Refusal, command, take  # noqa: E402
+import support
+from agent_client import AgentTest, Client, Refusal, command, take
 
 
 def acquire(client: Client, name: str, *options: str) -> Any:

@@ -1,13 +1,7 @@
 """Locks that are hashes or sorted sets, and scripts on several keys, through two agents."""
 
-import sys
-from pathlib import Path
-
-HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parent / "cli")]
-
-import support  # noqa: E402
-from agent_client import HASH_RELEASE, HASH_TAKE, AgentTest, Refusal, take  # noqa: E402
+import support
+from agent_client import HASH_RELEASE, HASH_TAKE, AgentTest, Refusal, take
 
 # The owner and a flag, with the lock's end by the server's clock as their score, as with Symfony.
 SET_TAKE = """local time = redis.call('time')

@@ -10,16 +10,10 @@ import time
 import unittest
 from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parent / "cli")]
-
-import support  # noqa: E402
+import support
+from shared.resp import encode
 
 PING = b"*1\r\n$4\r\nPING\r\n"
-
-
-def command(*words: str) -> bytes:
-    return b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(word), word.encode()) for word in words)
 
 
 class ServerTest(support.ProgramTest):
@@ -35,7 +29,7 @@ class ServerTest(support.ProgramTest):
         return client
 
     def ask(self, client: socket.socket, *words: str) -> str:
-        client.sendall(command(*words))
+        client.sendall(encode(*words))
         return client.makefile("rb").readline().decode().strip()
 
     def assert_answers(self, port: int) -> None:
@@ -53,7 +47,7 @@ class ServerTest(support.ProgramTest):
         sent, stuck = 0, 0
         while stuck < 50:
             try:
-                sent += client.send(command("ECHO", "x" * 10000) * 10)
+                sent += client.send(encode("ECHO", "x" * 10000) * 10)
                 stuck = 0
             except BlockingIOError:
                 stuck += 1
@@ -74,7 +68,7 @@ class ServerTest(support.ProgramTest):
         _, port = self.agent()
         clients = [self.connect(port) for _ in range(5)]
         for client in clients:
-            client.sendall(command("EVAL", "while true do end", "0") * 500)
+            client.sendall(encode("EVAL", "while true do end", "0") * 500)
         self.assert_answers(port)
         self.assertIn("for too long", clients[0].makefile("rb").readline().decode())
 
@@ -90,7 +84,7 @@ class ServerTest(support.ProgramTest):
         clients = [self.connect(port) for _ in range(wanted)]
         for _ in range(3):
             for client in clients[:1000]:
-                client.sendall(command("SET", "busy", "you", "NX", "PX", "25000"))
+                client.sendall(encode("SET", "busy", "you", "NX", "PX", "25000"))
             for client in clients[:1000]:
                 self.assertEqual(client.recv(100), b"$-1\r\n")
         self.assert_answers(port)
@@ -98,7 +92,7 @@ class ServerTest(support.ProgramTest):
     def test_answers_come_in_order(self) -> None:
         _, port = self.agent()
         client = self.connect(port)
-        client.sendall(command("SET", "order", "me", "NX", "PX", "5000") + PING + command("GET", "order") + PING)
+        client.sendall(encode("SET", "order", "me", "NX", "PX", "5000") + PING + encode("GET", "order") + PING)
         lines = client.makefile("rb")
         self.assertEqual([lines.readline().strip() for _ in range(5)], [b"+OK", b"+PONG", b"$2", b"me", b"+PONG"])
 

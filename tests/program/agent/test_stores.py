@@ -3,18 +3,15 @@
 import json
 import re
 import subprocess
-import sys
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import support
+from agent_client import EXTEND, HASH_RELEASE, HASH_TAKE, RELEASE, SIGNAL_RELEASE, AgentTest, take
+from shared.stores import STORES
+
 HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parent / "cli"), str(HERE.parents[1] / "release" / "old_and_new")]
-
-import support  # noqa: E402
-from agent_client import EXTEND, HASH_RELEASE, HASH_TAKE, RELEASE, SIGNAL_RELEASE, AgentTest, take  # noqa: E402
-from stores import STORES, Missing  # noqa: E402
-
 MAX_TTL = "9s"
 
 
@@ -29,12 +26,9 @@ class Common:
         def setUpClass(cls) -> None:
             folder = tempfile.TemporaryDirectory(prefix="redlock-agent-")
             cls.addClassCleanup(folder.cleanup)
-            try:
-                store = STORES[cls.kind](Path(folder.name))
-                cls.addClassCleanup(store.end)
-                store.start()
-            except Missing as missing:
-                raise AssertionError(f"{cls.kind} does not start; see scripts/setup") from missing
+            store = STORES[cls.kind](Path(folder.name))
+            cls.addClassCleanup(store.end)
+            store.start()
             cls.init(store.nodes())
 
         @classmethod

@@ -12,7 +12,6 @@ import re
 import select
 import shutil
 import signal
-import socket
 import struct
 import subprocess
 import sys
@@ -24,11 +23,14 @@ from collections.abc import Sequence
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "scripts"))  # the folder of the module `shared`
-from shared.ports import free_port  # noqa: E402
+from shared.polling import LIMIT, eventually  # noqa: E402
+from shared.ports import free_port  # noqa: E402, F401  (for the tests)
+from shared.processes import environment  # noqa: E402
+from shared.redis_server import RedisServer  # noqa: E402
+from shared.resp import encode, read_reply  # noqa: E402
 from shared.timed import TimedTest  # noqa: E402
 
 PROGRAM = os.environ["REDLOCK_PROGRAM"]
-LIMIT = 60  # seconds until a wait is a failure
 # Long timeouts, for tests in which the first attempt must succeed even if the machine stalls.
 PATIENT = ("--node-timeout", "5s", "--connect-timeout", "20s")
 
@@ -38,104 +40,40 @@ for ignored in (signal.SIGINT, signal.SIGQUIT, signal.SIGHUP):
         signal.signal(ignored, lambda number, frame: None)
 
 
-def eventually(condition, what, limit=LIMIT):
-    end = time.monotonic() + limit
-    while True:
-        value = condition()
-        if value:
-            return value
-        if time.monotonic() > end:
-            raise AssertionError(f"never happened: {what}")
-        time.sleep(0.01)
-
-
 def end_with_us():
     """Call this in a child before exec. The kernel kills the child when this process ends, even by a test runner's timeout."""
     ctypes.CDLL(None).prctl(1, signal.SIGKILL)  # PR_SET_PDEATHSIG
 
 
-class Node:
-    """One redis-server without persistence."""
+class Node(RedisServer):
+    """One redis-server without persistence, which starts at once."""
 
-    def __init__(self, folder, *options):
-        self.folder = folder
-        self.options = options
-        self.process = None
-        self.port = free_port()
+    def __init__(self, folder, *options, **address):
+        super().__init__(folder, *options, **address)
         self.start()
 
-    def server_line(self):
-        log = os.path.join(self.folder, f"{self.port}.log")
-        return ["redis-server", "--port", str(self.port), "--bind", "127.0.0.1", "--save", "", "--appendonly", "no",
-                "--dir", self.folder, "--logfile", log, *self.options]
-
     def start(self):
-        """Starts the server, and waits until it answers. The answer of any other process on the port does not count."""
-        self.process = subprocess.Popen(
-            self.server_line(), stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
-            preexec_fn=end_with_us)
-        end = time.monotonic() + LIMIT
-        while time.monotonic() < end and self.process.poll() is None:
-            try:
-                if f"\nprocess_id:{self.process.pid}\r" in self.command("INFO", "server"):
-                    return
-            except OSError:
-                pass
-            time.sleep(0.01)
-        self.kill()
-        raise AssertionError(f"redis-server does not start on port {self.port}: {self.server_line()}")
+        super().start()
+        self.wait_up()
 
     def command(self, *words):
-        """Sends one command on a new connection. An error comes back as text that begins with '-'."""
-        with socket.create_connection(("127.0.0.1", self.port), timeout=LIMIT) as connection:
-            stream = connection.makefile("rwb")
-            password = [self.options[i + 1] for i, o in enumerate(self.options) if o == "--requirepass"]
-            if password:
-                self.send(stream, "AUTH", password[0])
-            return self.send(stream, *words)
+        """Sends one command on a new connection. A status comes back as text that begins with '+', an error with '-'."""
+        return self.call(*words, timeout=LIMIT, convert=str)
 
     @staticmethod
     def send(stream, *words):
-        encoded = [w if isinstance(w, bytes) else str(w).encode() for w in words]
-        stream.write(b"*%d\r\n" % len(encoded) + b"".join(b"$%d\r\n%s\r\n" % (len(w), w) for w in encoded))
+        stream.write(encode(*words))
         stream.flush()
-        return Node.reply(stream)
-
-    @staticmethod
-    def reply(stream):
-        line = stream.readline().rstrip(b"\r\n")
-        if not line:
-            raise OSError("connection closed")
-        if line[:1] == b"*":
-            return [Node.reply(stream) for _ in range(int(line[1:]))]
-        if line[:1] == b"$":
-            size = int(line[1:])
-            return None if size < 0 else stream.read(size + 2)[:-2].decode()
-        return int(line[1:]) if line[:1] == b":" else line.decode()
+        return read_reply(stream, convert=str)
 
     def versions(self) -> list[str]:
         """The server's own version; for other products than Redis also the compatible version of Redis."""
         return re.findall(r"^(?:redis|valkey|redict)_version:(\S+)", self.command("INFO", "server"), re.MULTILINE)
 
-    def url(self, user=""):
-        return f"redis://{user}127.0.0.1:{self.port}"
-
     def calls(self, command: str) -> int:
         """How often the server has executed the command."""
         found = re.search(rf"cmdstat_{command}:calls=([0-9]+)", self.command("INFO", "commandstats"))
         return int(found[1]) if found else 0
-
-    def pause(self):
-        self.process.send_signal(signal.SIGSTOP)
-
-    def resume(self):
-        self.process.send_signal(signal.SIGCONT)
-
-    def kill(self):
-        if self.process is not None and self.process.poll() is None:
-            self.process.kill()
-        if self.process is not None:
-            self.process.wait()
 
 
 class Cluster:
@@ -177,14 +115,6 @@ class Cluster:
         for node in self.nodes:
             node.kill()
         shutil.rmtree(self.folder)
-
-
-def environment(**changes):
-    """The environment without variables that the program reads, so that the caller's shell cannot change a test."""
-    env = {key: value for key, value in os.environ.items() if not key.startswith("REDLOCK_") and key != "NO_COLOR"}
-    env.update(TERM="xterm", LC_ALL="C.UTF-8", XDG_CONFIG_HOME="/nonexistent")
-    env.update(changes)
-    return env
 
 
 class TerminalProgram:

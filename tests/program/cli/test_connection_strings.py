@@ -6,7 +6,7 @@ import subprocess
 
 from support import LIMIT, PATIENT, Cluster, Node, ProgramTest, eventually, free_port, main
 from test_sentinel import Sentinel
-from test_tls import issue, make_authority
+from shared.certificates import issue, make_authority
 
 KEY = "k3y+of/Azure;x="
 

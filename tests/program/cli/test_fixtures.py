@@ -10,6 +10,7 @@ from pathlib import Path
 from support import LIMIT, ProgramTest, main
 
 from shared import ports
+from shared.processes import Failed
 
 
 class Ports(unittest.TestCase):
@@ -38,7 +39,7 @@ class Nodes(ProgramTest):
 
     def test_another_server_on_the_port_is_not_taken_for_ours(self) -> None:
         second = copy.copy(self.cluster.nodes[0])
-        self.assertRaisesRegex(AssertionError, "does not start on port", second.start)
+        self.assertRaisesRegex(Failed, "does not start on port", second.start)
 
     def test_the_holder_is_that_of_a_majority(self) -> None:
         for node, holder in zip(self.cluster.nodes, (None, "token", "token")):

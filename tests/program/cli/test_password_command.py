@@ -9,17 +9,11 @@ from pathlib import Path
 from support import PROGRAM, ProgramTest, environment, eventually, main
 from test_sentinel import Sentinel
 
+from shared.processes import is_running
 from shared.redis_cluster import Cluster
 
 SECRET = "for-the-test-alone"
 PRINT = f"echo {SECRET}"
-
-
-def is_running(pid: int) -> bool:
-    try:
-        return ") Z " not in Path(f"/proc/{pid}/stat").read_text(encoding="utf-8")
-    except (FileNotFoundError, ProcessLookupError):
-        return False
 
 
 class WithCommand(ProgramTest):

@@ -18,7 +18,6 @@ class Sentinel(Node):
         path = os.path.join(self.folder, f"{self.port}.conf")
         with open(path, "w", encoding="utf-8") as file:
             file.write(f"port {self.port}\nbind 127.0.0.1\ndir {self.folder}\n")
-            file.write(f"logfile {self.folder}/{self.port}.log\n")
             for option, value in zip(self.options[::2], self.options[1::2]):
                 file.write(f"{option[2:]} {value}\n")
             for name, master in self.masters.items():

@@ -1,31 +1,9 @@
 """TLS from the command line and the environment: which certificates are accepted, and the text of the errors."""
 
-import os
 import subprocess
 
 from support import LIMIT, PATIENT, Cluster, Node, ProgramTest, eventually, free_port, main
-
-
-def openssl(*words):
-    subprocess.run(["openssl", *words], check=True, stdin=subprocess.DEVNULL, capture_output=True, timeout=LIMIT)
-
-
-def make_authority(folder, name):
-    key, certificate = os.path.join(folder, f"{name}.key"), os.path.join(folder, f"{name}.crt")
-    openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2",
-            "-subj", f"/CN={name}", "-keyout", key, "-out", certificate)
-    return certificate
-
-
-def issue(folder, authority, name, names):
-    """Makes a certificate that `authority` signs, and its key; returns the two paths."""
-    path = os.path.join(folder, name)
-    openssl("req", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", f"/CN={name}",
-            "-addext", f"subjectAltName={names}", "-keyout", path + ".key", "-out", path + ".csr")
-    ca = os.path.join(folder, authority)
-    openssl("x509", "-req", "-in", path + ".csr", "-CA", ca + ".crt", "-CAkey", ca + ".key", "-CAcreateserial",
-            "-copy_extensions", "copyall", "-days", "2", "-out", path + ".crt")
-    return path + ".crt", path + ".key"
+from shared.certificates import issue, make_authority
 
 
 class Tls(ProgramTest):

@@ -4,8 +4,8 @@ import signal
 import subprocess
 import time
 
-from relay import Relay
 from support import LIMIT, PATIENT, ProgramTest, eventually, main
+from shared.relay import Relay
 
 
 class AtLeast(ProgramTest):

@@ -5,7 +5,6 @@ This file starts itself anew in a network of its own, which has only the loopbac
 import functools
 import json
 import os
-import re
 import shlex
 import subprocess
 import sys
@@ -14,9 +13,11 @@ import time
 import unittest
 from pathlib import Path
 
-from support import LIMIT, PATIENT, Node, ProgramTest, TimedProgramTest, end_with_us, environment, eventually, free_port, main
+from support import LIMIT, PATIENT, Node, ProgramTest, TimedProgramTest, environment, eventually, free_port, main
 
 from shared.name_server import FAIL, HANG, NameServer
+from shared.redis_cluster import wait_until
+from shared.redis_server import RedisServer
 from shared.timed import on_time, with_margin
 
 UNSHARE = ["unshare", "--map-root-user", "--net", "--mount"]
@@ -43,42 +44,6 @@ def setUpModule() -> None:
     # ThreadSanitizer would wait for a second if a program ends while a look-up hangs.
     os.environ["TSAN_OPTIONS"] = os.environ.get("TSAN_OPTIONS", "") + " atexit_sleep_ms=0"
     name_server()
-
-
-class Pod:
-    """A Redis server at an address of its own."""
-
-    def __init__(self, folder: str, host: str, port: int) -> None:
-        self.host = host
-        self.process = subprocess.Popen(self.line(folder, host, port), preexec_fn=end_with_us)
-        eventually(lambda: self.ask(host, port, "PING") == "PONG", f"{host} answers")
-
-    @staticmethod
-    def line(folder: str, host: str, port: int) -> list[str]:
-        return [
-            "redis-server",
-            "--bind",
-            host,
-            "--port",
-            str(port),
-            "--protected-mode",
-            "no",
-            "--save",
-            "",
-            "--dir",
-            folder,
-            "--logfile",
-            "/dev/null",
-        ]
-
-    @staticmethod
-    def ask(host: str, port: int, *command: str) -> str:
-        argv = ["redis-cli", "-h", host, "-p", str(port), *command]
-        return subprocess.run(argv, capture_output=True, text=True, timeout=LIMIT, check=False).stdout.strip()
-
-    def kill(self) -> None:
-        self.process.kill()
-        self.process.wait()
 
 
 class NamesTest(ProgramTest):
@@ -151,12 +116,12 @@ class StaleNames(NamesTest):
     def setUp(self) -> None:
         super().setUp()
         self.port = free_port()
-        self.pods = [self.pod(i) for i in range(3)]
+        self.pods = [self.pod(f"127.0.1.{i + 1}") for i in range(3)]
         self.answer(*(pod.host for pod in self.pods))
         self.expect(self.named("init"), 0)
 
-    def pod(self, number: int) -> Pod:
-        pod = Pod(self.folder, f"127.0.1.{number + 1}", self.port)
+    def pod(self, host: str) -> Node:
+        pod = Node(self.folder, "--protected-mode", "no", host=host, port=self.port)
         self.addCleanup(pod.kill)
         return pod
 
@@ -177,12 +142,13 @@ class StaleNames(NamesTest):
         self.assertEqual(waiter.wait(LIMIT), 0)
 
     def test_a_probe_does_not_take_the_word_of_another_deployment_with_the_same_names(self) -> None:
-        ours = [self.pod(i).host for i in (3, 4, 5)]
+        pods = [self.pod(f"127.0.1.{i}") for i in (4, 5, 6)]
+        ours = [pod.host for pod in pods]
         self.answer(*ours)
         self.expect(self.named("init"), 0)
 
         def reads() -> list[int]:
-            return [int(re.findall(r"mget:calls=(\d+)", Pod.ask(host, self.port, "INFO", "all"))[0]) for host in ours[1:]]
+            return [pod.calls("mget") for pod in pods[1:]]
 
         before = reads()
         self.answer(HANG, *ours[1:])  # so that the other nodes answer first
@@ -193,9 +159,8 @@ class StaleNames(NamesTest):
 
     def test_a_local_probe_does_not_touch_a_server_elsewhere(self) -> None:
         here, there = "192.0.2.1", "192.0.2.2"  # both ends of a link that exists only in this test's network
-        script = f"read go; ip link set far up; ip address add {there}/24 dev far; exec " + shlex.join(
-            Pod.line(self.folder, there, self.port)
-        )
+        server = RedisServer(self.folder, "--protected-mode", "no", "--logfile", "/dev/null", host=there, port=self.port)
+        script = f"read go; ip link set far up; ip address add {there}/24 dev far; exec " + shlex.join(server.server_line())
         far = subprocess.Popen(
             ["unshare", "--net", "sh", "-ec", "echo; " + script], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
         )
@@ -206,11 +171,11 @@ class StaleNames(NamesTest):
         subprocess.run(f"ip link set near up && ip address add {here}/24 dev near", shell=True, check=True)
         with far.stdin:
             print(file=far.stdin)
-        eventually(lambda: Pod.ask(there, self.port, "PING") == "PONG", "the far server runs")
+        wait_until(lambda: server.call("PING"), "the far server runs")
         self.answer(there, self.pods[1].host, self.pods[2].host)
         self.expect(self.named("probe", self.urls()[0], "--local", "--wait", "1s"), 69, "on another machine")
-        self.assertEqual(Pod.ask(there, self.port, "DBSIZE"), "0")
-        self.addCleanup(Pod(self.folder, here, self.port).kill)
+        self.assertEqual(server.call("DBSIZE"), 0)
+        self.pod(here)
         self.answer(here, self.pods[1].host, self.pods[2].host)
         self.expect(self.named("probe", self.urls()[0], "--local", "--wait", "1s"), 69, "it settles")
 

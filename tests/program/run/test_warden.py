@@ -12,6 +12,7 @@ from pathlib import Path
 
 from support import LIMIT, PROGRAM, ProgramTest, TimedProgramTest, eventually, main
 
+from shared.processes import is_running
 from shared.timed import on_time, with_margin
 
 ROUNDS = int(os.environ.get("REDLOCK_TEST_ROUNDS", "20"))
@@ -22,13 +23,6 @@ ALONE = 'trap "" TERM; exec 3>>"$0"; flock -n 3 || echo overlap >&3; echo on; '
 def children(pid: int) -> dict[str, int]:
     listed = subprocess.run(["ps", "-o", "comm=,pid=", "--ppid", str(pid)], capture_output=True, text=True, check=False)
     return {name: int(child) for name, child in map(str.split, listed.stdout.splitlines())}
-
-
-def lives(pid: int) -> bool:
-    try:
-        return Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0] != "Z"
-    except (FileNotFoundError, ProcessLookupError):
-        return False
 
 
 class Warden(ProgramTest):
@@ -43,7 +37,7 @@ class Warden(ProgramTest):
         process, warden = self.running(script, "--ttl", "30s")
         os.killpg(process.pid, signal.SIGKILL)
         self.assertEqual(process.communicate(timeout=LIMIT)[0], "TERM\n")
-        eventually(lambda: not lives(warden), "the warden ends")
+        eventually(lambda: not is_running(warden), "the warden ends")
 
     def test_the_kernel_ends_the_command_when_both_are_killed(self) -> None:
         process, warden = self.running("trap '' TERM; sleep 300 & echo on; wait")
@@ -84,12 +78,12 @@ class Warden(ProgramTest):
         time.sleep(0.5)
         process.send_signal(signal.SIGCONT)
         Path(self.path("go")).touch()
-        self.assertEqual((process.wait(LIMIT), lives(warden)), (0, False))
+        self.assertEqual((process.wait(LIMIT), is_running(warden)), (0, False))
 
     def test_run_knows_why_its_command_ended_while_it_was_stopped(self) -> None:
         process, _ = self.running("trap '' TERM; echo on; exec sleep 300", "--ttl", "4s")
         process.send_signal(signal.SIGSTOP)
-        eventually(lambda: not lives(children(process.pid).get("sleep", process.pid)), "the command is killed")
+        eventually(lambda: not is_running(children(process.pid).get("sleep", process.pid)), "the command is killed")
         process.send_signal(signal.SIGCONT)
         error = process.communicate(timeout=LIMIT)[1]
         self.assertEqual(process.returncode, 76, error)

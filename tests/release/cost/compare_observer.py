@@ -18,15 +18,11 @@ import tempfile
 import time
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "program" / "cli"))
-from support import Node, end_with_us  # noqa: E402
+from support import Node, end_with_us
+from shared.processes import state
 
 LIMIT = 1.03
 TIMES = 100
-
-
-def state(pid: int) -> str:
-    return Path(f"/proc/{pid}/stat").read_text(encoding="utf-8").rpartition(")")[2].split()[0]
 
 
 def run_until_idle(pids: list[int]) -> None:
@@ -34,7 +30,7 @@ def run_until_idle(pids: list[int]) -> None:
     for pid in pids:
         os.kill(pid, signal.SIGCONT)
     for pid in pids:
-        while state(pid) not in "SZ":
+        while state(pid) not in "SZX":
             time.sleep(0.0005)
         os.kill(pid, signal.SIGSTOP)
         os.waitid(os.P_PID, pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)

@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
-import sys
 import time
 from collections.abc import Iterator
 from contextlib import ExitStack, closing, contextmanager
 from dataclasses import replace
 
 from clients import Client, require
-from stores import Store
-from versions import ROOT
-
-sys.path.append(str(ROOT / "tests/program/agent"))
-import agent_client  # noqa: E402
-from agent_client import EXTEND, RELEASE  # noqa: E402
+from shared import resp
+from shared.resp import EXTEND, RELEASE
+from shared.stores import Store
 
 MAX_TTL_S = 30  # the default
 # A reentrant lock in a hash, as Redisson takes it. Returns how often the owner holds it.
@@ -25,7 +21,7 @@ return count"""
 
 
 class Agent:
-    def __init__(self, version: str, connection: agent_client.Client) -> None:
+    def __init__(self, version: str, connection: resp.Client) -> None:
         self._version, self._connection = version, connection
 
     def answers(self, wanted: object, *words: str) -> None:
@@ -40,7 +36,7 @@ def agent_of(client: Client) -> Iterator[Agent]:
         assert process.stderr is not None
         line = process.stderr.readline()
         require("can connect to" in line, f"the {client.version} agent does not start: {line}")
-        with closing(agent_client.Client(int(line.rsplit(":", 1)[1]))) as connection:
+        with closing(resp.Client(int(line.rsplit(":", 1)[1]))) as connection:
             yield Agent(client.version, connection)
 
 

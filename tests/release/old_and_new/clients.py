@@ -4,16 +4,17 @@ from __future__ import annotations
 
 import json
 import subprocess
-import time
+import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from stores import environment
+sys.path.append(str(Path(__file__).resolve().parents[3] / "scripts"))
+from shared.polling import LIMIT, poll  # noqa: E402
+from shared.processes import environment  # noqa: E402
 
-LIMIT = 60  # seconds until a wait is a failure
 PATIENT = ("--node-timeout", "5s", "--connect-timeout", "20s")
 
 
@@ -27,10 +28,7 @@ def require(holds: object, what: str) -> None:
 
 
 def wait_until(condition: Callable[[], object], what: str) -> None:
-    end = time.monotonic() + LIMIT
-    while not condition():
-        require(time.monotonic() < end, f"not within {LIMIT} s: {what}")
-        time.sleep(0.05)
+    require(bool(poll(condition, interval=0.05)), f"not within {LIMIT} s: {what}")
 
 
 @dataclass(frozen=True)

@@ -19,9 +19,11 @@ from agents import agents_continue_each_other, agents_share_records, long_locks_
 from clients import Broken, Client, require, wait_until
 from crowd import DURING_OUTAGE, Crowd
 from differences import Difference, report
-from stores import STORES, Missing, Store
+from shared.processes import Failed
+from shared.stores import STORES, Store
 from versions import FORMAT_3, existing, intended_list, is_at_least, parser_for
 
+FIRST_WITH_DATABASES = "1bb6698"
 HAND_OVERS = 10  # in each direction, before the restart and after it
 Check = Callable[[Store, Client, Client], None]
 
@@ -173,7 +175,7 @@ def main() -> int:
     options = parser.parse_args()
     if unknown := set(options.store) - set(STORES):
         parser.error(f"no such store: {', '.join(sorted(unknown))}")
-    known = [name for name, kind in STORES.items() if is_at_least(options.version, kind.since)]
+    known = [name for name in STORES if is_at_least(options.version, FORMAT_3 if name == "cluster" else FIRST_WITH_DATABASES)]
     if not known:
         print("this version has no databases")
         return 0
@@ -188,7 +190,7 @@ def main() -> int:
                 stack.callback(store.end)
                 store.start()
                 found += differences(name, store, {"old": options.old, "new": options.new}, options.version)
-        except Missing as missing:
+        except Failed as missing:
             found.append(Difference(f"{name}: the server does not work", str(missing)))
     return report("databases", found, intended_list(options.version), whole=len(names) == len(known))
 

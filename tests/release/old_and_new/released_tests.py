@@ -74,7 +74,7 @@ def in_some_round(body: Callable[[], Any]) -> Any:
 
 def run_module(file: Path, options: argparse.Namespace) -> int:
     """Runs one file of tests in this process. Its last line of output names the failed tests."""
-    sys.path[:0] = [str(file.parent), str(among_tests(options.released, "cli/support.py").parent)]
+    sys.path[:0] = [str(file.parent), str(among_tests(options.released, "cli/support.py").parent), str(options.released / "scripts")]
     setattr(importlib.import_module("support"), "in_some_round", in_some_round)
     known = list(known_objects(json.loads((options.released / "docs/redlock.schema.json").read_text(encoding="utf-8"))))
     read = json.loads

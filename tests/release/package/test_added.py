@@ -10,11 +10,9 @@ import sys
 import tempfile
 import unittest
 
+from shared import manual
+
 SOURCE = pathlib.Path(sys.argv.pop()).resolve()
-sys.path.append(str(SOURCE / "scripts"))
-
-from shared import manual  # noqa: E402
-
 MAIN = """#include <core/base/time.h>
 #include <redlock/redlock.h>
 int main() { return own_time() + (redlock::parse_duration("1s") ? 0 : 1); }

@@ -15,10 +15,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from test_package import BUILD, ENTER, SOURCE, namespace, run, works
-
-sys.path.append(str(SOURCE / "scripts"))
-
-from shared import manual  # noqa: E402
+from shared import manual
 
 PAGE = manual.FROM_THE_SOURCE.page
 # CMake reads this file in each project. A unity build has the same object files as the preset dev.

@@ -6,10 +6,8 @@ usage: test_text.py SAMPLE-PROGRAM
 import subprocess
 import sys
 import unittest
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[3] / "scripts"))  # the folder of the module `shared`
-from shared.metrics import read_metrics  # noqa: E402
+from shared.metrics import read_metrics
 
 SAMPLE = sys.argv.pop()
 LABELS = {"client": "two", "kind": "order:stock"}

@@ -1,33 +1,17 @@
-"""The places in which two versions keep their locks side by side. The proof of the order service starts the databases."""
+"""Each kind of storage for locks behind one interface, for tests that run on all of them."""
 
-from __future__ import annotations
-
-import os
-import sys
 from contextlib import ExitStack
 from pathlib import Path
 
-from versions import FORMAT_3, ROOT
-
-# support.py from tests/program/cli starts the masters. It requires this variable, but nothing here uses its value.
-os.environ.setdefault("REDLOCK_PROGRAM", "redlock")
-sys.path += [str(ROOT / "examples/order_service"), str(ROOT / "tests/program/cli"), str(ROOT / "scripts")]
-from proof.databases import PASSWORD  # noqa: E402
-from proof.lock_table import LockTable  # noqa: E402
-from proof.mariadb import MariaDB  # noqa: E402
-from proof.postgresql import PostgreSQL  # noqa: E402
-from proof.processes import Missing  # noqa: E402
-from shared import redis_cluster  # noqa: E402
-from support import Cluster, environment  # noqa: E402
-
-__all__ = ["STORES", "Missing", "Store", "environment"]
+from . import redis_cluster
+from .databases import PASSWORD, DatabaseServer, MariaDB, PostgreSQL
+from .redis_server import RedisServer, start_all
 
 
 class Store:
     """A place for locks. Its files are in a folder that the caller deletes."""
 
     has_server = False  # a database server: it can be restarted, and has session locks
-    since = "1bb6698"  # the first version that is checked with this store
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -60,34 +44,31 @@ class Store:
 
 class Server(Store):
     has_server = True
-    kind: type[PostgreSQL] | type[MariaDB]
+    kind: type[DatabaseServer]
     count_waiters: str  # SQL
     clerk: str  # SQL that makes this user anew
 
     def __init__(self, folder: Path) -> None:
         super().__init__(folder)
         folder.chmod(0o755)  # PostgreSQL may run as another user
-        self.database = self.kind(folder, folder)
+        self.database = self.kind(folder / self.kind.__name__)
 
     def start(self) -> None:
-        self.database.start()
+        self.database.create()
 
     def nodes(self) -> str:
-        return LockTable(self.database).urls
+        return self.database.url()
 
     def empty(self) -> None:
         for [table] in self.database.query("SELECT table_name FROM information_schema.tables WHERE table_name LIKE 'redlock%'"):
             self.database.query(f"DROP TABLE {table}")
 
     def restart(self) -> None:
-        # pylint: disable=protected-access
-        self.database.end()
-        self.database._server.start()
-        self.database._server.wait_ready(self.database._answers)
+        self.database.restart()
 
     def add_clerk(self) -> str:
         self.database.query(self.clerk)
-        return self.nodes().replace("//shop", "//clerk")
+        return self.database.url(f"clerk:{PASSWORD}")
 
     def session_waiters(self) -> int:
         return int(self.database.query(self.count_waiters)[0][0])
@@ -124,29 +105,26 @@ class SQLiteStore(Store):
 
 
 class RedisStore(Store):
-    cluster: Cluster | None = None
+    _servers: tuple[RedisServer, ...] = ()
 
     def start(self) -> None:
-        self.cluster = Cluster(3)
+        self._servers = tuple(RedisServer(self.folder) for _ in range(3))
+        start_all(self._servers)
 
     def nodes(self) -> str:
-        assert self.cluster is not None
-        return str(self.cluster.urls())
+        return ",".join(server.url() for server in self._servers)
 
     def empty(self) -> None:
         self.end()
         self.start()
 
     def end(self) -> None:
-        if self.cluster is not None:
-            self.cluster.close()
-        self.cluster = None
+        for server in self._servers:
+            server.kill()
 
 
 class ClusterStore(Store):
     """Three slots on three masters of a Redis Cluster."""
-
-    since = FORMAT_3
 
     def __init__(self, folder: Path) -> None:
         super().__init__(folder)

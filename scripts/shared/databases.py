@@ -1,0 +1,150 @@
+"""Real databases with durable settings: servers on free loopback ports, and SQLite. Programs on PATH come before Debian's."""
+
+import contextlib
+import getpass
+import signal
+import sqlite3
+from pathlib import Path
+
+from .ports import free_port
+from .processes import Failed, Process, need, output, unprivileged
+
+USER = "shop"
+PASSWORD = "only-for-this-run"
+LOGIN = f"{USER}:{PASSWORD}"
+
+
+class DatabaseServer(Process):
+    """Keeps its files in `folder`, which it creates. `options` are added to the server's command line."""
+
+    url_format: str
+    setup = ""  # SQL that creates the database and its user, unless the installation does
+
+    def __init__(self, folder: Path, *options: str, programs: Path | None = None) -> None:
+        super().__init__([], folder / "server.log")
+        self.folder, self.data, self.options, self.port = folder, folder / "data", options, free_port()
+        self.programs = programs or Path(self.find_program()).resolve().parent
+        folder.mkdir()
+        folder.chmod(0o777)  # the server may run as another user
+
+    def find_program(self) -> str:
+        raise NotImplementedError
+
+    def install_line(self) -> list[object]:
+        raise NotImplementedError
+
+    def client_line(self, sql: str, in_database: bool = True) -> list[object]:
+        """Returns a command that runs SQL with all privileges, and prints tab-separated rows."""
+        raise NotImplementedError
+
+    def url(self, login: str = LOGIN, port: int = 0) -> str:
+        return self.url_format.format(f"{login}@127.0.0.1:{port or self.port}")
+
+    def create(self) -> None:
+        """Installs an empty database, starts the server, and waits for it."""
+        output(self.install_line(), timeout=300)
+        self.restart()
+        if self.setup:
+            output(self.client_line(self.setup, in_database=False))
+
+    def restart(self) -> None:
+        self.end()
+        self.start()
+        self.wait_ready(self._answers, f"{type(self).__name__} does not start")
+
+    def _answers(self) -> bool:
+        try:
+            return bool(output(self.client_line("SELECT 1", in_database=False)))
+        except Failed:
+            return False
+
+    def query(self, sql: str) -> list[list[str]]:
+        return [line.split("\t") for line in output(self.client_line(sql)).splitlines()]
+
+
+class PostgreSQL(DatabaseServer):
+    url_format = "postgresql://{}/postgres"
+    end_with = signal.SIGINT  # does not wait for clients; after SIGKILL its children would keep running
+    authentication = "scram-sha-256"
+
+    def find_program(self) -> str:
+        debian = sorted(Path("/usr/lib/postgresql").glob("*/bin"), key=lambda path: -float(path.parent.name))
+        return need("initdb", "install it: apt-get install postgresql", ":".join(map(str, debian)))
+
+    def install_line(self) -> list[object]:
+        (self.folder / "password").write_text(PASSWORD, encoding="utf-8")
+        account = ["-U", USER, "-A", self.authentication, f"--pwfile={self.folder}/password"]
+        return unprivileged(self.programs / "initdb", self.data, *account, "-E", "UTF8", "--no-locale", "--no-sync")
+
+    def server_line(self) -> list[object]:
+        address = ["-h", "127.0.0.1", "-p", self.port, "-k", ""]
+        return unprivileged(self.programs / "postgres", "-D", self.data, *address, *self.options)
+
+    def client_line(self, sql: str, in_database: bool = True) -> list[object]:
+        return [self.programs / "psql", "-XAtq", "-F", "\t", "-c", sql, self.url()]
+
+
+class MariaDB(DatabaseServer):
+    url_format = "mariadb://{}/shop"
+    setup = "CREATE DATABASE shop CHARACTER SET utf8mb4 COLLATE utf8mb4_bin;"
+    setup += f"CREATE USER {USER}@'127.0.0.1' IDENTIFIED BY '{PASSWORD}'; GRANT ALL ON shop.* TO {USER}@'127.0.0.1'"
+    program = "mariadbd"
+
+    def find_program(self) -> str:
+        return need(self.program, "install it: apt-get install mariadb-server-core", "/usr/sbin")
+
+    def _settings(self) -> list[str]:
+        # A starting server would delete the temporary tables of others from a common tmpdir.
+        return [
+            "--no-defaults",
+            f"--datadir={self.data}",
+            f"--tmpdir={self.folder}",
+            f"--user={getpass.getuser()}",
+            *self.options,
+        ]
+
+    def _root_address(self) -> list[str]:
+        return ["--host=127.0.0.1", f"--port={self.port}"]  # the socket's full path may be too long
+
+    def install_line(self) -> list[object]:
+        base, accounts = self.programs.parent, ["--auth-root-authentication-method=normal", "--skip-test-db"]
+        return [base / "bin/mariadb-install-db", *self._settings(), f"--basedir={base}", *accounts]
+
+    def server_line(self) -> list[object]:
+        address = ["--bind-address=127.0.0.1", f"--port={self.port}", "--socket=../socket", "--skip-name-resolve"]
+        return [self.programs / self.program, *self._settings(), *address, f"--server-id={self.port}"]
+
+    def client_line(self, sql: str, in_database: bool = True) -> list[object]:
+        client = need("mariadb", "install it: apt-get install mariadb-client-core")
+        return [client, "--no-defaults", *self._root_address(), "--user=root", "-BNe", sql, *["shop"] * in_database]
+
+
+class MySQL(MariaDB):
+    url_format = "mysql://{}/shop"
+    program = "mysqld"
+
+    def _root_address(self) -> list[str]:
+        return [f"--socket={self.folder}/socket"]  # root cannot log in over TCP
+
+    def install_line(self) -> list[object]:
+        return [self.programs / self.program, *self._settings(), "--initialize-insecure"]
+
+
+class SQLite:
+    port = 0
+
+    def __init__(self, file: Path) -> None:
+        self.file = file
+
+    def url(self, login: str = "") -> str:
+        return f"sqlite:{self.file}"
+
+    def create(self) -> None:
+        """The first client creates the file."""
+
+    def query(self, sql: str) -> list[list[str]]:
+        with contextlib.closing(sqlite3.connect(self.file, timeout=30)) as connection:
+            return [[str(value) for value in row] for row in connection.execute(sql)]
+
+    def end(self) -> None:
+        """There is no server."""

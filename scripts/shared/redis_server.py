@@ -1,0 +1,62 @@
+"""A real Redis server on a free loopback port."""
+
+import signal
+import socket
+from collections.abc import Callable, Sequence
+from pathlib import Path
+from typing import Any
+
+from .ports import free_port
+from .processes import Process, need
+from .resp import RedisError, encode, parse_info, read_reply, status_or_raise
+
+HOST = "127.0.0.1"
+
+
+class RedisServer(Process):
+    """It has no persistence, unless `options` for its command line enable it. Servers may share a folder."""
+
+    end_with = signal.SIGKILL
+
+    def __init__(self, folder: Path | str, *options: object, host: str = HOST, port: int = 0) -> None:
+        self.folder, self.options, self.host, self.port = Path(folder), options, host, port or free_port()
+        super().__init__([], self.folder / f"{self.port}.log")
+
+    def server_line(self) -> list[str]:
+        program = need("redis-server", "install it: apt-get install redis-server")
+        words = [program, "--port", self.port, "--bind", self.host, "--save", "", "--dir", self.folder, *self.options]
+        return list(map(str, words))
+
+    def wait_up(self) -> None:
+        self.wait_ready(self._answers, f"redis-server does not start on port {self.port}")
+
+    def _answers(self) -> bool:
+        """The answer of another process on the same port does not count."""
+        try:
+            return self.process is not None and self.facts("INFO", "server").get("process_id") == str(self.process.pid)
+        except (OSError, RedisError):
+            return False
+
+    def call(self, *words: object, timeout: float = 10, convert: Callable[[str], object] = status_or_raise) -> Any:
+        """Sends a command on a new connection. Raises RedisError for an error reply, and OSError if there is no reply."""
+        with socket.create_connection((self.host, self.port), timeout) as connection, connection.makefile("rb") as stream:
+            if "--requirepass" in self.options:
+                connection.sendall(encode("AUTH", self.options[self.options.index("--requirepass") + 1]))
+                read_reply(stream, convert)
+            connection.sendall(encode(*words))
+            return read_reply(stream, convert)
+
+    def facts(self, *command: str) -> dict[str, str]:
+        """Returns the reply to INFO or CLUSTER INFO."""
+        return parse_info(self.call(*command))
+
+    def url(self, user: str = "") -> str:
+        return f"redis://{user}{self.host}:{self.port}"
+
+
+def start_all(servers: Sequence[RedisServer]) -> None:
+    """Starts the servers in parallel, and waits until they answer."""
+    for server in servers:
+        server.start()
+    for server in servers:
+        server.wait_up()
