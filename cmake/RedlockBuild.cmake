@@ -34,7 +34,7 @@ if(REDLOCK_SANITIZE)
 endif()
 
 # redlock_layer(name [LINK target...]) adds the static library of one folder of src. It contains all .cpp files of the
-# folder and one level below. It can include only the folders that it links; scripts/check-layers checks that as well.
+# folder and one level below. It can include only the folders that it links; scripts/checks/layers checks that as well.
 function(redlock_layer name)
   cmake_parse_arguments(ARG "" "" "LINK" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/${name}/*.cpp"

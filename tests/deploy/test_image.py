@@ -62,7 +62,7 @@ class Image(unittest.TestCase):
             run("docker", "cp", run("docker", "create", "sources", "none").strip() + ":/source", folder)
             source = Path(folder, "source")
             self.assertFalse((source / ".git").exists())
-            run("bash", "-n", "scripts/setup", "scripts/lib.sh", cwd=source)
+            run("bash", "-n", "scripts/setup", "scripts/lib/common.sh", cwd=source)
             run(*configure.split(), cwd=source)
             (program,) = re.findall(r"--strip (\S+)", images.DOCKERFILE.read_text())
             targets = run("ninja", "-C", "build/install", "-t", "query", "redlock_program", cwd=source)

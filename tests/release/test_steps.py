@@ -14,7 +14,7 @@ SILENT = "NO REGISTRY: npm: ETIMEDOUT"
 
 def run_step(code: int, *lines: str) -> tuple[int, str]:
     """Runs one step that prints the lines and exits with the code. Returns the script's exit code and output."""
-    script = f"""set -euo pipefail; source {SCRIPTS}/lib.sh; source {SCRIPTS}/lib-steps.sh
+    script = f"""set -euo pipefail; source {SCRIPTS}/lib/common.sh; source {SCRIPTS}/lib/steps.sh
         fake() {{ printf '%s\\n' "$@"; return {code}; }}
         begin_steps; step tests fake "$@" || true; end_steps"""
     with tempfile.TemporaryDirectory() as folder:

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Runs the steps of scripts/test, each with a log of its own, and sums them up. To be sourced after lib.sh.
+# Runs the steps of scripts/test, each with a log of its own, and sums them up. To be sourced after common.sh.
 #
 # Lines of a log that begin with one of these words are shown, whatever becomes of the step:
 #   REPEATED:     a test missed a deadline while the machine stalled, and ran again

@@ -5,8 +5,8 @@
 # Each folder has the programs `redis-server` and `redis-sentinel`, whatever the product calls them, or those of a
 # database. If the folder comes first on PATH, every test starts this server. The file is the program itself, not a wrapper
 # script. So its process id, its name and LD_PRELOAD work as usual. patchelf sets the path of its libraries in the file.
-# shellcheck source=scripts/lib-apt.sh
-source "$(dirname "${BASH_SOURCE[0]}")/lib-apt.sh"
+# shellcheck source=scripts/lib/apt.sh
+source "$(dirname "${BASH_SOURCE[0]}")/apt.sh"
 
 # Our name, then where the package and its libraries come from, and what it is called there. With new Debian releases,
 # both may change.

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Lets apt download packages of any Debian release and architecture, without installing them. To be sourced after lib.sh.
+# Lets apt download packages of any Debian release and architecture, without installing them. To be sourced after common.sh.
 
 # Takes the Debian mirrors from this machine's apt sources, for the archive and for security updates.
 find_mirrors() {

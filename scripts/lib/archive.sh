@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Makes the archives of a release. Sourced by scripts/release, after lib.sh and lib-apt.sh.
-# shellcheck disable=SC2154  # lib.sh sets root
+# Makes the archives of a release. Sourced by scripts/release, after common.sh and apt.sh.
+# shellcheck disable=SC2154  # common.sh sets root
 
 # The packages whose code is in the program. gcc-12-base has the licence of the C++ library.
 linked_in=(libhiredis-dev libuv1-dev libssl-dev liblua5.1-0-dev zlib1g-dev libfmt-dev prometheus-cpp-dev libcivetweb-dev

@@ -2,7 +2,7 @@
 # Functions that the scripts share: messages, ports, and starting and stopping a Redis master. To be sourced.
 
 # shellcheck disable=SC2034  # for those who source this
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 me=${0##*/}
 
 say() { printf '%s\n' "$*"; }
