@@ -1,9 +1,9 @@
 """The set `choosing` of bench/run: what a lock costs in five Redis nodes, in one, in etcd, and in a database, beside the bare
 statements that such a lock needs, and beside the row itself. Its table is the one of docs/reference/performance.md."""
 import itertools
+import json
 import os
 import re
-import json
 from typing import Any
 
 from shared.databases import MariaDB, PostgreSQL, SQLite

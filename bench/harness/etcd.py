@@ -3,13 +3,12 @@
 import contextlib
 import json
 import shutil
-import subprocess
 import time
 import urllib.request
 from pathlib import Path
 
 from shared.ports import free_port
-from shared.processes import Failed, end, output, start
+from shared.processes import Failed, Process, output
 
 from .processes import folder
 
@@ -45,8 +44,8 @@ class Etcd:
             own = ["--name", f"m{i}", "--data-dir", place / f"m{i}"]
             own += ["--listen-client-urls", client, "--advertise-client-urls", client]
             own += ["--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer]
-            quiet = {stream: subprocess.DEVNULL for stream in ("stdin", "stdout", "stderr")}
-            self._members.append(start(["etcd", *own, *common], **quiet))
+            self._members.append(Process(["etcd", *own, *common], place / f"m{i}.log"))
+            self._members[-1].start()
         self.url = self._leader(clients)
 
     @staticmethod
@@ -62,4 +61,4 @@ class Etcd:
 
     def stop(self) -> None:
         for member in self._members:
-            end(member)
+            member.kill()

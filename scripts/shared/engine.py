@@ -1,4 +1,5 @@
 """A Docker engine for one script or test, with its own images and a network that has no way out. chaos/ starts it."""
+# mypy: allow-untyped-calls
 
 from __future__ import annotations
 

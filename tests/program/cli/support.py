@@ -180,8 +180,9 @@ class Typed(TerminalProgram):
 class ProgramTest(unittest.TestCase):
     """Gives each test class five masters, and each test a lock name and a folder of its own."""
 
+    cluster: Cluster
     count = 5
-    options = ()
+    options: tuple[str, ...] = ()
     # With the default node timeout of 50 ms, a short stall turns a grant or a refusal into "no quorum". Classes that test
     # the defaults, or nodes that hang, switch this off.
     patient = True
