@@ -3,16 +3,13 @@
 window, and describes what is under the pointer. It loads nothing and logs no errors."""
 
 import os
-import sys
 import unittest
 
-from support import HERE, InFolder, recorded
+from support import InFolder, recorded
 
-sys.path.append(os.path.join(HERE, "..", "..", "..", "scripts"))
-# pylint: disable=wrong-import-position
-from shared.headless import browser  # noqa: E402
-from selenium.webdriver.common.action_chains import ActionChains  # noqa: E402
-from selenium.webdriver.common.by import By  # noqa: E402
+from shared.headless import browser
+from selenium.webdriver.common.action_chains import ActionChains
+from selenium.webdriver.common.by import By
 
 # JavaScript that finds drawn marks which are outside their svg, or whose position is not a number.
 OUTSIDE = """
