@@ -19,7 +19,7 @@ struct BareStatement {
   std::vector<std::string> values{};
 };
 
-// What a client does in one turn. bench/harness/databases.py makes the table bench_rows.
+// What a client does in one turn. bench/harness/choosing.py makes the table bench_rows.
 struct BareWork {
   std::vector<BareStatement> acquire;
   std::vector<BareStatement> release;
