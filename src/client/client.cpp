@@ -142,7 +142,7 @@ void Client::on_iteration_end() {
   // begin_heads() starts each call that has become the first of this client for its lock. It must come after
   // begin_calls(), which may release locks. So a node gets a release and the next call's request in one
   // write.
-  impl_->sessions.begin_heads();
+  impl_->sessions.admission().begin_heads();
   impl_->guard.end_rest();
   impl_->scheduler.finish_event();
 }

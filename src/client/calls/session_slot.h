@@ -26,13 +26,14 @@ struct SessionSlot {
   AcquireCallback acquired;
   LeaseEvents events;
   ExtendCallback extended;
+  ReleaseCallback released;
   Messages messages;
   std::optional<core::Instant> give_up_at;
   bool awaits_hand_over = false;  // the call waits in the nodes' queues
   // Only for a `patient` call (Client::acquire()): nodes were missing or too slow when its deadline last passed.
   bool nodes_failed = false;
   std::uint64_t order = 0;  // calls that began earlier have smaller numbers
-  // The lease is being released so that an earlier call of this client gets the lock (Sessions::hand_on()).
+  // The lease is being released so that an earlier call of this client gets the lock (Admission::hand_on()).
   bool hands_on = false;
   // The holder has called detach(), so the keys must stay on the nodes. The slot is freed at the end of the loop
   // iteration.
@@ -61,6 +62,7 @@ struct SessionSlot {
     clock_failed = false;
     events = {};
     extended = nullptr;
+    released = nullptr;
     messages.clear();
     give_up_at.reset();
     awaits_hand_over = false;

@@ -1,7 +1,6 @@
-// Long, since all its functions work on the same slots and queue: no part is a class of its own.
+// Long, since it has a case for every call, event and action of a session.
 #include "client/calls/sessions.h"
 
-#include <limits>
 #include <string>
 #include <utility>
 
@@ -22,14 +21,13 @@ std::optional<Error> Sessions::refusal(const LockName& name) const {
                      ", and there is no prefix: its key could be one of the guard's",
                  {},
                  {}};
-  if (closed_) return Error{ErrorCode::closed, "", {}, {}};
+  if (admission_.is_closed()) return Error{ErrorCode::closed, "", {}, {}};
   if (pending_ < config_.max_pending_calls) return std::nullopt;
   return Error{
       ErrorCode::overloaded, "as many calls as max_pending_calls allows await their answer already", {}, {}};
 }
 
-Sessions::Entry& Sessions::add(const LockName& name, const AcquireOptions& options, core::Sharing sharing,
-                               AcquireCallback done, LeaseEvents events) {
+core::Session::Setup Sessions::setup_for(const AcquireOptions& options) const {
   core::Session::Setup setup;
   setup.nodes = requests_.nodes();
   setup.ttl = options.ttl;
@@ -43,8 +41,11 @@ Sessions::Entry& Sessions::add(const LockName& name, const AcquireOptions& optio
   setup.fenced = options.fencing;
   setup.queue = subscriptions_.waiter() != core::kNobody;
   setup.max_ttl = config_.max_ttl;
-  setup.sharing = sharing;
+  return setup;
+}
 
+Sessions::Entry& Sessions::add(const LockName& name, const AcquireOptions& options,
+                               const core::Session::Setup& setup, AcquireCallback done, LeaseEvents events) {
   Entry& entry = slots_.add();
   SessionSlot& slot = entry.value;
   slot.session = core::Session(setup);
@@ -63,63 +64,24 @@ expected<CallId, Error> Sessions::acquire(const LockName& name, const AcquireOpt
                                           core::Sharing sharing, bool patient, AcquireCallback done,
                                           LeaseEvents events) {
   if (auto why = refusal(name)) return unexpected<Error>(std::move(*why));
-  Entry& entry = add(name, options, sharing, std::move(done), std::move(events));
-  if (patient) {
-    core::Session::Setup setup = entry.value.session.setup();
-    setup.patience = options.wait;
-    entry.value.session = core::Session(setup);
-  }
-  const CallId call{entry.slot, entry.generation};
-  const bool once = entry.value.session.setup().once;
-  switch (queue_.enter(name_of(entry), call, once ? 0 : config_.max_waiters_per_name)) {
-    case LocalQueue::Admission::head:
-      heads_.add(call);
-      scheduler_.wake_at_iteration_end();
-      break;
-    case LocalQueue::Admission::waiting:
-      if (entry.value.give_up_at) {
-        scheduler_.set_timer({Machine::session, call.slot}, entry.value.give_up_at);
-        scheduler_.arm();
-      }
-      break;
-    case LocalQueue::Admission::full:
-      if (!once) {
-        --pending_;
-        slots_.remove(entry);
-        return unexpected<Error>(
-            Error{ErrorCode::overloaded,
-                  "as many callers as max_waiters_per_name allows wait for this name already",
-                  {},
-                  {}});
-      }
-      try_again(call);
-      break;
-  }
-  return call;
-}
-
-// Called for a call with `wait` = 0 while another caller in this process has the lock. That caller may have
-// called release() in this loop iteration, but a release begins only at the end of the iteration. So the call
-// tries once more at that time.
-void Sessions::try_again(CallId call) {
-  scheduler_.begin_later([this, call] {
-    Entry* entry = find(call);
-    if (entry == nullptr) return;
-    if (queue_.enter(name_of(*entry), call, 0) == LocalQueue::Admission::head) {
-      heads_.add(call);
-    } else if (entry->value.session.setup().sharing != core::Sharing::exclusive) {
-      begin_beside_the_queue(*entry);
-    } else {
-      expire_in_queue(*entry);
-    }
-  });
+  core::Session::Setup setup = setup_for(options);
+  setup.sharing = sharing;
+  if (patient) setup.patience = options.wait;
+  Entry& entry = add(name, options, setup, std::move(done), std::move(events));
+  if (admission_.enter(entry)) return CallId{entry.slot, entry.generation};
+  --pending_;
+  slots_.remove(entry);
+  return unexpected<Error>(Error{ErrorCode::overloaded,
+                                 "as many callers as max_waiters_per_name allows wait for this name already",
+                                 {},
+                                 {}});
 }
 
 expected<CallId, Error> Sessions::adopt(const LockName& name, Token token, core::Fencing fencing,
                                         const AcquireOptions& options, AcquireCallback done,
                                         LeaseEvents events) {
   if (auto why = refusal(name)) return unexpected<Error>(std::move(*why));
-  const Entry& entry = add(name, options, core::Sharing::exclusive, std::move(done), std::move(events));
+  const Entry& entry = add(name, options, setup_for(options), std::move(done), std::move(events));
   const CallId call{entry.slot, entry.generation};
   scheduler_.begin_later([this, call, token, fencing] {
     if (Entry* entry = find(call))
@@ -135,7 +97,7 @@ void Sessions::cancel(CallId call) {
 }
 
 expected<void, Error> Sessions::extend(CallId lease, std::optional<core::Millis> ttl, ExtendCallback done) {
-  if (closed_) return unexpected<Error>(Error{ErrorCode::closed, "", {}, {}});
+  if (admission_.is_closed()) return unexpected<Error>(Error{ErrorCode::closed, "", {}, {}});
   Entry* now_held = find(lease);
   if (now_held && now_held->value.extended)
     return unexpected<Error>(
@@ -160,18 +122,15 @@ void Sessions::release(CallId lease, ReleaseCallback done, bool at_once) {
   scheduler_.begin_later([this, lease, at_once, done = std::move(done)]() mutable {
     Entry* entry = find(lease);
     if (entry && entry->value.session.phase() == Phase::held) {
-      release_done_ = std::move(done);
-      step(*entry, {.kind = EventKind::release, .flag = at_once});
-      // If the lease was still valid, step() has taken the callback, and `done` becomes empty. Otherwise the
-      // lease was lost, and the callback gets already_gone below.
-      done = std::exchange(release_done_, nullptr);
+      entry->value.released = std::move(done);
+      return step(*entry, {.kind = EventKind::release, .at_once = at_once});
     }
     if (done) scheduler_.call_back([done = std::move(done)] { done(Released::already_gone, {}); });
   });
 }
 
 void Sessions::close() {
-  closed_ = true;
+  admission_.close();
   scheduler_.begin_later([this] {
     slots_.each([&](Entry& entry) {
       if (entry.value.session.phase() == Phase::held) {
@@ -203,79 +162,12 @@ void Sessions::forget(CallId lease) {
   drop(*entry);
 }
 
-// ---- the local queue: calls of this client for the same lock ---------------------------------------------
-
-void Sessions::begin_heads() {
-  while (!heads_.empty())
-    heads_.work_off([this](CallId call) {
-      Entry* head = find(call);
-      if (head && head->value.session.phase() == Phase::idle) begin(*head);
-    });
-}
-
-void Sessions::begin(Entry& entry) {
-  core::Session::Setup setup = entry.value.session.setup();
-  if (setup.patience) {
-    setup.give_up_at = scheduler_.now() + core::Micros{*setup.patience};
-    entry.value.session = core::Session(setup);
-  } else if (entry.value.give_up_at && core::passed(*entry.value.give_up_at, scheduler_.now())) {
-    expire_in_queue(entry);
-    return;
-  }
-  const bool wait_at_once = !contended_.empty() && contended_.has(name_of(entry), scheduler_.now());
-  step(entry, {.kind = EventKind::begin, .flag = wait_at_once});
-}
-
-// Starts a call with `wait` = 0 that wants a share of the lock, while another caller in this process asks for
-// the lock. Both may get a share. The nodes' wait queues have only one entry for each client, so this call
-// must not use them.
-void Sessions::begin_beside_the_queue(Entry& entry) {
-  core::Session::Setup setup = entry.value.session.setup();
-  setup.queue = false;
-  entry.value.session = core::Session(setup);
-  begin(entry);
-}
-
-// Called when a call ran out of time before it asked any node, because another caller in this process holds
-// the lock or is ahead in the local queue. Ends the call, unless it is a patient one that goes on.
-void Sessions::expire_in_queue(Entry& entry) {
-  Error why{ErrorCode::contended, "another caller in this process holds or awaits the lock", {}, {}};
-  const auto head = queue_.head(name_of(entry));
-  const Entry* first = head ? find(*head) : nullptr;
-  // The first caller in the local queue may wait because nodes fail, not because another client has the lock.
-  // Then report that failure, since it also kept this call waiting.
-  const bool failing =
-      first && first != &entry &&
-      (first->value.session.phase() == Phase::backing_off || first->value.awaits_hand_over) &&
-      first->value.session.last_error() != ErrorCode::contended;
-  if (waits_on_in_queue(entry, failing)) return;
-  if (failing)
-    why = reporter_.error(first->value.session.last_error(), first->value.session.votes(),
-                          first->value.messages);
-  answer(entry, unexpected<Error>(std::move(why)));
-  drop(entry);
-}
-
-// Returns true if the call goes on after its deadline. Only a `patient` call (client.h) does so. Even such a
-// call ends if nodes were missing or too slow at two deadlines in a row. This function is for calls behind
-// the first one in the local queue. For the first one, core::Acquisition::gives_up() decides in the same way.
-bool Sessions::waits_on_in_queue(Entry& entry, bool nodes_failed) {
-  const auto& patience = entry.value.session.setup().patience;
-  if (!patience || (nodes_failed && entry.value.nodes_failed)) return false;
-  entry.value.nodes_failed = nodes_failed;
-  entry.value.give_up_at = scheduler_.now() + core::Micros{*patience};
-  scheduler_.set_timer({Machine::session, entry.slot}, entry.value.give_up_at);
-  return true;
-}
-
 // ---- events ----------------------------------------------------------------------------------------------
 
 void Sessions::on_timer(std::uint32_t slot) {
   slots_.each_at(slot, [&](Entry& entry) {
     if (entry.value.session.phase() != Phase::idle) return step(entry, {});
-    // This call still waits in the local queue, so only its deadline matters.
-    if (entry.value.give_up_at && core::passed(*entry.value.give_up_at, scheduler_.now()))
-      expire_in_queue(entry);
+    admission_.on_timer(entry);
   });
 }
 
@@ -310,7 +202,7 @@ void Sessions::on_reply(core::Node node, RequestTag tag, const core::Reply& repl
 void Sessions::on_subscription(core::Node node, bool subscribed) {
   slots_.each([&](Entry& entry) {
     if (entry.value.awaits_hand_over)
-      step(entry, {.kind = EventKind::subscribed, .node = node, .flag = subscribed});
+      step(entry, {.kind = EventKind::subscribed, .node = node, .subscribed = subscribed});
   });
 }
 
@@ -338,7 +230,7 @@ void Sessions::on_lost(core::Node node, std::string_view key, Token token, std::
 
 std::optional<CallId> Sessions::awaiting(std::string_view key, Token token) {
   if (!key.starts_with(config_.prefix)) return std::nullopt;
-  const auto head = queue_.head(key.substr(config_.prefix.size()));
+  const auto head = admission_.head(key.substr(config_.prefix.size()));
   const Entry* entry = head ? find(*head) : nullptr;
   if (entry == nullptr || !entry->value.session.waits_in_queue()) return std::nullopt;
   if (entry->value.session.token() != token) return std::nullopt;
@@ -421,7 +313,7 @@ void Sessions::run(Entry& entry, const core::Action& action, core::Instant now) 
                             action.end,
                             slot.session.fencing(),
                             reporter_.reports(slot.session.votes(), slot.messages)});
-      if (slot.session.setup().sharing != core::Sharing::exclusive) leave_local_queue(entry);
+      if (slot.session.setup().sharing != core::Sharing::exclusive) admission_.leave(entry);
       break;
     case ActionKind::failed:
       notes_.on_ended(slot);
@@ -500,11 +392,11 @@ void Sessions::remove_keys(Entry& entry, const core::Action& action) {
   const bool others_may_wait =
       session.adopted() || entry.value.hands_on || session.setup().sharing != core::Sharing::exclusive;
   const core::Waiter waiter = others_may_wait ? core::kNobody : subscriptions_.waiter();
-  // `release_done_` is the callback of the user's release(). Pass it on only if the lease was still valid. If
+  // Pass on the callback of the user's release() only if the lease was still valid. If
   // it had expired, its keys are removed as after a failed attempt, and release() reports already_gone.
   const bool released = action.hand_over == core::HandOver::ours_or_free;
   releases_.start({acquired, session.raise_round()}, entry.value.key, action, waiter,
-                  released ? std::exchange(release_done_, nullptr) : nullptr);
+                  released ? std::exchange(entry.value.released, nullptr) : nullptr);
 }
 
 // Answers the user's call. The callback is cleared, so that it runs only once.
@@ -514,6 +406,11 @@ void Sessions::answer(Entry& entry, expected<Granted, Error> result) {
   --pending_;
   scheduler_.call_back(
       [done = std::move(done), result = std::move(result)]() mutable { done(std::move(result)); });
+}
+
+void Sessions::reject(Entry& entry, Error why) {
+  answer(entry, unexpected<Error>(std::move(why)));
+  drop(entry);
 }
 
 void Sessions::answer_extension(SessionSlot& slot, expected<core::Instant, Error> result) {
@@ -527,25 +424,11 @@ void Sessions::drop(Entry& entry) {
   scheduler_.clear_timer({Machine::session, entry.slot});
   if (entry.value.extended)
     answer_extension(entry.value, unexpected<Error>(Error{ErrorCode::lost, "", {}, {}}));
-  const core::Session& session = entry.value.session;
-  // note() makes the next call for this name join the nodes' wait queues at once, where it may also take free
-  // keys. Do not call note() if this call never got the lock. A key may then be free only because its node
-  // restarted and lost it, while its holder still has the lock. In this case, the next call starts with a
-  // normal attempt.
-  if (session.queued() && session.was_held() && !session.queue_was_empty()) {
-    contended_.note(name_of(entry), scheduler_.now());
-  } else if (session.phase() != Phase::idle) {
-    contended_.forget(name_of(entry));
-  }
-  leave_local_queue(entry);
+  // remove_keys() has taken this callback unless the lease was already lost.
+  if (auto done = std::exchange(entry.value.released, nullptr))
+    scheduler_.call_back([done = std::move(done)] { done(Released::already_gone, {}); });
+  admission_.on_ended(entry);
   slots_.remove(entry);
-}
-
-void Sessions::leave_local_queue(const Entry& entry) {
-  const auto next = queue_.leave(name_of(entry), {entry.slot, entry.generation});
-  if (!next || closed_) return;
-  heads_.add(*next);
-  scheduler_.wake_at_iteration_end();
 }
 
 // ---- parts of a call for several locks
@@ -559,54 +442,16 @@ core::Arrival Sessions::arrival_at(core::Instant then) const {
 
 CallId Sessions::acquire_part(const LockName& name, const AcquireOptions& options, const Part& part,
                               AcquireCallback done, LeaseEvents events) {
-  Entry& entry = add(name, options, core::Sharing::exclusive, std::move(done), std::move(events));
-  SessionSlot& slot = entry.value;
-  core::Session::Setup setup = slot.session.setup();
+  core::Session::Setup setup = setup_for(options);
   setup.give_up_at = part.give_up_at;
   setup.attempt_only = part.attempt_only;
   setup.contended = part.contended;
   setup.arrival = part.arrival;
-  slot.session = core::Session(setup);
-  slot.give_up_at = part.give_up_at;
-  slot.order = part.order;
-  slot.part = part.id;
-
-  const CallId call{entry.slot, entry.generation};
-  const std::size_t limit = setup.once ? 0 : std::numeric_limits<std::size_t>::max();
-  switch (queue_.enter(name_of(entry), call, limit)) {
-    case LocalQueue::Admission::head:
-      heads_.add(call);
-      scheduler_.wake_at_iteration_end();
-      break;
-    case LocalQueue::Admission::waiting:
-      queue_.move_forward(name_of(entry),
-                          [&](CallId other) { return find(other)->value.order > part.order; });
-      let_precede(entry, part.arrival);
-      if (part.give_up_at) {
-        scheduler_.set_timer({Machine::session, call.slot}, part.give_up_at);
-        scheduler_.arm();
-      }
-      break;
-    case LocalQueue::Admission::full:
-      try_again(call);
-      break;
-  }
-  return call;
-}
-
-// `waiting` is a call in the local queue, and `arrival` is when it arrived. Only the first call in that queue
-// also waits on the nodes. If this first call began later than `waiting`, it uses `arrival` as its own time
-// there. Otherwise a client of another process could get the lock before `waiting`, although it came later.
-void Sessions::let_precede(const Entry& waiting, core::Arrival arrival) {
-  if (arrival == core::kNoArrival) return;
-  scheduler_.begin_later([this, call = CallId{waiting.slot, waiting.generation}, arrival] {
-    const Entry* entry = find(call);
-    const auto head = entry ? queue_.head(name_of(*entry)) : std::nullopt;
-    if (!head || *head == call) return;
-    Entry& first = *find(*head);
-    if (first.value.order > entry->value.order)
-      step(first, {.kind = core::EventKind::precede, .arrival = arrival});
-  });
+  Entry& entry = add(name, options, setup, std::move(done), std::move(events));
+  entry.value.order = part.order;
+  entry.value.part = part.id;
+  admission_.enter_in_order(entry);
+  return {entry.slot, entry.generation};
 }
 
 void Sessions::give_up(CallId call) {
@@ -614,20 +459,9 @@ void Sessions::give_up(CallId call) {
     Entry* entry = find(call);
     if (entry == nullptr) return;
     const bool held = entry->value.session.phase() == Phase::held;
-    if (held && entry->value.session.setup().queue && earlier_waits(call)) return hand_on(*entry);
-    step(*entry, {.kind = held ? core::EventKind::release : core::EventKind::cancel, .flag = true});
-  });
-}
-
-// Releases the lock so that an earlier call of this client gets it. That call enters the nodes' wait queues
-// before the release is sent. So it gets the lock, unless a client of another process came even earlier.
-void Sessions::hand_on(Entry& entry) {
-  const CallId call{entry.slot, entry.generation};
-  contended_.note(name_of(entry), scheduler_.now());
-  if (const auto next = queue_.leave(name_of(entry), call)) heads_.add(*next);
-  entry.value.hands_on = true;
-  scheduler_.begin_later([this, call] {
-    if (Entry* held = find(call)) step(*held, {.kind = core::EventKind::release, .flag = true});
+    if (held && entry->value.session.setup().queue && admission_.earlier_waits(call))
+      return admission_.hand_on(*entry);
+    step(*entry, {.kind = held ? core::EventKind::release : core::EventKind::cancel, .at_once = true});
   });
 }
 
@@ -638,22 +472,6 @@ core::Instant Sessions::join(CallId lease, const core::CommonLease& common, std:
   entry.value.session.join(common, now);
   scheduler_.set_timer({Machine::session, entry.slot}, entry.value.session.deadline(now));
   return entry.value.session.valid_until();
-}
-
-bool Sessions::earlier_waits(CallId lease) {
-  const Entry* entry = find(lease);
-  if (entry == nullptr) return false;
-  const auto next = queue_.first_waiting(name_of(*entry));
-  return next && find(*next)->value.order < entry->value.order;
-}
-
-std::optional<PartId> Sessions::later_part_before(CallId waiting) {
-  const Entry* entry = find(waiting);
-  const auto head = queue_.head(name_of(*entry));
-  if (!head || *head == waiting) return std::nullopt;
-  const SessionSlot& before = find(*head)->value;
-  if (before.part.generation == 0 || before.order < entry->value.order) return std::nullopt;
-  return before.part;
 }
 
 }  // namespace redlock::client

@@ -1,10 +1,6 @@
 // Manages the calls for locks, and the leases that they win. Each call has a *session*, a state machine that
 // makes the decisions (core/session.h). This class passes events to the sessions, and carries out their
-// actions.
-//
-// Calls for the same name wait in a local queue, and only the first of them sends requests (local_queue.h).
-// So a process competes for each lock only once, however many of its threads want it. A call that has won
-// only a share of the lock leaves the local queue, since the next one may get a share, too.
+// actions. Admission (admission.h) decides when a session starts.
 #pragma once
 
 #include <cstddef>
@@ -14,9 +10,8 @@
 #include <string>
 #include <string_view>
 
-#include "client/calls/contended.h"
+#include "client/calls/admission.h"
 #include "client/calls/holder_notes.h"
-#include "client/calls/local_queue.h"
 #include "client/calls/lock_log.h"
 #include "client/calls/releases.h"
 #include "client/calls/session_slot.h"
@@ -24,7 +19,6 @@
 #include "client/interface/types.h"
 #include "client/loop/scheduler.h"
 #include "client/loop/slots.h"
-#include "client/loop/work_list.h"
 #include "client/nodes/reporter.h"
 #include "client/nodes/request_sender.h"
 #include "client/nodes/subscriptions.h"
@@ -32,7 +26,7 @@
 
 namespace redlock::client {
 
-class Sessions {
+class Sessions final : private Admission::Owner {
  public:
   Sessions(Host& host, const ClientConfig& config, Scheduler& scheduler, Subscriptions& subscriptions,
            const RequestSender& requests, const Reporter& reporter, Releases& releases, HolderNotes& notes)
@@ -44,7 +38,8 @@ class Sessions {
         reporter_(reporter),
         releases_(releases),
         notes_(notes),
-        log_(config, reporter) {}
+        log_(config, reporter),
+        admission_(*this, slots_, config, scheduler, reporter) {}
 
   // ---- calls; client.h describes them
   expected<CallId, Error> acquire(const LockName& name, const AcquireOptions& options, core::Sharing sharing,
@@ -84,12 +79,6 @@ class Sessions {
   // Makes the lease a part of a common lease of several locks. Returns the end of the lease, which may be
   // earlier than before because of the common max_hold.
   core::Instant join(CallId lease, const core::CommonLease& common, std::shared_ptr<KeyFate> keys);
-  // True if another call of this client waits for the lock of this lease, and began before the lease's own
-  // call.
-  [[nodiscard]] bool earlier_waits(CallId lease);
-  // `waiting` is a call in the local queue. The first call in that queue may have begun later, and take
-  // several locks. If so, this returns that call's part for this lock.
-  [[nodiscard]] std::optional<PartId> later_part_before(CallId waiting);
 
   // Returns the lease, or null if it is lost, released or was never granted.
   [[nodiscard]] const SessionSlot* held(CallId lease);
@@ -99,8 +88,6 @@ class Sessions {
   void forget(CallId lease);
 
   // ---- events
-  // Starts the calls that have become the first in the local queue for their name.
-  void begin_heads();
   void on_timer(std::uint32_t slot);
   // `reply` must come from NodeGuard::check_vote(), which marks votes that do not count.
   void on_reply(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text);
@@ -130,27 +117,19 @@ class Sessions {
   void on_hand_over(CallId call, core::Node node, const core::HandOverMessage& message,
                     const core::Reply& vote);
 
+  [[nodiscard]] Admission& admission() { return admission_; }
   [[nodiscard]] bool empty() const { return slots_.size() == 0; }
 
  private:
   using Entry = Slots<SessionSlot>::Entry;
 
   [[nodiscard]] Entry* find(CallId call) { return slots_.find(call.slot, call.generation); }
-  [[nodiscard]] std::string_view name_of(const Entry& entry) const {
-    return std::string_view(entry.value.key).substr(config_.prefix.size());
-  }
-  Entry& add(const LockName& name, const AcquireOptions& options, core::Sharing sharing, AcquireCallback done,
-             LeaseEvents events);
-  void try_again(CallId call);
-  void let_precede(const Entry& waiting, core::Arrival arrival);
-  void hand_on(Entry& entry);
-  void begin(Entry& entry);
-  void expire_in_queue(Entry& entry);
-  bool waits_on_in_queue(Entry& entry, bool nodes_failed);
-  void begin_beside_the_queue(Entry& entry);
-  void leave_local_queue(const Entry& entry);
+  [[nodiscard]] core::Session::Setup setup_for(const AcquireOptions& options) const;
+  Entry& add(const LockName& name, const AcquireOptions& options, const core::Session::Setup& setup,
+             AcquireCallback done, LeaseEvents events);
 
-  void step(Entry& entry, const core::Event& event);
+  void step(Entry& entry, const core::Event& event) override;
+  void reject(Entry& entry, Error why) override;
   void attempt(Entry& entry);
   // Carry out what the session's last step decided: either all of actions_, or the single `action`. `now` is
   // the time of that step.
@@ -173,15 +152,11 @@ class Sessions {
   LockLog log_;
 
   Slots<SessionSlot> slots_;
-  LocalQueue queue_;
-  WorkList<CallId> heads_;  // calls that became the first for their name, and have not started yet
-  Contended contended_;
+  Admission admission_;
   core::ArrivalClock node_clocks_;
-  core::Actions actions_;         // the actions of the current step
-  ReleaseCallback release_done_;  // the user's callback for the release that the current step starts
+  core::Actions actions_;  // the actions of the current step
   std::uint64_t orders_ = 0;
   std::size_t pending_ = 0;  // number of calls for a lease that have not been answered
-  bool closed_ = false;
 };
 
 }  // namespace redlock::client

@@ -115,7 +115,7 @@ void MultiCalls::start(CallEntry& entry, const core::MultiAction& action) {
   // Our call now waits for this lock. Another call of this client may hold it, and wait for further locks. If
   // that call began later than ours, tell it to give the lock up. Otherwise both could wait for ever. It
   // cannot find our call on the nodes, because ours waits only in the local queue.
-  if (const auto holder = sessions_.later_part_before(part.value.session))
+  if (const auto holder = sessions_.admission().later_part_before(part.value.session))
     scheduler_.begin_later([this, later = *holder] {
       if (PartEntry* held = find(later); held && held->value.held) make_way(call_of(*held));
     });
@@ -176,7 +176,7 @@ void MultiCalls::on_answer(PartId id, expected<Granted, Error> result) {
   part->value.valid_until = result->valid_until;
   part->value.fencing = result->fencing;
   call.machine.on_granted(name, now, actions_);
-  if (sessions_.earlier_waits(part->value.session)) call.machine.on_earlier_waiter(now, actions_);
+  if (sessions_.admission().earlier_waits(part->value.session)) call.machine.on_earlier_waiter(now, actions_);
   run(entry);
 }
 

@@ -12,7 +12,7 @@ void Acquisition::step(const Event& event, Instant now, Actions& out) {
   switch (event.kind) {
     case EventKind::begin:
       REDLOCK_ASSERT(state_ == State::idle);
-      claim_.queued = (event.flag || setup_.contended) && setup_.queue && !setup_.once;
+      claim_.queued = (event.contended || setup_.contended) && setup_.queue && !setup_.once;
       return await_token(out);
     case EventKind::adopt:
       REDLOCK_ASSERT(state_ == State::idle);
@@ -29,7 +29,7 @@ void Acquisition::step(const Event& event, Instant now, Actions& out) {
       claim_.wait->on_hand_over(event.node, event.round, event.reply, now, out);
       return after_queue(now, out);
     case EventKind::subscribed:
-      if (state_ == State::queued && claim_.wait->on_subscribed(event.node, event.flag, out))
+      if (state_ == State::queued && claim_.wait->on_subscribed(event.node, event.subscribed, out))
         claim_.write_set.sent_again(NodeSet::of(event.node), claim_.wait->entry_life(), now);
       return;
     case EventKind::wake:

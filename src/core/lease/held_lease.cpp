@@ -44,7 +44,7 @@ void HeldLease::step(const Event& event, Instant now, Actions& out) {
     case EventKind::extend:
       return on_extend(event.ttl, now, out);
     case EventKind::release:
-      if (event.flag) keep_until_ = now;
+      if (event.at_once) keep_until_ = now;
       return release(now, out);
     case EventKind::invalidate:
       return lose(out);

@@ -49,7 +49,7 @@ struct CommonLease {
 };
 
 enum class EventKind : std::uint8_t {
-  begin,       // start the call; `flag`: other clients are known to wait, so join the queue at once
+  begin,       // start the call; `contended`: other clients are known to wait, so join the queue at once
   adopt,       // instead of `begin`: take over the lease that has `token` and `fencing`. The time of this
                // event is T0
   attempt,     // the reply to the action want_attempt: a new `token`, random bits in `jitter`, and the wall
@@ -58,11 +58,11 @@ enum class EventKind : std::uint8_t {
   reply,       // `node` sent `reply` to a request of `round`
   hand_over,   // `node` handed its key to `token`. `round` is the latest heartbeat that the node had received
                // (a heartbeat renews our queue entry). `reply` is a grant, but may be marked as not counted
-  subscribed,  // `node` can send us hand-over messages from now on; without `flag`: no longer
+  subscribed,  // `node` can send us hand-over messages from now on; without `subscribed`: no longer
   wake,        // time has passed; does no harm if it comes too early
   cancel,      // end the wait; has no effect on a lease that is held
   extend,      // the caller wants to extend the lease to `ttl`
-  release,     // end the lease; `flag`: ignore min_hold
+  release,     // end the lease; `at_once`: ignore min_hold
   invalidate,  // the votes and the lease are void: our clock stood still, or the only node freed the lock
   precede      // an earlier call of this process waits until this one ends. So wait at the earlier position,
                // `arrival`
@@ -80,7 +80,9 @@ struct Event {
   Fencing fencing = kNoFencing;
   NodeSet nodes{};
   Arrival arrival = kNoArrival;
-  bool flag = false;
+  bool contended = false;
+  bool subscribed = false;
+  bool at_once = false;
 };
 
 }  // namespace redlock::core

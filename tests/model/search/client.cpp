@@ -32,7 +32,7 @@ void Model::begin_call(State& state, int client) const {
   setup.watchdog = client < bounds_.watchdogs;
   if (reads(client)) setup.sharing = core::Sharing::readers;
   caller.session = core::Session(setup);
-  step_session(state, client, {.kind = EventKind::begin, .flag = queues});
+  step_session(state, client, {.kind = EventKind::begin, .contended = queues});
 }
 
 // When the simplified client C calls, its requests reach some nodes at once, and never reach the others.

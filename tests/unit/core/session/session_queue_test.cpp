@@ -100,7 +100,7 @@ TEST(SessionQueue, APatientCallKeepsItsPlaceWhileOthersHoldTheLock) {
 
 TEST(SessionQueue, QueuesAtOnceIfOthersAreKnownToWait) {
   QueueDriver driver(setup());
-  driver.step({.kind = EventKind::begin, .flag = true});
+  driver.step({.kind = EventKind::begin, .contended = true});
   EXPECT_EQ(driver.attempt(), (Lines{"send {0,1,2} round=1 enter token=1 ttl=4000ms heartbeat=1"}));
   driver.reply(0, test::granted());
   EXPECT_EQ(driver.reply(2, test::granted()).front().substr(0, 7), "granted");
@@ -113,7 +113,7 @@ TEST(SessionQueue, ASingleTryMakesAnAttemptFirst) {  // L2
   Session::Setup once = setup();
   once.once = true;
   QueueDriver driver(once);
-  driver.step({.kind = EventKind::begin, .flag = true});
+  driver.step({.kind = EventKind::begin, .contended = true});
   driver.attempt();
   EXPECT_EQ(driver.session.phase(), Phase::attempting);
 }
@@ -340,7 +340,7 @@ TEST(SessionQueue, AsksANodeAgainOnceItsSubscriptionWorks) {
   QueueDriver driver(setup());
   driver.subscribed.remove(node_at(1));
   driver.refused();
-  const Event up{.kind = EventKind::subscribed, .node = node_at(1), .flag = true};
+  const Event up{.kind = EventKind::subscribed, .node = node_at(1), .subscribed = true};
   EXPECT_EQ(driver.step(up), (Lines{"send {1} round=2 enter token=2 ttl=4000ms heartbeat=2"}));
   EXPECT_EQ(driver.step(up), Lines{});
 }
