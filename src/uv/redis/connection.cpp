@@ -11,7 +11,6 @@ namespace redlock::uv {
 
 using core::Micros;
 using core::Reply;
-using core::ReplyKind;
 
 namespace {
 
@@ -53,12 +52,11 @@ Connection::Connection(HostContext& shared, const NodeUrl& url, Events events, S
       probe_(shared, url, [this] { arm(probe_.deadline()); }),
       handshake_(url, static_cast<bool>(events_.check)),
       pipeline_(shared.encoder, shared.min_node_timeout, locator_.watched(events_.reply),
-                locator_.watched(events_.check), events_.verified) {
+                locator_.watched(events_.check), events_.verified),
+      login_(shared, url_, [this] { renew_login(); }) {
   if (locator_.has_sentinels()) handshake_.want_master();
   if (shared.allows_cluster_members) handshake_.allow_cluster_member();
   if (slot == nullptr) pipeline_.skip_migrations();
-  if (NodeCredentials::are_needed(shared, url))
-    credentials_ = std::make_unique<NodeCredentials>(shared, url, [this] { renew_login(); });
   uv_timer_init(shared_.loop, &timer_);
   timer_.data = this;
   shared_.lifetime->add();
@@ -228,7 +226,7 @@ void Connection::on_bytes(std::string_view bytes) {
       case redis::Decoder::Status::broken:
         return on_protocol_error(decoder_.problem());
       case redis::Decoder::Status::value:
-        if (credentials_ && state_ == State::up) notice_logout(value);
+        if (state_ == State::up) login_.on_reply(value);
         if (state_ == State::handshaking) {
           on_handshake(value);
         } else if (is_unsolicited(value)) {
@@ -279,7 +277,7 @@ void Connection::check_silence(Micros now) {
     case client::Silence::Step::wait:
       break;
     case client::Silence::Step::ask:
-      if (credentials_) probe_.use_login(credentials_->latest());
+      if (login_.provider()) probe_.use_login(login_.provider()->latest());
       probe_.ask(locator_.address(), now + shared_.connect_timeout,
                  silence_.probe_time(shared_.connect_timeout), [this](bool answers) {
                    const Micros then = transport_clock();
@@ -300,17 +298,6 @@ void Connection::on_dead() {
       "or a router has forgotten it";
   stream_->end_by_reset();
   go_down({unknown(Cause::not_connected), what, "connection lost: " + what});
-}
-
-void Connection::on_handshake_failed() {
-  if (retries_login()) return;
-  Reply reply = handshake_.refusal();
-  std::string text = handshake_.complaint();
-  if (credentials_ && reply.cause == Cause::authentication) {
-    text += " (the login is from " + shared_.credentials.options().name + ")";
-    if (credentials_->may_lag()) reply = unknown(Cause::not_connected);
-  }
-  go_down({reply, text, "refused: " + text});
 }
 
 void Connection::on_protocol_error(const std::string& problem) {
@@ -336,7 +323,7 @@ void Connection::go_down(Failure failure) {
   locator_.cancel();
   dialer_.stop();
   probe_.cancel();
-  if (credentials_) credentials_->cancel();
+  if (login_.provider()) login_.provider()->cancel();
   decoder_ = redis::Decoder();
   write_failed_.reset();
   up_event_due_ = false;
@@ -368,7 +355,7 @@ void Connection::close() {
   locator_.cancel();
   dialer_.stop();
   probe_.cancel();
-  credentials_.reset();
+  login_.close();
   pipeline_.clear();
   answers_.clear();
   up_event_due_ = false;

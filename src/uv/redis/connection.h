@@ -30,12 +30,12 @@
 #include "redlock/node_url.h"
 #include "uv/link/failure.h"
 #include "uv/link/host_context.h"
-#include "uv/link/node_credentials.h"
 #include "uv/link/node_log.h"
 #include "uv/link/reconnect.h"
 #include "uv/net/dialer.h"
 #include "uv/net/stream.h"
 #include "uv/redis/handshake.h"
+#include "uv/redis/login.h"
 #include "uv/redis/master_locator.h"
 #include "uv/redis/pipeline.h"
 #include "uv/redis/probe.h"
@@ -117,11 +117,8 @@ class Connection {
   void on_dialed(Dialed dialed);
   bool secure();
   void log_in();
-  void await_credentials();
-  NodeCredentials::Done dial_with_credentials();
-  bool retries_login();
+  void on_credentials(std::optional<Failure> failure);
   void renew_login();
-  void notice_logout(const redis::Value& reply);
   void on_bytes(std::string_view bytes);
   void on_handshake(const redis::Value& value);
   void on_ready();
@@ -153,8 +150,7 @@ class Connection {
   redis::Decoder decoder_;
   redis::Value value_;  // the current reply in the handshake
   StreamPtr stream_;
-  std::unique_ptr<NodeCredentials> credentials_;  // null unless a provider gives them
-  Login login_;                                   // the credentials that were last sent
+  Authenticator login_;
 
   uv_timer_t timer_{};
   std::optional<core::Micros> armed_for_;

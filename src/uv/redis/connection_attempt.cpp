@@ -3,19 +3,28 @@
 
 #include "uv/loop/clocks.h"
 #include "uv/redis/connection.h"
-#include "uv/redis/login.h"
 #include "uv/redis/slot.h"
 
 namespace redlock::uv {
-
-using core::ReplyKind;
 
 void Connection::attempt() {
   state_ = State::locating;
   locator_.locate([this](std::optional<Failure> failure) {
     if (failure) return go_down(std::move(*failure));
-    credentials_ ? await_credentials() : dial();
+    if (login_.provider() == nullptr) return dial();
+    state_ = State::awaiting_credentials;
+    login_.provider()->get(locator_.address(), std::bind_front(&Connection::on_credentials, this));
   });
+}
+
+std::string Connection::delay() const {
+  if (login_.provider() == nullptr) return {};
+  return slot_ != nullptr && state_ == State::locating ? slot_->survey.delay() : login_.provider()->delay();
+}
+
+void Connection::on_credentials(std::optional<Failure> failure) {
+  if (failure) return go_down(std::move(*failure));
+  dial();
 }
 
 void Connection::dial() {
@@ -57,12 +66,8 @@ bool Connection::secure() {
 }
 
 void Connection::log_in() {
-  if (credentials_) login_ = credentials_->latest();
-  auto hello = begin_login(shared_, url_, login_.get(), handshake_);
-  if (!hello)
-    return go_down({{ReplyKind::failed, Cause::authentication, core::kNoTimeLeft},
-                    hello.error(),
-                    "no password: " + hello.error()});
+  auto hello = login_.begin(handshake_);
+  if (!hello) return go_down(std::move(hello.error()));
   handshake_sent_ = transport_clock();
   hello_sent_ = read_clocks();
   write(*hello);
@@ -79,6 +84,14 @@ void Connection::on_handshake(const redis::Value& value) {
     case Handshake::Step::protocol_error:
       return on_protocol_error("an answer of the wrong kind in the handshake");
   }
+}
+
+void Connection::on_handshake_failed() {
+  if (!login_.retry(handshake_, std::bind_front(&Connection::on_credentials, this)))
+    return go_down(login_.failure_of(handshake_));
+  state_ = State::awaiting_credentials;
+  stream_.reset();
+  decoder_ = redis::Decoder();
 }
 
 void Connection::on_ready() {
@@ -110,9 +123,12 @@ void Connection::on_ready() {
   up_event_due_ = true;
   shared_.iteration_end->request();
   locator_.connected();
-  if (!credentials_) return;
-  credentials_->accepted(login_);
+  login_.on_accepted();
   renew_login();
+}
+
+void Connection::renew_login() {
+  if (state_ == State::up) login_.renew(pipeline_, reconnect_.patience(shared_.connect_timeout));
 }
 
 }  // namespace redlock::uv

@@ -27,6 +27,12 @@ bool is_unknown_command(std::string text) {
          text.find("not supported") != std::string::npos || text.find("disabled") != std::string::npos;
 }
 
+// ElastiCache answers AUTH with one of these errors while IAM is throttled or down, and expects a retry.
+bool is_temporary_login_error(std::string_view text) {
+  return text.find("service is not available") != std::string_view::npos ||
+         text.find("Exceeded limit of IAM Authentication requests") != std::string_view::npos;
+}
+
 bool fits(redis::Value::Type type, redis::Value::Type wanted) {
   return type == wanted || type == redis::Value::Type::error;
 }
@@ -153,9 +159,9 @@ Handshake::Step Handshake::refuse(std::string why) {
 Handshake::Step Handshake::on_error(Command command, std::string_view text) {
   if (command == Command::script && text.starts_with("NOSCRIPT")) return Step::more;
   Cause cause = redis::cause_of_error(text);
-  // Any error in reply to AUTH means that the login failed, even if its text does not say so. Examples are
-  // "AUTH called without any password configured" and "unknown command".
-  if (command == Command::auth && cause == Cause::other) cause = Cause::authentication;
+  // Unless it is temporary, any error in reply to AUTH means that the login is wrong, even "unknown command".
+  if (command == Command::auth && cause == Cause::other && !is_temporary_login_error(text))
+    cause = Cause::authentication;
   if (complaint_.empty()) {
     cause_ = cause;
     complaint_ = without_secrets(text);

@@ -1,13 +1,16 @@
-// Begins the handshake on a new connection to a node. If the node's URL has no password, the handshake uses
-// the credentials from the provider, or the password from the file that the options name.
+// Logs in to a Redis node. If its URL has no password, the credentials come from the provider or the password file.
 #pragma once
 
+#include <functional>
+#include <memory>
 #include <string>
 
 #include "redlock/node_url.h"
 #include "redlock/result.h"
 #include "uv/link/host_context.h"
+#include "uv/link/node_credentials.h"
 #include "uv/redis/handshake.h"
+#include "uv/redis/pipeline.h"
 
 namespace redlock::uv {
 
@@ -15,5 +18,30 @@ namespace redlock::uv {
 // may change. The error says why the file could not be read. `provided` is null if there is no provider.
 expected<std::string, std::string> begin_login(const HostContext& shared, const NodeUrl& url,
                                                const Credentials* provided, Handshake& handshake);
+
+// The login of one connection, across reconnects and renewed credentials.
+class Authenticator {
+ public:
+  // `url` must outlive this object. `renewed` is called when the provider has new credentials.
+  Authenticator(HostContext& shared, const NodeUrl& url, std::function<void()> renewed);
+
+  // Null unless a provider gives the credentials.
+  [[nodiscard]] NodeCredentials* provider() const { return provider_.get(); }
+  expected<std::string, Failure> begin(Handshake& handshake);
+  // After a refused handshake: returns true if other credentials may help, and calls `done` once they are known.
+  [[nodiscard]] bool retry(const Handshake& handshake, NodeCredentials::Done done);
+  [[nodiscard]] Failure failure_of(const Handshake& handshake) const;
+  void on_accepted();
+  // Logs in again on the open connection if the credentials have changed.
+  void renew(Pipeline& pipeline, core::Micros timeout);
+  void on_reply(const redis::Value& reply);
+  void close() { provider_.reset(); }
+
+ private:
+  HostContext& shared_;
+  const NodeUrl& url_;
+  std::unique_ptr<NodeCredentials> provider_;
+  Login sent_;
+};
 
 }  // namespace redlock::uv
