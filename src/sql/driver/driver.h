@@ -165,7 +165,7 @@ struct Dialect {
   Statement prolong;  // $1 token, $2 life in ms
   Statement forget;   // $1 token
   Statement notes;    // $1 token; returns the text of the note unless it has expired
-  Statement clean;    // only in version 1: deletes some rows and notes that nobody has used for a day
+  Statement unused;   // keeps the layout of released drivers
   // $1 key, $2 how many. Returns the next keys after $1, in order, of locks that somebody holds or waits for.
   Statement list;
   Statement about;  // returns the product, such as PostgreSQL, and its version
@@ -183,7 +183,7 @@ struct Dialect {
   // the long locks that agents renew.
   Statement overdue;
 
-  // ---- since version 2. New members come last, since older drivers have the others at these places.
+  // ---- maintenance and renewal
   Statement bare_facts;  // returns facts without needing the tables; mark and settles are NULL
   Cleaning old_rows;
   Cleaning old_notes;  // empty if the notes are among the rows
@@ -191,15 +191,16 @@ struct Dialect {
   // still has the first four, and gives it the next version. Leaves `more` as it is, so waiters cannot make it fail.
   Statement renew;
 
-  // ---- since version 3
+  // ---- since version 3. New members come last, to keep the layout of released drivers.
   // $1, $2 names of notes, $3 how many. Reads the index of long locks: the live notes between these names, whose texts
   // are a token, a version of 40 digits, and a key in hexadecimal digits. Returns each note's text and TTL, and the
   // owner and TTL of its lock.
   Statement index;
 };
 
+// Released drivers, which are linked statically into programs, rely on the next two conventions.
 inline constexpr char kObjection = '!';
-// Since version 2: if the URL has this parameter, the connection only reads. It creates no file, and changes none.
+// If this is the URL's last parameter, the connection only reads. It creates no file, and changes none.
 inline constexpr std::string_view kOnlyLooks = "redlock_only_looks";
 
 // The statements for locks that belong to a connection (`?lock=session`). The server frees them when the
@@ -214,6 +215,7 @@ struct SessionDialect {
 };
 
 struct Driver {
+  static constexpr int kMinVersion = 2;  // programs built with 0.3.0 contain drivers of this version
   static constexpr int kVersion = 3;
   int version = kVersion;
   NodeUrl::Transport transport{};
@@ -224,7 +226,7 @@ struct Driver {
 };
 
 // Makes the driver known to the library. A component calls this when the program starts. Ignores a driver of
-// a later version: a URL of its kind is then refused.
+// an unsupported version: a URL of its kind is then refused.
 REDLOCK_API void add_driver(const Driver& driver);
 // Returns null if the program was not linked with this driver.
 const Driver* find_driver(NodeUrl::Transport transport);

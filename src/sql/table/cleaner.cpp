@@ -67,8 +67,7 @@ void Cleaner::next_page() {
     if (swept != Swept::page) debt_.forgive();
     next_page();
   };
-  if (driver_.version >= 2) return sweep(*connection_, *driver_.dialect, debt_.take_page(), done);
-  connection_->execute(driver_.dialect->clean, {}, [done](const Outcome&) { done(Swept::all); });
+  sweep(*connection_, *driver_.dialect, debt_.take_page(), done);
 }
 
 void Cleaner::end() {

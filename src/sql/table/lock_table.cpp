@@ -58,11 +58,10 @@ bool only_extends(const record::LockRecord& before, const record::LockRecord& af
 // One request, from the first statement to the answer.
 class Call : public std::enable_shared_from_this<Call> {
  public:
-  Call(Connection& connection, const Dialect& dialect, bool can_renew, const core::Request& request,
-       std::string key, LockTable::Done done)
+  Call(Connection& connection, const Dialect& dialect, const core::Request& request, std::string key,
+       LockTable::Done done)
       : connection_(connection),
         dialect_(dialect),
-        can_renew_(can_renew),
         request_(request),
         key_(std::move(key)),
         done_(std::move(done)) {}
@@ -140,7 +139,7 @@ class Call : public std::enable_shared_from_this<Call> {
     if (row->record == before || write_can_wait(request_, before, row->record, now)) return done_(answer_);
     only_waits_ = std::holds_alternative<core::EnterRequest>(request_) &&
                   answer_.reply.kind == ReplyKind::held && row->record.key == before.key;
-    if (can_renew_ && only_extends(before, row->record)) return renew(before, row->record);
+    if (only_extends(before, row->record)) return renew(before, row->record);
     write(*row, messages.json());
   }
 
@@ -179,7 +178,6 @@ class Call : public std::enable_shared_from_this<Call> {
 
   Connection& connection_;
   const Dialect& dialect_;
-  const bool can_renew_;
   const core::Request request_;
   const std::string key_;
   const LockTable::Done done_;
@@ -214,7 +212,7 @@ void LockTable::execute(Connection& connection, const core::Request& request, co
       done({{ReplyKind::failed, Cause::other}, "this database driver is too old to list long locks"});
     });
   if (value != nullptr) return execute_value(connection, dialect_, *value, key, std::move(done));
-  std::make_shared<Call>(connection, dialect_, can_renew_, request, key, std::move(done))->begin();
+  std::make_shared<Call>(connection, dialect_, request, key, std::move(done))->begin();
 }
 
 void LockTable::read_hand_over(Connection& connection, const std::string& key,

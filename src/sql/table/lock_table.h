@@ -23,8 +23,7 @@ class LockTable {
  public:
   using Done = Answered;
 
-  explicit LockTable(const Driver& driver)
-      : dialect_(*driver.dialect), can_renew_(driver.version >= 2), has_index_(driver.version >= 3) {}
+  explicit LockTable(const Driver& driver) : dialect_(*driver.dialect), has_index_(driver.version >= 3) {}
 
   // Calls `done` exactly once, never from inside the call. The connection must last until then.
   void execute(Connection& connection, const core::Request& request, const std::string& key, Done done);
@@ -36,7 +35,6 @@ class LockTable {
 
  private:
   const Dialect& dialect_;
-  bool can_renew_;
   bool has_index_;
 };
 

@@ -34,8 +34,8 @@ std::string queue_of_one() {
 class ContestedRow final : public Connection {
  public:
   // Returns how many writes the request has tried.
-  int writes_of(const core::Request& request, int driver_version = Driver::kVersion) {
-    LockTable table(Driver{.version = driver_version, .dialect = &dialect_});
+  int writes_of(const core::Request& request) {
+    LockTable table(Driver{.dialect = &dialect_});
     bool is_answered = false;
     table.execute(*this, request, "lock:a", [&](const Answer& /*answer*/) { is_answered = true; });
     for (; !statements_.empty(); statements_.pop_front())
@@ -100,17 +100,12 @@ TEST(LockTable, ShorteningNeedsTheLatestVersion) {
   EXPECT_EQ(row.writes_of(core::KeepRequest{.token = kRowOwner, .life = core::Millis{100}}), 4);
 }
 
-TEST(LockTable, DriverOfVersionOneLacksTheRenewal) {
-  ContestedRow row;
-  EXPECT_EQ(row.writes_of(core::ExtendRequest{.token = kRowOwner, .ttl = core::Millis{3000}}, 1), 4);
-}
-
 // Otherwise such a driver would, for instance, release a lock that it is asked to extend.
-TEST(Dialect, HasTheStatementsWhereADriverOfVersionOneHasThem) {
+TEST(Dialect, HasTheStatementsWhereAReleasedDriverHasThem) {
   const Dialect d;
-  const std::array in_order{&d.facts,   &d.read,   &d.insert, &d.write, &d.acquire, &d.extend,
-                            &d.release, &d.remark, &d.settle, &d.ready, &d.settled, &d.note,
-                            &d.prolong, &d.forget, &d.notes,  &d.clean, &d.list,    &d.about};
+  const std::array in_order{&d.facts,   &d.read,   &d.insert, &d.write,  &d.acquire, &d.extend,
+                            &d.release, &d.remark, &d.settle, &d.ready,  &d.settled, &d.note,
+                            &d.prolong, &d.forget, &d.notes,  &d.unused, &d.list,    &d.about};
   std::uintptr_t place = std::bit_cast<std::uintptr_t>(&d) + sizeof(decltype(d.create));
   for (const Statement* statement : in_order) {
     EXPECT_EQ(std::bit_cast<std::uintptr_t>(statement), place);
