@@ -154,9 +154,9 @@ struct NodeStatus {
   std::optional<std::chrono::seconds> uptime;           // not set for a database
   std::optional<std::size_t> locks;                     // number of keys with ClientOptions::prefix
   bool more_locks = false;                              // counting stopped early, so there may be more locks
-  Cause cause = Cause::none;                            // only for refused and unreachable
-  std::string text;     // the server's message, or for mismatched: which settings differ
-  std::string product;  // "redis", "valkey", "dragonfly", "postgresql", "mariadb", "sqlite", ...
+  Cause cause = Cause::none;  // for refused and unreachable; not_listed for a mismatched outsider
+  std::string text;           // the server's message, or for mismatched: which settings differ
+  std::string product;        // "redis", "valkey", "dragonfly", "postgresql", "mariadb", "sqlite", ...
 };
 
 // The state of all nodes, and whether clients can get locks.

@@ -168,10 +168,9 @@ void Connection::write() {
     if (pending.reply->is_push()) --pushes_;
     if (!pending.reply->is_push())
       journal_.on_answer(*pending.reply, pending.is_quiet, Journal::Clock::now());
-    std::string& text = pending.reply->text;
-    if (says_unavailable_ && pending.reply->is_error() &&
-        (text.starts_with("ERR") || text.starts_with("NOQUORUM")))
-      text.insert(0, "UNAVAILABLE ");
+    if (says_unavailable_ && (pending.reply->is_error(keeper::WireError::generic) ||
+                              pending.reply->is_error(keeper::WireError::no_quorum)))
+      pending.reply->text.insert(0, "UNAVAILABLE ");
     append(output_, *pending.reply, pending.protocol);
     unread_ -= pending.cost;
   }

@@ -15,9 +15,11 @@
 #include "cli/output/commands.h"
 #include "cli/output/log.h"
 #include "cli/parse/command_line.h"
+#include "cli/settings/option_names.h"
 #include "cli/settings/secrets.h"
 #include "cli/system/standard_error.h"
 #include "options/text/prefix.h"
+#include "options/text/setting_name.h"
 #include "process/descriptors.h"
 #include "process/thread.h"
 #include "redlock/name.h"
@@ -130,6 +132,7 @@ int main(int argc, char** argv) {
   try {
     redlock::process::occupy_standard_descriptors();
     std::set_terminate(on_terminate);
+    redlock::options::program_setting_name = option_for;
     const std::vector<std::string> words(argv + std::min(argc, 1), argv + argc);
     scrub_arguments(argc, argv);
     code = start(words, output);

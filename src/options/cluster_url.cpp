@@ -49,18 +49,4 @@ Fault parse_cluster_url(std::string_view text, NodeUrl& url) {
   return std::nullopt;
 }
 
-void check_slots(const ClientOptions& options, std::vector<std::string>& faults) {
-  const bool has_slots = std::ranges::any_of(options.nodes, [](const std::string& node) {
-    const auto url = parse_node_url(node);
-    return url && url->transport == NodeUrl::Transport::cluster;
-  });
-  if (!has_slots) return;
-  if (!options.guard.enabled)
-    faults.emplace_back(
-        "the guard is off, and a cluster needs it: each failover and each moved slot could lose a lock");
-  if (options.guard.grace < core::kLeastSlotGrace)
-    faults.push_back("guard.grace is " + format_duration(options.guard.grace) + "; a cluster needs " +
-                     format_duration(core::kLeastSlotGrace) + ", since a former master may vote for so long");
-}
-
 }  // namespace redlock::options

@@ -13,7 +13,7 @@
 #include "core/guard/guard_facts.h"
 #include "core/messages/request.h"
 #include "core/vote/validity.h"
-#include "options/cluster_url.h"
+#include "options/check.h"
 #include "options/database_parameters.h"
 #include "options/password_file.h"
 #include "options/redis_parameters.h"
@@ -26,7 +26,9 @@
 namespace redlock {
 namespace {
 
+using options::SettingNames;
 using std::chrono::milliseconds;
+using Urls = std::vector<NodeUrl>;
 
 // The upper limit of every duration, the same as in parse_duration(). It is so low that sums of durations
 // cannot overflow.
@@ -109,11 +111,12 @@ void check_parameters(const NodeUrl& url, const std::string& place, std::vector<
   }
 }
 
-void check_nodes(const ClientOptions& options, std::vector<std::string>& faults) {
+Urls check_nodes(const ClientOptions& options, const SettingNames& name, std::vector<std::string>& faults) {
   if (options.nodes.empty()) faults.emplace_back("there are no nodes; usual are 5, or 3");
   if (options.nodes.size() > static_cast<std::size_t>(core::kMaxNodes))
     faults.push_back("there are " + std::to_string(options.nodes.size()) + " nodes; the most is " +
                      std::to_string(core::kMaxNodes));
+  Urls urls;
   std::size_t files = 0;
   bool session_locks = false;
   std::vector<std::vector<std::string>> seen;  // one entry per node; empty if its URL is invalid
@@ -127,7 +130,7 @@ void check_nodes(const ClientOptions& options, std::vector<std::string>& faults)
     }
     if (url->is_database())
       check_parameters(*url, place, faults);
-    else if (const auto fault = options::tls_mismatch(*url, options.tls))
+    else if (const auto fault = options::tls_mismatch(*url, options.tls, name))
       faults.push_back(place + *fault);
     if (url->transport == NodeUrl::Transport::sqlite) ++files;
     session_locks = session_locks || url->session_locks;
@@ -145,9 +148,11 @@ void check_nodes(const ClientOptions& options, std::vector<std::string>& faults)
                        std::to_string(duplicate - seen.begin() + 1) + "; each vote must come from another " +
                        kind);
     seen.back() = std::move(names);
+    urls.push_back(*url);
   }
   check_files(files, options.nodes.size(), faults);
   check_session_locks(session_locks, options.nodes.size(), faults);
+  return urls;
 }
 
 // By default, libpq uses TLS only if the server offers it. With tls.ca_file, TLS is required, unless the
@@ -158,21 +163,12 @@ bool uses_tls(const NodeUrl& url, const TlsOptions& tls) {
   return !tls.ca_file.empty() && parameters && !parameters->chooses_tls;
 }
 
-// Counts the nodes that use TLS. Ignores invalid URLs, which check_nodes() reports.
-std::size_t nodes_with_tls(const ClientOptions& options) {
+std::size_t nodes_with_tls(const Urls& urls, const TlsOptions& tls) {
   return static_cast<std::size_t>(
-      std::count_if(options.nodes.begin(), options.nodes.end(), [&](const auto& node) {
-        const auto url = parse_node_url(node);
-        return url && uses_tls(*url, options.tls);
-      }));
+      std::ranges::count_if(urls, [&](const NodeUrl& url) { return uses_tls(url, tls); }));
 }
 
-bool is_database(const std::string& node) {
-  const auto url = parse_node_url(node);
-  return url && url->is_database();
-}
-
-void check_login(const ClientOptions& options, std::vector<std::string>& faults) {
+void check_login(const ClientOptions& options, const SettingNames& name, std::vector<std::string>& faults) {
   if (options.user && !options.password && !options.password_file && !options.credentials)
     faults.emplace_back("user is set and password is not");
   if (options.password && options.password_file)
@@ -180,49 +176,66 @@ void check_login(const ClientOptions& options, std::vector<std::string>& faults)
   if (options.credentials) {
     if (options.password || options.password_file)
       faults.emplace_back("credentials and a password are both set; take one of them");
-    check_length("credentials.timeout", options.credentials.options().timeout, milliseconds{1}, faults);
-    check_length("credentials.refresh", options.credentials.options().refresh, milliseconds{250}, faults);
+    check_length(name("credentials.timeout"), options.credentials.options().timeout, milliseconds{1}, faults);
+    check_length(name("credentials.refresh"), options.credentials.options().refresh, milliseconds{250},
+                 faults);
   }
   if (!options.password_file) return;
   if (const auto password = options::read_password_file(*options.password_file); !password)
-    faults.push_back("password_file: " + password.error());
+    faults.push_back(name("password_file") + ": " + password.error());
 }
 
-void check_tls(const ClientOptions& options, std::vector<std::string>& faults) {
+void check_tls(const ClientOptions& options, const Urls& urls, const SettingNames& name,
+               std::vector<std::string>& faults) {
   const TlsOptions& tls = options.tls;
   const bool is_set = !tls.ca_file.empty() || !tls.certificate_file.empty() || !tls.key_file.empty() ||
                       !tls.server_name.empty() || !tls.verify;
   // Whoever sets TLS options expects encrypted connections, so it is an error if no node uses TLS.
-  if (is_set && nodes_with_tls(options) == 0 && !options.nodes.empty())
+  if (is_set && nodes_with_tls(urls, options.tls) == 0 && !options.nodes.empty())
     faults.emplace_back(
         "tls is configured and no node uses it; write rediss:// for the nodes that speak TLS, or "
         "?sslmode=verify-full for a database");
   if (tls.certificate_file.empty() != tls.key_file.empty())
-    faults.push_back(tls.key_file.empty() ? "tls.certificate_file is set and tls.key_file is not"
-                                          : "tls.key_file is set and tls.certificate_file is not");
+    faults.push_back(tls.key_file.empty()
+                         ? name("tls.certificate_file") + " is set and " + name("tls.key_file") + " is not"
+                         : name("tls.key_file") + " is set and " + name("tls.certificate_file") + " is not");
   if (!tls.ca_file.empty() && !tls.verify)
-    faults.emplace_back("tls.ca_file is set and tls.verify is false; take one of them");
+    faults.emplace_back(name("tls.ca_file") + " is set and " + options::no_verify_text(name) +
+                        "; take one of them");
   const auto bad = [](char c) { return c <= ' ' || c > '~'; };
   if (tls.server_name.size() > 253 || std::any_of(tls.server_name.begin(), tls.server_name.end(), bad))
-    faults.emplace_back("tls.server_name is no name that a certificate can have");
-  const std::pair<const char*, const std::string&> files[] = {{"tls.ca_file", tls.ca_file},
-                                                              {"tls.certificate_file", tls.certificate_file},
-                                                              {"tls.key_file", tls.key_file}};
+    faults.emplace_back(name("tls.server_name") + " is no name that a certificate can have");
+  const std::pair<std::string, const std::string&> files[] = {
+      {name("tls.ca_file"), tls.ca_file},
+      {name("tls.certificate_file"), tls.certificate_file},
+      {name("tls.key_file"), tls.key_file}};
   for (const auto& [what, path] : files) {
     if (path.empty()) continue;
-    if (auto fault = options::file_fault(path)) faults.push_back(std::string(what) + ": " + *fault);
+    if (auto fault = options::file_fault(path)) faults.push_back(what + ": " + *fault);
   }
 }
 
-void check_guard(const ClientOptions& options, std::vector<std::string>& faults) {
+void check_guard(const ClientOptions& options, const SettingNames& name, std::vector<std::string>& faults) {
   if (!core::Deployment::fits(options.guard.deployment))
-    faults.push_back("guard.deployment is \"" + printable(options.guard.deployment) + "\"; it is 1 to " +
-                     std::to_string(core::Deployment::kMostChars) +
+    faults.push_back(name("guard.deployment") + " is \"" + printable(options.guard.deployment) +
+                     "\"; it is 1 to " + std::to_string(core::Deployment::kMostChars) +
                      " letters, digits, dots, dashes or underscores");
-  check_length("guard.grace", options.guard.grace, milliseconds{0}, faults);
+  check_length(name("guard.grace"), options.guard.grace, milliseconds{0}, faults);
   if (options.prefix.starts_with(core::kOwnKeys))
-    faults.push_back("prefix begins with " + std::string(core::kOwnKeys) +
+    faults.push_back(name("prefix") + " begins with " + std::string(core::kOwnKeys) +
                      ", where the guard keeps its own keys; take another");
+}
+
+void check_slots(const ClientOptions& options, const Urls& urls, const SettingNames& name,
+                 std::vector<std::string>& faults) {
+  if (std::ranges::count(urls, NodeUrl::Transport::cluster, &NodeUrl::transport) == 0) return;
+  if (!options.guard.enabled)
+    faults.emplace_back(
+        "the guard is off, and a cluster needs it: each failover and each moved slot could lose a lock");
+  if (options.guard.grace < core::kLeastSlotGrace)
+    faults.push_back(name("guard.grace") + " is " + format_duration(options.guard.grace) +
+                     "; a cluster needs " + format_duration(core::kLeastSlotGrace) +
+                     ", since a former master may vote for so long");
 }
 
 // Texts for people. The nodes store one for each lock, so they must not be long.
@@ -234,20 +247,32 @@ void check_text(const char* name, const ShortText& text, std::vector<std::string
 
 }  // namespace
 
-std::optional<Error> validate(const ClientOptions& options) {
+Urls options::valid_urls(const std::vector<std::string>& nodes) {
+  Urls urls;
+  for (const std::string& node : nodes)
+    if (auto url = parse_node_url(node)) urls.push_back(std::move(*url));
+  return urls;
+}
+
+options::Checked options::check(const ClientOptions& options, const SettingNames& name) {
   std::vector<std::string> faults;
-  check_nodes(options, faults);
-  check_login(options, faults);
-  check_tls(options, faults);
-  check_guard(options, faults);
-  options::check_slots(options, faults);
-  check_length("max_ttl", options.max_ttl, milliseconds{1}, faults);
-  check_length("connect_timeout", options.connect_timeout, milliseconds{1}, faults);
-  check_length("min_node_timeout", options.min_node_timeout, milliseconds{1}, faults);
+  Urls urls = check_nodes(options, name, faults);
+  const bool has_bad_nodes = !faults.empty();
+  check_login(options, name, faults);
+  check_tls(options, urls, name, faults);
+  check_guard(options, name, faults);
+  check_slots(options, urls, name, faults);
+  check_length(name("max_ttl"), options.max_ttl, milliseconds{1}, faults);
+  check_length(name("connect_timeout"), options.connect_timeout, milliseconds{1}, faults);
+  check_length(name("min_node_timeout"), options.min_node_timeout, milliseconds{1}, faults);
   if (options.max_waiters_per_name == 0)
     faults.emplace_back("max_waiters_per_name is 0; the least is 1, the one who asks the nodes");
   if (options.max_pending_calls == 0) faults.emplace_back("max_pending_calls is 0; no call could be made");
-  return as_error(faults);
+  return {as_error(faults), has_bad_nodes, std::move(urls)};
+}
+
+std::optional<Error> validate(const ClientOptions& options) {
+  return options::check(options).error;
 }
 
 std::optional<Error> validate(const AcquireOptions& options, const ClientOptions& client) {
@@ -261,8 +286,8 @@ std::optional<Error> validate(const AcquireOptions& options, const ClientOptions
   check_length("ttl", options.ttl, kLeastTtl, faults);
   const bool ttl_is_sane = faults.empty();
   if (options.ttl > client.max_ttl)
-    faults.push_back("ttl is " + format_duration(options.ttl) + "; max_ttl is " +
-                     format_duration(client.max_ttl));
+    faults.push_back("ttl is " + format_duration(options.ttl) + "; " + options::setting_name("max_ttl") +
+                     " is " + format_duration(client.max_ttl));
   if (options.wait) check_length("wait", *options.wait, milliseconds{0}, faults);
   if (options.min_validity < milliseconds{0})
     faults.emplace_back("min_validity is negative; 0 takes any lease that is still valid");
@@ -286,8 +311,9 @@ std::optional<Error> validate(const AcquireOptions& options, const ClientOptions
   // If a lock is released before min_hold is over, the nodes keep its key until then. A node that restarted
   // and forgot the key votes again after max_ttl. So min_hold must not be longer than max_ttl.
   if (options.min_hold > client.max_ttl)
-    faults.push_back("min_hold is " + format_duration(options.min_hold) + "; max_ttl is " +
-                     format_duration(client.max_ttl) + "; to keep the lock longer, release it later");
+    faults.push_back("min_hold is " + format_duration(options.min_hold) + "; " +
+                     options::setting_name("max_ttl") + " is " + format_duration(client.max_ttl) +
+                     "; to keep the lock longer, release it later");
   if (options.max_hold && options.min_hold > std::max(*options.max_hold, milliseconds{0}))
     faults.push_back("min_hold is " + format_duration(options.min_hold) + "; max_hold ends the lease after " +
                      format_duration(*options.max_hold));
@@ -301,8 +327,9 @@ std::vector<std::string> warnings(const ClientOptions& options) {
   std::vector<std::string> lines;
   if (auto line = options::prefix_warning(options.prefix)) lines.push_back(std::move(*line));
   const auto n = options.nodes.size();
+  const Urls urls = options::valid_urls(options.nodes);
   // A single database is usual: the work under the lock needs it anyway, and it keeps what it has confirmed.
-  if (n == 1 && !is_database(options.nodes[0]))
+  if (n == 1 && std::ranges::none_of(urls, &NodeUrl::is_database))
     lines.emplace_back(
         "a single node: while it is down no lock can be had, and if it forgets, locks are lost");
   if (n == 2)
@@ -312,12 +339,13 @@ std::vector<std::string> warnings(const ClientOptions& options) {
   if (n > 2 && n % 2 == 0)
     lines.push_back(std::to_string(n) + " nodes bear the loss of " + std::to_string((n - 1) / 2) + ", as " +
                     std::to_string(n - 1) + " do, and one more can fail; take an odd number");
-  const auto with_tls = nodes_with_tls(options);
+  const auto with_tls = nodes_with_tls(urls, options.tls);
   if (with_tls > 0 && with_tls < n)
     lines.push_back(std::to_string(n - with_tls) + " of " + std::to_string(n) +
                     " nodes are asked without TLS; whoever listens there learns every token");
   if (with_tls > 0 && !options.tls.verify)
-    lines.emplace_back("tls.verify is off: anybody on the way can pass for a node and read the password");
+    lines.emplace_back(options::no_verify_text(options::setting_name, " is off") +
+                       ": anybody on the way can pass for a node and read the password");
   return lines;
 }
 

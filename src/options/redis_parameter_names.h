@@ -30,8 +30,9 @@ enum class Meaning : std::uint8_t {
 
 struct KnownParameter {
   Meaning meaning;
-  std::string_view names;     // as plain_name() returns them, with blanks between them
-  std::string_view advice{};  // if it is refused: the text that follows its name
+  std::string_view names;      // as plain_name() returns them, with blanks between them
+  std::string_view advice{};   // if it is refused: the text that follows its name
+  std::string_view setting{};  // the field whose name ends the advice
 };
 
 inline constexpr KnownParameter kKnownParameters[] = {
@@ -88,9 +89,9 @@ inline constexpr KnownParameter kKnownParameters[] = {
      "redis+sentinel://host1,host2/mymaster"},
     {Meaning::refused, "host port path", "is not read; host and port stand at the start"},
     {Meaning::refused, "sslcapath sslcadata ssl[capath] ssl[allowselfsigned]",
-     "is not supported; name a file with the authority's certificate in tls.ca_file"},
-    {Meaning::refused, "sslpassword ssl[passphrase]",
-     "is not supported; name a key without a passphrase in tls.key_file"},
+     "is not supported; name a file with the authority's certificate in ", "tls.ca_file"},
+    {Meaning::refused, "sslpassword ssl[passphrase]", "is not supported; name a key without a passphrase in ",
+     "tls.key_file"},
     {Meaning::refused, "sslciphers ssl[ciphers] sslminversion",
      "is not supported; the client speaks TLS 1.2 or later, so restrict ciphers and versions on the server"},
 };

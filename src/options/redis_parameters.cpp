@@ -71,7 +71,8 @@ class RedisReader {
   Fault take(const KnownParameter& known, std::string_view name, const std::string& value) {
     const Meaning meaning = known.meaning;
     if (meaning == Meaning::no_effect) return std::nullopt;
-    if (meaning == Meaning::refused) return std::string(known.advice);
+    if (meaning == Meaning::refused)
+      return std::string(known.advice) + (known.setting.empty() ? "" : setting_name(known.setting));
     if (meaning == Meaning::refused_if_on)
       return value.empty() || has_word("false 0 no off none", lower(value)) ? Fault()
                                                                             : std::string(known.advice);
@@ -307,25 +308,26 @@ bool contains_parameter(std::string_view text) {
   return false;
 }
 
-Fault tls_mismatch(const NodeUrl& url, const TlsOptions& tls) {
-  const auto differs = [](const std::string& name, const char* setting) {
-    return "its parameter " + name + " counts only if " + setting +
+Fault tls_mismatch(const NodeUrl& url, const TlsOptions& tls, const SettingNames& setting) {
+  const auto differs = [](const std::string& name, const std::string& option) {
+    return "its parameter " + name + " counts only if " + option +
            " says the same, since that holds for all nodes";
   };
   for (const auto& [name, value] : url.parameters) {
     if (name == kCheckCertificate && value == "none" && tls.verify)
       return "a parameter such as ssl_cert_reqs=none or skip_verify turns off the check of its certificate; "
-             "that "
-             "counts only if tls.verify is false. Safer: leave it out, and name the authority in tls.ca_file";
+             "that counts only if " +
+             no_verify_text(setting) + ". Safer: leave it out, and name the authority in " +
+             setting("tls.ca_file");
     if (name == kCheckCertificate && value != "none" && !tls.verify)
-      return "a parameter such as ssl_cert_reqs asks for the check of its certificate, and tls.verify is "
-             "false";
+      return "a parameter such as ssl_cert_reqs asks for the check of its certificate, and " +
+             no_verify_text(setting);
     if (name == kServerName && lower(value) != lower(tls.server_name.empty() ? url.host : tls.server_name))
-      return differs(name, "tls.server_name");
-    if (name == kCaFile && value != tls.ca_file) return differs(name, "tls.ca_file");
+      return differs(name, setting("tls.server_name"));
+    if (name == kCaFile && value != tls.ca_file) return differs(name, setting("tls.ca_file"));
     if (name == kCertificateFile && value != tls.certificate_file)
-      return differs(name, "tls.certificate_file");
-    if (name == kKeyFile && value != tls.key_file) return differs(name, "tls.key_file");
+      return differs(name, setting("tls.certificate_file"));
+    if (name == kKeyFile && value != tls.key_file) return differs(name, setting("tls.key_file"));
   }
   return std::nullopt;
 }

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "options/text/setting_name.h"
 #include "options/url_parts.h"
 #include "redlock/node_url.h"
 #include "redlock/options.h"
@@ -39,7 +40,7 @@ bool is_redis_parameter(std::string_view name);
 bool contains_parameter(std::string_view text);
 
 // Returns what is wrong if the URL of a Redis node asks for other TLS settings than `tls`.
-Fault tls_mismatch(const NodeUrl& url, const TlsOptions& tls);
+Fault tls_mismatch(const NodeUrl& url, const TlsOptions& tls, const SettingNames& setting = setting_name);
 
 // Returns the time for connecting that the URL of a Redis node asks for, or 0.
 std::chrono::milliseconds connect_timeout_of(const NodeUrl& url);

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "core/messages/holder_note.h"
+#include "options/check.h"
 #include "options/redis_parameters.h"
 #include "redlock/node_url.h"
 #include "uv/link/components.h"
@@ -85,17 +86,16 @@ expected<Configuration, Error> configure(const ClientOptions& options, bool admi
   keep_openssl_to_the_end();
   ClientOptions checked = options;
   checked.guard.enabled = options.guard.enabled || administers;
-  if (auto fault = validate(checked)) return unexpected<Error>(std::move(*fault));
+  auto result = options::check(checked);
+  if (result.error) return unexpected<Error>(std::move(*result.error));
   Configuration made;
-  for (const auto& text : options.nodes) {
-    auto url = parse_node_url(text);
-    if (!url) return unexpected<Error>(Error{ErrorCode::invalid, url.error(), {}, {}});
-    if (auto missing = missing_component(*url))
+  for (NodeUrl& url : result.urls) {
+    if (auto missing = missing_component(url))
       return unexpected<Error>(Error{ErrorCode::invalid, std::move(*missing), {}, {}});
-    fill_in_login(*url, options);
-    made.client.session_locks = url->session_locks;  // such a database is always the only node
-    made.client.node_labels.push_back(url->label());
-    made.host.nodes.push_back(std::move(*url));
+    fill_in_login(url, options);
+    made.client.session_locks = url.session_locks;  // such a database is always the only node
+    made.client.node_labels.push_back(url.label());
+    made.host.nodes.push_back(std::move(url));
   }
   if (auto fault = tls_fault(options, made.host.nodes)) return unexpected<Error>(std::move(*fault));
   made.host.tls = options.tls;

@@ -31,6 +31,7 @@ expected<std::unique_ptr<Engine>, Error> Engine::create(const ClientOptions& opt
   configuration->host.only_looks = purpose == Purpose::looking;
   std::unique_ptr<Engine> engine(new Engine);
   engine->labels_ = configuration->client.node_labels;
+  engine->urls_ = configuration->host.nodes;
   engine->machine_ = configuration->client.machine;
   engine->log_ = configuration->host.log;
 

@@ -41,6 +41,7 @@ class Engine {
   [[nodiscard]] UvHost& host() { return hosted_->host(); }
   [[nodiscard]] client::Client& client() { return hosted_->client(); }
   [[nodiscard]] const std::vector<std::string>& labels() const { return labels_; }
+  [[nodiscard]] const std::vector<NodeUrl>& urls() const { return urls_; }
   [[nodiscard]] const std::string& machine() const { return machine_; }  // this machine's host name
   // Returns the log function from the options, wrapped so that its exceptions are caught. May be empty.
   [[nodiscard]] const std::function<void(LogLevel, std::string_view)>& log() const { return log_; }
@@ -68,6 +69,7 @@ class Engine {
   bool limit_passed_ = false;
   bool open_ = false;  // the loop is open
   std::vector<std::string> labels_;
+  std::vector<NodeUrl> urls_;
   std::string machine_;
   std::function<void(LogLevel, std::string_view)> log_;
   std::optional<HostedClient> hosted_;

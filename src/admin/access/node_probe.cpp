@@ -143,11 +143,6 @@ core::DeploymentSettings settings_of(const ClientOptions& options) {
           core::Deployment(options.guard.deployment)};
 }
 
-std::string text_of(const core::DeploymentSettings& settings) {
-  return std::to_string(settings.nodes) + (settings.nodes == 1 ? " node" : " nodes") + ", max_ttl " +
-         format_duration(settings.max_ttl) + ", deployment " + std::string(settings.deployment.view());
-}
-
 bool is_healable(const NodeProbe& probe, const std::vector<NodeProbe>& all) {
   const auto ours = std::count_if(all.begin(), all.end(), [](const NodeProbe& one) {
     return one.state == GuardState::ready || one.state == GuardState::settling ||

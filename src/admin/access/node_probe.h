@@ -70,8 +70,6 @@ core::Voters voters_of(const std::vector<NodeProbe>& probes, const ClientOptions
                        const uv::Engine& engine);
 
 core::DeploymentSettings settings_of(const ClientOptions& options);
-// Returns a text such as "5 nodes, max_ttl 30s, deployment default".
-std::string text_of(const core::DeploymentSettings& settings);
 // Whether the node has other settings than ours, while a majority of `all` has ours.
 bool is_healable(const NodeProbe& probe, const std::vector<NodeProbe>& all);
 // Returns one line that says why the node's deployment settings do not match ours.

@@ -305,9 +305,9 @@ class RedisAdmin final : public NodeAdmin {
 
 }  // namespace
 
-std::unique_ptr<NodeAdmin> make_redis_admin(uv::UvHost& host, core::Node node, const ClientOptions& options) {
-  const auto url = parse_node_url(options.nodes[static_cast<std::size_t>(core::index(node))]);
-  return std::make_unique<RedisAdmin>(host, node, url ? url->database : 0, options.connect_timeout);
+std::unique_ptr<NodeAdmin> make_redis_admin(uv::UvHost& host, core::Node node, const NodeUrl& url,
+                                            const ClientOptions& options) {
+  return std::make_unique<RedisAdmin>(host, node, url.database, options.connect_timeout);
 }
 
 }  // namespace redlock::admin

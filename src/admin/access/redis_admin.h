@@ -11,6 +11,7 @@
 namespace redlock::admin {
 
 // `host` must stay alive while requests are in flight.
-std::unique_ptr<NodeAdmin> make_redis_admin(uv::UvHost& host, core::Node node, const ClientOptions& options);
+std::unique_ptr<NodeAdmin> make_redis_admin(uv::UvHost& host, core::Node node, const NodeUrl& url,
+                                            const ClientOptions& options);
 
 }  // namespace redlock::admin

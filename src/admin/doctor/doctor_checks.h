@@ -11,12 +11,15 @@
 #include "admin/doctor/doctor_facts.h"
 #include "core/base/duration_text.h"
 #include "redlock/duration.h"
+#include "redlock/node_url.h"
 
 namespace redlock::admin {
 
 class Findings {
  public:
-  explicit Findings(const ClientOptions& client) : options(client) {}
+  explicit Findings(const ClientOptions& client) : options(client) {
+    for (const std::string& node : client.nodes) urls.push_back(parse_node_url(node).value_or(NodeUrl{}));
+  }
 
   void add(Severity severity, std::string id, const NodeFacts& node, std::string what, std::string remedy) {
     put({std::move(id), severity, {node.probe.node}, std::move(what), std::move(remedy)});
@@ -34,6 +37,7 @@ class Findings {
   }
 
   const ClientOptions& options;
+  std::vector<NodeUrl> urls;
 
  private:
   void put(Finding finding) {

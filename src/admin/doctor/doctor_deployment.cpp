@@ -23,10 +23,8 @@ std::string list(const std::vector<std::string_view>& names) {
 }
 
 bool speaks_tls(const Findings& out, const NodeFacts& node) {
-  return std::any_of(out.options.nodes.begin(), out.options.nodes.end(), [&](const std::string& text) {
-    const auto url = parse_node_url(text);
-    return url && url->tls && url->label() == node.probe.node;
-  });
+  return std::ranges::any_of(out.urls,
+                             [&](const NodeUrl& url) { return url.tls && url.label() == node.probe.node; });
 }
 
 // Reports known security faults of the server's version. Linux distributions fix faults without changing the
@@ -53,9 +51,8 @@ void check_options(Findings& out) {
     out.add(Severity::warning, "guard-off",
             "the guard is switched off: nodes vote that may have forgotten a lock, and two can hold it then",
             "leave --no-guard out");
-  const auto only = parse_node_url(n == 1 ? out.options.nodes[0] : "");
   // A single database needs no warning: it is a common setup, and it stores commits durably.
-  const bool is_one_database = only && only->is_database();
+  const bool is_one_database = n == 1 && out.urls[0].is_database();
   if (n < 3 && !is_one_database)
     out.add(Severity::warning, "few-nodes",
             n == 1 ? "there is a single node: while it is down no lock can be had"
@@ -76,12 +73,11 @@ void check_hosts(const std::vector<NodeFacts>& nodes, Findings& out) {
   // Find nodes on the same host, because they fail together. A URL with Sentinels names the master, but not
   // the master's host. So compare the names of such masters instead.
   const auto host = [&](std::size_t i) {
-    const auto url = parse_node_url(out.options.nodes[i]);
-    if (url &&
-        (url->transport == NodeUrl::Transport::sentinel || url->transport == NodeUrl::Transport::cluster))
-      return url->label();
-    const bool remote = url && (url->transport == NodeUrl::Transport::tcp || url->is_database());
-    return remote && !url->host.empty() && url->host.front() != '/' ? url->host : std::string("localhost");
+    const NodeUrl& url = out.urls[i];
+    if (url.transport == NodeUrl::Transport::sentinel || url.transport == NodeUrl::Transport::cluster)
+      return url.label();
+    const bool remote = url.transport == NodeUrl::Transport::tcp || url.is_database();
+    return remote && !url.host.empty() && url.host.front() != '/' ? url.host : std::string("localhost");
   };
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     bool shared = false;

@@ -15,11 +15,6 @@ namespace {
 
 using DatabaseNumbers = std::vector<std::uint32_t>;
 
-std::uint32_t own_database(const ClientOptions& options, std::size_t node) {
-  const auto url = parse_node_url(options.nodes[node]);
-  return url ? url->database : 0;
-}
-
 std::vector<DatabaseNumbers> other_databases_with_keys(const ClientOptions& options, OneShot& shot,
                                                        const std::vector<NodeFacts>& nodes) {
   std::vector<Question> questions(nodes.size());
@@ -33,7 +28,7 @@ std::vector<DatabaseNumbers> other_databases_with_keys(const ClientOptions& opti
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     if (questions[i].replies == 0 || !answers[i].whole()) continue;
     databases[i] = redis::read_keyspace(answers[i].raw.values.front().text);
-    std::erase(databases[i], own_database(options, i));
+    std::erase(databases[i], shot.engine().urls()[i].database);
   }
   return databases;
 }
@@ -66,10 +61,9 @@ void check_lock_space(const std::vector<NodeFacts>& nodes, Findings& out) {
     out.add(Severity::warning, "suspicious-prefix", *problem, std::string(options::kPrefixRemedy));
   for (std::size_t i = 0; i < nodes.size(); ++i)
     for (const std::uint32_t other : nodes[i].other_databases)
-      out.add(
-          Severity::warning, "other-database", nodes[i],
-          redis::other_database_problem(own_database(out.options, i), other, out.options.guard.deployment),
-          std::string(redis::kOtherDatabaseRemedy));
+      out.add(Severity::warning, "other-database", nodes[i],
+              redis::other_database_problem(out.urls[i].database, other, out.options.guard.deployment),
+              std::string(redis::kOtherDatabaseRemedy));
 }
 
 }  // namespace redlock::admin

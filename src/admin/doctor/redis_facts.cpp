@@ -236,9 +236,9 @@ class Gathering {
     std::vector<std::size_t> places;
     bool with_tls = false;
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
-      const auto url = parse_node_url(options_.nodes[i]);
-      if (!asked_[i] || !url || url->transport == NodeUrl::Transport::unix_socket) continue;
-      with_tls = with_tls || url->tls;
+      const NodeUrl& url = shot_.engine().urls()[i];
+      if (!asked_[i] || url.transport == NodeUrl::Transport::unix_socket) continue;
+      with_tls = with_tls || url.tls;
       anonymous.nodes.push_back(options::without_login(options_.nodes[i]));
       places.push_back(i);
     }

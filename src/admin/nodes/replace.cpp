@@ -11,6 +11,7 @@
 #include "admin/access/one_shot.h"
 #include "admin/nodes/listed_nodes.h"
 #include "core/guard/replacement.h"
+#include "options/text/setting_name.h"
 #include "redlock/name.h"
 #include "redlock/node_url.h"
 
@@ -145,15 +146,17 @@ class ReplaceCall {
   // Why the old node cannot leave.
   [[nodiscard]] std::optional<std::string> objection_to_old() const {
     const NodeProbe& probe = probes_[old_];
+    const std::string confirm = (options::program_setting_name != nullptr ? "repeat this with " : "set ") +
+                                options::setting_name("old_is_off");
     const std::string leaves = "node " + label(old_) + ": ";
     if (!refusals_[old_].empty() && !settles_for_ever(old_))
       return leaves + "it refuses to write (" + refusals_[old_] +
-             "), so it cannot be told to leave; switch it off, and then set old_is_off";
+             "), so it cannot be told to leave; switch it off, and then " + confirm;
     if (probe.known() || left_at_) return std::nullopt;
     if (probe.state == GuardState::refused)
       return leaves + message_of(probe.cause, probe.text) + "; it has to answer, or to be switched off";
     if (call_.old_is_off) return std::nullopt;
-    return leaves + "it does not answer; if it is switched off for good, set old_is_off";
+    return leaves + "it does not answer; if it is switched off for good, " + confirm;
   }
 
   // Whether the new node belongs to another deployment, whose locks would lose its vote.

@@ -31,6 +31,7 @@ NodeStatus status_of(const NodeProbe& probe, const ClientOptions& options) {
   node.uptime = probe.uptime;
   if (probe.state == GuardState::settling) node.settling_left = probe.found.reading.settling_left;
   if (probe.state == GuardState::mismatched) node.text = mismatch_text(probe, settings_of(options));
+  if (probe.state == GuardState::mismatched && probe.stranger) node.cause = Cause::not_listed;
   if (probe.state == GuardState::refused) {
     node.cause = Cause::out_of_memory;
     node.text = probe.full;

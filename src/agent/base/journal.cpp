@@ -9,12 +9,12 @@ namespace redlock::agent {
 void Journal::on_answer(const Reply& reply, bool is_quiet, Clock::time_point now) {
   constexpr std::size_t kLongest = 600;
   const bool is_nil = reply.kind == Reply::Kind::nil || reply.kind == Reply::Kind::nil_array;
-  const bool is_down = reply.is_error() && reply.text.starts_with("NOQUORUM");
+  const bool is_down = reply.is_error(keeper::WireError::no_quorum);
   ++statistics_.commands.at(is_down            ? Statistics::no_quorum
                             : reply.is_error() ? Statistics::refused
                             : is_nil           ? Statistics::nil
                                                : Statistics::ok);
-  if (!reply.is_error() || is_quiet || reply.text.starts_with("NOSCRIPT")) return;
+  if (!reply.is_error() || is_quiet || reply.is_error(keeper::WireError::no_script)) return;
   write(is_down ? no_quorum : refused, now,
         [&] { return "answered " + printable(reply.text.substr(0, kLongest)); });
 }

@@ -14,7 +14,9 @@ expected<OwnNode, std::string> OwnNode::make(ClientOptions& client) {
     return unexpected<std::string>("--dev: no folder can be made in " + folder);
   OwnNode node(folder);
   client.nodes = {"sqlite:" + folder + "/locks.db"};
-  if (auto fault = left_out_database(client.nodes)) return unexpected<std::string>("--dev: " + *fault);
+  NodeUrl sqlite;
+  sqlite.transport = NodeUrl::Transport::sqlite;
+  if (auto fault = left_out_database({sqlite})) return unexpected<std::string>("--dev: " + *fault);
   // A new node has no locks to forget, so it can vote at once.
   const auto made = admin::init(client);
   if (!made) return unexpected<std::string>("--dev: " + made.error().message());

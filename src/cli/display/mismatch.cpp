@@ -10,7 +10,7 @@ std::optional<std::string> command_to_heal(const admin::Status& status) {
     // A shell would take the brackets of an IPv6 address, or a question mark, for a pattern.
     const char* const quote = node.node.find_first_of("[? ") == std::string::npos ? "" : "'";
     // Our list of nodes is wrong, so healing would not help.
-    if (node.text.ends_with("not on the list of the nodes that vote")) return std::nullopt;
+    if (node.state == GuardState::mismatched && node.cause == Cause::not_listed) return std::nullopt;
     if (node.state == GuardState::mismatched) options += " --heal " + (quote + node.node) + quote;
     if (node.state == GuardState::ready || node.state == GuardState::settling ||
         node.state == GuardState::changed)

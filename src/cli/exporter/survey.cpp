@@ -95,7 +95,7 @@ void Surveyor::count_locks(const std::stop_token& stop) {
   admin::FindOptions call;
   call.stop = stop;
   const auto found = admin::find_locks(client_, call);
-  const auto failure = found ? incomplete_search(*found) : std::nullopt;
+  const auto failure = found ? incomplete_search(client_, *found) : std::nullopt;
   const bool denied = failure && failure->exit == number(Exit::denied);
   if (!std::exchange(denied_, denied) && denied)
     warn_("there are no metrics of locks: " + failure->message + "; --user chooses another user");

@@ -148,7 +148,7 @@ expected<std::vector<std::string>, int> look_and_ask(const ClientOptions& client
                                                      const BreakArguments& arguments, Signals& signals,
                                                      Output& output) {
   const auto all = admin::inspect(client, {arguments.name});
-  if (!all) return unexpected<int>(output.fail(failure(all.error(), arguments.name.str())));
+  if (!all) return unexpected<int>(output.fail(failure(client, all.error(), arguments.name.str())));
   const admin::Inspection& seen = all->front();
   std::vector<std::string> owners;
   for (const admin::NodeKey& key : seen.nodes)
@@ -193,7 +193,7 @@ int break_lock(const ClientOptions& client, const BreakArguments& arguments, Sig
          std::string(to_string(ErrorCode::cancelled)),
          fmt::format("interrupted by {}; '{}' is not broken", signal_name(attempt.signal), name),
          {}});
-  if (!result) return output.fail(failure(result.error(), name));
+  if (!result) return output.fail(failure(client, result.error(), name));
   if (result->result == admin::BreakResult::nothing) return nothing(arguments, *result, output);
   if (result->result == admin::BreakResult::interrupted)
     return output.fail(stopped(attempt.signal, name, result->expires_in));

@@ -50,7 +50,7 @@ int answer_held(const std::vector<admin::Inspection>& inspections, Output& outpu
 
 int inspect(const ClientOptions& client, const InspectArguments& arguments, Output& output) {
   const auto inspections = admin::inspect(client, arguments.names);
-  if (!inspections) return output.fail(failure(inspections.error()));
+  if (!inspections) return output.fail(failure(client, inspections.error()));
   if (arguments.held) return answer_held(*inspections, output);
   const std::string text = output.json ? inspection_json(*inspections)
                                        : inspection_table(*inspections, output.colored(STDOUT_FILENO));

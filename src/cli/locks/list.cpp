@@ -19,8 +19,9 @@ namespace redlock::cli {
 namespace {
 
 // Returns what the user must know about locks that are missing in the list.
-std::optional<Failure> failure_of(const admin::FoundLocks& found, const HeldLocks& seen) {
-  if (auto failure = incomplete_search(found)) return failure;
+std::optional<Failure> failure_of(const ClientOptions& client, const admin::FoundLocks& found,
+                                  const HeldLocks& seen) {
+  if (auto failure = incomplete_search(client, found)) return failure;
   if (seen.unclear.empty() || seen.refusal.empty()) return std::nullopt;
   return Failure{
       number(Exit::denied), std::string(to_string(ErrorCode::denied)),
@@ -37,15 +38,15 @@ int list(const ClientOptions& client, const ListArguments& arguments, Output& ou
       client, {.pattern = arguments.pattern, .progress = [&](std::size_t read, std::size_t keys) {
                  progress->show(search_text(read, keys));
                }});
-  if (!found) return output.fail(failure(found.error()));
+  if (!found) return output.fail(failure(client, found.error()));
   const auto asking = [&](int percent) { progress->show(asking_text(found->names.size(), percent)); };
   if (!found->names.empty()) asking(0);
   auto seen = look_at_locks(client, found->names, asking);
   progress.reset();
-  if (!seen) return output.fail(failure(seen.error()));
+  if (!seen) return output.fail(failure(client, seen.error()));
   const std::size_t held = seen->locks.size();
   arrange(seen->locks, arguments);
-  const auto failure = failure_of(*found, *seen);
+  const auto failure = failure_of(client, *found, *seen);
 
   std::string text;
   const std::size_t width = terminal_width(STDOUT_FILENO);

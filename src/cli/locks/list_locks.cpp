@@ -154,7 +154,7 @@ void arrange(std::vector<HeldLock>& locks, const ListArguments& wanted) {
   });
 }
 
-std::optional<Failure> incomplete_search(const admin::FoundLocks& found) {
+std::optional<Failure> incomplete_search(const ClientOptions& client, const admin::FoundLocks& found) {
   if (found.complete) return std::nullopt;
   std::string nodes;
   for (const NodeReport& node : found.nodes)
@@ -163,10 +163,10 @@ std::optional<Failure> incomplete_search(const admin::FoundLocks& found) {
     const bool denied = std::any_of(found.nodes.begin(), found.nodes.end(), [](const NodeReport& node) {
       return node.cause == Cause::authentication;
     });
-    return failure(Error{denied ? ErrorCode::denied : ErrorCode::no_quorum,
-                         "the list may lack locks that are held",
-                         found.nodes,
-                         {}});
+    return failure(client, Error{denied ? ErrorCode::denied : ErrorCode::no_quorum,
+                                 "the list may lack locks that are held",
+                                 found.nodes,
+                                 {}});
   }
   return Failure{
       number(Exit::denied), std::string(to_string(ErrorCode::denied)),

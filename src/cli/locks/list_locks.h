@@ -71,6 +71,6 @@ expected<HeldLocks, Error> look_at_locks(const ClientOptions& client, const std:
 void arrange(std::vector<HeldLock>& locks, const ListArguments& wanted);
 
 // Returns a failure if `found` does not have all locks. It says which permission is missing, or which nodes.
-std::optional<Failure> incomplete_search(const admin::FoundLocks& found);
+std::optional<Failure> incomplete_search(const ClientOptions& client, const admin::FoundLocks& found);
 
 }  // namespace redlock::cli

@@ -73,7 +73,7 @@ class Top final : public Watched {
     if (nodes)
       found_.status = std::move(*nodes);
     else
-      found_.failure = failure(nodes.error());
+      found_.failure = failure(client_, nodes.error());
   }
 
   std::optional<int> show() override {
@@ -113,10 +113,11 @@ class Top final : public Watched {
  private:
   void take(expected<Searched, Error> searched) {
     if (!searched) {
-      found_.failure = failure(searched.error());
+      found_.failure = failure(client_, searched.error());
       return;
     }
-    if (auto missing = incomplete_search(searched->found); missing && missing->exit == number(Exit::denied))
+    if (auto missing = incomplete_search(client_, searched->found);
+        missing && missing->exit == number(Exit::denied))
       found_.failure = std::move(missing);
     found_.all = std::move(searched->locks);
     found_.known = {searched->found.complete, std::move(searched->found.names)};
@@ -133,7 +134,7 @@ class Top final : public Watched {
     }
     auto locks = look_at_locks(client_, many ? found_.asked : known->names);
     if (!locks)
-      found_.failure = failure(locks.error());
+      found_.failure = failure(client_, locks.error());
     else if (many)
       found_.some = std::move(*locks);
     else

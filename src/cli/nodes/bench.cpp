@@ -96,9 +96,9 @@ std::string table_of(const std::vector<Load>& loads, const Answering& answers, b
 // Returns a failure if locks are or may be in use, because the benchmark would slow down their clients.
 std::optional<Failure> refusal(const ClientOptions& client, const std::stop_token& stop) {
   const auto found = admin::find_locks(client, {.stop = stop});
-  if (!found) return failure(found.error());
+  if (!found) return failure(client, found.error());
   if (found->names.empty()) {
-    auto failed = incomplete_search(*found);
+    auto failed = incomplete_search(client, *found);
     if (failed) failed->message += "; so locks may be in use: add --in-use to measure all the same";
     return failed;
   }
@@ -126,7 +126,7 @@ Measured measure(const ClientOptions& client, const BenchArguments& arguments, c
   auto loads = measure_load(client, {1, 8, 64}, arguments.time, stop, [&](int callers) {
     progress.show(fmt::format("measuring with {} caller{}", callers, callers == 1 ? "" : "s"));
   });
-  if (!loads) return {failure(loads.error()), {}, {}};
+  if (!loads) return {failure(client, loads.error()), {}, {}};
   return {{}, std::move(*loads), answering(client)};
 }
 

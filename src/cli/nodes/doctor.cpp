@@ -81,7 +81,7 @@ std::string table(const std::vector<Finding>& findings, std::size_t nodes, std::
 
 int doctor(const ClientOptions& client, const DoctorArguments& arguments, Output& output) {
   const auto findings = admin::doctor(client, arguments.options);
-  if (!findings) return output.fail(failure(findings.error()));
+  if (!findings) return output.fail(failure(client, findings.error()));
   const std::string text = output.json ? doctor_json(*findings)
                                        : table(*findings, client.nodes.size(), terminal_width(STDOUT_FILENO),
                                                output.colored(STDOUT_FILENO));

@@ -114,7 +114,7 @@ expected<admin::Init, Error> mark_nodes(const ClientOptions& client, const InitA
 
 int print_sql(const ClientOptions& client, Output& output) {
   const auto tables = admin::table_statements(client);
-  if (!tables) return output.fail(failure(tables.error()));
+  if (!tables) return output.fail(failure(client, tables.error()));
   std::string text;
   for (const auto& [node, sql] : *tables) text += fmt::format("-- {}\n{}", node, sql);
   return number(output.print(text) ? Exit::ok : Exit::internal);
@@ -136,7 +136,7 @@ int init(const ClientOptions& client, const InitArguments& arguments, Output& ou
                         "nothing was written; answer y to go on",
                         {}});
   const auto init = mark_nodes(client, arguments, output);
-  if (!init) return output.fail(failure(init.error()));
+  if (!init) return output.fail(failure(client, init.error()));
   if (output.json) {
     if (!output.print(init_json(*init))) return number(Exit::internal);
   } else if (!output.quiet || !init->done) {

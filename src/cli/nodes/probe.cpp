@@ -49,7 +49,7 @@ int probe(const ClientOptions& client, const ProbeArguments& arguments, Signals&
     call.stop = stop;
     result = admin::probe(client, call);
   });
-  if (!*result) return output.fail(failure(result->error()));
+  if (!*result) return output.fail(failure(client, result->error()));
   // A signal is the normal way to stop a service.
   if (call.stay) return signals.typed(signal) ? kSignalBase + signal : number(Exit::ok);
   const admin::Probed& found = **result;

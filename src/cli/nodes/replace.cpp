@@ -117,11 +117,7 @@ int replace(const ClientOptions& client, const ReplaceArguments& arguments, Sign
       });
   reporter.reset();  // removes its line
   if (!*result) {
-    Error& error = result->error();
-    constexpr std::string_view kTheirs = "set old_is_off";  // the library's words for --old-is-off
-    if (const auto at = error.detail.find(kTheirs); at != std::string::npos)
-      error.detail.replace(at, kTheirs.size(), "repeat this with --old-is-off");
-    Failure failed = failure(error);
+    Failure failed = failure(client, result->error());
     if (signal != 0) failed.exit = kSignalBase + signal;
     return output.fail(failed);
   }

@@ -27,7 +27,7 @@ std::string slots_text(const std::vector<admin::ProposedSlot>& slots) {
 
 int slots(const ClientOptions& client, Output& output) {
   const auto proposed = admin::propose_slots(client);
-  if (!proposed) return output.fail(failure(proposed.error()));
+  if (!proposed) return output.fail(failure(client, proposed.error()));
   const bool printed = output.print(output.json ? slots_json(*proposed) : slots_text(*proposed));
   return number(printed ? Exit::ok : Exit::internal);
 }

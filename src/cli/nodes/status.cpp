@@ -39,7 +39,7 @@ class StatusWatch final : public Watched {
   std::optional<int> show() override {
     if (!*found_) {
       if (screen_ != nullptr) screen_->leave();
-      return output_.fail(failure(found_->error()));
+      return output_.fail(failure(client_, found_->error()));
     }
     shown_ = std::move(**found_);
     seen_at_ = clock_of_wall();
@@ -85,7 +85,7 @@ int watch_status(const ClientOptions& client, milliseconds interval, Signals& si
 int status(const ClientOptions& client, const StatusArguments& arguments, Signals* signals, Output& output) {
   if (arguments.watch && signals != nullptr) return watch_status(client, *arguments.watch, *signals, output);
   const auto status = admin::status(client);
-  if (!status) return output.fail(failure(status.error()));
+  if (!status) return output.fail(failure(client, status.error()));
   const std::string text =
       output.json ? status_json(*status)
                   : status_table(*status, terminal_width(STDOUT_FILENO), output.colored(STDOUT_FILENO));

@@ -17,10 +17,9 @@
 
 #include "cli/output/json.h"
 #include "cli/password/password_command.h"
-#include "cli/settings/databases.h"
-#include "cli/settings/option_names.h"
 #include "cli/settings/secrets.h"
 #include "cli/system/standard_error.h"
+#include "options/check.h"
 #include "process/thread.h"
 
 namespace redlock::cli {
@@ -53,14 +52,14 @@ int write_out(std::string_view text) {
   return 0;
 }
 
-// Whether the library could not start a thread. Its text then says what to do.
+// Whether the library could not start a thread. The public Error has no field for that, so this looks for the constant
+// that both sides share, and only in errors that cannot contain a lock's name or note.
 bool lacks_threads(const Error& error) {
-  const auto says_so = [](const std::string& text) {
-    return text.find(process::kThreadLimit) != std::string::npos;
-  };
-  return says_so(error.detail) || (error.code == ErrorCode::no_quorum &&
-                                   std::any_of(error.nodes.begin(), error.nodes.end(),
-                                               [&](const NodeReport& node) { return says_so(node.text); }));
+  if (error.code == ErrorCode::overloaded) return error.detail.ends_with(process::kThreadLimit);
+  return error.code == ErrorCode::no_quorum && std::ranges::any_of(error.nodes, [](const NodeReport& node) {
+           return (node.cause == Cause::not_connected || node.cause == Cause::authentication) &&
+                  node.text.find(process::kThreadLimit) != std::string::npos;
+         });
 }
 
 // Whether a majority of the nodes could be used if the problem `cause` were solved on all nodes that have it.
@@ -76,17 +75,19 @@ bool lacks_only(const std::vector<NodeReport>& nodes, Cause cause) {
 }
 
 // Whether there are nodes with this problem, and all of them are databases.
-bool is_of_databases(const std::vector<NodeReport>& nodes, Cause cause) {
+bool is_of_databases(const std::vector<NodeUrl>& urls, const std::vector<NodeReport>& nodes, Cause cause) {
   const auto has_it = [cause](const NodeReport& node) { return node.cause == cause; };
   return std::any_of(nodes.begin(), nodes.end(), has_it) &&
          std::all_of(nodes.begin(), nodes.end(), [&](const NodeReport& node) {
-           return !has_it(node) || is_remembered_database(node.node);
+           const auto url = std::ranges::find(urls, node.node, &NodeUrl::label);
+           return !has_it(node) || (url != urls.end() && url->is_database());
          });
 }
 
 // Returns what to do if too few nodes could be used. The advice to check the addresses comes last: if a node
 // answers, its address is probably right.
-std::string_view remedy_without_quorum(const std::vector<NodeReport>& nodes) {
+std::string_view remedy_without_quorum(const std::vector<NodeUrl>& urls,
+                                       const std::vector<NodeReport>& nodes) {
   static constexpr std::pair<Cause, std::string_view> kRemedies[] = {
       {Cause::loading, "wait: nodes that load their data can be used when that has ended"},
       {Cause::out_of_memory,
@@ -102,7 +103,7 @@ std::string_view remedy_without_quorum(const std::vector<NodeReport>& nodes) {
        "end some clients, or raise the database's limit of connections (max_connections)"},
       {Cause::read_only, "name the server that takes writes"}};
   for (const auto& [cause, remedy] : kForDatabases)
-    if (lacks_only(nodes, cause) && is_of_databases(nodes, cause)) return remedy;
+    if (lacks_only(nodes, cause) && is_of_databases(urls, nodes, cause)) return remedy;
   for (const auto& [cause, remedy] : kRemedies)
     if (lacks_only(nodes, cause)) return remedy;
   return "check that these nodes run and are the right ones (--nodes, REDLOCK_NODES, 'redlock config')";
@@ -110,7 +111,7 @@ std::string_view remedy_without_quorum(const std::vector<NodeReport>& nodes) {
 
 // Returns what to do about an error of the library. Empty if there is nothing to do, or if the error's own
 // text says it.
-std::string_view remedy(const Error& error) {
+std::string_view remedy(const std::vector<NodeUrl>& urls, const Error& error) {
   if (blames_password_command(error))
     return "run the command yourself to see its messages, which redlock never shows";
   const bool foreign = std::any_of(error.nodes.begin(), error.nodes.end(),
@@ -134,16 +135,16 @@ std::string_view remedy(const Error& error) {
       return "wait: this ends by itself, and 'redlock status' shows when; new nodes need no wait if "
              "'redlock init' comes before their first client";
     case ErrorCode::denied:
-      if (is_of_databases(error.nodes, Cause::permission))
+      if (is_of_databases(urls, error.nodes, Cause::permission))
         return "give the user the rights that docs/operate/databases.md lists";
-      if (is_of_databases(error.nodes, Cause::authentication))
+      if (is_of_databases(urls, error.nodes, Cause::authentication))
         return "check the user and the password (--password-file, REDLOCK_PASSWORD)";
       return "check the password (--password-file, REDLOCK_PASSWORD) and the rights of the user (ACL)";
     case ErrorCode::too_slow:
       return "give them time with a longer --ttl or --wait; 'redlock status' shows which nodes are slow or "
              "silent";
     case ErrorCode::no_quorum:
-      return remedy_without_quorum(error.nodes);
+      return remedy_without_quorum(urls, error.nodes);
     case ErrorCode::lost:
       return "acquire it anew; others may have had it meanwhile";
     case ErrorCode::overloaded:
@@ -162,16 +163,17 @@ Failure internal(std::string message) {
   return {number(Exit::internal), "internal", std::move(message), {}};
 }
 
-Failure failure(const Error& error, std::string_view name) {
+Failure failure(const ClientOptions& client, const Error& error, std::string_view name) {
   std::string message = name.empty() ? error.message() : fmt::format("'{}': {}", name, error.message());
   if (lacks_threads(error))
     return {number(Exit::internal), std::string(to_string(ErrorCode::overloaded)), message, error.nodes};
-  if (const auto what_to_do = remedy(error); !what_to_do.empty()) message += fmt::format("; {}", what_to_do);
+  if (const auto what_to_do = remedy(options::valid_urls(client.nodes), error); !what_to_do.empty())
+    message += fmt::format("; {}", what_to_do);
   return {number(exit_code(error.code)), std::string(to_string(error.code)), message, error.nodes};
 }
 
 int Output::fail(const Failure& failure) {
-  const std::string message = in_our_words(mask_passwords(failure.message));
+  const std::string message = mask_passwords(failure.message);
   const bool red = colored(STDERR_FILENO);
   write_error(fmt::format("{}redlock:{} {}\n", red ? "\033[31m" : "", red ? "\033[0m" : "", message));
   if (json && stdout_is_ours_) write_out(error_json(failure, message));
@@ -179,7 +181,7 @@ int Output::fail(const Failure& failure) {
 }
 
 void Output::note(std::string_view line) const {
-  if (!quiet) write_error(fmt::format("redlock: {}\n", in_our_words(mask_passwords(line))));
+  if (!quiet) write_error(fmt::format("redlock: {}\n", mask_passwords(line)));
 }
 
 void Output::prompt(std::string_view text) {

@@ -9,6 +9,7 @@
 
 #include "cli/system/exit_code.h"
 #include "redlock/error.h"
+#include "redlock/options.h"
 
 namespace redlock::cli {
 
@@ -24,7 +25,7 @@ struct Failure {
 Failure usage(std::string message);
 Failure internal(std::string message);
 // Describes an error of the library. `name` is that of the lock, if the call was about one.
-Failure failure(const Error& error, std::string_view name = {});
+Failure failure(const ClientOptions& client, const Error& error, std::string_view name = {});
 
 class Output {
  public:

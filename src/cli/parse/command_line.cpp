@@ -25,6 +25,7 @@
 #include "cli/settings/secrets.h"
 #include "cli/settings/settings.h"
 #include "cli/settings/values.h"
+#include "options/check.h"
 #include "redlock/node_url.h"
 #include "redlock/version.h"
 
@@ -67,10 +68,7 @@ std::optional<Stop> try_parse(Grammar& grammar, Words words) {
 // Returns the TLS settings for `nodes`. If no node uses TLS, ignores settings that may be meant for other
 // nodes, such as those from the environment. The library reports the remaining settings as mistakes.
 TlsOptions tls_options(const Settings& settings, const Words& nodes, bool nodes_from_file) {
-  const bool used = std::any_of(nodes.begin(), nodes.end(), [](const std::string& node) {
-    const auto url = parse_node_url(node);
-    return url && url->tls;
-  });
+  const bool used = std::ranges::any_of(options::valid_urls(nodes), &NodeUrl::tls);
   const auto find = [&](OptionName name) -> std::optional<Given> {
     auto given = settings.find(name);
     const bool counts = given && (used || given->source == Source::command_line ||
@@ -138,14 +136,12 @@ ClientOptions client_options(const Settings& settings, const std::optional<std::
   client.min_node_timeout = values.duration(settings.find("node-timeout")).value_or(client.min_node_timeout);
   take_password(settings, client, values);
   if (values.fault() || client.nodes.empty()) return client;
-  remember_databases(client.nodes);
-  if (const auto error = validate(client)) {
-    const bool about_nodes = error->detail.starts_with("node ") || error->detail.starts_with("there are ") ||
-                             error->detail.starts_with("SQLite ") ||
-                             error->detail.starts_with("lock=session ");
-    const std::string detail = in_our_words(error->detail, &settings);
-    values.reject(about_nodes ? fmt::format("{}: {}", nodes->where, detail) : detail);
-  } else if (const auto left_out = left_out_database(client.nodes)) {
+  const auto checked =
+      options::check(client, [&](std::string_view field) { return origin_of(settings, field); });
+  if (checked.error) {
+    const std::string& detail = checked.error->detail;
+    values.reject(checked.has_bad_nodes ? fmt::format("{}: {}", nodes->where, detail) : detail);
+  } else if (const auto left_out = left_out_database(checked.urls)) {
     values.reject(fmt::format("{}: {}", nodes->where, *left_out));
   }
   return client;

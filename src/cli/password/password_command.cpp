@@ -79,9 +79,12 @@ std::string shown_command(std::string_view command) {
   return printable(program) + (program.size() < command.size() ? " ..." : "");
 }
 
+// The public NodeReport has no field for this. But the library names the provider in every report that involves it.
 bool blames_password_command(const Error& error) {
   return std::any_of(error.nodes.begin(), error.nodes.end(), [](const NodeReport& node) {
-    return node.text.find(kProviderName) != std::string::npos;
+    // Replies to lock commands are excluded, since they may quote a key.
+    return node.cause != Cause::permission && node.cause != Cause::other &&
+           node.text.find(kProviderName) != std::string::npos;
   });
 }
 

@@ -4,9 +4,11 @@
 #include <initializer_list>
 #include <vector>
 
+#include "core/api/lock_names.h"
+
 namespace redlock::cli {
 
-Loss explain_loss(const std::optional<Error>& error) {
+Loss explain_loss(const std::optional<Error>& error, const std::vector<LockName>& names) {
   const std::vector<NodeReport> nodes = error ? error->nodes : std::vector<NodeReport>();
   const auto count = [&](std::initializer_list<Cause> causes) {
     return static_cast<std::size_t>(std::count_if(nodes.begin(), nodes.end(), [&](const NodeReport& node) {
@@ -42,7 +44,9 @@ Loss explain_loss(const std::optional<Error>& error) {
   if (!nodes.empty() && fine <= nodes.size() / 2)
     return lost("too few nodes could be used to extend it", kStatus);
   // With several locks, `detail` may only name the lock that failed, which explains nothing.
-  const bool only_names_lock = error && error->detail.ends_with('\'');
+  const bool only_names_lock = error && std::ranges::any_of(names, [&](const LockName& name) {
+                                 return error->detail == core::detail_for_lock(name.str());
+                               });
   if (error && !error->detail.empty() && !only_names_lock) return lost(error->detail, kStatus);
   return lost("it was not extended in time, since this process was stopped or the nodes were slow",
               "a longer --ttl allows for longer delays");

@@ -3,8 +3,10 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "redlock/error.h"
+#include "redlock/name.h"
 
 namespace redlock::cli {
 
@@ -15,6 +17,6 @@ struct Loss {
 
 // `error` comes from one more attempt to extend the lease, made after the command was ended. It is empty if that
 // attempt succeeded, because the nodes have recovered.
-Loss explain_loss(const std::optional<Error>& error);
+Loss explain_loss(const std::optional<Error>& error, const std::vector<LockName>& names);
 
 }  // namespace redlock::cli

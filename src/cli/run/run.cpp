@@ -56,7 +56,7 @@ Loss why_lost(const RunArguments& arguments, const Supervisor::Outcome& outcome,
                         time_text(outcome.slept)),
             "to keep the machine awake: systemd-inhibit redlock run ..."};
   const auto extended = lease.extend();
-  return explain_loss(extended ? std::nullopt : std::optional(extended.error()));
+  return explain_loss(extended ? std::nullopt : std::optional(extended.error()), arguments.lock.names);
 }
 
 Failure lost_while_running(const RunArguments& arguments, const Supervisor::Outcome& outcome,

@@ -12,7 +12,6 @@
 #include <filesystem>
 
 #include "cli/settings/databases.h"
-#include "cli/settings/option_names.h"
 #include "cli/settings/secrets.h"
 #include "cli/settings/settings.h"
 #include "cli/system/descriptor.h"
@@ -82,9 +81,9 @@ std::string prefix_line(std::string_view prefix) {
 }
 
 // Whether a message shows `text` unchanged, so that a user can copy it from there. Messages mask passwords.
-// They also replace tabs, invisible characters, and the library's names of options.
+// They also replace tabs and invisible characters.
 bool survives_copying(std::string_view text) {
-  return in_our_words(mask_passwords(visible(text))) == text;
+  return mask_passwords(visible(text)) == text;
 }
 
 // Returns an error if version 0.1.0 reads another prefix from this value: it takes comments and single quotes

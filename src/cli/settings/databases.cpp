@@ -10,7 +10,7 @@
 #include <system_error>
 
 #include "on_demand/library.h"
-#include "redlock/node_url.h"
+#include "options/check.h"
 
 namespace redlock::cli {
 namespace {
@@ -29,24 +29,7 @@ constexpr Database kDatabases[] = {
     {NodeUrl::Transport::sqlite, "SQLite", "sqlite", "libsqlite3-dev", on_demand::libsqlite3},
 };
 
-std::vector<std::string>& remembered_labels() {
-  static auto& labels = *new std::vector<std::string>;
-  return labels;
-}
-
 }  // namespace
-
-void remember_databases(const std::vector<std::string>& nodes) {
-  remembered_labels().clear();
-  for (const auto& node : nodes)
-    if (const auto url = parse_node_url(node); url && url->is_database())
-      remembered_labels().push_back(url->label());
-}
-
-bool is_remembered_database(const std::string& label) {
-  return std::find(remembered_labels().begin(), remembered_labels().end(), label) !=
-         remembered_labels().end();
-}
 
 std::string with_file_beside(const std::string& config, std::string_view nodes) {
   constexpr std::string_view kScheme = "sqlite:";
@@ -65,11 +48,11 @@ std::string with_file_beside(const std::string& config, std::string_view nodes) 
   return url.append("/").append(file);
 }
 
-std::optional<std::string> left_out_database(const std::vector<std::string>& nodes) {
+std::optional<std::string> left_out_database(const std::vector<NodeUrl>& nodes) {
   constexpr std::string_view kDrivers = REDLOCK_DRIVERS;
   for (const auto& node : nodes)
     for (const auto& [transport, name, driver, package, library] : kDatabases) {
-      if (parse_node_url(node)->transport != transport) continue;
+      if (node.transport != transport) continue;
       if (kDrivers.find(driver) == std::string_view::npos)
         return fmt::format("this program was built without {}; install {}, and build redlock again", name,
                            package);
@@ -79,10 +62,7 @@ std::optional<std::string> left_out_database(const std::vector<std::string>& nod
 }
 
 bool has_session_locks(const std::vector<std::string>& nodes) {
-  return std::any_of(nodes.begin(), nodes.end(), [](const auto& node) {
-    const auto url = parse_node_url(node);
-    return url && url->session_locks;
-  });
+  return std::ranges::any_of(options::valid_urls(nodes), &NodeUrl::session_locks);
 }
 
 }  // namespace redlock::cli

@@ -1,10 +1,12 @@
-// Helpers for nodes that are databases: relative SQLite paths, missing drivers, and the choice of advice in errors.
+// Helpers for nodes that are databases: relative SQLite paths and missing drivers.
 #pragma once
 
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "redlock/node_url.h"
 
 namespace redlock::cli {
 
@@ -14,12 +16,8 @@ namespace redlock::cli {
 std::string with_file_beside(const std::string& config, std::string_view nodes);
 
 // Loads the client libraries that the nodes need. If one is missing, or this program was built without the driver,
-// returns one line that says how to add it. The URLs must be valid.
-std::optional<std::string> left_out_database(const std::vector<std::string>& nodes);
-
-// Errors name nodes by their labels. To give the right advice, the program remembers which of them are databases.
-void remember_databases(const std::vector<std::string>& nodes);
-bool is_remembered_database(const std::string& label);
+// returns one line that says how to add it.
+std::optional<std::string> left_out_database(const std::vector<NodeUrl>& nodes);
 
 // Whether the locks end with the process that has them (?lock=session). The URLs are valid.
 bool has_session_locks(const std::vector<std::string>& nodes);

@@ -1,15 +1,16 @@
-// The library's messages name fields of its options. Users of the program know them as settings, so this file
-// translates the names.
+// The program's names for the fields of the library's options (options/text/setting_name.h).
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "cli/settings/settings.h"
 
 namespace redlock::cli {
 
-// Replaces the library's names with the program's: max_ttl becomes --max-ttl. If `settings` is given, a value that is
-// not from the command line is named by its source: REDLOCK_MAX_TTL, or /etc/redlock/redlock.conf:3: max-ttl.
-std::string in_our_words(std::string text, const Settings* settings = nullptr);
+// Returns --max-ttl for max_ttl.
+std::string option_for(std::string_view field);
+// Returns where the value came from: --max-ttl, REDLOCK_MAX_TTL, or /etc/redlock/redlock.conf:3: max-ttl.
+std::string origin_of(const Settings& settings, std::string_view field);
 
 }  // namespace redlock::cli

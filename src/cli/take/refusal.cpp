@@ -11,6 +11,7 @@
 #include "cli/display/mismatch.h"
 #include "cli/password/password_command.h"
 #include "cli/take/foreign_key.h"
+#include "core/api/lock_names.h"
 #include "redlock/admin.h"
 
 namespace redlock::cli {
@@ -33,8 +34,8 @@ std::optional<Failure> first_blocked(const ClientOptions& client, const Inspecti
 }
 
 // If another client holds one of several locks, `error.detail` names that lock.
-Failure held_by_another(Error error, const AcquireArguments& arguments, const Inspections& locks,
-                        bool verbose) {
+Failure held_by_another(const ClientOptions& client, Error error, const AcquireArguments& arguments,
+                        const Inspections& locks, bool verbose) {
   const std::string which =
       arguments.names.size() == 1 ? "'" + arguments.title() + "'" : std::exchange(error.detail, {});
   const std::vector<NodeReport> nodes = error.nodes;
@@ -43,14 +44,14 @@ Failure held_by_another(Error error, const AcquireArguments& arguments, const In
   });
   if (alike && !verbose) error.nodes.clear();
   const auto lock = std::find_if(locks.begin(), locks.end(), [&](const admin::Inspection& one) {
-    return which.find("'" + one.name + "'") != std::string::npos;
+    return arguments.names.size() == 1 || which == core::detail_for_lock(one.name);
   });
   const auto who = lock == locks.end() || !error.detail.empty() ? std::nullopt : who_holds(*lock);
   if (who) {
     error.detail = *who;
     error.time_left.reset();  // the time left would mislead, since the holder extends the lock
   }
-  Failure failed = failure(error);
+  Failure failed = failure(client, error);
   failed.message = fmt::format("{}: {}{}", which, failed.message, who ? "; wait for it (--wait)" : "");
   failed.nodes = nodes;
   return failed;
@@ -59,7 +60,7 @@ Failure held_by_another(Error error, const AcquireArguments& arguments, const In
 // Explains an error from mismatched deployment settings. If most nodes have our settings, the other nodes are at
 // fault, and the message says how to heal them. Otherwise our own settings are probably wrong.
 Failure with_other_settings(const ClientOptions& client, const std::string& title, const Error& error) {
-  Failure failed = failure(error, title);
+  Failure failed = failure(client, error, title);
   const auto status = admin::status(client, {.count_locks = false});
   const auto command = status ? command_to_heal(*status) : std::nullopt;
   if (!command) return failed;
@@ -82,11 +83,12 @@ Refusal explain_refusal(const ClientOptions& client, const AcquireArguments& arg
                         bool verbose) {
   const Inspections locks = inspect_after(client, arguments, error);
   if (auto failure = first_blocked(client, locks)) return {std::move(*failure)};
-  if (error.code == ErrorCode::contended) return {held_by_another(error, arguments, locks, verbose), true};
+  if (error.code == ErrorCode::contended)
+    return {held_by_another(client, error, arguments, locks, verbose), true};
   const bool mismatch = std::any_of(error.nodes.begin(), error.nodes.end(),
                                     [](const NodeReport& node) { return node.cause == Cause::mismatch; });
   return {mismatch ? with_other_settings(client, arguments.title(), error)
-                   : failure(error, arguments.title())};
+                   : failure(client, error, arguments.title())};
 }
 
 }  // namespace redlock::cli

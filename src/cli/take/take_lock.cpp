@@ -48,7 +48,7 @@ Taken take_lock(const ClientOptions& client, const AcquireArguments& arguments, 
   for (const LockName& name : arguments.names)
     if (auto refused = refuse_outer(client, name)) return failed(std::move(*refused));
   auto manager = LockManager::create(client);
-  if (!manager) return failed(failure(manager.error()));
+  if (!manager) return failed(failure(client, manager.error()));
 
   const bool waits = !arguments.try_once && arguments.options.wait != std::chrono::milliseconds{0};
   const auto start = std::chrono::steady_clock::now();
@@ -69,7 +69,7 @@ Taken take_lock(const ClientOptions& client, const AcquireArguments& arguments, 
     manager = unexpected<Error>(waited.result->error());
     if (auto failure = blocked(client, arguments, waited.result->error())) return failed(std::move(*failure));
     manager = LockManager::create(client);
-    if (!manager) return failed(failure(manager.error()));
+    if (!manager) return failed(failure(client, manager.error()));
   }
   if (waits && none) {
     if (on_wait) on_wait();

@@ -49,7 +49,7 @@ int acquire(const ClientOptions& client, const AcquireArguments& arguments, Sign
 
 int extend(const ClientOptions& client, const ExtendArguments& arguments, Output& output) {
   const auto extension = admin::extend(client, arguments.name, arguments.token, arguments.ttl);
-  if (!extension) return output.fail(failure(extension.error(), arguments.name.str()));
+  if (!extension) return output.fail(failure(client, extension.error(), arguments.name.str()));
   const std::string text = output.json ? lease_json(arguments.name.str(), arguments.token.to_string(),
                                                     extension->validity, extension->nodes)
                                        : std::string();
@@ -58,7 +58,7 @@ int extend(const ClientOptions& client, const ExtendArguments& arguments, Output
 
 int release(const ClientOptions& client, const ReleaseArguments& arguments, Output& output) {
   const auto release = admin::release(client, arguments.name, arguments.token);
-  if (!release) return output.fail(failure(release.error(), arguments.name.str()));
+  if (!release) return output.fail(failure(client, release.error(), arguments.name.str()));
   const std::string& name = arguments.name.str();
   if (release->result == Released::unknown)
     return output.fail(

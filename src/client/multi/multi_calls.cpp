@@ -4,6 +4,8 @@
 #include <string>
 #include <utility>
 
+#include "core/api/lock_names.h"
+
 namespace redlock::client {
 
 expected<CallId, Error> MultiCalls::acquire(std::vector<LockName> names, const AcquireOptions& options,
@@ -139,8 +141,7 @@ void MultiCalls::end_parts(Call& call) {
 
 // Adds to the error which of the locks it is about.
 void MultiCalls::name_lock(Error& error, const Call& call, int name) {
-  const std::string which = "'" + call.names[static_cast<std::size_t>(name)].str() + "'";
-  error.detail = error.detail.empty() ? which : which + ": " + error.detail;
+  error.detail = core::detail_for_lock(call.names[static_cast<std::size_t>(name)].str(), error.detail);
 }
 
 void MultiCalls::fail(CallEntry& entry, ErrorCode why) {

@@ -15,15 +15,9 @@ bool claim_log_turn(std::optional<core::Instant>& logged_at, core::Instant now) 
   return true;
 }
 
-std::string settings_text(const core::DeploymentSettings& settings) {
-  return std::to_string(settings.nodes) + (settings.nodes == 1 ? " node" : " nodes") + ", max_ttl " +
-         format_duration(settings.max_ttl) + ", deployment " + std::string(settings.deployment.view());
-}
-
 std::string why_it_settles(const core::GuardOrder& order) {
   if (order.why == core::Why::repair)
-    return "repairing a mark left by a client with other settings (" +
-           settings_text(order.expected.settings) + ")";
+    return "repairing a mark left by a client with other settings (" + text_of(order.expected.settings) + ")";
   if (order.why == core::Why::endless) return "it settled for much too long, and begins anew";
   if (order.expected == core::Mark{}) return "it has no guard: it is new, or was emptied";
   if (order.of_slot) return "its slot has a new owner, or its master was restarted or resharded";
@@ -75,8 +69,8 @@ void GuardLog::unusable(core::NodeSet aliases, core::NodeSet corrupt) {
 
 std::string explain_mismatch(const ClientConfig& config, const core::Marks& marks, core::Node node) {
   if (marks.conflicts().has(node))
-    return "its guard says " + settings_text(marks.found(node).reading.mark.settings) +
-           "; this client says " + settings_text(config.guard.settings);
+    return "its guard says " + text_of(marks.found(node).reading.mark.settings) + "; this client says " +
+           text_of(config.guard.settings);
   std::string others;
   (marks.conflicts() | marks.corrupt()).each([&](core::Node other) {
     (others += others.empty() ? "" : ", ") +=

@@ -40,4 +40,9 @@ inline expected<std::vector<LockName>, Error> distinct_names(const std::vector<s
   return distinct;
 }
 
+// The Error::detail of a call for several locks: which lock failed and, unless it is empty, `why`.
+inline std::string detail_for_lock(const std::string& name, const std::string& why = {}) {
+  return "'" + name + "'" + (why.empty() ? "" : ": " + why);
+}
+
 }  // namespace redlock::core

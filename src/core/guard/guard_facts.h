@@ -18,6 +18,7 @@
 #include "core/guard/info_lines.h"
 #include "core/guard/slot_facts.h"
 #include "core/messages/request.h"
+#include "redlock/duration.h"
 #include "redlock/error.h"
 
 namespace redlock::core {
@@ -89,6 +90,12 @@ struct DeploymentSettings {
 
   friend constexpr bool operator==(const DeploymentSettings&, const DeploymentSettings&) = default;
 };
+
+// Returns a text such as "5 nodes, max_ttl 30s, deployment default".
+inline std::string text_of(const DeploymentSettings& settings) {
+  return std::to_string(settings.nodes) + (settings.nodes == 1 ? " node" : " nodes") + ", max_ttl " +
+         format_duration(settings.max_ttl) + ", deployment " + std::string(settings.deployment.view());
+}
 
 // The guard's mark: the state of the node when it was last ready to vote. If `server`, `history` or `lost` has
 // changed since, the node may have forgotten votes.

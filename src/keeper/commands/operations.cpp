@@ -263,7 +263,7 @@ void Operations::make(const Shared& one, const std::vector<Change>& changes, con
                 [this, one, change, before = !is_alone && state != states.end() ? state->second : KeyState{},
                  asked_for = operations_](expected<Outcome, std::string> outcome) {
                   const bool is_taken = outcome && !outcome->made && change.kind == Change::Kind::take;
-                  const bool is_down = !outcome && outcome.error().starts_with("NOQUORUM");
+                  const bool is_down = !outcome && code_of(outcome.error()) == WireError::no_quorum;
                   hear(change.name, is_taken || is_down ? asked_for : 0,
                        outcome.map([](const Outcome&) { return KeyState{Kind::taken}; }));
                   on_made(*one, change, before, outcome);

@@ -10,6 +10,16 @@
 
 namespace redlock::keeper {
 
+// The first word of an error is its code. Clients depend on the code; the rest is only for people.
+enum class WireError : std::uint8_t { generic, no_quorum, no_script, other };
+
+inline WireError code_of(std::string_view error) {
+  const std::string_view code = error.substr(0, error.find(' '));
+  if (code == "ERR") return WireError::generic;
+  if (code == "NOQUORUM") return WireError::no_quorum;
+  return code == "NOSCRIPT" ? WireError::no_script : WireError::other;
+}
+
 struct Reply {
   enum class Kind : std::uint8_t { nil, nil_array, integer, status, error, bulk, array, map, push, several };
 
@@ -37,6 +47,7 @@ struct Reply {
 
   [[nodiscard]] bool is_push() const { return kind == Kind::push || kind == Kind::several; }
   [[nodiscard]] bool is_error() const { return kind == Kind::error; }
+  [[nodiscard]] bool is_error(WireError code) const { return is_error() && code_of(text) == code; }
   friend bool operator==(const Reply&, const Reply&) = default;
 };
 

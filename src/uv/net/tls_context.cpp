@@ -11,6 +11,7 @@
 
 #include <utility>
 
+#include "options/text/setting_name.h"
 #include "redis/codec.h"
 
 namespace redlock::uv {
@@ -59,17 +60,20 @@ expected<TlsContext::Context, std::string> TlsContext::make() const {
 
   const auto& ca = options_.ca_file;
   if (options_.verify && ca.empty() && SSL_CTX_set_default_verify_paths(raw) != 1)
-    return failed("the system's certificate authorities cannot be read; name a file with tls.ca_file");
+    return failed("the system's certificate authorities cannot be read; name a file with " +
+                  options::setting_name("tls.ca_file"));
   if (!ca.empty() && SSL_CTX_load_verify_locations(raw, ca.c_str(), nullptr) != 1)
-    return failed("no certificate in tls.ca_file '" + ca + "'; it must hold the authority's, as PEM");
+    return failed("no certificate in " + options::setting_name("tls.ca_file") + " '" + ca +
+                  "'; it must hold the authority's, as PEM");
   const auto& certificate = options_.certificate_file;
   if (certificate.empty()) return context;
   if (SSL_CTX_use_certificate_chain_file(raw, certificate.c_str()) != 1)
-    return failed("no certificate in tls.certificate_file '" + certificate + "'; it must hold ours, as PEM");
+    return failed("no certificate in " + options::setting_name("tls.certificate_file") + " '" + certificate +
+                  "'; it must hold ours, as PEM");
   // This call also checks that key and certificate belong together.
   if (SSL_CTX_use_PrivateKey_file(raw, options_.key_file.c_str(), SSL_FILETYPE_PEM) != 1)
-    return failed("tls.key_file '" + options_.key_file +
-                  "' is not the key of tls.certificate_file, as PEM without a passphrase");
+    return failed(options::setting_name("tls.key_file") + " '" + options_.key_file + "' is not the key of " +
+                  options::setting_name("tls.certificate_file") + ", as PEM without a passphrase");
   return context;
 }
 

@@ -9,6 +9,7 @@
 #include <array>
 #include <memory>
 
+#include "options/text/setting_name.h"
 #include "redis/codec.h"
 
 namespace redlock::uv {
@@ -74,7 +75,8 @@ std::string rejection_message(int error, X509* certificate, const std::string& n
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
       return what + "name mismatch: it is for '" + names_of(certificate) + "' and not for '" +
-             redis::clean_text(name) + "'; write a name that it has into the URL, or into tls.server_name";
+             redis::clean_text(name) + "'; write a name that it has into the URL, or into " +
+             options::setting_name("tls.server_name");
     case X509_V_ERR_CERT_HAS_EXPIRED:
       return what + "'" + names_of(certificate) + "' expired at " +
              time_text(X509_get0_notAfter(certificate)) + "; renew it, unless the clock is wrong here";
@@ -88,14 +90,15 @@ std::string rejection_message(int error, X509* certificate, const std::string& n
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
     case X509_V_ERR_CERT_SIGNATURE_FAILURE:
       return what + "unknown authority '" + common_name(X509_get_issuer_name(certificate)) +
-             "'; name the file with the authority's certificate in tls.ca_file";
+             "'; name the file with the authority's certificate in " + options::setting_name("tls.ca_file");
     default:
       return what + openssl;
   }
 }
 
 std::string no_certificate_message() {
-  return "the server asks for our certificate and we have none; set tls.certificate_file and tls.key_file";
+  return "the server asks for our certificate and we have none; set " +
+         options::setting_name("tls.certificate_file") + " and " + options::setting_name("tls.key_file");
 }
 
 std::string failure_message(unsigned long code, bool wants_certificate) {
@@ -114,8 +117,8 @@ std::string failure_message(unsigned long code, bool wants_certificate) {
     case SSL_R_SSLV3_ALERT_CERTIFICATE_REVOKED:
     case SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN:
     case SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE:
-      return "the server does not accept our certificate (" + openssl +
-             "); tls.certificate_file must be of an authority that it knows";
+      return "the server does not accept our certificate (" + openssl + "); " +
+             options::setting_name("tls.certificate_file") + " must be of an authority that it knows";
     case SSL_R_UNSUPPORTED_PROTOCOL:
     case SSL_R_WRONG_VERSION_NUMBER:
     case SSL_R_TLSV1_ALERT_PROTOCOL_VERSION:

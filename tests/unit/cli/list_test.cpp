@@ -131,15 +131,15 @@ TEST(List, AnIncompleteSearchNamesTheMissingRight) {
   found.nodes.resize(2);
   found.nodes[0].node = "a:1";
   found.nodes[0].cause = Cause::permission;
-  const auto denied = incomplete_search(found);
+  const auto denied = incomplete_search({}, found);
   ASSERT_TRUE(denied);
   EXPECT_EQ(denied->exit, 77);
   EXPECT_NE(denied->message.find("+scan is missing on a:1; docs/operate/acl.md"), std::string::npos)
       << denied->message;
   found.nodes[0].cause = Cause::timed_out;
-  EXPECT_EQ(incomplete_search(found)->exit, 69);
+  EXPECT_EQ(incomplete_search({}, found)->exit, 69);
   found.complete = true;
-  EXPECT_FALSE(incomplete_search(found));
+  EXPECT_FALSE(incomplete_search({}, found));
 }
 
 }  // namespace

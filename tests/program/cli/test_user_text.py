@@ -1,0 +1,58 @@
+"""Lock names and notes are data: they reach the output unchanged, apart from escaping, and never affect an exit code.
+
+The texts include the program's own string literals, so the test stays effective when messages are reworded.
+"""
+
+import json
+import random
+import re
+from pathlib import Path
+
+from support import ProgramTest, main
+
+SOURCES = Path(__file__).resolve().parents[3] / "src"
+
+
+def texts() -> list[str]:
+    """None contains = or @, since text that looks like a password is masked on purpose."""
+
+    def literals(pattern: str) -> list[str]:
+        code = "".join(path.read_text() for path in sorted(SOURCES.glob(pattern)))
+        return [text for text in re.findall(r'"([^"\n]*)"', code) if re.fullmatch(r"[^=@\\]{8,120}", text)]
+
+    rng = random.Random(1)
+    fields = [text.split("::")[1] for text in literals("cli/**/options_table.h") if text.startswith("ClientOptions::")]
+    return [
+        *literals("**/process/thread.h"),
+        *(f"{field} is {field}: set" for field in fields),
+        *rng.sample(literals("**/*.cpp"), 20),
+        *("".join(rng.choices("ab '\"{}%s:;,-\t\n\x1bé€", k=20)) for _ in range(20)),
+    ]
+
+
+def unescaped(text: str) -> str:
+    return re.sub(rb"\\x([0-9a-f]{2})", lambda match: bytes([int(match[1], 16)]), text.encode()).decode()
+
+
+class UserText(ProgramTest):
+    count = 1
+
+    def test_names_and_notes_are_only_data(self) -> None:
+        for index, text in enumerate(texts()):
+            with self.subTest(text=text):
+                name, note = f"{index} {text}", f"note {text}"
+                token = self.expect(self.redlock("acquire", "--note", note, name), 0).stdout.strip()
+                for command in (["acquire", "--try", name], ["run", "--try", "free", name, "--", "true"]):
+                    refused = self.expect(self.redlock("--json", *command), 75)
+                    for message in (refused.stderr, json.loads(refused.stdout)["error"]["message"]):
+                        self.assertIn(name, unescaped(message))
+                        self.assertIn(note, unescaped(message))
+                self.expect(self.redlock("release", name, token), 0)
+
+    def test_a_name_that_quotes_another_shows_its_own_holder(self) -> None:
+        self.expect(self.redlock("acquire", "--note", "the holder", "b 'a'"), 0)
+        self.expect(self.redlock("run", "--try", "a", "b 'a'", "--", "true"), 75, "the holder")
+
+
+if __name__ == "__main__":
+    main()
