@@ -1,16 +1,11 @@
 # The target redlock_portable: the program of the release archives, which needs only the C library. It is made of the same
 # object files as the usual program. scripts/release fills the folder REDLOCK_PORTABLE: usr/ has Debian's development
 # packages, and sources/ has the libraries that Debian ships only as shared ones.
-enable_language(C)
 set(sources "${REDLOCK_PORTABLE}/sources")
 set(archives "${REDLOCK_PORTABLE}/usr/lib/${CMAKE_LIBRARY_ARCHITECTURE}")
 
-file(GLOB_RECURSE prometheus_sources "${sources}/prometheus-cpp/core/src/*.cc" "${sources}/prometheus-cpp/pull/src/*.cc")
-add_library(redlock_foreign STATIC EXCLUDE_FROM_ALL ${prometheus_sources} "${sources}/fmtlib/src/format.cc"
-  "${sources}/civetweb/src/civetweb.c" "${sources}/civetweb/src/CivetServer.cpp")
-target_include_directories(redlock_foreign PRIVATE "${sources}/civetweb/include")
-# Of the web server, the metrics need only plain HTTP.
-target_compile_definitions(redlock_foreign PRIVATE HAVE_ZLIB NO_SSL NO_CGI NO_FILES)
+file(GLOB_RECURSE prometheus_sources "${sources}/prometheus-cpp/core/src/*.cc")
+add_library(redlock_foreign STATIC EXCLUDE_FROM_ALL ${prometheus_sources} "${sources}/fmtlib/src/format.cc")
 target_compile_options(redlock_foreign PRIVATE -w -O2 -fstack-protector-strong -D_FORTIFY_SOURCE=2)
 set_target_properties(redlock_foreign PROPERTIES UNITY_BUILD OFF)
 
@@ -20,7 +15,7 @@ list(TRANSFORM redlock_drivers PREPEND redlock_ OUTPUT_VARIABLE linked_drivers)
 list(REMOVE_ITEM layers redlock redlock_testing ${linked_drivers})
 list(APPEND layers redlock_cli redlock_foreign)
 list(TRANSFORM layers REPLACE ".+" "$<TARGET_FILE:\\0>" OUTPUT_VARIABLE files)
-foreach(library hiredis uv_a lua5.1 lua5.1-cjson ssl crypto z)
+foreach(library hiredis uv_a lua5.1 lua5.1-cjson ssl crypto)
   list(APPEND files "${archives}/lib${library}.a")
 endforeach()
 

@@ -36,7 +36,7 @@ target_include_directories(redlock_cli PUBLIC "$<BUILD_INTERFACE:${PROJECT_SOURC
 target_link_libraries(redlock_cli PUBLIC redlock CLI11::CLI11 fmt::fmt nlohmann_json::nlohmann_json
                                   PRIVATE $<BUILD_INTERFACE:redlock_flags>)
 if(redlock_with_prometheus)
-  target_link_libraries(redlock_cli PUBLIC redlock_prometheus PkgConfig::prometheus_pull)
+  target_link_libraries(redlock_cli PUBLIC redlock_prometheus)
 endif()
 if(redlock_with_agent)
   target_link_libraries(redlock_cli PUBLIC redlock_agent)

@@ -71,12 +71,12 @@ int agent(const ClientOptions& given, const AgentArguments& arguments, Signals& 
     own.emplace(std::move(*made));
   }
   LastIteration last_iteration(std::chrono::steady_clock::now());
-  std::unique_ptr<HealthServer> health;
+  std::unique_ptr<HttpServer> health;
   if (arguments.health) {
-    auto started = HealthServer::start(*arguments.health,
-                                       {[majority = Majority::observe(client)] { return majority->health(); },
-                                        [&last_iteration] { return loop_health(last_iteration); }},
-                                       output);
+    auto started = serve_health(*arguments.health,
+                                {[majority = Majority::observe(client)] { return majority->health(); },
+                                 [&last_iteration] { return loop_health(last_iteration); }},
+                                output);
     if (!started) return output.fail(started.error());
     health = std::move(*started);
   }
@@ -89,7 +89,7 @@ int agent(const ClientOptions& given, const AgentArguments& arguments, Signals& 
     options.listen.push_back(
         {address.path, address.network.host, address.network.port, address.says_unavailable});
   agent::Statistics statistics;
-  std::shared_ptr<void> metrics;
+  std::unique_ptr<HttpServer> metrics;
   ListenAddress metrics_address = arguments.metrics.value_or(ListenAddress{});
   if (arguments.metrics) {
     auto served = serve_metrics(metrics_address, statistics);

@@ -5,13 +5,13 @@
 #include <string>
 
 #include "agent/base/statistics.h"
-#include "cli/settings/arguments.h"
+#include "cli/health/http_server.h"
 #include "redlock/result.h"
 
 namespace redlock::cli {
 
 // Serves from a thread of its own as long as the result exists. Sets the port of `address` if it was 0.
-expected<std::shared_ptr<void>, std::string> serve_metrics(ListenAddress& address,
-                                                           const agent::Statistics& statistics);
+expected<std::unique_ptr<HttpServer>, std::string> serve_metrics(ListenAddress& address,
+                                                                 const agent::Statistics& statistics);
 
 }  // namespace redlock::cli

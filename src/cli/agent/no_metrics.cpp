@@ -3,8 +3,8 @@
 
 namespace redlock::cli {
 
-expected<std::shared_ptr<void>, std::string> serve_metrics(ListenAddress& /*address*/,
-                                                           const agent::Statistics& /*statistics*/) {
+expected<std::unique_ptr<HttpServer>, std::string> serve_metrics(ListenAddress& /*address*/,
+                                                                 const agent::Statistics& /*statistics*/) {
   return unexpected<std::string>(
       "--metrics: this program was built without them; install prometheus-cpp-dev, and build redlock again");
 }

@@ -1,13 +1,11 @@
 // `redlock exporter`: serves the state of the nodes and locks to Prometheus until a signal ends it.
 #include <fmt/format.h>
 #include <poll.h>
-#include <prometheus/collectable.h>
 
 #include <memory>
 #include <optional>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "cli/exporter/deployment_metrics.h"
 #include "cli/exporter/exposer.h"
@@ -18,33 +16,18 @@
 
 namespace redlock::cli {
 
-namespace {
-
-class Deployment final : public ::prometheus::Collectable {
- public:
-  Deployment(const ClientOptions& client, const Output& output)
-      : surveyor_(client, [&output](const std::string& line) { output.note(line); }) {}
-  [[nodiscard]] std::vector<::prometheus::MetricFamily> Collect() const override {
-    return deployment_metrics(surveyor_.latest());
-  }
-  void stop() { surveyor_.stop(); }
-
- private:
-  mutable Surveyor surveyor_;
-};
-
-}  // namespace
-
 int exporter(const ClientOptions& client, const ExporterArguments& arguments, Signals& signals,
              Output& output) {
   ListenAddress address = arguments.listen;
-  const auto deployment = std::make_shared<Deployment>(client, output);
-  const auto server = expose(address, "--listen", deployment);
+  Surveyor surveyor(client, [&output](const std::string& line) { output.note(line); });
+  // Concurrent scrapes wait for the same survey, so answering them one by one adds no delay.
+  const auto server =
+      expose(address, "--listen", [&surveyor] { return deployment_metrics(surveyor.latest()); });
   if (!server) return output.fail(internal(server.error()));
   std::optional<Readiness> readiness;
-  std::unique_ptr<HealthServer> health;
+  std::unique_ptr<HttpServer> health;
   if (arguments.health) {
-    auto started = HealthServer::start(*arguments.health, readiness.emplace(client).checks(), output);
+    auto started = serve_health(*arguments.health, readiness.emplace(client).checks(), output);
     if (!started) return output.fail(started.error());
     health = std::move(*started);
   }
@@ -56,7 +39,7 @@ int exporter(const ClientOptions& client, const ExporterArguments& arguments, Si
     ::poll(&event, 1, -1);
     signal = end_requested(signals);
   }
-  deployment->stop();  // otherwise the server would wait for scrapes that wait for a silent node
+  surveyor.stop();  // otherwise the server would wait for scrapes that wait for a silent node
   // A signal is the normal way to stop a service, so exit with 0. After ^C, return 128 + the signal instead, for
   // which main.cpp ends the program by that signal.
   return signals.typed(*signal) ? kSignalBase + *signal : number(Exit::ok);

@@ -1,20 +1,20 @@
-// The HTTP server for metrics.
+// The path /metrics.
 #pragma once
 
-#include <prometheus/collectable.h>
+#include <prometheus/metric_family.h>
 
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
-#include "cli/settings/arguments.h"
-#include "redlock/result.h"
+#include "cli/health/http_server.h"
 
 namespace redlock::cli {
 
-// Serves the metrics as long as the result exists. Sets the port of `address` if it was 0. `option` is the
-// command-line option that sets the address, for the error message.
-expected<std::shared_ptr<void>, std::string> expose(ListenAddress& address, std::string_view option,
-                                                    std::shared_ptr<::prometheus::Collectable> metrics);
+// Like HttpServer::start().
+expected<std::unique_ptr<HttpServer>, std::string> expose(
+    ListenAddress& address, std::string_view option,
+    std::function<std::vector<::prometheus::MetricFamily>()> collect);
 
 }  // namespace redlock::cli

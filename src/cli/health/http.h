@@ -1,5 +1,4 @@
-// The little HTTP that health checks need: one request without a body, and an answer of one line. The HTTP library of
-// the metrics is optional, needs a thread for each connection, and has no IPv6 on Debian 12.
+// The little HTTP that health checks and metrics need: one request without a body, and an answer in plain text.
 #pragma once
 
 #include <cstddef>
@@ -20,7 +19,7 @@ struct Request {
 
 struct Answer {
   int status = 0;
-  std::string line;  // without a line break
+  std::string line;  // the body without its final line break; parse_answer() keeps only the first line
 };
 
 // Returns nothing while more bytes are needed.

@@ -1,4 +1,4 @@
-// The health that a working thread has found last, for the thread of the HealthServer.
+// The health that a working thread has found last, for the thread of the HttpServer.
 #pragma once
 
 #include <chrono>

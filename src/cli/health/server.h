@@ -1,16 +1,12 @@
-// The HTTP server of --health. It has one thread of its own, and limits the number, the size and the time of requests.
-// So no client of it can delay a lock, or use up the process's descriptors.
+// The paths of --health.
 #pragma once
 
 #include <functional>
 #include <memory>
 #include <string>
-#include <thread>
 
+#include "cli/health/http_server.h"
 #include "cli/output/output.h"
-#include "cli/system/descriptor.h"
-#include "cli/system/listen.h"
-#include "redlock/result.h"
 
 namespace redlock::cli {
 
@@ -26,25 +22,8 @@ struct HealthChecks {
   std::function<Health()> leader{};  // empty: there is no such path
 };
 
-class HealthServer {
- public:
-  // Listens, and prints where. What `checks` refer to must outlive the server.
-  static expected<std::unique_ptr<HealthServer>, Failure> start(ListenAddress address, HealthChecks checks,
-                                                                const Output& output);
-  HealthServer(const HealthServer&) = delete;
-  HealthServer& operator=(const HealthServer&) = delete;
-  ~HealthServer();
-
-  [[nodiscard]] int descriptor() const { return listener_.number(); }
-
- private:
-  HealthServer(Descriptor listener, HealthChecks checks);
-  void serve() const;
-
-  const Descriptor listener_;
-  const Descriptor end_;  // becomes readable when the thread is to end
-  const HealthChecks checks_;
-  std::thread thread_;
-};
+// Listens, and prints where. What `checks` refer to must outlive the server.
+expected<std::unique_ptr<HttpServer>, Failure> serve_health(ListenAddress address, HealthChecks checks,
+                                                            const Output& output);
 
 }  // namespace redlock::cli

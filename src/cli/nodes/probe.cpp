@@ -29,9 +29,9 @@ std::string probe_line(const admin::Probed& found) {
 
 int probe(const ClientOptions& client, const ProbeArguments& arguments, Signals& signals, Output& output) {
   LatestHealth latest(longest_round(client));
-  std::unique_ptr<HealthServer> server;
+  std::unique_ptr<HttpServer> server;
   if (arguments.health) {
-    auto started = HealthServer::start(*arguments.health, latest.checks(), output);
+    auto started = serve_health(*arguments.health, latest.checks(), output);
     if (!started) return output.fail(started.error());
     server = std::move(*started);
     tell_service_manager("READY=1");

@@ -10,7 +10,7 @@ std::optional<Failure> RunHealth::serve(const ListenAddress& address, std::strin
                                         ClientOptions& client, const Output& output) {
   title_ = std::move(title);
   majority_ = Majority::observe(client);
-  auto started = HealthServer::start(
+  auto started = serve_health(
       address, {.ready = [this] { return check(true); }, .leader = [this] { return check(false); }}, output);
   if (!started) return std::move(started.error());
   server_ = std::move(*started);

@@ -48,7 +48,7 @@ class RunHealth {
       mutex_;  // protects the next two members; the thread that extends the lease never takes it
   Stage stage_ = Stage::starting;
   const MultiLease* lease_ = nullptr;
-  std::unique_ptr<HealthServer> server_;  // the last member, since it uses the others
+  std::unique_ptr<HttpServer> server_;  // the last member, since it uses the others
 };
 
 }  // namespace redlock::cli

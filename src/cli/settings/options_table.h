@@ -198,8 +198,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "serve the metrics, or the clients of the agent, at this IP address and port",
    .more = "For all addresses of the machine, write 0.0.0.0. An IPv6 address needs brackets. The agent also takes "
            "unix:PATH, and several addresses. With ?errors=unavailable behind one, errors there begin with UNAVAILABLE, "
-           "as phpredis needs it. For metrics, an IPv6 address needs an HTTP library (civetweb) with "
-           "IPv6, which Debian 12 has not, and anybody who reaches the port can read the names of nodes and kinds "
+           "as phpredis needs it. For metrics, anybody who reaches the port can read the names of nodes and kinds "
            "of locks."},
   {.name = "client-password-file", .kind = Kind::path, .value = "FILE", .commands = "agent",
    .help = "the first line is the password that clients of the agent must give",

@@ -79,9 +79,4 @@ expected<Descriptor, std::string> listen_on(ListenAddress& address) {
   return socket;
 }
 
-std::optional<std::string> listen_fault(ListenAddress address) {
-  const auto socket = listen_on(address);
-  return socket ? std::nullopt : std::optional(socket.error());
-}
-
 }  // namespace redlock::cli

@@ -33,7 +33,4 @@ bool is_loopback(const ListenAddress& address);
 // port 0 by the one that the system chose.
 expected<Descriptor, std::string> listen_on(ListenAddress& address);
 
-// Returns why no server can listen there now. The HTTP server of the metrics only says that it cannot start.
-std::optional<std::string> listen_fault(ListenAddress address);
-
 }  // namespace redlock::cli

@@ -175,11 +175,6 @@ class Exporter(ProgramTest):
         port = free_port()
         process = self.start("exporter", "--listen", f"[::1]:{port}")
         line = process.stderr.readline()
-        if "no IPv6" in line:  # Debian 12 builds the HTTP library without it
-            self.assertEqual(line, f"redlock: cannot listen on [::1]:{port}: the HTTP library of this system has no IPv6; "
-                             "write an IPv4 address\n")
-            self.assertEqual(process.wait(LIMIT), 70)
-            return
         self.assertEqual(line, f"redlock: metrics are at http://[::1]:{port}/metrics\n")
         self.assertEqual(self.scrape(f"http://[::1]:{port}/metrics").value(PREFIX + "quorum"), 2)
 
