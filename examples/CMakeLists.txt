@@ -1,7 +1,7 @@
 # Builds each example as its own program, with only the public headers, and the C++ code of README.md and of the
 # guide to the library exactly as printed.
 file(GLOB programs CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.cpp")
-if(NOT redlock_with_prometheus)
+if(NOT TARGET PkgConfig::prometheus_pull)
   list(REMOVE_ITEM programs "${CMAKE_CURRENT_SOURCE_DIR}/metrics.cpp")
 endif()
 foreach(program ${programs})
@@ -12,7 +12,7 @@ foreach(program ${programs})
 endforeach()
 find_package(nlohmann_json REQUIRED)
 target_link_libraries(example_trace PRIVATE nlohmann_json::nlohmann_json)
-if(redlock_with_prometheus)
+if(TARGET PkgConfig::prometheus_pull)
   target_link_libraries(example_metrics PRIVATE redlock::prometheus PkgConfig::prometheus_pull)
 endif()
 

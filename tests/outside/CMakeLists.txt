@@ -69,7 +69,7 @@ if(redlock_with_agent)
 endif()
 
 # The alerts and the dashboard of docs/operate/monitoring, on a real Prometheus that reads from real programs.
-if(redlock_with_prometheus)
+if(TARGET PkgConfig::prometheus_pull)
   add_executable(monitoring_workload monitoring/workload.cpp)
   set_target_properties(monitoring_workload PROPERTIES RUNTIME_OUTPUT_DIRECTORY monitoring)
   target_link_libraries(monitoring_workload PRIVATE redlock::prometheus redlock::redlock PkgConfig::prometheus_pull

@@ -26,21 +26,23 @@ std::string status_json(const admin::Status& status) {
   Json nodes = Json::array();
   for (const admin::NodeStatus& node : status.nodes) {
     const bool clock = node.clock_offset.has_value();
-    nodes.push_back({{"node", node.node},
-                     {"state", identifier(to_string(node.state))},
-                     {"settling_left_ms", time_or_null(node.settling_left)},
-                     {"version", text_or_null(node.version)},
-                     {"role", text_or_null(node.role)},
-                     {"run_id", text_or_null(node.run_id)},
-                     {"clock_offset_ms", milliseconds_or_null(node.clock_offset)},
-                     {"clock_uncertainty_ms",
-                      clock ? milliseconds_or_null(std::optional(node.clock_uncertainty)) : Json(nullptr)},
-                     {"round_trip_ms", milliseconds_or_null(node.round_trip)},
-                     {"uptime_s", node.uptime ? Json(node.uptime->count()) : Json(nullptr)},
-                     {"locks", count_or_null(node.locks)},
-                     {"more_locks", node.more_locks},
-                     {"error", text_or_null(why(node.cause, node.text))},
-                     {"product", text_or_null(node.product)}});
+    nodes.push_back(
+        {{"node", node.node},
+         {"state", identifier(to_string(node.state))},
+         {"settling_left_ms", time_or_null(node.settling_left)},
+         {"version", text_or_null(node.version)},
+         {"role", text_or_null(node.role)},
+         {"run_id", text_or_null(node.run_id)},
+         {"clock_offset_ms", milliseconds_or_null(node.clock_offset)},
+         {"clock_uncertainty_ms",
+          clock ? milliseconds_or_null(std::optional(node.clock_uncertainty)) : Json(nullptr)},
+         {"round_trip_ms", milliseconds_or_null(node.round_trip)},
+         {"uptime_s", node.uptime ? Json(node.uptime->count()) : Json(nullptr)},
+         {"locks", count_or_null(node.locks)},
+         {"more_locks", node.more_locks},
+         {"error", text_or_null(why(node.state == admin::GuardState::mismatched ? Cause::none : node.cause,
+                                    node.text))},
+         {"product", text_or_null(node.product)}});
   }
   return line({{"ready", status.ready},
                {"ready_in_ms", time_or_null(status.ready_in)},

@@ -24,7 +24,7 @@ TEST(Failure, EveryErrorOfTheLibraryHasItsLineAndItsRemedy) {
   };
   for (const auto& [code, exit, remedy] : table) {
     const NodeReport node{"h:1", Vote::refused, Cause::other, "a\nb", {}, {}};
-    const Failure made = failure(Error{code, {}, {node}, {}}, "name");
+    const Failure made = failure({}, Error{code, {}, {node}, {}}, "name");
     EXPECT_EQ(made.exit, exit);
     EXPECT_EQ(made.code, to_string(code));
     EXPECT_EQ(made.message.find("'name': "), 0U) << made.message;
@@ -41,7 +41,7 @@ TEST(Failure, NodesThatLoadTheirDataAreWaitedFor) {
   const NodeReport loading{"b:1", Vote::refused, Cause::loading, {}, {}, {}};
   const NodeReport granted{"c:1", Vote::granted, Cause::none, {}, {}, {}};
   const auto message = [](std::vector<NodeReport> nodes) {
-    return failure(Error{ErrorCode::no_quorum, {}, std::move(nodes), {}}).message;
+    return failure({}, Error{ErrorCode::no_quorum, {}, std::move(nodes), {}}).message;
   };
   const std::string enough = message({down, loading, granted}), too_few = message({down, down, loading});
   EXPECT_NE(enough.find("; wait: "), std::string::npos) << enough;
@@ -55,7 +55,7 @@ TEST(Failure, NodesThatAnsweredAreNotSaidToBeDown) {
                                       {Cause::max_clients, "raise maxclients"},
                                       {Cause::read_only, "name their masters"}}) {
     const NodeReport refused{"b:1", Vote::refused, cause, {}, {}, {}};
-    const auto line = failure(Error{ErrorCode::no_quorum, {}, {granted, refused, refused}, {}}).message;
+    const auto line = failure({}, Error{ErrorCode::no_quorum, {}, {granted, refused, refused}, {}}).message;
     EXPECT_NE(line.find(remedy), std::string::npos) << line;
     EXPECT_EQ(line.find("check that"), std::string::npos) << line;
   }
@@ -63,9 +63,9 @@ TEST(Failure, NodesThatAnsweredAreNotSaidToBeDown) {
 
 // If the error's detail has a remedy, the message has no second one.
 TEST(Failure, ADetailThatKnowsBetterStandsAlone) {
-  const Failure made = failure(Error{ErrorCode::contended, "look again", {}, {}}, "n");
+  const Failure made = failure({}, Error{ErrorCode::contended, "look again", {}, {}}, "n");
   EXPECT_EQ(made.message, "'n': held by somebody else: look again");
-  EXPECT_EQ(failure(Error{ErrorCode::invalid, "ttl is 0s; the least is 5ms", {}, {}}).message,
+  EXPECT_EQ(failure({}, Error{ErrorCode::invalid, "ttl is 0s; the least is 5ms", {}, {}}).message,
             "invalid arguments: ttl is 0s; the least is 5ms");
 }
 
