@@ -43,7 +43,7 @@ OneShot::OneShot(std::unique_ptr<uv::Engine> engine, const ClientOptions& option
     if (auto* database = dynamic_cast<sql::DatabaseNode*>(&host.link(node)))
       nodes_.push_back(make_database_admin(*database));
     else
-      nodes_.push_back(make_redis_admin(host, node, engine_->urls()[nodes_.size()], options));
+      nodes_.push_back(make_redis_admin(host, node, engine_->urls()[i], options));
   }
 }
 

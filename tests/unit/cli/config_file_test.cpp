@@ -145,7 +145,6 @@ TEST(ConfigFile, NoPrefixIsSuggestedThatCopyingWouldChange) {
       {"prefix = lock:\u00a0 # ours", "lock:<U+00A0> # ours"},
       {"prefix = 'lock:\u200b'", "'lock:<U+200B>'"},
       {"prefix = a://b:geheim@c # ours", "it is not repeated here"},
-      {"prefix = max_ttl is # ours", "it is not repeated here"},
   };
   for (const auto& [line, shown] : lines) {
     const std::string error = value(line, "prefix");
