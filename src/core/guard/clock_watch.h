@@ -52,6 +52,8 @@ class ClockWatch {
 
   // Until when this client ignores the node's votes, if it does.
   [[nodiscard]] std::optional<Instant> distrusted_until(Node node, Instant now) const;
+  // Whether the node is distrusted only until the running inquiry has found out which of two nodes is wrong.
+  [[nodiscard]] bool is_disputed(Node node) const { return (disputed_ - suspects_).has(node); }
   // Whether votes requested at `sent` must be discarded, because some clock was found wrong in the meantime.
   [[nodiscard]] bool is_outdated(Instant sent) const { return valid_from_ && !passed(*valid_from_, sent); }
   // When our own clock was last found wrong.

@@ -300,7 +300,9 @@ NodeVerdict Guard::judge(Node node, const Reading& reading, Instant now) const {
   if (!as_marked || state.owes || state.lacks_receipt)
     return {Cause::settling, settle_time(setup_.settings.max_ttl, grace)};
   if (const auto until = clocks_.distrusted_until(node, now))
-    return {Cause::settling, std::chrono::ceil<Millis>(remaining(*until, now))};
+    return clocks_.is_disputed(node) && !reading.settling
+               ? NodeVerdict{Cause::unverified, kNoTimeLeft}
+               : NodeVerdict{Cause::settling, std::chrono::ceil<Millis>(remaining(*until, now))};
   if (reading.settling) return {Cause::settling, reading.settling_left};
   return {is_fresh(node, reading) ? Cause::none : Cause::unverified, kNoTimeLeft};
 }
