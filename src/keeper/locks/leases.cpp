@@ -59,6 +59,10 @@ void Leases::acquire(std::uint64_t client, Wish wish, const Acquired& done) {
     if (!lease) return done(unexpected<std::string>(error_text(lease.error())));
     if (!keep(client, extension, *lease, is_plain))
       return done(unexpected<std::string>("NOQUORUM the lock was lost at once"));
+    if (core::passed(lease->valid_until, nodes_.now())) {  // this process has stalled since the grant
+      give_back(lease->token, {});
+      return done(unexpected<std::string>("NOQUORUM the lock was lost at once"));
+    }
     *token = lease->token;
     done(std::move(*lease));
   };
