@@ -151,7 +151,10 @@ void ReleaseJob::on_few_keys(const Round& round) {
   if (judge_few_keys(round, pending()) != FewKeysVerdict::finish_release) return PaxosJob::on_few_keys(round);
   // If another agent has released the lock as well, only one of the two releases may be reported as made.
   Value tombstone = newest_promised(round, pending_);
-  if (tombstone.kind != Value::Kind::released) tombstone.add(pending_.id);
+  if (tombstone.kind != Value::Kind::released || may_have_caused_leftover(pending(), tombstone)) {
+    tombstone.add(pending_.id);
+    tombstone.text.clear();
+  }
   is_refused_ = !pending_.is_in(tombstone);
   release({.token = token_,
            .version = round.request.version,

@@ -5,14 +5,10 @@
 #pragma once
 
 #include <memory>
-#include <string_view>
 
 #include "keeper/jobs/lock.h"
 
 namespace redlock::keeper {
-
-// The text of a tombstone that no client's release has left: the audit has found the lock's majority gone.
-inline constexpr std::string_view kLeftoverMark = "leftover";
 
 class Removal : public std::enable_shared_from_this<Removal> {
  public:

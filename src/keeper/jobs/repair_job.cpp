@@ -49,9 +49,8 @@ void RepairJob::on_few_keys(const Round& round) {
 // The tombstone keeps the ids of the newest record, from which an interrupted change learns whether it was made.
 void RepairJob::remove_leftover(const Round& promise) {
   Value value = newest_promised(promise, {});
-  const SharedRound release = release_of(lock_, token_, next_version(promise.request.version), value, true);
   if (std::exchange(value.kind, Value::Kind::released) != Value::Kind::released) value.text = kLeftoverMark;
-  release->texts.body = body_of(value);
+  const SharedRound release = release_of(lock_, token_, next_version(promise.request.version), value, true);
   release->request.tombstone = true;
   release->request.hand_over = core::HandOver::nobody;  // the next holder may need these nodes
   nodes_.ask(release, nodes_.all());

@@ -85,6 +85,11 @@ PromiseVerdict judge_promise(const Round& round, bool last) {
                                                                 : PromiseVerdict::outbid;
 }
 
+bool may_have_caused_leftover(const PendingChange& change, const Value& newest) {
+  return newest.kind == Value::Kind::released && newest.text == kLeftoverMark &&
+         (change.shortens || !change.deleted.empty());
+}
+
 Value newest_promised(const Round& round, const PendingChange& change) {
   REDLOCK_ASSERT(round.is_quorum(round.promised()));
   return round.value_at(round.newest(round.promised())).value_or(Value{.ids = {change.based_on.value_or(0)}});
@@ -92,13 +97,15 @@ Value newest_promised(const Round& round, const PendingChange& change) {
 
 FewKeysVerdict judge_few_keys(const Round& round, const PendingChange& change) {
   const Value newest = newest_promised(round, change);
-  const bool is_released = newest.kind == Value::Kind::released;
+  const bool may_be_cause = may_have_caused_leftover(change, newest);
+  const bool is_released = newest.kind == Value::Kind::released && !may_be_cause;
   const bool is_forgotten = change.may_be_forgotten_by(newest);
   if (change.releases && change.id != 0 && (is_released || change.applies_to(newest)) &&
       (change.is_in(newest) || !is_forgotten))
     return FewKeysVerdict::finish_release;
   if (!round.blocks(round.counted - round.owned_by(round.request.token))) return FewKeysVerdict::undecided;
-  if (is_forgotten || may_have_been_seen(round, change, newest)) return FewKeysVerdict::ended_unknown;
+  if (may_be_cause || is_forgotten || may_have_been_seen(round, change, newest))
+    return FewKeysVerdict::ended_unknown;
   return !is_released && may_have_ended_the_lock(round, change) ? FewKeysVerdict::ended_unknown
                                                                 : FewKeysVerdict::ended_before;
 }

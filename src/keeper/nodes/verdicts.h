@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string_view>
 
 #include "keeper/nodes/round.h"
 
@@ -63,6 +64,12 @@ enum class PromiseVerdict : std::uint8_t {
 PromiseVerdict judge_promise(const Round& round, bool last);
 
 // ---- after PromiseVerdict::few_keys
+
+// The text of a tombstone that no client's release has left: the audit has found the lock's majority gone.
+inline constexpr std::string_view kLeftoverMark = "leftover";
+
+// Whether `newest` is such a tombstone, and this change may be the reason why the majority was gone.
+bool may_have_caused_leftover(const PendingChange& change, const Value& newest);
 
 // The newest value among the nodes that have promised. Without any, an empty one to which the change applies.
 Value newest_promised(const Round& round, const PendingChange& change);

@@ -5,6 +5,7 @@
 //
 // Further letters describe the node's record: `p` has promised our epoch, `h` a higher one; a digit is its version; `c`
 // has our change, `x` another one; `t` is a tombstone; `l` is a long lock, and `L` one whose key has the full lifetime.
+// A tombstone with `a` is from the audit.
 #include "keeper/nodes/verdicts.h"
 
 #include <gtest/gtest.h>
@@ -41,6 +42,7 @@ Answer answer_of(const std::string& word) {
   Value value{has('t') ? Value::Kind::released : Value::Kind::stored, has('l') || has('L') ? 1h : 0h};
   value.add(kBase);
   if (has('c')) value.add(kOurChange);
+  if (has('a')) value.text = kLeftoverMark;
   if (has('x')) value.add(3ULL << 32U);
   if (const auto digit = word.find_first_of("123456789"); digit != std::string::npos) {
     record.version.write = static_cast<std::uint32_t>(word[digit] - '0');
@@ -146,6 +148,18 @@ TEST(Verdicts, ChangeOfAnEndedLockIsDeniedOnlyIfNobodyCanHaveSeenIt) {
       {"-p kp4x -p", release, ended_unknown},  {"-p -p4x -p", release, ended_before}};
   for (const auto& [nodes, change, verdict] : rows)
     EXPECT_EQ(judge_few_keys(round_of(nodes), change), verdict) << nodes;
+}
+
+TEST(Verdicts, TombstoneOfTheAuditDeniesNoChangeThatMayHaveEndedTheLock) {
+  using enum FewKeysVerdict;
+  const Round removed = round_of("-p5ta -p5ta -p5ta");
+  const PendingChange release{
+      .based_on = kBase, .releases = true, .id = kOurChange, .deleted = NodeSet::first(1)};
+  EXPECT_EQ(judge_few_keys(removed, release), finish_release);
+  EXPECT_EQ(judge_few_keys(round_of("-p5xta -p5xta -p5xta"), release), ended_unknown);
+  EXPECT_EQ(judge_few_keys(removed, {.id = kOurChange, .shortens = true}), ended_unknown);
+  EXPECT_EQ(judge_few_keys(removed, {.id = kOurChange}), ended_before);
+  EXPECT_FALSE(may_have_caused_leftover({.releases = true, .id = kOurChange}, newest_promised(removed, {})));
 }
 
 TEST(Verdicts, WriteSetsKeysOnlyIfAMajorityKnowsNoOtherAgent) {
