@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <map>
 
 #include "model/agents/script.h"
 
@@ -77,6 +78,43 @@ void partial_release(Script& s) {
   s.expect(s.ask(other, {"PEXPIRE", "n", "10000"}) == "1");
   s.execute(2, core::RemoveRequest{s.owner(2)});
   s.expect(s.ask(agent, {"DEL", "n"}) != "0");
+}
+
+// Node 1 has another agent's repair, and refuses the release. An audit then removes its key as a leftover.
+void release_finished_by_audit(Script& s) {
+  const int agent = patient_holder_without_node_2(s, 1h);
+  s.promise_to_another(1, s.owner(1));
+  auto& record = s.server(1).redis().data.values.at(s.owner(1)).record;
+  record.version = keeper::next_version({record.promised, 0});
+  for (const int node : {0, 1, 2}) s.delay_replies(agent, node, 150ms);
+  const auto release = s.send(agent, {"DEL", "n"});
+  s.start_agent();
+  s.expect(s.ttl(1) == 0ms && release->empty());
+  s.expect(s.await(release) == "1");
+}
+
+// Some of the stalls fall between the last vote and the answer.
+void stall_before_grant(Script& s) {
+  const int agent = s.start_agent();
+  s.preempt_agents(1s);
+  std::map<std::string, int> answers;
+  for (int attempt = 0; attempt < 1000; ++attempt) {
+    ++answers[s.await(s.try_lease(agent, 60ms))];
+    s.wait(1s);
+  }
+  s.expect(answers["held"] > 100 && answers["expired"] == 0);
+}
+
+// The step is so small that only the nodes' clocks disagree. For one round trip, the other two look fast.
+void small_clock_step(Script& s) {
+  const int agent = holder(s, 20s);
+  s.wait(1050ms);
+  s.expect(s.ask(agent, {"GET", "n"}) == "a");
+  s.wait(700ms);
+  s.server(0).step_clock(-7ms);
+  s.expect(s.ask(agent, {"GET", "n"}) == "a");
+  s.wait(100ms);
+  s.expect(!s.server(0).may_vote());
 }
 
 // A change reaches one node. While its agent asks for an epoch, another agent completes it and releases the lock.
@@ -182,6 +220,27 @@ void waiters_yield_to_former_waiter(Script& s) {
   split_and_fail(s);
   s.wait(30s);
   s.expect(*lease == "held");
+}
+
+// ---- split votes in the wait queue
+
+// Nobody has a majority. If the first waiter gave its vote back too, the votes could circulate for ever.
+void first_waiter_keeps_its_vote(Script& s) {
+  s.execute(1, core::AcquireRequest{kStranger, 30s});
+  s.execute(2, core::AcquireRequest{{8, 8}, 30s});
+  s.acquire(s.start_agent());
+  s.wait(300ms);
+  const Token waiter = s.owner(0);
+  s.wait(1s);
+  s.expect(waiter != Token{} && s.owner(0) == waiter);
+}
+
+// The holder will want node 2. The second client's failed attempt must not pass it to the first one.
+void failed_attempt_frees_its_node(Script& s) {
+  for (const int node : {0, 1}) s.execute(node, core::AcquireRequest{kStranger, 30s});
+  for (int client = 0; client < 2; ++client) s.acquire(s.start_agent());
+  s.wait(100ms);
+  s.expect(s.owner(2) == Token{});
 }
 
 // ---- long locks
@@ -336,6 +395,9 @@ std::vector<History> histories_named(std::string_view name) {
       {"slow-release", slow_release},
       {"unanswered-release", unanswered_release},
       {"partial-release", partial_release},
+      {"release-finished-by-audit", release_finished_by_audit},
+      {"stall-before-grant", stall_before_grant},
+      {"small-clock-step", small_clock_step},
       {"adopted-change", adopted_change},
       {"stale-queue-entry", stale_queue_entry},
       {"forgotten-release", forgotten_release},
@@ -343,6 +405,8 @@ std::vector<History> histories_named(std::string_view name) {
       {"waiters-yield-to-agent", waiters_yield_to_agent, 5},
       {"waiters-yield-to-lease", waiters_yield_to_lease, 5},
       {"waiters-yield-to-former-waiter", waiters_yield_to_former_waiter, 5},
+      {"first-waiter-keeps-its-vote", first_waiter_keeps_its_vote},
+      {"failed-attempt-frees-its-node", failed_attempt_frees_its_node},
       {"no-agent-runs", no_agent_runs},
       {"all-nodes-settle", all_nodes_settle},
       {"all-nodes-forget", all_nodes_forget},

@@ -88,6 +88,27 @@ void Script::release(int agent) {
                           [=, this] { at(agent).process->client().release(at(agent).call, nullptr); });
 }
 
+Script::Pending Script::try_lease(int agent, core::Millis ttl) {
+  auto state = std::make_shared<std::string>();
+  sim::Process& process = *at(agent).process;
+  keeper::Leases& leases = at(agent).keeper->leases;
+  const auto done = [state, &process, &leases](const auto& lease) {
+    *state = "error";
+    if (lease && *lease)
+      *state = process.truth() <= process.clocks().when((*lease)->valid_until) ? "held" : "expired";
+    leases.end(0);
+  };
+  process.post(world_.queue.now(), [&leases, ttl, done] {
+    leases.acquire(0, {{*LockName::make("n")}, {.ttl = ttl, .wait = 0ms}}, done);
+  });
+  return state;
+}
+
+void Script::preempt_agents(core::Micros longest) {
+  world_.swarm.preempt_per_million = 50'000;
+  world_.swarm.preempt_most = longest;
+}
+
 void Script::delay_requests(int agent, int node, core::Micros time) {
   at(agent).process->partition(node, world_.queue.now() + time, true, false);
 }

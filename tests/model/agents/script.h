@@ -35,6 +35,10 @@ class Script {
   // Waits for a lease of 10 s with the library in this agent's process. The text becomes "held", and perhaps "lost".
   Pending acquire(int agent);
   void release(int agent);
+  // Tries REDLOCK.ACQUIRE, and disconnects. The text is "held", "expired" for a grant that came too late, or "error".
+  Pending try_lease(int agent, core::Millis ttl);
+  // From now on, the agents often lose the processor in the middle of an event.
+  void preempt_agents(core::Micros longest);
 
   // ---- the network
   void delay_requests(int agent, int node, core::Micros time);
