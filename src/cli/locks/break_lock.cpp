@@ -54,10 +54,12 @@ Answer ask(std::string_view question, Signals& signals) {
   return {word == "y" || word == "Y" || word == "yes", 0};
 }
 
-std::string question(const admin::Inspection& seen, bool now) {
+std::string question(const admin::Inspection& seen, bool now, milliseconds max_ttl) {
   milliseconds left{0};
   for (const admin::NodeKey& key : seen.nodes) left = std::max(left, key.time_left.value_or(milliseconds{0}));
   if (now) return "Delete it at once? A holder that is alive would go on as if it had the lock. [y/N] ";
+  if (left > max_ttl)
+    return "Break it? If an agent has granted this long lock, its holder is not told and may go on. [y/N] ";
   return fmt::format("Break it? Others can have it when its holder must have noticed, in about {}. [y/N] ",
                      time_text(left));
 }
@@ -114,6 +116,16 @@ Failure stopped(int signal, const std::string& name, milliseconds expires_in) {
           {}};
 }
 
+// The wait covers at most max_ttl of a long lock.
+std::string what_the_holder_knows(const admin::Break& broken, bool now) {
+  if (now) return "a holder that is alive was not waited for";
+  const bool outlasts_wait = std::ranges::any_of(broken.nodes, [&](const admin::BrokenKey& key) {
+    return key.broken && key.found.time_left > broken.waited;
+  });
+  if (outlasts_wait) return "the holder of this long lock may still rely on it";
+  return fmt::format("nobody had it for {}, so its holder knows", time_text(broken.waited));
+}
+
 int report(const BreakArguments& arguments, const admin::Break& broken, Output& output) {
   const std::string& name = arguments.name.str();
   std::string text;
@@ -123,10 +135,8 @@ int report(const BreakArguments& arguments, const admin::Break& broken, Output& 
     const auto number_broken = std::count_if(broken.nodes.begin(), broken.nodes.end(),
                                              [](const admin::BrokenKey& key) { return key.broken; });
     text = break_table(name, broken, output.colored(STDOUT_FILENO));
-    text += fmt::format(
-        "  broken on {} of {} nodes; {}\n", number_broken, broken.nodes.size(),
-        arguments.now ? std::string("a holder that is alive was not waited for")
-                      : fmt::format("nobody had it for {}, so its holder knows", time_text(broken.waited)));
+    text += fmt::format("  broken on {} of {} nodes; {}\n", number_broken, broken.nodes.size(),
+                        what_the_holder_knows(broken, arguments.now));
   }
   if (!output.print(text)) return number(Exit::internal);
   const bool missed = std::any_of(broken.nodes.begin(), broken.nodes.end(),
@@ -159,7 +169,7 @@ expected<std::vector<std::string>, int> look_and_ask(const ClientOptions& client
   // Without an owner there is nothing to ask: admin::break_lock() reports that nobody holds the lock.
   if (owners.empty() || arguments.yes) return owners;
   Output::prompt(inspection_table({seen}, output.colored(STDERR_FILENO)));
-  const Answer answer = ask(question(seen, arguments.now), signals);
+  const Answer answer = ask(question(seen, arguments.now, client.max_ttl), signals);
   if (answer.signal != 0)
     return unexpected<int>(
         output.fail({kSignalBase + answer.signal,
