@@ -47,8 +47,9 @@ struct ProbeOptions {
 };
 
 // Writes to no other node. It writes nothing if a node that answers has other settings than `options`, or if the
-// nodes' list lacks this one. The other nodes need not answer. Before it marks an empty node, it waits for a majority of
-// them, but no longer than the connect timeout. Errors: invalid, overloaded.
+// nodes' list lacks this one. Before it marks an empty node, it waits for a majority of the nodes, but no longer than
+// the connect timeout. The other nodes need not run yet. If they do, a majority must show that this one lacks no long
+// locks. Errors: invalid, overloaded.
 REDLOCK_API expected<Probed, Error> probe(const ClientOptions& options, const ProbeOptions& call);
 
 }  // namespace redlock::admin

@@ -34,7 +34,11 @@ constexpr milliseconds kStopNoticedIn{100};
 class NodeWatch {
  public:
   NodeWatch(OneShot shot, std::size_t ours, const ClientOptions& options, const ProbeOptions& call)
-      : options_(options), call_(call), ours_(ours), shot_(std::move(shot)) {
+      : options_(options),
+        call_(call),
+        ours_(ours),
+        repairs_(!call.stay && call.wait <= milliseconds{0}),
+        shot_(std::move(shot)) {
     shot_.engine().client().set_guard_hooks(
         {[this](core::Node to, core::ServerId server) {
            const bool allowed = addresses_.has(to) && approved_ == server;
@@ -73,22 +77,27 @@ class NodeWatch {
     return result;
   }
 
-  // A node that votes is ready only when it has its long locks again. Without an agent, waiting would never end.
+  // A node that votes is ready only when it has its long locks again. A probe that stays has no deadline, so without an
+  // agent it only warns: it would block a rollout for ever.
   Probed with_repairs(Probed found) {
     if (!found.votes) repairs_.reset();
     const auto backlog = found.votes ? repairs_.check(shot_, node()) : RepairWatch::Backlog{};
-    if (backlog.is_complete && backlog.locks == 0) return found;
     const std::string locks =
         std::to_string(backlog.locks) + (backlog.locks == 1 ? " long lock" : " long locks");
-    if (backlog.is_complete && !backlog.has_agent) {
+    if (!backlog.is_complete) {
+      found.why = "too few nodes have listed their long locks";
+    } else if (backlog.locks == 0) {
+      if (!backlog.is_checked) found.why = "too few nodes can be asked whether it lacks long locks";
+      return found;
+    } else if (backlog.has_agent) {
+      found.why = "waiting for an agent to repair " + locks + " on it";
+    } else {
       found.why =
           "no agent is running to repair " + locks + " on it; start one before you restart another node";
-      return found;
+      if (call_.stay) return found;
     }
     found.votes = false;
     found.votes_in = milliseconds{0};
-    found.why = backlog.is_complete ? "waiting for an agent to repair " + locks + " on it"
-                                    : "too few nodes have listed their long locks";
     return found;
   }
 
@@ -145,6 +154,8 @@ class NodeWatch {
   Probed survey() {
     approved_.reset();
     const auto probes = read_nodes();
+    for (std::size_t i = 0; i < probes.size(); ++i)
+      if (probes[i].cause != Cause::not_connected) repairs_.note_present(core::node_at(static_cast<int>(i)));
     const NodeProbe& own = probes[ours_];
     addresses_ = core::NodeSet::first(static_cast<int>(probes.size())).where([&](core::Node other) {
       return other == node() ||

@@ -1,6 +1,6 @@
 #include "admin/nodes/repair_watch.h"
 
-#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "client/client.h"
@@ -9,7 +9,7 @@ namespace redlock::admin {
 namespace {
 
 constexpr core::Millis kPageTimeout{2000};
-// As long as no node has shown a long lock: how long to wait for the answers of a majority.
+// How long to wait for the answers of a majority if the probe may go on without them.
 constexpr core::Millis kMajorityTimeout{200};
 constexpr core::Millis kStragglerTimeout{20};
 
@@ -18,8 +18,9 @@ constexpr core::Millis kStragglerTimeout{20};
 RepairWatch::Backlog RepairWatch::check(OneShot& shot, core::Node node) {
   if (shot.size() == 1) return {};
   if (!hosting_) hosting_.emplace(shot.engine().client().admit(*this));
-  if (!pending_) compare(shot, node);
-  if (pending_ && pending_->empty()) return {};
+  if (!pending_) backlog_ = compare(shot, node);
+  if (!pending_) return backlog_;
+  if (pending_->empty()) return {};
   // Reading all indexes is much work for the nodes if they have many locks, so it takes a quarter of the time at most.
   if (const auto began = Clock::now(); began >= next_comparison_) {
     backlog_ = compare(shot, node);
@@ -34,22 +35,30 @@ RepairWatch::Backlog RepairWatch::compare(OneShot& shot, core::Node node) {
   core::IndexCursor cursor;
   do {
     read_page(shot, cursor.range(), node);
-    // Nodes that are down do not keep the first one of a deployment from becoming ready.
-    const bool needs_majority = has_locks_ && (pending_ || !open_.empty());
-    if (open_.has(node) || (needs_majority && !has_majority())) return {.is_complete = false};
+    if (!listed_.has(node) || !has_majority()) {
+      if (!(listed_ | denied_).has(node) || !may_go_unchecked()) return {.is_complete = false};
+      backlog.is_checked = false;
+    }
     for (const auto& page : pages_) backlog.has_agent = backlog.has_agent || (page && page->has_agent);
     for (const core::Defect& defect : core::find_defects(pages_, hosting_->config.max_ttl))
       if (defect.nodes.has(node) && (!pending_ || pending_->contains(defect.token)))
         found.insert(defect.token);
   } while (!cursor.advance(pages_));
   backlog.locks = found.size();
-  pending_ = std::move(found);
+  if (backlog.is_checked) pending_ = std::move(found);
   return backlog;
 }
 
 bool RepairWatch::has_majority() const {
-  return std::ranges::count_if(pages_, [](const auto& page) { return page.has_value(); }) >
-         std::ssize(pages_) / 2;
+  return listed_.count() > std::ssize(pages_) / 2;
+}
+
+// Whether waiting for a majority is pointless. A node that is merely slow may have locks that the probed one lacks.
+bool RepairWatch::may_go_unchecked() const {
+  if (pending_) return false;
+  const core::NodeSet missing = core::NodeSet::first(static_cast<int>(pages_.size())) - listed_ - denied_;
+  const core::NodeSet absent = missing - present_;
+  return absent == missing || (looks_once_ && !has_locks_ && !absent.empty());
 }
 
 // Waits for the probed node and a majority, so a node that hangs causes little delay.
@@ -59,6 +68,7 @@ void RepairWatch::read_page(OneShot& shot, core::IndexRange range, core::Node ow
       .step = core::ValueRequest::Step::index, .range = range, .max_ttl = hosting.config.max_ttl};
   const client::RequestTag tag{++request_, 0, kNoVote, client::Machine::guest};
   pages_.assign(shot.size(), std::nullopt);
+  listed_ = denied_ = {};
   open_ = core::NodeSet::first(static_cast<int>(shot.size()));
   open_.each(
       [&](core::Node node) { hosting.host.send(node, tag, request, hosting.config.prefix, kPageTimeout); });
@@ -68,7 +78,7 @@ void RepairWatch::read_page(OneShot& shot, core::IndexRange range, core::Node ow
   };
   wait_for([&] { return !open_.has(own); }, kPageTimeout);
   wait_for([&] { return has_majority(); }, kMajorityTimeout);
-  wait_for([&] { return !has_locks_ || has_majority(); }, kPageTimeout);
+  wait_for([&] { return has_majority() || may_go_unchecked(); }, kPageTimeout);
   wait_for([&] { return !has_locks_; }, kStragglerTimeout);
 }
 
@@ -78,6 +88,8 @@ void RepairWatch::on_reply(core::Node node, client::RequestTag tag, const core::
   open_.remove(node);
   auto& page = pages_[static_cast<std::size_t>(core::index(node))];
   if (reply.kind == core::ReplyKind::granted) page = core::read_index(text);
+  listed_.set(node, page.has_value());
+  denied_.set(node, reply.cause == Cause::permission);
   has_locks_ = has_locks_ || (page && (page->overflows || !page->entries.empty()));
 }
 

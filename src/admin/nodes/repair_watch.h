@@ -19,11 +19,18 @@ class RepairWatch final : public client::Guest {
     std::size_t locks = 0;
     bool has_agent = false;   // an agent has run lately, so waiting will help
     bool is_complete = true;  // false: too few nodes answered in time
+    bool is_checked = true;   // false: too few nodes can be asked, so more locks may be missing
   };
+
+  // With `looks_once`, no later call follows, so the probe must not take long if nodes are down.
+  explicit RepairWatch(bool looks_once) : looks_once_(looks_once) {}
 
   // This object must outlive `shot`, which must be the same in each call. A lock counts only if it has needed a repair
   // ever since the first call, so locks that clients are just changing delay nothing.
   Backlog check(OneShot& shot, core::Node node);
+  // Call this for each node that has answered, or hangs. Nodes that have refused every connection are *absent*. They do
+  // not keep the first node of a new deployment from becoming ready.
+  void note_present(core::Node node) { present_.add(node); }
   // Call this when the node may have lost data again.
   void reset() {
     pending_.reset();
@@ -36,17 +43,22 @@ class RepairWatch final : public client::Guest {
   Backlog compare(OneShot& shot, core::Node node);
   void read_page(OneShot& shot, core::IndexRange range, core::Node own);
   [[nodiscard]] bool has_majority() const;
+  [[nodiscard]] bool may_go_unchecked() const;
   void on_reply(core::Node node, client::RequestTag tag, const core::Reply& reply,
                 std::string_view text) override;
   void on_timer(std::uint32_t /*slot*/) override {}
   void on_clock_stopped() override {}
 
+  const bool looks_once_;
+  core::NodeSet present_;
   std::optional<client::Hosting> hosting_;
   std::optional<std::set<Token>> pending_;
   Backlog backlog_;
   Clock::time_point next_comparison_{};
   std::uint32_t request_ = 0;  // numbers the pages that were asked for
   core::NodeSet open_;         // nodes that have not answered the latest one
+  core::NodeSet listed_;       // nodes that have sent it
+  core::NodeSet denied_;       // nodes on which this user may not read it
   core::IndexPages pages_;
   bool has_locks_ = false;  // some node has shown a long lock
 };

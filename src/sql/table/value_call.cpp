@@ -76,6 +76,9 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
   static constexpr const char* kAgentNote = "running";
 
   [[nodiscard]] core::Millis stay() const { return core::longest_life(request_.max_ttl); }
+  [[nodiscard]] Parameters agent_note() const {
+    return {std::string(kAgentNote), std::string("1"), core::agent_timeout(request_.max_ttl).count()};
+  }
 
   void execute(const Statement& statement, Parameters parameters, Next next) {
     connection_.execute(statement, std::move(parameters), [self = shared_from_this(), next](Outcome outcome) {
@@ -103,9 +106,7 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
     if (page_.entries.empty()) return on_agent_note({});
     if (!request_.announces)
       return execute(dialect_.notes, {std::string(kAgentNote)}, &ValueCall::on_agent_note);
-    execute(dialect_.note,
-            {std::string(kAgentNote), std::string("1"), core::agent_timeout(request_.max_ttl).count()},
-            &ValueCall::on_agent_note);
+    execute(dialect_.note, agent_note(), &ValueCall::on_agent_note);
   }
 
   void on_agent_note(const Outcome& outcome) {
@@ -128,6 +129,7 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
     if (!row || beside.record.has_value() != notes[0].has_value())
       return done_({{core::ReplyKind::failed, Cause::wrong_type},
                     "the lock's rows hold something that redlock did not write"});
+    was_long_ = row->record.key && row->record.key->expires - clock > stay();
     HandOverList messages;
     record::ValueResult result =
         record::execute(row->record, beside, request_, clock,
@@ -176,6 +178,7 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
       if (request_.rest > core::Millis{0}) {
         plan(dialect_.note, {entry, token_ + core::version_text(request_.version) + core::hex(key_),
                              answer_.reply.time_left.count()});
+        if (!was_long_) plan(dialect_.note, agent_note());  // the next audit may be seconds away
       } else {
         plan(dialect_.forget, {entry});
       }
@@ -207,6 +210,7 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
   const Answered done_;
   core::Instant sent_;  // when the rows were asked for
   int tries_ = 0;
+  bool was_long_ = false;  // the key had a long lifetime before this request
   core::Millis record_ttl_{0};
   core::IndexPage page_;
   Answer answer_;  // valid once the rows are written

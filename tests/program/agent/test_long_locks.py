@@ -8,6 +8,7 @@ from pathlib import Path
 
 import support
 from agent_client import AgentTest, take
+from health_support import becomes
 from shared.stores import STORES
 
 HOUR_MS = 3_600_000
@@ -50,13 +51,50 @@ class LongLockTest(support.OwnNodesTest, AgentTest):
 
 
 class OnRedis(LongLockTest):
-    def test_probe_waits_for_the_repair_unless_no_agent_runs(self) -> None:
+    def sidecar(self) -> str:
+        """Starts a probe for the first node, and returns its address."""
+        address = f"127.0.0.1:{support.free_port()}"
+        self.start("probe", self.urls[0], "--health", address).stderr.readline()
+        return address
+
+    def test_probe_does_not_pass_an_empty_node_while_the_others_stall(self) -> None:
+        self.take_and_stop()
+        self.empty_first_node()
+        for node in self.cluster.nodes[1:]:
+            self.assertEqual(node.command("PERSIST", "redlock:agent"), 1)
+            node.pause()
+        address = self.sidecar()
+        self.expect(self.redlock("probe", self.urls[0]), 69, "too few nodes have listed their long locks")
+        becomes(address, 503, "too few nodes have listed")
+        self.cluster.nodes[1].resume()
+        becomes(address, 503, "waiting for an agent to repair 1 long lock")
+        self.cluster.nodes[2].resume()
+        self.agent()
+        becomes(address, 200)
+        self.assertGreater(self.ttls()[0], HOUR_MS / 2)
+
+    def test_first_node_becomes_ready_alone_and_is_checked_when_the_others_come(self) -> None:
+        self.take_and_stop()
+        for node in self.cluster.nodes[1:]:
+            node.command("PERSIST", "redlock:agent")
+            node.command("SAVE")
+            node.kill()
+        self.cluster.nodes[0].command("FLUSHALL")
+        address = self.sidecar()
+        self.assertEqual(self.redlock("probe", self.urls[0], "--wait", "50s").returncode, 0)
+        becomes(address, 200, "votes, but too few nodes can be asked")
+        self.cluster.nodes[1].start()
+        becomes(address, 503, "waiting for an agent to repair 1 long lock")
+
+    def test_probe_waits_for_the_repair(self) -> None:
         self.take_and_stop()
         self.empty_first_node()
         others = self.cluster.nodes[1:]
         for node in others:
             node.command("DEL", "redlock:agent")  # as after four times max_ttl
-        self.assertIn("no agent is running to repair 1 long lock", self.expect(self.redlock("probe", self.urls[0]), 0).stdout)
+        self.expect(self.redlock("probe", self.urls[0]), 69, "is not ready: no agent is running to repair 1 long lock")
+        self.assertEqual(self.redlock("probe", self.urls[0], "--wait", "300ms").returncode, 69)
+        becomes(self.sidecar(), 200, "votes, but no agent is running")
         self.cluster.nodes[0].command("SET", f"lock:{self.name}", "in the way")
         self.agent()
         support.eventually(lambda: all(node.command("EXISTS", "redlock:agent") for node in others), "the agent is noticed")
@@ -70,7 +108,7 @@ class OnRedis(LongLockTest):
         self.take_and_stop()
         self.assertNotIn("lasting-keys", self.redlock("--json", "doctor").stdout)
         token = self.cluster.holder(self.name)
-        self.expect(self.redlock("break", "--yes", self.name), 0)
+        self.assertIn("may still rely on it", self.expect(self.redlock("break", "--yes", self.name), 0).stdout)
         self.assertEqual(take(self.connect(self.agent()[1]), self.name, life=1000), "OK")
         for node in self.cluster.nodes:
             support.eventually(lambda: not node.command("KEYS", "redlock:index1:*"), "the audit drops its entry")
@@ -97,6 +135,10 @@ class OnSQLite(LongLockTest):
     def query(self, statement: str) -> list[object]:
         with closing(sqlite3.connect(self.urls[0].removeprefix("sqlite:"), isolation_level=None)) as database:
             return database.execute(statement).fetchall()
+
+    def test_new_long_lock_shows_that_an_agent_runs(self) -> None:
+        self.assertEqual(take(self.connect(self.agent()[1]), self.name, life=HOUR_MS), "OK")
+        self.assertTrue(self.query("SELECT 1 FROM redlock_notes WHERE token = 'running'"))
 
     def test_audit_writes_a_lock_only_if_it_was_trimmed(self) -> None:
         self.take_and_stop()

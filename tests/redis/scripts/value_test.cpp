@@ -147,6 +147,8 @@ TEST_F(ServerValues, IndexShowsWhatHasBecomeOfALongLocksKey) {
             (core::IndexEntry{kHolder, key, core::version_text({{}, 3}), entry.expected_ttl, entry.ttl}));
   EXPECT_GT(std::min(entry.ttl, entry.expected_ttl), 59min);
   EXPECT_TRUE(page("other:").entries.empty());
+  EXPECT_TRUE(page("").has_agent);
+  wire_.command({"DEL", "redlock:agent"});
   EXPECT_FALSE(page("").has_agent);
   page("", true);
   EXPECT_TRUE(page("").has_agent);

@@ -18,7 +18,11 @@ if bucket ~= '' then
   local index = 'redlock:index1:' .. bucket
   local before = redis.call('GET', index) or ''
   local lines = without_token(before)
-  if indexed ~= '' then lines = lines .. string.format('%013.0f %s ', clock + left, ARGV[1]) .. indexed .. '\n' end
+  if indexed ~= '' then
+    -- A new long lock shows that an agent is running, before its audit says so (value_index.lua).
+    if lines == before then redis.call('SET', 'redlock:agent', '1', 'PX', string.format('%.0f', 4 * stay)) end
+    lines = lines .. string.format('%013.0f %s ', clock + left, ARGV[1]) .. indexed .. '\n'
+  end
   if lines == '' then
     redis.call('DEL', index)
   elseif lines ~= before then
