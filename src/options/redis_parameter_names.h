@@ -23,6 +23,7 @@ enum class Meaning : std::uint8_t {
   tls_versions,
   connect_timeout,
   protocol,
+  provider,
   no_effect,
   refused_if_on,
   refused
@@ -52,6 +53,7 @@ inline constexpr KnownParameter kKnownParameters[] = {
     {Meaning::tls_versions, "sslprotocols"},
     {Meaning::connect_timeout, "connecttimeout socketconnecttimeout dialtimeout"},
     {Meaning::protocol, "protocol"},
+    {Meaning::provider, "defaults"},
 
     // The ttl of a lock decides how long the client waits for a reply, and the call decides how long it tries.
     {Meaning::no_effect,
@@ -73,6 +75,10 @@ inline constexpr KnownParameter kKnownParameters[] = {
     {Meaning::no_effect,
      "name clientname connectionname libname libversion libraryname libraryversion setlib alias allowadmin "
      "version tiebreaker configchannel channelprefix decoderesponses encoding encodingerrors"},
+    // The client follows failovers by its own rules, and ignores a server's maintenance notifications.
+    {Meaning::no_effect,
+     "topologyrefreshseconds sharedsubscriptionconnection maintnotifications maintmovingendpointtype "
+     "maintrelaxedtimeout maintrelaxedwindowmax maintposteventrelaxed"},
 
     {Meaning::refused_if_on, "checkcertificaterevocation sslvalidateocsp sslvalidateocspstapled",
      "asks for a check of revoked certificates, which this client cannot make; leave it out if you can do "

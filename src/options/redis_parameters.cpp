@@ -65,7 +65,8 @@ std::optional<std::uint32_t> milliseconds_of(std::string_view name, std::string 
 
 class RedisReader {
  public:
-  RedisReader(NodeUrl& url, bool has_database) : url_(url), has_database_(has_database) {}
+  RedisReader(NodeUrl& url, Values values, bool has_database)
+      : url_(url), values_(values), has_database_(has_database) {}
 
   // Returns the text that follows the parameter's name in the error.
   Fault take(const KnownParameter& known, std::string_view name, const std::string& value) {
@@ -102,6 +103,11 @@ class RedisReader {
         return take_tls_versions(name, lower(value));
       case Meaning::connect_timeout:
         return take_connect_timeout(name, value);
+      case Meaning::provider:  // redis_string.cpp decides what it means for TLS
+        if (values_ != Values::plain) return "is only valid in a connection string; for TLS write rediss://";
+        return has_word("amr azure rediscloud enterprise", lower(value))
+                   ? Fault()
+                   : "must be amr, azure, rediscloud or enterprise";
       default:
         // The client speaks both versions of the protocol, and locks work the same with each.
         return has_word("2 3 resp2 resp3", lower(value)) ? Fault() : "must be 2 or 3";
@@ -121,6 +127,7 @@ class RedisReader {
  private:
   // Clients disagree on whether the path or the parameter counts.
   Fault take_database(std::string_view digits) {
+    if (values_ == Values::plain && digits == "-1") return std::nullopt;  // .NET's value for "not set"
     const std::uint32_t before = url_.database;
     if (auto fault = parse_database_number(digits, url_.database)) return "is wrong: " + *fault;
     if (has_database_ && url_.database != before) return "names another database than the path; keep one";
@@ -175,12 +182,14 @@ class RedisReader {
     return std::nullopt;
   }
 
-  // The value is a set such as Tls12|Tls13. None leaves the choice to the system.
+  // The value is a set such as Tls12|Tls13, or its number in .NET's SslProtocols. None leaves the choice to the system.
   Fault take_tls_versions(std::string_view name, std::string versions) {
-    if (versions == "none") return std::nullopt;
+    constexpr std::uint32_t kTls12 = 3072;
+    const auto flags = parse_number(versions, UINT16_MAX);
+    if (versions == "none" || flags == 0U) return std::nullopt;
     needs_tls_ = name;
     std::replace(versions.begin(), versions.end(), '|', ' ');
-    if (has_word(versions, "tls12")) return std::nullopt;
+    if (has_word(versions, "tls12") || (flags.value_or(0) & kTls12) == kTls12) return std::nullopt;
     return "must include Tls12, since the client speaks TLS 1.2 or later; restrict the versions on the "
            "server";
   }
@@ -194,6 +203,7 @@ class RedisReader {
   }
 
   NodeUrl& url_;
+  const Values values_;
   const bool has_database_;
   std::set<Meaning> seen_;
   std::optional<bool> verify_;
@@ -207,6 +217,16 @@ bool runs_into_next_node(std::string_view password) {
   NodeUrl::Endpoint next;
   return separator != std::string_view::npos && !parse_endpoint(password.substr(separator + 1), next) &&
          next.port != 0;
+}
+
+// A connection string cannot escape anything, so its names may contain spaces and slashes: name=Order Service. Text that
+// looks like the next node or parameter is still refused.
+bool is_free_text(const Parameter& parameter) {
+  const std::string_view value = parameter.value;
+  const bool may_end_with_node =
+      value.find_first_of(":.!", value.find_first_of(" |")) != std::string_view::npos;
+  return has_word("name channelprefix configchannel tiebreaker", plain_name(parameter.name)) &&
+         value.find_first_of("=;\"'\t\r\n") == std::string_view::npos && !may_end_with_node;
 }
 
 // After a wrong separator, a value has the next node or parameter in it. If the value is ignored, the client would
@@ -242,7 +262,7 @@ Fault unknown_parameter(const Parameter& parameter, std::size_t number, bool fol
 
 Fault take_redis_parameters(const std::vector<Parameter>& parameters, Values values, bool has_database,
                             NodeUrl& url) {
-  RedisReader reader(url, has_database);
+  RedisReader reader(url, values, has_database);
   for (std::size_t i = 0; i < parameters.size(); ++i) {
     const auto& [name, written] = parameters[i];
     const KnownParameter* const known = name.size() > kMaxShownName ? nullptr : find_parameter(name);
@@ -253,9 +273,9 @@ Fault take_redis_parameters(const std::vector<Parameter>& parameters, Values val
     if (written.find("://") != std::string_view::npos && known->advice.empty())
       return "another URL begins within " + start + "; write a comma between two nodes";
     // Version 0.2 accepted any text as the login of Sentinels.
-    const bool is_any_text =
-        values == Values::percent_encoded &&
-        (known->meaning == Meaning::sentinel_user || known->meaning == Meaning::sentinel_password);
+    const bool is_any_text = values == Values::plain ? is_free_text(parameters[i])
+                                                     : known->meaning == Meaning::sentinel_user ||
+                                                           known->meaning == Meaning::sentinel_password;
     if (auto fault = is_any_text ? Fault() : swallows_more(*known, parameters[i]))
       return start + ' ' + *fault;
     std::string value(written);

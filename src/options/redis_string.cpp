@@ -19,7 +19,7 @@ namespace {
 constexpr std::uint16_t kPortWithTls = 6380;
 
 // For Azure's hosts, StackExchange.Redis uses TLS unless the string has the key ssl: for Azure Managed Redis always, and
-// for Azure Cache for Redis on port 6380.
+// for Azure Cache for Redis on port 6380. The key defaults names the service for other hosts.
 constexpr std::string_view kAzureManaged[] = {".redis.azure.net",         ".redis.chinacloudapi.cn",
                                               ".redis.usgovcloudapi.net", ".redis.sovcloud-api.de",
                                               ".redis.sovcloud-api.fr",   ".redisenterprise.cache.azure.net"};
@@ -27,12 +27,13 @@ constexpr std::string_view kAzureCache[] = {".redis.cache.windows.net", ".redis.
                                             ".redis.cache.usgovcloudapi.net", ".redis.cache.sovcloud-api.de",
                                             ".redis.cache.sovcloud-api.fr"};
 
-bool has_tls_by_default(const NodeUrl& url) {
+bool has_tls_by_default(const NodeUrl& url, std::string_view provider) {
   const auto is_in = [host = lower(url.host)](const auto& domains) {
     return std::any_of(std::begin(domains), std::end(domains),
                        [&](std::string_view domain) { return host.ends_with(domain); });
   };
-  return is_in(kAzureManaged) || (url.port == kPortWithTls && is_in(kAzureCache));
+  return provider == "amr" || is_in(kAzureManaged) ||
+         (url.port == kPortWithTls && (provider == "azure" || is_in(kAzureCache)));
 }
 
 struct StringParts {
@@ -73,6 +74,10 @@ Fault read_parts(std::string_view text, StringParts& parts) {
     const Parameter parameter{trimmed(part.substr(0, equals)), trimmed(part.substr(equals + 1))};
     if (names_password(parameter.name) && parts.find(plain_name(parameter.name)) != parts.parameters.end())
       return "another node or password seems to follow the password; " + std::string(kSeveralStrings);
+    const auto earlier = parts.find(plain_name(parameter.name));
+    if (earlier != parts.parameters.end() && earlier->value.find(' ') != std::string_view::npos)
+      return "a key is repeated after a space, so another node seems to follow; " +
+             std::string(kSeveralStrings);
     parts.parameters.push_back(parameter);
   }
   return std::nullopt;
@@ -187,7 +192,9 @@ Fault parse_redis_string(std::string_view text, NodeUrl& url) {
   // It stays among the parameters, so that no error names what follows it.
   const auto own = parts.find("sentinelpassword");
   const auto sentinel_password = own == parts.parameters.end() ? std::nullopt : std::optional(own->value);
-  url.tls = parts.find("ssl") == parts.parameters.end() && has_tls_by_default(url);
+  const auto defaults = parts.find("defaults");
+  const std::string provider = defaults == parts.parameters.end() ? "" : lower(defaults->value);
+  url.tls = parts.find("ssl") == parts.parameters.end() && has_tls_by_default(url, provider);
   if (auto fault = take_redis_parameters(parts.parameters, Values::plain, false, url)) return fault;
   if (!master.empty()) set_sentinel_login(sentinel_user, sentinel_password, url);
   if (url.port == 0) url.port = url.tls ? kPortWithTls : NodeUrl().port;

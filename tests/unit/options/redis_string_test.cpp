@@ -26,6 +26,15 @@ TEST(RedisString, MeansTheSameAsItsUrl) {
        "true,"
        "channelPrefix=p:,version=6.0,resolveDns=true,tiebreaker=,configChannel=,protocol=resp3,setlib=no",
        "redis://h?connect_timeout=5"},
+      {"h,name=Order Service,channelPrefix=shop/live,defaultDatabase=-1,sslProtocols=0", "redis://h"},
+      {"h,ssl=true,sslProtocols=15360", "rediss://h:6380"},
+      {"h,topologyRefreshSeconds=60,sharedSubscriptionConnection=true,defaults=enterprise,"
+       "maintNotifications=auto,maintMovingEndpointType=auto,maintRelaxedTimeout=10,"
+       "maintRelaxedWindowMax=30,maintPostEventRelaxed=20",
+       "redis://h"},
+      {"h:10000,defaults=AMR", "rediss://h:10000"},
+      {"h:6380,defaults=azure", "rediss://h:6380"},
+      {"h:6379,defaults=azure", "redis://h"},
       // Azure's hosts have TLS without the key.
       {"c.redis.cache.windows.net:6380,password=x", "rediss://:x@c.redis.cache.windows.net:6380"},
       {"c.redis.cache.windows.net,password=x", "redis://:x@c.redis.cache.windows.net:6379"},
@@ -66,7 +75,10 @@ TEST(RedisString, IsRefusedWithTheReasonAndWithoutThePassword) {
       {"h,ssl=secret", "ssl must be true or false"},
       {"h,ssl=true,ssl=false", "ssl stands there twice"},
       {"!/s,ssl=true", "Unix socket"},
-      {"h,defaultDatabase=-1", "the database is not a number"},
+      {"h,defaults=secret", "defaults must be amr"},
+      {"h,ssl=true,sslProtocols=12288", "sslProtocols must include Tls12"},
+      {"h,name=Order Service ssl=true", "in its value"},
+      {"h,defaultDatabase=-2", "the database is not a number"},
       {"h,sslHost=i", "sslHost is about TLS"},
       {"h,ssl=true,sslProtocols=Tls13", "sslProtocols must include Tls12"},
       {"h,ssl=true,checkCertificateRevocation=true", "checkCertificateRevocation asks for a check"},
@@ -83,6 +95,9 @@ TEST(RedisString, IsRefusedWithTheReasonAndWithoutThePassword) {
       {"a,password=secret;b,password=secret", "in quotes or on a line"},
       {"a:1,password=secret b:1,ssl=true", "in quotes or on a line"},
       {"a:1,abortConnect=false;b:1,abortConnect=false", "in quotes or on a line"},
+      {"a:1,name=shop b:1,abortConnect=false", "in quotes or on a line"},
+      {"a,name=shop b.example.org,abortConnect=false", "in quotes or on a line"},
+      {"a,name=shop b,name=shop", "in quotes or on a line"},
       {"a:1 b:1,password=secret", "in quotes or on a line"},
       {"a:1,password=secret;redis://b", "another URL begins"},
   };
