@@ -1,4 +1,4 @@
-"""Runs the units of agent and exporter under a real systemd, in a container. The node wants TLS and a password."""
+"""Runs the units of agent, exporter and probe under a real systemd, in a container. The node wants TLS and a password."""
 
 import subprocess
 import tempfile
@@ -53,7 +53,7 @@ def setUpModule() -> None:
         "usr/lib/sysusers.d/redlock.conf": ROOT / "deploy/systemd/redlock.sysusers",
         "var/lib/dpkg/info/redlock.postinst": ROOT / "deploy/systemd/postinst",
         **{f"usr/libexec/redlock/{name}": ROOT / "deploy/systemd" / name for name in ("hand-over", "keep-root")},
-        **{f"usr/lib/systemd/system/{unit}.service": ROOT / f"src/cli/units/{unit}.service" for unit in UNITS},
+        **{f"usr/lib/systemd/system/{unit}.service": ROOT / f"src/cli/units/{unit}.service" for unit in (*UNITS, "redlock-probe@")},
     }
     with tempfile.TemporaryDirectory() as tree:
         for target, source in files.items():
@@ -171,6 +171,19 @@ class Units(unittest.TestCase):
             drop_in(unit, "[Service]\nSupplementaryGroups=app\nReadWritePaths=/srv/locks\n")
         self.start()
         eventually(locks, "the agent gives a lock")
+
+    def test_the_probe_makes_a_node_settle_after_a_start_a_restart_and_a_crash(self) -> None:
+        server = "[Service]\nExecStart=/usr/bin/redis-server --port 7001 --save '' --dir /tmp\nRestart=always\n"
+        probe = "redlock-probe@localhost:7001"
+        sh("cat >/run/systemd/system/redis-server.service", server)
+        sh("cat >/etc/redlock/redlock.conf", "nodes = localhost:7001\nmax-ttl = 1s\n")
+        drop_in("redlock-probe@", "[Service]\nEnvironment=PROBE_OPTIONS=--single\n")
+        sh(f"systemctl enable {probe}")
+        self.addCleanup(sh, f"systemctl disable --now {probe}; systemctl stop redis-server")
+        for action in ("start", "restart", "kill -s KILL"):
+            sh(f"systemctl {action} redis-server")
+            eventually(lambda: works("redlock status"), f"the node votes after systemctl {action}", 20)
+            eventually(lambda: sh(f"systemctl show -P ActiveState {probe}") == "inactive", "the probe exits with 0", 20)
 
     def test_an_upgrade_leaves_root_to_a_changed_command(self) -> None:
         sh("umask 077; echo secret >/etc/redlock/clients.password")

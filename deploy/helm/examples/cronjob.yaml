@@ -19,7 +19,7 @@ spec:
           containers:
             - name: report
               image: my-app:1
-              command: [redlock, run, --try, --at-least, 30s, --max-hold, 1h, --conflict-exit-code, "0", report, --, ./report]
+              command: [redlock, run, --wait-settling, --at-least, 30s, --max-hold, 1h, --conflict-exit-code, "0", report, --, ./report]
               resources:
                 requests: {cpu: 50m, memory: 32Mi}
               securityContext:

@@ -73,6 +73,10 @@ class ArgumentChecker {
     AcquireArguments lock{{}, {}, raw_.options.has("try")};
     if (raw_.options.has("try") && raw_.options.text("wait"))
       values_.reject("--try and --wait exclude each other; write one of them");
+    lock.wait_settling = raw_.options.has("wait-settling");
+    lock.try_once = lock.try_once || lock.wait_settling;
+    if (lock.wait_settling && raw_.options.text("wait"))
+      values_.reject("--wait-settling and --wait exclude each other; --wait also waits for settling nodes");
     lock.options.ttl = lock_ttl(settings_, client_, values_);
     lock.options.wait = values_.duration("--wait", raw_.options.text("wait"));
     lock.options.max_hold = values_.duration("--max-hold", raw_.options.text("max-hold"));

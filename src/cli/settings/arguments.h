@@ -26,6 +26,7 @@ struct AcquireArguments {
   bool try_once = false;
   bool shared = false;           // acquire the lock as a reader; only for one name, like `permits`
   std::optional<int> permits{};  // acquire a permit; at most so many clients may hold one at a time
+  bool wait_settling = false;    // with `try_once`: try again while the nodes settle
 
   // Returns the names as messages show them: "a, b".
   [[nodiscard]] std::string title() const;

@@ -30,7 +30,7 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "TOKEN:NAME.",
    .below = "A cron job on many hosts that one of them is to do: choose a D that is longer than the hosts' "
             "clocks are apart, and shorter than the time between two runs."
-            "\n\n  redlock run --try --at-least 30s --conflict-exit-code 0 NAME -- CMD"},
+            "\n\n  redlock run --wait-settling --at-least 30s --conflict-exit-code 0 NAME -- CMD"},
   {.name = "acquire", .arguments = "NAME", .summary = "take the lock for --ttl, print its token",
    .above = "Takes the lock, prints its token and exits. The lock lives for --ttl unless you extend or "
             "release it.",

@@ -138,6 +138,10 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "try", .commands = "run acquire", .field = "AcquireOptions::wait = 0",
    .help = "don't wait while somebody else holds the lock",
    .more = "If several clients try a free lock at the same moment, one of them gets it."},
+  {.name = "wait-settling", .commands = "run acquire",
+   .help = "like --try, but first wait for nodes that are settling after a restart or failover",
+   .more = "Use it for scheduled jobs, since a node starts settling only when a client connects. It waits for at most "
+           "twice the sum of --max-ttl and --guard-grace."},
   {.name = "shared", .commands = "run acquire",
    .help = "acquire the lock as a reader: others with --shared may hold it, too, but nobody without",
    .more = "Readers and others wait in one queue, in order of arrival."},

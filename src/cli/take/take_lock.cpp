@@ -1,9 +1,12 @@
 #include "cli/take/take_lock.h"
 
+#include <poll.h>
+
 #include <algorithm>
 #include <chrono>
 #include <utility>
 
+#include "cli/output/progress.h"
 #include "cli/password/password_command.h"
 #include "cli/take/outer_locks.h"
 #include "cli/take/refusal.h"
@@ -41,6 +44,32 @@ AcquireArguments from_now(AcquireArguments arguments, std::chrono::steady_clock:
   return arguments;
 }
 
+bool failed_with(const Waited& waited, ErrorCode code) {
+  return waited.signal == 0 && !*waited.result && waited.result->error().code == code;
+}
+
+// Repeats single attempts until the nodes either grant the lock or report a holder. It never joins the queue: there, each
+// host of a scheduled job would get the lock in turn.
+Waited wait_out_settling(const ClientOptions& client, LockManager& manager, const AcquireArguments& arguments,
+                         Signals& signals, const Output& output) {
+  using Clock = std::chrono::steady_clock;
+  constexpr int kRetryIntervalMs = 500;
+  // Long enough for the nodes to restart once more. A server that keeps evicting keys would settle forever.
+  const auto deadline = Clock::now() + 2 * (client.max_ttl + client.guard.grace);
+  Progress progress(output);
+  progress.show("waiting for the nodes to settle (^C gives up)");
+  while (true) {
+    pollfd pending{signals.descriptor(), POLLIN, 0};
+    ::poll(&pending, 1, kRetryIntervalMs);
+    if (const auto signal = end_requested(signals)) return {std::nullopt, *signal, {}};
+    Waited waited = wait_for_lock(client, manager, arguments, signals, output);
+    const bool undecided = failed_with(waited, ErrorCode::settling) ||
+                           failed_with(waited, ErrorCode::too_slow) ||
+                           failed_with(waited, ErrorCode::no_quorum);
+    if (!undecided || Clock::now() >= deadline) return waited;
+  }
+}
+
 }  // namespace
 
 Taken take_lock(const ClientOptions& client, const AcquireArguments& arguments, Signals& signals,
@@ -57,10 +86,13 @@ Taken take_lock(const ClientOptions& client, const AcquireArguments& arguments, 
   Waited waited = wait_for_lock(client, *manager, look, signals, output);
   // An attempt that waited for the password command may have used up its ttl. It does not count as the one try.
   for (bool again = static_cast<bool>(client.credentials);
-       again && waited.signal == 0 && !*waited.result &&
-       waited.result->error().code == ErrorCode::too_slow;) {
+       again && failed_with(waited, ErrorCode::too_slow);) {
     again = blames_password_command(waited.result->error());
     waited = wait_for_lock(client, *manager, look, signals, output);
+  }
+  if (arguments.wait_settling && failed_with(waited, ErrorCode::settling)) {
+    if (on_wait) on_wait();
+    waited = wait_out_settling(client, *manager, look, signals, output);
   }
   const bool none = waited.signal == 0 && !*waited.result && !is_hopeless(waited.result->error());
   if (waits && none && may_be_foreign(waited.result->error())) {

@@ -23,12 +23,12 @@ class Units(ProgramTest):
     @unittest.skipUnless(shutil.which("systemd-analyze"), "systemd-analyze is not installed")
     def test_systemd_takes_them(self) -> None:
         for name in ("redlock-run@.service", "redlock-job@.service", "redlock-job@.timer", "redlock-exporter.service",
-                     "redlock-agent.service"):
+                     "redlock-agent.service", "redlock-probe@.service"):
             text = (UNITS / name).read_text(encoding="utf-8").replace("/usr/bin/redlock", PROGRAM)
             text = text.replace("/usr/libexec/redlock", str(UNITS.parents[2] / "deploy/systemd"))
             pathlib.Path(self.path(name)).write_text(text, encoding="utf-8")
         for name in ("redlock-run@shop.service", "redlock-job@report.service", "redlock-job@report.timer",
-                     "redlock-exporter.service", "redlock-agent.service"):
+                     "redlock-exporter.service", "redlock-agent.service", "redlock-probe@redis-1:6379.service"):
             with self.subTest(name=name):
                 found = subprocess.run(["systemd-analyze", "verify", "--man=no", self.path(name)], stdin=subprocess.DEVNULL,
                                        stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=LIMIT, check=False)

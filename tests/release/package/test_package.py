@@ -113,6 +113,7 @@ class Package(unittest.TestCase):
                      "fish/vendor_completions.d/redlock.fish"):
             self.assertIn("/usr/share/" + file, tools)
         for file in ("./etc/redlock/redlock.conf", "./usr/lib/systemd/system/redlock-run@.service",
+                     "./usr/lib/systemd/system/redlock-probe@.service",
                      "./usr/lib/systemd/system/redlock-job@.service", "./usr/lib/systemd/system/redlock-job@.timer"):
             self.assertIn(f" {file}\n", tools)
         self.assertEqual(run("dpkg-deb", "-I", fields["redlock"], "conffiles"), "/etc/redlock/redlock.conf\n")

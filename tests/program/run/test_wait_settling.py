@@ -1,0 +1,56 @@
+"""--wait-settling waits for nodes that settle, but not for another holder."""
+
+import signal
+import time
+
+from health_support import NewNodesTest, restart_empty
+from support import LIMIT, eventually, main
+
+
+class WaitSettling(NewNodesTest):
+    max_ttl = "2s"
+
+    def test_exactly_one_host_runs_the_first_job_after_a_restart(self) -> None:
+        self.init()
+        for node in self.nodes:
+            restart_empty(node)
+        job = ("run", "--wait-settling", "job", "--", "sh", "-c", "echo ran; exec sleep 600")
+        hosts = [self.start(*job) for _ in range(6)]
+        eventually(lambda: sum(host.poll() is None for host in hosts) <= 1, "the other hosts give up")
+        self.assertCountEqual([host.poll() for host in hosts], [None] + [75] * 5)
+        self.assertEqual([host.stdout.readline() for host in hosts if host.returncode is None], ["ran\n"])
+
+    def test_acquire_waits_where_try_alone_fails(self) -> None:
+        self.expect(self.redlock("acquire", "--try", "job"), 69)
+        self.expect(self.redlock("acquire", "--try", "--wait-settling", "job"), 0)
+
+    def test_it_gives_up_if_settling_never_ends(self) -> None:
+        waiter = self.start("--guard-grace", "100ms", "acquire", "--wait-settling", "job")
+
+        def gives_up() -> bool:
+            for node in self.nodes:
+                node.command("PEXPIRE", "redlock:settling", 2000)
+            time.sleep(0.1)
+            return waiter.poll() is not None
+
+        eventually(gives_up, "the waiter gives up")
+        self.assertEqual(waiter.returncode, 69)
+
+    def test_it_does_not_wait_for_nodes_that_are_down(self) -> None:
+        for node in self.nodes:
+            node.kill()
+        self.expect(self.redlock("--max-ttl", "10m", "acquire", "--wait-settling", "job"), 69)
+
+    def test_a_signal_interrupts_the_wait(self) -> None:
+        waiter = self.start("--max-ttl", "10m", "acquire", "--wait-settling", "job")
+        eventually(lambda: self.nodes[0].command("EXISTS", "redlock:settling"), "the nodes settle")
+        time.sleep(1)
+        waiter.send_signal(signal.SIGTERM)
+        self.assertIn("interrupted by SIGTERM", waiter.communicate(timeout=LIMIT)[1])
+
+    def test_it_cannot_be_combined_with_wait(self) -> None:
+        self.expect(self.redlock("acquire", "--wait-settling", "--wait", "1s", "job"), 64, "exclude each other")
+
+
+if __name__ == "__main__":
+    main()
