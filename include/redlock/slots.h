@@ -1,4 +1,4 @@
-// Proposes hash slots of a Redis Cluster as nodes. The command `redlock slots` calls this. See docs/operate/cluster.md.
+// Proposes hash slots of a Redis Cluster as nodes, and finds their current masters. See docs/operate/cluster.md.
 #pragma once
 
 #include <cstdint>
@@ -7,6 +7,7 @@
 
 #include "redlock/error.h"
 #include "redlock/export.h"
+#include "redlock/guard_admin.h"
 #include "redlock/options.h"
 #include "redlock/result.h"
 
@@ -25,5 +26,15 @@ struct ProposedSlot {
 // Store the result. After a resharding it may differ, and clients with different slots do not see each other's locks.
 // Errors: invalid, no_quorum, overloaded.
 REDLOCK_API expected<std::vector<ProposedSlot>, Error> propose_slots(const ClientOptions& options);
+
+struct StatusWithMasters {
+  Status status;
+  // For each node, "host:port" of the master that owns the slot now. Empty if that is unknown, or the node is not a slot.
+  std::vector<std::string> masters{};
+};
+
+// Like status(). The label of a slot only names a host of its URL, which need not be its master. Error: invalid.
+REDLOCK_API expected<StatusWithMasters, Error> status_with_masters(const ClientOptions& options,
+                                                                   const StatusOptions& call = {});
 
 }  // namespace redlock::admin

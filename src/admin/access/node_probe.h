@@ -33,7 +33,8 @@ struct NodeProbe {
   std::string run_id;     // empty for a database, like `uptime`
   std::optional<std::chrono::seconds> uptime;
   Product product;
-  std::string role;  // "master" or "replica"
+  std::string role;    // "master" or "replica"
+  std::string master;  // for a slot of a cluster: the address of its owner, if known
   // The full text of these INFO sections of a Redis server.
   std::string server, replication;
   std::string full;  // why the node lacks memory for a new lock; empty if it has enough

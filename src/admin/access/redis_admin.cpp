@@ -113,6 +113,12 @@ KeyPage read_page(const uv::RawAnswer& answer, bool is_slot) {
   return page;
 }
 
+std::string master_of(const uv::Slot& slot) {
+  const auto owner = slot.watch.owner(uv::read_clocks());
+  const auto address = owner ? slot.survey.address_of(*owner, core::Micros{0}) : std::nullopt;
+  return address ? printable(address->label()) : "";
+}
+
 void add_slot_facts(uv::Slot& slot, NodeProbe& probe) {
   slot.watch.complete(probe.found);
   const core::Reading& reading = probe.found.reading;
@@ -222,6 +228,7 @@ class RedisAdmin final : public NodeAdmin {
          [guarded, slot = slot_, database = database_, done = std::move(done)](const uv::RawAnswer& answer) {
            NodeProbe found = read_probe(answer, guarded);
            found.found.receipt.space = database;
+           if (slot != nullptr) found.master = master_of(*slot);
            if (slot != nullptr && found.known()) add_slot_facts(*slot, found);
            done(std::move(found));
          });

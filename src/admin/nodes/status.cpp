@@ -7,6 +7,7 @@
 #include "admin/access/node_probe.h"
 #include "admin/access/scan.h"
 #include "redlock/guard_admin.h"
+#include "redlock/slots.h"
 
 namespace redlock::admin {
 namespace {
@@ -63,6 +64,13 @@ expected<Status, Error> status(const ClientOptions& options) {
 }
 
 expected<Status, Error> status(const ClientOptions& options, const StatusOptions& call) {
+  auto found = status_with_masters(options, call);
+  if (!found) return unexpected<Error>(std::move(found.error()));
+  return std::move(found->status);
+}
+
+expected<StatusWithMasters, Error> status_with_masters(const ClientOptions& options,
+                                                       const StatusOptions& call) {
   auto shot = OneShot::open_to_look(options);
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   const auto probes = probe_nodes(*shot, options);
@@ -72,8 +80,10 @@ expected<Status, Error> status(const ClientOptions& options, const StatusOptions
   const auto scans =
       scan_locks(*shot, options, call.count_locks ? known : std::vector<bool>(known.size(), false));
   Status result;
+  std::vector<std::string> masters;
   for (std::size_t i = 0; i < probes.size(); ++i) {
     NodeStatus& node = result.nodes.emplace_back(status_of(probes[i], options));
+    masters.push_back(probes[i].master);
     if (clocks[i]) {
       node.clock_offset = clocks[i]->offset;
       node.clock_uncertainty = clocks[i]->uncertainty;
@@ -88,7 +98,7 @@ expected<Status, Error> status(const ClientOptions& options, const StatusOptions
   }
   sum_up(result, std::any_of(probes.begin(), probes.end(),
                              [](const NodeProbe& probe) { return probe.stops_clients; }));
-  return result;
+  return StatusWithMasters{std::move(result), std::move(masters)};
 }
 
 }  // namespace redlock::admin

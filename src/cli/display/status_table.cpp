@@ -156,10 +156,12 @@ std::string short_status(const admin::Status& status, std::size_t width, bool co
   return text;
 }
 
-std::string status_table(const admin::Status& status, std::size_t width, bool colored, VerdictAt verdict) {
-  const std::vector<Column> columns = {{"NODE"},          {"GUARD"},           {"ROLE", 3},
-                                       {"VERSION", 5},    {"RUN", 6},          {"CLOCK", 1},
-                                       {"TRIP", 2, true}, {"UPTIME", 4, true}, {"LOCKS", 1, true}};
+std::string status_table(const admin::StatusWithMasters& found, std::size_t width, bool colored,
+                         VerdictAt verdict) {
+  const admin::Status& status = found.status;
+  std::vector<Column> columns = {{"NODE"},          {"GUARD"},           {"ROLE", 3},
+                                 {"VERSION", 5},    {"RUN", 6},          {"CLOCK", 1},
+                                 {"TRIP", 2, true}, {"UPTIME", 4, true}, {"LOCKS", 1, true}};
   std::vector<std::vector<Cell>> rows;
   for (const NodeStatus& node : status.nodes)
     rows.push_back({{node.node},
@@ -171,6 +173,13 @@ std::string status_table(const admin::Status& status, std::size_t width, bool co
                     {node.round_trip ? short_time(*node.round_trip) : "-"},
                     {node.uptime ? long_time(*node.uptime) : "-"},
                     {locks_text(node)}});
+  if (std::ranges::any_of(found.masters, [](const std::string& master) { return !master.empty(); })) {
+    constexpr std::size_t kMinAddressWidth = 28;  // two addresses and GUARD fit 80 columns
+    constexpr std::size_t kRole = 2;              // replaced, since a slot is always on a master
+    columns.front().least = kMinAddressWidth;
+    columns[kRole] = {.title = "MASTER", .least = kMinAddressWidth, .loses_end = true};
+    for (std::size_t i = 0; i < rows.size(); ++i) rows[i][kRole] = {or_dash(found.masters[i])};
+  }
   const std::string verdict_text = summary_lines(status, width, colored);
   std::string text = format_table(columns, std::move(rows), width, colored);
   std::vector<std::pair<std::string, std::string>> said;

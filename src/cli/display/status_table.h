@@ -6,6 +6,7 @@
 #include <string>
 
 #include "redlock/guard_admin.h"
+#include "redlock/slots.h"
 
 namespace redlock::cli {
 
@@ -13,7 +14,7 @@ namespace redlock::cli {
 // next prompt. At the start, it can be seen even if the terminal has no room for the whole table.
 enum class VerdictAt { start, end };
 // `width` is that of the terminal; 0 means no limit.
-std::string status_table(const admin::Status& status, std::size_t width, bool colored,
+std::string status_table(const admin::StatusWithMasters& found, std::size_t width, bool colored,
                          VerdictAt verdict = VerdictAt::end);
 
 // Returns the verdict, and for each node only its state and its round trip, with several nodes on a line.

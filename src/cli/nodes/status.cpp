@@ -34,7 +34,7 @@ class StatusWatch final : public Watched {
   StatusWatch(const ClientOptions& client, milliseconds interval, Screen* screen, Output& output)
       : client_(client), interval_(interval), screen_(screen), output_(output) {}
 
-  void look() override { found_ = admin::status(client_); }
+  void look() override { found_ = admin::status_with_masters(client_); }
 
   std::optional<int> show() override {
     if (!*found_) {
@@ -68,8 +68,8 @@ class StatusWatch final : public Watched {
   Screen* screen_;  // nullptr: each status is printed below the last one
   Output& output_;
   std::string seen_at_;
-  std::optional<expected<admin::Status, Error>> found_;
-  std::optional<admin::Status> shown_;
+  std::optional<expected<admin::StatusWithMasters, Error>> found_;
+  std::optional<admin::StatusWithMasters> shown_;
 };
 
 int watch_status(const ClientOptions& client, milliseconds interval, Signals& signals, Output& output) {
@@ -84,12 +84,12 @@ int watch_status(const ClientOptions& client, milliseconds interval, Signals& si
 
 int status(const ClientOptions& client, const StatusArguments& arguments, Signals* signals, Output& output) {
   if (arguments.watch && signals != nullptr) return watch_status(client, *arguments.watch, *signals, output);
-  const auto status = admin::status(client);
+  const auto status = admin::status_with_masters(client);
   if (!status) return output.fail(failure(client, status.error()));
   const std::string text =
       output.json ? status_json(*status)
                   : status_table(*status, terminal_width(STDOUT_FILENO), output.colored(STDOUT_FILENO));
-  return number(output.print(text) ? verdict(*status) : Exit::internal);
+  return number(output.print(text) ? verdict(status->status) : Exit::internal);
 }
 
 }  // namespace redlock::cli

@@ -22,7 +22,8 @@ Json count_or_null(const std::optional<Value>& value) {
 
 }  // namespace
 
-std::string status_json(const admin::Status& status) {
+std::string status_json(const admin::StatusWithMasters& found) {
+  const admin::Status& status = found.status;
   Json nodes = Json::array();
   for (const admin::NodeStatus& node : status.nodes) {
     const bool clock = node.clock_offset.has_value();
@@ -44,6 +45,8 @@ std::string status_json(const admin::Status& status) {
                                     node.text))},
          {"product", text_or_null(node.product)}});
   }
+  for (std::size_t i = 0; i < found.masters.size(); ++i)
+    if (!found.masters[i].empty()) nodes[i]["master"] = found.masters[i];
   return line({{"ready", status.ready},
                {"ready_in_ms", time_or_null(status.ready_in)},
                {"quorum", status.quorum},

@@ -16,8 +16,8 @@ std::string init_json(const admin::Init& init);
 
 // {"ready", "ready_in_ms", "quorum", "voting", "leaving", "joining", "nodes": [{"node", "state", "settling_left_ms",
 // "version", "role", "run_id", "clock_offset_ms", "clock_uncertainty_ms", "round_trip_ms", "uptime_s", "locks",
-// "more_locks", "error", "product"}]}. Unknown values are null.
-std::string status_json(const admin::Status& status);
+// "more_locks", "error", "product"}]}. Unknown values are null. A slot also has "master", if that is known.
+std::string status_json(const admin::StatusWithMasters& found);
 
 // {"findings": [{"id", "severity", "nodes": [...], "what", "remedy"}]}. A finding without nodes is about the
 // whole deployment.

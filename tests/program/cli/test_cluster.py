@@ -52,6 +52,17 @@ class Slots(ClusterTest):
         self.assertIn("nodes = " + ",".join(one["url"] for one in proposed), shown)
         self.assertNotIn("choose-a-password", shown)
 
+    def test_status_shows_the_master_of_each_slot(self) -> None:
+        masters = [f"localhost:{self.redis.owner(tag).port}" for tag in self.tags]
+        nodes = json.loads(self.expect(self.redlock("--json", "status"), 0).stdout)["nodes"]
+        self.assertEqual([node["master"] for node in nodes], masters)
+        program = support.Typed(["status"], self.env(NO_COLOR="1"), columns=80)
+        self.addCleanup(program.close)
+        self.assertEqual(program.wait(), 0)
+        lines = program.seen.splitlines()
+        self.assertEqual([line.split()[2] for line in lines[:4]], ["MASTER", *masters])
+        self.assertLessEqual(max(map(len, lines)), 80)
+
     def test_slots_on_one_master_work_with_a_warning(self) -> None:
         first = self.redis.owner("shared")
         tags = [tag for tag in (f"shared{number}" for number in range(40)) if self.redis.owner(tag) is first][:3]

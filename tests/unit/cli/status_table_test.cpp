@@ -5,6 +5,8 @@
 
 #include <string>
 
+#include "cli/display/table.h"
+
 namespace redlock::cli {
 namespace {
 
@@ -15,9 +17,9 @@ TEST(StatusTable, SaysThatNodesLoadTheirData) {
   node.node = "a:1";
   node.state = admin::GuardState::refused;
   node.cause = Cause::permission;
-  EXPECT_EQ(status_table(status, 0, false, VerdictAt::end).find("wait"), std::string::npos);
+  EXPECT_EQ(status_table({status}, 0, false, VerdictAt::end).find("wait"), std::string::npos);
   node.cause = Cause::loading;
-  const std::string text = status_table(status, 0, false, VerdictAt::end);
+  const std::string text = status_table({status}, 0, false, VerdictAt::end);
   EXPECT_NE(text.find("1 are needed; wait for the nodes that still load their data"), std::string::npos)
       << text;
 }
@@ -30,9 +32,19 @@ TEST(StatusTable, OffersInitOnlyForNewNodes) {
   admin::NodeStatus& node = status.nodes.emplace_back();
   node.node = "a:1";
   node.state = admin::GuardState::unmarked;
-  const std::string text = status_table(status, 0, false, VerdictAt::end);
+  const std::string text = status_table({status}, 0, false, VerdictAt::end);
   EXPECT_NE(text.find("the first client makes them settle. Only new nodes: redlock init"), std::string::npos)
       << text;
+}
+
+TEST(StatusTable, LongNamesOfSlotAndMasterFit80Columns) {
+  admin::StatusWithMasters found{{}, {"orders-0002-001.orders.abc123.euw1.cache.example.org:6379"}};
+  found.status.nodes.emplace_back().node = "clustercfg.orders.abc123.euw1.cache.example.org:6379/locks-1";
+  const std::string text = status_table(found, 80, false);
+  const std::size_t row = text.find('\n') + 1;
+  EXPECT_LE(columns_of(text.substr(row, text.find('\n', row) - row)), 80U) << text;
+  for (const char* part : {"/locks-1", "orders-0002-001"})
+    EXPECT_NE(text.find(part), std::string::npos) << text;
 }
 
 }  // namespace
