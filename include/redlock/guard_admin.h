@@ -40,7 +40,7 @@ enum class GuardState : std::uint8_t {
   // The node's mark and the ClientOptions differ in the number of nodes, max_ttl or the deployment name. The
   // node's votes do not count for clients with these options.
   mismatched,
-  evicting,     // its maxmemory-policy may delete locks; its votes do not count until that is changed
+  evicting,     // its maxmemory-policy may delete locks undetected; its votes do not count
   replica,      // not a master; its votes do not count
   same_server,  // a second address of another node; it has no vote. With the guard off, no vote counts
   off,          // GuardOptions::enabled is false; its votes count even if it has forgotten locks
@@ -56,7 +56,7 @@ enum class GuardState : std::uint8_t {
 
 struct InitOptions {
   // Mark nodes as ready without checking whether they may have forgotten a lock. Use this only if no client
-  // got a lock on these nodes within the last max_ttl. Otherwise two clients can hold the same lock.
+  // acquired or extended a lock on these nodes within the last max_ttl. Otherwise two clients can hold the same lock.
   bool force = false;                      // all nodes
   std::vector<std::string> force_nodes{};  // only these, by URL or label; other nodes stay unchanged
   // Write a new number of nodes, max_ttl and deployment name to all nodes, and make them settle. While they
@@ -93,7 +93,7 @@ struct Init {
 };
 
 // Marks all nodes as ready at once, or only those in `force_nodes`. Before it writes anything, it checks
-// these nodes. Each must answer, be a master, not evict keys, and be a separate server.
+// these nodes. Each must answer, be a master, not be `evicting`, and be a separate server.
 //
 // Without options, no node may have a mark yet, as in a new deployment. `force` and `force_nodes` also accept
 // marks of this deployment, and `reconfigure` accepts any mark.

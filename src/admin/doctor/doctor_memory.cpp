@@ -81,8 +81,8 @@ void check_state(const NodeFacts& node, Findings& out) {
                      "redlock init --heal NODE; to change them for all: redlock init --reconfigure");
     case GuardState::evicting:
       return out.add(Severity::error, "evicting", node,
-                     "it drops keys when its memory is full, locks too (maxmemory is set, and "
-                     "maxmemory-policy is not noeviction); its vote does not count",
+                     "it may evict locks undetected (maxmemory-policy is allkeys-*, or volatile-* before "
+                     "version 7); its vote does not count",
                      "set maxmemory-policy noeviction; it settles then");
     case GuardState::unmarked:
       if (probe.lacks_tables)
@@ -94,9 +94,10 @@ void check_state(const NodeFacts& node, Findings& out) {
                      "it is new, or was emptied: the first client makes it settle",
                      "a new deployment: redlock init; otherwise wait for it to settle");
     case GuardState::changed:
-      return out.add(Severity::warning, "guard-changed", node,
-                     "it was restarted or promoted since it was made ready: the next client makes it settle",
-                     "nothing; it votes again after settling");
+      return out.add(
+          Severity::warning, "guard-changed", node,
+          "it was restarted or promoted, or may have evicted keys: the next client makes it settle",
+          "nothing; it votes again after settling");
     case GuardState::settling:
       return out.add(Severity::note, "settling", node, "it settles and does not vote yet",
                      "nothing; redlock status says for how long");
@@ -108,6 +109,30 @@ void check_state(const NodeFacts& node, Findings& out) {
 }
 
 // ---- can the node lose locks? ----------------------------------------------------------------------------
+
+void check_eviction(const NodeFacts& node, Findings& out) {
+  const core::Verification& found = node.probe.found;
+  if (found.evicts || found.eviction == core::Eviction::none) return;
+  std::string what = "its maxmemory-policy evicts locks when memory is full: ";
+  if (!out.options.guard.enabled)
+    return out.add(Severity::error, "evicting", node,
+                   what + "without the guard, two clients can then hold one lock",
+                   "set maxmemory-policy noeviction");
+  what += "any eviction makes it settle, so a full server grants no locks";
+  if (found.eviction == core::Eviction::counted)
+    what += "; an eviction goes undetected if the statistics are reset before a client sees it";
+  out.add(Severity::warning, "may-evict", node, what, "set maxmemory-policy noeviction");
+}
+
+void check_hidden_replication(const NodeFacts& node, Findings& out) {
+  if (!out.options.guard.enabled || node.probe.found.reading.history != core::kHiddenHistory) return;
+  out.add(
+      Severity::warning, "replication-hidden", node,
+      "its INFO hides replication, as on Azure Cache for Redis. Restarts and failovers to another process "
+      "are detected. It goes undetected if the same process is demoted, gets older data and is promoted "
+      "again while no client sees it",
+      "use three or five independent instances, or a database (docs/operate/managed.md)");
+}
 
 void check_replicas(const NodeFacts& node, Findings& out) {
   const std::string_view info = node.probe.replication;
@@ -166,10 +191,10 @@ void check_persistence(const NodeFacts& node, Findings& out) {
       append == "yes" ? "a restart may lose the last locks that it granted (appendfsync " + sync + ")"
                       : "a restart loses every lock that it granted (appendonly " + append + ")";
   if (out.options.guard.enabled)
-    out.add(
-        Severity::note, "persistence", node,
-        what + "; the guard makes that safe: after any restart it does not vote for " + out.settle_text(),
-        "nothing; appendonly yes and appendfsync always let running holders keep its copy of their locks");
+    out.add(Severity::note, "persistence", node,
+            what + "; the guard makes that safe: after any restart it grants no new lock for " +
+                out.settle_text(),
+            "nothing; holders keep their leases if it is back within about half their ttl");
   else
     out.add(Severity::error, "persistence", node, what + "; without the guard two can hold one lock then",
             "use the guard, or set appendonly yes and appendfsync always");

@@ -93,8 +93,7 @@ std::string InitCall::objection(std::size_t i) const {
     return probe.database ? "it is a replica, or read-only, and does not vote; name the primary server"
                           : "it is a replica; only masters vote (REPLICAOF NO ONE makes it one)";
   if (!probe.full.empty()) return probe.full + "; raise maxmemory there first";
-  if (probe.found.evicts)
-    return "it evicts keys when its memory is full; set maxmemory-policy noeviction there first";
+  if (probe.found.evicts) return "it may evict locks undetected; set maxmemory-policy noeviction there first";
   return call_.reconfigure ? std::string() : objection_to_mark(probe);
 }
 

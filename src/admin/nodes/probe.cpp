@@ -62,7 +62,7 @@ class NodeWatch {
     const bool current = latest_ && approved_ == latest_->found.server;
     const core::NodeVerdict verdict = current ? latest_->verdict : core::NodeVerdict{};
     if (result.state == GuardState::evicting) {
-      result.why = "it may evict locks; set maxmemory-policy noeviction";
+      result.why = "it may evict locks undetected; set maxmemory-policy noeviction";
     } else if (result.state == GuardState::unmarked || result.state == GuardState::changed) {
       result.why = "it has to settle, but its mark could not be written; does the user lack a right?";
     } else if (verdict.cause == Cause::settling || verdict.cause == Cause::own_clock) {

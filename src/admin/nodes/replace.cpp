@@ -139,7 +139,7 @@ class ReplaceCall {
         return who + "it is the same server as " + label(i);
     if (joins.known() && !joins.found.reading.master) return who + "it is a replica; only masters vote";
     if (joins.known() && joins.found.evicts)
-      return who + "it evicts keys when its memory is full; set maxmemory-policy noeviction there first";
+      return who + "it may evict locks undetected; set maxmemory-policy noeviction there first";
     return std::nullopt;
   }
 

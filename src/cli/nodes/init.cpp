@@ -41,8 +41,9 @@ std::string assertion(const ClientOptions& client, const admin::InitOptions& opt
       (where += where.empty() ? "" : ", ") += printable(mask_passwords(node));
   }
   return fmt::format(
-      "You assert that for the last {} (max_ttl) nobody was given a lock on {}.\n"
-      "If somebody was, two can hold that lock. Mark ready at once? [y/N] ",
+      "You assert that for the last {} (max_ttl) nobody acquired or extended a lock\n"
+      "on {}. Holders keep extending while nodes settle.\n"
+      "If somebody did, two can hold that lock. Mark ready at once? [y/N] ",
       format_duration(client.max_ttl), where);
 }
 

@@ -74,8 +74,8 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "\n  settling       its votes count once every lock that it may have forgotten"
             "\n                 is over"
             "\n  unmarked       new or emptied: run 'redlock init', or it will settle"
-            "\n  changed        restarted or promoted: the next client makes it settle"
-            "\n  evicting       may drop locks: set maxmemory-policy noeviction"
+            "\n  changed        restarted, promoted or has evicted keys: it will settle"
+            "\n  evicting       may evict undetected: set maxmemory-policy noeviction"
             "\n  mismatched     has other settings, or a corrupt mark"
             "\n  replica        not a master, so it has no vote"
             "\n  same server    two URLs lead to it"
@@ -126,7 +126,7 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
    .below = "Store the list. Never compute it anew in a script: clients with other slots do not see each other's locks."},
   {.name = "init", .arguments = "", .summary = "let the nodes of a new deployment vote",
    .above = "Lets all nodes vote at once, when a deployment is new and no lock was ever given on it. "
-            "Refuses, and writes nothing, unless every node answers, is a master, does not evict keys and "
+            "Refuses, and writes nothing, unless every node answers, is a master, cannot evict keys undetected and "
             "is unmarked. Without init, the first client makes new nodes settle, and locks can be had after "
             "--max-ttl."
             "\n\nA database gets its tables from the first client, too. Where its user may not make any, "

@@ -253,8 +253,9 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .default_text = "the user that doctor logs in as", .field = "admin::DoctorOptions::lock_user",
    .help = "check the rights of this Redis user"},
   {.name = "force", .commands = "init", .field = "admin::InitOptions::force",
-   .help = "mark all nodes ready, whatever state they are in. You assert that no client was given a lock "
-           "on any of them within the last --max-ttl"},
+   .help = "mark all nodes ready, whatever state they are in. You assert that no client acquired or extended a lock "
+           "on any of them within the last --max-ttl",
+   .more = "Holders keep extending their leases while nodes settle, so stop them first."},
   {.name = "force-node", .kind = Kind::text, .value = "NODE", .commands = "init", .repeatable = true,
    .field = "admin::InitOptions::force_nodes",
    .help = "the same for one node, by its URL or by its name in tables; may be repeated. The others stay "

@@ -88,7 +88,7 @@ class Init(Guard):
         self.expect(self.redlock("init", "--force"), 64, "write --yes")
         for answer, code, left in (("n", 65, 3), ("", 65, 3), ("y", 0, 0)):
             program = self.typed("init", "--force")
-            program.expect(r"for the last 30s \(max_ttl\) nobody was given a lock on any of the nodes")
+            program.expect(r"for the last 30s \(max_ttl\) nobody acquired or extended a lock\s+on any of the nodes")
             program.expect(r"\[y/N\] ")
             program.type(answer + "\n")
             self.assertEqual(program.wait(), code, program.seen)

@@ -201,7 +201,7 @@ TEST_F(DoctorTest, Eviction) {
   set(1, "maxmemory", "100mb");
   auto found = doctor();
   EXPECT_TRUE(found.empty()) << found.text();
-  set(1, "maxmemory-policy", "volatile-ttl");
+  set(1, "maxmemory-policy", "allkeys-lru");
   found = doctor();
   set(1, "maxmemory-policy", "noeviction");
   set(1, "maxmemory", "0");
