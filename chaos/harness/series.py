@@ -13,6 +13,7 @@ from .cluster.slots import ONLY_TAG, start_slots, stop_slots
 from .nodes.database_node import DatabaseNode
 from .faults.database import DATABASE_SCENARIOS, OF_A_FILE, OF_A_SERVER
 from .names import NAME_SCENARIOS
+from .operations.restarts import RESTART_SCENARIOS
 from .operations.rollout import ROLLOUT_SCENARIOS
 from .operations.scenarios import ISOLATION_SCENARIOS
 from .sentinels import SENTINEL_SCENARIOS
@@ -21,7 +22,7 @@ from .settings import Settings
 from .side_by_side import checks, complaints, judged, read_history, table
 
 EVERY_SCENARIO = {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS, **DATABASE_SCENARIOS,
-                  **CLUSTER_SCENARIOS, **ISOLATION_SCENARIOS, **ROLLOUT_SCENARIOS}
+                  **CLUSTER_SCENARIOS, **ISOLATION_SCENARIOS, **ROLLOUT_SCENARIOS, **RESTART_SCENARIOS}
 MEMORY = ["all-empty", "flushall", "rolling-fast", "restart-empty-two", "restart-old"]
 # Clients hold their locks for longer than usual, so that more leases are held when a node loses its data.
 HOLDING = ["--hold-max", "300ms", "--long-percent", "10"]
@@ -33,6 +34,10 @@ THROUGH_AGENTS = {"workers": [(6, 100), (7, 30), (7, 30)], "worker_options": ["-
 ON_A_CLUSTER = {"scenarios": list(CLUSTER_SCENARIOS), "workers": [(1, 100), (3, 0), (3, 0), (3, 0)]}
 # A plain client follows the stranger into its cluster, which would spoil the scenarios after that one.
 ON_A_PLAIN_CLUSTER = {**ON_A_CLUSTER, "scenarios": [name for name in CLUSTER_SCENARIOS if name != "cluster-stranger"]}
+
+# The library's default timing, and workers that stay in the queues of the shared locks.
+DEFAULTS_WITH_WAITERS = {"max_ttl_s": 30.0, "grace_s": 12.0, "ttls": (5,), "near": True, "workers": [(8, 0)] * 4,
+                         "worker_options": ["--long-percent", "0", "--wait-max", "10m"]}
 
 
 @dataclass
@@ -59,6 +64,7 @@ class Series:
     agents: int = 0          # how many of the two agents each client knows; 0: no agents run
     old_agents: int = 0      # so many of the agents are of the version that --old names
     max_ttl_s: float = Settings.max_ttl_s
+    grace_s: float = Settings.grace_s
     ttls: tuple = (1,)       # the client processes take turns with these multiples of the usual ttl
     # For each client process: its number of threads, and how often a thread uses its own lock, in percent. Empty: the
     # values of settings.py.
@@ -87,6 +93,10 @@ ALL = [
     *(Series(f"rollout-{word}", f"a rolling restart of {word} hosts, whose agents hold ten-minute locks", "clean",
              ["rollout-empty", other], nodes=count, max_ttl_s=12.0, workers=[(1, 100)])
       for word, count, other in (("three", 3, "rollout-kept"), ("five", 5, "rollout-one-down"))),
+    Series("restarts", "default settings: holders keep their leases while all nodes restart empty, twenty times", "clean",
+           ["holders-all-empty"], rounds=5, **DEFAULTS_WITH_WAITERS),
+    Series("restarts-database", "default settings: holders keep their leases while PostgreSQL crashes", "clean",
+           ["holders-database"], database="postgresql", **DEFAULTS_WITH_WAITERS),
     # The agent of 0.2.0 refuses a lock of max_ttl. After a slow answer it stops asking the nodes, so that faults of the
     # network would have no proof.
     Series("agent-old", "redis-py through two agents of 0.2.0, which refuse free locks", "broken", ["busy"], rounds=4,
@@ -143,7 +153,7 @@ class Runner:
         c.begin_series(folder)
         c.grants = lambda: self.terminal.count(folder)
         c.reseed(series.id, "workers")
-        c.settings.max_ttl_s = series.max_ttl_s
+        c.settings.max_ttl_s, c.settings.grace_s = series.max_ttl_s, series.grace_s
         nodes = c.nodes
         c.use_nodes(nodes[:series.nodes])
         if series.database:

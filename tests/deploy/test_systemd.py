@@ -53,7 +53,10 @@ def setUpModule() -> None:
         "usr/lib/sysusers.d/redlock.conf": ROOT / "deploy/systemd/redlock.sysusers",
         "var/lib/dpkg/info/redlock.postinst": ROOT / "deploy/systemd/postinst",
         **{f"usr/libexec/redlock/{name}": ROOT / "deploy/systemd" / name for name in ("hand-over", "keep-root")},
-        **{f"usr/lib/systemd/system/{unit}.service": ROOT / f"src/cli/units/{unit}.service" for unit in (*UNITS, "redlock-probe@")},
+        **{
+            f"usr/lib/systemd/system/{unit}.service": ROOT / f"src/cli/units/{unit}.service"
+            for unit in (*UNITS, "redlock-probe@")
+        },
     }
     with tempfile.TemporaryDirectory() as tree:
         for target, source in files.items():

@@ -82,9 +82,9 @@ class Claims:
         self._events.write("worker", w=self._id, client="harness", threads=1, ttl_us=round(ttl_s * 1e6))
         self._count = 0
 
-    def grant(self, name: str, until_us: int) -> int:
+    def grant(self, name: str, until_us: int, **fields: int) -> int:
         self._count += 1
-        self._events.write("grant", w=f"{self._id}.1", id=self._count, name=name, until=until_us)
+        self._events.write("grant", w=f"{self._id}.1", id=self._count, name=name, until=until_us, **fields)
         return self._count
 
     def release(self, claim: int) -> None:
