@@ -33,6 +33,8 @@ if(redlock_with_agent AND NOT REDLOCK_SANITIZE)
   endforeach()
   redlock_python_test(soak_cluster GROUP soak SECONDS 75 FILE agent/soak_cluster.py NEEDS redlock_program
     ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
+  redlock_python_test(soak_holders GROUP soak SECONDS 700 FILE agent/soak_holders.py NEEDS redlock_program
+    ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
   redlock_python_test(soak_long_locks GROUP soak SECONDS 400 FILE agent/soak_long_locks.py NEEDS redlock_program
     ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
   redlock_python_test(soak_credentials GROUP soak SECONDS 125 FILE agent/soak_credentials.py NEEDS redlock_program

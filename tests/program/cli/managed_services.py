@@ -1,0 +1,103 @@
+"""Stand-ins for the services of docs/operate/managed.md: a real server with the service's default policy and blocked
+commands, behind a proxy that shows only the service's INFO fields. The real services are never contacted."""
+
+import contextlib
+import re
+import socket
+import threading
+from dataclasses import dataclass, field
+
+CACHE = ("--maxmemory", "100mb", "--maxmemory-policy", "volatile-lru")
+AWS_BLOCKED = ("bgrewriteaof", "bgsave", "config", "debug", "migrate", "replicaof", "save", "slaveof", "shutdown", "sync")
+
+
+@dataclass(frozen=True)
+class Service:
+    blocked: tuple[str, ...] = ("config",)
+    options: tuple[str, ...] = CACHE
+    shown: str = r"\w+"  # matches the names of the INFO fields that it has
+    fixed: dict[str, str] = field(default_factory=dict)
+
+    def server_options(self) -> list[str]:
+        """A blocked command stays available to the test as provider-NAME."""
+        return [*self.options, *(word for name in self.blocked for word in ("--rename-command", name, f"provider-{name}"))]
+
+    def info(self, text: str) -> str:
+        sections = []
+        for title, *lines in map(str.splitlines, text.split("\r\n\r\n")):
+            fields = [line.split(":", 1) for line in lines]
+            kept = [f"{name}:{self.fixed.get(name, value)}\r\n" for name, value in fields if re.match(f"({self.shown})$", name)]
+            if kept or self.shown == Service.shown:
+                sections.append(f"{title}\r\n{''.join(kept)}")
+        return "\r\n".join(sections)
+
+    def rewrite(self, text: str) -> str:
+        """Filters a reply to INFO, and the replies that a script has embedded in a hand-over message."""
+        if found := re.fullmatch(r"(txt:|)(# .*)", text, re.DOTALL):
+            return found[1] + self.info(found[2])
+        return re.sub(r"(?s)\$\d+\r\n(# .*?\r\n)\r\n(?!#)", lambda reply: bulk("$", self.info(reply[1])), text)
+
+
+def bulk(kind: str, text: str) -> str:
+    return f"{kind}{len(text)}\r\n{text}\r\n"
+
+
+ELASTICACHE = Service(AWS_BLOCKED, fixed={"os": "Amazon ElastiCache", "process_id": "1"})
+ELASTICACHE_6 = Service(AWS_BLOCKED, fixed={"redis_version": "6.2.6"})
+MEMORYSTORE_REDIS = Service(("acl", "client", "config"))
+MEMORYSTORE_VALKEY = Service(
+    ("acl", "config"), (*CACHE, "--user", *"default on nopass ~* &* +@all -client +client|id +client|kill".split())
+)
+# The fields of these three follow INFO output that their users have published.
+BASIC = r"redis_version|redis_mode|connected_clients|maxclients|used_memory\w*|evicted_keys|role|cluster_enabled|db\d+"
+AZURE_CACHE = Service(("acl", "config"), shown=BASIC + r"|run_id|uptime\w+|maxmemory\w*", fixed={"redis_version": "6.0.14"})
+REDIS_ENTERPRISE = Service(shown=BASIC + r"|run_id|uptime\w+|connected_slaves|master_repl_offset|repl_backlog\w+")
+UPSTASH = Service(options=("--maxmemory", "64mb"), shown=BASIC + r"|maxmemory\w*")
+# An assumption: its virtual node reveals nothing about the processes and the memory behind it.
+ELASTICACHE_SERVERLESS = Service(AWS_BLOCKED, shown="redis_version|run_id|role|connected_slaves", fixed={"run_id": "0"})
+
+
+class Endpoint:
+    """The address of a service. It leads to the server at the port `target`."""
+
+    def __init__(self, service: Service, target: int) -> None:
+        self._service, self._target = service, target
+        self._clients: list[socket.socket] = []
+        self._listener = socket.create_server(("127.0.0.1", 0))
+        self.address = f"127.0.0.1:{self._listener.getsockname()[1]}"
+        threading.Thread(target=self._accept, daemon=True).start()
+
+    def move(self, target: int) -> None:
+        self._target = target
+        for client in self._clients[:]:
+            with contextlib.suppress(OSError):
+                client.shutdown(socket.SHUT_RDWR)
+
+    def close(self) -> None:
+        self._listener.shutdown(socket.SHUT_RDWR)
+        self._listener.close()
+
+    def _accept(self) -> None:
+        with contextlib.suppress(OSError):
+            while True:
+                self._clients.append(self._listener.accept()[0])
+                threading.Thread(target=self._serve, args=self._clients[-1:], daemon=True).start()
+
+    def _serve(self, client: socket.socket) -> None:
+        with client, contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", self._target)) as server:
+            for connection in (client, server):
+                connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            threading.Thread(target=self._forward_replies, args=(server, client), daemon=True).start()
+            while data := client.recv(65536):
+                server.sendall(data)
+            server.shutdown(socket.SHUT_RDWR)
+
+    def _forward_replies(self, server: socket.socket, client: socket.socket) -> None:
+        with contextlib.suppress(OSError), server.makefile("rb") as replies:
+            for line in replies:
+                if re.match(rb"[$=]\d", line):
+                    text = replies.read(int(line[1:]) + 2)[:-2].decode("latin-1")
+                    line = bulk(chr(line[0]), self._service.rewrite(text)).encode("latin-1")
+                client.sendall(line)
+        with contextlib.suppress(OSError):
+            client.shutdown(socket.SHUT_RDWR)

@@ -1,0 +1,162 @@
+"""Each managed service either grants locks as delivered, or is refused. Evictions never lead to a second holder."""
+
+import json
+
+import managed_services as services
+from support import LIMIT, Node, OwnNodesTest, eventually, main
+
+from shared.redis_cluster import Cluster
+
+
+class ServiceTest(OwnNodesTest):
+    count = 0
+    are_new = True
+
+    def env(self, **changes: str) -> dict[str, str]:
+        return super().env(**{"REDLOCK_NODES": self.url, **changes})
+
+    def server(self, service: services.Service) -> Node:
+        self.cluster.nodes.append(Node(self.folder, *service.server_options()))
+        return self.cluster.nodes[-1]
+
+    def use(self, service: services.Service) -> None:
+        self.node = self.server(service)
+        self.endpoint = services.Endpoint(service, self.node.port)
+        self.addCleanup(self.endpoint.close)
+        self.url = f"redis://{self.endpoint.address}"
+
+    def findings(self, severity: str, *options: str) -> dict[str, str]:
+        found = json.loads(self.redlock("--json", *options, "doctor").stdout)["findings"]
+        return {each["id"]: f"{each['what']}; {each['remedy']}" for each in found if each["severity"] == severity}
+
+    def init_and_take(self) -> str:
+        self.expect(self.redlock("init"), 0)
+        return self.take("job")
+
+    def assert_settles(self) -> None:
+        self.expect(self.redlock("status"), 69)
+        self.expect_json_error(self.redlock("--json", "acquire", "--wait", "300ms", "job"), 69, "settling")
+
+
+class Supported(ServiceTest):
+    def assert_works(self, *warnings: str) -> None:
+        token = self.init_and_take()
+        self.expect(self.redlock("acquire", "--try", "job"), 75)
+        waiter = self.start("run", "--wait", "20s", "--fence", "job", "--", "true")
+        eventually(lambda: json.loads(self.redlock("--json", "list", "--waited-for").stdout)["locks"], "the waiter queues")
+        self.expect(self.redlock("extend", "job", token), 0)
+        self.expect(self.redlock("release", "job", token), 0)
+        self.assertEqual(waiter.wait(LIMIT), 0)
+        self.expect(self.redlock("status"), 0)
+        self.assertEqual(self.findings("error"), {})
+        self.assertEqual(set(self.findings("warning")) & {"may-evict", "replication-hidden"}, set(warnings))
+
+    def use_cluster(self, policy: str) -> None:
+        settings = ["maxmemory 100mb", f"maxmemory-policy {policy}", "cluster-require-full-coverage no"]
+        settings += [f'rename-command {name} ""' for name in services.AWS_BLOCKED]
+        self.url = self.enterContext(Cluster(2, settings=settings)).url("locks")
+
+    def test_elasticache(self) -> None:
+        self.use(services.ELASTICACHE)
+        self.assert_works("may-evict")
+        self.assertIn("noeviction", self.findings("warning")["may-evict"])
+        self.assertIn("evicting", self.findings("error", "--no-guard"))
+
+    def test_elasticache_in_cluster_mode(self) -> None:
+        self.use_cluster("volatile-lru")
+        self.assert_works("may-evict")
+
+    def test_elasticache_6_needs_noeviction(self) -> None:
+        self.use(services.ELASTICACHE_6)
+        self.assertIn("noeviction", self.expect(self.redlock("init"), 65).stdout)
+        self.assertIn("before version 7", self.findings("error")["evicting"])
+        self.node.command("provider-config", "SET", "maxmemory-policy", "noeviction")
+        self.assert_works()
+
+    def test_memorydb(self) -> None:
+        self.use_cluster("noeviction")
+        self.assert_works()
+
+    def test_memorystore_for_redis(self) -> None:
+        self.use(services.MEMORYSTORE_REDIS)
+        self.assert_works("may-evict")
+
+    def test_memorystore_for_valkey(self) -> None:
+        self.use(services.MEMORYSTORE_VALKEY)
+        self.assert_works("may-evict")
+
+    def test_azure_cache(self) -> None:
+        self.use(services.AZURE_CACHE)
+        self.url = f"{self.endpoint.address},abortConnect=False,name=Order Service"
+        self.assert_works("may-evict", "replication-hidden")
+        self.assertIn("undetected if the statistics are reset", self.findings("warning")["may-evict"])
+
+    def test_azure_cache_settles_after_a_failover_to_a_replica_without_the_lock(self) -> None:
+        self.use(services.AZURE_CACHE)
+        self.init_and_take()
+        replica = self.server(services.AZURE_CACHE)
+        replica.command("SET", "redlock:guard", self.node.command("GET", "redlock:guard"))
+        self.endpoint.move(replica.port)
+        self.assert_settles()
+        self.assertGreater(replica.command("PTTL", "redlock:settling"), 31_000, "the grace is included")
+
+
+class Refused(ServiceTest):
+    def assert_refused(self, service: services.Service, missing: str) -> None:
+        self.use(service)
+        self.assertNotEqual(self.redlock("init").returncode, 0)
+        self.assertIn(missing, self.expect(self.redlock("acquire", "--wait-settling", "job"), 69).stderr)
+        self.assertIn(missing, self.findings("error")["refused"])
+        self.assertIsNone(self.node.command("GET", "redlock:guard"))
+
+    def test_redis_cloud_redis_software_and_azure_managed_redis(self) -> None:
+        self.assert_refused(services.REDIS_ENTERPRISE, "master_replid")
+
+    def test_elasticache_serverless(self) -> None:
+        self.assert_refused(services.ELASTICACHE_SERVERLESS, "run_id")
+
+    def test_upstash(self) -> None:
+        self.assert_refused(services.UPSTASH, "run_id")
+
+
+class Evictions(ServiceTest):
+    def evict(self) -> None:
+        self.node.command("provider-config", "SET", "maxmemory", "1")
+        eventually(lambda: self.node.command("INFO", "keyspace").count("expires=0") == self.databases(), "all is evicted")
+        self.node.command("provider-config", "SET", "maxmemory", "100mb")
+
+    def databases(self) -> int:
+        return self.node.command("INFO", "keyspace").count("expires=")
+
+    def test_an_evicted_lock_is_not_granted_again(self) -> None:
+        for service in (services.ELASTICACHE, services.AZURE_CACHE):
+            self.use(service)
+            self.init_and_take()
+            for _ in range(2):  # the second time, the settling key is evicted
+                self.evict()
+                self.assert_settles()
+
+    def test_a_reset_of_the_statistics_hides_no_eviction_in_either_database(self) -> None:
+        self.use(services.ELASTICACHE)
+        urls = [f"{self.url}/{number}" for number in (10, 1)]
+        for self.url in urls:
+            self.init_and_take()
+        for _ in range(2):
+            self.evict()
+            self.node.command("provider-config", "RESETSTAT")
+            for self.url in urls:
+                self.assert_settles()
+
+    def test_a_probed_node_votes_again_after_an_eviction(self) -> None:
+        self.use(services.ELASTICACHE)
+        env = self.env(REDLOCK_MAX_TTL="1s")
+        self.expect(self.redlock("init", env=env), 0)
+        self.node.command("SET", "cached", "page", "EX", 600)
+        self.evict()
+        self.expect(self.redlock("status", env=env), 69)
+        self.expect(self.redlock("probe", "--wait", "20s", self.url, env=env), 0)
+        self.expect(self.redlock("acquire", "--try", "job", env=env), 0)
+
+
+if __name__ == "__main__":
+    main()
