@@ -33,12 +33,16 @@ if(REDLOCK_SANITIZE)
   add_link_options(-fsanitize=${REDLOCK_SANITIZE})
 endif()
 
-# redlock_layer(name [LINK target...]) adds the static library of one folder of src. It contains all .cpp files of the
+# An include starts with the name of a layer, as in "core/session.h", whichever group of src has that layer.
+set(redlock_include_roots src/protocol src/transport src/databases src/library src/agent src)
+list(TRANSFORM redlock_include_roots PREPEND "${PROJECT_SOURCE_DIR}/")
+
+# redlock_layer(name directory [LINK target...]) adds the static library of one folder of src. It contains all .cpp files of the
 # folder and one level below. It can include only the folders that it links; scripts/checks/layers checks that as well.
-function(redlock_layer name)
+function(redlock_layer name directory)
   cmake_parse_arguments(ARG "" "" "LINK" ${ARGN})
-  file(GLOB sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/${name}/*.cpp"
-    "${CMAKE_CURRENT_SOURCE_DIR}/${name}/*/*.cpp")
+  file(GLOB sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/${directory}/*.cpp"
+    "${CMAKE_CURRENT_SOURCE_DIR}/${directory}/*/*.cpp")
   add_library(redlock_${name} STATIC ${sources})
   # A project that adds this one sees only the public headers. Otherwise our core/base/time.h could hide a file of the same name
   # there.
@@ -47,7 +51,7 @@ function(redlock_layer name)
     set(inside PUBLIC)
   endif()
   target_include_directories(redlock_${name} PUBLIC "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>"
-    ${inside} "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/src>")
+    ${inside} "$<BUILD_INTERFACE:${redlock_include_roots}>")
   target_link_libraries(redlock_${name} PUBLIC ${ARG_LINK} PRIVATE $<BUILD_INTERFACE:redlock_flags>)
   target_compile_features(redlock_${name} PUBLIC cxx_std_20)
 endfunction()

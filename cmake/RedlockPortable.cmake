@@ -21,7 +21,7 @@ endforeach()
 
 add_executable(redlock_portable EXCLUDE_FROM_ALL src/cli/main.cpp)
 add_dependencies(redlock_portable ${layers})
-target_include_directories(redlock_portable PRIVATE include src)
+target_include_directories(redlock_portable PRIVATE include ${redlock_include_roots})
 target_link_libraries(redlock_portable PRIVATE redlock_flags -Wl,--start-group ${files} -Wl,--end-group)
 list(TRANSFORM redlock_drivers REPLACE ".+" "LINKER:--undefined=redlock_\\0_driver" OUTPUT_VARIABLE keep_drivers)
 target_link_options(redlock_portable PRIVATE -static-libstdc++ -static-libgcc -s LINKER:--gc-sections,-z,relro,-z,now ${keep_drivers})

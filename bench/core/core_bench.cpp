@@ -1,4 +1,4 @@
-// Times the state machines of src/core alone, that is, the cost of a decision without any network.
+// Times the state machines of src/protocol/core alone, that is, the cost of a decision without any network.
 #include <benchmark/benchmark.h>
 
 #include "core/acquire/attempt.h"

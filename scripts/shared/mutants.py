@@ -86,7 +86,8 @@ def write(sources: Sources, folder: Path) -> None:
 
 def shared_copy(root: Path, layers: list[str]) -> Sources:
     """These folders of src with the faults of all mutants that have a finder, the names of these, and their tests."""
-    sources = {path: text for path, text in read_sources(root).items() if path.split("/")[1] in layers}
+    prefixes = tuple(f"src/{layer}/" for layer in layers)
+    sources = {path: text for path, text in read_sources(root).items() if path.startswith(prefixes)}
     mutants = [mutant for mutant in read_mutants(root) if mutant.finders()]
     for number, mutant in enumerate(mutants, 1):
         sources |= mutant.changed(sources, f"::redlock::is_mutant({number})")

@@ -32,7 +32,7 @@ foreach(source IN LISTS sources exporter agent)
   endif()
   set_source_files_properties("${source}" PROPERTIES UNITY_GROUP ${unit})
 endforeach()
-target_include_directories(redlock_cli PUBLIC "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/src>")
+target_include_directories(redlock_cli PUBLIC "$<BUILD_INTERFACE:${redlock_include_roots}>")
 target_link_libraries(redlock_cli PUBLIC redlock CLI11::CLI11 fmt::fmt nlohmann_json::nlohmann_json
                                   PRIVATE $<BUILD_INTERFACE:redlock_flags>)
 if(redlock_with_prometheus)

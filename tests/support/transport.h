@@ -1,4 +1,4 @@
-// One connection of src/uv on a loop of its own, without a client. It records what the connection reports.
+// One connection of src/transport/uv on a loop of its own, without a client. It records what the connection reports.
 // The destructor checks that no handle is left.
 #pragma once
 

@@ -10,13 +10,13 @@
 #include <string>
 #include <utility>
 
-#include "agent/server.h"
 #include "cli/agent/metrics.h"
 #include "cli/agent/own_node.h"
 #include "cli/health/majority.h"
 #include "cli/output/commands.h"
 #include "cli/system/service_manager.h"
 #include "cli/take/waiting.h"
+#include "server/server.h"
 
 namespace redlock::cli {
 

@@ -40,14 +40,14 @@ get_target_property(options_sources redlock_options SOURCES)
 get_target_property(record_sources redlock_record SOURCES)
 get_target_property(redis_sources redlock_redis SOURCES)
 add_library(redlock_fuzzed STATIC ${core_sources} ${options_sources} ${record_sources} ${redis_sources}
-  "${PROJECT_SOURCE_DIR}/src/sql/access/facts.cpp" "${PROJECT_SOURCE_DIR}/src/sql/table/hand_over_text.cpp" ${target_sources})
+  "${PROJECT_SOURCE_DIR}/src/databases/sql/access/facts.cpp" "${PROJECT_SOURCE_DIR}/src/databases/sql/table/hand_over_text.cpp" ${target_sources})
 set_target_properties(redlock_fuzzed PROPERTIES UNITY_BUILD_BATCH_SIZE 8) # its layers use the same names
 target_link_libraries(redlock_fuzzed PUBLIC tl::expected PkgConfig::libuv PkgConfig::hiredis OpenSSL::Crypto redlock_flags)
 if(redlock_with_agent)
   foreach(file keeper/commands/lock_place keeper/commands/reply keeper/commands/transaction keeper/commands/key_commands
       keeper/commands/member_commands keeper/commands/string_commands keeper/state/contents keeper/state/value
-      agent/request_parser agent/base/digest agent/lua/json agent/lua/lua_values agent/lua/script)
-    target_sources(redlock_fuzzed PRIVATE "${PROJECT_SOURCE_DIR}/src/${file}.cpp")
+      server/request_parser server/base/digest server/lua/json server/lua/lua_values server/lua/script)
+    target_sources(redlock_fuzzed PRIVATE "${PROJECT_SOURCE_DIR}/src/agent/${file}.cpp")
   endforeach()
   target_link_libraries(redlock_fuzzed PUBLIC PkgConfig::lua)
   if(lua_cjson_FOUND)
@@ -58,7 +58,7 @@ endif()
 if(TARGET redlock_program)
   target_link_libraries(redlock_fuzzed PUBLIC nlohmann_json::nlohmann_json)
 endif()
-target_include_directories(redlock_fuzzed PUBLIC "${PROJECT_SOURCE_DIR}/include" "${PROJECT_SOURCE_DIR}/src"
+target_include_directories(redlock_fuzzed PUBLIC "${PROJECT_SOURCE_DIR}/include" ${redlock_include_roots}
   "${PROJECT_SOURCE_DIR}/tests")
 # The compiled sources include headers that the build generates.
 target_include_directories(redlock_fuzzed PRIVATE "$<TARGET_PROPERTY:redlock_redis,INCLUDE_DIRECTORIES>")

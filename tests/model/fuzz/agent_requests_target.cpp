@@ -4,12 +4,12 @@
 #include <string>
 #include <vector>
 
-#include "agent/request_parser.h"
 #include "core/messages/value.h"
 #include "keeper/commands/transaction.h"
 #include "keeper/state/value.h"
 #include "model/fuzz/check.h"
 #include "model/fuzz/targets.h"
+#include "server/request_parser.h"
 
 namespace redlock::fuzz {
 namespace {

@@ -3,9 +3,9 @@
 #include <string>
 #include <utility>
 
-#include "agent/lua/script.h"
 #include "model/fuzz/check.h"
 #include "model/fuzz/targets.h"
+#include "server/lua/script.h"
 
 namespace redlock::fuzz {
 

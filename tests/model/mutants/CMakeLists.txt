@@ -1,6 +1,6 @@
 # The mutants of *.toml that name a finder are all in one copy of the pure layers, which is compiled once.
 # `--break NAME` activates one. scripts/mutants builds each mutant alone, and also asks the unit tests.
-set(layers core client record keeper)
+set(layers protocol agent/keeper)
 set(copy "${CMAKE_CURRENT_BINARY_DIR}/mutated")
 set(generator "${PROJECT_SOURCE_DIR}/scripts/shared/mutants.py")
 list(TRANSFORM layers REPLACE ".+" "${PROJECT_SOURCE_DIR}/src/\\0/*" OUTPUT_VARIABLE patterns)
@@ -14,7 +14,8 @@ list(FILTER sources INCLUDE REGEX "\\.cpp$")
 string(REPLACE "${PROJECT_SOURCE_DIR}/src/" "${copy}/src/" sources "${sources}")
 add_library(redlock_mutated_core STATIC ${sources})
 target_compile_options(redlock_mutated_core PUBLIC "SHELL:-include ${CMAKE_CURRENT_SOURCE_DIR}/mutant.h")
-target_include_directories(redlock_mutated_core PUBLIC "${copy}" "${copy}/src" "${PROJECT_SOURCE_DIR}/include")
+target_include_directories(redlock_mutated_core PUBLIC "${copy}" "${copy}/src/protocol" "${copy}/src/agent"
+  "${PROJECT_SOURCE_DIR}/include")
 target_link_libraries(redlock_mutated_core PUBLIC tl::expected PRIVATE redlock_flags)
 
 add_library(redlock_mutated_world OBJECT ${world_sources})

@@ -44,7 +44,8 @@ std::vector<Space> without_queue() {
        26},
       // All nodes lose their data while a lease is extended, and renew its votes.
       {"renewal", false,
-       "--guard --prompt --watchdogs 1 --ticks 6 --outages 1 --loss-kinds flush --mended-at-once", 2552803, 31},
+       "--guard --prompt --watchdogs 1 --ticks 6 --outages 1 --loss-kinds flush --mended-at-once", 2552803,
+       31},
       // A node loses its data. Only the clients A and B make it settle, and no third party.
       {"watched", false, "--guard --prompt --alone --ticks 5 --losses 1 --looks 1", 3746522, 22},
       // A node's clock jumps. Only the clients A and B make the node settle, and no third party.

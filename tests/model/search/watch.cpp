@@ -1,4 +1,4 @@
-// Connects the clients' guards to the model, as src/client/nodes/node_guard.cpp connects them to real nodes. A
+// Connects the clients' guards to the model, as src/protocol/client/nodes/node_guard.cpp connects them to real nodes. A
 // guard is the real core::Guard. It gets what its client reads from the nodes, and decides whether their
 // votes count. It can also send commands to a node: to say whether it may have forgotten votes, or to settle.
 #include "model/search/model.h"

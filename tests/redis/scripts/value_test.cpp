@@ -1,4 +1,4 @@
-// The scripts value_*.lua on a real server must do what src/record does, which the simulator and the databases use.
+// The scripts value_*.lua on a real server must do what src/protocol/record does, which the simulator and the databases use.
 #include <array>
 #include <map>
 #include <random>

@@ -1,5 +1,5 @@
 // Tests what the agent logs and counts.
-#include "agent/base/journal.h"
+#include "server/base/journal.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Tests that notices which arrive through several nodes are delivered once, and in order.
-#include "agent/messages/notice_order.h"
+#include "server/messages/notice_order.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Tests how the agent reads commands: in any pieces, typed by people, and too large.
-#include "agent/request_parser.h"
+#include "server/request_parser.h"
 
 #include <gtest/gtest.h>
 

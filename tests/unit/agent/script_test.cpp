@@ -1,12 +1,12 @@
 // Tests the scripts of clients: their values, their errors, and what they cannot do.
-#include "agent/lua/script.h"
+#include "server/lua/script.h"
 
 #include <gtest/gtest.h>
 
 #include <string>
 #include <vector>
 
-#include "agent/lua/scripts.h"
+#include "server/lua/scripts.h"
 
 namespace redlock::agent {
 namespace {

@@ -1,5 +1,5 @@
 // When the agent says that no lock can be given because nodes settle.
-#include "agent/base/settling_watch.h"
+#include "server/base/settling_watch.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-// Tests small parts of src/uv on a libuv loop: the end of a loop iteration, the timer, reading from a socket,
+// Tests small parts of src/transport/uv on a libuv loop: the end of a loop iteration, the timer, reading from a socket,
 // and random tokens after a fork.
 #include <gtest/gtest.h>
 #include <netinet/in.h>

@@ -1,4 +1,4 @@
-// A simulated process as an agent, with the real code of src/keeper, and its clients. They take, read, extend, shorten
+// A simulated process as an agent, with the real code of src/agent/keeper, and its clients. They take, read, extend, shorten
 // and release locks, also those that another agent has given. They reuse values, and go on without waiting for an answer.
 #pragma once
 

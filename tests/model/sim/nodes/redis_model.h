@@ -1,6 +1,6 @@
 // The model of one Redis master: its data and its clock. The data are the locks' keys, the wait queues, the
 // fencing counters and the guard's two keys. The guard's mark describes the server that was last ready to
-// vote. The guard's other key says until when the node settles. src/record decides how requests change the
+// vote. The guard's other key says until when the node settles. src/protocol/record decides how requests change the
 // data of a lock, and server_faults.cpp when a node loses data.
 //
 // All times named `truth` are the simulation's own time, from which the node's clock may differ.

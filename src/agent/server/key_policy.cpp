@@ -1,0 +1,55 @@
+#include "server/key_policy.h"
+
+#include <algorithm>
+
+#include "admin/base/pattern.h"
+#include "redlock/name.h"
+#include "server/own_commands.h"
+
+namespace redlock::agent {
+namespace {
+
+Words keys_named_by(const Words& words) {
+  if (words.size() < 2) return {};
+  const std::string name = upper(words.front());
+  if (name == "WATCH") return {words.begin() + 1, words.end()};
+  if (name == "BLPOP" || name == "BRPOP") return {words.begin() + 1, words.end() - 1};
+  if (name == "INCR" || name.starts_with("REDLOCK.")) return OwnCommands::keys_of(words);
+  return keeper::keys_of(words);
+}
+
+bool is_unconditional_write(const std::string& name, const Words& words) {
+  if (words.size() < 3) return false;
+  if (name != "SET") return name == "SETEX" || name == "PSETEX" || name == "MSET";
+  return std::none_of(words.begin() + 3, words.end(), [](const std::string& word) {
+    const std::string option = upper(word);
+    return option == "NX" || option == "XX" || option == "IFEQ";
+  });
+}
+
+// The key goes into the log, and one that is not a lock's may end in a secret, such as a session id.
+std::string abbreviated(const std::string& key) {
+  constexpr std::size_t kMaxShown = 32;
+  return "'" + printable(key.substr(0, kMaxShown)) + (key.size() > kMaxShown ? "...'" : "'");
+}
+
+}  // namespace
+
+std::optional<std::string> KeyPolicy::refusal(const Words& words) const {
+  if (patterns_.empty()) return std::nullopt;
+  for (const std::string& key : keys_named_by(words))
+    if (std::ranges::none_of(patterns_,
+                             [&](const std::string& pattern) { return admin::matches(pattern, key); }))
+      return "NOPERM the key " + abbreviated(key) +
+             " does not match --keys. redlock agent stores only locks; send other data to a Redis server";
+  return std::nullopt;
+}
+
+void KeyPolicy::warn_of_misuse(const std::string& name, const Words& words) {
+  const bool is_counter = name == "INCR" && words.size() == 2;
+  if (!patterns_.empty() || !(is_counter || is_unconditional_write(name, words))) return;
+  journal_.on_misuse(is_counter ? Journal::Misuse::counter : Journal::Misuse::cache,
+                     name + " " + abbreviated(words[1]), Journal::Clock::now());
+}
+
+}  // namespace redlock::agent

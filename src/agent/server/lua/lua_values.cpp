@@ -1,0 +1,133 @@
+#include "server/lua/lua_values.h"
+
+#include <cmath>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace redlock::agent {
+namespace {
+
+constexpr int kDeepest = 20;  // tables within tables
+// The limit for a converted reply. Lua's memory limit does not bound it, since a table may refer to the same large
+// string or table many times.
+constexpr std::size_t kMostBytes = 2U << 20U;
+
+void push_field(lua_State* state, const char* name, const std::string& text) {
+  lua_createtable(state, 0, 1);
+  lua_pushlstring(state, text.data(), text.size());
+  lua_setfield(state, -2, name);
+}
+
+// The text lives as long as the table does.
+std::optional<std::string_view> field(lua_State* state, int place, const char* name) {
+  lua_pushstring(state, name);
+  lua_rawget(state, place);
+  std::optional<std::string_view> found;
+  if (lua_type(state, -1) == LUA_TSTRING) {
+    std::size_t size = 0;
+    const char* const text = lua_tolstring(state, -1, &size);
+    found.emplace(text, size);
+  }
+  lua_pop(state, 1);
+  return found;
+}
+
+// Returns nothing for a table that is a list.
+std::optional<Reply> read_single(lua_State* state, int place) {
+  switch (lua_type(state, place)) {
+    case LUA_TSTRING: {
+      std::size_t size = 0;
+      const char* const text = lua_tolstring(state, place, &size);
+      return Reply::bulk(std::string(text, size));
+    }
+    case LUA_TNUMBER: {
+      const double value = lua_tonumber(state, place);
+      constexpr double kLimit = 9.2e18;
+      return Reply::integer(std::abs(value) < kLimit ? static_cast<std::int64_t>(value) : 0);
+    }
+    case LUA_TBOOLEAN:
+      return lua_toboolean(state, place) != 0 ? Reply::integer(1) : Reply::nil();
+    case LUA_TTABLE:
+      if (const auto text = field(state, place, "err")) return Reply::error(std::string(*text));
+      if (const auto text = field(state, place, "ok")) return Reply::status(std::string(*text));
+      return std::nullopt;
+    default:
+      return Reply::nil();
+  }
+}
+
+void read(lua_State* state, int place, int depth, std::size_t& bytes, Reply& out) {
+  bytes += sizeof(Reply);
+  if (auto single = read_single(state, place)) {
+    out = std::move(*single);
+    bytes += out.text.size();
+    return;
+  }
+  if (depth == kDeepest || lua_checkstack(state, 4) == 0) {
+    out = Reply::error("ERR the script's answer is too deep");
+    return;
+  }
+  out = Reply::array({});
+  for (int i = 1;; ++i) {
+    lua_rawgeti(state, place, i);
+    const bool is_end = lua_isnil(state, -1) || bytes > kMostBytes;
+    if (!is_end) read(state, lua_gettop(state), depth + 1, bytes, out.parts.emplace_back());
+    lua_pop(state, 1);
+    if (is_end) return;
+  }
+}
+
+}  // namespace
+
+void push(lua_State* state, const Reply& reply) {
+  luaL_checkstack(state, 4, "an answer is too deep");
+  switch (reply.kind) {
+    case Reply::Kind::nil:
+    case Reply::Kind::nil_array:
+      return lua_pushboolean(state, 0);
+    case Reply::Kind::integer:
+      return lua_pushnumber(state, static_cast<double>(reply.number));
+    case Reply::Kind::bulk:
+      return lua_pushlstring(state, reply.text.data(), reply.text.size());
+    case Reply::Kind::status:
+      return push_field(state, "ok", reply.text);
+    case Reply::Kind::error:
+      return push_field(state, "err", reply.text);
+    case Reply::Kind::array:
+    case Reply::Kind::map:
+    case Reply::Kind::push:
+    case Reply::Kind::several:
+      break;
+  }
+  lua_createtable(state, static_cast<int>(reply.parts.size()), 0);
+  for (std::size_t i = 0; i < reply.parts.size(); ++i) {
+    push(state, reply.parts[i]);
+    lua_rawseti(state, -2, static_cast<int>(i) + 1);
+  }
+}
+
+void read_value(lua_State* state, int place, Reply& out) {
+  std::size_t bytes = 0;
+  read(state, place, 0, bytes, out);
+  if (bytes > kMostBytes) out = Reply::error("ERR the script's answer is too large");
+}
+
+Reply read_error(lua_State* state) {
+  lua_gc(state, LUA_GCSTOP, 0);  // even a step of the collector may allocate
+  Reply error = read_single(state, lua_gettop(state)).value_or(Reply::nil());
+  lua_gc(state, LUA_GCRESTART, 0);
+  return error;
+}
+
+void keep_field_names(lua_State* state) {
+  for (const char* name : {"err", "ok"}) {
+    lua_pushboolean(state, 1);
+    lua_setfield(state, LUA_REGISTRYINDEX, name);
+  }
+}
+
+}  // namespace redlock::agent

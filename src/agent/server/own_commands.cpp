@@ -1,0 +1,172 @@
+#include "server/own_commands.h"
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <utility>
+
+#include "core/api/lock_names.h"
+#include "core/base/sharing.h"
+#include "core/messages/holder_note.h"
+
+namespace redlock::agent {
+namespace {
+
+std::optional<Millis> read_time(std::string_view text) {
+  constexpr std::int64_t kLongest = 1'000'000'000'000;
+  const auto value = read_number<std::int64_t>(text);
+  if (!value || *value < 0 || *value > kLongest) return std::nullopt;
+  return Millis{*value};
+}
+
+struct Wanted {
+  AcquireOptions options{};
+  Words keys{};
+  bool shared = false;
+  std::optional<int> permits{};
+};
+
+expected<Wanted, std::string> read_wanted(const Words& words) {
+  using Wrong = unexpected<std::string>;
+  const auto ttl = read_time(words[2]);
+  if (!ttl) return Wrong("ERR the ttl is a number of milliseconds");
+  Wanted wanted;
+  wanted.keys.push_back(words[1]);
+  wanted.options.ttl = *ttl;
+  wanted.options.wait = Millis{0};
+  for (std::size_t i = 3; i < words.size(); ++i) {
+    const std::string option = upper(words[i]);
+    const bool has_value = i + 1 < words.size();
+    if (option == "FENCE") {
+      wanted.options.fencing = true;
+    } else if (option == "SHARED") {
+      wanted.shared = true;
+    } else if (option == "PERMITS" && has_value && read_number<int>(words[i + 1])) {
+      wanted.permits = read_number<int>(words[++i]);
+    } else if (option == "AND" && has_value) {
+      wanted.keys.push_back(words[++i]);
+    } else if (option == "WAIT" && has_value && read_time(words[i + 1])) {
+      wanted.options.wait = read_time(words[++i]);
+    } else if (option == "NOTE" && has_value) {
+      wanted.options.note = words[++i];
+    } else {
+      return Wrong(
+          "ERR syntax error; REDLOCK.ACQUIRE name ttl [WAIT ms] [FENCE] [NOTE text] [SHARED | PERMITS n | "
+          "AND name "
+          "...]");
+    }
+  }
+  if (int{wanted.shared} + int{wanted.permits.has_value()} + int{wanted.keys.size() > 1} > 1)
+    return Wrong("ERR use only one of SHARED, PERMITS and AND");
+  return wanted;
+}
+
+// Returns how many words the command has, at least; 0 if there is no such command.
+std::size_t words_of(const std::string& command) {
+  if (command == "REDLOCK.INSPECT" || command == "INCR") return 2;
+  return command == "REDLOCK.ACQUIRE" || command == "REDLOCK.RELEASE" || command == "REDLOCK.FENCE" ? 3 : 0;
+}
+
+}  // namespace
+
+bool OwnCommands::waits(const Words& words) {
+  if (words.size() < 3 || words.front().size() > 16) return false;
+  const std::string command = upper(words.front());
+  if (command != "REDLOCK.ACQUIRE") return command == "BLPOP" || command == "BRPOP";
+  const auto wanted = read_wanted(words);
+  return wanted && wanted->options.wait != Millis{0};
+}
+
+Words OwnCommands::keys_of(const Words& words) {
+  if (words.size() > 3 && upper(words.front()) == "REDLOCK.ACQUIRE")
+    if (auto wanted = read_wanted(words)) return std::move(wanted->keys);
+  return {words[1]};
+}
+
+void OwnCommands::execute(Caller caller, const Words& words, Answer answer) {
+  const std::string command = upper(words.front());
+  const std::size_t least = words_of(command);
+  if (least == 0)
+    return answer(
+        Reply::error("ERR unknown command '" + words.front() +
+                     "'; there are REDLOCK.ACQUIRE, REDLOCK.RELEASE, REDLOCK.FENCE and REDLOCK.INSPECT"));
+  if (words.size() < least || (words.size() > least && command != "REDLOCK.ACQUIRE"))
+    return answer(wrong_number(words));
+  const auto name = LockName::make(LockPlace{caller.database, words[1]}.name());
+  if (!name) return answer(Reply::error(keeper::error_text(name.error())));
+  if (command == "REDLOCK.ACQUIRE") return acquire(caller, words, std::move(answer));
+  if (command == "REDLOCK.RELEASE") return release(*name, words[2], std::move(answer));
+  command == "REDLOCK.INSPECT" ? inspect(*name, std::move(answer)) : fence(*name, words, answer);
+}
+
+void OwnCommands::acquire(Caller caller, const Words& words, Answer answer) {
+  if (old_server_)
+    return answer(Reply::error(
+        "ERR REDLOCK.ACQUIRE does not lock on the server of --also; use SET until all clients have "
+        "moved, and the agent runs without --also"));
+  auto wanted = read_wanted(words);
+  if (!wanted) return answer(Reply::error(std::move(wanted.error())));
+  if (const auto fault = validate(wanted->options, options_))
+    return answer(Reply::error(keeper::error_text(*fault)));
+  for (std::string& key : wanted->keys) key = LockPlace{caller.database, key}.name();
+  auto names = core::distinct_names(wanted->keys);
+  const auto sharing = core::sharing_of(wanted->shared, wanted->permits);
+  if (!names || !sharing)
+    return answer(Reply::error(keeper::error_text(names ? sharing.error() : names.error())));
+  keeper_.leases.acquire(
+      caller.client, {std::move(*names), wanted->options, *sharing},
+      [answer = std::move(answer), fenced = wanted->options.fencing](const auto& lease) {
+        if (!lease) return answer(Reply::error(lease.error()));
+        if (!*lease) return answer(Reply::nil());
+        Reply token = Reply::bulk((*lease)->token.to_string());
+        answer(fenced ? Reply::array({std::move(token), Reply::integer((*lease)->fencing)}) : token);
+      });
+}
+
+// For REDLOCK.FENCE, and for INCR, which has no third word.
+void OwnCommands::fence(const LockName& name, const Words& words, const Answer& answer) {
+  if (old_server_)
+    return answer(
+        Reply::error("ERR with --also there are no fencing tokens, since the old server has its own"));
+  const auto done = [answer](const expected<core::Fencing, std::string>& fencing) {
+    if (!fencing) return answer(Reply::error(fencing.error()));
+    answer(*fencing == core::kNoFencing ? Reply::nil() : Reply::integer(*fencing));
+  };
+  if (words.size() == 2) return keeper_.leases.count(name, done);
+  keeper_.nodes.later([this, name, owner = words[2], done] { keeper_.locks.fence(name.str(), owner, done); });
+}
+
+void OwnCommands::release(const LockName& name, const std::string& token, Answer answer) {
+  const auto parsed = Token::parse(token);
+  if (!parsed) return answer(Reply::error("ERR " + parsed.error()));
+  keeper_.leases.release(name, *parsed, [answer = std::move(answer)](const expected<bool, std::string>& had) {
+    answer(had ? Reply::integer(*had ? 1 : 0) : Reply::error(had.error()));
+  });
+}
+
+void OwnCommands::inspect(const LockName& name, Answer answer) {
+  const auto show = [answer = std::move(answer)](const expected<keeper::Seen, std::string>& seen) {
+    if (!seen) return answer(Reply::error(seen.error()));
+    const KeyState& state = seen->state;
+    if (state.kind != KeyState::Kind::held) return answer(Reply::nil());
+    std::vector<Reply> facts;
+    const auto add = [&](const char* fact, Reply value) {
+      facts.push_back(Reply::bulk(fact));
+      facts.push_back(std::move(value));
+    };
+    add("token", Reply::bulk(state.token == core::kOtherOwner ? "" : state.token.to_string()));
+    const Millis left = seen->is_long ? state.left : seen->key_life;
+    add("time_left", Reply::integer(left == keeper::kEndless ? -1 : left.count()));
+    add("waiting", Reply::integer(seen->waiting));
+    if (const auto holder = core::read_holder_text(seen->note)) {
+      add("host", Reply::bulk(holder->host));
+      add("program", Reply::bulk(holder->program));
+      add("note", Reply::bulk(holder->note));
+      add("since", Reply::integer(std::chrono::floor<Millis>(holder->since.time_since_epoch()).count()));
+    }
+    answer(Reply::map(std::move(facts)));
+  };
+  keeper_.nodes.later([this, name, show] { keeper_.locks.read(name.str(), show); });
+}
+
+}  // namespace redlock::agent

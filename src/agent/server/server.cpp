@@ -1,0 +1,279 @@
+#include "server/server.h"
+
+#include <sys/stat.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+#include "core/base/hex.h"
+#include "redlock/duration.h"
+#include "redlock/node_url.h"
+#include "server/base/digest.h"
+#include "server/base/settling_watch.h"
+#include "server/connection.h"
+#include "uv/link/node_link.h"
+
+namespace redlock::agent {
+
+struct Server::Listener {
+  Server* server;
+  bool is_local;
+  bool says_unavailable;
+  union {
+    uv_tcp_t tcp;
+    uv_pipe_t pipe;
+  };
+  std::string path{};  // the socket file, which close() deletes
+  uv_stream_t* stream() { return reinterpret_cast<uv_stream_t*>(&tcp); }
+};
+
+std::string Address::text() const {
+  if (!path.empty()) return "unix:" + path;
+  return (host.find(':') == std::string::npos ? host : "[" + host + "]") + ":" + std::to_string(port);
+}
+
+namespace {
+
+constexpr int kBacklog = 511;
+
+// Whether `path` is a socket on which nobody listens. An agent that crashed leaves such a file, and it makes bind()
+// fail.
+bool is_stale(const std::string& path) {
+  struct stat found {};
+  if (stat(path.c_str(), &found) != 0 || !S_ISSOCK(found.st_mode)) return false;
+  sockaddr_un address{};
+  address.sun_family = AF_UNIX;
+  path.copy(address.sun_path, sizeof address.sun_path - 1);
+  const int probe = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  const bool refused = connect(probe, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 &&
+                       errno == ECONNREFUSED;
+  ::close(probe);
+  return refused;
+}
+
+// Makes the folder of a socket if it is missing. Returns why the socket cannot be there.
+std::optional<std::string> prepare(const std::string& path) {
+  namespace fs = std::filesystem;
+  std::error_code error;
+  const fs::path folder = fs::path(path).parent_path();
+  if (!fs::exists(folder, error) && !fs::create_directory(folder, error))
+    return "the folder " + folder.string() + " cannot be made: " + error.message();
+  const fs::file_status found = fs::symlink_status(path, error);
+  if (fs::exists(found) && !fs::is_socket(found)) return "there is something that is no socket";
+  if (is_stale(path)) unlink(path.c_str());
+  return std::nullopt;
+}
+
+std::uint16_t port_of(const uv_tcp_t& tcp) {
+  sockaddr_storage name{};
+  int size = sizeof name;
+  uv_tcp_getsockname(&tcp, reinterpret_cast<sockaddr*>(&name), &size);
+  return ntohs(name.ss_family == AF_INET6 ? reinterpret_cast<const sockaddr_in6&>(name).sin6_port
+                                          : reinterpret_cast<const sockaddr_in&>(name).sin_port);
+}
+
+ClientOptions old_server_options(ClientOptions client, const std::string& url) {
+  client.nodes = {url};
+  client.user.reset();  // the login is for the nodes alone
+  client.password.reset();
+  client.observer.reset();
+  client.password_file.reset();
+  client.credentials = {};
+  if (!parse_node_url(url)->tls) client.tls = {};  // the TLS settings are meant for the nodes
+  return client;
+}
+
+expected<std::unique_ptr<OldServer>, Error> connect_old(uv_loop_t* loop, const ClientOptions& client,
+                                                        const std::string& url) {
+  if (url.empty()) return nullptr;
+  return OldServer::connect(loop, old_server_options(client, url));
+}
+
+// Returns a hook for the guard that logs when no lock can be given because nodes settle. The level is `error`, as for
+// all that the agent logs without -v.
+auto settling_logger(const ClientOptions& client) {
+  return [log = client.log, watch = SettlingWatch(client.nodes.size())](
+             core::Node node, const core::Verification&, core::NodeVerdict verdict) mutable {
+    const auto left = watch.on_node(static_cast<std::size_t>(core::index(node)),
+                                    verdict.cause == Cause::settling ? verdict.time_left : core::Millis{0},
+                                    SettlingWatch::Clock::now());
+    if (left)
+      log(LogLevel::error, "the nodes are new or were restarted, so they settle; locks are given in " +
+                               format_duration(std::chrono::ceil<std::chrono::seconds>(*left)));
+  };
+}
+
+}  // namespace
+
+bool is_cluster_member(const ClientOptions& client, const std::string& url) {
+  return plain::is_cluster_member(old_server_options(client, url));
+}
+
+expected<std::unique_ptr<Server>, std::string> Server::start(uv_loop_t* loop, const ServerOptions& options,
+                                                             const ClientOptions& client,
+                                                             Statistics& statistics) {
+  auto configuration = uv::configure(client);
+  if (!configuration) return unexpected<std::string>(configuration.error().message());
+  if (configuration->client.session_locks)
+    return unexpected<std::string>("with lock=session, a lock ends with the agent; write lock=table");
+  auto old = connect_old(loop, client, options.also);
+  if (!old) return unexpected<std::string>("--also: " + old.error().message());
+  std::unique_ptr<Server> server(
+      new Server(loop, options, client, std::move(*configuration), std::move(*old), statistics));
+  for (const Address& address : options.listen)
+    if (auto fault = server->listen(address)) {
+      server->close();
+      uv_run(loop, UV_RUN_DEFAULT);
+      return unexpected<std::string>("cannot listen on " + address.text() + ": " + *fault +
+                                     "; choose another address with --listen");
+    }
+  return server;
+}
+
+Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOptions& client,
+               uv::Configuration configuration, std::unique_ptr<OldServer> old, Statistics& statistics)
+    : loop_(loop),
+      most_clients_(options.most_clients),
+      journal_(statistics, client.log),
+      client_(loop, std::move(configuration)),
+      keeper_(client_.client(), noted_value,
+              [this](const std::string& name, Token token, std::string_view why) {
+                journal_.on_lost(name, why, Journal::Clock::now());
+                if (!keeper_.locks.losses().lose(name)) report_loss(name, token.to_string());
+              }),
+      moving_(old ? std::make_unique<MovingLocks>(keeper_, std::move(old)) : nullptr),
+      operations_(keeper_.nodes, moving_ ? static_cast<keeper::Store&>(*moving_) : keeper_.locks,
+                  options.strict_ttl),
+      own_(keeper_, client, moving_ != nullptr),
+      signals_(keeper_.nodes, operations_),
+      channels_(keeper_.nodes, channel_events()),
+      shared_{operations_, own_, channels_, signals_, journal_, KeyPolicy(options.keys, journal_)} {
+  operations_.publish = [this](const keeper::Message& message) { channels_.publish(message); };
+  keeper_.leases.released_for_another = [this](const std::string& name, Token token) {
+    channels_.announce_release(name, token);
+  };
+  operations_.signalled = [this](const std::string& name) { channels_.signal(name); };
+  // The channel is among those that the documented users may use. Deployments with other prefixes have other ones.
+  keeper_.nodes.all().each([&](core::Node node) {
+    client_.host().link(node).listen("redlock:line:agents:" + core::hex(client.prefix),
+                                     [this](std::string_view notice) { channels_.on_notice(notice); });
+  });
+  if (client.log) client_.client().set_guard_hooks({.on_verdict = settling_logger(client)});
+  shared_.password = options.password;
+  uv_prepare_init(loop, &iteration_end_);
+  uv_idle_init(loop, &no_sleep_);
+  iteration_end_.data = this;
+  uv_prepare_start(&iteration_end_,
+                   [](uv_prepare_t* handle) { static_cast<Server*>(handle->data)->end_iteration(); });
+  client_.host().start();
+}
+
+Channels::Events Server::channel_events() {
+  Channels::Events events;
+  events.announce = [this](std::string_view notice) {
+    keeper_.nodes.all().each([&](core::Node node) { client_.host().link(node).announce(notice); });
+  };
+  events.signalled = [this](const std::string& name) { signals_.on_signal(name); };
+  events.released = [this](const std::string& name, Token token) { keeper_.leases.on_released(name, token); };
+  events.hears_losses = [this](bool hears) {
+    const auto report = [this](const std::string& name, const std::string& owner) {
+      report_loss(name, owner);
+    };
+    keeper_.locks.losses().report_to(hears ? keeper::Losses::Report(report) : nullptr);
+  };
+  return events;
+}
+
+void Server::report_loss(const std::string& name, const std::string& owner) {
+  channels_.deliver({Channels::kLost, LockPlace::of(name).key + " " + owner});
+}
+
+void Server::end_iteration() {
+  for (const auto& connection : std::exchange(writing_, {})) connection->write();
+  if (writing_.empty()) uv_idle_stop(&no_sleep_);
+  Statistics& statistics = journal_.statistics();
+  constexpr auto kAnyOrder = std::memory_order_relaxed;
+  statistics.clients.store(connections_.size(), kAnyOrder);
+  statistics.long_locks.store(keeper_.locks.long_locks(), kAnyOrder);
+  statistics.leases.store(keeper_.leases.size(), kAnyOrder);
+  statistics.buffered.store(buffered_, kAnyOrder);
+}
+
+Server::~Server() = default;
+
+std::optional<std::string> Server::listen(const Address& address) {
+  auto& listener = *listeners_.emplace_back(std::make_unique<Listener>());
+  listener.server = this;
+  listener.is_local = !address.path.empty();
+  listener.says_unavailable = address.says_unavailable;
+  int status = 0;
+  if (listener.is_local) {
+    uv_pipe_init(loop_, &listener.pipe, 0);
+    listener.stream()->data = &listener;
+    if (auto fault = prepare(address.path)) return fault;
+    // Create the socket with mode 0660, so that members of its group can connect too.
+    const mode_t before = umask(0117);
+    status = uv_pipe_bind(&listener.pipe, address.path.c_str());
+    umask(before);
+    if (status == 0) listener.path = address.path;
+  } else {
+    uv_tcp_init(loop_, &listener.tcp);
+    sockaddr_storage name{};
+    if (uv_ip4_addr(address.host.c_str(), address.port, reinterpret_cast<sockaddr_in*>(&name)) != 0)
+      status = uv_ip6_addr(address.host.c_str(), address.port, reinterpret_cast<sockaddr_in6*>(&name));
+    if (status == 0) status = uv_tcp_bind(&listener.tcp, reinterpret_cast<const sockaddr*>(&name), 0);
+  }
+  listener.stream()->data = &listener;
+  if (status == 0)
+    status = uv_listen(listener.stream(), kBacklog, [](uv_stream_t* stream, int failed) {
+      auto& one = *static_cast<Listener*>(stream->data);
+      if (failed == 0) one.server->accept(one);
+    });
+  if (status != 0) return uv_strerror(status);
+  addresses_.push_back(address);
+  if (!listener.is_local) addresses_.back().port = port_of(listener.tcp);
+  return std::nullopt;
+}
+
+void Server::accept(Listener& listener) {
+  const auto connection =
+      std::make_shared<Connection>(*this, shared_, listener.is_local, listener.says_unavailable);
+  connections_[connection.get()] = connection;
+  const bool accepted = uv_accept(listener.stream(), connection->stream()) == 0;
+  const bool is_too_many = connections_.size() > most_clients_;
+  if (is_too_many)
+    journal_.on_turned_away("there are " + std::to_string(most_clients_) + " already", Journal::Clock::now());
+  if (!accepted || is_too_many) return connection->close();
+  connection->start();
+}
+
+void Server::write_later(std::shared_ptr<Connection> connection) {
+  if (writing_.empty()) uv_idle_start(&no_sleep_, [](uv_idle_t*) {});
+  writing_.push_back(std::move(connection));
+}
+
+void Server::forget(const Connection& connection) {
+  connections_.erase(&connection);
+}
+
+void Server::close() {
+  keeper_.leases.lose_all("the agent ends; the lock stays until it expires");
+  end_iteration();
+  for (const auto& listener : listeners_) {
+    if (!listener->path.empty()) unlink(listener->path.c_str());
+    uv_close(reinterpret_cast<uv_handle_t*>(listener->stream()), nullptr);
+  }
+  for (const auto& [raw, connection] : connections_) connection->close();
+  uv_close(reinterpret_cast<uv_handle_t*>(&iteration_end_), nullptr);
+  uv_close(reinterpret_cast<uv_handle_t*>(&no_sleep_), nullptr);
+  writing_.clear();
+  if (moving_) moving_->close();
+  keeper_.nodes.close();
+  client_.drain({});
+}
+
+}  // namespace redlock::agent

@@ -1,0 +1,108 @@
+// The server of `redlock agent`: accepts clients on sockets of this host, and passes their commands on.
+#pragma once
+
+#include <uv.h>
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "redlock/options.h"
+#include "redlock/result.h"
+#include "server/base/statistics.h"
+#include "server/moving_locks.h"
+#include "server/session.h"
+#include "uv/hosted_client.h"
+
+namespace redlock::agent {
+
+// Where clients connect.
+struct Address {
+  std::string path{};  // of a Unix socket; if it is set, the others have no meaning
+  std::string host{};  // an IP address
+  std::uint16_t port = 0;
+  // Errors begin with UNAVAILABLE here. Some clients mistake ERR and NOQUORUM for a lock that is taken.
+  bool says_unavailable = false;
+
+  // unix:PATH, or HOST:PORT with brackets around an IPv6 address
+  [[nodiscard]] std::string text() const;
+};
+
+struct ServerOptions {
+  std::vector<Address> listen{};
+  std::vector<std::string> keys{};  // patterns of the keys that clients may use; empty: all
+  std::string password{};
+  bool strict_ttl = false;  // refuse locks that last longer than max_ttl
+  std::string also{};       // the URL of a server where other clients still lock; empty: there is none
+  std::size_t most_clients = 20'000;
+};
+
+// Asks the server of ServerOptions::also whether it belongs to a Redis Cluster. Blocks for up to the connect timeout.
+bool is_cluster_member(const ClientOptions& client, const std::string& url);
+
+class Connection;
+
+class Server {
+ public:
+  // The error says what is wrong, for instance which address cannot be used. `statistics` must outlive the server.
+  static expected<std::unique_ptr<Server>, std::string> start(uv_loop_t* loop, const ServerOptions& options,
+                                                              const ClientOptions& client,
+                                                              Statistics& statistics);
+  Server(const Server&) = delete;
+  Server& operator=(const Server&) = delete;
+  ~Server();
+
+  // The addresses on which the server listens. A port 0 is replaced by the port that the system chose.
+  [[nodiscard]] const std::vector<Address>& addresses() const { return addresses_; }
+  // Ends all connections. The locks stay with their clients. The server may be destroyed when the loop has closed all
+  // handles.
+  void close();
+
+ private:
+  friend class Connection;
+  struct Listener;
+
+  // If all connections together hold more memory than this, each is limited to Connection::kSureBytes.
+  static constexpr std::size_t kMostBuffered = 160U << 20U;
+
+  Server(uv_loop_t* loop, const ServerOptions& options, const ClientOptions& client,
+         uv::Configuration configuration, std::unique_ptr<OldServer> old, Statistics& statistics);
+  [[nodiscard]] bool is_short() const { return buffered_ > kMostBuffered; }
+  [[nodiscard]] core::Instant now() const { return keeper_.nodes.now(); }
+  Channels::Events channel_events();
+  void report_loss(const std::string& name, const std::string& owner);
+  void end_iteration();
+  std::optional<std::string> listen(const Address& address);
+  void accept(Listener& listener);
+  void forget(const Connection& connection);
+  // Lets the connection write its answers at the end of this loop iteration, all in one packet.
+  void write_later(std::shared_ptr<Connection> connection);
+
+  uv_loop_t* loop_;
+  const std::size_t most_clients_;
+  std::size_t buffered_ = 0;              // bytes that all connections hold
+  std::array<char, 32U << 10U> input_{};  // all connections read into it
+  Journal journal_;
+  uv::HostedClient client_;
+  keeper::Keeper keeper_;
+  std::unique_ptr<MovingLocks> moving_;  // null without --also
+  keeper::Operations operations_;
+  OwnCommands own_;
+  SignalWaits signals_;
+  Channels channels_;
+  Shared shared_;
+  std::vector<Address> addresses_;
+  std::vector<std::unique_ptr<Listener>> listeners_;
+  std::unordered_map<const Connection*, std::shared_ptr<Connection>> connections_;
+  std::vector<std::shared_ptr<Connection>> writing_;
+  uv_prepare_t iteration_end_{};
+  // Active while `writing_` has entries, so that the loop does not block before they are written.
+  uv_idle_t no_sleep_{};
+};
+
+}  // namespace redlock::agent

@@ -1,0 +1,234 @@
+// The interface that a driver implements, so that a database can serve as a lock node. There is one driver for each
+// kind of database, in an optional component of its own (docs/operate/databases.md). src/databases/sql has everything that the
+// drivers share. Neither src/databases/sql nor a driver may block the loop's thread.
+//
+// A driver may be linked with a later version of the library. So this interface has a version, and uses nothing but the
+// standard library, libuv and public types. The functions that src/transport/process exports are also part of it.
+#pragma once
+
+#include <uv.h>
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "redlock/error.h"
+#include "redlock/export.h"
+#include "redlock/node_url.h"
+#include "redlock/options.h"
+
+namespace redlock::sql {
+
+// A parameter of a statement. `Bytes` is for columns of arbitrary bytes, such as the key of a lock.
+struct Bytes {
+  std::string bytes;
+};
+using Parameter = std::variant<std::nullptr_t, std::int64_t, std::string, Bytes>;
+using Parameters = std::vector<Parameter>;
+
+// A value that the database returned: NULL or text. Numbers are decimal, columns of bytes are the bytes.
+using Cell = std::optional<std::string>;
+using Row = std::vector<Cell>;
+
+struct Outcome {
+  enum class End : std::uint8_t {
+    done,      // executed and committed
+    conflict,  // not executed, because of another transaction; the same statement may work now
+    refused,   // not executed; `cause` and `text` say why. `missing`: there is no such table
+    unknown    // the connection ended first: the statement was executed, or it was not
+  };
+  End end = End::unknown;
+  Cause cause = Cause::none;
+  std::string text{};  // the server's message
+  std::vector<Row> rows{};
+  std::int64_t changed = 0;  // how many rows the statement inserted, updated or deleted
+};
+
+// The text of a statement. Parameters are $1, $2 and so on, and each may occur several times. A driver prepares a
+// statement when a connection first uses it, and later recognizes it by the address of this object.
+struct Statement {
+  std::string text;
+};
+
+// One connection to a database. It lives on the loop's thread, and calls back only from the loop, never from
+// inside a call.
+class Connection {
+ public:
+  struct Events {
+    // The connection can execute statements.
+    std::function<void()> ready;
+    // The connection could not be made, or has ended. All statements have their outcome by then.
+    std::function<void(Cause, std::string text)> ended;
+    // Another client has sent `payload` to a channel to which this connection listens.
+    std::function<void(std::string_view channel, std::string_view payload)> notified;
+  };
+  using Done = std::function<void(Outcome)>;
+
+  Connection() = default;
+  Connection(const Connection&) = delete;
+  Connection& operator=(const Connection&) = delete;
+  virtual ~Connection() = default;
+
+  // Executes the statement after all earlier ones, as a transaction of its own. `statement` must exist as long
+  // as the connection. Call this only between `ready` and `ended`.
+  virtual void execute(const Statement& statement, Parameters parameters, Done done) = 0;
+  // Subscribes to the messages that are sent to this channel from now on. `done` is called once the subscription is
+  // active. Returns false if the database sends no messages, or if a pooler would lose them.
+  virtual bool listen(std::string_view channel, Done done) = 0;
+  // Cuts the connection without waiting for the server. Afterwards, neither events nor outcomes are delivered.
+  // The object must exist until `closed` is called, which may destroy it.
+  virtual void close(std::function<void()> closed) = 0;
+  // Whether a connection pooler may run each statement on another connection to the server.
+  [[nodiscard]] virtual bool is_pooled() const { return false; }
+  // Whether the messages of all other clients arrive. If not, the client also polls for hand-overs.
+  [[nodiscard]] virtual bool hears_all() const { return true; }
+};
+
+// The statements for lock nodes that keep locks in a table, in the language of one database.
+//
+// Most of them return *facts* first, which the guard needs (core/guard/guard_facts.h):
+//
+//   clock      the server's wall clock, in microseconds since 1970
+//   server     a text that identifies the server's data; another server, or another copy, has another one.
+//              If this connection must not be used, the text is kObjection followed by the reason
+//   history    a text that changes when a replica is promoted, since it may lack the latest rows
+//   writable   1, or 0 for a replica
+//   mark       the guard's mark, or NULL
+//   settles    until when the node settles, in milliseconds since 1970, or NULL
+//
+// A lock's row has these columns:
+//
+//   name       the key: the prefix and the lock's name, as bytes
+//   version    counts the changes. It begins with the clock in microseconds, so a row that was deleted and made anew
+//              never has a version that somebody has read before
+//   owner      the token of the holder, or NULL; also NULL if several clients share the lock
+//   expires    until when the lock is taken, in milliseconds since 1970
+//   fence      the fencing counter; 0 if nobody has asked for a fencing token
+//   more       who waits, and who shares the lock; NULL in the simple case
+//   used       when the row was changed, in milliseconds since 1970; each statement sets it
+struct Dialect {
+  // The statements that delete those rows of one table that nobody has used for a day. Neither needs an index besides
+  // the primary key.
+  struct Cleaning {
+    // $1 key, $2 how many. Returns the next keys after $1, each with 1 if its row is old.
+    Statement page;
+    Statement remove;  // $1 first key, $2 last key. Deletes the old rows in this range
+  };
+
+  std::vector<Statement> create;  // make the tables unless they exist
+  Statement facts;                // returns the facts alone
+
+  // ---- any request: read the row, then write it if nobody else did in between
+  // $1 key. Returns facts, version, owner, expires, fence, more. Without a row, the last five are NULL.
+  Statement read;
+  // $1 key, $2 owner, $3 expires, $4 fence, $5 more, $6 messages. Changes nothing if there is a row. `messages`
+  // is a JSON array of [channel, payload], sent together with the change by databases that can. Both are printable
+  // ASCII without quotes and backslashes.
+  Statement insert;
+  // $1 key, $2 version, $3 owner, $4 expires, $5 fence, $6 more, $7 messages. Changes the row if it has this
+  // version, and gives it the next one.
+  Statement write;
+
+  // ---- one statement for the simple case, in which `more` is NULL. It returns no row if the case is not simple. On
+  // MySQL it never returns one. The client then reads and writes the row as above.
+  // $1 key, $2 token, $3 ttl in ms, $4 proposed fencing token or 0, $5 how far it may be from the clock, in us.
+  // Takes the lock if it is free. With a proposal, the fencing counter becomes the larger one of two values: the
+  // counter plus one, and the proposal within its limits. Returns facts and the fencing counter.
+  Statement acquire;
+  // $1 key, $2 token, $3 ttl in ms, $4 wanted fencing counter or 0, $5 how far it may be ahead of the clock, in
+  // us. If the token has the lock: extends it, never shortens it; raises the counter, never lowers it, and leaves
+  // it as it is if the wanted value is too far ahead. Returns facts.
+  Statement extend;
+  // $1 key, $2 token. Changes one row, and frees the lock, if the token has it. Otherwise changes none.
+  Statement release;
+
+  // ---- the guard
+  // $1 expected mark, $2 new mark. Changes the mark if it is as expected.
+  Statement remark;
+  // $1 expected mark or NULL, $2 new mark, $3 life in ms. Sets the mark if it is as expected, and makes the node
+  // settle at least that long from now.
+  Statement settle;
+  // $1 expected mark or NULL, $2 new mark. Sets the mark if it is as expected, and ends settling.
+  Statement ready;
+  // Deletes the time until which the node settled, once it has passed. Otherwise the node would settle again if its
+  // clock was set back.
+  Statement settled;
+
+  // ---- notes that holders store about themselves, and administration
+  Statement note;     // $1 token, $2 text, $3 life in ms
+  Statement prolong;  // $1 token, $2 life in ms
+  Statement forget;   // $1 token
+  Statement notes;    // $1 token; returns the text of the note unless it has expired
+  Statement unused;   // keeps the layout of released drivers
+  // $1 key, $2 how many. Returns the next keys after $1, in order, of locks that somebody holds or waits for.
+  Statement list;
+  Statement about;  // returns the product, such as PostgreSQL, and its version
+
+  // ---- for the agent, which stores its records (core/messages/value.h) as notes. The Dialect of an older driver
+  // lacks these members. That is safe: only the program `redlock` uses them, and it comes with its own drivers.
+  // $1 key, $2 token, or NULL for the token of the lock's owner. Returns the columns of `read`, and three more: the
+  // text of the note value1:TOKEN, any value if the note value1:OWNER exists, and the text of the note OWNER. Each is
+  // NULL if its note is missing or has expired.
+  Statement read_value;
+  // $1 to $6 as for `write`, $7 name of a note, $8 its text, $9 its life in ms, $10 messages. Changes both the lock's
+  // row and the note, or neither.
+  Statement write_value;
+  // $1 time in ms. Returns the texts of up to 1000 notes long1:TOKEN that expire within this time. These notes list
+  // the long locks that agents renew.
+  Statement overdue;
+
+  // ---- maintenance and renewal
+  Statement bare_facts;  // returns facts without needing the tables; mark and settles are NULL
+  Cleaning old_rows;
+  Cleaning old_notes;  // empty if the notes are among the rows
+  // $1 key, $2 owner, $3 expires, $4 fence, all as they were read; $5 new expires, $6 new fence. Changes the row if it
+  // still has the first four, and gives it the next version. Leaves `more` as it is, so waiters cannot make it fail.
+  Statement renew;
+
+  // ---- since version 3. New members come last, to keep the layout of released drivers.
+  // $1, $2 names of notes, $3 how many. Reads the index of long locks: the live notes between these names, whose texts
+  // are a token, a version of 40 digits, and a key in hexadecimal digits. Returns each note's text and TTL, and the
+  // owner and TTL of its lock.
+  Statement index;
+};
+
+// Released drivers, which are linked statically into programs, rely on the next two conventions.
+inline constexpr char kObjection = '!';
+// If this is the URL's last parameter, the connection only reads. It creates no file, and changes none.
+inline constexpr std::string_view kOnlyLooks = "redlock_only_looks";
+
+// The statements for locks that belong to a connection (`?lock=session`). The server frees them when the
+// connection ends.
+struct SessionDialect {
+  Statement take;  // $1 key. Returns 1 if the lock was free, 0 if not, and -1 if the server is not writable
+  Statement wait;  // $1 key, $2 how long in ms. Waits in the server's queue. Returns 1 or 0
+  Statement give;  // $1 key. Returns 1 if this connection had the lock
+  // $1 time in ms. Makes the server end the connection once it has received nothing for that long, but no earlier.
+  Statement limit;
+  Statement facts;  // like Dialect::facts, with NULL for mark and settles
+};
+
+struct Driver {
+  static constexpr int kMinVersion = 2;  // programs built with 0.3.0 contain drivers of this version
+  static constexpr int kVersion = 3;
+  int version = kVersion;
+  NodeUrl::Transport transport{};
+  const Dialect* dialect = nullptr;
+  const SessionDialect* sessions = nullptr;  // null if the database has no such locks
+  std::unique_ptr<Connection> (*connect)(uv_loop_t* loop, const NodeUrl& url, const TlsOptions& tls,
+                                         Connection::Events events) = nullptr;
+};
+
+// Makes the driver known to the library. A component calls this when the program starts. Ignores a driver of
+// an unsupported version: a URL of its kind is then refused.
+REDLOCK_API void add_driver(const Driver& driver);
+// Returns null if the program was not linked with this driver.
+const Driver* find_driver(NodeUrl::Transport transport);
+
+}  // namespace redlock::sql
