@@ -86,7 +86,7 @@ void Connection::execute_all() {
   }
   count();
   if (!over_ && server_.is_short() && (is_full() ? 0 : parser_.held()) + session_->held() > kSureBytes)
-    refuse("ERR other clients have sent so much that the agent takes no large request now");
+    refuse("ERR the agent's client buffers are too full for a large request; try again later");
   executing_ = false;
   write_later();
   pause_or_go_on();
@@ -125,7 +125,7 @@ void Connection::answer(std::uint64_t number, Reply reply, std::optional<core::I
     journal_.statistics().add_latency(
         std::chrono::floor<core::Micros>(Journal::Clock::now() - pending.began));
   if (server_.is_short() && unread_ + size_of(reply) > kSureBytes && size_of(reply) > kSureBytes / 16)
-    reply = Reply::error("ERR other clients have sent so much that the agent sends no large answer now");
+    reply = Reply::error("ERR the agent's client buffers are too full for a large reply");
   pending_ -= pending.cost;
   unread_ += pending.cost = size_of(reply);
   if (reply.is_push()) ++pushes_;
@@ -164,7 +164,7 @@ void Connection::write() {
   for (; !answers_.empty() && answers_.front().reply; answers_.pop_front(), ++first_) {
     Pending& pending = answers_.front();
     if (pending.good_until && core::passed(*pending.good_until, server_.now()))
-      pending.reply = Reply::error("NOQUORUM the lock was over before this answer could be sent");
+      pending.reply = Reply::error("NOQUORUM the lock expired before this reply could be sent");
     if (pending.reply->is_push()) --pushes_;
     if (!pending.reply->is_push())
       journal_.on_answer(*pending.reply, pending.is_quiet, Journal::Clock::now());

@@ -28,7 +28,7 @@ void MovingLocks::make(const Change& change, Made done) {
   if (keeper::read_contents(change.value).type != keeper::Contents::Type::string)
     return keeper_.nodes.later([done] {
       done(unexpected<std::string>(
-          "ERR with --also, the value of a lock must be a string; move these clients at once"));
+          "ERR --also supports only string locks; migrate these clients all at the same time"));
     });
   if (change.kind == Change::Kind::take) return take(change, done);
   if (change.token == Token{}) return take_over(change, done);

@@ -28,7 +28,7 @@ if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end
 return redis.call('DEL', KEYS[1]))";
 
 std::string refusal(const std::string& text) {
-  return "NOQUORUM the server of --also: " + text;
+  return "NOQUORUM the --also server failed: " + text;
 }
 
 Words with_life(Words words, Millis life) {
@@ -53,7 +53,7 @@ expected<std::unique_ptr<OldServer>, Error> OldServer::connect(uv_loop_t* loop,
 void OldServer::find_mistake() {
   server_->ask({{"INFO", "server"}}, kTimeout, [this](const expected<Answers, std::string>& answers) {
     if (answers && answers->front().text.find("redlock_version:") != std::string::npos)
-      mistake_ = "it is a redlock agent; name the server that clients used before";
+      mistake_ = "it is a redlock agent; specify the server that clients used before";
   });
 }
 

@@ -29,7 +29,7 @@ struct Wanted {
 expected<Wanted, std::string> read_wanted(const Words& words) {
   using Wrong = unexpected<std::string>;
   const auto ttl = read_time(words[2]);
-  if (!ttl) return Wrong("ERR the ttl is a number of milliseconds");
+  if (!ttl) return Wrong("ERR the TTL must be a number of milliseconds");
   Wanted wanted;
   wanted.keys.push_back(words[1]);
   wanted.options.ttl = *ttl;
@@ -89,7 +89,7 @@ void OwnCommands::execute(Caller caller, const Words& words, Answer answer) {
   if (least == 0)
     return answer(
         Reply::error("ERR unknown command '" + words.front() +
-                     "'; there are REDLOCK.ACQUIRE, REDLOCK.RELEASE, REDLOCK.FENCE and REDLOCK.INSPECT"));
+                     "'; expected REDLOCK.ACQUIRE, REDLOCK.RELEASE, REDLOCK.FENCE or REDLOCK.INSPECT"));
   if (words.size() < least || (words.size() > least && command != "REDLOCK.ACQUIRE"))
     return answer(wrong_number(words));
   const auto name = LockName::make(LockPlace{caller.database, words[1]}.name());
@@ -101,9 +101,9 @@ void OwnCommands::execute(Caller caller, const Words& words, Answer answer) {
 
 void OwnCommands::acquire(Caller caller, const Words& words, Answer answer) {
   if (old_server_)
-    return answer(Reply::error(
-        "ERR REDLOCK.ACQUIRE does not lock on the server of --also; use SET until all clients have "
-        "moved, and the agent runs without --also"));
+    return answer(
+        Reply::error("ERR REDLOCK.ACQUIRE is not available with --also; use SET until all clients have "
+                     "migrated and the agent runs without --also"));
   auto wanted = read_wanted(words);
   if (!wanted) return answer(Reply::error(std::move(wanted.error())));
   if (const auto fault = validate(wanted->options, options_))
@@ -126,8 +126,8 @@ void OwnCommands::acquire(Caller caller, const Words& words, Answer answer) {
 // For REDLOCK.FENCE, and for INCR, which has no third word.
 void OwnCommands::fence(const LockName& name, const Words& words, const Answer& answer) {
   if (old_server_)
-    return answer(
-        Reply::error("ERR with --also there are no fencing tokens, since the old server has its own"));
+    return answer(Reply::error(
+        "ERR fencing tokens are not available with --also, because the old server issues its own"));
   const auto done = [answer](const expected<core::Fencing, std::string>& fencing) {
     if (!fencing) return answer(Reply::error(fencing.error()));
     answer(*fencing == core::kNoFencing ? Reply::nil() : Reply::integer(*fencing));

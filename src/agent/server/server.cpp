@@ -61,9 +61,9 @@ std::optional<std::string> prepare(const std::string& path) {
   std::error_code error;
   const fs::path folder = fs::path(path).parent_path();
   if (!fs::exists(folder, error) && !fs::create_directory(folder, error))
-    return "the folder " + folder.string() + " cannot be made: " + error.message();
+    return "cannot create the directory " + folder.string() + ": " + error.message();
   const fs::file_status found = fs::symlink_status(path, error);
-  if (fs::exists(found) && !fs::is_socket(found)) return "there is something that is no socket";
+  if (fs::exists(found) && !fs::is_socket(found)) return "the path exists and is not a socket";
   if (is_stale(path)) unlink(path.c_str());
   return std::nullopt;
 }
@@ -102,8 +102,9 @@ auto settling_logger(const ClientOptions& client) {
                                     verdict.cause == Cause::settling ? verdict.time_left : core::Millis{0},
                                     SettlingWatch::Clock::now());
     if (left)
-      log(LogLevel::error, "the nodes are new or were restarted, so they settle; locks are given in " +
-                               format_duration(std::chrono::ceil<std::chrono::seconds>(*left)));
+      log(LogLevel::error,
+          "the nodes are settling because they are new or were restarted; locks will be available in " +
+              format_duration(std::chrono::ceil<std::chrono::seconds>(*left)));
   };
 }
 
@@ -119,7 +120,7 @@ expected<std::unique_ptr<Server>, std::string> Server::start(uv_loop_t* loop, co
   auto configuration = uv::configure(client);
   if (!configuration) return unexpected<std::string>(configuration.error().message());
   if (configuration->client.session_locks)
-    return unexpected<std::string>("with lock=session, a lock ends with the agent; write lock=table");
+    return unexpected<std::string>("with lock=session, locks are lost when the agent exits; use lock=table");
   auto old = connect_old(loop, client, options.also);
   if (!old) return unexpected<std::string>("--also: " + old.error().message());
   std::unique_ptr<Server> server(
@@ -246,7 +247,8 @@ void Server::accept(Listener& listener) {
   const bool accepted = uv_accept(listener.stream(), connection->stream()) == 0;
   const bool is_too_many = connections_.size() > most_clients_;
   if (is_too_many)
-    journal_.on_turned_away("there are " + std::to_string(most_clients_) + " already", Journal::Clock::now());
+    journal_.on_turned_away("the limit of " + std::to_string(most_clients_) + " clients was reached",
+                            Journal::Clock::now());
   if (!accepted || is_too_many) return connection->close();
   connection->start();
 }
@@ -261,7 +263,7 @@ void Server::forget(const Connection& connection) {
 }
 
 void Server::close() {
-  keeper_.leases.lose_all("the agent ends; the lock stays until it expires");
+  keeper_.leases.lose_all("the agent is shutting down; the lock remains until it expires");
   end_iteration();
   for (const auto& listener : listeners_) {
     if (!listener->path.empty()) unlink(listener->path.c_str());

@@ -205,7 +205,8 @@ Reply Session::hello(const Words& words) {
 // The words from `at` on are a password, or the name `default` and a password.
 Reply Session::log_in(const Words& words, std::size_t at) {
   if (shared_.password.empty())
-    return Reply::error("ERR Client sent AUTH, but no password is set. redlock agent needs none here");
+    return Reply::error(
+        "ERR Client sent AUTH, but no password is set. This redlock agent does not require one");
   const bool has_user = words.size() > at + 1;
   const std::string& password = words[has_user ? at + 1 : at];
   // Compares all bytes, so that the time does not tell how many are right.

@@ -36,7 +36,8 @@ Reply Session::queue(Words words) {
   };
   const std::size_t cost = cost_of(words);
   if (queued_->size() == kMostQueued)
-    return refuse(Reply::error("ERR a transaction has " + std::to_string(kMostQueued) + " commands at most"));
+    return refuse(
+        Reply::error("ERR a transaction is limited to " + std::to_string(kMostQueued) + " commands"));
   if (queued_bytes_ + cost > kMostQueuedBytes)
     return refuse(Reply::error("ERR the transaction is too large"));
   if (auto refusal = shared_.keys.refusal(words)) return refuse(Reply::error(std::move(*refusal)));
@@ -63,8 +64,9 @@ void Session::watch(const Words& words, Answer answer) {
   if (watched_database_ != database_ || watched_->size() + words.size() > kMostQueued + 1 ||
       watched_bytes_ > kMostQueuedBytes) {
     watch_is_broken_ = true;
-    return answer(
-        Reply::error("ERR a client may watch " + std::to_string(kMostQueued) + " keys, in one database"), {});
+    return answer(Reply::error("ERR a client can watch at most " + std::to_string(kMostQueued) +
+                               " keys, all in one database"),
+                  {});
   }
   watched_bytes_ += cost_of(words);
   Words keys;  // the keys that were not watched before
@@ -108,7 +110,7 @@ void Session::execute_queue(Answer answer) {
     for (const Program& part : *parts) {
       Reply reply = part.run(transaction);
       bytes += size_of(reply);
-      replies.parts.push_back(bytes > kMostQueuedBytes ? Reply::error("ERR the answers are too large")
+      replies.parts.push_back(bytes > kMostQueuedBytes ? Reply::error("ERR the replies are too large")
                                                        : std::move(reply));
     }
     return replies;
@@ -165,7 +167,7 @@ expected<Program, Reply> Session::script_program(Words words, bool by_sha) {
   program.run = [=, &steps = shared_.steps, &policy = shared_.keys, pause = pause_, keys = *keys,
                  words = std::move(words)](Transaction& transaction) {
     if (std::chrono::steady_clock::now() < *pause)
-      return transaction.fail("ERR a script of this connection has just run for too long");
+      return transaction.fail("ERR scripts are paused on this connection because one ran for too long");
     transaction.reveal_by([&words](const std::string& noted) { return value_among(words, noted); });
     const std::uint32_t database = transaction.database;
     transaction.is_in_script = true;

@@ -151,7 +151,7 @@ void Connector::connect() {
 
 bool Connector::try_address(const std::string& address) {
   Session session = make_session();
-  if (session == nullptr) return fail(Cause::out_of_memory, "no memory for a connection");
+  if (session == nullptr) return fail(Cause::out_of_memory, "not enough memory for a connection");
   set_options(session.get());
   is_last_address_ = &address == &found_.addresses.back();
   has_waited_ = has_name_ = is_greeted_ = lacks_tls_ = false;
@@ -205,11 +205,11 @@ bool Connector::set_up(MYSQL* session) {
   result_.product = server.product;
   if (!server.is_supported())
     return fail(Cause::other,
-                "this is version " + *row[1] + ", but redlock needs MariaDB 10.5, MySQL 8.0 or later");
+                "the server is version " + *row[1] + ", but redlock needs MariaDB 10.5, MySQL 8.0 or later");
   if (!ask(session, mariadb::set_up(server, url_.session_locks), row)) return fail(session);
   if (!row[2]) return true;
   if (*row[2] != "InnoDB")
-    return fail(Cause::other, "the table redlock_locks must use the engine InnoDB, not " + *row[2]);
+    return fail(Cause::other, "the table redlock_locks must use the InnoDB engine, not " + *row[2]);
   if (to_.only_looks || ask(session, rename_copy(), row)) return true;
   // A user who may not write can still inspect locks.
   const Cause cause = cause_of(mysql_errno(session));
@@ -237,10 +237,10 @@ bool Connector::fail(Cause cause, std::string text) {
 bool Connector::fail(MYSQL* session) {
   const Cause cause = cause_of(mysql_errno(session));
   std::string text = mysql_error(session);
-  if (cause == Cause::tls && !to_.with_tls) text += " Write ?ssl-mode=REQUIRED";
+  if (cause == Cause::tls && !to_.with_tls) text += " Add ?ssl-mode=REQUIRED to the URL";
   if (cause == Cause::tls && to_.tls.verify && to_.tls.ca_file.empty() &&
       text.find("certificate") != std::string::npos)
-    text += "; name its authority with ?ssl-ca=FILE";
+    text += "; specify its CA with ?ssl-ca=FILE";
   return fail(cause, std::move(text));
 }
 

@@ -108,7 +108,7 @@ sql::Outcome refusal(unsigned number, std::string text) {
   outcome.end = is_conflict(number) ? sql::Outcome::End::conflict : sql::Outcome::End::refused;
   outcome.cause = cause_of(number);
   outcome.text = std::move(text);
-  if (number == ER_NO_SUCH_TABLE) outcome.text += "; `redlock init` makes the table";
+  if (number == ER_NO_SUCH_TABLE) outcome.text += "; run 'redlock init' to create the table";
   return outcome;
 }
 

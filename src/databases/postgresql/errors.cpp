@@ -68,7 +68,7 @@ void refuse(const PGresult* error, sql::Outcome& outcome) {
   outcome.end = is_conflict(state) ? sql::Outcome::End::conflict : sql::Outcome::End::refused;
   outcome.cause = cause_of(state);
   outcome.text = one_line(text != nullptr ? text : PQresultErrorMessage(error));
-  if (state == "42P01") outcome.text += "; `redlock init` makes the tables";
+  if (state == "42P01") outcome.text += "; run 'redlock init' to create the tables";
   outcome.rows.clear();
   outcome.changed = 0;
 }

@@ -28,7 +28,7 @@ constexpr core::Millis kSilence{20000};
 constexpr int kMendTries = 10;
 // Somebody has restored a backup of the tables, or has switched durability off. What the guard knows about the node is
 // no longer true, so no answer counts until the next connection has read the facts.
-constexpr const char* kReplaced = "its tables were replaced, or the way in which it stores them has changed";
+constexpr const char* kReplaced = "its tables were replaced, or its storage settings changed";
 
 }  // namespace
 
@@ -177,7 +177,7 @@ void DatabaseNode::finish(const Request& request, const Answer& answer) {
   if (tables_ && answer.reply.cause == Cause::disconnected) return;
   // Somebody has dropped the tables. The next connection makes them again, and the guard then lets the node settle.
   if (tables_ && answer.reply.kind == ReplyKind::failed && answer.reply.cause == Cause::missing)
-    return link_.cut("its tables are gone");
+    return link_.cut("its tables no longer exist");
   if (answer.facts && answer.facts->server != server_) return link_.cut(kReplaced);
   if (answer.reply.cause == Cause::read_only && link_.leave_standby()) return;
   if (may_add_rows(request.request, answer.reply, tables_)) cleaner_.on_new_row();
@@ -215,7 +215,7 @@ void DatabaseNode::drop_needless() {
   }
   core::Reply reply = uv::unknown(Cause::not_connected);
   reply.nothing_sent = true;
-  fail_all(reply, "the client was closed before it answered");
+  fail_all(reply, "the client was closed before the node replied");
 }
 
 void DatabaseNode::query(const Statement& statement, Parameters parameters, Connection::Done done) {
@@ -276,7 +276,7 @@ void DatabaseNode::check_timers() {
       if (const Micros delayed = link_.delayed_until(now); delayed != Micros{0})
         request->deadline = std::max(request->deadline, delayed + kLeastTimeout);
       if (now >= request->deadline + kSilence && request->started)
-        return link_.cut("nothing arrives on this connection any more");
+        return link_.cut("the connection stopped responding");
       if (now < request->deadline || request->timed_out) continue;
       request->timed_out = true;
       answer(*request, uv::unknown(Cause::timed_out), {});

@@ -154,7 +154,8 @@ std::optional<Fault> Database::identify() {
   const auto found = look_at(path_);
   int moved = 0;
   sqlite3_file_control(database_, "main", SQLITE_FCNTL_HAS_MOVED, &moved);
-  if (!found || moved != 0) return Fault{Cause::disconnected, "the file was replaced while it was opened"};
+  if (!found || moved != 0)
+    return Fault{Cause::disconnected, "the file was replaced while it was being opened"};
   // A device may get another number when the machine restarts. So that number is used only if the file has
   // no creation time.
   const auto& id = found->id;
@@ -172,7 +173,7 @@ std::optional<Fault> Database::set_up() {
   std::string mode;
   if (const auto answer = once("PRAGMA journal_mode = WAL", &mode); answer.code != SQLITE_OK)
     return fault_of(answer);
-  if (mode != "wal") return Fault{Cause::other, "SQLite cannot use a WAL for this file"};
+  if (mode != "wal") return Fault{Cause::other, "SQLite cannot use WAL mode for this file"};
   if (sqlite3_db_readonly(database_, "main") != 0) return explain(path_, "the file is read-only");
   if (const auto answer = once("PRAGMA synchronous = NORMAL"); answer.code != SQLITE_OK)
     return fault_of(answer);
@@ -217,7 +218,7 @@ std::optional<Fault> Database::check_restore() {
   std::string server;
   if (auto fault = note_schema(server)) return fault;
   if (server == server_) return {};
-  return Fault{Cause::disconnected, "a backup was restored into the file, or VACUUM has written it anew"};
+  return Fault{Cause::disconnected, "the file was restored from a backup or rewritten by VACUUM"};
 }
 
 // Several processes may open a new file at the same moment. While one of them switches it to a WAL, SQLite refuses the
@@ -312,7 +313,7 @@ std::optional<Fault> Database::check() {
     case Watch::Change::replaced:
       return Fault{Cause::disconnected, "the file was moved, deleted or replaced"};
     case Watch::Change::parted:
-      return Fault{Cause::disconnected, "a file beside the database was deleted (-wal or -shm)"};
+      return Fault{Cause::disconnected, "the database's -wal or -shm file was deleted"};
   }
   return {};
 }

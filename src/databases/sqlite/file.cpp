@@ -60,11 +60,11 @@ std::string file_system(dev_t device) {
 std::optional<Fault> check_folder(const std::string& folder) {
   struct stat found {};
   if (stat(folder.c_str(), &found) != 0) {
-    if (errno == ENOENT) return Fault{Cause::other, "the folder " + folder + " does not exist; create it"};
+    if (errno == ENOENT) return Fault{Cause::other, "the directory " + folder + " does not exist; create it"};
     return Fault{errno == EACCES ? Cause::permission : Cause::other,
-                 "the folder " + folder + " cannot be used: " + reason(errno)};
+                 "the directory " + folder + " is not accessible: " + reason(errno)};
   }
-  if (!S_ISDIR(found.st_mode)) return Fault{Cause::other, folder + " is not a folder"};
+  if (!S_ISDIR(found.st_mode)) return Fault{Cause::other, folder + " is not a directory"};
   struct statfs system {};
   if (statfs(folder.c_str(), &system) != 0) return {};
   const auto type = static_cast<std::uint32_t>(system.f_type);
@@ -72,7 +72,7 @@ std::optional<Fault> check_folder(const std::string& folder) {
   if (is_local(type, name)) return {};
   return Fault{Cause::other, folder + " is on a network file system" +
                                  (name.empty() ? "" : " (" + name + ")") +
-                                 ", where SQLite's locks do not work; use a folder on a local disk"};
+                                 ", where SQLite's locks do not work; use a directory on a local disk"};
 }
 
 // statx() reports a mount point from Linux 5.8 on. On older kernels, this searches the list of mounts.
@@ -145,14 +145,14 @@ std::optional<Fault> check_file(const std::string& path) {
   if (stat(path.c_str(), &file) != 0)
     return errno == ENOENT
                ? std::nullopt
-               : std::optional(Fault{Cause::permission, "the file cannot be used: " + reason(errno)});
-  if (!S_ISREG(file.st_mode)) return Fault{Cause::other, "it is not a file"};
+               : std::optional(Fault{Cause::permission, "cannot access the file: " + reason(errno)});
+  if (!S_ISREG(file.st_mode)) return Fault{Cause::other, "it is not a regular file"};
   // SQLite keeps the WAL beside the path that it opened. With a file that is mounted alone or has hard links,
   // processes would use different WALs, and miss each other's locks.
   if (is_mount_point(path))
     return Fault{Cause::other,
-                 "the file is mounted alone, so others would not see the locks in its -wal and -shm; mount "
-                 "the folder"};
+                 "only the file is mounted, so other clients cannot see the locks in its -wal and -shm "
+                 "files; mount the directory"};
   // make_file() in another process gives a new file two names for a moment, so wait for that to end.
   for (int tries = 0; tries < 20 && file.st_nlink > 1 && file.st_size == 0; ++tries) {
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
@@ -160,8 +160,8 @@ std::optional<Fault> check_file(const std::string& path) {
   }
   if (file.st_nlink <= 1) return {};
   return Fault{Cause::other,
-               "the file has several names (hard links), and each would have locks of its own; delete the "
-               "others, and use symbolic links or mount the folder"};
+               "the file has several hard links, and each would have separate locks; delete the others, and "
+               "use symbolic links or mount the directory"};
 }
 
 std::optional<Fault> make_file(const std::string& path) {
@@ -173,7 +173,7 @@ std::optional<Fault> make_file(const std::string& path) {
   const int made = mkostemp(unnamed.data(), O_CLOEXEC);
   if (made < 0) {
     const auto cause = errno == EACCES || errno == EPERM ? Cause::permission : Cause::misconfigured;
-    return Fault{cause, "the file cannot be created: " + reason(errno)};
+    return Fault{cause, "cannot create the file: " + reason(errno)};
   }
   share(made, found);
   close(made);
@@ -211,9 +211,9 @@ Fault explain(const std::string& path, std::string_view message) {
     return {Cause::misconfigured, "the file system is read-only"};
   for (const auto& name : {path, path + "-wal", path + "-shm"})
     if (may(name, F_OK) && !may(name, R_OK | W_OK))
-      return {Cause::permission, "this user may not write " + name};
+      return {Cause::permission, "this user cannot write to " + name};
   if (!may(folder, W_OK | X_OK))
-    return {Cause::permission, "this user may not create files in " + folder + ", which SQLite needs"};
+    return {Cause::permission, "this user cannot create files in " + folder + ", which SQLite requires"};
   return {Cause::other, std::string(message)};
 }
 

@@ -82,8 +82,7 @@ Answer Prepared::run(const sql::Parameters& parameters, std::vector<sql::Row>& r
 Answer Prepared::run(const Part& part, const sql::Parameters& parameters, std::vector<sql::Row>& rows) {
   int place = 0;
   for (const auto number : part.parameters) {
-    if (number == 0 || number > parameters.size())
-      return {SQLITE_RANGE, "a parameter of the statement is missing"};
+    if (number == 0 || number > parameters.size()) return {SQLITE_RANGE, "a statement parameter is missing"};
     if (const int code = bind(part.statement, ++place, parameters[number - 1]); code != SQLITE_OK)
       return {code, sqlite3_errmsg(database_)};
   }

@@ -43,7 +43,7 @@ std::shared_ptr<Worker> Worker::start(const std::string& path, bool only_looks,
   if (hangs || !process::start_thread("redlock-sqlite", [worker] { worker->run(); }))
     worker->tell([&](News& news) {
       news.fault =
-          Fault{Cause::not_connected, hangs ? "the file system does not answer" : process::kThreadLimit};
+          Fault{Cause::not_connected, hangs ? "the file system is not responding" : process::kThreadLimit};
       news.closed = true;
     });
   return worker;

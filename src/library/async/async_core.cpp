@@ -12,7 +12,7 @@ namespace redlock::detail {
 namespace {
 
 Error closed_error() {
-  return Error{ErrorCode::closed, "the client is gone or belongs to another process", {}, {}};
+  return Error{ErrorCode::closed, "the client was destroyed or belongs to another process", {}, {}};
 }
 
 }  // namespace
@@ -99,7 +99,8 @@ expected<AsyncCall, Error> AsyncCore::acquire_all(const std::vector<std::string>
 
 std::optional<Error> AsyncCore::refusal(const AcquireOptions& options) const {
   if (auto fault = validate(options, options_)) return fault;
-  if (options.stop.stop_requested()) return Error{ErrorCode::cancelled, "cancelled before it began", {}, {}};
+  if (options.stop.stop_requested())
+    return Error{ErrorCode::cancelled, "the call had not started yet", {}, {}};
   return std::nullopt;
 }
 

@@ -91,7 +91,7 @@ expected<Lease, Error> LockManager::acquire_from(std::shared_ptr<detail::Manager
   auto sharing = core::sharing_of(wanted.shared, wanted.permits);
   if (!sharing) return unexpected<Error>(std::move(sharing.error()));
   if (options.stop.stop_requested())
-    return unexpected<Error>(Error{ErrorCode::cancelled, "cancelled before it began", {}, {}});
+    return unexpected<Error>(Error{ErrorCode::cancelled, "the call had not started yet", {}, {}});
 
   const auto lease = std::make_shared<detail::LeaseState>(core, std::move(*lock_name));
   detail::Call call(detail::Command::Kind::acquire);

@@ -47,7 +47,7 @@ bool can_lend(const ClientOptions& options) {
 }  // namespace
 
 Error closed_error() {
-  return Error{ErrorCode::closed, "the lock manager is gone or belongs to another process", {}, {}};
+  return Error{ErrorCode::closed, "the lock manager was destroyed or belongs to another process", {}, {}};
 }
 
 LoopSide::LoopSide(std::unique_ptr<uv::Engine> engine, Mailbox& mailbox, Wakeups& wakeups, LoopTurns& turns,

@@ -60,7 +60,7 @@ expected<std::unique_ptr<uv::Engine>, Error> make_engine(ClientOptions options, 
     const SignalsBlocked blocked;
     options.observer = on_own_thread(std::move(options.observer));
   } catch (const std::system_error&) {
-    return unexpected<Error>(cannot_start("no thread for the observer", process::kThreadLimit));
+    return unexpected<Error>(cannot_start("cannot start the observer thread", process::kThreadLimit));
   }
   return uv::Engine::create(options);
 }
@@ -76,12 +76,12 @@ expected<std::shared_ptr<ManagerCore>, Error> ManagerCore::start(ClientOptions o
   auto engine = make_engine(core->options_, core->turns_, core->wakeups_);
   if (!engine) return unexpected<Error>(std::move(engine.error()));
   if (const int status = core->mailbox_.open(); status != 0)
-    return unexpected<Error>(cannot_start("no descriptor for the mailbox", std::strerror(status)));
+    return unexpected<Error>(cannot_start("cannot create an eventfd", std::strerror(status)));
   auto side = std::make_unique<LoopSide>(std::move(*engine), core->mailbox_, core->wakeups_, core->turns_,
                                          core->options_);
   core->side_ = side.get();
   if (const int status = side->watch_mailbox(); status != 0)
-    return unexpected<Error>(cannot_start("the mailbox cannot be watched", uv_strerror(status)));
+    return unexpected<Error>(cannot_start("cannot poll the eventfd", uv_strerror(status)));
   try {
     const SignalsBlocked blocked;
     // The loop thread keeps a reference to the core, because the manager may be destroyed on this thread. The
@@ -92,7 +92,7 @@ expected<std::shared_ptr<ManagerCore>, Error> ManagerCore::start(ClientOptions o
       side.reset();
     });
   } catch (const std::system_error&) {
-    return unexpected<Error>(cannot_start("no thread for the loop", process::kThreadLimit));
+    return unexpected<Error>(cannot_start("cannot start the event loop thread", process::kThreadLimit));
   }
   core->loop_thread_id_ = core->thread_.get_id();
   return core;
@@ -105,10 +105,7 @@ bool ManagerCore::in_own_process() const {
 std::optional<Error> ManagerCore::ask(Call& call, const std::stop_token& stop) {
   if (!in_own_process()) return closed_error();
   if (on_loop_thread())
-    return Error{ErrorCode::wrong_thread,
-                 "a blocking call on the manager's own loop thread would wait for itself",
-                 {},
-                 {}};
+    return Error{ErrorCode::wrong_thread, "the call would deadlock; make it from another thread", {}, {}};
   const NotCancelled here;
   // An extension is always left to the loop thread. If it finds that the lease is lost, the holder's callbacks must run
   // before the lock is freed. This thread could not wait for them, since it may have locked what they need.

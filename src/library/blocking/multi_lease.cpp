@@ -54,7 +54,7 @@ expected<MultiLease, Error> LockManager::acquire_all(const std::vector<std::stri
   }
   if (auto fault = validate(options, core->options())) return unexpected<Error>(std::move(*fault));
   if (options.stop.stop_requested())
-    return unexpected<Error>(Error{ErrorCode::cancelled, "cancelled before it began", {}, {}});
+    return unexpected<Error>(Error{ErrorCode::cancelled, "the call had not started yet", {}, {}});
 
   const auto lease = std::make_shared<detail::LeaseState>(core, distinct->front());
   detail::Call call(detail::Command::Kind::acquire);

@@ -19,7 +19,7 @@ Mutex::~Mutex() = default;
 void Mutex::lock() {
   if (leases_->held_here())
     throw std::system_error(std::make_error_code(std::errc::resource_deadlock_would_occur),
-                            "this thread has locked it already");
+                            "this thread already holds the mutex");
   leases_->acquire();
 }
 

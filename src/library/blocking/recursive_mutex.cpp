@@ -44,8 +44,8 @@ bool RecursiveMutex::lock_again() {
   // lock.
   if (!mutex_.lost().stop_possible()) return false;
   if (mutex_.valid_for() == std::chrono::milliseconds{0})
-    detail::raise(
-        Error{ErrorCode::lost, "unlock the mutex as often as it was locked, then lock it anew", {}, {}});
+    detail::raise(Error{
+        ErrorCode::lost, "unlock the mutex as many times as it was locked, then lock it again", {}, {}});
   const std::lock_guard lock(guard_);
   inner_.push_back(std::this_thread::get_id());
   return true;

@@ -21,7 +21,7 @@ SharedMutex::~SharedMutex() = default;
 void SharedMutex::lock() {
   if (writer_->held_here() || readers_->held_here())
     throw std::system_error(std::make_error_code(std::errc::resource_deadlock_would_occur),
-                            "this thread has locked it already");
+                            "this thread already holds the mutex");
   writer_->acquire();
 }
 
@@ -40,7 +40,7 @@ void SharedMutex::unlock() noexcept {
 void SharedMutex::lock_shared() {
   if (writer_->held_here() || readers_->held_here())
     throw std::system_error(std::make_error_code(std::errc::resource_deadlock_would_occur),
-                            "this thread has locked it already");
+                            "this thread already holds the mutex");
   readers_->acquire();
 }
 

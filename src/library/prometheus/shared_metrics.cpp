@@ -35,8 +35,8 @@ void put_in_order(std::vector<double>& buckets) {
 Options checked(Options options) {
   for (const char* taken : {"kind", "outcome", "node", "le"})
     if (options.labels.contains(taken))
-      throw std::invalid_argument("redlock::prometheus::Options::labels: the metrics have a label '" +
-                                  std::string(taken) + "' of their own");
+      throw std::invalid_argument("redlock::prometheus::Options::labels: the label '" + std::string(taken) +
+                                  "' is reserved");
   put_in_order(options.wait_buckets);
   put_in_order(options.hold_buckets);
   put_in_order(options.validity_buckets);
@@ -69,33 +69,31 @@ std::shared_ptr<SharedMetrics> SharedMetrics::find(std::shared_ptr<Registry> reg
 SharedMetrics::SharedMetrics(std::shared_ptr<Registry> registry, const Options& options)
     : registry_(std::move(registry)),
       options_(checked(options)),
-      acquisitions_(counter(*registry_, "redlock_acquisitions_total", "Calls for a lock, by their outcome.")),
-      waits_(histogram(*registry_, "redlock_wait_seconds", "Time from the call until it got the lock.")),
+      acquisitions_(counter(*registry_, "redlock_acquisitions_total", "Lock acquisition calls, by outcome.")),
+      waits_(histogram(*registry_, "redlock_wait_seconds", "Time spent waiting to acquire a lock.")),
       holds_(histogram(*registry_, "redlock_hold_seconds",
-                       "Time from the grant of a lock until it was released, detached or lost.")),
+                       "Time a lock was held until it was released, detached or lost.")),
       validities_(histogram(*registry_, "redlock_validity_left_seconds",
-                            "How long the lease would still have been valid when it was released.")),
-      losses_(counter(*registry_, "redlock_leases_lost_total",
-                      "Leases that ended before their holder released them.")),
-      extensions_(counter(*registry_, "redlock_extensions_total", "Extensions of leases, by their outcome.")),
+                            "Remaining validity of a lease when it was released.")),
+      losses_(
+          counter(*registry_, "redlock_leases_lost_total", "Leases lost before their holder released them.")),
+      extensions_(counter(*registry_, "redlock_extensions_total", "Lease extensions, by outcome.")),
       connected_(gauge(*registry_, "redlock_node_connected", "1 if the client is connected to the node.")),
-      votes_(gauge(*registry_, "redlock_node_votes", "1 if the votes of the node count.")),
+      votes_(gauge(*registry_, "redlock_node_votes", "1 if the node's votes are counted.")),
       round_trips_(gauge(*registry_, "redlock_node_round_trip_seconds",
-                         "How long the node took for its latest answer to the guard.")),
-      connects_(
-          counter(*registry_, "redlock_node_connects_total", "How often the client connected to the node.")),
+                         "Round-trip time of the latest guard check on the node.")),
+      connects_(counter(*registry_, "redlock_node_connects_total", "Connections established to the node.")),
       voting_(gauge(*registry_, "redlock_nodes_voting", "Nodes whose votes count.")),
-      quorum_(gauge(*registry_, "redlock_quorum", "Nodes that must vote for a lock.")),
+      quorum_(gauge(*registry_, "redlock_quorum", "Number of votes required to grant a lock.")),
       extended(add(extensions_, {{"outcome", "extended"}})),
       not_extended(add(extensions_, {{"outcome", "failed"}})),
-      extension(
-          add(histogram(*registry_, "redlock_extension_seconds", "How long successful extensions took."), {},
-              options_.wait_buckets)),
-      locks_held(add(gauge(*registry_, "redlock_locks_held", "Locks that the program holds."), {})),
+      extension(add(histogram(*registry_, "redlock_extension_seconds", "Duration of successful extensions."),
+                    {}, options_.wait_buckets)),
+      locks_held(add(gauge(*registry_, "redlock_locks_held", "Locks currently held by this process."), {})),
       calls_waiting(
-          add(gauge(*registry_, "redlock_calls_waiting", "Calls for a lock that have no result yet."), {})),
+          add(gauge(*registry_, "redlock_calls_waiting", "Lock acquisition calls in progress."), {})),
       dropped(add(counter(*registry_, "redlock_observer_dropped_events_total",
-                          "Events that these metrics lack, because the observer was too slow."),
+                          "Events dropped because the observer was too slow."),
                   {})) {}
 
 template <class Metric, class... Arguments>

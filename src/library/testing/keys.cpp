@@ -6,7 +6,7 @@
 namespace redlock::testing::detail {
 
 Error error_of(ErrorCode code) {
-  return Error{code, "as the test's world has it", {}, {}};
+  return Error{code, "simulated by the test", {}, {}};
 }
 
 Model::Key* Model::find_key(const Held& lease) {

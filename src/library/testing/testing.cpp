@@ -10,7 +10,7 @@ namespace redlock::testing {
 namespace {
 
 Error wrong_thread() {
-  return Error{ErrorCode::wrong_thread, "a blocking call in a callback of lost()", {}, {}};
+  return Error{ErrorCode::wrong_thread, "called from a lost() callback", {}, {}};
 }
 
 }  // namespace
@@ -151,7 +151,8 @@ std::optional<Error> LockManager::refuse(std::string_view name, const AcquireOpt
   if (!model_) return Error{ErrorCode::closed, "the lock manager was moved from", {}, {}};
   if (auto checked = LockName::make(std::string(name)); !checked) return checked.error();
   if (auto fault = validate(options, options_)) return fault;
-  if (options.stop.stop_requested()) return Error{ErrorCode::cancelled, "cancelled before it began", {}, {}};
+  if (options.stop.stop_requested())
+    return Error{ErrorCode::cancelled, "the call had not started yet", {}, {}};
   if (detail::in_callback()) return wrong_thread();
   return std::nullopt;
 }

@@ -120,7 +120,7 @@ void in_child() {
 // ---- on the thread of a name
 
 Found failed(const std::string& host, const std::string& why) {
-  return {{}, "cannot look up " + host + ": " + why};
+  return {{}, "cannot resolve " + host + ": " + why};
 }
 
 Found ask_system(const std::string& host) {
@@ -139,7 +139,7 @@ Found ask_system(const std::string& host) {
       found.addresses.emplace_back(text.data());
   }
   ::freeaddrinfo(first);
-  return found.addresses.empty() ? failed(host, "it has no address") : found;
+  return found.addresses.empty() ? failed(host, "no address found") : found;
 }
 
 void answer(Caller& caller, Found found) {

@@ -14,7 +14,7 @@ namespace redlock::process {
 
 // Why no thread or process can be started, and what to do.
 inline constexpr const char* kThreadLimit =
-    "the limit of threads and processes is reached; raise ulimit -u, or pids.max of the container";
+    "thread limit reached; raise ulimit -u or the container's pids.max";
 
 // Runs `work` on a new thread, for which nobody waits. Returns false if the system allows no further thread. `name` is
 // a literal of 15 bytes at most.

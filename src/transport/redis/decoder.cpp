@@ -148,8 +148,8 @@ Decoder::Status Decoder::next(Value& out) {
   }
   const auto size = d.scanner.size();
   if (!d.read(rest.substr(0, size), out))
-    return d.broken("no RESP: " +
-                    (d.reader->err != 0 ? clean_text(d.reader->errstr) : "a reply without end"));
+    return d.broken("invalid RESP: " +
+                    (d.reader->err != 0 ? clean_text(d.reader->errstr) : "incomplete reply"));
   if (d.scanner.is_push()) out.type = Value::Type::push;
   d.scanner.restart();
   d.begin += size;

@@ -32,10 +32,10 @@ std::size_t find_line_end(std::string_view bytes, std::size_t from) {
 
 std::string not_resp(std::string_view bytes) {
   if (bytes[0] == '!' || bytes[0] == '|')
-    return std::string("the server sent a type of RESP3 ('") + bytes[0] + "') that is not known here";
+    return std::string("the server sent an unsupported RESP3 type ('") + bytes[0] + "')";
   // These bytes begin a TLS record: an alert (21) or a handshake (22), of version 3.x.
   if ((bytes[0] == 21 || bytes[0] == 22) && bytes.size() > 1 && bytes[1] == 3)
-    return "the server speaks TLS on this port, not plain RESP; write rediss:// for it";
+    return "the server expects TLS on this port; use rediss://";
   const auto start = bytes.substr(0, std::min<std::size_t>(bytes.find_first_of(kLineEnd), 60));
   return "the server does not speak RESP; it sent \"" + clean_text(start) + "\"";
 }
@@ -56,12 +56,12 @@ ReplyScanner::Status ReplyScanner::scan(std::string_view bytes) {
       if (at_ < bytes.size()) status = scan_line(bytes);
     } else if (bytes.size() >= bulk_end_) {
       if (bytes.substr(bulk_end_ - kLineEnd.size(), kLineEnd.size()) != kLineEnd)
-        return broken("a string that is longer than the server said");
+        return broken("string exceeds its declared length");
       status = item_ends(std::exchange(bulk_end_, 0));
     }
     if (status == Status::broken) return status;
     if (status == Status::need_more) {
-      if (bytes.size() > limits_.max_buffered_bytes) return broken("a reply longer than is allowed");
+      if (bytes.size() > limits_.max_buffered_bytes) return broken("reply too long");
       return status;
     }
     if (open_.empty() && bulk_end_ == 0) return Status::whole;
@@ -76,15 +76,14 @@ ReplyScanner::Status ReplyScanner::scan_line(std::string_view bytes) {
   const auto from = std::max(searched_, at_ + 1);
   const auto end = find_line_end(bytes, from);
   const auto line = bytes.substr(at_ + 1, (end == std::string_view::npos ? bytes.size() : end) - at_ - 1);
-  if (line.size() > limits_.max_line_bytes) return broken("a line longer than is allowed");
+  if (line.size() > limits_.max_line_bytes) return broken("line too long");
   if (end == std::string_view::npos || end + 1 == bytes.size()) {
     if (end != std::string_view::npos && bytes[end] == '\n')
-      return broken("a line feed without carriage return");
+      return broken("line feed without carriage return");
     searched_ = end == std::string_view::npos ? bytes.size() : end;
     return Status::need_more;
   }
-  if (bytes[end] != '\r' || bytes[end + 1] != '\n')
-    return broken("a line that does not end as lines of RESP do");
+  if (bytes[end] != '\r' || bytes[end + 1] != '\n') return broken("invalid line ending");
   return header(type, line, end + kLineEnd.size());
 }
 
@@ -96,7 +95,7 @@ ReplyScanner::Status ReplyScanner::header(char type, std::string_view line, std:
   const auto length = parse_length(line);
   const bool may_be_nil = type == '$' || type == '*';
   if (!length || (*length == -1 && !may_be_nil))
-    return broken("a length that is not a number: \"" + clean_text(line.substr(0, 40)) + "\"");
+    return broken("invalid length: \"" + clean_text(line.substr(0, 40)) + "\"");
   if (*length == -1) return item_ends(next);
   const auto size = static_cast<std::size_t>(*length);
   return is_string ? string(type, size, next) : array(type, size, next);
@@ -104,10 +103,10 @@ ReplyScanner::Status ReplyScanner::header(char type, std::string_view line, std:
 
 ReplyScanner::Status ReplyScanner::simple(char type, std::string_view line, std::size_t next) {
   if (type == '_') {
-    if (!line.empty()) return broken("a null with something in it");
+    if (!line.empty()) return broken("invalid null value");
     replace(1, "$-1");
   } else if (type == '#') {
-    if (line != "t" && line != "f") return broken("a boolean that is neither t nor f");
+    if (line != "t" && line != "f") return broken("invalid boolean value");
     replace(2, line == "t" ? ":1" : ":0");
   } else {
     replace(1, "+");
@@ -117,20 +116,19 @@ ReplyScanner::Status ReplyScanner::simple(char type, std::string_view line, std:
 
 ReplyScanner::Status ReplyScanner::string(char type, std::size_t size, std::size_t next) {
   constexpr std::size_t kFormat = std::string_view("txt:").size();
-  if (size > limits_.max_bulk_bytes) return broken("a string longer than is allowed");
+  if (size > limits_.max_bulk_bytes) return broken("string too long");
   bulk_end_ = next + size + kLineEnd.size();
-  if (bulk_end_ > limits_.max_buffered_bytes) return broken("a reply longer than is allowed");
+  if (bulk_end_ > limits_.max_buffered_bytes) return broken("reply too long");
   if (type == '$') return Status::whole;
-  if (size < kFormat) return broken("a string that is too short for its format");
+  if (size < kFormat) return broken("verbatim string too short");
   replace(next + kFormat - at_, "$" + std::to_string(size - kFormat) + "\r\n");
   return Status::whole;
 }
 
 ReplyScanner::Status ReplyScanner::array(char type, std::size_t size, std::size_t next) {
-  if (static_cast<int>(open_.size()) == limits_.max_depth)
-    return broken("arrays within arrays, deeper than is allowed");
+  if (static_cast<int>(open_.size()) == limits_.max_depth) return broken("arrays nested too deeply");
   if (type == '>') {
-    if (!open_.empty()) return broken("a push in the middle of a reply");
+    if (!open_.empty()) return broken("push message inside a reply");
     is_push_ = true;
   }
   const std::size_t items = type == '%' ? 2 * std::min(size, limits_.max_array_items) : size;
@@ -140,7 +138,7 @@ ReplyScanner::Status ReplyScanner::array(char type, std::size_t size, std::size_
     replace(1, "*");
   }
   if (items == 0) return item_ends(next);
-  if (items > limits_.max_array_items - items_) return broken("an array with more items than are allowed");
+  if (items > limits_.max_array_items - items_) return broken("too many array elements");
   items_ += items;
   open_.push_back(items);
   at_ = searched_ = next;
@@ -154,7 +152,7 @@ void ReplyScanner::replace(std::size_t size, std::string text) {
 
 ReplyScanner::Status ReplyScanner::item_ends(std::size_t at) {
   at_ = searched_ = at;
-  if (at_ > limits_.max_buffered_bytes) return broken("a reply longer than is allowed");
+  if (at_ > limits_.max_buffered_bytes) return broken("reply too long");
   while (!open_.empty() && --open_.back() == 0) open_.pop_back();
   return Status::whole;
 }

@@ -29,7 +29,7 @@ TakenOver read_take_over(const Value& value) {
                      items[2].type == Type::bulk && items[3].type == Type::integer && items[3].integer >= -2;
   if (!right) {
     result.cause = Cause::protocol;
-    result.text = "not the answer that was asked for";
+    result.text = "unexpected reply";
     return result;
   }
   result.done = items[0].integer != 0;

@@ -37,7 +37,7 @@ expected<std::unique_ptr<Engine>, Error> Engine::create(const ClientOptions& opt
 
   process::occupy_standard_descriptors();
   if (const int status = uv_loop_init(&engine->loop_); status != 0)
-    return unexpected<Error>(cannot_start("no event loop", status));
+    return unexpected<Error>(cannot_start("cannot create the event loop", status));
   engine->open_ = true;
   uv_timer_init(&engine->loop_, &engine->limit_);
   engine->limit_.data = engine.get();

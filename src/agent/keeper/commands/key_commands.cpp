@@ -115,7 +115,7 @@ Reply publish(Transaction& keys, const Words& words) {
 // Outside of programs, the agent answers INCR with a fencing token (keeper/locks/leases.h).
 Reply count(Transaction& keys, const Words& /*words*/) {
   return keys.fail(
-      "ERR 'INCR' does not work in a script or a transaction. For a fencing token, use REDLOCK.FENCE");
+      "ERR 'INCR' is not supported in scripts or transactions; use REDLOCK.FENCE for a fencing token");
 }
 
 }  // namespace

@@ -71,7 +71,7 @@ struct Operations::Operation {
 void Operations::start(Program program, Done done) {
   const auto one = std::make_shared<Operation>(Operation{std::move(program), std::move(done), ++operations_});
   if (one->program.keys.size() > core::kMostNames) {
-    one->error = "ERR a command may name " + std::to_string(core::kMostNames) + " keys at most";
+    one->error = "ERR a command can use at most " + std::to_string(core::kMostNames) + " keys";
     return make_ready(one);
   }
   for (const std::string& key : one->program.keys)
@@ -112,7 +112,7 @@ void Operations::run_ready() {
 
 void Operations::advance(const Shared& one) {
   if (one->is_confirming) return confirm(one);
-  if (++one->runs > kMostRuns) one->error = "ERR others change this lock all the time; try again";
+  if (++one->runs > kMostRuns) one->error = "ERR too many concurrent changes to this lock; try again";
   if (one->error) return finish(one, Reply::error(*one->error));
   States states = one->states;
   // Use the remembered state only on the first run, and only for a program with one lock. With several locks, some
@@ -135,7 +135,7 @@ void Operations::advance(const Shared& one) {
     const bool is_harmless =
         made.kind == Change::Kind::extend && made.value == made.before && made.life >= states[name].left;
     if (!is_harmless && std::none_of(changes.begin(), changes.end(), is_made))
-      one->error = "ERR another client or an expiry came between the changes of these locks; '" +
+      one->error = "ERR another client or an expiry interrupted the update of these locks; '" +
                    printable(name) + "' was changed";
   }
   if (one->error) return finish(one, Reply::error(*one->error));
@@ -172,25 +172,25 @@ void Operations::confirm(const Shared& one) {
 std::optional<std::string> Operations::refusal(const std::string& name) const {
   if (const auto made = LockName::make(name); !made) return error_text(made.error());
   if (nodes_.config().prefix.empty() && name.starts_with(core::kOwnKeys))
-    return "ERR the name begins with " + std::string(core::kOwnKeys) + ", and there is no prefix";
+    return "ERR a lock name cannot start with " + std::string(core::kOwnKeys) + " when the prefix is empty";
   return std::nullopt;
 }
 
 std::optional<std::string> Operations::refusal(const std::vector<Change>& changes) const {
   const Millis max_ttl = nodes_.config().max_ttl;
   if (changes.size() > core::kMostNames)
-    return "ERR a script may change " + std::to_string(core::kMostNames) + " keys at most";
+    return "ERR a script can change at most " + std::to_string(core::kMostNames) + " keys";
   for (const Change& change : changes) {
     if (auto why = refusal(change.name)) return why;
     if (!strict_ttl_ || change.keeps_life) continue;
-    if (change.life == kEndless)
-      return "ERR a lock needs an end with --strict-ttl; add PX and a time in ms to SET";
+    if (change.life == kEndless) return "ERR --strict-ttl requires an expiry; add PX <milliseconds> to SET";
     Value value;
     value.plan(change.life, kStrictMargin, max_ttl);
     if (value.is_long())
-      return "ERR '" + printable(change.name) + "' was to last " + format_duration(change.life) + ", and " +
+      return "ERR '" + printable(change.name) + "' has a TTL of " + format_duration(change.life) + ", but " +
              format_duration(without_drift(max_ttl - kStrictMargin - drift_allowance({}))) +
-             " is the most with --strict-ttl; ask for less, or raise max_ttl of the whole deployment";
+             " is the maximum with --strict-ttl; use a shorter TTL, or raise max_ttl for the whole "
+             "deployment";
   }
   return std::nullopt;
 }
@@ -225,7 +225,7 @@ void Operations::see(Operation& one, const std::string& name, const expected<Key
 
 void Operations::look(const Shared& one, const std::vector<std::string>& names) {
   if (names.size() > core::kMostNames)
-    one->error = "ERR a script may read " + std::to_string(core::kMostNames) + " keys at most";
+    one->error = "ERR a script can read at most " + std::to_string(core::kMostNames) + " keys";
   for (const std::string& name : names) {
     if (!one->error) one->error = refusal(name);
     if (one->error) break;

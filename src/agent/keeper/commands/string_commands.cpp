@@ -93,7 +93,7 @@ Reply set(Transaction& keys, const Words& words) {
   const auto options = read_options(keys, words);
   if (!options) return Reply::error(options.error());
   if (words[2].size() > Value::kMostBytes)
-    return keys.fail("ERR the value of a lock has at most " + std::to_string(Value::kMostBytes) +
+    return keys.fail("ERR a lock value is limited to " + std::to_string(Value::kMostBytes) +
                      " bytes; this one has " + std::to_string(words[2].size()));
   if (is_probe(keys, words, *options)) return Reply::ok();
   Key& key = keys.at(words[1]);
@@ -141,7 +141,7 @@ Reply get_many(Transaction& keys, const Words& words) {
   for (std::size_t i = 1; i < words.size(); ++i) {
     sees_all = keys.sees(words[i]) && sees_all;
     Reply value = get(keys, {"GET", words[i]});
-    if ((bytes += value.text.size()) > kMostBytes) return keys.fail("ERR the answer is too large");
+    if ((bytes += value.text.size()) > kMostBytes) return keys.fail("ERR the reply is too large");
     keys.at(words[i]).relied_on = true;  // a key of another type also reads as nil
     values.parts.push_back(value.is_error() ? Reply::nil() : std::move(value));
   }

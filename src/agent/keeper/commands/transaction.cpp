@@ -90,10 +90,9 @@ Reply Transaction::execute(const Words& words) {
   const std::string name = upper(words.front());
   const Command* const command = find(name);
   if (command == nullptr) {
-    const std::string why =
-        "ERR " + quoted(words.front().substr(0, 40)) +
-        " is not for locks. redlock agent keeps locks only, so other data need a Redis of "
-        "their own. For semaphores and readers, use REDLOCK.ACQUIRE";
+    const std::string why = "ERR " + quoted(words.front().substr(0, 40)) +
+                            " is not supported. redlock agent stores only locks; send other data to a Redis "
+                            "server. For semaphores and shared locks, use REDLOCK.ACQUIRE";
     return std::ranges::find(kProbes, name) != std::end(kProbes) ? Reply::error(why) : fail(why);
   }
   if (words.size() < command->least || (command->most != 0 && words.size() > command->most))
@@ -104,7 +103,7 @@ Reply Transaction::execute(const Words& words) {
   for (const std::string& key : named)
     if (has_used(key) && at(key).is_pushed && name != "EXPIRE" && name != "PEXPIRE")
       return fail("ERR the list " + quoted(key) +
-                  " may have one element, as a signal. For semaphores, use REDLOCK.ACQUIRE");
+                  " can hold only one element, as a signal. For semaphores, use REDLOCK.ACQUIRE");
   Reply reply = command->run(*this, words);
   for (const std::string& key : named)
     if (const auto found = keys_.find(lock_of(key)); found != keys_.end())
@@ -187,10 +186,10 @@ Micros Transaction::read_clock() {
 
 Reply Transaction::publish(Message message) {
   if (message.channel.size() + message.text.size() > Message::kMostBytes)
-    return fail("ERR a message and its channel have at most " + std::to_string(Message::kMostBytes) +
+    return fail("ERR a message and its channel name are limited to " + std::to_string(Message::kMostBytes) +
                 " bytes");
   if (messages_.size() == kMostMessages)
-    return fail("ERR a script may publish " + std::to_string(kMostMessages) + " messages at most");
+    return fail("ERR a script can publish at most " + std::to_string(kMostMessages) + " messages");
   messages_.push_back(std::move(message));
   return Reply::integer(0);
 }
@@ -244,8 +243,8 @@ void Transaction::check(const std::vector<Change>& changes) {
   const auto changes_a_held_lock = [](const Change& change) { return change.kind != Change::Kind::take; };
   for (const Change& change : changes)
     if (change.value.size() > Value::kMostBytes)
-      fail("ERR the value of a lock has at most " + std::to_string(Value::kMostBytes) +
-           " bytes; this one has " + std::to_string(change.value.size()));
+      fail("ERR a lock value is limited to " + std::to_string(Value::kMostBytes) + " bytes; this one has " +
+           std::to_string(change.value.size()));
   const auto first = std::ranges::find_if(changes, changes_a_held_lock);
   if (first == changes.end()) return;
   const std::vector<std::string> others = premises();
@@ -257,20 +256,20 @@ void Transaction::check(const std::vector<Change>& changes) {
     const bool takes = change.kind == Change::Kind::take;
     const bool is_new_value = change.kind == Change::Kind::extend && change.value != change.before;
     if (is_new_value && key.before.noted)
-      fail("ERR an agent of version 0.2 has given " + quoted(change.name) +
-           " to its holder, and only that one can change the value of the lock");
+      fail("ERR a version 0.2 agent granted " + quoted(change.name) +
+           ", and only that agent can change the lock's value");
     if (!takes && (change.kind != first->kind || (has_takes && !key.compared)))
       fail("ERR " + quoted(changes.front().name) + " and " +
            quoted(change.name == changes.front().name ? changes.back().name : change.name) +
-           " cannot change in different ways at once; take, extend or release all of them");
+           " cannot be changed in different ways at once; acquire, extend or release all of them");
     if ((is_new_value || takes) && !others.empty())
       fail("ERR this sets " + quoted(change.name) + " depending on " + quoted(others.front()) +
-           ", which could change meanwhile; take both locks, or use one");
+           ", which could change concurrently; acquire both locks, or use only one");
     // A change is allowed if the program has compared that lock's own value. So a script that compares each of its
     // locks may skip those that it has lost.
     if (!key.compared && owned != others.end())
       fail("ERR this changes " + quoted(change.name) + " depending on " + quoted(*owned) +
-           ", which could change meanwhile; compare the value of each lock");
+           ", which could change concurrently; compare the value of each lock");
   }
 }
 
@@ -280,14 +279,14 @@ void Transaction::check_signals() {
   const std::vector<Change> all = signals();
   const auto is_large = [](const Change& signal) { return signal.value.size() > Message::kMostBytes; };
   if (all.size() > kMostSignals || std::ranges::any_of(all, is_large))
-    fail("ERR a script may fill " + std::to_string(kMostSignals) + " lists at most, each with " +
+    fail("ERR a script can push to at most " + std::to_string(kMostSignals) + " lists, each limited to " +
          std::to_string(Message::kMostBytes) + " bytes");
   const auto pushed = std::ranges::find_if(keys_, [](const auto& entry) { return entry.second.is_pushed; });
   const auto releases = [](const auto& entry) { return entry.second.is_deleted && !entry.second.is_pushed; };
   const auto keeps = [](const auto& entry) { return entry.second.differs() && entry.second.exists; };
   if (pushed != keys_.end() && (std::ranges::none_of(keys_, releases) || std::ranges::any_of(keys_, keeps)))
     fail("ERR the list " + quoted(pushed->first) +
-         " may only signal that the same script releases a lock. For semaphores, use REDLOCK.ACQUIRE");
+         " can only signal a release by the same script. For semaphores, use REDLOCK.ACQUIRE");
 }
 
 }  // namespace redlock::keeper

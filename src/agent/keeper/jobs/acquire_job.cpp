@@ -14,7 +14,7 @@ namespace {
 constexpr int kMaxObstructed = 4;
 
 constexpr const char* kMayBeTaken =
-    "NOQUORUM the nodes answered too late; the lock may be taken until its end";
+    "NOQUORUM the nodes responded too slowly; the lock may stay held until it expires";
 
 }  // namespace
 

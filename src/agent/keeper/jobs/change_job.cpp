@@ -11,7 +11,7 @@ namespace {
 
 // The error for a release whose result is unknown: another agent may have released the lock first, and the nodes'
 // records of that may have expired.
-constexpr const char* kTooLate = "NOQUORUM the nodes answered too late";
+constexpr const char* kTooLate = "NOQUORUM the nodes responded too slowly";
 
 }  // namespace
 
@@ -44,7 +44,7 @@ void ChangeJob::on_lead() {
   is_refused_ = false;
   if (pending_.is_in(value)) return write_next();
   if (pending().may_be_forgotten_by(value))
-    return fail("ERR others have changed '" + printable(lock_.name()) + "' meanwhile");
+    return fail("ERR another client changed '" + printable(lock_.name()) + "' concurrently");
   if (is_about_to_end()) {
     lock_.forget();
     return promise_after_a_pause();

@@ -63,7 +63,7 @@ void Lock::on_ended(Token token, bool by_client) {
   if (!knows(token)) return;
   const bool is_lost = !by_client && has_time_left();
   forget();
-  if (is_lost && context_.lost) context_.lost(name_, token, "its keys have gone from the nodes");
+  if (is_lost && context_.lost) context_.lost(name_, token, "its keys disappeared from the nodes");
 }
 
 // ---- requests

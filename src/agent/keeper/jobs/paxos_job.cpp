@@ -75,7 +75,7 @@ void PaxosJob::on_few_keys(const Round& round) {
     const bool was_shortened = newest.changes > 0 && !newest.is_long();
     lock_.on_ended(token_, was_shortened || (is_released && newest.text != kLeftoverMark));
     if (verdict == FewKeysVerdict::ended_before) return answer(false);
-    return fail("ERR '" + printable(lock_.name()) + "' has ended while it was changed");
+    return fail("ERR '" + printable(lock_.name()) + "' expired or was released during the change");
   }
   // If nobody has written since this agent did, its lease still holds, and it may set missing keys.
   const bool is_unchanged =
@@ -109,7 +109,7 @@ void PaxosJob::write_again(const Nodes::Setting& setting) {
 
 bool PaxosJob::on_write(const Round& round, bool last) {
   if (!lock_.known) {
-    fail("NOQUORUM the clock of this machine stood still");
+    fail("NOQUORUM this machine's clock stopped");
     return true;
   }
   switch (judge_write(round, pending(), nodes_.now(), last)) {

@@ -93,7 +93,7 @@ bool ReadJob::on_read(const Round& round, bool last) {
       }
       break;
     case ReadVerdict::corrupt:
-      fail("ERR the record of '" + printable(lock_.name()) + "' is none that redlock wrote");
+      fail("ERR the record of '" + printable(lock_.name()) + "' is corrupt");
       break;
     case ReadVerdict::undecided:
       if (lock_.leads(own) && retries() % 2 == 0) {

@@ -32,8 +32,8 @@ Leases::Leases(Nodes& nodes, Locks& locks, Lost lost) : nodes_(nodes), locks_(lo
 
 void Leases::acquire(std::uint64_t client, Wish wish, const Acquired& done) {
   if (leases_.size() + *further_names_ + wish.names.size() > kMaxLeases)
-    return done(
-        unexpected<std::string>("ERR this agent holds " + std::to_string(kMaxLeases) + " leases already"));
+    return done(unexpected<std::string>("ERR this agent has reached its limit of " +
+                                        std::to_string(kMaxLeases) + " leases"));
   const bool is_plain = wish.names.size() == 1 && wish.sharing == core::Sharing::exclusive;
   AcquireOptions& options = wish.options;
   options.watchdog = !is_plain;
@@ -58,10 +58,10 @@ void Leases::acquire(std::uint64_t client, Wish wish, const Acquired& done) {
     if (!lease && lease.error().code == ErrorCode::contended) return done(std::nullopt);
     if (!lease) return done(unexpected<std::string>(error_text(lease.error())));
     if (!keep(client, extension, *lease, is_plain))
-      return done(unexpected<std::string>("NOQUORUM the lock was lost at once"));
+      return done(unexpected<std::string>("NOQUORUM the lock was lost right after it was acquired"));
     if (core::passed(lease->valid_until, nodes_.now())) {  // this process has stalled since the grant
       give_back(lease->token, {});
-      return done(unexpected<std::string>("NOQUORUM the lock was lost at once"));
+      return done(unexpected<std::string>("NOQUORUM the lock was lost right after it was acquired"));
     }
     *token = lease->token;
     done(std::move(*lease));
@@ -117,7 +117,7 @@ void Leases::count(const LockName& name, const FenceJob::Done& done) {
   const auto granted = [this, name, done](const expected<client::Granted, Error>& lease) {
     if (!lease && lease.error().code == ErrorCode::contended)
       return done(unexpected<std::string>("ERR '" + printable(name.str()) +
-                                          "' is held as a lock; give the counter a key of its own"));
+                                          "' is held as a lock; use a separate key for the counter"));
     if (!lease) return done(unexpected<std::string>(error_text(lease.error())));
     nodes_.client().release(lease->call, nullptr);
     done(lease->fencing);
@@ -133,7 +133,7 @@ void Leases::hold(Token token, Instant valid_until) {
   lease.extension.set(valid_until - Micros{lease.change.life} * 2 / 3, [this, token] { extend(token); });
   lease.end.set(valid_until - core::kSignalMargin, [this, token] {
     const std::string name = leases_.at(token).change.name;
-    lose(token, "no majority of the nodes confirmed its extension in time");
+    lose(token, "too few nodes confirmed its extension in time");
     remove(name, token, {});
   });
 }

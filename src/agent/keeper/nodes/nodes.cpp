@@ -112,7 +112,7 @@ void Nodes::record(Round& round, Node node, const core::Reply& reply, std::strin
   if (round.plain_request) return round.counted.add(node);
   auto found = reply.kind == ReplyKind::granted ? core::Found{round.request.token} : core::read_found(text);
   if (!found) {
-    answer = {{ReplyKind::failed, Cause::wrong_type}, {}, "the lock's record is none that redlock wrote"};
+    answer = {{ReplyKind::failed, Cause::wrong_type}, {}, "the lock's record is corrupt"};
     return;
   }
   answer.found = std::move(*found);

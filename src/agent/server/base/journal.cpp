@@ -16,7 +16,7 @@ void Journal::on_answer(const Reply& reply, bool is_quiet, Clock::time_point now
                                                : Statistics::ok);
   if (!reply.is_error() || is_quiet || reply.is_error(keeper::WireError::no_script)) return;
   write(is_down ? no_quorum : refused, now,
-        [&] { return "answered " + printable(reply.text.substr(0, kLongest)); });
+        [&] { return "replied with " + printable(reply.text.substr(0, kLongest)); });
 }
 
 void Journal::on_lost(const std::string& name, std::string_view why, Clock::time_point now) {
@@ -51,7 +51,7 @@ void Journal::write(Kind kind, Clock::time_point now, const std::function<std::s
   }
   const std::uint64_t left_out = std::exchange(limit.left_out, 0);
   log_(LogLevel::error,
-       line() + (left_out == 0 ? "" : " (" + std::to_string(left_out) + " such lines were left out before)"));
+       line() + (left_out == 0 ? "" : " (" + std::to_string(left_out) + " similar messages suppressed)"));
 }
 
 }  // namespace redlock::agent

@@ -68,7 +68,7 @@ void read(lua_State* state, int place, int depth, std::size_t& bytes, Reply& out
     return;
   }
   if (depth == kDeepest || lua_checkstack(state, 4) == 0) {
-    out = Reply::error("ERR the script's answer is too deep");
+    out = Reply::error("ERR the script's reply is nested too deeply");
     return;
   }
   out = Reply::array({});
@@ -84,7 +84,7 @@ void read(lua_State* state, int place, int depth, std::size_t& bytes, Reply& out
 }  // namespace
 
 void push(lua_State* state, const Reply& reply) {
-  luaL_checkstack(state, 4, "an answer is too deep");
+  luaL_checkstack(state, 4, "a reply is nested too deeply");
   switch (reply.kind) {
     case Reply::Kind::nil:
     case Reply::Kind::nil_array:
@@ -113,7 +113,7 @@ void push(lua_State* state, const Reply& reply) {
 void read_value(lua_State* state, int place, Reply& out) {
   std::size_t bytes = 0;
   read(state, place, 0, bytes, out);
-  if (bytes > kMostBytes) out = Reply::error("ERR the script's answer is too large");
+  if (bytes > kMostBytes) out = Reply::error("ERR the script's reply is too large");
 }
 
 Reply read_error(lua_State* state) {

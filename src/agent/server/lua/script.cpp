@@ -206,7 +206,7 @@ int repeat(lua_State* state) {
   const char* const text = luaL_checklstring(state, 1, &size);
   const auto times = static_cast<std::size_t>(std::max<lua_Integer>(luaL_checkinteger(state, 2), 0));
   if (times > Script::kMostBytes || size * times > Script::kMostBytes / 8)
-    luaL_error(state, "ERR the text is too long");
+    luaL_error(state, "ERR the string is too long");
   std::string& repeated = input_of(state).answer.text;
   repeated.clear();
   for (std::size_t i = 0; size > 0 && i < times; ++i) repeated.append(text, size);
@@ -222,7 +222,7 @@ int find_plain(lua_State* state) {
   const char* const part = luaL_checklstring(state, 2, &size);
   const std::string_view wanted(part, size);
   if (lua_toboolean(state, 4) == 0 && wanted.find_first_of("^$*+?.([%-") != std::string_view::npos)
-    luaL_error(state, "ERR redlock agent has no patterns of Lua");
+    luaL_error(state, "ERR redlock agent does not support Lua patterns");
   const auto begin = static_cast<std::size_t>(std::max<lua_Integer>(luaL_optinteger(state, 3, 1), 1) - 1);
   const auto found = whole.find(wanted, begin);
   if (found == std::string_view::npos) return 0;
@@ -342,11 +342,11 @@ std::optional<std::string> Script::load() {
   state_.reset(lua_newstate(&ScriptMemory::allocate, memory_.get()));
   lua_State* const state = state_.get();
   if (state == nullptr || lua_cpcall(state, &open_libraries, nullptr) != 0)
-    return "ERR no memory for the script";
+    return "ERR not enough memory for the script";
   // Redis 7 allows a first line such as "#!lua".
   const auto begin = text_.starts_with("#!") ? std::min(text_.find('\n'), text_.size()) : 0;
   // Refuse precompiled bytecode, which could escape from the sandbox.
-  if (text_.compare(begin, 1, LUA_SIGNATURE, 1) == 0) return "ERR a script must be a text";
+  if (text_.compare(begin, 1, LUA_SIGNATURE, 1) == 0) return "ERR Lua bytecode is not supported";
   if (luaL_loadbuffer(state, text_.data() + begin, text_.size() - begin, "@user_script") != 0)
     return "ERR Error compiling script: " + error_text(state);
   lua_setfield(state, LUA_REGISTRYINDEX, kScript);
@@ -362,7 +362,7 @@ expected<std::unique_ptr<Script>, std::string> Script::compile(const std::string
 
 Reply Script::run(Transaction& transaction, std::span<const std::string> keys,
                   std::span<const std::string> arguments, std::int64_t& spare, const Filter& filter) {
-  if (!state_) return Reply::error("ERR no memory for the script");
+  if (!state_) return Reply::error("ERR not enough memory for the script");
   lua_State* const state = state_.get();
   memory_->allocated = 0;
   std::size_t own = kStepsOfARun + (keys.size() + arguments.size()) * kStepsOfAWord;

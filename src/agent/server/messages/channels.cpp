@@ -39,19 +39,20 @@ Channels::Channels(keeper::Nodes& nodes, Events events)
 std::optional<std::string> Channels::refusal(std::uint64_t client, By by, const Words& words) const {
   const auto found = subscribers_.find(client);
   if (words.size() - 1 + (found == subscribers_.end() ? 0 : found->second.wishes.size()) > kMostOfAClient)
-    return "ERR a connection may have " + std::to_string(kMostOfAClient) + " subscriptions";
+    return "ERR a connection is limited to " + std::to_string(kMostOfAClient) + " subscriptions";
   std::size_t patterns = by_pattern_.size();
   for (const std::string& name : std::span(words).subspan(1)) {
     if (name.starts_with("__keyspace@") || name.starts_with("__keyevent@"))
-      return "ERR redlock agent sends no notifications about keys; let the client ask again for the lock";
+      return "ERR redlock agent does not send keyspace notifications; configure the client to poll for the "
+             "lock";
     const std::size_t longest = by == By::name ? keeper::Message::kMostBytes : kLongestPattern;
     if (name.size() > longest)
-      return "ERR '" + printable(name.substr(0, 40)) + "...' has more than " + std::to_string(longest) +
+      return "ERR '" + printable(name.substr(0, 40)) + "...' is longer than " + std::to_string(longest) +
              " bytes";
     if (by == By::pattern && (!name.ends_with('*') || name.find_first_of("*?[\\") != name.size() - 1))
-      return "ERR redlock agent takes only patterns that are a text and one * at the end";
+      return "ERR redlock agent supports only patterns of the form prefix*";
     if (by == By::pattern && !by_pattern_.contains(name) && ++patterns > kMostPatterns)
-      return "ERR the clients of an agent may have " + std::to_string(kMostPatterns) + " different patterns";
+      return "ERR an agent is limited to " + std::to_string(kMostPatterns) + " distinct patterns";
   }
   return std::nullopt;
 }

@@ -19,8 +19,8 @@ constexpr std::size_t kLongestText = 300;
 constexpr const char* kStandby = "it is a standby, or read-only";
 // A pooler would let other clients use the server connection that holds the lock.
 constexpr const char* kPooled =
-    "a pooler such as pgbouncer is between, and lock=session needs a connection of its own; name the port of "
-    "the database itself, or write lock=table";
+    "lock=session does not work through a connection pooler such as pgbouncer; connect directly to the "
+    "database, or use lock=table";
 
 // Makes a server's message safe for a log: printable, and in one line.
 std::string one_line(std::string text) {
@@ -83,7 +83,7 @@ void Link::read_facts() {
     if (outcome.end != End::done) return refuse(outcome);
     const auto facts =
         outcome.rows.empty() ? std::nullopt : sql::read_facts(outcome.rows.front(), sent, uv::read_clocks());
-    if (!facts) return fail(Cause::protocol, "it returned no facts about itself");
+    if (!facts) return fail(Cause::protocol, "the server status query returned no valid result");
     if (const std::string& server = *outcome.rows.front()[1]; server.starts_with(kObjection))
       return fail(Cause::other, server.substr(1));
     if (!facts->reading.master && connections_.hosts() > 1) return fail(Cause::read_only, kStandby);
@@ -130,7 +130,7 @@ void Link::expire(core::Micros now) {
   if (closed_ || !deadline_ || now < *deadline_) return;
   deadline_.reset();
   if (!connection_) return attempt();
-  fail(Cause::connecting, "no answer within the connect timeout");
+  fail(Cause::connecting, "no response within the connect timeout");
 }
 
 void Link::cut(const std::string& why) {

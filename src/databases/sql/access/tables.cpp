@@ -15,7 +15,7 @@ void create(Connection& connection, const Dialect& dialect, std::size_t next,
                        if (outcome.end == Outcome::End::refused && outcome.cause == Cause::permission) {
                          Outcome refused = outcome;
                          refused.text =
-                             "redlock's tables are missing, and this user may not make them; 'redlock init "
+                             "redlock's tables are missing and this user cannot create them; 'redlock init "
                              "--print-sql' prints the statements: " +
                              outcome.text;
                          return done(refused);

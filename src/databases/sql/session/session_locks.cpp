@@ -31,7 +31,7 @@ bool says(const Outcome& outcome, std::string_view number) {
          outcome.rows[0][0] == number;
 }
 
-constexpr const char* kReadOnly = "it is a replica, or read-only, and does not know the locks of the primary";
+constexpr const char* kReadOnly = "it is a replica or read-only, so it cannot see the primary's locks";
 
 Answer read_only() {
   return {{ReplyKind::failed, Cause::read_only}, kReadOnly};
@@ -78,7 +78,7 @@ void SessionLocks::execute(const core::Request& request, const std::string& key,
   }
   if (const auto* longer = std::get_if<core::ExtendRequest>(&request)) {
     if (lock != nullptr && lock->state == State::held) return extend(*lock, longer->ttl, std::move(done));
-    return answer_later(done, held("the connection with this lock has ended"));
+    return answer_later(done, held("the connection that held this lock was closed"));
   }
   if (const auto* higher = std::get_if<core::RaiseRequest>(&request)) {
     if (lock != nullptr && lock->state == State::held) return raise(*lock, *higher, std::move(done));
@@ -92,7 +92,7 @@ void SessionLocks::execute(const core::Request& request, const std::string& key,
   }
   // The server does not reveal who waits in its queue, so report that nobody does.
   if (std::holds_alternative<core::LookRequest>(request)) return answer_later(done, {{ReplyKind::granted}});
-  answer_later(done, refused("lock=session has only plain locks; write lock=table"));
+  answer_later(done, refused("lock=session supports only plain locks; use lock=table"));
 }
 
 void SessionLocks::close() {
@@ -124,7 +124,7 @@ std::optional<std::string> SessionLocks::connect(Lock& lock) {
       std::count_if(locks_.begin(), locks_.end(), [&](const auto& other) { return other.get() != &lock; });
   if (static_cast<std::size_t>(others) >= most_)
     return "all " + std::to_string(most_) +
-           " connections for locks are in use; the URL's parameter connections allows more";
+           " lock connections are in use; raise the URL parameter 'connections'";
   lock.connection = std::make_unique<LockConnection>(connections_, dialect_);
   return lock.connection->open();
 }
@@ -255,7 +255,8 @@ void SessionLocks::raise(Lock& lock, const core::RaiseRequest& request, Answered
     core::Reply reply{ReplyKind::granted};
     reply.fencing = lock.fencing;
     if (const Answered answered = std::exchange(lock.done, nullptr))
-      answered(is_raised ? Answer{reply} : refused("the fencing counter was not raised: " + answer.text));
+      answered(is_raised ? Answer{reply}
+                         : refused("could not increment the fencing counter: " + answer.text));
   });
 }
 
@@ -341,7 +342,7 @@ void SessionLocks::on_timer() {
   const auto is_over = [now](const auto& lock) { return core::passed(lock->until, now); };
   for (auto over = std::find_if(locks_.begin(), locks_.end(), is_over); over != locks_.end();
        over = std::find_if(locks_.begin(), locks_.end(), is_over))
-    drop(**over, {{ReplyKind::failed, Cause::disconnected}, "the server does not answer"});
+    drop(**over, {{ReplyKind::failed, Cause::disconnected}, "the server is not responding"});
   std::erase_if(idle_, [now](const Idle& idle) { return core::passed(idle.until, now); });
   set_timer();
 }

@@ -165,15 +165,15 @@ class Call : public std::enable_shared_from_this<Call> {
     // Give up storing the queue entry. The next heartbeat stores it, at the same position in the queue.
     if (only_waits_ && core::elapsed(began_, uv::read_clocks()) > kWaiterYields) return done_(answer_);
     if (++tries_ < kMostTries) return read();
-    done_({{ReplyKind::failed, Cause::other}, "too many clients change this lock at the same time"});
+    done_({{ReplyKind::failed, Cause::other}, "too many concurrent changes to this lock"});
   }
 
   static Answer strange() {
-    return {{ReplyKind::unknown, Cause::protocol}, "the statement returned no facts"};
+    return {{ReplyKind::unknown, Cause::protocol}, "the query result lacks the server status"};
   }
   static Answer wrong_row() {
     return {{ReplyKind::failed, Cause::wrong_type},
-            "the lock's row holds something that redlock did not write"};
+            "the lock's row contains data that redlock did not write"};
   }
 
   Connection& connection_;

@@ -89,7 +89,7 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
 
   void again() {
     if (++tries_ < kMostTries) return read();
-    done_({{core::ReplyKind::failed, Cause::other}, "too many clients change this lock at the same time"});
+    done_({{core::ReplyKind::failed, Cause::other}, "too many concurrent changes to this lock"});
   }
 
   void on_overdue(const Outcome& outcome) {
@@ -119,7 +119,7 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
     answer_.facts =
         cells.size() > kFacts + kColumnsBeside ? read_facts(cells, sent_, uv::read_clocks()) : std::nullopt;
     if (!answer_.facts)
-      return done_({{core::ReplyKind::unknown, Cause::protocol}, "the statement returned no facts"});
+      return done_({{core::ReplyKind::unknown, Cause::protocol}, "the query result lacks the server status"});
     const Row notes(cells.end() - kColumnsBeside, cells.end());
     cells.resize(cells.size() - kColumnsBeside);
     const core::Micros clock = answer_.facts->reading.node_time;
@@ -128,7 +128,7 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
     if (notes[0]) beside.record = core::read_record(core::unhex(*notes[0]).value_or(""));
     if (!row || beside.record.has_value() != notes[0].has_value())
       return done_({{core::ReplyKind::failed, Cause::wrong_type},
-                    "the lock's rows hold something that redlock did not write"});
+                    "the lock's rows contain data that redlock did not write"});
     was_long_ = row->record.key && row->record.key->expires - clock > stay();
     HandOverList messages;
     record::ValueResult result =

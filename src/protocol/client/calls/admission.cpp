@@ -121,7 +121,8 @@ void Admission::begin_beside_the_queue(Entry& entry) {
 // Called when a call ran out of time before it asked any node, because another caller in this process holds
 // the lock or is ahead in the local queue. Ends the call, unless it is a patient one that goes on.
 void Admission::expire_in_queue(Entry& entry) {
-  Error why{ErrorCode::contended, "another caller in this process holds or awaits the lock", {}, {}};
+  Error why{
+      ErrorCode::contended, "another caller in this process holds the lock or is waiting for it", {}, {}};
   const auto head = queue_.head(name_of(entry));
   const Entry* first = head ? find(*head) : nullptr;
   // The first caller in the local queue may wait because nodes fail, not because another client has the lock.

@@ -31,8 +31,8 @@ std::string LockLog::name_of(const SessionSlot& slot) const {
 void LockLog::trace(const SessionSlot& slot, const core::Action& action) const {
   if (config_.log_level > LogLevel::trace) return;
   if (action.kind == ActionKind::clean && slot.session.phase() == Phase::backing_off)
-    config_.log(LogLevel::trace, name_of(slot) + ": " + std::string(to_string(slot.session.last_error())) +
-                                     ", will try again");
+    config_.log(LogLevel::trace,
+                name_of(slot) + ": " + std::string(to_string(slot.session.last_error())) + ", retrying");
 }
 
 void LockLog::check(const SessionSlot& slot, core::Instant now) {
@@ -51,7 +51,7 @@ void LockLog::check_outage(const SessionSlot& slot, core::Instant now) {
   outage_->seen = now;
   if (!core::passed(outage_->log_at, now)) return;
   outage_->log_at = now + kRepeat;
-  std::string line = "no lock can be had, and calls wait: ";
+  std::string line = "calls are waiting because no lock can be acquired: ";
   Error error = reporter_.error(why, session.votes(), slot.messages);
   // At a first start all nodes settle, so their names would only hide what the line says.
   const auto settles = [](const NodeReport& node) {
@@ -61,7 +61,7 @@ void LockLog::check_outage(const SessionSlot& slot, core::Instant now) {
     error.nodes.clear();
   line += error.message();
   if (why == ErrorCode::settling)
-    line += "; new nodes vote at once if 'redlock init' marks them before their first client comes";
+    line += "; to skip this wait on new nodes, run 'redlock init' before the first client connects";
   config_.log(LogLevel::error, line);
 }
 
@@ -79,7 +79,7 @@ void LockLog::check_danger(const SessionSlot& slot, core::Instant now) {
   const core::Millis at_least =  // rounded down, so that the log never names more time than is left
       left < std::chrono::seconds(1) ? std::chrono::floor<core::Millis>(left)
                                      : std::chrono::floor<std::chrono::seconds>(left);
-  config_.log(LogLevel::error, name_of(slot) + " cannot be extended, and ends in " +
+  config_.log(LogLevel::error, name_of(slot) + " cannot be extended and expires in " +
                                    core::duration_text(at_least) + ": " +
                                    reporter_.error(round.reason(), round.votes(), slot.messages).message());
 }

@@ -17,14 +17,13 @@ using Phase = core::Session::Phase;
 std::optional<Error> Sessions::refusal(const LockName& name) const {
   if (config_.prefix.empty() && name.str().starts_with(core::kOwnKeys))
     return Error{ErrorCode::invalid,
-                 "the name begins with " + std::string(core::kOwnKeys) +
-                     ", and there is no prefix: its key could be one of the guard's",
+                 "a lock name cannot start with " + std::string(core::kOwnKeys) +
+                     " when the prefix is empty, because those keys are reserved",
                  {},
                  {}};
   if (admission_.is_closed()) return Error{ErrorCode::closed, "", {}, {}};
   if (pending_ < config_.max_pending_calls) return std::nullopt;
-  return Error{
-      ErrorCode::overloaded, "as many calls as max_pending_calls allows await their answer already", {}, {}};
+  return Error{ErrorCode::overloaded, "too many calls are pending (max_pending_calls)", {}, {}};
 }
 
 core::Session::Setup Sessions::setup_for(const AcquireOptions& options) const {
@@ -71,10 +70,8 @@ expected<CallId, Error> Sessions::acquire(const LockName& name, const AcquireOpt
   if (admission_.enter(entry)) return CallId{entry.slot, entry.generation};
   --pending_;
   slots_.remove(entry);
-  return unexpected<Error>(Error{ErrorCode::overloaded,
-                                 "as many callers as max_waiters_per_name allows wait for this name already",
-                                 {},
-                                 {}});
+  return unexpected<Error>(Error{
+      ErrorCode::overloaded, "too many callers are waiting for this lock (max_waiters_per_name)", {}, {}});
 }
 
 expected<CallId, Error> Sessions::adopt(const LockName& name, Token token, core::Fencing fencing,
@@ -100,8 +97,7 @@ expected<void, Error> Sessions::extend(CallId lease, std::optional<core::Millis>
   if (admission_.is_closed()) return unexpected<Error>(Error{ErrorCode::closed, "", {}, {}});
   Entry* now_held = find(lease);
   if (now_held && now_held->value.extended)
-    return unexpected<Error>(
-        Error{ErrorCode::overloaded, "an extension of this lease is under way already", {}, {}});
+    return unexpected<Error>(Error{ErrorCode::overloaded, "this lease is already being extended", {}, {}});
   // Give the callback to the session now. If the lease ends before the extension starts, the session can then
   // still answer the caller.
   if (now_held) now_held->value.extended = std::exchange(done, nullptr);

@@ -164,8 +164,7 @@ expected<void, Error> MultiCalls::extend(CallId lease, std::optional<core::Milli
   // lost.
   if (entry == nullptr || !entry->value.held) return sessions_.extend(lease, ttl, std::move(done));
   if (entry->value.extending)
-    return unexpected<Error>(
-        Error{ErrorCode::overloaded, "an extension of this lease is under way already", {}, {}});
+    return unexpected<Error>(Error{ErrorCode::overloaded, "this lease is already being extended", {}, {}});
   const auto all = std::make_shared<Extension>();
   all->done = std::move(done);
   expected<void, Error> begun;

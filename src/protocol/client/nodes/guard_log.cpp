@@ -18,12 +18,12 @@ bool claim_log_turn(std::optional<core::Instant>& logged_at, core::Instant now) 
 std::string why_it_settles(const core::GuardOrder& order) {
   if (order.why == core::Why::repair)
     return "repairing a mark left by a client with other settings (" + text_of(order.expected.settings) + ")";
-  if (order.why == core::Why::endless) return "it settled for much too long, and begins anew";
-  if (order.expected == core::Mark{}) return "it has no guard: it is new, or was emptied";
+  if (order.why == core::Why::endless) return "its settling period was far too long and has been restarted";
+  if (order.expected == core::Mark{}) return "it has no guard mark, so it is new or was flushed";
   if (order.of_slot) return "its slot has a new owner, or its master was restarted or resharded";
   if (order.why == core::Why::again)
     return "it evicted keys, or its clock was stepped or runs at the wrong rate";
-  return order.expected.server != order.mark.server ? "it was restarted" : "it was a replica meanwhile";
+  return order.expected.server != order.mark.server ? "it was restarted" : "it was temporarily a replica";
 }
 
 }  // namespace
@@ -36,48 +36,47 @@ void GuardLog::write(LogLevel level, core::Node node, const std::string& text) c
 
 void GuardLog::order(core::Node node, const core::GuardOrder& order, core::Instant now) {
   if (!order.settle)
-    return write(LogLevel::info, node,
-                 "a replica was attached or its counters were reset; nothing was forgotten");
+    return write(LogLevel::info, node, "a replica was attached or its counters were reset; no data was lost");
   auto& logged_at = node_logged_at_[static_cast<std::size_t>(core::index(node))];
   if (order.why == core::Why::again && !claim_log_turn(logged_at, now)) return;
   write(LogLevel::warning, node,
-        why_it_settles(order) + "; it does not vote for " +
+        why_it_settles(order) + "; it will not vote for " +
             core::duration_text(core::settle_time(config_.max_ttl, order.grace)));
 }
 
 void GuardLog::own_clock(bool is_fast, core::Instant now) {
   if (!config_.log || !claim_log_turn(clock_logged_at_, now)) return;
   config_.log(LogLevel::warning,
-              std::string("the clock of this machine ") +
-                  (is_fast ? "runs more than 1 % faster" : "stood still, or runs more than 1 % slower") +
-                  " than those of the nodes; this client loses its leases, and gets no lock until the clocks "
-                  "have agreed for " +
+              std::string("this machine's clock ") +
+                  (is_fast ? "runs more than 1% faster" : "stopped or runs more than 1% slower") +
+                  " than the nodes' clocks; this client loses its leases and cannot acquire locks until the "
+                  "clocks have agreed for " +
                   core::duration_text(core::longest_life(config_.max_ttl)));
 }
 
 void GuardLog::unusable(core::NodeSet aliases, core::NodeSet corrupt) {
   (aliases - unusable_).each([&](core::Node node) {
     write(LogLevel::warning, node,
-          "it is the same server as another node, so it has no vote; check its address");
+          "it is the same server as another node, so it cannot vote; check its address");
   });
   (corrupt - unusable_).each([&](core::Node node) {
     write(LogLevel::warning, node,
-          "its mark is corrupt, so it has no vote; repair it with 'redlock init --heal'");
+          "its mark is corrupt, so it cannot vote; repair it with 'redlock init --heal'");
   });
   unusable_ = aliases | corrupt;
 }
 
 std::string explain_mismatch(const ClientConfig& config, const core::Marks& marks, core::Node node) {
   if (marks.conflicts().has(node))
-    return "its guard says " + text_of(marks.found(node).reading.mark.settings) + "; this client says " +
+    return "the node has " + text_of(marks.found(node).reading.mark.settings) + "; this client has " +
            text_of(config.guard.settings);
   std::string others;
   (marks.conflicts() | marks.corrupt()).each([&](core::Node other) {
     (others += others.empty() ? "" : ", ") +=
         config.node_labels[static_cast<std::size_t>(core::index(other))];
   });
-  return "its own guard is this client's, but that of " + (others.empty() ? "another node" : others) +
-         " is of another deployment";
+  return "its settings match this client's, but those of " + (others.empty() ? "another node" : others) +
+         " belong to another deployment";
 }
 
 }  // namespace redlock::client

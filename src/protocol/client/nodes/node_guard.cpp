@@ -249,25 +249,23 @@ std::optional<core::NodeVerdict> NodeGuard::second_vote(core::Node node) const {
 }
 
 std::string NodeGuard::why_uncounted(core::Node node, Cause cause) const {
-  if (cause == Cause::permission) return "the guard's check needs MGET, TIME and INFO";
-  if (cause == Cause::no_owner)
-    return "too few masters of its cluster confirm it; 'redlock status' names them";
+  if (cause == Cause::permission) return "the guard requires MGET, TIME and INFO";
+  if (cause == Cause::no_owner) return "too few cluster masters confirm the owner; see 'redlock status'";
   if (cause == Cause::other)
-    return "the guard's check needs MGET, TIME and INFO, and this server does not answer to all of them";
+    return "the guard requires MGET, TIME and INFO, but this server does not support all of them";
   if (cause == Cause::unverified && !guard_.missing(node).empty())
     return core::missing_in_words(guard_.missing(node)) + "; " + std::string(core::kMissingRemedy);
   if (cause == Cause::not_listed) {
     const std::string& label = config_.node_labels[static_cast<std::size_t>(core::index(node))];
     for (const core::VoterNode& listed : voters_.list()->nodes)
       if (listed.leaving && core::without_host(listed.successor, config_.machine) == label)
-        return "it votes when 'redlock replace' has ended";
+        return "it will vote once 'redlock replace' has finished";
     std::string ours;
     for (const std::string& each : config_.node_labels) (ours += ours.empty() ? "" : ", ") += each;
-    return "the nodes that vote are " + core::without_host(core::names_of(*voters_.list()), config_.machine) +
-           "; this client's settings name " + ours + ": correct these";
+    return "the voting nodes are " + core::without_host(core::names_of(*voters_.list()), config_.machine) +
+           ", but this client is configured with " + ours + "; update its node list";
   }
-  if (marks_.corrupt().has(node))
-    return "its mark is corrupt: the key redlock:guard holds what no guard wrote";
+  if (marks_.corrupt().has(node)) return "its mark is corrupt: the key redlock:guard has an invalid value";
   return cause == Cause::mismatch ? explain_mismatch(config_, marks_, node) : std::string();
 }
 

@@ -28,7 +28,7 @@ unexpected<std::string> fault(std::string_view text, std::string_view what) {
   constexpr std::size_t kShown = 40;
   return unexpected<std::string>("\"" + printable(text.substr(0, kShown)) +
                                  (text.size() > kShown ? "...\" " : "\" ") + std::string(what) +
-                                 "; write a number and ms, s, m or h, as in 250ms, 10s or 1h30m");
+                                 "; use a number followed by ms, s, m or h, such as 250ms, 10s or 1h30m");
 }
 
 constexpr std::string_view kDecimals = "0123456789";
@@ -66,7 +66,7 @@ std::optional<std::int64_t> fraction(std::string_view digits, std::int64_t unit)
 expected<std::chrono::milliseconds, std::string> parse_duration(std::string_view text) {
   std::string_view rest = text;
   skip_blanks(rest);
-  if (rest.empty()) return fault(text, "is no duration");
+  if (rest.empty()) return fault(text, "is not a duration");
   std::int64_t sum = 0;
   const Unit* last = nullptr;  // the previous unit: units must go from large to small, as in 1h30m
   while (!rest.empty()) {
@@ -77,24 +77,23 @@ expected<std::chrono::milliseconds, std::string> parse_duration(std::string_view
     if (rest.starts_with('.')) {
       rest.remove_prefix(1);
       behind_point = take_digits(rest);
-      if (behind_point.empty()) return fault(text, "has no digits behind the point");
+      if (behind_point.empty()) return fault(text, "has no digits after the decimal point");
     }
-    if (rest.starts_with(',')) return fault(text, "has a comma; a fraction has a point");
+    if (rest.starts_with(',')) return fault(text, "has a comma instead of a decimal point");
     skip_blanks(rest);
     if (rest.empty()) return fault(text, "has no unit");
     const auto name = rest.substr(0, std::min(rest.find_first_of("0123456789 \t"), rest.size()));
     const auto unit =
         std::find_if(kUnits.begin(), kUnits.end(), [&](const Unit& each) { return each.name == name; });
     if (unit == kUnits.end()) return fault(text, "has an unknown unit");
-    if (last != nullptr && &*unit <= last)
-      return fault(text, "has a larger unit behind a smaller one, or one twice");
+    if (last != nullptr && &*unit <= last) return fault(text, "has repeated or out-of-order units");
     std::int64_t count = 0;
     const auto read = std::from_chars(digits.data(), digits.data() + digits.size(), count);
     const std::int64_t most = kMaxHours * kUnits[0].milliseconds;
     if (read.ec != std::errc{} || count > most / unit->milliseconds)
       return fault(text, "is longer than 10000h");
     const auto part = fraction(behind_point, unit->milliseconds);
-    if (!part) return fault(text, "is no whole number of milliseconds");
+    if (!part) return fault(text, "is not a whole number of milliseconds");
     sum += count * unit->milliseconds + *part;
     if (sum > most) return fault(text, "is longer than 10000h");
     rest.remove_prefix(name.size());

@@ -125,23 +125,23 @@ std::string_view meaning(ErrorCode code) {
     case ErrorCode::cancelled:
       return "cancelled";
     case ErrorCode::contended:
-      return "held by somebody else";
+      return "held by another client";
     case ErrorCode::settling:
-      return "nodes that are new, or lost their memory, do not vote yet";
+      return "nodes that are new or may have lost data cannot vote";
     case ErrorCode::denied:
-      return "authentication or permission failed";
+      return "access denied";
     case ErrorCode::too_slow:
-      return "the nodes answered too late";
+      return "the nodes responded too slowly";
     case ErrorCode::no_quorum:
-      return "no majority of the nodes could be asked";
+      return "could not reach a majority of the nodes";
     case ErrorCode::lost:
-      return "the lease is over";
+      return "the lease is no longer held";
     case ErrorCode::overloaded:
-      return "a limit of this client was reached";
+      return "a client limit was reached";
     case ErrorCode::closed:
       return "the client is shutting down";
     case ErrorCode::wrong_thread:
-      return "a blocking call on the client's own loop thread";
+      return "blocking call on the client's event loop thread";
   }
   return "error";
 }
@@ -153,59 +153,59 @@ std::string_view meaning(Cause cause) {
     case Cause::held:
       return "held by another token";
     case Cause::missing:
-      return "the key is not there";
+      return "key not found";
     case Cause::timed_out:
-      return "no answer in time";
+      return "timed out";
     case Cause::connecting:
       return "still connecting";
     case Cause::not_connected:
       return "not connected";
     case Cause::tls:
-      return "no TLS connection";
+      return "TLS connection failed";
     case Cause::disconnected:
-      return "the connection broke";
+      return "connection lost";
     case Cause::backlog:
-      return "too many requests wait for its answers";
+      return "too many pending requests";
     case Cause::authentication:
       return "authentication failed";
     case Cause::permission:
-      return "not permitted";
+      return "permission denied";
     case Cause::read_only:
-      return "read-only, a replica";
+      return "read-only replica";
     case Cause::loading:
       return "still loading its data";
     case Cause::out_of_memory:
       return "out of memory";
     case Cause::misconfigured:
-      return "cannot persist or replicate what it is told";
+      return "cannot persist or replicate writes";
     case Cause::wrong_type:
-      return "the key is of a type that is no lock";
+      return "the key holds something other than a lock";
     case Cause::master_down:
-      return "a replica without its master";
+      return "replica disconnected from its master";
     case Cause::max_clients:
-      return "has too many clients";
+      return "connection limit reached";
     case Cause::protocol:
-      return "does not answer as Redis does";
+      return "protocol error";
     case Cause::other:
       return "";
     case Cause::settling:
-      return "new, or settling after a loss of memory";
+      return "settling (new, or may have lost data)";
     case Cause::unverified:
       return "not verified";
     case Cause::evicting:
       return "may evict locks (set maxmemory-policy noeviction)";
     case Cause::own_clock:
-      return "the clock of this machine stood still or runs at the wrong rate, so votes are ignored";
+      return "vote ignored because this machine's clock stopped or runs at the wrong rate";
     case Cause::mismatch:
-      return "not counted, since the guards differ";
+      return "vote ignored because the deployment settings differ";
     case Cause::no_owner:
-      return "the slot has no settled owner";
+      return "the slot has no confirmed owner";
     case Cause::same_server:
       return "the same server as another node";
     case Cause::no_fencing:
-      return "could not raise the counter of fencing tokens";
+      return "could not increment the fencing counter";
     case Cause::not_listed:
-      return "not one of the nodes that vote";
+      return "not a voting node";
   }
   return "";
 }
@@ -213,7 +213,7 @@ std::string_view meaning(Cause cause) {
 std::string_view meaning(Vote vote) {
   switch (vote) {
     case Vote::pending:
-      return "not waited for";
+      return "no reply yet";
     case Vote::granted:
       return "granted";
     case Vote::refused:
@@ -268,7 +268,7 @@ std::string Error::message() const {
   const bool own_clock = code == ErrorCode::settling &&
                          std::any_of(nodes.begin(), nodes.end(),
                                      [](const NodeReport& node) { return node.cause == Cause::own_clock; });
-  std::string line(own_clock ? "this client gets no lock" : meaning(code));
+  std::string line(own_clock ? "this client cannot acquire locks" : meaning(code));
   if (time_left) {
     line += " for another " + core::duration_text(*time_left);
     if (code == ErrorCode::contended) line += " at most, unless extended";

@@ -5,10 +5,10 @@ namespace redlock {
 
 expected<LockName, Error> LockName::make(std::string name) {
   if (name.empty())
-    return unexpected<Error>(Error{ErrorCode::invalid, "the name of a lock has at least one byte", {}, {}});
+    return unexpected<Error>(Error{ErrorCode::invalid, "a lock name cannot be empty", {}, {}});
   if (name.size() > kMaxBytes)
     return unexpected<Error>(Error{ErrorCode::invalid,
-                                   "the name of a lock has at most " + std::to_string(kMaxBytes) +
+                                   "a lock name is limited to " + std::to_string(kMaxBytes) +
                                        " bytes; this one has " + std::to_string(name.size()),
                                    {},
                                    {}});

@@ -43,7 +43,7 @@ expected<Token, std::string> Token::parse(std::string_view text) {
   for (std::size_t i = 0; i < kDigits; ++i) {
     const int value = digit_value(text[i]);
     if (value < 0)
-      return unexpected<std::string>(std::string(kRight) + "has another character at position " +
+      return unexpected<std::string>(std::string(kRight) + "has an invalid character at position " +
                                      std::to_string(i + 1));
     auto& half = i < kDigitsPerHalf ? token.high : token.low;
     half = (half << 4U) | static_cast<std::uint64_t>(value);

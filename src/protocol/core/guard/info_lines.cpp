@@ -9,7 +9,7 @@ std::string missing_in_words(InfoLines missing) {
     names += names.empty() ? "" : ", ";
     names += kInfoLines[i];
   }
-  return "its INFO gives no " + names + ", so the guard cannot tell whether this server lost a lock";
+  return "its INFO reply has no " + names + ", so the guard cannot tell whether this server lost a lock";
 }
 
 }  // namespace redlock::core

@@ -33,6 +33,6 @@ class InfoLines {
 std::string missing_in_words(InfoLines missing);
 // The advice that messages add after missing_in_words().
 inline constexpr std::string_view kMissingRemedy =
-    "waiting does not help: use a Redis or Valkey server as this node, or switch the guard off";
+    "use a Redis or Valkey server for this node, or disable the guard";
 
 }  // namespace redlock::core

@@ -37,12 +37,12 @@ class Planner {
     const auto place = place_of(old_);
     const auto taken = list_.find(nodes_[new_].name);
     if (!place && !taken)
-      return refused("'" + nodes_[old_].name + "' is none of the nodes that vote; they are " +
+      return refused("'" + nodes_[old_].name + "' is not a voting node; the voting nodes are " +
                      names_of(list_));
-    if (place && taken) return refused("'" + nodes_[new_].name + "' is one of the nodes already");
+    if (place && taken) return refused("'" + nodes_[new_].name + "' is already one of the nodes");
     if (!place && !list_.nodes[*taken].leaving) {
       if (nodes_[old_].answers && !has_list(old_))
-        return refused("'" + nodes_[old_].name + "' was none of the nodes that vote; they are " +
+        return refused("'" + nodes_[old_].name + "' was not a voting node; the voting nodes are " +
                        names_of(list_));
       return spread(size, StepKind::done);  // it is replaced already
     }
@@ -50,10 +50,10 @@ class Planner {
       const VoterNode& node = list_.nodes[i];
       if (node.leaving && (i != place || node.successor != nodes_[new_].name))
         return refused("'" + node.label() + "' is being replaced by '" + printable(node.successor) +
-                       "'; complete that first");
+                       "'; finish that replacement first");
     }
     if (size < 3)
-      return refused("both of two nodes must vote, so none can be replaced while locks are in use");
+      return refused("with only two nodes both must vote, so neither can be replaced while locks are in use");
     VoterNode& self = list_.nodes[*place];
     if (!self.leaving) {
       self.leaving = true;

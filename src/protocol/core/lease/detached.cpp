@@ -84,19 +84,19 @@ expected<Detached, std::string> Detached::parse(std::string_view text) {
   const auto fault = [](std::string why) { return unexpected<std::string>(std::move(why)); };
   const auto mark = next_word(text);
   if (mark != kMark && mark != kFencedMark)
-    return fault("a detached lease begins with the word " + std::string(kMark) + " or " +
+    return fault("a detached lease must start with " + std::string(kMark) + " or " +
                  std::string(kFencedMark));
   const auto token = Token::parse(next_word(text));
-  if (!token) return fault("the second word is no token of 32 hexadecimal digits");
+  if (!token) return fault("the second field must be a token of 32 hexadecimal digits");
   const auto validity = parse_duration(next_word(text));
   // Leave out parse_duration()'s own message, because it quotes the text. If the user mixed up the order of
   // the words, that text may be the token, which is secret.
-  if (!validity) return fault("the third word is no length of time such as 9s or 1500ms");
+  if (!validity) return fault("the third field must be a duration such as 9s or 1500ms");
   std::optional<std::uint64_t> fencing;
   if (mark == kFencedMark && !(fencing = fencing_of(next_word(text))))
-    return fault("the fourth word is no fencing token, a number that begins with no zero");
+    return fault("the fourth field must be a fencing token (a number without leading zeros)");
   auto name = unescaped(text);
-  if (!name || escaped(*name) != text) return fault("the name is not written as it should be");
+  if (!name || escaped(*name) != text) return fault("the lock name is not escaped correctly");
   if (const auto checked = LockName::make(*name); !checked) return fault(checked.error().detail);
   return Detached{std::move(*name), *token, *validity, fencing};
 }

@@ -30,9 +30,9 @@ std::string_view type_name(Value::Type type) {
     case Value::Type::array:
       return "an array";
     case Value::Type::push:
-      return "a push";
+      return "a push message";
   }
-  return "a reply of no type";
+  return "an unknown type";
 }
 
 }  // namespace
@@ -50,7 +50,7 @@ Interpreted held(Millis time_left) {
 Interpreted protocol_error(const Value& value) {
   auto result = plain(ReplyKind::unknown, Cause::protocol);
   result.protocol_error = true;
-  result.text = "unexpected answer: ";
+  result.text = "unexpected reply: ";
   result.text += type_name(value.type);
   if (value.type == Value::Type::integer) result.text += " " + std::to_string(value.integer);
   if (!value.text.empty())

@@ -30,8 +30,8 @@ std::optional<std::string> missing_component(const NodeUrl& url) {
   const std::string name = url.transport == NodeUrl::Transport::postgresql ? "postgresql"
                            : url.transport == NodeUrl::Transport::mariadb  ? "mariadb"
                                                                            : "sqlite";
-  return url.label() + ": the program has no driver for " + name + "; link it with redlock::" + name +
-         ", of the same version as the library";
+  return url.label() + ": this program has no driver for " + name + "; link it with redlock::" + name +
+         " from the same release as the library";
 }
 
 }  // namespace redlock::uv

@@ -97,7 +97,7 @@ CredentialsCache::State CredentialsCache::poll(const CredentialsProvider& provid
   std::stop_source overdue(std::nostopstate);
   if (call_ && now >= call_->deadline) {
     overdue = call_->stop;
-    fail(provider.options().name + " did not answer within " + format_duration(provider.options().timeout),
+    fail(provider.options().name + " did not respond within " + format_duration(provider.options().timeout),
          true, now);
   }
   const Login& login = state_.login;

@@ -62,7 +62,7 @@ void NodeCredentials::poll() {
       timer_, [](uv_timer_t* timer) noexcept { static_cast<NodeCredentials*>(timer->data)->poll(); },
       timer_ms(state.poll_at - transport_clock()), 0);
   const bool changed = std::exchange(latest_, state.login) != state.login;
-  if (state.usable && !state.error.empty()) warn(state.error + "; the former credentials stay in use");
+  if (state.usable && !state.error.empty()) warn(state.error + "; still using the previous credentials");
   if (!done_) {
     if (changed && renewed_) renewed_();
     return;
@@ -87,7 +87,7 @@ void NodeCredentials::finish(const CredentialsCache::State& state) {
 }
 
 std::string NodeCredentials::delay(const HostContext& shared) {
-  return shared.credentials.options().name + " has not answered yet";
+  return shared.credentials.options().name + " has not responded yet";
 }
 
 void NodeCredentials::warn(const std::string& problem) {

@@ -6,10 +6,10 @@ namespace redlock::uv {
 namespace {
 
 std::string next_try_text(core::Millis wait) {
-  if (wait == core::Millis{0}) return "next try at once";
-  if (wait < std::chrono::seconds(1)) return "next try in " + std::to_string(wait.count()) + " ms";
+  if (wait == core::Millis{0}) return "retrying now";
+  if (wait < std::chrono::seconds(1)) return "retrying in " + std::to_string(wait.count()) + " ms";
   char text[32];
-  std::snprintf(text, sizeof text, "next try in %.1f s", static_cast<double>(wait.count()) / 1000.0);
+  std::snprintf(text, sizeof text, "retrying in %.1f s", static_cast<double>(wait.count()) / 1000.0);
   return text;
 }
 

@@ -73,7 +73,7 @@ void Dialer::try_next() {
     if (stream_) return moved_();
     last_error_ = uv_strerror(status);
   }
-  finish({nullptr, last_error_.empty() ? "the name has no address" : last_error_, false});
+  finish({nullptr, last_error_.empty() ? "the host name has no address" : last_error_, false});
 }
 
 void Dialer::on_opened(int status) {
@@ -90,7 +90,7 @@ void Dialer::expire(core::Micros now) {
     return try_next();
   }
   finish(
-      {nullptr, lookup_ != nullptr ? "the look-up of " + url_.host + " takes too long" : "no answer", true});
+      {nullptr, lookup_ != nullptr ? "the DNS lookup of " + url_.host + " timed out" : "no response", true});
 }
 
 void Dialer::finish(Dialed dialed) {

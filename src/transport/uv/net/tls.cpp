@@ -87,9 +87,9 @@ void Tls::on_message(int written, int, int type, const void* bytes, std::size_t 
 std::string Tls::silence() const {
   if (cause_ == Cause::max_clients) return redis::clean_text(std::string_view(in_clear_).substr(1));
   if (wants_certificate_) return no_certificate_message();
-  if (speaks_tls_) return "the server closed the connection in the TLS handshake";
+  if (speaks_tls_) return "the server closed the connection during the TLS handshake";
   return "the server closed the connection before the TLS handshake: it has too many clients (maxclients), "
-         "or does not speak TLS on this port";
+         "or does not use TLS on this port";
 }
 
 // Handles a reply that is not TLS. A server with too many clients may send an error message before any
@@ -104,7 +104,7 @@ void Tls::on_clear_text(std::string_view text) {
   if (may_go_on) return;
   state_ = State::failed;
   problem_ = full ? redis::clean_text(std::string_view(in_clear_).substr(1))
-                  : "the server does not speak TLS on this port; write redis:// for it";
+                  : "the server does not use TLS on this port; use redis://";
 }
 
 void Tls::feed(std::string_view wire) {
@@ -135,7 +135,7 @@ std::string_view Tls::read(char* buffer, std::size_t size) {
   const int result = SSL_read_ex(ssl_, buffer, size, &got);
   if (key_updates_ > kMostKeyUpdates) {
     state_ = State::failed;
-    problem_ = "the server asks for new TLS keys without an end";
+    problem_ = "the server requested too many TLS key updates";
     return {};
   }
   if (result == 1) {

@@ -52,7 +52,7 @@ expected<TlsContext::Context, std::string> TlsContext::make() const {
   Context context(SSL_CTX_new(TLS_client_method()));
   SSL_CTX* const raw = context.get();
   if (raw == nullptr || SSL_CTX_set_min_proto_version(raw, TLS1_2_VERSION) != 1)
-    return failed("OpenSSL does not start");
+    return failed("cannot initialize OpenSSL");
   SSL_CTX_set_options(raw, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION);
   SSL_CTX_set_session_cache_mode(raw, SSL_SESS_CACHE_OFF);
   // Without this callback, OpenSSL would ask for a passphrase on the terminal.
@@ -60,20 +60,21 @@ expected<TlsContext::Context, std::string> TlsContext::make() const {
 
   const auto& ca = options_.ca_file;
   if (options_.verify && ca.empty() && SSL_CTX_set_default_verify_paths(raw) != 1)
-    return failed("the system's certificate authorities cannot be read; name a file with " +
+    return failed("cannot read the system's CA certificates; specify a CA file with " +
                   options::setting_name("tls.ca_file"));
   if (!ca.empty() && SSL_CTX_load_verify_locations(raw, ca.c_str(), nullptr) != 1)
     return failed("no certificate in " + options::setting_name("tls.ca_file") + " '" + ca +
-                  "'; it must hold the authority's, as PEM");
+                  "'; expected a CA certificate in PEM format");
   const auto& certificate = options_.certificate_file;
   if (certificate.empty()) return context;
   if (SSL_CTX_use_certificate_chain_file(raw, certificate.c_str()) != 1)
     return failed("no certificate in " + options::setting_name("tls.certificate_file") + " '" + certificate +
-                  "'; it must hold ours, as PEM");
+                  "'; expected a client certificate in PEM format");
   // This call also checks that key and certificate belong together.
   if (SSL_CTX_use_PrivateKey_file(raw, options_.key_file.c_str(), SSL_FILETYPE_PEM) != 1)
-    return failed(options::setting_name("tls.key_file") + " '" + options_.key_file + "' is not the key of " +
-                  options::setting_name("tls.certificate_file") + ", as PEM without a passphrase");
+    return failed(options::setting_name("tls.key_file") + " '" + options_.key_file +
+                  "' must be the private key for " + options::setting_name("tls.certificate_file") +
+                  ", in PEM format without a passphrase");
   return context;
 }
 

@@ -68,37 +68,37 @@ std::string time_text(const ASN1_TIME* time) {
 }  // namespace
 
 std::string rejection_message(int error, X509* certificate, const std::string& name) {
-  const std::string what = "the server's certificate is not accepted: ";
+  const std::string what = "cannot verify the server's certificate: ";
   const std::string openssl = X509_verify_cert_error_string(error);
   if (certificate == nullptr) return what + openssl;
   switch (error) {
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
-      return what + "name mismatch: it is for '" + names_of(certificate) + "' and not for '" +
-             redis::clean_text(name) + "'; write a name that it has into the URL, or into " +
+      return what + "name mismatch: it is for '" + names_of(certificate) + "', not '" +
+             redis::clean_text(name) + "'; use a matching name in the URL or in " +
              options::setting_name("tls.server_name");
     case X509_V_ERR_CERT_HAS_EXPIRED:
       return what + "'" + names_of(certificate) + "' expired at " +
-             time_text(X509_get0_notAfter(certificate)) + "; renew it, unless the clock is wrong here";
+             time_text(X509_get0_notAfter(certificate)) + "; renew it, or check this machine's clock";
     case X509_V_ERR_CERT_NOT_YET_VALID:
-      return what + "'" + names_of(certificate) + "' begins at " +
-             time_text(X509_get0_notBefore(certificate)) + "; is the clock wrong here?";
+      return what + "'" + names_of(certificate) + "' is not valid before " +
+             time_text(X509_get0_notBefore(certificate)) + "; check this machine's clock";
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
     case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
     case X509_V_ERR_CERT_SIGNATURE_FAILURE:
-      return what + "unknown authority '" + common_name(X509_get_issuer_name(certificate)) +
-             "'; name the file with the authority's certificate in " + options::setting_name("tls.ca_file");
+      return what + "unknown CA '" + common_name(X509_get_issuer_name(certificate)) +
+             "'; specify the CA certificate with " + options::setting_name("tls.ca_file");
     default:
       return what + openssl;
   }
 }
 
 std::string no_certificate_message() {
-  return "the server asks for our certificate and we have none; set " +
-         options::setting_name("tls.certificate_file") + " and " + options::setting_name("tls.key_file");
+  return "the server requires a client certificate; set " + options::setting_name("tls.certificate_file") +
+         " and " + options::setting_name("tls.key_file");
 }
 
 std::string failure_message(unsigned long code, bool wants_certificate) {
@@ -117,12 +117,12 @@ std::string failure_message(unsigned long code, bool wants_certificate) {
     case SSL_R_SSLV3_ALERT_CERTIFICATE_REVOKED:
     case SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN:
     case SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE:
-      return "the server does not accept our certificate (" + openssl + "); " +
-             options::setting_name("tls.certificate_file") + " must be of an authority that it knows";
+      return "the server rejected the client certificate (" + openssl + "); " +
+             options::setting_name("tls.certificate_file") + " must be signed by a CA that the server trusts";
     case SSL_R_UNSUPPORTED_PROTOCOL:
     case SSL_R_WRONG_VERSION_NUMBER:
     case SSL_R_TLSV1_ALERT_PROTOCOL_VERSION:
-      return "the server speaks no TLS 1.2 or later (" + openssl + ")";
+      return "the server does not support TLS 1.2 or later (" + openssl + ")";
     default:
       return "TLS failed (" + openssl + ")";
   }

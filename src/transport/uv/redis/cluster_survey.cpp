@@ -96,13 +96,13 @@ void ClusterSurvey::on_answer(Witness& witness, core::Instant asked, const RawAn
   shared_.iteration_end->request();
   has_news_ = true;
   if (answer.cause != Cause::none)
-    return on_failure(witness, answer.cause, answer.text.empty() ? "no answer" : answer.text);
+    return on_failure(witness, answer.cause, answer.text.empty() ? "no response" : answer.text);
   const redis::Value& value = answer.values.front();
   if (value.type == redis::Value::Type::error)
     return on_failure(witness, redis::cause_of_error(value.text),
                       "CLUSTER NODES: " + redis::clean_text(value.text));
   witness.view = redis::read_cluster_view(value.text);
-  if (!witness.view) return on_failure(witness, Cause::protocol, "CLUSTER NODES: a strange answer");
+  if (!witness.view) return on_failure(witness, Cause::protocol, "unexpected reply to CLUSTER NODES");
   witness.failure.reset();
   witness.heard_at = transport_clock();
   witness.unpublished = asked;
@@ -168,7 +168,7 @@ Failure ClusterSurvey::failure(std::uint16_t slot) const {
                 ? conflict->seed.label() +
                       " now belongs to another cluster; if that is intended, restart this client"
                 : conflict->member.label() + " and " + conflict->seed.label() +
-                      " are members of different clusters; name only those of one"};
+                      " belong to different clusters; list members of only one"};
   const std::string silent = failed_witnesses();
   const redis::ClusterView* view = nullptr;
   Cause cause = Cause::connecting;
@@ -183,13 +183,13 @@ Failure ClusterSurvey::failure(std::uint16_t slot) const {
     else if (members_.is_denied())
       return {{core::ReplyKind::failed, witness->failure->reply.cause, core::kNoTimeLeft}, silent};
   }
-  if (view == nullptr) return {unknown(cause), silent.empty() ? "no member answers" : silent};
+  if (view == nullptr) return {unknown(cause), silent.empty() ? "no cluster member is responding" : silent};
   if (view->masters.size() == 1)
     return {unknown(Cause::other),
-            "the cluster has one master, so nobody can tell that a replica has replaced it; a cluster needs "
-            "two masters or more"};
-  const std::string what =
-      view->owner_of(slot) == nullptr ? "no master has slot " : "too few masters agree on the owner of slot ";
+            "the cluster has only one master, so a failover cannot be detected; at least two masters are "
+            "required"};
+  const std::string what = view->owner_of(slot) == nullptr ? "no master owns slot "
+                                                           : "too few masters agree on the owner of slot ";
   return {unknown(Cause::no_owner),
           what + std::to_string(slot) + (silent.empty() ? "" : " (" + silent + ")")};
 }

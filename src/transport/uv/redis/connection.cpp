@@ -103,7 +103,7 @@ void Connection::raw(std::string_view resp, int replies, Micros timeout,
 void Connection::drop_needless() {
   if (tried_ || unanswered() == 0 || !pipeline_.is_needless()) return;
   const core::Reply reply = unknown(Cause::not_connected);
-  pipeline_.fail_all(reply, reply, std::nullopt, "the client was closed before it answered", answers_);
+  pipeline_.fail_all(reply, reply, std::nullopt, "the client was closed before the node replied", answers_);
   shared_.iteration_end->request();
 }
 
@@ -230,8 +230,7 @@ void Connection::on_bytes(std::string_view bytes) {
         if (state_ == State::handshaking) {
           on_handshake(value);
         } else if (is_unsolicited(value)) {
-          if (!events_.heard || !events_.heard(value))
-            return on_protocol_error("something that nobody asked for");
+          if (!events_.heard || !events_.heard(value)) return on_protocol_error("unsolicited message");
         } else if (!pipeline_.accept(now) && state_ == State::up) {
           return on_protocol_error(pipeline_.problem());
         }
@@ -250,18 +249,17 @@ void Connection::on_ended(int status) {
   // TLS.
   if (state_ == State::handshaking && handshake_.heard_nothing() && !url_.tls &&
       !locator_.address().host.empty())
-    why += " before it answered; if it speaks TLS on this port, write rediss://";
+    why += " before it replied; if it uses TLS on this port, use rediss://";
   if (state_ == State::handshaking)
-    return go_down({unknown(Cause::not_connected), why, "connection lost in the handshake: " + why});
+    return go_down({unknown(Cause::not_connected), why, "connection lost during the handshake: " + why});
   go_down({unknown(Cause::not_connected), why, "connection lost: " + why});
 }
 
 void Connection::on_silence() {
   reconnect_.handshake_unanswered();
-  const std::string what =
-      stream_->is_securing()
-          ? "no answer to the TLS handshake; does it speak TLS on this port? (redis:// is without)"
-          : "no answer to the handshake";
+  const std::string what = stream_->is_securing()
+                               ? "the TLS handshake timed out; if this is not a TLS port, use redis://"
+                               : "the handshake timed out";
   go_down({unknown(Cause::connecting), what, what});
 }
 
@@ -294,14 +292,14 @@ void Connection::check_silence(Micros now) {
 
 void Connection::on_dead() {
   const std::string what =
-      "nothing arrives on this connection any more, and the server answers others: a proxy, a load balancer "
-      "or a router has forgotten it";
+      "this connection went silent although the server responds on others; a proxy, load balancer or router "
+      "probably dropped it";
   stream_->end_by_reset();
   go_down({unknown(Cause::not_connected), what, "connection lost: " + what});
 }
 
 void Connection::on_protocol_error(const std::string& problem) {
-  Failure failure(unknown(Cause::protocol), problem, "speaks no Redis: " + problem);
+  Failure failure(unknown(Cause::protocol), problem, "protocol error: " + problem);
   failure.protocol_error = true;
   go_down(std::move(failure));
 }

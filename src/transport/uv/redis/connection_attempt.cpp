@@ -82,7 +82,7 @@ void Connection::on_handshake(const redis::Value& value) {
     case Handshake::Step::refused:
       return on_handshake_failed();
     case Handshake::Step::protocol_error:
-      return on_protocol_error("an answer of the wrong kind in the handshake");
+      return on_protocol_error("unexpected reply type during the handshake");
   }
 }
 
@@ -98,7 +98,7 @@ void Connection::on_ready() {
   if (slot_ != nullptr) {
     if (handshake_.member() != locator_.member()) {
       locator_.doubt_owner();
-      return go_down({unknown(Cause::no_owner), "another member of the cluster has this address now"});
+      return go_down({unknown(Cause::no_owner), "this address now belongs to another cluster member"});
     }
     slot_->watch.connected(handshake_.member());
   }

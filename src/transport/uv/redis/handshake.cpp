@@ -120,13 +120,13 @@ Handshake::Step Handshake::on_info(std::string_view info) {
   const auto mode = redis::server_mode(info);
   if (url_.transport == NodeUrl::Transport::cluster) return on_member_info(info);
   if (mode == "cluster" && !allows_cluster_member_)
-    return refuse("it is a member of a Redis Cluster, whose keys move and fail over; write " +
+    return refuse("it is a member of a Redis Cluster, where keys can move between servers; use " +
                   std::string(url_.tls ? "rediss" : "redis") + "+cluster://" +
                   (url_.host.empty() ? "host:port" : NodeUrl::Endpoint{url_.host, url_.port}.label()) +
                   "/locks, or see 'redlock slots'");
   if (mode == "sentinel")
     return refuse(
-        "it is a Sentinel, which keeps no keys; name the masters themselves, or write "
+        "it is a Sentinel, which stores no keys; specify the masters directly, or use "
         "redis+sentinel://host:26379/mymaster");
   return Step::more;
 }
@@ -135,17 +135,18 @@ Handshake::Step Handshake::on_info(std::string_view info) {
 Handshake::Step Handshake::on_member_info(std::string_view info) {
   const auto mode = redis::server_mode(info);
   if (!mode.empty() && mode != "cluster")
-    return refuse("it is no member of a Redis Cluster; write redis:// or rediss://, without a tag");
+    return refuse("it is not a member of a Redis Cluster; use redis:// or rediss://, without a tag");
   const auto version = redis::info_field(info, "redis_version");
   if (redis::parse_number<int>(version.substr(0, version.find('.'))).value_or(7) < 7)
-    return refuse("it is Redis " + redis::clean_text(version) + ", and a cluster needs version 7 or later");
+    return refuse("it is Redis " + redis::clean_text(version) +
+                  ", but cluster nodes require version 7 or later");
   return Step::more;
 }
 
 Handshake::Step Handshake::on_replication(std::string_view info) {
   const auto role = redis::info_field(info, "role");
   if (role.empty() || role == "master") return Step::more;
-  refuse("the Sentinels name it as the master, and it is a replica");
+  refuse("the Sentinels report it as the master, but it is a replica");
   cause_ = Cause::read_only;
   return Step::refused;
 }
@@ -168,9 +169,9 @@ Handshake::Step Handshake::on_error(Command command, std::string_view text) {
     if (cause == Cause::authentication) complaint_ += options::doubt_about_password(url_.password);
   }
   if (command == Command::script && is_unknown_command(std::string(text)))
-    return refuse("no EVALSHA here (" + without_secrets(text) +
-                  "), and without scripts no lock can be given back; name a Redis master that has EVAL and "
-                  "EVALSHA, not a proxy without them");
+    return refuse(
+        "EVALSHA is unavailable (" + without_secrets(text) +
+        "), so locks cannot be released; use a Redis master or proxy that supports EVAL and EVALSHA");
   if (const auto what = shortcoming(command); !what.empty())
     add_shortcoming(what + " (" + without_secrets(text) + ")");
   const bool must_succeed =
@@ -186,14 +187,14 @@ void Handshake::add_shortcoming(const std::string& what) {
 std::string Handshake::shortcoming(Command command) {
   switch (command) {
     case Command::client_id:
-      return "no CLIENT ID: requests that a broken connection left unread are executed late";
+      return "CLIENT ID is unavailable, so requests from a broken connection may be executed late";
     case Command::info:
-      return "no INFO: requests that a broken connection left unread are executed late, and a cluster is not "
-             "noticed";
+      return "INFO is unavailable, so requests from a broken connection may be executed late and cluster "
+             "mode cannot be detected";
     case Command::replication:
-      return "no INFO: that it is a replica is noticed late";
+      return "INFO is unavailable, so a demotion to replica is detected late";
     case Command::script:
-      return "no EVALSHA: locks cannot be extended or given back";
+      return "EVALSHA is unavailable, so locks cannot be extended or released";
     default:
       return {};
   }

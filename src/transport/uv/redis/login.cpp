@@ -42,7 +42,7 @@ Failure Authenticator::failure_of(const Handshake& handshake) const {
   core::Reply reply = handshake.refusal();
   std::string text = handshake.complaint();
   if (provider_ && reply.cause == Cause::authentication) {
-    text += " (the login is from " + shared_.credentials.options().name + ")";
+    text += " (credentials from " + shared_.credentials.options().name + ")";
     if (provider_->may_lag()) reply = unknown(Cause::not_connected);
   }
   return {reply, text, "refused: " + text};
@@ -68,7 +68,7 @@ void Authenticator::renew(Pipeline& pipeline, core::Micros timeout) {
     const redis::Value& reply = answer.values.front();
     if (reply.type != redis::Value::Type::error) return provider_->accepted(login);
     provider_->refused(login);
-    provider_->warn("refuses the new login from " + shared_.credentials.options().name + ": " +
+    provider_->warn("rejected the new credentials from " + shared_.credentials.options().name + ": " +
                     text_without(reply.text, login->password));
   };
   pipeline.push_raw(resp, 1, timeout, std::make_unique<RawCall>(RawCall{{}, answered}));

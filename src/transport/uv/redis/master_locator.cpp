@@ -14,7 +14,7 @@ using core::ReplyKind;
 
 namespace {
 
-constexpr auto kNobodyKnows = "no Sentinel says where the master is: ";
+constexpr auto kNobodyKnows = "no Sentinel reported the master's address: ";
 
 // Only a replica replies with these errors.
 bool refuses_to_write(Cause cause) {
@@ -93,7 +93,7 @@ void MasterLocator::end_iteration() {
   if (slot_ != nullptr && (locating_ || !slot_->watch.is_unrivalled(member_)))
     follow_owner(transport_clock());
   if (std::exchange(is_replica_, false))
-    events_.leave({{ReplyKind::failed, Cause::read_only, core::kNoTimeLeft}, "it is a replica now"});
+    events_.leave({{ReplyKind::failed, Cause::read_only, core::kNoTimeLeft}, "it is now a replica"});
 }
 
 std::optional<Micros> MasterLocator::deadline() const {
@@ -116,11 +116,11 @@ void MasterLocator::ask_again(Micros now) {
   asked_at_ = now;
   ask_at_ = now + shared_.ask_again;
   query_.ask(now + shared_.connect_timeout, [this](const MasterAddress& found) {
-    log_.worry(found.master ? "" : kNobodyKnows + found.error + "; the connection stays");
+    log_.worry(found.master ? "" : kNobodyKnows + found.error + "; keeping the current connection");
     if (!found.master || *found.master == NodeUrl::Endpoint{address_.host, address_.port})
       return events_.moved();
     events_.leave(
-        {unknown(Cause::not_connected), "the Sentinels name another master, " + found.master->label()});
+        {unknown(Cause::not_connected), "the Sentinels report a new master, " + found.master->label()});
   });
 }
 

@@ -150,7 +150,7 @@ bool Pipeline::accept(Micros now) {
   // The server sent a reply although no request waits for one. So its replies can no longer be matched to
   // requests.
   if (!awaits_answers()) {
-    problem_ = "an answer that nobody asked for";
+    problem_ = "unsolicited reply";
     return false;
   }
   Pending& front = pending_.front();
@@ -177,7 +177,7 @@ void Pipeline::finish_request(Micros now) {
   Pending& front = pending_.front();
   const redis::Interpreted answer = redis::interpret(front.request, values_.data());
   if (answer.protocol_error) {
-    problem_ = answer.text.empty() ? "an answer of the wrong kind" : answer.text;
+    problem_ = answer.text.empty() ? "unexpected reply type" : answer.text;
     return;
   }
   if (answer.no_script && !front.by_text && !is_released_behind(0)) return send_again_by_text();
@@ -205,7 +205,7 @@ std::optional<core::Verification> Pipeline::read_check() {
 void Pipeline::finish_check() {
   auto found = read_check();
   if (!found) {
-    problem_ = "an answer of the wrong kind to the guard's check";
+    problem_ = "unexpected reply type in the guard's check";
     return;
   }
   core::Reading& reading = found->reading;

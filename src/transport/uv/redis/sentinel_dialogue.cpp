@@ -46,8 +46,7 @@ SentinelDialogue::Step SentinelDialogue::on_value(const redis::Value& value) {
   const bool in_login = at_++ == 0 && url_.has_sentinel_password;
   if (value.type == Type::error) return on_error(value.text, in_login);
   if (!in_login) return on_address(value);
-  return value.type == Type::status ? Step::more
-                                    : fail(Cause::protocol, "speaks no Redis: no answer to AUTH");
+  return value.type == Type::status ? Step::more : fail(Cause::protocol, "sent an invalid reply to AUTH");
 }
 
 SentinelDialogue::Step SentinelDialogue::on_error(std::string_view text, bool in_login) {
@@ -55,24 +54,23 @@ SentinelDialogue::Step SentinelDialogue::on_error(std::string_view text, bool in
   const Cause cause = redis::cause_of_error(text);
   if (in_login)
     return fail(cause == Cause::other ? Cause::authentication : cause,
-                "does not take the URL's sentinel_password: " + words);
+                "rejected the URL's sentinel_password: " + words);
   if (cause == Cause::authentication)
-    return fail(cause,
-                "asks for a password, to be written as ?sentinel_password=... behind the URL: " + words);
+    return fail(cause, "requires a password (add ?sentinel_password=... to the URL): " + words);
   if (text.find("unknown command") != std::string_view::npos)
-    return fail(Cause::other, "is no Sentinel, which usually has port 26379: " + words);
-  return fail(cause, "refuses: " + words);
+    return fail(Cause::other, "is not a Sentinel (the usual port is 26379): " + words);
+  return fail(cause, "returned an error: " + words);
 }
 
 SentinelDialogue::Step SentinelDialogue::on_address(const redis::Value& value) {
   if (value.type == Type::nil)
-    return fail(Cause::not_connected, "knows no master by the name " + printable(url_.master));
+    return fail(Cause::not_connected, "has no master named " + printable(url_.master));
   const bool two = value.type == Type::array && value.items.size() == 2 &&
                    value.items[0].type == Type::bulk && value.items[1].type == Type::bulk;
-  if (!two) return fail(Cause::protocol, "answers with no address");
+  if (!two) return fail(Cause::protocol, "returned no address");
   master_ = {value.items[0].text, port_of(value.items[1].text)};
   if (is_host(master_.host) && master_.port != 0) return Step::found;
-  return fail(Cause::protocol, "answers with no address: \"" + redis::clean_text(value.items[0].text) +
+  return fail(Cause::protocol, "returned an invalid address: \"" + redis::clean_text(value.items[0].text) +
                                    "\", port \"" + redis::clean_text(value.items[1].text) + "\"");
 }
 

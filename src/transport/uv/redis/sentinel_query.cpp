@@ -92,7 +92,7 @@ void SentinelQuery::on_dialed(Call& call, Dialed dialed) {
   call.stream = std::move(dialed.stream);
   if (tls_) {
     const auto context = shared_.tls.current();
-    if (!context) return fail(call, Cause::tls, "cannot be asked by TLS: " + context.error());
+    if (!context) return fail(call, Cause::tls, "cannot be reached over TLS: " + context.error());
     call.stream->secure(std::make_unique<Tls>(*context, shared_.tls.options(), call.sentinel.host),
                         [this, &call] { say(call); });
   }
@@ -115,7 +115,7 @@ void SentinelQuery::on_bytes(Call& call, std::string_view bytes) {
       case redis::Decoder::Status::need_more:
         return;
       case redis::Decoder::Status::broken:
-        return fail(call, Cause::protocol, "speaks no Redis: " + call.decoder.problem());
+        return fail(call, Cause::protocol, "sent an invalid reply: " + call.decoder.problem());
       case redis::Decoder::Status::value:
         break;
     }
@@ -134,11 +134,11 @@ void SentinelQuery::on_ended(Call& call, int status) {
   if (!call.open) return;
   if (const auto problem = call.stream->tls_problem(); !problem.empty()) {
     const Cause cause = call.stream->tls_cause();
-    return fail(call, cause, (cause == Cause::tls ? "TLS: " : "refuses: ") + problem);
+    return fail(call, cause, (cause == Cause::tls ? "TLS: " : "refused the connection: ") + problem);
   }
-  std::string why = status == UV_EOF ? "closes the connection" : uv_strerror(status);
+  std::string why = status == UV_EOF ? "closed the connection" : uv_strerror(status);
   if (!tls_ && call.dialogue.heard_nothing())
-    why += " before it answers; if it speaks TLS on this port, write rediss+sentinel://";
+    why += " before it replied; if it uses TLS on this port, use rediss+sentinel://";
   fail(call, Cause::not_connected, std::move(why));
 }
 
@@ -192,9 +192,9 @@ void SentinelQuery::expire(Micros now) {
       call.dialer.expire(now);
     else if (call.open && now >= limit_)
       fail(call, Cause::connecting,
-           call.stream->is_securing() ? "does not answer to the TLS handshake; does it speak TLS on this "
-                                        "port? (redis+sentinel:// is without)"
-                                      : "does not answer");
+           call.stream->is_securing()
+               ? "timed out during the TLS handshake; if this is not a TLS port, use redis+sentinel://"
+               : "is not responding");
   }
   if (done_ && begun_ < calls_.size() && now >= next_at_) begin_next();
 }

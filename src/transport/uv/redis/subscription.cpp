@@ -53,14 +53,14 @@ void Subscription::ask() {
   asked_ = true;
   events_.ask(command({"HELLO", "3"}), kAskAgain, [this](const RawAnswer& answer) {
     if (answer.cause == Cause::none && is_resp3(answer.values.front())) return subscribe();
-    on_refusal(answer, "no RESP3");
+    on_refusal(answer, "RESP3 is unavailable");
   });
 }
 
 void Subscription::subscribe() {
   events_.ask(command({"SUBSCRIBE", channel_}), kAskAgain, [this](const RawAnswer& answer) {
     if (answer.cause != Cause::none || answer.values.front().type != redis::Value::Type::push)
-      return on_refusal(answer, "no SUBSCRIBE");
+      return on_refusal(answer, "SUBSCRIBE is unavailable");
     asked_ = false;
     refusal_.clear();
     set(true);
@@ -80,10 +80,10 @@ void Subscription::on_refusal(const RawAnswer& answer, std::string_view what) {
   }
   const bool is_error = said.type == redis::Value::Type::error;
   const auto why =
-      std::string(what) + " (" + (is_error ? redis::clean_text(said.text) : "a strange answer") + ")";
+      std::string(what) + " (" + (is_error ? redis::clean_text(said.text) : "unexpected reply") + ")";
   if (std::exchange(refusal_, why) == why || !events_.log) return;
-  const char* const harm = notice_ ? ": messages of other agents do not arrive from here: "
-                                   : ": callers that wait learn late that they have a lock: ";
+  const char* const harm = notice_ ? ": cannot receive messages from other agents: "
+                                   : ": hand-overs to waiting callers will be delayed: ";
   events_.log(LogLevel::warning, "node " + label_ + harm + why);
 }
 
