@@ -27,7 +27,7 @@ using LastIteration = std::atomic<std::chrono::steady_clock::time_point>;
 
 Health loop_health(const LastIteration& last) {
   const bool runs = std::chrono::steady_clock::now() - last.load() < std::chrono::seconds{10};
-  return {runs, runs ? "alive" : "the agent's event loop hangs"};
+  return {runs, runs ? "alive" : "the agent's event loop is unresponsive"};
 }
 
 // Runs the loop until a signal asks the program to end. Updates `last` every second, unless it is null.

@@ -5,7 +5,7 @@ namespace redlock::cli {
 
 int agent(const ClientOptions&, const AgentArguments&, Signals&, Output& output) {
   return output.fail(
-      internal("agent: this program was built without it; install liblua5.1-0-dev, and build redlock again"));
+      internal("agent: not included in this build; install liblua5.1-0-dev and rebuild redlock"));
 }
 
 }  // namespace redlock::cli

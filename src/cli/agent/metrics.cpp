@@ -36,22 +36,21 @@ std::vector<::prometheus::MetricFamily> agent_metrics(const agent::Statistics& s
   const auto gauge = [&](const char* name, const char* help, const agent::Statistics::Count& count) {
     add(name, help, Type::Gauge).emplace_back().gauge.value = static_cast<double>(count);
   };
-  gauge("clients", "Connections of clients.", statistics.clients);
-  gauge("long_locks", "Locks longer than max_ttl that this agent wrote last and still looks after.",
+  gauge("clients", "Open client connections.", statistics.clients);
+  gauge("long_locks", "Locks longer than max_ttl that this agent last wrote and still maintains.",
         statistics.long_locks);
-  gauge("leases", "Locks of REDLOCK.ACQUIRE that this agent extends.", statistics.leases);
-  gauge("buffered_bytes", "Memory for commands and answers of clients.", statistics.buffered);
+  gauge("leases", "REDLOCK.ACQUIRE leases that this agent extends.", statistics.leases);
+  gauge("buffered_bytes", "Memory used to buffer client commands and replies.", statistics.buffered);
   add("locks_lost_total", "Long locks and leases that this agent could not keep.", Type::Counter)
       .emplace_back()
       .counter.value = static_cast<double>(statistics.lost);
-  auto& commands = add("commands_total", "Commands of clients, by their answer.", Type::Counter);
+  auto& commands = add("commands_total", "Client commands, by result.", Type::Counter);
   for (std::size_t i = 0; i < statistics.commands.size(); ++i) {
     commands.emplace_back().label = {{"outcome", std::string(agent::Statistics::kOutcomes.at(i))}};
     commands.back().counter.value = static_cast<double>(statistics.commands.at(i));
   }
-  add("command_duration_seconds", "How long commands on locks took.", Type::Histogram)
-      .emplace_back()
-      .histogram = latencies(statistics);
+  add("command_duration_seconds", "Latency of lock commands.", Type::Histogram).emplace_back().histogram =
+      latencies(statistics);
   return families;
 }
 

@@ -6,7 +6,7 @@ namespace redlock::cli {
 expected<std::unique_ptr<HttpServer>, std::string> serve_metrics(ListenAddress& /*address*/,
                                                                  const agent::Statistics& /*statistics*/) {
   return unexpected<std::string>(
-      "--metrics: this program was built without them; install prometheus-cpp-dev, and build redlock again");
+      "--metrics: not included in this build; install prometheus-cpp-dev and rebuild redlock");
 }
 
 }  // namespace redlock::cli

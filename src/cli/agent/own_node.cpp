@@ -11,7 +11,7 @@ namespace redlock::cli {
 expected<OwnNode, std::string> OwnNode::make(ClientOptions& client) {
   std::string folder = std::filesystem::temp_directory_path() / "redlock-dev-XXXXXX";
   if (mkdtemp(folder.data()) == nullptr)
-    return unexpected<std::string>("--dev: no folder can be made in " + folder);
+    return unexpected<std::string>("--dev: cannot create the temporary directory " + folder);
   OwnNode node(folder);
   client.nodes = {"sqlite:" + folder + "/locks.db"};
   NodeUrl sqlite;

@@ -95,7 +95,7 @@ std::string verdict_text(const Inspection& lock) {
                          count([&](const NodeKey& key) { return key.owner == lock.owner; }), nodes,
                          lock.time_left ? fmt::format(", {} left", time_text(*lock.time_left)) : "");
     case Verdict::split:
-      return "split: no owner has a majority, and nobody can get one while these keys are there";
+      return "split: no owner has a majority, and these keys block other clients";
     case Verdict::uncertain:
       return fmt::format("uncertain: only {} of {} nodes answered", count([](const NodeKey& key) {
                            return key.state != KeyState::unreachable && key.state != KeyState::refused;
@@ -136,9 +136,10 @@ std::string one_table(const Inspection& lock, bool colored) {
   std::string text = fmt::format("{}\n{}  {}\n", lock.name, grid(rows, states, colored), verdict_text(lock));
   if (lock.info) text += fmt::format("  holder: {}\n", info_text(*lock.info));
   if (lock.waiting > 0U)
-    text += fmt::format("  {} client{} for it\n", *lock.waiting, lock.waiting == 1U ? " waits" : "s wait");
+    text += fmt::format("  {} client{} for it\n", *lock.waiting,
+                        lock.waiting == 1U ? " is waiting" : "s are waiting");
   for (const std::string& fault : lock.faults)
-    text += fmt::format("  {}fault:{} {}\n", colored ? kRed : "", colored ? kEnd : "", fault);
+    text += fmt::format("  {}problem:{} {}\n", colored ? kRed : "", colored ? kEnd : "", fault);
   return text;
 }
 

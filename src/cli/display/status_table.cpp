@@ -101,7 +101,7 @@ std::string summary(const admin::Status& status, bool colored) {
   // While some nodes vote, clients are not refused: there are just too few votes.
   const bool refused = status.voting == 0;
   if (const auto command = command_to_heal(status); command && refused)
-    return fmt::format("{}: {}; no client is served while nodes have different settings: {}", not_ready,
+    return fmt::format("{}: {}; no locks are granted while nodes have different settings; run: {}", not_ready,
                        counts, *command);
   const auto any = [&](GuardState state) {
     return std::any_of(status.nodes.begin(), status.nodes.end(),
@@ -109,15 +109,14 @@ std::string summary(const admin::Status& status, bool colored) {
   };
   const bool loading = std::any_of(status.nodes.begin(), status.nodes.end(),
                                    [](const NodeStatus& node) { return node.cause == Cause::loading; });
-  const char* hint =
-      any(GuardState::same_server)             ? "; name each server once"
-      : refused && any(GuardState::mismatched) ? "; no client of these settings is served: use the "
-                                                 "nodes' settings, or redlock init --reconfigure"
-      : any(GuardState::not_listed)            ? "; name the nodes that vote in the settings"
-      : loading                                ? "; wait for the nodes that still load their data"
-      : any(GuardState::unmarked) ? "; the first client makes them settle. Only new nodes: redlock init"
-      : any(GuardState::changed)  ? "; the next client makes them settle"
-                                  : "";
+  const char* hint = any(GuardState::same_server) ? "; list each server only once"
+                     : refused && any(GuardState::mismatched)
+                         ? "; settings mismatch: use the nodes' settings, or run redlock init --reconfigure"
+                     : any(GuardState::not_listed) ? "; update your node list to match the voting nodes"
+                     : loading                     ? "; wait for the nodes to finish loading their data"
+                     : any(GuardState::unmarked) ? "; settling starts on first use (if new, run redlock init)"
+                     : any(GuardState::changed)  ? "; settling starts on next use"
+                                                 : "";
   return fmt::format("{}: {}{}", not_ready, counts, hint);
 }
 

@@ -44,14 +44,13 @@ class Gauge {
 };
 
 void add_nodes(const admin::Status& status, std::vector<MetricFamily>& families) {
-  Gauge(families, "redlock_deployment_ready", "1 if clients can get locks.").set(status.ready ? 1 : 0);
+  Gauge(families, "redlock_deployment_ready", "1 if clients can acquire locks.").set(status.ready ? 1 : 0);
   Gauge(families, "redlock_deployment_nodes_voting", "Nodes whose votes count.").set(status.voting);
   Gauge(families, "redlock_deployment_quorum", "Nodes that must vote for a lock.").set(status.quorum);
   Gauge states(families, "redlock_deployment_node_state", "1 for the current state of the node.");
-  Gauge round_trips(families, "redlock_deployment_node_round_trip_seconds",
-                    "How long the node took to answer.");
+  Gauge round_trips(families, "redlock_deployment_node_round_trip_seconds", "Round-trip time to the node.");
   Gauge offsets(families, "redlock_deployment_node_clock_offset_seconds",
-                "The clock of the node minus that of the exporter.");
+                "Offset of the node's clock from the exporter's clock.");
   for (const admin::NodeStatus& node : status.nodes) {
     for (auto state = admin::GuardState::ready; state <= admin::GuardState::not_listed;
          state = static_cast<admin::GuardState>(static_cast<int>(state) + 1))
@@ -63,11 +62,11 @@ void add_nodes(const admin::Status& status, std::vector<MetricFamily>& families)
 }
 
 void add_kinds(const std::map<std::string, KindSurvey>& kinds, std::vector<MetricFamily>& families) {
-  Gauge held(families, "redlock_deployment_locks_held", "Locks that are held.");
-  Gauge waiting(families, "redlock_deployment_clients_waiting", "Clients that wait for a lock.");
-  Gauge oldest(families, "redlock_deployment_oldest_lock_seconds", "Age of the lock that is held longest.");
+  Gauge held(families, "redlock_deployment_locks_held", "Locks currently held.");
+  Gauge waiting(families, "redlock_deployment_clients_waiting", "Clients waiting for a lock.");
+  Gauge oldest(families, "redlock_deployment_oldest_lock_seconds", "Age of the oldest held lock.");
   Gauge faults(families, "redlock_deployment_lock_faults",
-               "Locks with a fault, such as a key that never expires.");
+               "Locks with a problem, such as a key that never expires.");
   for (const auto& [name, kind] : kinds) {
     const Labels labels{{"kind", name}};
     held.set(static_cast<double>(kind.held), labels);
@@ -83,12 +82,11 @@ std::vector<MetricFamily> deployment_metrics(const Survey& survey) {
   std::vector<MetricFamily> families;
   if (survey.status) add_nodes(*survey.status, families);
   add_kinds(survey.kinds, families);
-  Gauge(families, "redlock_deployment_scan_complete", "1 if the latest count of locks found every lock.")
+  Gauge(families, "redlock_deployment_scan_complete", "1 if the last scan found every lock.")
       .set(survey.complete ? 1 : 0);
-  Gauge(families, "redlock_deployment_scan_seconds", "How long the latest count of locks took.")
-      .set(survey.took);
+  Gauge(families, "redlock_deployment_scan_seconds", "Duration of the last lock scan.").set(survey.took);
   if (survey.counted)
-    Gauge(families, "redlock_deployment_scan_age_seconds", "How long ago the latest count of locks ended.")
+    Gauge(families, "redlock_deployment_scan_age_seconds", "Time since the last lock scan finished.")
         .set(std::chrono::duration<double>(std::chrono::steady_clock::now() - *survey.counted));
   return families;
 }

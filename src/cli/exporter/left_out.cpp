@@ -4,8 +4,8 @@
 namespace redlock::cli {
 
 int exporter(const ClientOptions&, const ExporterArguments&, Signals&, Output& output) {
-  return output.fail(internal(
-      "exporter: this program was built without it; install prometheus-cpp-dev, and build redlock again"));
+  return output.fail(
+      internal("exporter: not included in this build; install prometheus-cpp-dev and rebuild redlock"));
 }
 
 }  // namespace redlock::cli

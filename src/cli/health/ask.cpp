@@ -66,7 +66,7 @@ expected<http::Answer, std::string> ask(const HealthArguments& arguments) {
     received = exchange(*address, http::format_request(server.text(), arguments.path), deadline);
   if (!received) return unexpected<std::string>(std::strerror(received.error()));
   if (auto answer = http::parse_answer(*received)) return std::move(*answer);
-  return unexpected<std::string>("the answer is not HTTP; name the address of --health");
+  return unexpected<std::string>("the response is not HTTP; use the address that was passed to --health");
 }
 
 }  // namespace

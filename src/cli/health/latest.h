@@ -29,13 +29,13 @@ class LatestHealth {
 
   [[nodiscard]] Health get(bool only_alive) const {
     const std::lock_guard lock(mutex_);
-    if (Clock::now() - set_at_ > patience_) return {false, "the thread that asks the nodes hangs"};
+    if (Clock::now() - set_at_ > patience_) return {false, "the node monitoring thread is unresponsive"};
     return only_alive ? Health{true, "alive"} : health_;
   }
 
   const std::chrono::milliseconds patience_;
   mutable std::mutex mutex_;
-  Health health_{false, "the nodes have not answered yet"};
+  Health health_{false, "the nodes have not responded yet"};
   Clock::time_point set_at_ = Clock::now();
 };
 

@@ -9,7 +9,7 @@ namespace redlock::cli {
 Health majority_health(int voting, std::size_t nodes) {
   const int quorum = static_cast<int>(nodes / 2 + 1);
   const std::string line = fmt::format("{} of {} nodes vote", voting, nodes);
-  return voting >= quorum ? Health{true, line} : Health{false, fmt::format("{}, and {} must", line, quorum)};
+  return voting >= quorum ? Health{true, line} : Health{false, fmt::format("{}, {} needed", line, quorum)};
 }
 
 std::shared_ptr<Majority> Majority::observe(ClientOptions& client) {

@@ -8,14 +8,14 @@ namespace redlock::cli {
 namespace {
 
 http::Answer answer_to(const http::Request& request, const HealthChecks& checks) {
-  if (request.refusal != 0) return {request.refusal, "this is a health check; send GET /ready"};
+  if (request.refusal != 0) return {request.refusal, "this is a health check endpoint; send GET /ready"};
   const std::function<Health()>* const check = request.path == "/ready"    ? &checks.ready
                                                : request.path == "/alive"  ? &checks.alive
                                                : request.path == "/leader" ? &checks.leader
                                                                            : nullptr;
   if (check == nullptr || !*check)
     return {404,
-            checks.leader ? "the paths are /alive, /ready and /leader" : "the paths are /alive and /ready"};
+            checks.leader ? "not found; use /alive, /ready or /leader" : "not found; use /alive or /ready"};
   const Health health = (*check)();
   return {health.good ? 200 : 503, mask_passwords(health.line)};
 }

@@ -57,10 +57,12 @@ Answer ask(std::string_view question, Signals& signals) {
 std::string question(const admin::Inspection& seen, bool now, milliseconds max_ttl) {
   milliseconds left{0};
   for (const admin::NodeKey& key : seen.nodes) left = std::max(left, key.time_left.value_or(milliseconds{0}));
-  if (now) return "Delete it at once? A holder that is alive would go on as if it had the lock. [y/N] ";
+  if (now)
+    return "Delete it immediately? A running holder would continue as if it still held the lock. [y/N] ";
   if (left > max_ttl)
-    return "Break it? If an agent has granted this long lock, its holder is not told and may go on. [y/N] ";
-  return fmt::format("Break it? Others can have it when its holder must have noticed, in about {}. [y/N] ",
+    return "Break it? If an agent granted this long lock, its holder is not notified and may continue. "
+           "[y/N] ";
+  return fmt::format("Break it? It becomes available when the holder's lease expires, in about {}. [y/N] ",
                      time_text(left));
 }
 
@@ -89,10 +91,8 @@ Attempt break_and_wait(const ClientOptions& client, const BreakArguments& argume
     if (const auto signal = end_requested(signals)) attempt.signal = *signal;
     if (attempt.signal != 0 || (events[0].revents & POLLIN) != 0) break;
     if (left.load() > milliseconds{0})
-      progress.show(
-          fmt::format("'{}' is taken from its holder, who may still believe to have it for {} (^C leaves "
-                      "it to expire)",
-                      arguments.name.str(), time_text(left)));
+      progress.show(fmt::format("'{}' is revoked; the lease expires in {} (^C to stop waiting)",
+                                arguments.name.str(), time_text(left)));
   }
   if (attempt.signal != 0) stop.request_stop();
   worker.join();
@@ -102,7 +102,7 @@ Attempt break_and_wait(const ClientOptions& client, const BreakArguments& argume
 int nothing(const BreakArguments& arguments, const admin::Break& broken, Output& output) {
   const std::string& name = arguments.name.str();
   if (output.json && !output.print(break_json(name, broken))) return number(Exit::internal);
-  output.note(fmt::format("'{}' is held by nobody: no node that answered has a key of that name", name));
+  output.note(fmt::format("'{}' is not held: its key was not found on any node that responded", name));
   return number(Exit::already_gone);
 }
 
@@ -110,20 +110,19 @@ Failure stopped(int signal, const std::string& name, milliseconds expires_in) {
   return {kSignalBase + signal,
           std::string(to_string(ErrorCode::cancelled)),
           fmt::format(
-              "interrupted by {}: '{}' is taken from its holder, and nobody can have it for another {}; the "
-              "keys that keep it expire by themselves",
+              "interrupted by {}: '{}' was revoked and stays blocked for another {}, until its keys expire",
               signal_name(signal), name, time_text(expires_in)),
           {}};
 }
 
 // The wait covers at most max_ttl of a long lock.
 std::string what_the_holder_knows(const admin::Break& broken, bool now) {
-  if (now) return "a holder that is alive was not waited for";
+  if (now) return "did not wait for the holder to notice";
   const bool outlasts_wait = std::ranges::any_of(broken.nodes, [&](const admin::BrokenKey& key) {
     return key.broken && key.found.time_left > broken.waited;
   });
   if (outlasts_wait) return "the holder of this long lock may still rely on it";
-  return fmt::format("nobody had it for {}, so its holder knows", time_text(broken.waited));
+  return fmt::format("waited {} for the holder's lease to expire", time_text(broken.waited));
 }
 
 int report(const BreakArguments& arguments, const admin::Break& broken, Output& output) {
@@ -143,11 +142,11 @@ int report(const BreakArguments& arguments, const admin::Break& broken, Output& 
                                   [](const admin::BrokenKey& key) { return !key.broken; });
   if (missed)
     output.note(
-        fmt::format("'{}' was not broken on every node; where it is left it expires by itself, or break it "
-                    "again when those nodes are back",
+        fmt::format("'{}' was not broken on every node; let the remaining keys expire, or break it again "
+                    "when those nodes are back",
                     name));
   if (broken.expires_in > milliseconds{0})
-    output.note(fmt::format("'{}': some nodes could not be cleaned; keys there expire within {}", name,
+    output.note(fmt::format("'{}': cleanup failed on some nodes; the remaining keys expire within {}", name,
                             time_text(broken.expires_in)));
   return number(Exit::ok);
 }
@@ -164,7 +163,7 @@ expected<std::vector<std::string>, int> look_and_ask(const ClientOptions& client
   for (const admin::NodeKey& key : seen.nodes)
     if (key.state == admin::KeyState::held) owners.push_back(key.owner);
   const auto foreign =
-      foreign_key(client, seen, "nothing is deleted; if nobody needs it, delete it with redis-cli");
+      foreign_key(client, seen, "nothing was deleted; if it is unused, delete it with redis-cli");
   if (foreign) return unexpected<int>(output.fail(*foreign));
   // Without an owner there is nothing to ask: admin::break_lock() reports that nobody holds the lock.
   if (owners.empty() || arguments.yes) return owners;
@@ -174,13 +173,13 @@ expected<std::vector<std::string>, int> look_and_ask(const ClientOptions& client
     return unexpected<int>(
         output.fail({kSignalBase + answer.signal,
                      std::string(to_string(ErrorCode::cancelled)),
-                     fmt::format("interrupted by {}; nothing is broken", signal_name(answer.signal)),
+                     fmt::format("interrupted by {}; the lock was not broken", signal_name(answer.signal)),
                      {}}));
   if (!answer.yes)
     return unexpected<int>(
         output.fail({number(Exit::held),
                      std::string(to_string(ErrorCode::cancelled)),
-                     fmt::format("'{}' was left to its holder; answer y to break it", arguments.name.str()),
+                     fmt::format("'{}' was not broken; answer y to confirm", arguments.name.str()),
                      {}}));
   return owners;
 }
@@ -201,7 +200,7 @@ int break_lock(const ClientOptions& client, const BreakArguments& arguments, Sig
     return output.fail(
         {kSignalBase + attempt.signal,
          std::string(to_string(ErrorCode::cancelled)),
-         fmt::format("interrupted by {}; '{}' is not broken", signal_name(attempt.signal), name),
+         fmt::format("interrupted by {}; '{}' was not broken", signal_name(attempt.signal), name),
          {}});
   if (!result) return output.fail(failure(client, result.error(), name));
   if (result->result == admin::BreakResult::nothing) return nothing(arguments, *result, output);

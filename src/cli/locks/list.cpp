@@ -25,7 +25,7 @@ std::optional<Failure> failure_of(const ClientOptions& client, const admin::Foun
   if (seen.unclear.empty() || seen.refusal.empty()) return std::nullopt;
   return Failure{
       number(Exit::denied), std::string(to_string(ErrorCode::denied)),
-      fmt::format("the user may not see who holds the locks: {}; docs/operate/acl.md has the rights for that",
+      fmt::format("the user is not allowed to read lock holders: {}; grant the missing permission in its ACL",
                   seen.refusal),
       found.nodes};
 }

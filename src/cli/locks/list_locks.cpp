@@ -164,15 +164,13 @@ std::optional<Failure> incomplete_search(const ClientOptions& client, const admi
       return node.cause == Cause::authentication;
     });
     return failure(client, Error{denied ? ErrorCode::denied : ErrorCode::no_quorum,
-                                 "the list may lack locks that are held",
+                                 "the list of locks may be incomplete",
                                  found.nodes,
                                  {}});
   }
   return Failure{
       number(Exit::denied), std::string(to_string(ErrorCode::denied)),
-      fmt::format("the user may not search for locks: the right +scan is missing on {}; docs/operate/acl.md "
-                  "describes it",
-                  nodes),
+      fmt::format("the user is not allowed to search for locks: add +scan to its ACL on {}", nodes),
       found.nodes};
 }
 

@@ -32,8 +32,8 @@ std::string waiting_text(const HeldLock& lock) {
 std::string clients_wait(const std::vector<HeldLock>& locks) {
   std::size_t waiting = 0;
   for (const HeldLock& lock : locks) waiting += lock.waiting.value_or(0);
-  if (waiting == 0) return "nobody waits";
-  return waiting == 1 ? "1 client waits" : fmt::format("{} clients wait", waiting);
+  if (waiting == 0) return "no clients are waiting";
+  return waiting == 1 ? "1 client is waiting" : fmt::format("{} clients are waiting", waiting);
 }
 
 std::string some_of(const std::vector<std::string>& names) {
@@ -72,13 +72,13 @@ std::string locks_table(const std::vector<HeldLock>& locks, std::size_t width, b
 
 std::string locks_summary(const std::vector<HeldLock>& shown, std::size_t held, const ListArguments& wanted) {
   const std::string which =
-      wanted.pattern == "*" ? "" : fmt::format(" whose name fits '{}'", visible(wanted.pattern));
+      wanted.pattern == "*" ? "" : fmt::format(" matching '{}'", visible(wanted.pattern));
   if (held == 0) return fmt::format("no lock{} is held", which);
   const std::string all = fmt::format("{}{} {} held", held == 1 ? "1 lock" : fmt::format("{} locks", held),
                                       which, held == 1 ? "is" : "are");
-  if (shown.empty()) return all + ", but none that you asked for";
+  if (shown.empty()) return all + ", but none match the filters";
   if (shown.size() < held)
-    return fmt::format("{}; of the {} shown, {}", all, shown.size(), clients_wait(shown));
+    return fmt::format("{}; for the {} shown, {}", all, shown.size(), clients_wait(shown));
   return fmt::format("{}, and {}", all, clients_wait(shown));
 }
 
@@ -89,9 +89,9 @@ std::string doubts_text(const HeldLocks& seen, std::size_t width) {
       text += "  " + line + "\n";
   };
   if (!seen.faulty.empty())
-    add(fmt::format("faults, which 'redlock inspect NAME' explains: {}", some_of(seen.faulty)));
+    add(fmt::format("locks with problems (see 'redlock inspect NAME'): {}", some_of(seen.faulty)));
   if (!seen.unclear.empty())
-    add(fmt::format("too few nodes answered to say who holds: {}", some_of(seen.unclear)));
+    add(fmt::format("too few nodes responded to determine the holder of: {}", some_of(seen.unclear)));
   return text;
 }
 
@@ -101,7 +101,7 @@ std::string search_text(std::size_t read, std::size_t keys) {
 }
 
 std::string asking_text(std::size_t locks, int percent) {
-  return fmt::format("asking who holds {} {} ({} %)", locks, locks == 1 ? "lock" : "locks", percent);
+  return fmt::format("reading the holders of {} {} ({} %)", locks, locks == 1 ? "lock" : "locks", percent);
 }
 
 std::string_view to_string(ListOrder order) {

@@ -147,9 +147,9 @@ class Top final : public Watched {
     };
     std::string text;
     if (!known.complete)
-      text += line("too few nodes could be searched, so locks may be missing here", Paint::red);
+      text += line("too few nodes could be scanned, so this list may be incomplete", Paint::red);
     if (known.read_at)
-      text += line("list of " + *known.read_at + "; only the rows on the screen are read again", Paint::dim);
+      text += line("scanned at " + *known.read_at + "; only the visible rows are refreshed", Paint::dim);
     return text;
   }
 
@@ -160,7 +160,7 @@ class Top final : public Watched {
     const std::string title = fmt::format("redlock top  {}  every {}, by {}", seen_at_,
                                           format_duration(every_), to_string(rows_.order()));
     std::string text = fmt::format("{:<42}q: quit  s: sort  space: scroll\n", title);
-    if (!status_) return text + "\n  asking the nodes\n";
+    if (!status_) return text + "\n  querying the nodes\n";
     // In a window with few lines, leave out the nodes to make room for the locks.
     text += short_status(*status_, width, colored, height < 16 ? NodeLines::hidden : NodeLines::shown) + "\n";
     if (!known_) return text + "  " + search_.progress() + "\n";

@@ -84,12 +84,12 @@ std::string table_of(const std::vector<Load>& loads, const Answering& answers, b
                                    {"RELEASE", 2, true},
                                    {"99 %", 1, true}},
                                   rows, terminal_width(STDOUT_FILENO), colored);
-  text += "\n  Each caller takes and releases a lock of its own, one time after the other.\n";
-  if (failed > 0) text += fmt::format("  {} calls got no lock, since nodes answered too late.\n", failed);
-  text += fmt::format("  A ttl should not be shorter than {} here: 30 times the longest 99 %.\n",
+  text += "\n  Each caller repeatedly acquires and releases its own lock.\n";
+  if (failed > 0) text += fmt::format("  {} acquisitions failed because nodes responded too late.\n", failed);
+  text += fmt::format("  Recommended minimum TTL: {} (30 times the highest p99 latency).\n",
                       format_duration(shortest_ttl(loads)));
   if (answers.nodes < answers.all)
-    text += fmt::format("  Only {} of {} nodes answer; see redlock status.\n", answers.nodes, answers.all);
+    text += fmt::format("  Only {} of {} nodes responded; see redlock status.\n", answers.nodes, answers.all);
   return text;
 }
 
@@ -99,16 +99,16 @@ std::optional<Failure> refusal(const ClientOptions& client, const std::stop_toke
   if (!found) return failure(client, found.error());
   if (found->names.empty()) {
     auto failed = incomplete_search(client, *found);
-    if (failed) failed->message += "; so locks may be in use: add --in-use to measure all the same";
+    if (failed) failed->message += "; locks may be in use, so add --in-use to run the benchmark anyway";
     return failed;
   }
   return Failure{
       number(Exit::held),
       std::string(to_string(ErrorCode::contended)),
-      fmt::format("{} on these nodes, and whoever uses them would have to wait longer for answers; "
-                  "add --in-use to measure all the same",
-                  found->names.size() == 1 ? "a lock is held"
-                                           : fmt::format("{} locks are held", found->names.size())),
+      fmt::format(
+          "{} on these nodes, and the benchmark would slow down other clients; add --in-use to run it anyway",
+          found->names.size() == 1 ? "a lock is held"
+                                   : fmt::format("{} locks are held", found->names.size())),
       {}};
 }
 
@@ -139,7 +139,7 @@ int bench(const ClientOptions& client, const BenchArguments& arguments, Signals&
   if (signal != 0)
     return output.fail({kSignalBase + signal,
                         std::string(to_string(ErrorCode::cancelled)),
-                        fmt::format("interrupted by {}; nothing is held", signal_name(signal)),
+                        fmt::format("interrupted by {}; no locks are held", signal_name(signal)),
                         {}});
   if (measured.failed) return output.fail(*measured.failed);
   const std::string text = output.json

@@ -47,7 +47,7 @@ std::string counted(std::size_t number, std::string_view what) {
 }
 
 std::string table(const std::vector<Finding>& findings, std::size_t nodes, std::size_t width, bool colored) {
-  if (findings.empty()) return fmt::format("  nothing found on {}\n", counted(nodes, "node"));
+  if (findings.empty()) return fmt::format("  no problems found on {}\n", counted(nodes, "node"));
   std::size_t widest = std::string_view("FINDING").size();
   for (const Finding& finding : findings) widest = std::max(widest, finding.id.size());
   constexpr std::size_t kSeverity = 8, kText = 2 + kSeverity + 1;

@@ -27,9 +27,8 @@ using admin::InitOutcome;
 // once the nodes have settled.
 std::string interruption(const ClientOptions& client) {
   return fmt::format(
-      "This ends every lock on these nodes, refuses clients of other settings, and serves nobody for {} or "
-      "more.\n"
-      "Reconfigure them? [y/N] ",
+      "This revokes every lock on these nodes, rejects clients with different settings,\nand blocks new "
+      "locks for at least {}.\nReconfigure them? [y/N] ",
       format_duration(client.max_ttl));
 }
 
@@ -41,9 +40,8 @@ std::string assertion(const ClientOptions& client, const admin::InitOptions& opt
       (where += where.empty() ? "" : ", ") += printable(mask_passwords(node));
   }
   return fmt::format(
-      "You assert that for the last {} (max_ttl) nobody acquired or extended a lock\n"
-      "on {}. Holders keep extending while nodes settle.\n"
-      "If somebody did, two can hold that lock. Mark ready at once? [y/N] ",
+      "Confirm that in the last {} (max_ttl) no client acquired or extended a lock\non {}. Holders keep "
+      "extending while nodes settle.\nOtherwise two clients could hold the same lock. Mark ready now? [y/N] ",
       format_duration(client.max_ttl), where);
 }
 
@@ -52,7 +50,7 @@ std::string healing(const std::vector<std::string>& nodes) {
   for (const std::string& node : nodes)
     (where += where.empty() ? "" : ", ") += printable(mask_passwords(node));
   return fmt::format(
-      "Clients with the settings that {} has now will be refused, and lose their locks.\nHeal it? [y/N] ",
+      "Clients using the current settings of {} will be rejected and lose their locks.\nHeal it? [y/N] ",
       where);
 }
 
@@ -78,7 +76,7 @@ std::string table(const admin::Init& init, bool colored) {
     const std::string became = was_ready(node)                       ? "ready"
                                : node.outcome != InitOutcome::marked ? std::string(to_string(node.outcome))
                                : node.settling.count() > 0
-                                   ? fmt::format("settles for {}", time_text(node.settling))
+                                   ? fmt::format("settling for {}", time_text(node.settling))
                                    : "ready";
     rows.push_back({{node.node},
                     {std::string(to_string(node.found))},
@@ -108,7 +106,8 @@ expected<admin::Init, Error> mark_nodes(const ClientOptions& client, const InitA
   if (arguments.options.reconfigure) return admin::reconfigure(client, {arguments.old_is_off});
   if (arguments.heal.empty()) return admin::init(client, arguments.options);
   const auto announce = [&output](std::chrono::milliseconds wait) {
-    output.note(fmt::format("waiting {} for leases under the other settings to expire", time_text(wait)));
+    output.note(
+        fmt::format("waiting {} for leases granted under the old settings to expire", time_text(wait)));
   };
   return admin::heal(client, arguments.heal, {announce});
 }
@@ -134,7 +133,7 @@ int init(const ClientOptions& client, const InitArguments& arguments, Output& ou
                                 : assertion(client, arguments.options)))
     return output.fail({number(Exit::fault),
                         std::string(to_string(ErrorCode::cancelled)),
-                        "nothing was written; answer y to go on",
+                        "nothing was written; answer y to confirm",
                         {}});
   const auto init = mark_nodes(client, arguments, output);
   if (!init) return output.fail(failure(client, init.error()));
@@ -147,13 +146,13 @@ int init(const ClientOptions& client, const InitArguments& arguments, Output& ou
   if (init->done) return number(Exit::ok);
   Failure failure = failure_of(*init);
   failure.message = init->written
-                        ? "init: only some of the nodes were marked; the table says what to do for the others"
+                        ? "init: only some of the nodes were marked; see the table for how to fix the others"
                     : std::any_of(init->nodes.begin(), init->nodes.end(),
                                   [](const auto& node) { return node.outcome == InitOutcome::failed; })
-                        ? "init: no node was marked; the table says why"
+                        ? "init: no node was marked; see the table for details"
                     : std::all_of(init->nodes.begin(), init->nodes.end(), was_ready)
-                        ? "init: nothing was written; all nodes are ready already"
-                        : "init: nothing was written; the table says which nodes refuse";
+                        ? "init: nothing was written; all nodes are already initialized"
+                        : "init: nothing was written; see the table for the nodes that prevented it";
   if (output.json) output.leave_stdout();  // standard output has the result; no error may follow it
   return output.fail(failure);
 }

@@ -21,8 +21,8 @@ std::string probe_line(const admin::Probed& found) {
   if (found.awaits_repair()) return found.node + " is not ready: " + found.why;
   std::string line = fmt::format("{} does not vote: {}", found.node, found.why);
   if (found.votes_in)
-    line += ", and votes in " + format_duration(std::chrono::ceil<std::chrono::seconds>(*found.votes_in));
-  return found.needs_single ? line + ", or write --single if the deployment has no others" : line;
+    line += " and will vote in " + format_duration(std::chrono::ceil<std::chrono::seconds>(*found.votes_in));
+  return found.needs_single ? line + ", or pass --single if this is the only node" : line;
 }
 
 }  // namespace

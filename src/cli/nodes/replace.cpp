@@ -24,16 +24,16 @@ std::string line_of(const ReplaceArguments& arguments, const admin::ReplaceProgr
   if (!progress.missing.empty()) {
     std::string names;
     for (const std::string& name : progress.missing) (names += names.empty() ? "" : ", ") += name;
-    return fmt::format("waits for an answer of {}", names);
+    return fmt::format("waiting for a response from {}", names);
   }
   switch (progress.stage) {
     case Stage::leaving:
-      return fmt::format("{} stops to vote", label_of(arguments.old_node));
+      return fmt::format("removing {} from the voting nodes", label_of(arguments.old_node));
     case Stage::waiting:
-      return fmt::format("{} votes no more; its last locks end within {}", label_of(arguments.old_node),
-                         time_text(progress.left));
+      return fmt::format("{} no longer votes; its remaining locks expire within {}",
+                         label_of(arguments.old_node), time_text(progress.left));
     case Stage::joining:
-      return fmt::format("{} joins the nodes", label_of(arguments.new_node));
+      return fmt::format("adding {} to the voting nodes", label_of(arguments.new_node));
   }
   return {};
 }
@@ -41,10 +41,10 @@ std::string line_of(const ReplaceArguments& arguments, const admin::ReplaceProgr
 std::string text_of(const ReplaceArguments& arguments, const admin::Replaced& replaced) {
   const std::string old_node = label_of(arguments.old_node), new_node = label_of(arguments.new_node);
   if (!replaced.changed)
-    return fmt::format("Nothing to do: {} votes already, and {} does not.\n", new_node, old_node);
+    return fmt::format("Nothing to do: {} already votes, and {} does not.\n", new_node, old_node);
   const bool is_slot = arguments.old_node.find("+cluster://") != std::string::npos;
-  return fmt::format("{} votes instead of {}.\nChange the settings of all hosts, in any order{}.\n", new_node,
-                     old_node, is_slot ? "" : ", and switch " + old_node + " off");
+  return fmt::format("{} has replaced {}.\nUpdate the node list on all hosts, in any order{}.\n", new_node,
+                     old_node, is_slot ? "" : ", and shut " + old_node + " down");
 }
 
 // Returns a URL for tag@host:port, if the nodes have slots with that member. It only serves to show the name.

@@ -89,66 +89,63 @@ bool is_of_databases(const std::vector<NodeUrl>& urls, const std::vector<NodeRep
 std::string_view remedy_without_quorum(const std::vector<NodeUrl>& urls,
                                        const std::vector<NodeReport>& nodes) {
   static constexpr std::pair<Cause, std::string_view> kRemedies[] = {
-      {Cause::loading, "wait: nodes that load their data can be used when that has ended"},
+      {Cause::loading, "wait for the nodes to finish loading their data"},
       {Cause::out_of_memory,
-       "no lock can be given while nodes are out of memory: raise maxmemory there, or delete what else they "
-       "keep"},
+       "nodes that are out of memory cannot grant locks: raise maxmemory, or delete other data"},
       {Cause::max_clients,
-       "end some clients, since these nodes let in nobody now; then raise maxclients, or see who keeps so "
-       "many connections open (CLIENT LIST)"},
-      {Cause::read_only, "replicas have no vote: name their masters, or promote them (REPLICAOF NO ONE)"}};
+       "disconnect some clients, then raise maxclients or look for a connection leak (CLIENT LIST)"},
+      {Cause::read_only, "replicas cannot vote: use their masters, or promote them (REPLICAOF NO ONE)"}};
   static constexpr std::pair<Cause, std::string_view> kForDatabases[] = {
-      {Cause::out_of_memory, "see why the database lacks memory"},
-      {Cause::max_clients,
-       "end some clients, or raise the database's limit of connections (max_connections)"},
-      {Cause::read_only, "name the server that takes writes"}};
+      {Cause::out_of_memory, "check the database's memory usage"},
+      {Cause::max_clients, "disconnect some clients, or raise the database's max_connections"},
+      {Cause::read_only, "use the primary server"}};
   for (const auto& [cause, remedy] : kForDatabases)
     if (lacks_only(nodes, cause) && is_of_databases(urls, nodes, cause)) return remedy;
   for (const auto& [cause, remedy] : kRemedies)
     if (lacks_only(nodes, cause)) return remedy;
-  return "check that these nodes run and are the right ones (--nodes, REDLOCK_NODES, 'redlock config')";
+  return "check that the nodes are running and their addresses are correct (--nodes, REDLOCK_NODES, 'redlock "
+         "config')";
 }
 
 // Returns what to do about an error of the library. Empty if there is nothing to do, or if the error's own
 // text says it.
 std::string_view remedy(const std::vector<NodeUrl>& urls, const Error& error) {
   if (blames_password_command(error))
-    return "run the command yourself to see its messages, which redlock never shows";
+    return "run the command manually to see its output, which redlock never prints";
   const bool foreign = std::any_of(error.nodes.begin(), error.nodes.end(),
                                    [](const NodeReport& node) { return node.cause == Cause::mismatch; });
   switch (error.code) {
     case ErrorCode::invalid:
-      return foreign ? "write the --nodes, --max-ttl and --deployment of the others ('redlock init "
-                       "--reconfigure' changes them for everybody, and ends all locks; 'redlock status' "
-                       "tells if less will do)"
+      return foreign ? "use the same --nodes, --max-ttl and --deployment as the other clients, or see "
+                       "'redlock status' for a fix ('redlock init --reconfigure' changes them for all "
+                       "clients, but revokes all locks)"
                      : "";
     case ErrorCode::cancelled:
     case ErrorCode::closed:
     case ErrorCode::wrong_thread:
       return "";
     case ErrorCode::contended:
-      return error.detail.empty() ? "wait for it (--wait), or see whose it is with 'redlock inspect'" : "";
+      return error.detail.empty() ? "wait for it (--wait), or find the holder with 'redlock inspect'" : "";
     case ErrorCode::settling:
       if (std::any_of(error.nodes.begin(), error.nodes.end(),
                       [](const NodeReport& node) { return node.cause == Cause::own_clock; }))
         return "check the clock source of this machine";
-      return "wait: this ends by itself, and 'redlock status' shows when; new nodes need no wait if "
-             "'redlock init' comes before their first client";
+      return "wait until settling finishes (see 'redlock status'); new nodes skip this if you run 'redlock "
+             "init' before first use";
     case ErrorCode::denied:
       if (is_of_databases(urls, error.nodes, Cause::permission))
-        return "give the user the rights that docs/operate/databases.md lists";
+        return "grant the user the privileges listed by 'redlock init --print-sql'";
       if (is_of_databases(urls, error.nodes, Cause::authentication))
         return "check the user and the password (--password-file, REDLOCK_PASSWORD)";
-      return "check the password (--password-file, REDLOCK_PASSWORD) and the rights of the user (ACL)";
+      return "check the password (--password-file, REDLOCK_PASSWORD) and the user's permissions (ACL)";
     case ErrorCode::too_slow:
-      return "give them time with a longer --ttl or --wait; 'redlock status' shows which nodes are slow or "
-             "silent";
+      return "increase --ttl or --wait; 'redlock status' shows which nodes are slow or unresponsive";
     case ErrorCode::no_quorum:
       return remedy_without_quorum(urls, error.nodes);
     case ErrorCode::lost:
-      return "acquire it anew; others may have had it meanwhile";
+      return "acquire it again; another client may have held it in the meantime";
     case ErrorCode::overloaded:
-      return "allow more open files (ulimit -n)";
+      return "raise the open file limit (ulimit -n)";
   }
   return "";
 }

@@ -22,34 +22,33 @@ Loss explain_loss(const std::optional<Error>& error, const std::vector<LockName>
   const auto lost = [](const std::string& why, const char* remedy) {
     return Loss{"the lease was lost: " + why, remedy};
   };
-  constexpr const char* kStatus = "'redlock status' shows the nodes";
+  constexpr const char* kStatus = "check the nodes with 'redlock status'";
 
   if (count({Cause::mismatch}) > 0)
-    return lost("a node was marked for other settings, by another client or 'redlock init --reconfigure'",
+    return lost("another client or 'redlock init --reconfigure' changed a node's deployment settings",
                 "'redlock status' shows what to do");
   if (decide({Cause::held}))
-    return lost("its keys were taken away, as by 'redlock break'",
-                "'redlock inspect' shows who has the lock now");
+    return lost("its keys were removed, possibly by 'redlock break'",
+                "'redlock inspect' shows the current holder");
   if (count({Cause::own_clock}) > 0)
-    return lost(
-        "the clock of this machine stood still, as in a paused virtual machine, or runs at the wrong rate",
-        "check its clock source, and avoid such pauses");
+    return lost("this machine's clock stopped (as in a paused VM) or runs at the wrong rate",
+                "check its clock source, and avoid such pauses");
   if (count({Cause::settling}) > 0 && decide({Cause::settling, Cause::held}))
-    return lost("most nodes settle, after a restart or 'redlock init --reconfigure'", kStatus);
+    return lost("most nodes are settling after a restart or 'redlock init --reconfigure'", kStatus);
   if (decide({Cause::authentication, Cause::permission}))
-    return lost("the nodes no longer accept this user", "check the password and the rights of the user");
+    return lost("the nodes no longer accept this user", "check the password and the user's permissions");
   if (decide({Cause::timed_out, Cause::connecting, Cause::backlog}))
-    return lost("the nodes did not answer in time", "if they are only slow, a longer --ttl helps");
+    return lost("the nodes did not respond in time", "if they are just slow, increase --ttl");
   const std::size_t fine = count({Cause::none});
   if (!nodes.empty() && fine <= nodes.size() / 2)
-    return lost("too few nodes could be used to extend it", kStatus);
+    return lost("too few nodes were available to extend it", kStatus);
   // With several locks, `detail` may only name the lock that failed, which explains nothing.
   const bool only_names_lock = error && std::ranges::any_of(names, [&](const LockName& name) {
                                  return error->detail == core::detail_for_lock(name.str());
                                });
   if (error && !error->detail.empty() && !only_names_lock) return lost(error->detail, kStatus);
-  return lost("it was not extended in time, since this process was stopped or the nodes were slow",
-              "a longer --ttl allows for longer delays");
+  return lost("it was not extended in time because this process was paused or the nodes were slow",
+              "increase --ttl to tolerate longer delays");
 }
 
 }  // namespace redlock::cli

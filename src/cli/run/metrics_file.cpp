@@ -72,14 +72,14 @@ Descriptor lock_folder(const std::string& path) {
 std::optional<std::string> metrics_file_fault(const std::string& path) {
   const std::string shown = printable(path);
   if (!path.ends_with(".prom"))
-    return fmt::format("--metrics-file: '{}' must end in .prom, since node_exporter reads no other files",
+    return fmt::format("--metrics-file: '{}' must end in .prom, because node_exporter ignores other files",
                        shown);
   std::error_code ignored;
   if (std::filesystem::exists(path, ignored) && !std::filesystem::is_regular_file(path, ignored))
     return fmt::format("--metrics-file: '{}' is not a regular file", shown);
   const std::string probe = temporary_name(path);
   if (const int error = create_file(probe, ""); error != 0)
-    return fmt::format("--metrics-file: no file can be written in '{}': {}", printable(folder_of(path)),
+    return fmt::format("--metrics-file: cannot create a file in '{}': {}", printable(folder_of(path)),
                        std::strerror(error));
   std::remove(probe.c_str());
   return std::nullopt;
@@ -93,8 +93,8 @@ void update_metrics_file(const std::string& path, const std::string& lock, const
   auto metrics = RunMetrics::parse(former);
   if (!metrics)
     output.note(
-        fmt::format("--metrics-file: '{}' was damaged or had other metrics, and is replaced; the counters "
-                    "begin at 0 again",
+        fmt::format("--metrics-file: replacing '{}', which is corrupt or contains other metrics; the "
+                    "counters restart at 0",
                     printable(path)));
   if (!metrics) metrics.emplace();
   metrics->add(lock, run);

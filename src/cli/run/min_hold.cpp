@@ -24,7 +24,7 @@ MinHold keep_for_min_hold(const MultiLease& lease, const std::string& name, mill
     if (signal != 0) return MinHold::interrupted;
     if (lease.lost().stop_requested()) return MinHold::lost;
     if (left <= milliseconds{0}) return MinHold::to_the_end;
-    progress.show(fmt::format("the command has ended; '{}' is kept for another {} (--at-least)", name,
+    progress.show(fmt::format("the command has exited; holding '{}' for another {} (--at-least)", name,
                               time_text(left)));
     pollfd event{signals.descriptor(), POLLIN, 0};
     ::poll(&event, 1, static_cast<int>(std::min(left, milliseconds{1000}).count()));

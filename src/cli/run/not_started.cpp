@@ -59,30 +59,28 @@ std::string first_line(const std::string& path) {
 
 std::string windows_lines(const std::string& path) {
   return fmt::format(
-      "'{}': it has Windows line ends, so its interpreter was not found; convert it: sed -i 's/\\r$//' {}",
+      "'{}': interpreter not found because of Windows line endings; convert them: sed -i 's/\\r$//' {}",
       printable(path), shell_word(path));
 }
 
 std::string why_missing(const std::string& command) {
   const std::string shown = printable(command);
-  if (command.empty()) return "'': the command is empty; check the variable that it comes from";
+  if (command.empty()) return "'': the command is empty; check for an unset variable";
   const std::string path = file_of(command, X_OK);
   if (path.empty() && command.find_first_of(" \t\n|&;<>$`*?") != std::string::npos)
-    return fmt::format("'{}': there is no program of this name; for a line of the shell write: -- sh -c {}",
-                       shown, shell_word(command));
-  if (path.empty() && command.find('/') != std::string::npos)
-    return fmt::format("'{}': there is no such file", shown);
+    return fmt::format("'{}': command not found; to run a shell command, use: -- sh -c {}", shown,
+                       shell_word(command));
+  if (path.empty() && command.find('/') != std::string::npos) return fmt::format("'{}': no such file", shown);
   if (path.empty())
-    return fmt::format("'{}': command not found; write its path, or add its folder to PATH", shown);
+    return fmt::format("'{}': command not found; use its full path, or add its directory to PATH", shown);
   const std::string line = first_line(path);
   const bool script = line.starts_with("#!");
   if (script && line.ends_with('\r')) return windows_lines(path);
   const std::string_view interpreter = script ? trimmed(std::string_view(line).substr(2)) : "";
   if (!interpreter.empty())
-    return fmt::format(
-        "'{}': its first line asks for '{}', which is not there; install it, or correct the line",
-        printable(path), printable(interpreter.substr(0, interpreter.find(' '))));
-  return fmt::format("'{}': it needs a program or library that is not there, perhaps that of another system",
+    return fmt::format("'{}': interpreter '{}' not found; install it, or correct the #! line",
+                       printable(path), printable(interpreter.substr(0, interpreter.find(' '))));
+  return fmt::format("'{}': a required loader or library is missing; it may be built for another system",
                      printable(path));
 }
 
@@ -95,11 +93,11 @@ Failure not_started(const std::string& command, int error) {
   const bool nowhere = command.find('/') == std::string::npos && file_of(command, F_OK).empty();
   if (error == ENOENT || (error == EACCES && nowhere))
     return {kNotFound, "not_found", why_missing(command), {}};
-  std::string line = fmt::format("'{}': cannot be started: {}; is it the right file, and executable?",
-                                 printable(command), std::strerror(error));
+  std::string line = fmt::format("'{}': cannot be started: {}; is it an executable file?", printable(command),
+                                 std::strerror(error));
   const std::string path = file_of(command, F_OK);
   if (error == EACCES && std::filesystem::is_regular_file(path, ignored) && ::access(path.c_str(), X_OK) != 0)
-    line += fmt::format(" To make it so: chmod +x {}", shell_word(path));
+    line += fmt::format(" To make it executable: chmod +x {}", shell_word(path));
   return {number(Exit::not_executable), "not_executable", std::move(line), {}};
 }
 

@@ -49,11 +49,10 @@ Loss why_lost(const RunArguments& arguments, const Supervisor::Outcome& outcome,
   // Find out whether the command was ended because of --max-hold. Then it got SIGTERM `term_at()` before that
   // time was over. The times are not exact, so allow for a difference of 5 %.
   if (max_hold && held + arguments.plan.term_at() + *max_hold / 20 >= *max_hold)
-    return {fmt::format("--max-hold {} is over", format_duration(*max_hold)),
-            "give it more time with --max-hold"};
+    return {fmt::format("the --max-hold limit of {} was reached", format_duration(*max_hold)),
+            "increase --max-hold to allow more time"};
   if (outcome.slept.count() > 0)
-    return {fmt::format("this machine was suspended for {}, and the lock ran out meanwhile",
-                        time_text(outcome.slept)),
+    return {fmt::format("the lock expired while this machine was suspended for {}", time_text(outcome.slept)),
             "to keep the machine awake: systemd-inhibit redlock run ..."};
   const auto extended = lease.extend();
   return explain_loss(extended ? std::nullopt : std::optional(extended.error()), arguments.lock.names);
@@ -61,20 +60,21 @@ Loss why_lost(const RunArguments& arguments, const Supervisor::Outcome& outcome,
 
 Failure lost_while_running(const RunArguments& arguments, const Supervisor::Outcome& outcome,
                            const Loss& loss, milliseconds held) {
-  const char* end = outcome.survived    ? "the command got KILL and is still there"
-                    : outcome.outlasted ? "the command could not be ended, and kept the lock until it did"
-                    : outcome.killed    ? "the command was killed"
-                    : outcome.told      ? "the command was ended"
-                                        : "the command ended too late";
+  const char* end = outcome.survived ? "the command is still running after SIGKILL"
+                    : outcome.outlasted
+                        ? "the command could not be terminated and kept the lock until it exited"
+                    : outcome.killed ? "the command was killed"
+                    : outcome.told   ? "the command was terminated"
+                                     : "the command exited too late";
   return lost(fmt::format("'{}' after {}: {}; {}; {}", arguments.lock.title(), time_text(held), loss.reason,
                           end, loss.remedy));
 }
 
 Failure gone(const std::string& name) {
-  return lost(fmt::format(
-      "'{}' was gone from the nodes when the command ended; another may have worked at the same time; "
-      "see who deletes it",
-      name));
+  return lost(
+      fmt::format("'{}' was missing from the nodes when the command exited, so another holder may have run "
+                  "concurrently; find out what deleted it",
+                  name));
 }
 
 // For --no-release: leaves the lock on the nodes, where it expires one ttl from now. Returns the exit code.
@@ -84,7 +84,7 @@ int leave_locked(const RunArguments& arguments, const Supervisor::Outcome& outco
   output.leave_stdout();
   if (!longer && longer.error().code == ErrorCode::lost) return output.fail(gone(arguments.lock.title()));
   if (!longer)
-    output.note(fmt::format("'{}' may be free in less than {}: {}", arguments.lock.title(),
+    output.note(fmt::format("'{}' may expire in less than {}: {}", arguments.lock.title(),
                             format_duration(arguments.lock.options.ttl), longer.error().message()));
   if (lease.detach().front().validity == milliseconds{0}) return output.fail(gone(arguments.lock.title()));
   return outcome.change.exit_code;
@@ -103,13 +103,13 @@ int finish_after_stay(const ClientOptions& client, const RunArguments& arguments
                              ? MinHold::interrupted
                              : keep_for_min_hold(lease, name, arguments.stay - held, signals, signal, output);
   if (stayed == MinHold::lost)
-    output.note(fmt::format("'{}' was lost after the command had ended, sooner than --at-least {}", name,
+    output.note(fmt::format("'{}' was lost after the command exited, before --at-least {} had elapsed", name,
                             format_duration(arguments.stay)));
   if (stayed != MinHold::interrupted) {
     give_back(client, lease, arguments.lock.options, arguments.stay);
     return outcome.change.exit_code;
   }
-  output.note(fmt::format("interrupted: '{}' will be free in {}, sooner than --at-least {}", name,
+  output.note(fmt::format("interrupted: '{}' will expire in {}, before --at-least {} has elapsed", name,
                           format_duration(arguments.lock.options.ttl), format_duration(arguments.stay)));
   const int code = leave_locked(arguments, outcome, lease, output);
   // After ^C, return 128 + the number of the signal. For this code, main.cpp ends the program by the signal
@@ -150,11 +150,11 @@ void warn_of_background(const Child& child, const std::string& name, bool lost, 
   }
   if (lost)
     return output.note(
-        fmt::format("'{}': processes have left the command's group, and go on without the lock", name));
-  output.note(fmt::format(
-      "'{}': the command left processes in the background, which go on without the lock; --background "
-      "keeps it until they have ended",
-      name));
+        fmt::format("'{}': some processes left the command's process group and run without the lock", name));
+  output.note(
+      fmt::format("'{}': the command left background processes running without the lock; use --background to "
+                  "hold it until they exit",
+                  name));
 }
 
 // Returns the names as the metrics show them.
@@ -200,19 +200,18 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
     lease.release_now();
     if (signal) return output.fail(interrupted(*signal, name));
     return output.fail(lost(fmt::format(
-        "'{}': the lease was nearly over when it came; nothing was started; write a longer --ttl", name)));
+        "'{}': the lease had almost expired when granted, so the command was not run; increase --ttl",
+        name)));
   }
   Terminal terminal;
   const auto keeps_lock = [&](Supervisor::Obstacle obstacle) {
     output.note(
         obstacle == Supervisor::Obstacle::stuck
-            ? fmt::format(
-                  "'{}': the command got KILL and is still there, so it keeps the lock until it is gone",
-                  name)
-            : fmt::format(
-                  "'{}': the command runs as another user and can't be ended from here, so it keeps the lock "
-                  "until it ends by itself; to prevent that, start it by: sudo redlock run ...",
-                  name));
+            ? fmt::format("'{}': the command is still running after SIGKILL; holding the lock until it exits",
+                          name)
+            : fmt::format("'{}': cannot terminate the command because it runs as another user; holding the "
+                          "lock until it exits; to avoid this, use: sudo redlock run ...",
+                          name));
   };
   Supervisor supervisor(lease, {arguments.plan, arguments.max_hold, arguments.background}, *child, signals,
                         terminal, keeps_lock);

@@ -27,14 +27,14 @@ void RunHealth::enter(Stage stage, const MultiLease* lease) {
 // this process, and does not depend on single nodes.
 Health RunHealth::check(bool standby_is_good) const {
   const std::lock_guard lock(mutex_);
-  if (stage_ == Stage::starting) return {false, fmt::format("asks for '{}'", title_)};
-  if (stage_ == Stage::ended) return {false, "the command has ended"};
+  if (stage_ == Stage::starting) return {false, fmt::format("acquiring '{}'", title_)};
+  if (stage_ == Stage::ended) return {false, "the command has exited"};
   if (stage_ == Stage::leading) {
     const bool valid = lease_->valid_for().count() > 0;
     return {valid, fmt::format("{} '{}'", valid ? "holds" : "has lost", title_)};
   }
   const Health nodes = majority_->health();
-  return {nodes.good && standby_is_good, fmt::format("waits for '{}'; {}", title_, nodes.line)};
+  return {nodes.good && standby_is_good, fmt::format("waiting for '{}'; {}", title_, nodes.line)};
 }
 
 }  // namespace redlock::cli

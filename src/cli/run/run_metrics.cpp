@@ -20,12 +20,12 @@ struct RunMetrics::Description {
 
 // In the order of RunMetrics::Metric.
 const std::array<RunMetrics::Description, RunMetrics::count> RunMetrics::kDescriptions{{
-    {"redlock_run_duration_seconds", "gauge", "How long the command ran the last time."},
+    {"redlock_run_duration_seconds", "gauge", "Duration of the command's latest run."},
     {"redlock_run_exit_code", "gauge", "Exit code of the latest run."},
     {"redlock_run_wait_seconds", "gauge", "How long the latest run waited for the lock."},
     {"redlock_run_last_start_timestamp_seconds", "gauge", "When the latest run started."},
-    {"redlock_run_last_success_timestamp_seconds", "gauge", "When the command last ended with exit code 0."},
-    {"redlock_run_refused_total", "counter", "Runs that did not get the lock."},
+    {"redlock_run_last_success_timestamp_seconds", "gauge", "When the command last exited with code 0."},
+    {"redlock_run_refused_total", "counter", "Runs that failed to acquire the lock."},
     {"redlock_run_lost_total", "counter", "Runs that lost the lock while the command ran."},
 }};
 

@@ -31,7 +31,7 @@ std::optional<Failure> foreign_key(const ClientOptions& client, const admin::Ins
     found += fmt::format("{}{} on {}", found.empty() ? "" : ", ", what, where);
   return Failure{number(Exit::fault),
                  std::string(to_string(ErrorCode::invalid)),
-                 fmt::format("'{}': the key '{}' is no lock but the data of another program: {}; {}",
+                 fmt::format("'{}': the key '{}' holds another application's data, not a lock: {}; {}",
                              seen.name, printable(client.prefix + seen.name), found, remedy),
                  {}};
 }
@@ -40,7 +40,7 @@ std::optional<Failure> blocked_by_foreign_key(const ClientOptions& client, const
   const auto foreign = std::count_if(seen.nodes.begin(), seen.nodes.end(), is_no_lock);
   const auto size = static_cast<std::ptrdiff_t>(seen.nodes.size());
   if (size - foreign > size / 2) return std::nullopt;
-  return foreign_key(client, seen, "use another name, or another --prefix");
+  return foreign_key(client, seen, "use a different name or --prefix");
 }
 
 }  // namespace redlock::cli

@@ -94,10 +94,10 @@ std::optional<Failure> refuse_outer(const ClientOptions& client, const LockName&
                                   [&](const admin::Holder& holder) { return is_ours(holder.token); });
   const bool ours = shares || is_ours(lock.owner);
   if (lock.verdict != admin::Verdict::held || !ours) return std::nullopt;
-  return usage(fmt::format(
-      "'{}' is held by the 'redlock run' that this command runs under, and may never be free for it; "
-      "leave out the inner 'redlock', or use another name",
-      name.str()));
+  return usage(
+      fmt::format("'{}' is held by the enclosing 'redlock run', so waiting for it could deadlock; remove the "
+                  "inner 'redlock', or use a different name",
+                  name.str()));
 }
 
 }  // namespace redlock::cli

@@ -64,11 +64,11 @@ Failure with_other_settings(const ClientOptions& client, const std::string& titl
   const auto status = admin::status(client, {.count_locks = false});
   const auto command = status ? command_to_heal(*status) : std::nullopt;
   if (!command) return failed;
-  failed.message = fmt::format("'{}': no lock is given while nodes have different settings", title);
+  failed.message = fmt::format("'{}': no locks are granted while nodes have different settings", title);
   for (const admin::NodeStatus& node : status->nodes)
     if (node.state == admin::GuardState::mismatched)
       failed.message += fmt::format("; {}: {}", node.node, node.text);
-  failed.message += "; most nodes have our settings, so run: " + *command;
+  failed.message += "; most nodes match this client, so run: " + *command;
   return failed;
 }
 

@@ -43,7 +43,7 @@ int acquire(const ClientOptions& client, const AcquireArguments& arguments, Sign
   output.leave_stdout();
   return output.fail({number(Exit::lost),
                       std::string(to_string(ErrorCode::lost)),
-                      fmt::format("'{}' was lost while its token was printed; acquire it again", name),
+                      fmt::format("'{}' was lost while its token was being printed; acquire it again", name),
                       {}});
 }
 
@@ -63,13 +63,13 @@ int release(const ClientOptions& client, const ReleaseArguments& arguments, Outp
   if (release->result == Released::unknown)
     return output.fail(
         {number(Exit::no_quorum), std::string(to_string(ErrorCode::no_quorum)),
-         fmt::format("'{}' could not be released on a majority of the nodes; it expires by itself", name),
+         fmt::format("'{}' could not be released on a majority of the nodes; it is left to expire", name),
          release->nodes});
   if (output.json &&
       !output.print(release_json(name, arguments.token.to_string(), release->result, release->nodes)))
     return number(Exit::internal);
   if (release->result == Released::released) return number(Exit::ok);
-  output.note(fmt::format("'{}' was not held by this token any more", name));
+  output.note(fmt::format("'{}' was no longer held by this token", name));
   return number(Exit::already_gone);
 }
 

@@ -60,17 +60,17 @@ std::string reason_to_wait(ClientOptions client, const std::vector<LockName>& lo
   client.log = nullptr;  // the manager already logs the errors of these nodes
   const auto status = admin::status(client, {.count_locks = false});
   if (status && !status->ready && status->ready_in)
-    return fmt::format("the nodes vote in {}",
+    return fmt::format("the nodes will be ready in {}",
                        format_duration(std::chrono::ceil<std::chrono::seconds>(*status->ready_in)));
-  if (status && !status->ready) return "'redlock status' shows why the nodes give no lock";
+  if (status && !status->ready) return "the nodes are not ready; see 'redlock status'";
   std::string names;
   for (const LockName& lock : locks) names += " " + lock.str();
   const std::string who = fmt::format("'redlock inspect{}' shows who", names);
   const auto seen = admin::inspect(client, locks);
-  if (!seen) return who + " has it, and for how long";
+  if (!seen) return who + " holds it, and for how long";
   const auto held =
       std::find_if(seen->begin(), seen->end(), [](const admin::Inspection& lock) { return lock.time_left; });
-  if (held == seen->end()) return who + " has it, and for how long";
+  if (held == seen->end()) return who + " holds it, and for how long";
   const std::string reason = holder_of(*held, locks.size() == 1);
   return advice && !held->info ? reason + "; " + who : reason;
 }
@@ -150,7 +150,7 @@ Waited wait_for_lock(const ClientOptions& client, LockManager& manager, const Ac
       if ((events[0].revents & POLLIN) != 0) break;
       const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(Clock::now() - start).count();
       if (seconds >= 1)
-        progress.show(fmt::format("waiting for '{}' ({} s; ^C gives up){}", title, seconds, reason->get()));
+        progress.show(fmt::format("waiting for '{}' ({} s; ^C to cancel){}", title, seconds, reason->get()));
       if (output.json || seconds < next_look) continue;
       next_look = seconds + (progress.seen() ? 15 : 60);
       // The thread may outlive this call, so it gets copies of the arguments.
@@ -159,7 +159,7 @@ Waited wait_for_lock(const ClientOptions& client, LockManager& manager, const Ac
         const std::string why = reason_to_wait(client, locks, !shown);
         if (shown) return reason->set("; " + why);
         if (over.stop_requested()) return;
-        output.note(fmt::format("waiting for '{}' for {} s; {}", title, seconds, why));
+        output.note(fmt::format("waiting for '{}' ({} s so far); {}", title, seconds, why));
       };
       try {
         waited.asks = std::jthread(ask);
@@ -174,10 +174,11 @@ Waited wait_for_lock(const ClientOptions& client, LockManager& manager, const Ac
 }
 
 Failure interrupted(int signal, std::string_view name) {
-  return {kSignalBase + signal,
-          std::string(to_string(ErrorCode::cancelled)),
-          fmt::format("interrupted by {} while waiting for '{}'; nothing is held", signal_name(signal), name),
-          {}};
+  return {
+      kSignalBase + signal,
+      std::string(to_string(ErrorCode::cancelled)),
+      fmt::format("interrupted by {} while waiting for '{}'; no locks are held", signal_name(signal), name),
+      {}};
 }
 
 }  // namespace redlock::cli

@@ -33,9 +33,8 @@ using Clock = std::chrono::steady_clock;
 constexpr int kMostTries = 100;
 
 constexpr const char* kNoTables =
-    "there are no tables of redlock; check the URL, or make them with 'redlock init' or the statements of "
-    "'redlock init "
-    "--print-sql'";
+    "the redlock tables do not exist; check the URL, or create them with 'redlock init' or the SQL from "
+    "'redlock init --print-sql'";
 
 Micros since(Clock::time_point begin) {
   return std::chrono::duration_cast<Micros>(Clock::now() - begin);
@@ -63,7 +62,7 @@ class Queries final : public sql::Connection {
     const bool any_kind = &statement == &node_.facts() || &statement == &node_.dialect().about;
     if (!node_.has_tables() && !any_kind)
       return done({Outcome::End::refused, Cause::other,
-                   "its locks belong to connections (lock=session); only the server can tell who has them"});
+                   "it uses session locks (lock=session), whose holders are known only to the server"});
     attempt(statement, std::move(parameters), std::move(done), kMostTries);
   }
   bool listen(std::string_view /*channel*/, Done /*done*/) override { return false; }
@@ -100,7 +99,7 @@ Found read(const Outcome& outcome) {
   const auto facts =
       outcome.rows.empty() ? std::nullopt : sql::read_facts(outcome.rows.front(), core::Instant{}, {});
   if (!facts) {
-    found.refusal = {Cause::protocol, "it returned no facts about itself"};
+    found.refusal = {Cause::protocol, "it returned no server information"};
     return found;
   }
   found.now = std::chrono::floor<Millis>(facts->reading.node_time);
@@ -302,7 +301,7 @@ void DatabaseAdmin::take_over(const std::string& key, const TakeOver& request, D
                        Found end;
                        end.refusal = refusal_of(written);
                        if (end.refusal.cause == Cause::none && written.changed == 0)
-                         end.refusal = {Cause::other, "too many clients change this lock at the same time"};
+                         end.refusal = {Cause::other, "too many concurrent updates to this lock"};
                        const bool failed = end.refusal.cause != Cause::none;
                        TakenOver result{!failed, failed ? key_of(end) : taken.before, of_agent};
                        result.before.elapsed = since(begin);

@@ -48,10 +48,10 @@ void find_unlisted(std::vector<NodeProbe>& probes, const core::Voters& voters, c
     if (!gone && !(fit && voters.unlisted().has(core::node_at(static_cast<int>(i))))) continue;
     ++unlisted;
     probe.unlisted = true;
-    probe.list_text =
-        leaves        ? "it is being replaced by " + joining
-        : probe.joins ? "it takes the place of " + leaving + ", and votes when 'redlock replace' has ended"
-                      : "the nodes that vote are " + shown(core::names_of(list));
+    probe.list_text = leaves ? "it is being replaced by " + joining
+                      : probe.joins
+                          ? "it is replacing " + leaving + " and will vote when 'redlock replace' finishes"
+                          : "the voting nodes are " + shown(core::names_of(list));
     if (gone) continue;
     probe.state = GuardState::not_listed;
     probe.text = probe.list_text;
@@ -117,7 +117,7 @@ expected<std::size_t, Error> find_node(const std::string& name, const std::vecto
   std::string all;
   for (const auto& each : labels) (all += all.empty() ? "" : ", ") += each;
   const bool bare = name.find("://") == std::string::npos;
-  return invalid("'" + printable(bare ? name : label) + "' is none of the nodes; they are " + all);
+  return invalid("'" + printable(bare ? name : label) + "' is not a configured node; the nodes are " + all);
 }
 
 expected<std::vector<bool>, Error> find_nodes(const std::vector<std::string>& names,
@@ -155,10 +155,10 @@ bool is_healable(const NodeProbe& probe, const std::vector<NodeProbe>& all) {
 std::string mismatch_text(const NodeProbe& probe, const core::DeploymentSettings& ours) {
   const core::Reading& reading = probe.found.reading;
   if (reading.mark_state == core::MarkState::garbled)
-    return "its mark is corrupt: the " + probe.mark_name + " holds what no guard wrote";
-  return "it is marked for " + text_of(reading.mark.settings) + "; we are " + text_of(ours) +
-         (probe.repairable ? "; the next client repairs that while the node settles" : "") +
-         (probe.stranger ? "; it is not on the list of the nodes that vote" : "");
+    return "its mark is corrupt: the " + probe.mark_name + " contains an invalid value";
+  return "it is marked for " + text_of(reading.mark.settings) + "; this client uses " + text_of(ours) +
+         (probe.repairable ? "; the next client will repair this while the node settles" : "") +
+         (probe.stranger ? "; it is not one of the voting nodes" : "");
 }
 
 core::Millis settling_of(const NodeProbe& probe, const ClientOptions& options) {
@@ -184,7 +184,7 @@ MarkOrder mark_order(const NodeProbe& probe, const ClientOptions& options) {
 
 std::string message_of(Cause cause, std::string_view text) {
   // Do not add the server's own message: it says the same.
-  if (cause == Cause::loading) return "it still loads its data";
+  if (cause == Cause::loading) return "it is still loading its data";
   std::string words(to_string(cause));
   std::replace(words.begin(), words.end(), '_', ' ');
   return text.empty() ? words : words.append(": ").append(text);

@@ -125,15 +125,15 @@ void add_slot_facts(uv::Slot& slot, NodeProbe& probe) {
   const auto is_recent = [](const std::optional<core::Instant>& named) {
     return named && core::elapsed(*named, uv::read_clocks()) <= core::kNamedFor;
   };
-  if (reading.failed != Cause::none) return probe.fail(reading.failed, "its INFO has no commandstats");
+  if (reading.failed != Cause::none)
+    return probe.fail(reading.failed, "its INFO output has no commandstats section");
   if (!is_recent(reading.ownership->majority))
     return probe.fail(Cause::no_owner, slot.survey.failure(slot.number).text);
   const bool is_marked = reading.mark.server == probe.found.server && reading.lost == reading.mark.lost &&
                          reading.mark.history == reading.history;
   if (const auto silent = slot.survey.failed_witnesses();
       !is_marked && !is_recent(reading.ownership->sole) && !silent.empty())
-    probe.fail(Cause::no_owner,
-               "it must settle, and cannot begin until more masters answer (" + silent + ")");
+    probe.fail(Cause::no_owner, "it cannot start settling until more masters respond (" + silent + ")");
 }
 
 class RedisAdmin final : public NodeAdmin {

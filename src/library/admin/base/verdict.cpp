@@ -64,13 +64,12 @@ Votes count(const std::vector<NodeKey>& nodes) {
 void name_faults_of_nodes(Inspection& inspection) {
   for (const auto& key : inspection.nodes) {
     if (key.state == KeyState::no_expiry)
-      inspection.faults.push_back(
-          key.node +
-          ": the key never expires (PTTL -1); no client of a lock sets such a key, and "
-          "nobody gets this node's vote until it is deleted");
+      inspection.faults.push_back(key.node +
+                                  ": the key never expires (PTTL -1), so it was not set by a lock client; "
+                                  "this node cannot grant the lock until the key is deleted");
     if (key.state == KeyState::wrong_type)
       inspection.faults.push_back(key.node + ": the key is of type " + key.type +
-                                  ", not a lock; nobody gets this node's vote until it is deleted");
+                                  ", not a lock; it blocks this node's vote until it is deleted");
   }
 }
 
@@ -124,8 +123,7 @@ void read_holders(NodeKey& key, std::int64_t life) {
 
 void read_key(const std::vector<redis::Value>& values, NodeKey& key) {
   using Type = redis::Value::Type;
-  if (values.size() != kInspectReplies)
-    return refuse(key, Cause::protocol, "not the answers that were asked for");
+  if (values.size() != kInspectReplies) return refuse(key, Cause::protocol, "unexpected reply");
   const redis::Value& type = values[0];
   const redis::Value& owner = values[1];
   const redis::Value& life = values[2];
@@ -134,7 +132,7 @@ void read_key(const std::vector<redis::Value>& values, NodeKey& key) {
       return refuse(key, redis::cause_of_error(value->text), redis::clean_text(value->text));
   }
   if (type.type != Type::status || life.type != Type::integer)
-    return refuse(key, Cause::protocol, "not the answers that were asked for");
+    return refuse(key, Cause::protocol, "unexpected reply");
   // The node ran PTTL after TYPE and GET. If PTTL found no key, the lock is free now, whatever the other two
   // returned.
   if (life.integer == -2) {

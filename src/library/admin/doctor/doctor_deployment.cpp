@@ -36,10 +36,10 @@ void check_faults(const NodeFacts& node, Way way, const std::string& what, Findi
   const std::string text = product.label() + ": " + what + " (" + list(faults) + ")";
   if (!is_shipped_by_distributions(product))
     return out.add(Severity::warning, "version-faulty", node, text,
-                   "take the last patch of a line that is still maintained");
+                   "upgrade to the latest patch release of a maintained version");
   out.add(Severity::note, "version-faulty", node,
-          text + ", unless its package has mended that: Debian and Ubuntu do so under the same number",
-          "see on its machine whether it has: cd /usr/share/doc/" + product.name + "-server && zgrep " +
+          text + ", unless the fix was backported, as Debian and Ubuntu do without changing the version",
+          "check for the fix on that host: cd /usr/share/doc/" + product.name + "-server && zgrep " +
               std::string(faults.back()) + " changelog.Debian.gz");
 }
 
@@ -49,24 +49,24 @@ void check_options(Findings& out) {
   const auto n = out.options.nodes.size();
   if (!out.options.guard.enabled)
     out.add(Severity::warning, "guard-off",
-            "the guard is switched off: nodes vote that may have forgotten a lock, and two can hold it then",
-            "leave --no-guard out");
+            "the guard is disabled: if a node loses data, two clients can hold the same lock",
+            "remove --no-guard");
   // A single database needs no warning: it is a common setup, and it stores commits durably.
   const bool is_one_database = n == 1 && out.urls[0].is_database();
   if (n < 3 && !is_one_database)
     out.add(Severity::warning, "few-nodes",
-            n == 1 ? "there is a single node: while it is down no lock can be had"
-                   : "there are two nodes: while either is down no lock can be had",
-            "take three, or five");
+            n == 1 ? "there is only one node: no locks can be acquired while it is down"
+                   : "there are only two nodes: no locks can be acquired while either is down",
+            "use three or five nodes");
   else if (n > 2 && n % 2 == 0)
     out.add(Severity::warning, "even-number",
-            std::to_string(n) + " nodes bear the loss of " + std::to_string((n - 1) / 2) + ", as " +
-                std::to_string(n - 1) + " do",
-            "take an odd number");
+            std::to_string(n) + " nodes tolerate the loss of " + std::to_string((n - 1) / 2) +
+                ", the same as " + std::to_string(n - 1) + " nodes",
+            "use an odd number of nodes");
   if (!out.options.tls.verify)
     out.add(Severity::warning, "tls-unverified",
-            "certificates are not verified: anybody on the way can pass for a node and read the password",
-            "name the authority (--tls-ca) and leave --tls-no-verify out");
+            "certificates are not verified: an attacker can impersonate a node and read the password",
+            "specify the CA with --tls-ca and remove --tls-no-verify");
 }
 
 void check_hosts(const std::vector<NodeFacts>& nodes, Findings& out) {
@@ -84,8 +84,8 @@ void check_hosts(const std::vector<NodeFacts>& nodes, Findings& out) {
     for (std::size_t j = 0; j < nodes.size(); ++j) shared = shared || (i != j && host(i) == host(j));
     if (shared)
       out.add(Severity::warning, "same-host", nodes[i],
-              "several nodes are on " + printable(host(i)) + ": they fail together",
-              "give each node a machine of its own");
+              "several nodes are on " + printable(host(i)) + " and would fail together",
+              "run each node on a separate machine");
   }
 }
 
@@ -96,11 +96,11 @@ void check_slots(const std::vector<NodeFacts>& nodes, Findings& out) {
       return &other != &node && other.probe.run_id == node.probe.run_id;
     };
     if (std::any_of(nodes.begin(), nodes.end(), is_beside))
-      out.add(Severity::warning, "same-master", node, "several slots are on one master: they fail together",
-              "move a slot to another master; 'redlock slots' proposes a list for a new deployment");
+      out.add(Severity::warning, "same-master", node, "several slots share a master and would fail together",
+              "move a slot to another master; 'redlock slots' suggests a list for a new deployment");
     if (nodes.size() > 1 && node.setting("cluster-require-full-coverage") == "yes")
       out.add(Severity::warning, "full-coverage", node,
-              "while one master of the cluster has failed, none serves",
+              "the whole cluster becomes unavailable when one master fails",
               "set cluster-require-full-coverage no on every member");
   }
 }
@@ -112,24 +112,23 @@ void check_version(const NodeFacts& node, Findings& out) {
   const bool is_redis = product.name == "redis";
   if (is_redis && version < Version{{6, 2, 0}})
     out.add(Severity::warning, "version-old", node,
-            "version " + product.version + " is older than 6.2, and gets no corrections any more",
-            "take a newer one");
+            "version " + product.version + " is older than 6.2 and no longer receives fixes",
+            "upgrade to a maintained version");
   if (product.preview)
     out.add(Severity::warning, "version-faulty", node,
-            product.label() + " is a release candidate or a development build", "take a release");
-  check_faults(node, Way::script, "a script can take over the server, and whoever may lock may run scripts",
+            product.label() + " is a release candidate or a development build", "use a stable release");
+  check_faults(node, Way::script, "any user with lock permissions can take over the server with a script",
                out);
   if (speaks_tls(out, node))
-    check_faults(node, Way::tls, "a client can take over the server by its TLS port", out);
+    check_faults(node, Way::tls, "a client can take over the server through its TLS port", out);
   // Before Redis 7.0, a server with I/O threads could grant a lock before storing it on disk. This happened
   // even with `appendfsync always`. After a crash, the server had forgotten the lock.
   const bool threaded = parse_number<int>(node.setting("io-threads")).value_or(1) > 1;
   if (is_redis && threaded && version < Version{{7, 0, 0}} && node.setting("appendfsync") == "always")
-    out.add(
-        Severity::warning, "version-faulty", node,
-        "version " + product.version +
-            ": with io-threads a grant may be answered before it is on disk, in spite of appendfsync always",
-        "set io-threads 1, or take 7.0 or newer");
+    out.add(Severity::warning, "version-faulty", node,
+            "version " + product.version +
+                ": with io-threads, a lock may be granted before it is on disk, despite appendfsync always",
+            "set io-threads 1, or upgrade to 7.0 or later");
 }
 
 void check_versions(const std::vector<NodeFacts>& nodes, Findings& out) {
@@ -139,8 +138,9 @@ void check_versions(const std::vector<NodeFacts>& nodes, Findings& out) {
     const std::string version = node.probe.product.label();
     if (first.empty()) first = version;
     if (version == first) continue;
-    return out.add(Severity::warning, "versions-differ", node, "it runs " + version + ", others " + first,
-                   "run the same on all nodes once an upgrade is done");
+    return out.add(Severity::warning, "versions-differ", node,
+                   "it runs " + version + ", but others run " + first,
+                   "run the same version on all nodes, except during an upgrade");
   }
 }
 

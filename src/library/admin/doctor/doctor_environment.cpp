@@ -37,13 +37,12 @@ void check_clocks(const std::vector<NodeFacts>& nodes, Findings& out) {
                              core::duration_text(std::chrono::duration_cast<Millis>(apart)) + " " +
                              (node.clock->offset < *middle ? "behind" : "ahead of") + " the others";
     if (apart > limit)
-      out.add(
-          Severity::error, "clocks-apart", node,
-          what + ", more than a quarter of max_ttl: fencing tokens may run backwards after a loss of memory",
-          "run NTP (chrony) there; let it slew with maxslewrate 400, since a step makes the node settle");
+      out.add(Severity::error, "clocks-apart", node,
+              what + ", more than a quarter of max_ttl: fencing tokens may decrease after data loss",
+              "run NTP (chrony) on that host with maxslewrate 400; a clock step makes the node settle");
     else
       out.add(Severity::warning, "clocks-apart", node, what,
-              "run NTP (chrony) there, and let it slew with maxslewrate 400");
+              "run NTP (chrony) on that host with maxslewrate 400");
   }
 }
 
@@ -54,26 +53,23 @@ void check_distance(const NodeFacts& node, Findings& out) {
   if (4 * trip > Micros{out.options.max_ttl} / 4)
     out.add(Severity::error, "slow", node,
             "a round trip takes " + text +
-                "; a vote may take a quarter of the ttl at most, and needs up to four "
-                "round trips",
-            "use a longer ttl and max_ttl, or a nearer node");
+                "; a vote needs up to four round trips and must finish within a quarter of the TTL",
+            "increase ttl and max_ttl, or use a node with lower latency");
   else if (trip > Micros{out.options.min_node_timeout} && !node.probe.database)  // a database gets more time
     out.add(Severity::warning, "slow", node,
             "a round trip takes " + text + ", longer than the node timeout of " +
-                format_duration(out.options.min_node_timeout) + ": every lock that needs it waits so long",
-            "see what slows it down (SLOWLOG, LATENCY), or raise the node timeout if it is just far away");
+                format_duration(out.options.min_node_timeout) + ", which delays locks that need its vote",
+            "find the cause (SLOWLOG, LATENCY), or raise the node timeout if the node is far away");
 }
 
 // Warns at 80 % of maxclients. A client that the node turns away gets no vote from it. After a network failure, many
 // clients reconnect at once, so the limit needs headroom.
 void check_connections(const NodeFacts& node, Findings& out) {
   if (node.most_connections == 0 || node.connections < node.most_connections * 8LL / 10) return;
-  out.add(
-      Severity::warning, "connections", node,
-      "it has " + std::to_string(node.connections) + " connections, and maxclients is " +
-          std::to_string(node.most_connections) + "; at that number it turns further clients away",
-      "raise maxclients and the server's limit of open files, or let the programs of a host share a client "
-      "(redlock agent)");
+  out.add(Severity::warning, "connections", node,
+          "it has " + std::to_string(node.connections) + " connections, and maxclients is " +
+              std::to_string(node.most_connections) + "; new clients are rejected at that limit",
+          "raise maxclients and the server's open file limit, or share connections through redlock agent");
 }
 
 // ---- access rights ---------------------------------------------------------------------------------------
@@ -81,15 +77,14 @@ void check_connections(const NodeFacts& node, Findings& out) {
 void check_access(const NodeFacts& node, Findings& out) {
   if (node.open)
     out.add(Severity::warning, "open", node,
-            "it serves whoever can reach it, without a password: anybody can take, break and delete locks",
-            "give the default user a password (requirepass) or switch it off (user default off)");
+            "it requires no password: anyone who can reach it can acquire, break and delete locks",
+            "set a password for the default user (requirepass) or disable it (user default off)");
   if (node.dangerous && !node.dangerous->empty()) {
     std::string commands;
     for (const auto& command : *node.dangerous) (commands += commands.empty() ? "" : ", ") += command;
     out.add(Severity::warning, "rights", node,
-            "the user " + printable(node.user) + " may do more than locks need: " + commands,
-            "give the clients a user with the rights of docs/operate/acl.md "
-            "(doctor --lock-user NAME looks at another user's)");
+            "the user " + printable(node.user) + " has unnecessary permissions: " + commands,
+            "remove them from the ACL of the clients' user (to check another user: doctor --lock-user NAME)");
   }
 }
 
@@ -97,17 +92,16 @@ void check_unknown(const NodeFacts& node, Findings& out) {
   if (!node.probe.known() || node.probe.database) return;
   if (!node.dangerous)
     out.add(Severity::note, "rights-unknown", node,
-            "what the lock user may do could not be looked at (" + node.rights_refusal + ")",
-            "allow +acl|whoami and +acl|dryrun (Redis 6: +acl|getuser), or ask as another user with "
+            "could not read the lock user's ACL (" + node.rights_refusal + ")",
+            "grant +acl|whoami and +acl|dryrun (Redis 6: +acl|getuser), or connect as another user and pass "
             "--lock-user NAME");
   if (!node.config_refusal.empty())
     out.add(Severity::note, "config-unknown", node,
-            "settings could not be looked at: those for replicas, persistence and the backlog (" +
-                node.config_refusal + ")",
-            "allow +config|get to the user that doctor asks as");
+            "could not read the replication, persistence and backlog settings (" + node.config_refusal + ")",
+            "grant +config|get to the user that doctor connects as");
   if (!node.scan.permitted)
-    out.add(Severity::note, "keys-unknown", node, "the keys under the prefix could not be looked at",
-            "allow +scan to the user that doctor asks as");
+    out.add(Severity::note, "keys-unknown", node, "could not scan the keys under the prefix",
+            "grant +scan to the user that doctor connects as");
 }
 
 // ---- keys ------------------------------------------------------------------------------------------------
@@ -123,19 +117,18 @@ void check_keys(const NodeFacts& node, Findings& out) {
       lasting.push_back(key);
   }
   if (!endless.empty())
-    out.add(
-        Severity::error, "endless-keys", node,
-        "keys under the prefix never expire, and nobody gets this node's vote for them: " + some(endless),
-        "redlock inspect NAME shows such a key; delete it if it is not in use, or take a prefix of your own");
+    out.add(Severity::error, "endless-keys", node,
+            "keys under the prefix never expire, which blocks those locks on this node: " + some(endless),
+            "check each key with redlock inspect NAME; delete it if unused, or use a dedicated prefix");
   if (!forgotten.empty())
     out.add(Severity::warning, "old-locks", node,
-            "locks without an end have been held for more than an hour: " + some(forgotten),
-            "if the holder has died, end the lock with redlock break NAME");
+            "locks without expiry have been held for more than an hour: " + some(forgotten),
+            "if the holder has died, free the lock with redlock break NAME");
   if (!lasting.empty())
     out.add(Severity::warning, "lasting-keys", node,
-            "keys under the prefix live longer than max_ttl allows (" + core::duration_text(longest) +
+            "keys under the prefix have a longer TTL than max_ttl allows (" + core::duration_text(longest) +
                 "): " + some(lasting),
-            "find the client with another max_ttl; or its clock was stepped back");
+            "look for a client with a different max_ttl, or a backward clock step on the node");
 }
 
 }  // namespace redlock::admin

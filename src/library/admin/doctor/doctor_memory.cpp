@@ -13,25 +13,22 @@ using redis::parse_number;
 
 // Suggests a remedy for a node that answered with an error, or with incomplete information.
 std::string remedy_of_refusal(const NodeProbe& probe, bool guarded) {
-  if (probe.database) return "see whether the URL names an existing database, whose tables the user may use";
+  if (probe.database) return "check that the database exists and that the user can access its tables";
   switch (probe.cause) {
     case Cause::max_clients:
-      return "end some clients, since it lets in nobody now; then raise maxclients, or see who keeps so many "
-             "connections open (CLIENT LIST)";
+      return "disconnect some clients, then raise maxclients or look for a connection leak (CLIENT LIST)";
     case Cause::loading:
-      return guarded ? "nothing; it can be used when that has ended and it has settled"
-                     : "nothing; it can be used when that has ended";
+      return guarded ? "wait for it to finish loading and settling" : "wait for it to finish loading";
     case Cause::authentication:
     case Cause::permission:
-      return "check the password and the rights of the user (docs/operate/acl.md)";
+      return "check the password and the user's permissions (ACL)";
     default:
-      return "see whether it is a Redis or Valkey master of its own, in no cluster "
-             "(docs/reference/compatibility.md)";
+      return "check that it is a standalone Redis or Valkey master, not a cluster member";
   }
 }
 
 const char* consequence(const NodeProbe& probe) {
-  return probe.stops_clients ? "; no client gets a lock" : "; this costs one vote";
+  return probe.stops_clients ? "; no client can acquire locks" : "; its vote does not count";
 }
 
 }  // namespace
@@ -43,64 +40,63 @@ void check_state(const NodeFacts& node, Findings& out) {
   if (!probe.successor.empty() &&
       (probe.state == GuardState::not_listed || probe.state == GuardState::unreachable))
     return out.add(Severity::warning, "leaving", node, "it is being replaced by " + probe.successor,
-                   "wait for redlock replace; if nobody runs it any more: redlock replace " + probe.node +
+                   "wait for redlock replace; if it was interrupted, run: redlock replace " + probe.node +
                        ' ' + probe.successor);
   if (probe.unlisted) {
     const bool silent = probe.state == GuardState::unreachable;
     return out.add(probe.too_few_listed ? Severity::error : Severity::warning, "not-listed", node,
-                   (silent ? "it does not answer, and need not: " : "it does not vote: ") + probe.list_text,
-                   probe.joins ? "wait for redlock replace" : "name these nodes in the settings");
+                   (silent ? "it is unreachable but not needed: " : "it does not vote: ") + probe.list_text,
+                   probe.joins ? "wait for redlock replace to finish" : "update your node list to match");
   }
   switch (probe.state) {
     case GuardState::unreachable:
       return out.add(Severity::error, "unreachable", node, message_of(probe.cause, probe.text),
-                     "start it, or see why it cannot be reached from here");
+                     "start the server, or check the network connection to it");
     case GuardState::refused:
       if (!probe.missing.empty())
         return out.add(Severity::error, "refused", node, core::missing_in_words(probe.missing),
                        std::string(core::kMissingRemedy));
       if (!probe.full.empty())
         return out.add(Severity::error, "refused", node, probe.full,
-                       "raise maxmemory there, or delete what else it keeps");
+                       "raise maxmemory, or delete other data on this node");
       return out.add(Severity::error, "refused", node, message_of(probe.cause, probe.text),
                      remedy_of_refusal(probe, out.options.guard.enabled));
     case GuardState::same_server:
       return out.add(Severity::error, "same-server", node, probe.text + consequence(probe),
-                     "name each server once");
+                     "list each server only once");
     case GuardState::replica:
       if (probe.database)
-        return out.add(Severity::error, "replica", node, "it is a replica, or read-only, and does not vote",
-                       "name the primary server, or promote this one; it settles then");
-      return out.add(Severity::error, "replica", node, "it is a replica, which does not vote",
-                     "name its master, or promote it (REPLICAOF NO ONE); it settles then");
+        return out.add(Severity::error, "replica", node, "it is a replica or read-only, so it cannot vote",
+                       "use the primary server, or promote this one and let it settle");
+      return out.add(Severity::error, "replica", node, "it is a replica, so it cannot vote",
+                     "use its master, or promote it (REPLICAOF NO ONE) and let it settle");
     case GuardState::mismatched:
       return out.add(Severity::error, "guard-mismatch", node,
                      mismatch_text(probe, settings_of(out.options)) + consequence(probe),
-                     "check that its address leads to the right server, and "
-                     "give all clients the same nodes, max_ttl and deployment; if most nodes have ours: "
-                     "redlock init --heal NODE; to change them for all: redlock init --reconfigure");
+                     "check its address, and use the same nodes, max_ttl and deployment on all clients; if "
+                     "most nodes match this client, run redlock init --heal NODE; to change the settings on "
+                     "all nodes, run redlock init --reconfigure");
     case GuardState::evicting:
       return out.add(Severity::error, "evicting", node,
                      "it may evict locks undetected (maxmemory-policy is allkeys-*, or volatile-* before "
                      "version 7); its vote does not count",
-                     "set maxmemory-policy noeviction; it settles then");
+                     "set maxmemory-policy noeviction and let the node settle");
     case GuardState::unmarked:
       if (probe.lacks_tables)
         return out.add(
             Severity::warning, "guard-unmarked", node,
-            "there are no tables of redlock: the first client makes them, and lets it settle",
-            "check the URL; a new deployment: redlock init, or the statements of redlock init --print-sql");
+            "the redlock tables do not exist: the first client will create them and start settling",
+            "check the URL; for a new deployment, run redlock init or the SQL from redlock init --print-sql");
       return out.add(Severity::warning, "guard-unmarked", node,
-                     "it is new, or was emptied: the first client makes it settle",
-                     "a new deployment: redlock init; otherwise wait for it to settle");
+                     "it is new or has lost its data; settling starts on first use",
+                     "for a new deployment, run redlock init; otherwise wait for it to settle");
     case GuardState::changed:
-      return out.add(
-          Severity::warning, "guard-changed", node,
-          "it was restarted or promoted, or may have evicted keys: the next client makes it settle",
-          "nothing; it votes again after settling");
+      return out.add(Severity::warning, "guard-changed", node,
+                     "it was restarted or promoted, or may have evicted keys; settling starts on next use",
+                     "no action needed; it will vote again after settling");
     case GuardState::settling:
-      return out.add(Severity::note, "settling", node, "it settles and does not vote yet",
-                     "nothing; redlock status says for how long");
+      return out.add(Severity::note, "settling", node, "it is settling and cannot vote yet",
+                     "no action needed; redlock status shows the remaining time");
     case GuardState::not_listed:  // reported above
     case GuardState::ready:
     case GuardState::off:
@@ -126,12 +122,11 @@ void check_eviction(const NodeFacts& node, Findings& out) {
 
 void check_hidden_replication(const NodeFacts& node, Findings& out) {
   if (!out.options.guard.enabled || node.probe.found.reading.history != core::kHiddenHistory) return;
-  out.add(
-      Severity::warning, "replication-hidden", node,
-      "its INFO hides replication, as on Azure Cache for Redis. Restarts and failovers to another process "
-      "are detected. It goes undetected if the same process is demoted, gets older data and is promoted "
-      "again while no client sees it",
-      "use three or five independent instances, or a database (docs/operate/managed.md)");
+  out.add(Severity::warning, "replication-hidden", node,
+          "its INFO hides the replication state, as on Azure Cache for Redis. Restarts and failovers to "
+          "another process are detected, but not a process that is demoted, receives older data and is "
+          "promoted again before any client notices",
+          "use three or five independent instances, or a database");
 }
 
 void check_replicas(const NodeFacts& node, Findings& out) {
@@ -143,25 +138,24 @@ void check_replicas(const NodeFacts& node, Findings& out) {
     const auto least = parse_number<int>(node.setting("min-replicas-to-write")).value_or(0);
     const auto lag = parse_number<int>(node.setting("min-replicas-max-lag")).value_or(0);
     if (least == 0 || lag == 0)
-      out.add(
-          Severity::warning, "replicas-unbound", node,
-          "it has replicas, and goes on serving without them: cut off, it gives locks beside a replica that "
-          "was promoted in its place",
-          "set min-replicas-to-write 1 and min-replicas-max-lag 10, or have no replicas");
+      out.add(Severity::warning, "replicas-unbound", node,
+              "it accepts writes without its replicas: during a partition, both it and a promoted replica "
+              "can grant locks (split brain)",
+              "set min-replicas-to-write 1 and min-replicas-max-lag 10, or remove the replicas");
     else if (std::chrono::seconds{lag + 2} > grace)
       out.add(Severity::warning, "grace-short", node,
-              "min-replicas-max-lag is " + std::to_string(lag) + "s, so a former master may go on for " +
-                  std::to_string(lag + 2) + "s; the guard's grace is " + format_duration(grace),
-              "give all clients a grace (--guard-grace) of " + std::to_string(lag + 2) +
+              "min-replicas-max-lag is " + std::to_string(lag) + "s, so an old master may grant locks for " +
+                  std::to_string(lag + 2) + "s, but the grace period is only " + format_duration(grace),
+              "on all clients, set --guard-grace to " + std::to_string(lag + 2) +
                   "s, or lower min-replicas-max-lag");
   }
   const Product& product = node.probe.product;
   if (product.name == "redis" && read_version(product.version) < Version{{6, 2, 7}})
     out.add(Severity::warning, "replicas-unbound", node,
             product.label() +
-                " lets scripts write in spite of min-replicas-to-write: cut off, it goes on extending locks "
-                "beside a replica that was promoted in its place",
-            "take 6.2.7 or newer, or have no replicas");
+                " lets scripts write despite min-replicas-to-write: during a partition, it keeps extending "
+                "locks after a replica is promoted (split brain)",
+            "upgrade to 6.2.7 or later, or remove the replicas");
   for (int i = 0; i < replicas; ++i) {
     const auto line = info_field(info, "slave" + std::to_string(i));
     const auto at = line.find("lag=");
@@ -169,8 +163,8 @@ void check_replicas(const NodeFacts& node, Findings& out) {
     const auto digits = line.substr(at + 4, line.find_first_not_of("0123456789", at + 4) - at - 4);
     if (std::chrono::seconds{parse_number<int>(digits).value_or(0)} > grace)
       out.add(Severity::warning, "replica-lag", node,
-              "a replica is further behind than the guard's grace of " + format_duration(grace),
-              "do not promote it; see what holds it up");
+              "a replica lags by more than the guard's grace period of " + format_duration(grace),
+              "do not promote that replica; find the cause of the lag");
   }
 }
 
@@ -180,24 +174,24 @@ void check_backlog(const NodeFacts& node, Findings& out) {
   out.add(Severity::warning, "backlog-ttl", node,
           "repl-backlog-ttl is " + std::to_string(*seconds) + "s, shorter than max_ttl (" +
               format_duration(out.options.max_ttl) +
-              "): then it forgets that it was a replica, and could vote without having settled",
+              "): a promotion could go undetected, letting the node vote without settling",
           "set repl-backlog-ttl 3600");
 }
 
 void check_persistence(const NodeFacts& node, Findings& out) {
   const std::string append = node.setting("appendonly"), sync = node.setting("appendfsync");
   if (append.empty() || (append == "yes" && sync == "always")) return;
-  const std::string what =
-      append == "yes" ? "a restart may lose the last locks that it granted (appendfsync " + sync + ")"
-                      : "a restart loses every lock that it granted (appendonly " + append + ")";
+  const std::string what = append == "yes"
+                               ? "a restart may lose recently granted locks (appendfsync " + sync + ")"
+                               : "a restart loses every lock that it granted (appendonly " + append + ")";
   if (out.options.guard.enabled)
     out.add(Severity::note, "persistence", node,
-            what + "; the guard makes that safe: after any restart it grants no new lock for " +
+            what + "; this is safe because after a restart the guard blocks new locks on it for " +
                 out.settle_text(),
-            "nothing; holders keep their leases if it is back within about half their ttl");
+            "no action needed; holders keep their leases if it returns within about half their TTL");
   else
-    out.add(Severity::error, "persistence", node, what + "; without the guard two can hold one lock then",
-            "use the guard, or set appendonly yes and appendfsync always");
+    out.add(Severity::error, "persistence", node, what + "; without the guard, a lock can be granted twice",
+            "enable the guard, or set appendonly yes and appendfsync always");
 }
 
 }  // namespace redlock::admin

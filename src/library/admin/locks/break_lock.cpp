@@ -132,7 +132,7 @@ Error Breaker::not_enough() const {
       nodes.begin(), nodes.end(), [](const NodeReport& node) { return node.cause == Cause::held; }));
   if (foreign == 0 || number_broken() + foreign < quorum()) return unanswered(std::move(nodes));
   return Error{ErrorCode::contended,
-               "the lock changed hands meanwhile; nothing is broken, look again",
+               "the holder has changed, so the lock was not broken; inspect it again",
                std::move(nodes),
                {}};
 }
@@ -163,7 +163,7 @@ std::optional<Error> Breaker::probe_first() {
   if (!any) return std::nullopt;
   if (!expected)
     return Error{ErrorCode::contended,
-                 "the lock changed hands meanwhile; nothing is broken, look again",
+                 "the holder has changed, so the lock was not broken; inspect it again",
                  reports(),
                  {}};
   result_.result = BreakResult::broken;

@@ -40,16 +40,14 @@ class HealCall {
 
  private:
   [[nodiscard]] std::string objection(const NodeProbe& probe) const {
-    if (!probe.known()) return message_of(probe.cause, probe.text) + "; it has to answer";
+    if (!probe.known()) return message_of(probe.cause, probe.text) + "; the node must be reachable";
     if (probe.state != GuardState::mismatched)
-      return "it is not marked for other settings, so there is nothing to heal";
-    if (probe.stranger)
-      return "it is not on the list of the nodes that vote, and may belong to another deployment";
+      return "it has no settings mismatch, so there is nothing to heal";
+    if (probe.stranger) return "it is not one of the voting nodes and may belong to another deployment";
     if (is_healable(probe, probes_)) return {};
     return mismatch_text(probe, ours_) +
-           "; no majority of the nodes is known to have our settings, so check those, or reconfigure all "
-           "nodes "
-           "(--reconfigure)";
+           "; cannot confirm that most nodes match this client, so check your settings or reconfigure all "
+           "nodes (--reconfigure)";
   }
 
   bool wait_out_leases() {
@@ -119,7 +117,7 @@ class HealCall {
       NodeInit& node = result_.nodes[i];
       result_.written = true;
       node.outcome = settings == ours_ ? InitOutcome::marked : InitOutcome::failed;
-      node.text = settings == ours_ ? "" : "it is closed, and serves no client; heal it again";
+      node.text = settings == ours_ ? "" : "healing is incomplete, so it rejects all clients; heal it again";
       node.settling = settling_of(probes_[i], options_);
     }
     return all;
@@ -129,7 +127,7 @@ class HealCall {
     NodeInit& node = result_.nodes[i];
     node.outcome = InitOutcome::failed;
     node.cause = cause;
-    node.text = cause == Cause::none ? "somebody else changed it meanwhile; look with 'redlock status'"
+    node.text = cause == Cause::none ? "it was modified concurrently; check 'redlock status'"
                                      : message_of(cause, text) + "; fix that, then heal it again";
   }
 
@@ -150,8 +148,8 @@ expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::
 
 expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes,
                            const HealOptions& call) {
-  if (!options.guard.enabled) return invalid("the guard is switched off; there is nothing to mark");
-  if (nodes.empty()) return invalid("no node is named");
+  if (!options.guard.enabled) return invalid("the guard is disabled, so there is nothing to mark");
+  if (nodes.empty()) return invalid("no node was specified");
   auto shot = OneShot::open(without_guard(options));
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   auto named = find_nodes(nodes, shot->engine().labels());

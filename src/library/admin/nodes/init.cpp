@@ -78,22 +78,21 @@ std::string InitCall::objection(std::size_t i) const {
     if (!meant_[i]) return {};
     if (!probe.missing.empty()) return probe.text;
     return message_of(probe.cause, probe.text) + (probe.cause == Cause::loading
-                                                      ? "; run redlock init again when that has ended"
-                                                      : "; every node that is to be marked has to answer");
+                                                      ? "; run redlock init again when it has finished"
+                                                      : "; a node must be reachable to be initialized");
   }
-  if (!probe.same_as.empty())
-    return "it is the same server as another node of the list; name each server once";
+  if (!probe.same_as.empty()) return "it is the same server as another node; list each server only once";
   if (meant_[i] && probe.state == GuardState::not_listed && !call_.reconfigure)
-    return "it does not vote: " + probe.text + "; to exchange one: redlock replace";
-  if (probe.unguarded) return "its locks belong to connections (lock=session), so there is nothing to mark";
+    return "it does not vote: " + probe.text + "; to replace a node, use redlock replace";
+  if (probe.unguarded) return "it uses session locks (lock=session), so there is nothing to mark";
   if (!meant_[i])
     return probe.state == GuardState::mismatched ? mismatch_text(probe, settings_of(options_))
                                                  : std::string();
   if (probe.state == GuardState::replica)
-    return probe.database ? "it is a replica, or read-only, and does not vote; name the primary server"
-                          : "it is a replica; only masters vote (REPLICAOF NO ONE makes it one)";
-  if (!probe.full.empty()) return probe.full + "; raise maxmemory there first";
-  if (probe.found.evicts) return "it may evict locks undetected; set maxmemory-policy noeviction there first";
+    return probe.database ? "it is a replica or read-only, so it cannot vote; use the primary server"
+                          : "it is a replica; only masters vote (promote it with REPLICAOF NO ONE)";
+  if (!probe.full.empty()) return probe.full + "; raise maxmemory first";
+  if (probe.found.evicts) return "it may evict locks undetected; set maxmemory-policy noeviction first";
   return call_.reconfigure ? std::string() : objection_to_mark(probe);
 }
 
@@ -101,18 +100,19 @@ std::string InitCall::objection_to_mark(const NodeProbe& probe) const {
   const core::DeploymentSettings ours = settings_of(options_);
   switch (probe.state) {
     case GuardState::mismatched:
-      return mismatch_text(probe, ours) + (is_healable(probe, probes_)
-                                               ? "; most nodes have our settings, so heal this one (--heal)"
-                                               : "; to change these, reconfigure all nodes (--reconfigure)");
+      return mismatch_text(probe, ours) +
+             (is_healable(probe, probes_)
+                  ? "; most nodes match this client, so heal this one (--heal)"
+                  : "; to change the settings, reconfigure all nodes (--reconfigure)");
     case GuardState::ready:
-      return forced() ? "" : "it is marked and ready already; nothing is to be done for it";
+      return forced() ? "" : "it is already initialized and ready; no action needed";
     case GuardState::settling:
-      return forced() ? ""
-                      : "it is marked already and settles for another " +
-                            core::duration_text(probe.found.reading.settling_left) + "; wait for that";
+      return forced()
+                 ? ""
+                 : "it is already initialized and is settling for another " +
+                       core::duration_text(probe.found.reading.settling_left) + "; wait until it is ready";
     case GuardState::changed:
-      return forced() ? ""
-                      : "it is marked already, and was restarted or promoted since; clients let it settle";
+      return forced() ? "" : "it is already initialized, but was restarted or promoted and must settle";
     default:
       return {};
   }
@@ -132,8 +132,8 @@ bool InitCall::may_drop_nodes(const uv::Engine& engine) {
   const auto is_empty = [](const NodeProbe& probe) { return probe.state == GuardState::unmarked; };
   if (!old_is_off_ && std::all_of(probes_.begin(), probes_.end(), is_empty))
     result_.notes.emplace_back(
-        "none of these nodes remembers the old settings; shut down all other old nodes now, or they keep "
-        "granting locks");
+        "none of these nodes has a record of the old settings; shut down all other old nodes now, or they "
+        "will keep granting locks");
   if (dropped.count == 0 || old_is_off_) return true;
   std::string names;
   for (const std::string& name : dropped.names) (names += names.empty() ? "" : ", ") += name;
@@ -147,8 +147,8 @@ bool InitCall::may_drop_nodes(const uv::Engine& engine) {
   for (NodeInit& node : result_.nodes) {
     node.outcome = InitOutcome::refused;
     node.text = left_out +
-                ", which would keep granting locks to hosts with the old settings; shut them down for good, "
-                "then repeat this with --old-is-off";
+                ", which would keep granting locks to hosts with the old settings; shut them down "
+                "permanently, then retry with --old-is-off";
   }
   return false;
 }
@@ -210,8 +210,8 @@ bool InitCall::close(OneShot& shot) {
   for (NodeInit& node : result_.nodes) {
     if (node.outcome == InitOutcome::failed) continue;
     node.text = node.outcome == InitOutcome::marked
-                    ? "it waits for the other nodes, and serves no client; reconfigure all nodes again"
-                    : "somebody else changed it meanwhile; look with 'redlock status'";
+                    ? "it rejects all clients until the others are done; reconfigure all nodes again"
+                    : "it was modified concurrently; check 'redlock status'";
     node.outcome = InitOutcome::failed;
   }
   result_.done = false;
@@ -242,7 +242,7 @@ void InitCall::write(OneShot& shot) {
       continue;
     }
     node.outcome = InitOutcome::failed;
-    node.text = "somebody else changed it meanwhile; look with 'redlock status'";
+    node.text = "it was modified concurrently; check 'redlock status'";
     result_.done = false;
   }
 }
@@ -260,21 +260,20 @@ void InitCall::read(std::size_t i, const MarkAnswer& answer) {
   result_.done = false;
   node.cause = answer.cause;
   node.text = message_of(node.cause, answer.text) +
-              (answer.answered ? "" : ", and whether it was marked is not known") +
-              (call_.reconfigure
-                   ? "; when that is mended, reconfigure all nodes again"
-                   : "; when that is mended, look with 'redlock status': a node without a mark settles by "
-                     "itself, or is marked with --force-node " +
-                         node.node);
+              (answer.answered ? "" : ", so it may or may not have been marked") +
+              (call_.reconfigure ? "; fix that, then reconfigure all nodes again"
+                                 : "; fix that, then check 'redlock status': an unmarked node settles "
+                                   "automatically, or you can mark it with --force-node " +
+                                       node.node);
 }
 
 expected<Init, Error> run_init(const ClientOptions& options, const InitOptions& call, bool old_is_off) {
-  if (!options.guard.enabled) return invalid("the guard is switched off; there is nothing to mark");
+  if (!options.guard.enabled) return invalid("the guard is disabled, so there is nothing to mark");
   if (call.reconfigure && (call.force || !call.force_nodes.empty()))
-    return invalid("reconfigure and force exclude each other: nodes that are reconfigured settle");
+    return invalid("reconfigure and force cannot be combined: reconfigured nodes must settle");
   if (options.guard.deployment == core::kBeingReconfigured)
     return invalid("'" + options.guard.deployment +
-                   "' is what nodes are called while they are reconfigured; choose another name");
+                   "' is reserved for nodes that are being reconfigured; choose another name");
   auto shot = OneShot::open(without_guard(options));
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   const bool all = call.force || call.force_nodes.empty();

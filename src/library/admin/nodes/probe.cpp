@@ -64,10 +64,10 @@ class NodeWatch {
     if (result.state == GuardState::evicting) {
       result.why = "it may evict locks undetected; set maxmemory-policy noeviction";
     } else if (result.state == GuardState::unmarked || result.state == GuardState::changed) {
-      result.why = "it has to settle, but its mark could not be written; does the user lack a right?";
+      result.why = "it must settle, but its mark could not be written; check the user's permissions";
     } else if (verdict.cause == Cause::settling || verdict.cause == Cause::own_clock) {
       result.votes_in = verdict.time_left;
-      result.why = verdict.cause == Cause::settling ? "it settles" : "the clock of this machine stood still";
+      result.why = verdict.cause == Cause::settling ? "it is settling" : "this machine's clock was paused";
     } else if (verdict.cause != Cause::none) {
       result.why = message_of(verdict.cause, "");
     } else {
@@ -87,7 +87,7 @@ class NodeWatch {
     if (!backlog.is_complete) {
       found.why = "too few nodes have listed their long locks";
     } else if (backlog.locks == 0) {
-      if (!backlog.is_checked) found.why = "too few nodes can be asked whether it lacks long locks";
+      if (!backlog.is_checked) found.why = "too few nodes are available to check for missing long locks";
       return found;
     } else if (backlog.has_agent) {
       found.why = "waiting for an agent to repair " + locks + " on it";
@@ -164,7 +164,7 @@ class NodeWatch {
     });
     Probed result{own.node, false, own.state};
     if (own.known() && call_.local && !shot_.engine().host().link(node()).is_local())
-      result.why = "its name leads to a server on another machine";
+      result.why = "its address points to a server on another machine";
     if (result.why.empty()) result.why = objection_to_state(probes, ours_, options_);
     if (result.why.empty() && !call_.local)
       result.why =
@@ -174,7 +174,7 @@ class NodeWatch {
         own.state != GuardState::off && own.found.reading.mark_state == core::MarkState::missing;
     if (result.why.empty() && unmarked && probes.size() == 1 && !call_.single) {
       result.needs_single = true;
-      result.why = "it has no mark, and would be marked as a deployment of one node; name all nodes";
+      result.why = "it is unmarked and would be initialized as a single-node deployment; list all nodes";
     }
     if (result.why.empty()) approved_ = own.found.server;
     result.votes = result.why.empty() && own.state == GuardState::off;

@@ -19,14 +19,14 @@ std::string objection_to_state(const std::vector<NodeProbe>& probes, std::size_t
   if (!node.known()) return message_of(node.cause, node.text);
   if (node.state == GuardState::mismatched && !node.repairable)
     return mismatch_text(node, settings_of(options));
-  if (node.state == GuardState::not_listed) return "it is not on the list: " + node.list_text;
+  if (node.state == GuardState::not_listed) return "it is not listed: " + node.list_text;
   if (node.state == GuardState::replica) return "it is a replica";
   if (node.state == GuardState::refused) return node.full;
   if (node.state == GuardState::same_server) return node.same_as + " is the same server as this node";
   for (const NodeProbe& other : probes) {
     if (&other == &node || !other.stops_clients) continue;
     if (other.state == GuardState::mismatched)
-      return other.node + " has other settings: " + mismatch_text(other, settings_of(options));
+      return other.node + " has different settings: " + mismatch_text(other, settings_of(options));
     if (other.state == GuardState::same_server) return other.node + " is the same server as another node";
   }
   return {};
@@ -44,7 +44,7 @@ std::string objection_to_identity(const std::vector<NodeProbe>& probes, std::siz
     if (const auto other = i == ours ? std::nullopt : copy_of_list(probes[i]))
       ++(other->list.id == copy->list.id ? same : different);
   if (different > probes.size() / 2) return answers_as + " of another deployment";
-  if (!place && same == 0) return answers_as + ", and no other node confirms that it is ours";
+  if (!place && same == 0) return answers_as + ", and no other node confirms its membership";
   return {};
 }
 

@@ -45,7 +45,7 @@ class ReplaceCall {
         return Replaced{voters(), begun_};
       mark_new();
       if (!begun_ && !refusals_[new_].empty())
-        return invalid("node " + label(new_) + ": it refuses to write: " + refusals_[new_]);
+        return invalid("node " + label(new_) + ": it rejects writes: " + refusals_[new_]);
       if (step.kind != Kind::wait || step.list != left_with_) left_at_.reset();
       if (step.kind == Kind::wait && !left_at_) {
         left_at_ = shot_.engine().host().now();
@@ -57,11 +57,11 @@ class ReplaceCall {
                                        [](const std::string& refusal) { return !refusal.empty(); });
       if (step.kind != Kind::write || refused) shot_.run_for(kPause);
     }
-    return unexpected<Error>(Error{ErrorCode::cancelled,
-                                   "interrupted; the nodes go on to serve all clients, and the same command "
-                                   "completes the replacement",
-                                   {},
-                                   {}});
+    return unexpected<Error>(Error{
+        ErrorCode::cancelled,
+        "interrupted; the nodes keep serving clients; run the same command again to complete the replacement",
+        {},
+        {}});
   }
 
  private:
@@ -120,10 +120,10 @@ class ReplaceCall {
       const NodeProbe& probe = probes_[i];
       const std::string who = "node " + label(i) + ": ";
       if (probe.database)
-        return who + "a database cannot be replaced in this way, since it keeps no list of nodes";
+        return who + "a database cannot be replaced online, because it does not store the node list";
       if (!probe.known()) continue;
       const core::Reading& reading = probe.found.reading;
-      if (!probe.found.voters) return who + "its user may not read the key redlock:voters";
+      if (!probe.found.voters) return who + "the user is not allowed to read the key redlock:voters";
       const bool marked = reading.mark_state == core::MarkState::present;
       if (i != new_ && marked && reading.mark.settings != settings_of(options_))
         return who + mismatch_text(probe, settings_of(options_));
@@ -131,32 +131,32 @@ class ReplaceCall {
     const NodeProbe& joins = probes_[new_];
     const std::string who = "node " + label(new_) + ": ";
     if (!begun_ && !joins.known())
-      return who + message_of(joins.cause, joins.text) + "; the new node has to answer";
+      return who + message_of(joins.cause, joins.text) + "; the new node must be reachable";
     if (!begun_ && serves_others())
-      return who + "it votes for other nodes; empty it first, if nobody needs them";
+      return who + "it belongs to another deployment; if that is no longer in use, flush the node first";
     for (std::size_t i = 0; i < seen_.size(); ++i)
       if (i != new_ && seen_[i].answers && seen_[new_].answers && seen_[i].server == seen_[new_].server)
         return who + "it is the same server as " + label(i);
     if (joins.known() && !joins.found.reading.master) return who + "it is a replica; only masters vote";
     if (joins.known() && joins.found.evicts)
-      return who + "it may evict locks undetected; set maxmemory-policy noeviction there first";
+      return who + "it may evict locks undetected; set maxmemory-policy noeviction first";
     return std::nullopt;
   }
 
   // Why the old node cannot leave.
   [[nodiscard]] std::optional<std::string> objection_to_old() const {
     const NodeProbe& probe = probes_[old_];
-    const std::string confirm = (options::program_setting_name != nullptr ? "repeat this with " : "set ") +
+    const std::string confirm = (options::program_setting_name != nullptr ? "retry with " : "set ") +
                                 options::setting_name("old_is_off");
     const std::string leaves = "node " + label(old_) + ": ";
     if (!refusals_[old_].empty() && !settles_for_ever(old_))
-      return leaves + "it refuses to write (" + refusals_[old_] +
-             "), so it cannot be told to leave; switch it off, and then " + confirm;
+      return leaves + "it rejects writes (" + refusals_[old_] +
+             "), so it cannot be told to stop voting; shut it down, then " + confirm;
     if (probe.known() || left_at_) return std::nullopt;
     if (probe.state == GuardState::refused)
-      return leaves + message_of(probe.cause, probe.text) + "; it has to answer, or to be switched off";
+      return leaves + message_of(probe.cause, probe.text) + "; fix that, or shut the node down";
     if (call_.old_is_off) return std::nullopt;
-    return leaves + "it does not answer; if it is switched off for good, " + confirm;
+    return leaves + "it is unreachable; if it has been shut down permanently, " + confirm;
   }
 
   // Whether the new node belongs to another deployment, whose locks would lose its vote.
@@ -258,9 +258,8 @@ class ReplaceCall {
 }  // namespace
 
 expected<Replaced, Error> replace(const ClientOptions& options, const ReplaceOptions& call) {
-  if (!options.guard.enabled)
-    return invalid("the guard is switched off; without it, nodes do not know which of them vote");
-  if (options.nodes.size() < 2) return invalid("a single node cannot be replaced while locks are in use");
+  if (!options.guard.enabled) return invalid("cannot replace a node while the guard is disabled");
+  if (options.nodes.size() < 2) return invalid("the only node cannot be replaced while locks are in use");
   const std::string new_url = url_like(options.nodes, call.new_node);
   if (const auto parsed = parse_node_url(new_url); !parsed) return invalid("NEW: " + parsed.error());
   auto nodes = nodes_that_vote(options);
@@ -275,7 +274,7 @@ expected<Replaced, Error> replace(const ClientOptions& options, const ReplaceOpt
   const std::size_t old_node = parsed ? add_node(all.nodes, old_url) : all.nodes.size();
   if (old_node == new_node) return invalid("OLD and NEW are the same node: " + parsed->label());
   if (nodes->list.nodes.empty() && all.nodes.size() != options.nodes.size() + 1)
-    return invalid("OLD or NEW has to be one of the nodes in the settings, and the other one must not");
+    return invalid("exactly one of OLD and NEW must be a configured node");
   auto shot = OneShot::open(all);
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   return ReplaceCall(*shot, options, call, old_node, new_node).run();

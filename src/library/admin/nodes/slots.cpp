@@ -57,7 +57,7 @@ expected<std::vector<ProposedSlot>, Error> propose_slots(const ClientOptions& op
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   const NodeUrl url = *parse_node_url(first.nodes.front());
   if (url.transport != NodeUrl::Transport::cluster)
-    return invalid(url.label() + " is no slot of a cluster; write redis+cluster://host:6379/locks");
+    return invalid(url.label() + " is not a cluster URL; use the form redis+cluster://host:6379/locks");
   const Answer answer = ask_all(*shot, Question().add({"CLUSTER", "NODES"}), first.connect_timeout).front();
   const auto view = answer.whole() ? redis::read_cluster_view(answer.raw.values.front().text) : std::nullopt;
   if (view) return slots_on(*view, url);

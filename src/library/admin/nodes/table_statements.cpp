@@ -31,13 +31,12 @@ expected<std::vector<NodeTables>, Error> table_statements(const ClientOptions& o
     if (driver == nullptr || url->session_locks) continue;
     std::string text = statements_of(*driver->dialect);
     if (url->transport != NodeUrl::Transport::sqlite)
-      text +=
-          "-- The user of the clients needs the rights SELECT, INSERT, UPDATE and DELETE on these tables.\n";
+      text += "-- Clients need the SELECT, INSERT, UPDATE and DELETE privileges on these tables.\n";
     tables.push_back({url->label(), std::move(text)});
   }
   if (!tables.empty()) return tables;
   return unexpected<Error>(
-      Error{ErrorCode::invalid, "none of the nodes is a database that keeps locks in a table", {}, {}});
+      Error{ErrorCode::invalid, "none of the nodes is a database that stores locks in a table", {}, {}});
 }
 
 }  // namespace redlock::admin
