@@ -50,7 +50,7 @@ int dispatch(Arguments& arguments, Output& output) {
   const ClientOptions& client = arguments.client;
   for (const std::string& line : arguments.warnings) output.note(line);
   if (arguments.verbosity > 0 && !arguments.config_file.empty())
-    output.note("settings from " + printable(arguments.config_file));
+    output.note("using configuration file " + printable(arguments.config_file));
   if ((client.nodes.size() % 2 == 0 && !client.nodes.empty()) || !client.tls.verify)
     for (const std::string& line : warnings(client)) output.note(line);
   else if (const auto line = options::prefix_warning(client.prefix))
@@ -108,7 +108,7 @@ Failure failure_of(const std::exception& error) {
   if (system != nullptr && system->code() == std::errc::resource_unavailable_try_again)
     return internal(fmt::format("cannot start a thread: {}", process::kThreadLimit));
   const bool full = system != nullptr && system->code() == std::errc::too_many_files_open;
-  return internal(std::string(error.what()) + (full ? "; allow more open files (ulimit -n)" : ""));
+  return internal(std::string(error.what()) + (full ? "; raise the open file limit (ulimit -n)" : ""));
 }
 
 // Reports an exception that ends another thread than the main one.

@@ -15,13 +15,13 @@ namespace {
 constexpr std::size_t kFileWidth = 98;
 
 constexpr std::string_view kHead =
-    R"(# Settings of redlock(1). The program reads the first of these files that exists, and no other:
-#   the file that --config names, or else the one in REDLOCK_CONFIG
-#   ~/.config/redlock/redlock.conf   (redlock/redlock.conf in XDG_CONFIG_HOME)
+    R"(# Configuration file for redlock(1). Only the first of these files is read:
+#   the file given by --config or REDLOCK_CONFIG
+#   ~/.config/redlock/redlock.conf   (redlock/redlock.conf in XDG_CONFIG_HOME), if it exists
 #   /etc/redlock/redlock.conf
-# Each setting is an option of the program without its dashes. The environment counts more than this file, and the
-# command line counts more than both. `redlock config` shows which values hold. A relative path starts at this file's
-# folder. Lines with # are comments; remove the # before a setting to use it.
+# Each setting is a command-line option without the leading dashes. Flags override environment variables, which
+# override this file; `redlock config` shows the effective values. Relative paths are resolved against this file's
+# directory. To enable a setting, remove the leading #.
 )";
 
 }  // namespace
@@ -33,7 +33,7 @@ std::string sample_file(const std::string& /*page*/) {
     text += "\n";
     const std::string_view phrase = option.help.substr(0, option.help.find('\n'));
     const std::string_view lines = option.help.substr(phrase.size());
-    const std::string comment = option.kind == Kind::flag ? fmt::format("true: {}.", phrase)
+    const std::string comment = option.kind == Kind::flag ? fmt::format("If true, {}.", phrase)
                                                           : fmt::format("{}{}{}", capitalised(phrase),
                                                                         lines.empty() ? "." : ":", lines);
     for (const std::string& line : lines_of(comment, kFileWidth)) text += fmt::format("# {}\n", line);

@@ -3,6 +3,7 @@
 // The others need fewer columns.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -18,26 +19,9 @@ std::string code(std::string_view text) {
   return text.empty() ? std::string() : fmt::format("`{}`", text);
 }
 
-std::string unit(const Option& option) {
-  switch (option.kind) {
-    case Kind::flag:
-      return "flag";
-    case Kind::text:
-      return "text";
-    case Kind::path:
-      return "file";
-    case Kind::nodes:
-      return "URLs";
-    case Kind::duration:
-      return "duration";
-    case Kind::choice:
-      return "word";
-    case Kind::exit_code:
-      return "0 to 255";
-    case Kind::permits:
-      return "1 to 999";
-  }
-  return "";
+// Returns the first sentence of the option's help.
+std::string description(const Option& option) {
+  return capitalised(option.help.substr(0, std::min(option.help.find('\n'), option.help.find(". ")))) + ".";
 }
 
 std::string default_cell(const Option& option) {
@@ -66,16 +50,16 @@ std::string_view client_field(const Option& option) {
 }  // namespace
 
 std::string settings_page(const std::string& page) {
-  std::string stored =
-      head({"option and setting", "value", "default", "environment", "field of `ClientOptions`"});
-  std::string typed = head({"command", "option", "value", "default", "field"});
+  std::string stored = head({"option", "description", "default", "environment", "field of `ClientOptions`"});
+  std::string typed = head({"command", "option", "description", "default", "field"});
   for (const Option& option : kOptions) {
-    const std::string name = code(fmt::format("--{}", option.name));
+    if (option.hidden) continue;
+    const std::string name = code(usage_of(option));
     if (option.in_file) {
-      stored += row({name, unit(option), default_cell(option),
+      stored += row({name, description(option), default_cell(option),
                      code(option.variable == nullptr ? "" : option.variable), code(client_field(option))});
     } else {
-      typed += row({option.commands.empty() ? "all" : commas(option.commands), name, unit(option),
+      typed += row({option.commands.empty() ? "all" : commas(option.commands), name, description(option),
                     default_cell(option), code(option.field)});
     }
   }

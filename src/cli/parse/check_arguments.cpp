@@ -37,8 +37,8 @@ class ArgumentChecker {
     const bool stores_token = name == "acquire" || name == "extend" || name == "release";
     if (stores_token && has_session_locks(client_.nodes))
       values_.reject(
-          fmt::format("'redlock {}': with lock=session, a lock ends with the program that has it; write "
-                      "'redlock run', or lock=table",
+          fmt::format("'redlock {}' does not support lock=session, which releases the lock when the process "
+                      "exits; use 'redlock run' or lock=table",
                       name));
     if (name == "run") return run(behind_dashes);
     if (name == "acquire") {
@@ -72,11 +72,12 @@ class ArgumentChecker {
   std::optional<AcquireArguments> acquire() {
     AcquireArguments lock{{}, {}, raw_.options.has("try")};
     if (raw_.options.has("try") && raw_.options.text("wait"))
-      values_.reject("--try and --wait exclude each other; write one of them");
+      values_.reject("--try and --wait cannot be used together");
     lock.wait_settling = raw_.options.has("wait-settling");
     lock.try_once = lock.try_once || lock.wait_settling;
     if (lock.wait_settling && raw_.options.text("wait"))
-      values_.reject("--wait-settling and --wait exclude each other; --wait also waits for settling nodes");
+      values_.reject(
+          "--wait-settling and --wait cannot be used together; --wait also waits for settling nodes");
     lock.options.ttl = lock_ttl(settings_, client_, values_);
     lock.options.wait = values_.duration("--wait", raw_.options.text("wait"));
     lock.options.max_hold = values_.duration("--max-hold", raw_.options.text("max-hold"));
@@ -86,14 +87,14 @@ class ArgumentChecker {
     if (const auto permits = raw_.options.text("permits"))
       lock.permits = values_.take(parse_permits("--permits", *permits));
     if (lock.shared && raw_.options.text("permits"))
-      values_.reject("--shared and --permits exclude each other; write one of them");
+      values_.reject("--shared and --permits cannot be used together");
     for (const std::string& text : raw_.names.empty() ? Words{raw_.name} : raw_.names) {
       auto name = values_.take(parse_name(text));
       if (name && std::find(lock.names.begin(), lock.names.end(), *name) == lock.names.end())
         lock.names.push_back(std::move(*name));
     }
     if (lock.names.size() > 1 && (lock.shared || lock.permits))
-      values_.reject("--shared and --permits take one NAME, not several");
+      values_.reject("--shared and --permits accept only one NAME");
     if (values_.fault()) return std::nullopt;
     AcquireOptions checked = lock.options;
     checked.max_hold.reset();  // max_hold is only for `run`, where make_end_plan() checks it more strictly
@@ -115,18 +116,17 @@ class ArgumentChecker {
     run.background = raw_.options.has("background");
     run.metrics_file = raw_.options.text("metrics-file").value_or("");
     if (raw_.options.text("at-least") && raw_.options.has("no-release"))
-      values_.reject("--at-least and --no-release exclude each other; write --at-least alone");
+      values_.reject("--at-least and --no-release cannot be used together; use --at-least alone");
     const auto at_least =
         values_.duration("--at-least", raw_.options.text("at-least")).value_or(milliseconds{0});
     if (run.max_hold && at_least > *run.max_hold)
-      values_.reject(
-          fmt::format("--at-least {} and --max-hold {} exclude each other; the first is the shorter one",
-                      format_duration(at_least), format_duration(*run.max_hold)));
+      values_.reject(fmt::format("--at-least {} must not exceed --max-hold {}", format_duration(at_least),
+                                 format_duration(*run.max_hold)));
     const bool ends_with_us = has_session_locks(client_.nodes);
     if (ends_with_us && !run.release)
       values_.reject(
-          "--no-release: with lock=session, the lock ends with this program; write --at-least, or "
-          "lock=table");
+          "--no-release does not support lock=session, which releases the lock when the process exits; use "
+          "--at-least or lock=table");
     const bool nodes_keep_it = at_least <= client_.max_ttl && !ends_with_us;
     (nodes_keep_it ? run.lock.options.min_hold : run.stay) = at_least;
     // A lock that another client hands over lasts only a few seconds at first. Refuse it if it is so short
@@ -145,7 +145,7 @@ class ArgumentChecker {
   std::optional<BreakArguments> break_lock() {
     auto name = values_.take(parse_name(raw_.name));
     if (!raw_.options.has("yes") && (::isatty(STDIN_FILENO) == 0 || ::isatty(STDERR_FILENO) == 0))
-      values_.reject("break: it asks first, and there is no terminal to ask on; write --yes");
+      values_.reject("break: cannot ask for confirmation without a terminal; pass --yes");
     if (!name) return std::nullopt;
     return BreakArguments{std::move(*name), raw_.options.has("yes"), raw_.options.has("now")};
   }
@@ -166,7 +166,7 @@ class ArgumentChecker {
     const auto nodes = values_.take(parse_nodes(what, text));
     if (!nodes) return std::nullopt;
     if (nodes->size() != 1) {
-      values_.reject("replace: OLD and NEW are one node each; replace several one after the other");
+      values_.reject("replace: OLD and NEW must each be a single node; replace one node at a time");
       return std::nullopt;
     }
     return bare ? nodes->front().substr(std::string_view("redis://").size()) : nodes->front();
@@ -175,7 +175,8 @@ class ArgumentChecker {
   ListArguments list() {
     ListArguments list;
     if (!raw_.name.empty()) list.pattern = raw_.name;
-    if (first_unprintable(list.pattern)) values_.reject("PATTERN is not printable UTF-8; use ? in its place");
+    if (first_unprintable(list.pattern))
+      values_.reject("PATTERN is not printable UTF-8; use ? to match unprintable bytes");
     if (const auto order = raw_.options.text("sort")) {
       if (auto fault = value_fault(*OptionName("sort"), "--sort", *order)) values_.reject(std::move(*fault));
       for (const ListOrder each : {ListOrder::left, ListOrder::waiting, ListOrder::name})
@@ -188,7 +189,7 @@ class ArgumentChecker {
 
   TopArguments top() {
     if (raw_.options.has("json") || ::isatty(STDIN_FILENO) == 0 || !Screen::is_possible())
-      values_.reject("top: it needs a terminal to draw on; use 'redlock list' instead");
+      values_.reject("top: an interactive terminal is required; use 'redlock list' instead");
     return {list(), interval("--every", raw_.options.text("every"), milliseconds{500})};
   }
 
@@ -198,7 +199,7 @@ class ArgumentChecker {
     if (!text || text->empty()) return kDefault;
     const auto time = values_.duration(option, text).value_or(kDefault);
     if (time < least)
-      values_.reject(fmt::format("{}: {} is too short; the least is {}", option, format_duration(time),
+      values_.reject(fmt::format("{}: {} is too short; the minimum is {}", option, format_duration(time),
                                  format_duration(least)));
     return time;
   }
@@ -224,7 +225,8 @@ class ArgumentChecker {
     const auto wait = values_.duration("--wait", raw_.options.text("wait"));
     const auto health = address("health");
     if (wait && health)
-      values_.reject("--wait and --health exclude each other: with --health, the probe stays");
+      values_.reject(
+          "--wait and --health cannot be used together; with --health, the probe runs until it is stopped");
     return {{raw_.name, wait.value_or(milliseconds{0}), health.has_value(), raw_.options.has("local"),
              raw_.options.has("single")},
             health};
@@ -240,7 +242,7 @@ class ArgumentChecker {
     const auto urls = values_.take(parse_nodes(given.where, given.text));
     if (!urls) return {};
     if (urls->size() != 1 || parse_node_url(urls->front())->is_database())
-      values_.reject(given.where + ": one Redis server is needed, as in redis://10.0.0.9");
+      values_.reject(given.where + ": expected a single Redis server, such as redis://10.0.0.9");
     ClientOptions alone;
     alone.nodes = *urls;
     if (parse_node_url(urls->front())->tls) alone.tls = client_.tls;
@@ -252,7 +254,7 @@ class ArgumentChecker {
     AgentArguments agent;
     agent.strict_ttl = raw_.options.has("strict-ttl");
     if (agent.strict_ttl && raw_.options.has("long-locks"))
-      values_.reject("--strict-ttl refuses the locks that --long-locks asks for; leave one out");
+      values_.reject("--strict-ttl and --long-locks cannot be used together");
     agent.metrics = address("metrics");
     agent.health = address("health");
     agent.keys = raw_.options.texts("keys");
@@ -269,7 +271,7 @@ class ArgumentChecker {
     for (const AgentAddress& address : agent.listen)
       if (address.path.empty() && !is_loopback(address.network) && agent.password.empty())
         values_.reject(
-            fmt::format("--listen {}: others reach this address, so clients need a password; add "
+            fmt::format("--listen {}: a password is required because other hosts can reach this address; add "
                         "--client-password-file, or listen on 127.0.0.1 or a Unix socket",
                         address.network.text()));
     return agent;
@@ -278,7 +280,8 @@ class ArgumentChecker {
   BenchArguments bench() {
     const auto time = values_.duration("--for", raw_.options.text("for")).value_or(milliseconds{2000});
     if (time < milliseconds{100} || time > std::chrono::minutes{10})
-      values_.reject(fmt::format("--for {}: choose a time between 100ms and 10m", format_duration(time)));
+      values_.reject(
+          fmt::format("--for {}: the duration must be between 100ms and 10m", format_duration(time)));
     return {time, raw_.options.has("in-use")};
   }
 
@@ -294,17 +297,16 @@ class ArgumentChecker {
     const bool forced = init.options.force || !init.options.force_nodes.empty();
     const bool asks = forced || init.options.reconfigure || !init.heal.empty();
     if (!init.heal.empty() && (forced || init.options.reconfigure))
-      values_.reject("--heal excludes --force, --force-node and --reconfigure; write one of them");
+      values_.reject("--heal cannot be used with --force, --force-node or --reconfigure");
     if (init.print_sql && (asks || options.has("json")))
-      values_.reject(
-          "--print-sql prints SQL and nothing else; leave out the other options of init, and --json");
+      values_.reject("--print-sql cannot be used with --json or other init options");
     if (!client_.guard.enabled)
-      values_.reject(fmt::format("init: it is the guard's, and {} switches that off; leave one out",
+      values_.reject(fmt::format("init requires the guard, but {} disables it; remove that setting",
                                  settings_.find("no-guard")->where));
     if (forced && init.options.reconfigure)
-      values_.reject("--reconfigure and --force exclude each other; write one of them");
+      values_.reject("--reconfigure and --force cannot be used together");
     if (asks && !init.yes && (::isatty(STDIN_FILENO) == 0 || ::isatty(STDERR_FILENO) == 0))
-      values_.reject("init: it asks first, and there is no terminal to ask on; write --yes");
+      values_.reject("init: cannot ask for confirmation without a terminal; pass --yes");
     return init;
   }
 
@@ -323,8 +325,8 @@ milliseconds lock_ttl(const Settings& settings, const ClientOptions& client, Val
   if (ttl > client.max_ttl) {
     const auto limit = settings.find("max-ttl");
     values.reject(fmt::format(
-        "{}: {} is longer than {} {}; write less: 'redlock run' extends the lock for as long as its command "
-        "runs, and the ttl is only for a holder that crashed",
+        "{}: {} is longer than {} {}; use a shorter TTL ('redlock run' keeps extending the lock while its "
+        "command runs)",
         where, format_duration(ttl), limit ? limit->where : "--max-ttl", format_duration(client.max_ttl)));
   }
   AcquireOptions options;

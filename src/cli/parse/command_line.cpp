@@ -45,8 +45,9 @@ Stop help_about(const Grammar& grammar) {
   const Words& topics = grammar.raw.names;
   if (topics.empty()) return {help(""), {}};
   if (topics.size() > 1)
-    return {{}, usage("help: one command at a time; write redlock help " + printable(topics.front()))};
-  const Words commands = grammar.commands();
+    return {{}, usage("help: too many arguments; try redlock help " + printable(topics.front()))};
+  Words commands = grammar.commands();
+  commands.insert(commands.end(), {"options", "exit-codes"});
   if (std::find(commands.begin(), commands.end(), topics.front()) == commands.end())
     return {{}, usage(grammar.unknown_command(topics.front()))};
   return {help(topics.front()), {}};
@@ -118,10 +119,10 @@ ClientOptions client_options(const Settings& settings, const std::optional<std::
   else if (needed)
     values.reject(
         environment("REDLOCK_TOKEN") != nullptr
-            ? "no nodes: 'redlock run' keeps URLs with a password from its command; put nodes = ... into a "
-              "settings file, or write --nodes with --password-file"
-            : "no nodes: write --nodes redis://host:port,redis://host:port,..., set REDLOCK_NODES, or put "
-              "nodes = ... into a settings file");
+            ? "no nodes configured: 'redlock run' does not pass URLs that contain passwords to its command; "
+              "add nodes = ... to the configuration file, or use --nodes with --password-file"
+            : "no nodes configured: pass --nodes redis://host:port,redis://host:port,..., set REDLOCK_NODES, "
+              "or add nodes = ... to the configuration file");
   if (user)
     for (std::string& node : client.nodes)
       node = values.take(with_user(node, *user), "--user: ").value_or(node);
@@ -162,7 +163,7 @@ expected<Arguments, Stop> interpret(const Grammar& grammar, const Words& command
                                     Words& warnings) {
   const Raw& raw = grammar.raw;
   if (raw.options.has("quiet") && raw.options.count("verbose") > 0)
-    return mistake("-v and -q exclude each other; write one of them");
+    return mistake("-v and -q cannot be used together");
   const std::string name = grammar.command();
   if (name == "completion") {
     auto script = completion(grammar, raw.shell);
@@ -227,13 +228,13 @@ expected<Arguments, Stop> parse_command_line(const Words& words, Output& output)
   // "--", and not the errors that follow from it.
   const Words& names = grammar->raw.names;
   if (is_run && !has_dashes && names.size() > 1 && !(stop && !stop->text.empty()))
-    return mistake(fmt::format("run: '--' is missing before the command; write: redlock run NAME -- {} ...",
+    return mistake(fmt::format("run: '--' is missing before the command; usage: redlock run NAME -- {} ...",
                                printable(names[1])));
   if (stop) return unexpected<Stop>(std::move(*stop));
   if (wrong_color) return mistake(*wrong_color);
   const Words command(has_dashes ? dashes + 1 : dashes, words.end());
   if (is_run && command.empty())
-    return mistake("run: the command is missing; write: redlock run NAME -- CMD [ARG...]");
+    return mistake("run: the command is missing; usage: redlock run NAME -- CMD [ARG...]");
   Words warnings;
   auto arguments = interpret(*grammar, command, output, warnings);
   (arguments ? arguments->warnings : arguments.error().warnings) = std::move(warnings);

@@ -35,6 +35,7 @@ OfferedCommand read(const CLI::App& app, std::string name) {
       command.words = option->get_type_name().find('|') != std::string::npos ? option->get_type_name() : "";
       continue;
     }
+    if (option->get_group().empty()) continue;  // hidden
     // --help is offered once, for all commands.
     if (!command.name.empty() && option == app.get_help_ptr()) continue;
     OfferedOption entry;
@@ -258,7 +259,7 @@ expected<std::string, std::string> completion(const Grammar& grammar, std::strin
   if (shell == "zsh") return zsh(commands);
   if (shell == "fish") return fish(commands);
   return unexpected<std::string>(
-      fmt::format("completion: '{}' is no shell that is known; write bash, zsh or fish", printable(shell)));
+      fmt::format("completion: unsupported shell '{}'; expected bash, zsh or fish", printable(shell)));
 }
 
 }  // namespace redlock::cli

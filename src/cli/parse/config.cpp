@@ -39,8 +39,8 @@ std::string shown(const std::optional<std::string>& value) {
 }
 
 std::string table(const ConfigArguments& config) {
-  std::string text = config.file.empty() ? std::string("settings file: none was found\n")
-                                         : fmt::format("settings file: {}\n", printable(config.file));
+  std::string text = config.file.empty() ? std::string("configuration file: none found\n")
+                                         : fmt::format("configuration file: {}\n", printable(config.file));
   std::size_t widest = 0;
   for (const auto& setting : config.settings)
     widest = std::max(widest, std::min<std::size_t>(shown(setting.value).size(), 40));

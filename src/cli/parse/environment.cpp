@@ -62,9 +62,9 @@ std::string variable_of(std::string_view setting) {
 // the value would not switch the option on, as in REDLOCK_NO_GUARD=0.
 std::optional<std::string> instead_of_variable(const Option& setting, std::string_view value) {
   if (setting.kind != Kind::flag)
-    return fmt::format("--{0} '{1}', or {0} = {1} in a settings file", setting.name, printable(value));
+    return fmt::format("--{0} '{1}', or {0} = {1} in the configuration file", setting.name, printable(value));
   if (value != "true" && value != "1") return std::nullopt;
-  return fmt::format("--{0}, or {0} = true in a settings file", setting.name);
+  return fmt::format("--{0}, or {0} = true in the configuration file", setting.name);
 }
 
 std::string without_underscores(std::string_view name) {
@@ -92,18 +92,17 @@ std::optional<std::string> warning_about(std::string_view name, std::string_view
   const auto meant = variable_meant(name, known);
   if (!meant && !name.starts_with(kOurs)) return std::nullopt;  // a variable of another program
   if (!meant)
-    return fmt::format("there is no variable {}; 'redlock --help' names those that there are",
+    return fmt::format("unknown environment variable {}; see 'man redlock' for the supported variables",
                        printable(name));
   for (const Option& option : kOptions) {
     if (!option.in_file || option.variable != nullptr || *meant != variable_of(option.name)) continue;
     const auto instead = instead_of_variable(option, value);
     if (!instead) return std::nullopt;
     return name == *meant
-               ? fmt::format("{} has no effect, since clients of version 0.1.0 ignore it; write {}", name,
-                             *instead)
-               : fmt::format("there is no variable {}; did you mean {}?", printable(name), *instead);
+               ? fmt::format("{} is ignored for compatibility with version 0.1.0; use {}", name, *instead)
+               : fmt::format("unknown environment variable {}; did you mean {}?", printable(name), *instead);
   }
-  return fmt::format("there is no variable {}; did you mean {}?", printable(name), *meant);
+  return fmt::format("unknown environment variable {}; did you mean {}?", printable(name), *meant);
 }
 
 // Returns an error that value_fault() in settings.h cannot find, because it depends on other settings or on
@@ -166,7 +165,7 @@ std::vector<std::string> ignore_bad_variables(Settings& settings, const Raw& raw
     if (!fault) fault = fault_in_context(settings, raw, option, *given);
     if (!fault) continue;
     settings.ignore_variable(option);
-    warnings.push_back(*fault + "; it is ignored");
+    warnings.push_back(*fault + " (variable ignored)");
   }
   return warnings;
 }

@@ -55,7 +55,7 @@ void Grammar::add_option(CLI::App& sub, const Option& option) {
     if (option.repeatable)
       sub.add_flag(spellings(option), value.count);
     else
-      sub.add_flag(spellings(option), value.set);
+      sub.add_flag(spellings(option), value.set)->group(option.hidden ? "" : "Options");
     return;
   }
   // If an option is given several times, the last value counts. So a script can write its own options first,
@@ -83,8 +83,8 @@ void Grammar::add_arguments() {
   command("replace")->add_option("NEW", raw.new_node)->required();
   command("completion")->add_option("SHELL", raw.shell)->required()->type_name("bash|zsh|fish");
   std::string topics;
-  for (const std::string& name : commands()) (topics += topics.empty() ? "" : "|") += name;
-  command("help")->add_option("COMMAND", raw.names)->type_name(topics);
+  for (const std::string& name : commands()) topics += name + "|";
+  command("help")->add_option("COMMAND", raw.names)->type_name(topics + "options|exit-codes");
 }
 
 void Grammar::parse(std::vector<std::string> words) {
@@ -116,7 +116,7 @@ std::string Grammar::all_commands() const {
 std::string Grammar::unknown_command(const std::string& name) const {
   if (const auto meant = nearest(name, commands()))
     return fmt::format("unknown command '{}'; did you mean {}?", printable(name), *meant);
-  return fmt::format("unknown command '{}'; write {}", printable(name), all_commands());
+  return fmt::format("unknown command '{}'; expected {}", printable(name), all_commands());
 }
 
 std::vector<std::string> Grammar::options_of(const std::string& command) const {
@@ -140,19 +140,19 @@ std::string Grammar::describe(const CLI::ParseError& error) const {
     const std::string option = extra.front().substr(0, extra.front().find('='));
     const auto meant = nearest(option, options_of(name));
     if (meant == option)
-      return fmt::format("{0} belongs behind the command: redlock {1} {0} ...", option,
+      return fmt::format("{0} must come after the command: redlock {1} {0} ...", option,
                          name.empty() ? "COMMAND" : name);
     return meant ? fmt::format("unknown option '{}'; did you mean {}?", printable(option), *meant)
                  : fmt::format("unknown option '{}'; {}", printable(extra.front()), hint);
   }
   if (!extra.empty() && options::is_redis_string(extra.front()))
-    return "a connection string is one argument too many; --nodes takes the whole list as one: '\"a,...\" "
+    return "unexpected connection string; pass the whole list to --nodes as a single argument: '\"a,...\" "
            "\"b,...\"'";
   if (!extra.empty() && name.empty()) return unknown_command(extra.front());
   if (!extra.empty())
-    return fmt::format("{}: '{}' is one argument too many; {}", name, printable(extra.front()), hint);
+    return fmt::format("{}: unexpected argument '{}'; {}", name, printable(extra.front()), hint);
   if (name.empty() && error.get_name() == "RequiredError")
-    return fmt::format("a command is missing: {}; see 'redlock --help'", all_commands());
+    return fmt::format("missing command: expected {}; see 'redlock --help'", all_commands());
   if (error.get_name() == "RequiredError")
     return fmt::format("{}: {} is missing; {}", name, what.substr(0, what.find(' ')), hint);
   if (error.get_name() == "ArgumentMismatch")

@@ -15,28 +15,48 @@ namespace {
 
 constexpr std::size_t kWidth = 80;
 
-constexpr std::string_view kBelowOptions = R"(
-The command line counts more than the environment, and the environment more
-than the settings file. Durations: 250ms 10s 2m 1h30m.
+constexpr std::string_view kOverview =
+    R"(redlock: distributed locks on a majority of independent Redis servers
 
-exit codes:
-  0         done; run: the command's own code
-  1         release, break: there was nothing; doctor: warnings
-  2         doctor: errors
-  64        usage
-  65        the key is no lock but other data; inspect, list: a fault;
-            init: refused
-  69        no quorum, nodes that still settle, or too slow
-  70        internal
-  75        held by somebody else
-  76        the lease was lost
-  77        not permitted
-  126, 127  the command can't be started, or was not found
-  128+N     ended by signal N
+usage: redlock [OPTIONS] COMMAND ...
 
-example:
+Use locks:
+{}
+Troubleshoot locks:
+{}
+Monitor nodes:
+{}
+Set up and maintain:
+{}
+Example:
   export REDLOCK_NODES=redis://10.0.0.1,redis://10.0.0.2,redis://10.0.0.3
   redlock run --wait 30s nightly-report -- make report
+
+See 'redlock COMMAND --help' for a command, 'redlock help options' for global
+options and node URLs, 'redlock help exit-codes', or 'man redlock'.
+)";
+
+constexpr std::string_view kGlobalOptions = R"(Global options, accepted before or after the command:
+{}
+Flags override environment variables, which override the configuration file.
+D is a duration, such as 250ms, 10s, 2m or 1h30m.
+)";
+
+constexpr std::string_view kExitCodes =
+    R"(Exit codes ('redlock run' also passes on the exit code of its command):
+  0         success
+  1         release, break, inspect --held: not held; doctor: warnings
+  2         doctor: errors
+  64        invalid usage or configuration
+  65        the key is not a lock; inspect, list: invalid lock state;
+            init: refused
+  69        no quorum, or the nodes are still settling or too slow
+  70        internal error
+  75        the lock is held by another client
+  76        the lease was lost
+  77        permission denied
+  126, 127  the command could not be started, or was not found
+  128+N     terminated by signal N
 )";
 
 std::string synopsis(const CommandText& command) {
@@ -56,25 +76,26 @@ std::string paragraphs(std::string_view text) {
   return lines.empty() ? lines : lines + "\n";
 }
 
-std::string program_help() {
-  std::string text =
-      "redlock: a lock kept by a majority of independent Redis masters\n\n"
-      "usage: redlock [OPTIONS] COMMAND ...\n\ncommands; 'redlock COMMAND --help' shows the options of "
-      "one:\n";
+std::string command_list(Task task) {
+  std::string text;
   for (const CommandText& command : kCommands)
-    text += fmt::format("  {:<36} {}\n", synopsis(command), command.summary);
-  return text + "\noptions, before or after the command:\n" + options_help("") + std::string(kBelowOptions);
+    if (command.task == task) text += fmt::format("  {:<12}{}\n", command.name, command.summary);
+  return text;
 }
 
 }  // namespace
 
 std::string help(std::string_view command) {
+  if (command == "options") return fmt::format(kGlobalOptions, options_help(""));
+  if (command == "exit-codes") return std::string(kExitCodes);
   const auto* const found = std::find_if(kCommands.begin(), kCommands.end(),
                                          [&](const CommandText& each) { return each.name == command; });
-  if (found == kCommands.end() || found->above.empty()) return program_help();
+  if (found == kCommands.end() || found->above.empty())
+    return fmt::format(kOverview, command_list(Task::locks), command_list(Task::inspection),
+                       command_list(Task::monitoring), command_list(Task::setup));
   const std::string options = options_help(command);
   return fmt::format(
-      "usage: redlock {}\n\n{}{}{}{}'redlock help' lists the options of all commands, and the exit codes.\n",
+      "usage: redlock {}\n\n{}{}{}{}See also 'redlock help options' and 'redlock help exit-codes'.\n",
       synopsis(*found), paragraphs(found->above), options, options.empty() ? "" : "\n",
       paragraphs(found->below));
 }

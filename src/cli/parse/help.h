@@ -6,8 +6,8 @@
 
 namespace redlock::cli {
 
-// Returns the help of this command. If `command` is not the name of a command, returns the help of the
-// program.
+// Returns the help for a command, or for the topic "options" or "exit-codes". For anything else, returns the
+// overview.
 std::string help(std::string_view command);
 
 }  // namespace redlock::cli

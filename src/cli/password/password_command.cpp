@@ -54,7 +54,7 @@ CredentialsProvider password_command(const Settings& settings, Values& values) {
   if (!uses_password_command(settings)) return {};
   const Given command = *settings.find("password-command");
   if (const auto other = other_password(settings); other && other->source == command.source)
-    values.reject(fmt::format("{} and {} exclude each other; keep one of them", command.where, other->where));
+    values.reject(fmt::format("{} and {} cannot be used together", command.where, other->where));
   if (options::trimmed(command.text).empty())
     values.reject(fmt::format("{}: the command is empty", command.where));
   options.name = fmt::format("{} '{}'", kProviderName, shown_command(command.text));

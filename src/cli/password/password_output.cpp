@@ -51,7 +51,8 @@ expected<std::optional<WallTime>, std::string> expiry_in(const Printed& object, 
                       : at->is_string() ? options::read_timestamp(at->get_ref<const std::string&>())
                                         : std::nullopt;
     if (time) return time;
-    return bad_output("the expiry is neither seconds since 1970 nor a time such as 2030-01-31T12:00:00Z");
+    return bad_output(
+        "the expiry must be a Unix timestamp in seconds or a time such as 2030-01-31T12:00:00Z");
   }
   const Printed* life = first_member(object, {"expires_in", "lease_duration"});
   if (life == nullptr) return std::nullopt;
@@ -67,7 +68,7 @@ expected<Credentials, std::string> read_json_output(std::string_view text, WallT
     return depth < kDeepestOutput;
   };
   const Printed whole = Printed::parse(text, shallow, false);
-  if (!whole.is_object()) return bad_output("its output begins like JSON, but is not valid");
+  if (!whole.is_object()) return bad_output("its output is malformed JSON");
   const Printed* login = &whole;
   const auto password_in = [](const Printed& object) {
     return first_member(object, {"password", "accessToken", "access_token", "token"});
@@ -76,7 +77,8 @@ expected<Credentials, std::string> read_json_output(std::string_view text, WallT
     login = &login->at("data");
   const Printed* password = password_in(*login);
   const Printed* user = first_member(*login, {"user", "username"});
-  if (password == nullptr || !password->is_string()) return bad_output("its JSON has no string \"password\"");
+  if (password == nullptr || !password->is_string())
+    return bad_output("its JSON output has no \"password\" string");
   if (user != nullptr && !user->is_string()) return bad_output("\"user\" is not a string");
   return expiry_in(whole, began).map([&](const std::optional<WallTime>& expires) {
     return Credentials{user != nullptr ? user->get<std::string>() : "", password->get<std::string>(),
@@ -93,15 +95,15 @@ bool begins_like_json(std::string_view text) {
 
 expected<Credentials, std::string> read_password_output(std::string_view bytes, WallTime began) {
   const auto text = options::decoded(bytes);
-  if (!text) return bad_output("its output is UTF-16 with a fault in it");
+  if (!text) return bad_output("its output is invalid UTF-16");
   auto read = begins_like_json(options::trimmed(*text))
                   ? read_json_output(*text, began)
                   : Credentials{.password = text->substr(0, text->find('\n'))};
   if (!read) return read;
-  if (read->password.empty()) return bad_output("it printed no password in its first line or JSON");
+  if (read->password.empty()) return bad_output("it printed an empty password");
   // The libraries of databases would cut the text there.
   if ((read->password + read->user).find('\0') != std::string::npos)
-    return bad_output("its output contains a zero byte; print it as UTF-8");
+    return bad_output("its output contains a NUL byte; the output must be UTF-8 text");
   return read;
 }
 

@@ -16,11 +16,11 @@ expected<AgentAddress, std::string> parse_agent_address(std::string_view where, 
     return address;
   }
   if (text.find(text.starts_with(kUnix) ? "?errors" : "?") != std::string_view::npos)
-    return unexpected<std::string>(fmt::format("{}: '{}' has an unknown option; there is only {}", where,
+    return unexpected<std::string>(fmt::format("{}: unknown parameter in '{}'; only {} is supported", where,
                                                printable(text), kUnavailable));
   if (text.starts_with('/'))
     return unexpected<std::string>(
-        fmt::format("{}: a path needs unix: before it, as in unix:{}", where, printable(text)));
+        fmt::format("{}: a socket path must start with unix:, as in unix:{}", where, printable(text)));
   if (!text.starts_with(kUnix)) {
     auto network = parse_listen(where, text);
     if (!network) return unexpected<std::string>(std::move(network.error()));
@@ -29,10 +29,9 @@ expected<AgentAddress, std::string> parse_agent_address(std::string_view where, 
   std::string_view path = text.substr(kUnix.size());
   if (path.starts_with("//")) path.remove_prefix(2);  // unix:///path, as in the URL of a node
   if (path.starts_with('/') && path.size() <= kLongest) return AgentAddress{std::string(path)};
-  return unexpected<std::string>(
-      fmt::format("{}: '{}' needs the whole path of a socket, of at most {} bytes, as in "
-                  "unix:/run/redlock/agent.sock",
-                  where, printable(text), kLongest));
+  return unexpected<std::string>(fmt::format(
+      "{}: '{}' must be an absolute socket path of at most {} bytes, such as unix:/run/redlock/agent.sock",
+      where, printable(text), kLongest));
 }
 
 }  // namespace redlock::cli

@@ -18,13 +18,14 @@ std::string AcquireArguments::title() const {
 }
 
 expected<LockName, std::string> parse_name(std::string text) {
-  if (text.empty()) return unexpected<std::string>("NAME is empty; write 1 to 1024 bytes of printable UTF-8");
+  if (text.empty())
+    return unexpected<std::string>("NAME is empty; expected 1 to 1024 bytes of printable UTF-8");
   if (text.size() > LockName::kMaxBytes)
     return unexpected<std::string>(
-        fmt::format("NAME has {} bytes; write at most {}", text.size(), LockName::kMaxBytes));
+        fmt::format("NAME is {} bytes long; the maximum is {}", text.size(), LockName::kMaxBytes));
   if (const auto at = first_unprintable(text))
     return unexpected<std::string>(
-        fmt::format("NAME '{}' has a byte at position {} that is not printable UTF-8; write it without",
+        fmt::format("NAME '{}' has a byte at position {} that is not printable UTF-8; remove it",
                     printable(text), *at + 1));
   auto name = LockName::make(std::move(text));
   if (!name) return unexpected<std::string>(name.error().message());
@@ -36,7 +37,7 @@ expected<int, std::string> parse_exit_code(std::string_view option, std::string_
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), code);
   if (error != std::errc() || end != text.data() + text.size() || code < 0 || code > 255)
     return unexpected<std::string>(
-        fmt::format("{}: '{}' is no exit code; write a number from 0 to 255", option, printable(text)));
+        fmt::format("{}: invalid exit code '{}'; expected a number from 0 to 255", option, printable(text)));
   return code;
 }
 
@@ -46,7 +47,7 @@ expected<int, std::string> parse_permits(std::string_view option, std::string_vi
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), permits);
   if (error != std::errc() || end != text.data() + text.size() || permits < 1 || permits > kMost)
     return unexpected<std::string>(
-        fmt::format("{}: '{}' is no number of permits; write 1 to {}", option, printable(text), kMost));
+        fmt::format("{}: invalid number of permits '{}'; expected 1 to {}", option, printable(text), kMost));
   return permits;
 }
 
@@ -57,9 +58,8 @@ expected<HealthArguments, std::string> parse_health_address(std::string_view tex
   const auto server = split_address(rest.substr(0, slash));
   const bool plain = std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c <= '~'; });
   if (!server || server->port == 0 || !plain)
-    return unexpected<std::string>(
-        fmt::format("health: '{}' is not an address and a port; write 127.0.0.1:PORT or 127.0.0.1:PORT/alive",
-                    printable(text)));
+    return unexpected<std::string>(fmt::format(
+        "health: invalid address '{}'; use 127.0.0.1:PORT or 127.0.0.1:PORT/alive", printable(text)));
   return HealthArguments{*server, slash + 1 < rest.size() ? std::string(rest.substr(slash)) : "/ready"};
 }
 

@@ -34,15 +34,15 @@ unexpected<std::string> fault(std::string text) {
 std::string unknown(std::string_view name) {
   constexpr std::size_t kShown = 40;
   const std::string shown = printable(name.substr(0, kShown)) + (name.size() > kShown ? "..." : "");
-  if (name == "password") return "a password has a file of its own; write password-file = FILE";
+  if (name == "password") return "the password must be in a separate file; use password-file = FILE";
   std::vector<std::string> names;
   for (const Option& option : kOptions)
     if (option.in_file) names.emplace_back(option.name);
   if (const auto meant = nearest(name, names))
-    return fmt::format("there is no setting '{}'; write {} = ...", shown, *meant);
+    return fmt::format("unknown setting '{}'; did you mean {}?", shown, *meant);
   std::string all;
   for (const std::string& each : names) (all += all.empty() ? "" : ", ") += each;
-  return fmt::format("there is no setting '{}'; there are {}", shown, all);
+  return fmt::format("unknown setting '{}'; valid settings are {}", shown, all);
 }
 
 // Removes double quotes around the whole value. Users need them for values with blanks at the ends. Version
@@ -92,19 +92,19 @@ std::optional<std::string> prefix_fault(std::string_view value) {
   const std::string_view today = without_double_quotes(value);
   const std::string_view wanted = meant(value);
   if (today == wanted) return std::nullopt;
-  const std::string other = survives_copying(wanted) ? prefix_line(wanted) : "what is left without them";
+  const std::string other =
+      survives_copying(wanted) ? prefix_line(wanted) : "the value without quotes and comments";
   if (survives_copying(today))
     return fmt::format(
-        "prefix: clients of version 0.1.0 take all of it for the prefix, quotes and comments too; write "
-        "prefix = \"{}\" to share locks with them, or {} if that was meant and all clients get it",
+        "prefix is ambiguous: version 0.1.0 treats quotes and comments as part of the prefix; use prefix = "
+        "\"{}\" to share locks with those clients, or switch all clients to {}",
         today, other);
   return fmt::format(
-      "prefix: clients of version 0.1.0 take all of it for the prefix, quotes and comments too; to share "
-      "locks "
-      "with them, put double quotes around all that is behind the '=' on this line ({}); or write {} if that "
-      "was meant and all clients get it",
-      visible(today) == today ? "it is not repeated here, since messages show no passwords"
-                              : "do not copy it from here, where it would change: " + visible(today),
+      "prefix is ambiguous: version 0.1.0 treats quotes and comments as part of the prefix; to share locks "
+      "with those clients, put double quotes around everything after the '=' on this line ({}), or switch "
+      "all clients to {}",
+      visible(today) == today ? "not shown because it may contain a password"
+                              : "shown escaped, so do not copy it: " + visible(today),
       other);
 }
 
@@ -115,7 +115,7 @@ std::optional<std::string> semicolon_fault(const Option& setting, std::string_vi
   if (semicolon == std::string_view::npos || value.find("://", semicolon) != std::string_view::npos ||
       value_fault(setting, setting.name, trimmed(value.substr(0, semicolon))))
     return std::nullopt;
-  return fmt::format("{}: a ';' begins no comment there; write # instead, with a blank before it",
+  return fmt::format("{}: ';' does not start a comment after a value; use a space followed by #",
                      setting.name);
 }
 
@@ -136,8 +136,7 @@ std::optional<std::string> wrong(std::string_view line) {
   std::string text(line);
   std::replace(text.begin(), text.end(), '\t', ' ');
   if (const auto bad = first_unprintable(text))
-    return fmt::format("byte {} is not printable UTF-8; write it without, or save the file as UTF-8",
-                       *bad + 1);
+    return fmt::format("byte {} is not printable UTF-8; remove it, or save the file as UTF-8", *bad + 1);
   return std::nullopt;
 }
 
@@ -151,12 +150,12 @@ expected<void, std::string> parse_line(std::string_view line, int number, Config
   const std::string_view text = trimmed(line);
   if (text.empty() || text.front() == '#' || text.front() == ';') return {};
   if (auto bad = wrong(line)) return fault(std::move(*bad));
-  if (text.front() == '[') return fault("there are no sections; write NAME = VALUE");
+  if (text.front() == '[') return fault("sections are not supported; expected NAME = VALUE");
   const std::size_t equals = text.find('=');
-  if (equals == std::string_view::npos) return fault("no '=' on this line; write NAME = VALUE");
+  if (equals == std::string_view::npos) return fault("missing '='; expected NAME = VALUE");
   const std::string_view name = trimmed(text.substr(0, equals));
   const Option* setting = find_setting(name);
-  if (name.empty()) return fault("no name before '='; write NAME = VALUE");
+  if (name.empty()) return fault("missing name before '='; expected NAME = VALUE");
   if (setting == nullptr) return fault(unknown(name));
   const std::string plain = with_plain_blanks(*setting, text.substr(equals + 1));
   const std::string_view written = trimmed(plain);
@@ -165,7 +164,8 @@ expected<void, std::string> parse_line(std::string_view line, int number, Config
   if (setting->kind == Kind::nodes && options::is_list_of_quoted(written)) value = written;
   if (name == "password-command") value = command_in(written);
   if (const auto former = file.entries.find(name); former != file.entries.end())
-    return fault(fmt::format("{} was set on line {} already; keep one of them", name, former->second.line));
+    return fault(
+        fmt::format("{} is already set on line {}; remove one of the lines", name, former->second.line));
   // Version 0.1.0 reads " #" and " ;" as a part of a path, and not as the start of a comment. Do the same if the file
   // with that longer path exists.
   const std::string_view literal = without_double_quotes(written);
@@ -175,7 +175,7 @@ expected<void, std::string> parse_line(std::string_view line, int number, Config
   if (name == "prefix")
     if (auto bad = prefix_fault(written)) return fault(std::move(*bad));
   if (value.empty() && name != "prefix")
-    return fault(fmt::format("{} has no value; write one, or leave the line out", name));
+    return fault(fmt::format("{} has no value; add one or remove the line", name));
   const std::string nodes = setting->kind == Kind::nodes ? with_file_beside(file.path, value) : "";
   if (!nodes.empty()) value = nodes;
   if (auto bad = value_fault(*setting, name, value))
@@ -188,14 +188,14 @@ expected<void, std::string> parse_line(std::string_view line, int number, Config
 expected<std::string, std::string> read_all(const std::string& path, struct stat& status) {
   const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
   if (!file.valid() || ::fstat(file.number(), &status) != 0) return fault(std::strerror(errno));
-  if (S_ISDIR(status.st_mode)) return fault("it is a directory; name a file");
+  if (S_ISDIR(status.st_mode)) return fault("it is a directory, not a file");
   std::string text(kMaxBytes + 1, '\0');
   std::size_t size = 0;
   ssize_t got = 0;
   while (size < text.size() && (got = ::read(file.number(), text.data() + size, text.size() - size)) > 0)
     size += static_cast<std::size_t>(got);
   if (got < 0) return fault(std::strerror(errno));
-  if (size > kMaxBytes) return fault("it is longer than 64 KiB; is it the right file?");
+  if (size > kMaxBytes) return fault("the file is larger than 64 KiB; check the path");
   text.resize(size);
   return text;
 }
@@ -208,7 +208,7 @@ expected<std::optional<ConfigFile>, std::string> load(const std::string& path, s
   if (!file) return fault(file.error());
   if (file->entries.contains("password-command") && S_ISREG(status.st_mode) &&
       (status.st_mode & S_IWOTH) != 0)
-    return fault(fmt::format("'{0}' has a password-command and everybody can change it; chmod o-w '{0}'",
+    return fault(fmt::format("'{0}' sets password-command but is world-writable; run chmod o-w '{0}'",
                              printable(path)));
   // Warn if every user of this machine can read a password in the file, and so take every lock. This is no
   // error, because an error would stop all jobs that use the file.
@@ -217,7 +217,7 @@ expected<std::optional<ConfigFile>, std::string> load(const std::string& path, s
   });
   if (secret && (status.st_mode & S_IROTH) != 0)
     file->warnings.push_back(fmt::format(
-        "'{0}' holds a password and everybody can read it; chmod o-r '{0}', or use password-file", path));
+        "'{0}' contains a password but is world-readable; run chmod o-r '{0}', or use password-file", path));
   return std::optional(std::move(*file));
 }
 
@@ -253,10 +253,11 @@ expected<ConfigFile, std::string> parse_config(const std::string& path, std::str
 
 expected<std::optional<ConfigFile>, std::string> load_config(const std::optional<std::string>& said) {
   if (said && said->empty())
-    return fault("--config: the name of the file is empty; /dev/null is a file without settings");
+    return fault("--config: the file name is empty; use /dev/null to skip the configuration file");
   if (said) return load(*said, "--config");
   if (const char* inherited = environment("REDLOCK_CONFIG")) return load(inherited, "REDLOCK_CONFIG");
-  if (const auto path = usual_place()) return load(*path, "settings file (--config /dev/null does without)");
+  if (const auto path = usual_place())
+    return load(*path, "configuration file (skip it with --config /dev/null)");
   return std::optional<ConfigFile>();
 }
 

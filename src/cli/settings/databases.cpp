@@ -54,8 +54,7 @@ std::optional<std::string> left_out_database(const std::vector<NodeUrl>& nodes) 
     for (const auto& [transport, name, driver, package, library] : kDatabases) {
       if (node.transport != transport) continue;
       if (kDrivers.find(driver) == std::string_view::npos)
-        return fmt::format("this program was built without {}; install {}, and build redlock again", name,
-                           package);
+        return fmt::format("redlock was built without {} support; install {} and rebuild it", name, package);
       if (const auto& fault = library().load()) return fault;
     }
   return std::nullopt;

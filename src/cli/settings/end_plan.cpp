@@ -26,14 +26,14 @@ expected<EndPlan, std::string> make_end_plan(milliseconds ttl, std::optional<mil
   const milliseconds life = held_shorter ? *max_hold : ttl;
   const char* option = held_shorter ? "--max-hold" : "--ttl";
   if (life < kLeastLife)
-    return unexpected<std::string>(fmt::format("{}: {} is too short for run; write at least {}", option,
-                                               format_duration(life), format_duration(kLeastLife)));
+    return unexpected<std::string>(fmt::format("{}: {} is too short for 'redlock run'; the minimum is {}",
+                                               option, format_duration(life), format_duration(kLeastLife)));
   EndPlan plan;
   plan.kill_margin = std::clamp(life / 20, kLeastMargin, kLargestMargin);
   plan.grace = grace.value_or(life / 10);
   const milliseconds most = life / 2 - plan.kill_margin;
   if (plan.grace > most)
-    return unexpected<std::string>(fmt::format("--grace: {} is too long for {} {}; write at most {}",
+    return unexpected<std::string>(fmt::format("--grace: {} is too long for {} {}; the maximum is {}",
                                                format_duration(plan.grace), option, format_duration(life),
                                                format_duration(most)));
   return plan;

@@ -54,18 +54,17 @@ expected<std::string, std::string> url_of_host(const options::ListEntry& entry, 
   const std::string& word = entry.text;
   if (!is_alone && options::begins_with_key(word))
     return unexpected<std::string>(fmt::format(
-        "it is no node but key=value. A URL has its parameters behind a '?'; {}", options::kSeveralStrings));
+        "expected a node but found key=value. URL parameters go after a '?'; {}", options::kSeveralStrings));
   if (word.find('@') != std::string::npos)
     return unexpected<std::string>(
-        "it does not begin with redis:// or rediss://; if it belongs to a password, write , as %2C and ; as "
-        "%3B there");
+        "expected redis:// or rediss://; if this is part of a password, encode , as %2C and ; as %3B");
   const bool is_clear = is_alone ? word == "localhost" || word.find_first_of(".[:") != std::string::npos
                                  : has_port(word) || entry.between_commas;
   if (is_host(word) && is_clear) return "redis://" + word;
-  return unexpected<std::string>(fmt::format(
-      "it does not begin with redis://, rediss://, unix://, redis+sentinel://, postgresql://, mariadb:// "
-      "or sqlite:/; write {}",
-      kForm));
+  return unexpected<std::string>(
+      fmt::format("the scheme must be redis://, rediss://, unix://, redis+sentinel://, redis+cluster://, "
+                  "postgresql://, mariadb:// or sqlite:/; use {}",
+                  kForm));
 }
 
 bool is_written_in_full(const std::string& node) {
@@ -82,7 +81,7 @@ expected<std::vector<std::string>, std::string> parse_nodes(std::string_view whe
   const auto entries = options::list_entries(text, options::Split::always);
   const auto named =
       std::count_if(entries.begin(), entries.end(), [](const auto& one) { return !one.text.empty(); });
-  if (named == 0) return fault(fmt::format("it names no node; write {}", kForm));
+  if (named == 0) return fault(fmt::format("the node list is empty; use {}", kForm));
   std::vector<std::string> nodes;
   std::size_t first_host = 0;  // the position of the first entry without a scheme, from 1; 0: none
   bool all_plain = true;
@@ -91,8 +90,7 @@ expected<std::vector<std::string>, std::string> parse_nodes(std::string_view whe
     // An empty entry is an error. If it were skipped, clients could end up with different lists of nodes, and two of
     // them could get the same lock.
     if (entry.text.empty())
-      return fault(fmt::format("URL {} of the list is empty: is a variable unset? Else take a separator away",
-                               number));
+      return fault(fmt::format("URL {} is empty; check for an unset variable or an extra separator", number));
     const bool is_full = entry.is_redis_string || is_written_in_full(entry.text);
     const auto node = is_full ? entry.text : url_of_host(entry, named == 1);
     const auto url = node.and_then(parse_node_url);
@@ -106,8 +104,8 @@ expected<std::vector<std::string>, std::string> parse_nodes(std::string_view whe
   }
   if (first_host > 0 && !all_plain)
     return fault(
-        fmt::format("URL {}: it does not begin with redis:// or rediss://, and others in the list say more "
-                    "than host and port; write it in full",
+        fmt::format("URL {}: missing redis:// or rediss://; the scheme can be omitted only if every node is "
+                    "a plain host:port",
                     first_host));
   return nodes;
 }
@@ -132,8 +130,8 @@ expected<std::string, std::string> with_user(const std::string& node, std::strin
   url += "@" + node.substr(at != std::string::npos && node[at] == '@' ? at + 1 : begin);
   const auto parsed = parse_node_url(url);
   if (parsed && !parsed->has_password) return url;
-  return unexpected<std::string>(label_of(node) +
-                                 " has its login behind the '?'; write it before an '@' instead");
+  return unexpected<std::string>(
+      label_of(node) + " has credentials in its parameters; specify them as user:password@host instead");
 }
 
 std::string label_of(const std::string& node) {

@@ -28,6 +28,7 @@ struct Option {
   std::string_view commands{};     // the commands that take the option, with blanks between them; empty: all
   bool value_is_optional = false;  // --name without a value is valid, too
   bool repeatable = false;         // if given several times, all values count, not only the last
+  bool hidden = false;             // accepted for compatibility, but not documented or completed
 
   bool in_file = false;            // the settings file may have it
   const char* variable = nullptr;  // the environment variable that sets it; nullptr: none

@@ -92,7 +92,7 @@ std::string options_help(std::string_view command) {
   column = std::min<std::size_t>(column, 24);
   std::string text;
   for (const Option& option : kOptions) {
-    if (!belongs_to(option, command)) continue;
+    if (option.hidden || !belongs_to(option, command)) continue;
     std::string line = "  " + usage_of(option);
     if (line.size() + 2 > column) {  // too long for its column, so its text begins on the next line
       text += line + "\n";

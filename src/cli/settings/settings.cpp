@@ -51,10 +51,10 @@ std::optional<std::string> value_fault(const Option& option, std::string_view wh
       return std::nullopt;
     case Kind::flag:
       if (word == "true" || word == "false") return std::nullopt;
-      return fmt::format("{}: '{}' is neither true nor false; write one of them", where, printable(text));
+      return fmt::format("{}: invalid value '{}'; expected true or false", where, printable(text));
     case Kind::choice:
       if (has_word(option.choices, word)) return std::nullopt;
-      return fmt::format("{}: '{}' is none of {}; write one of them", where, printable(text),
+      return fmt::format("{}: invalid value '{}'; expected one of {}", where, printable(text),
                          commas(option.choices));
     case Kind::exit_code:
       if (const auto code = parse_exit_code(where, text); !code) return code.error();

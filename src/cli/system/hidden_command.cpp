@@ -162,9 +162,8 @@ expected<int, std::string> collect_output(int from, int status_from, std::chrono
         return unexpected<std::string>("it printed more than 64 KiB");
     if (ended) return status;
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(end - std::chrono::steady_clock::now());
-    if (left.count() <= 0)
-      return unexpected<std::string>("it did not end within " + format_duration(timeout));
-    if (end_flags().ending) return unexpected<std::string>("redlock is ending");
+    if (left.count() <= 0) return unexpected<std::string>("it timed out after " + format_duration(timeout));
+    if (end_flags().ending) return unexpected<std::string>("redlock is shutting down");
     std::array<pollfd, 3> events{{{from, POLLIN, 0}, {status_from, POLLIN, 0}, {ending_event(), POLLIN, 0}}};
     ::poll(events.data(), events.size(), static_cast<int>(std::min<std::int64_t>(left.count(), 60000)));
   }

@@ -52,10 +52,9 @@ std::optional<ListenAddress> split_address(std::string_view text) {
 
 expected<ListenAddress, std::string> parse_listen(std::string_view where, std::string_view text) {
   if (auto address = split_address(text); address && resolve(*address) != nullptr) return std::move(*address);
-  return unexpected<std::string>(
-      fmt::format("{}: '{}' is not an IP address and a port; write 127.0.0.1:PORT, or 0.0.0.0:PORT for all "
-                  "addresses of this machine",
-                  where, printable(text)));
+  return unexpected<std::string>(fmt::format(
+      "{}: '{}' is not a valid IP address and port; use 127.0.0.1:PORT, or 0.0.0.0:PORT for all interfaces",
+      where, printable(text)));
 }
 
 bool is_loopback(const ListenAddress& address) {

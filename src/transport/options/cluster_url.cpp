@@ -18,7 +18,8 @@ Fault parse_members(std::string_view hosts, NodeUrl& url) {
     NodeUrl::Endpoint member{{}, url.port};
     if (auto fault = parse_endpoint(hosts.substr(0, comma), member))
       return "member " + std::to_string(url.members.size() + 1) + " of the cluster: " + *fault;
-    if (url.members.size() == kMostMembers) return "there are more than 100 hosts; a few members are enough";
+    if (url.members.size() == kMostMembers)
+      return "more than 100 hosts are listed; a few cluster members are enough";
     url.members.push_back(std::move(member));
     if (more) hosts.remove_prefix(comma + 1);
   }
@@ -32,7 +33,7 @@ Fault parse_cluster_url(std::string_view text, NodeUrl& url) {
   auto rest = behind_authority(text);
   auto authority = text.substr(0, text.size() - rest.size());
   if (rest.find('@') != std::string_view::npos)
-    return "an @ after the hosts (in a user or password write @ as %40, / as %2F, ? as %3F, # as %23)";
+    return "unexpected @ after the hosts (in credentials, encode @ as %40, / as %2F, ? as %3F, # as %23)";
   if (auto fault = take_login(authority, url)) return fault;
   if (auto fault = parse_members(authority, url)) return fault;
   if (rest.starts_with('/')) {
@@ -40,12 +41,12 @@ Fault parse_cluster_url(std::string_view text, NodeUrl& url) {
     url.tag = rest.substr(1, rest.size() - 1 - behind.size());
     rest = behind;
   }
-  if (url.tag.empty())
-    return "behind the cluster's hosts comes a tag, which chooses the slot: redis+cluster://host:6379/locks";
+  if (url.tag.empty()) return "missing hash tag after the cluster hosts; use redis+cluster://host:6379/locks";
   if (!core::Deployment::fits(url.tag))
-    return "a tag is 1 to 32 letters, digits, dots, dashes or underscores, without braces";
+    return "the hash tag must be 1 to 32 letters, digits, dots, dashes or underscores, without braces";
   if (auto fault = parse_redis_query(rest, url)) return fault;
-  if (url.database != 0) return "a cluster has no databases, so the tag is the last part of the path";
+  if (url.database != 0)
+    return "database numbers are not supported in a cluster; end the path with the hash tag";
   return std::nullopt;
 }
 

@@ -36,14 +36,14 @@ Fault take_value(std::string_view& text, std::string& value) {
   const bool is_quoted = text.starts_with('"') || text.starts_with('\'');
   for (const char quote = is_quoted ? text.front() : ';'; is_quoted && text.starts_with(quote);) {
     const auto end = text.find(quote, 1);
-    if (end == std::string_view::npos) return "a quote is not closed";
+    if (end == std::string_view::npos) return "missing closing quote";
     value += text.substr(1, end - 1);
     text.remove_prefix(end + 1);
     if (text.starts_with(quote)) value += quote;
   }
   const auto end = std::min(text.find(';'), text.size());
   const auto rest = trimmed(text.substr(0, end));
-  if (is_quoted && !rest.empty()) return "behind a value in quotes comes a ';'";
+  if (is_quoted && !rest.empty()) return "expected ';' after a quoted value";
   value += rest;
   text.remove_prefix(end);
   return std::nullopt;
@@ -55,9 +55,9 @@ Fault read_keys(std::string_view text, Keys& keys) {
     if (text.starts_with(';')) continue;
     const auto equals = text.find('=');
     if (equals == std::string_view::npos || !is_key(text.substr(0, equals)))
-      return "a connection string consists of Key=value, with ; between them (put a value with ; in quotes)";
+      return "expected Key=value pairs separated by ';' (quote values that contain ';')";
     const auto [place, is_new] = keys.try_emplace(plain_name(text.substr(0, equals)));
-    if (!is_new) return "a key stands there twice";
+    if (!is_new) return "duplicate key in the connection string";
     text.remove_prefix(equals + 1);
     if (auto fault = take_value(text, place->second)) return fault;
   }
@@ -117,8 +117,7 @@ expected<std::string, std::string> url_of_connection_string(std::string_view tex
   if (scheme.empty()) scheme = scheme_by_keys(keys);
   if (scheme.empty())
     return unexpected<std::string>(
-        "the connection string does not show which database it is for; write postgresql: or mysql: before "
-        "it");
+        "cannot determine the database type of the connection string; prefix it with postgresql: or mysql:");
   // Takes the first of several synonyms. Any other one stays in `keys`, and is later refused as an unknown parameter.
   const auto take = [&](Names names) {
     for (const char* name : names)

@@ -92,9 +92,9 @@ class Reader {
     if (postgresql_ && name == kFurtherHosts) return take_hosts(value);
     if (has_word(kWithoutEffect, plain)) return std::nullopt;
     const Name* known = postgresql_ ? find_name(kOfPostgresql, plain) : find_name(kOfMariadb, plain);
-    if (known == nullptr) return "is not understood; docs/operate/databases.md lists those that are";
+    if (known == nullptr) return "is not recognized; check its spelling or remove it";
     const auto is_same = [&](const auto& other) { return other.first == known->ours; };
-    if (std::any_of(read_.for_driver.begin(), read_.for_driver.end(), is_same)) return "stands there twice";
+    if (std::any_of(read_.for_driver.begin(), read_.for_driver.end(), is_same)) return "is specified twice";
     const bool is_choice = has_word("channel_binding gssencmode", known->ours);
     if (is_choice && !has_word("disable prefer require", lower(value)))
       return "must be disable, prefer or require";
@@ -118,8 +118,7 @@ class Reader {
     read_.needs_tls = mode_ >= Tls::require;
     if (forbids_key_retrieval_ && !read_.needs_tls)
       return unexpected<std::string>(
-          "without TLS, the client may have to ask the server for its public key; write ssl-mode=REQUIRED, "
-          "or "
+          "without TLS, the client may have to ask the server for its public key; set ssl-mode=REQUIRED or "
           "allowPublicKeyRetrieval=true");
     if (postgresql_ && read_.chooses_tls)
       read_.for_driver.emplace_back("sslmode", kModes[static_cast<std::size_t>(mode_)].ours);
@@ -166,18 +165,18 @@ class Reader {
 
   static Fault take_target(const std::string& value) {
     if (has_word("readwrite primary master preferprimary any", value)) return std::nullopt;
-    return "must be read-write or primary, since a standby grants no lock";
+    return "must be read-write or primary, because a standby cannot grant locks";
   }
 
   Fault take_hosts(std::string_view hosts) {
     if (url_.session_locks)
-      return "and lock=session exclude each other: a standby does not know the locks of its primary";
+      return "cannot be used with lock=session, because session locks are not replicated to standbys";
     for (bool more = true; more;) {
       const auto comma = hosts.find(',');
       more = comma != std::string_view::npos;
       if (auto fault = parse_endpoint(hosts.substr(0, comma),
                                       read_.further_hosts.emplace_back(NodeUrl::Endpoint{{}, url_.port})))
-        return "is wrong: " + *fault;
+        return "is invalid: " + *fault;
       if (more) hosts.remove_prefix(comma + 1);
     }
     return std::nullopt;

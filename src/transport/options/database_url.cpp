@@ -30,16 +30,16 @@ constexpr std::size_t kMaxNameBytes = 256;  // PostgreSQL takes 63 bytes, MariaD
 constexpr std::string_view kFileForm = "sqlite:/var/lib/app/locks.db";
 
 Fault take_socket(std::string path, NodeUrl& url) {
-  if (!path.starts_with('/')) return "the path of the Unix socket is not absolute";
-  if (path.find('\0') != std::string::npos) return "the path of the Unix socket has a zero byte";
-  if (path.size() > kMaxSocketBytes) return "the path of the Unix socket is longer than 107 bytes";
+  if (!path.starts_with('/')) return "the Unix socket path must be absolute";
+  if (path.find('\0') != std::string::npos) return "the Unix socket path contains a NUL byte";
+  if (path.size() > kMaxSocketBytes) return "the Unix socket path is longer than 107 bytes";
   url.host = std::move(path);
   return std::nullopt;
 }
 
 constexpr const char* kComma =
-    "a comma in the host; name one server, the one that takes writes, or for PostgreSQL append "
-    "?target_session_attrs=read-write (in a user or password write , as %2C)";
+    "unexpected comma in the host; specify only the primary, or for PostgreSQL append "
+    "?target_session_attrs=read-write (in credentials, encode , as %2C)";
 
 // Reads the hosts behind the first comma, and removes them from `text`.
 Fault take_further_hosts(std::string_view& text, NodeUrl& url) {
@@ -67,7 +67,7 @@ Fault parse_server(std::string_view text, NodeUrl& url) {
   if (lower(text.substr(0, 3)) == "%2f") {
     const auto colon = std::min(text.find(':'), text.size());
     std::string path;
-    if (auto fault = decode(text.substr(0, colon), "the path of the Unix socket", path)) return fault;
+    if (auto fault = decode(text.substr(0, colon), "the Unix socket path", path)) return fault;
     if (auto fault = take_socket(std::move(path), url)) return fault;
     return colon == text.size() ? std::nullopt : parse_port(text.substr(colon + 1), url.port);
   }
@@ -79,7 +79,7 @@ Fault parse_server(std::string_view text, NodeUrl& url) {
 }
 
 Fault take_lock_kind(std::string_view value, NodeUrl& url) {
-  if (value != "table" && value != "session") return "the parameter lock is table or session";
+  if (value != "table" && value != "session") return "the parameter 'lock' must be table or session";
   url.session_locks = value == "session";
   return std::nullopt;
 }
@@ -89,7 +89,7 @@ Fault take_connections(std::string_view value, NodeUrl& url) {
   const auto* const end = value.data() + value.size();
   const auto read = std::from_chars(value.data(), end, most);
   if (read.ec != std::errc{} || read.ptr != end || most == 0 || most > kMostConnections)
-    return "the parameter connections is a number from 1 to 1000";
+    return "the parameter 'connections' must be a number from 1 to 1000";
   url.connections = most;
   return std::nullopt;
 }
@@ -99,26 +99,26 @@ Fault take_parameter(const std::string& name, std::string value, NodeUrl& url) {
   if (name == "lock") return take_lock_kind(value, url);
   if (name == "connections") return take_connections(value, url);
   if (name == "user") {
-    if (!url.user.empty()) return "the user stands there twice";
+    if (!url.user.empty()) return "the user is specified twice";
     url.user = std::move(value);
     return std::nullopt;
   }
   if (name == "password") {
-    if (std::exchange(url.has_password, true)) return "the password stands there twice";
+    if (std::exchange(url.has_password, true)) return "the password is specified twice";
     url.password = std::move(value);
     return std::nullopt;
   }
   if (name == (postgresql ? "host" : "socket") || (!postgresql && name == "unix_socket")) {
     // Some libraries demand a host even for a socket.
     if (!url.host.empty() && (url.host != "localhost" || !value.starts_with('/')))
-      return "the host stands there twice: before the database, and in a parameter";
+      return "the host is specified twice: in the address and in a parameter";
     return take_socket(std::move(value), url);
   }
   if (name == "port" && !url.parameters.empty() && url.parameters.front().first == kFurtherHosts)
-    return "with several hosts, each port stands behind its host";
+    return "with multiple hosts, specify each port as host:port";
   if (name == "port") return parse_port(value, url.port);
   if (name == "host" || name == "hostaddr" || name == "dbname")
-    return "host and database stand before the '?', not behind it";
+    return "the host and database must come before the '?'";
   url.parameters.emplace_back(name, std::move(value));
   return std::nullopt;
 }
@@ -132,19 +132,19 @@ Fault parse_parameters(std::string_view query, NodeUrl& url) {
     const auto equals = std::min(part.find('='), part.size());
     std::string name(part.substr(0, equals));
     if (equals == 0 || equals == part.size() || !std::all_of(name.begin(), name.end(), fits))
-      return "behind the '?' stand parameters such as lock=table, with & between them (in a value write & as "
+      return "expected parameters such as lock=table after the '?', separated by & (in values, encode & as "
              "%26)";
     std::string value;
-    if (auto fault = decode(part.substr(equals + 1), "the value of a parameter", value)) return fault;
-    if (value.find('\0') != std::string::npos) return "the value of a parameter has a zero byte";
-    if (std::find(seen.begin(), seen.end(), name) != seen.end()) return "a parameter stands there twice";
+    if (auto fault = decode(part.substr(equals + 1), "a parameter value", value)) return fault;
+    if (value.find('\0') != std::string::npos) return "a parameter value contains a NUL byte";
+    if (std::find(seen.begin(), seen.end(), name) != seen.end()) return "a parameter is specified twice";
     if (auto fault = take_parameter(name, std::move(value), url)) return fault;
     seen.push_back(std::move(name));
     more = end != std::string_view::npos;
     if (more) query.remove_prefix(end + 1);
   }
   if (!url.session_locks && std::find(seen.begin(), seen.end(), "connections") != seen.end())
-    return "the parameter connections belongs to lock=session; with a table, one connection has all locks";
+    return "the parameter 'connections' requires lock=session; table locks share a single connection";
   return std::nullopt;
 }
 
@@ -152,27 +152,26 @@ Fault parse_server_url(std::string_view text, NodeUrl& url) {
   const auto rest = behind_authority(text);
   auto authority = text.substr(0, text.size() - rest.size());
   if (rest.find('@') != std::string_view::npos)
-    return "an @ after the host (in a user or password write / as %2F, ? as %3F, # as %23; behind the host "
-           "write @ as %40)";
+    return "unexpected @ after the host (in credentials, encode / as %2F, ? as %3F, # as %23; after the "
+           "host, encode @ as %40)";
   if (auto fault = take_login(authority, url)) return fault;
   if (url.user.find('\0') != std::string::npos || url.password.find('\0') != std::string::npos)
-    return "the user or the password has a zero byte";
+    return "the user or password contains a NUL byte";
   if (auto fault = parse_server(authority, url)) return fault;
   const bool has_several_hosts = !url.parameters.empty();
   const auto query = std::min(rest.find('?'), rest.size());
   const auto name = rest.substr(0, query);
-  if (name.size() < 2 || name[0] != '/') return "there is no database: //host/database";
+  if (name.size() < 2 || name[0] != '/') return "missing database name; use //host/database";
   if (name.find_first_of("/#", 1) != std::string_view::npos)
-    return "behind the database comes nothing but a '?' with parameters (in its name write / as %2F, # as "
-           "%23)";
+    return "unexpected text after the database name (in the name, encode / as %2F, # as %23)";
   if (auto fault = decode(name.substr(1), "the database", url.database_name)) return fault;
-  if (url.database_name.find('\0') != std::string::npos) return "the database's name has a zero byte";
-  if (url.database_name.size() > kMaxNameBytes) return "the database's name is longer than 256 bytes";
-  if (rest.find('#') != std::string_view::npos) return "a # in a parameter (write it as %23)";
+  if (url.database_name.find('\0') != std::string::npos) return "the database name contains a NUL byte";
+  if (url.database_name.size() > kMaxNameBytes) return "the database name is longer than 256 bytes";
+  if (rest.find('#') != std::string_view::npos) return "unexpected # in a parameter (encode it as %23)";
   if (query < rest.size())
     if (auto fault = parse_parameters(rest.substr(query + 1), url)) return fault;
   if (url.host.empty() && url.transport == Transport::mariadb)
-    return "there is no host; for a Unix socket append ?socket=/run/mysqld/mysqld.sock";
+    return "missing host; for a Unix socket, append ?socket=/run/mysqld/mysqld.sock";
   const auto chooses = [](const auto& parameter) { return chooses_host(parameter.first); };
   if (has_several_hosts && std::none_of(url.parameters.begin(), url.parameters.end(), chooses)) return kComma;
   url.tls = needs_tls(url);
@@ -199,27 +198,27 @@ Fault relative(std::string_view path) {
   }
   const auto whole = (std::filesystem::path(folder) / path).lexically_normal().string();
   const bool sure = folder.starts_with('/') && !path.empty() && plain(whole) && whole.size() < 150;
-  return "the path of the file is not absolute, and would mean another file in each folder; write " +
+  return "the file path must be absolute so that all clients open the same file; use " +
          (sure ? "sqlite:" + whole : std::string(kFileForm));
 }
 
 Fault parse_file_url(std::string_view text, NodeUrl& url) {
   const bool has_host = text.starts_with("//") && !text.starts_with("///");
-  if (has_host) return "SQLite has a file and no host: " + std::string(kFileForm);
+  if (has_host) return "a SQLite URL cannot have a host; use " + std::string(kFileForm);
   const auto query = std::min(text.find('?'), text.size());
   auto path = text.substr(0, query);
-  if (path.empty()) return "there is no file: " + std::string(kFileForm);
+  if (path.empty()) return "missing file path; use " + std::string(kFileForm);
   if (!path.starts_with('/')) return relative(path);
-  if (path.find('#') != std::string_view::npos) return "a # in the path (write it as %23)";
+  if (path.find('#') != std::string_view::npos) return "unexpected # in the path (encode it as %23)";
   path.remove_prefix(std::min(path.find_first_not_of('/'), path.size()));
   if (auto fault = decode(path, "the path", url.path)) return fault;
   url.path.insert(0, 1, '/');
-  if (url.path.find('\0') != std::string::npos) return "the path has a zero byte";
-  if (url.path.back() == '/') return "the path is that of a folder, not of a file";
-  if (url.path.size() > kMaxFileBytes) return "the path is longer than the 500 bytes that SQLite takes";
+  if (url.path.find('\0') != std::string::npos) return "the path contains a NUL byte";
+  if (url.path.back() == '/') return "the path is a directory, not a file";
+  if (url.path.size() > kMaxFileBytes) return "the path exceeds SQLite's limit of 500 bytes";
   // SQLite's own parameters are refused, since some of them, such as nolock, switch its locks off.
   if (query < text.size() && text.substr(query) != "?lock=table")
-    return "behind the path comes nothing but ?lock=table (in the path write ? as %3F)";
+    return "only ?lock=table may follow the path (in the path, encode ? as %3F)";
   return std::nullopt;
 }
 

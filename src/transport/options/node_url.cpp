@@ -24,8 +24,8 @@ constexpr std::string_view kSentinel = "redis+sentinel://";
 constexpr std::string_view kSentinelTls = "rediss+sentinel://";
 constexpr std::string_view kValkey = "valkey";  // may stand for "redis" in every scheme
 constexpr auto kNoScheme =
-    "it does not begin with redis://, rediss://, unix://, redis+sentinel://, postgresql://, mariadb:// or "
-    "sqlite:/";
+    "the scheme must be redis://, rediss://, unix://, redis+sentinel://, redis+cluster://, postgresql://, "
+    "mariadb:// or sqlite:/";
 constexpr std::uint16_t kSentinelPort = 26379;
 constexpr std::size_t kMaxSentinels = 15;     // 3 or 5 are usual
 constexpr std::size_t kMaxMasterBytes = 253;  // the limit for a DNS name
@@ -45,11 +45,11 @@ Fault parse_tcp(std::string_view text, NodeUrl& url) {
   auto authority = text.substr(0, slash);
   const auto rest = slash == std::string_view::npos ? std::string_view{} : text.substr(slash);
   if (rest.find('@') != std::string_view::npos)
-    return "an @ after the host (in a user or password write / as %2F, ? as %3F, # as %23; behind the host "
-           "write @ as %40)";
+    return "unexpected @ after the host (in credentials, encode / as %2F, ? as %3F, # as %23; after the "
+           "host, encode @ as %40)";
   if (auto fault = take_login(authority, url)) return fault;
   if (authority.find(',') != std::string_view::npos)
-    return "a comma in the host; several hosts are several nodes, but for Sentinels: redis+sentinel://";
+    return "unexpected comma in the host; give each node its own URL, or use redis+sentinel:// for Sentinels";
   NodeUrl::Endpoint endpoint{{}, url.port};
   if (auto fault = parse_endpoint(authority, endpoint)) return fault;
   url.host = std::move(endpoint.host);
@@ -63,17 +63,16 @@ Fault parse_unix(std::string_view text, NodeUrl& url) {
   if (slash != 0) {
     const auto at = text.substr(0, slash).find('@');
     if (slash == std::string_view::npos || at != slash - 1)
-      return "the path of the socket is absolute: unix:///run/redis.sock (in a user or password write / as "
+      return "the socket path must be absolute, as in unix:///run/redis.sock (in credentials, encode / as "
              "%2F, @ as %40)";
     if (auto fault = parse_login(text.substr(0, at), url)) return fault;
     text.remove_prefix(slash);
   }
   const auto query = text.find('?');
   if (auto fault = decode(text.substr(0, query), "the path", url.path)) return fault;
-  if (url.path.find('\0') != std::string::npos) return "the path has a zero byte";
-  if (url.path.size() > kMaxPathBytes)
-    return "the path is longer than the 107 bytes that a socket's may have";
-  if (url.path.back() == '/') return "the path is that of a folder, not of a socket";
+  if (url.path.find('\0') != std::string::npos) return "the path contains a NUL byte";
+  if (url.path.size() > kMaxPathBytes) return "the socket path is longer than 107 bytes";
+  if (url.path.back() == '/') return "the path is a directory, not a socket";
   return query == std::string_view::npos ? Fault() : parse_redis_query(text.substr(query), url);
 }
 
@@ -86,7 +85,7 @@ Fault parse_sentinel_hosts(std::string_view hosts, NodeUrl& url) {
     if (auto fault = parse_endpoint(hosts.substr(0, comma), sentinel))
       return "Sentinel " + number + ": " + *fault;
     if (std::find(url.sentinels.begin(), url.sentinels.end(), sentinel) != url.sentinels.end())
-      return "Sentinel " + number + " stands there twice";
+      return "Sentinel " + number + " is a duplicate";
     if (url.sentinels.size() == kMaxSentinels) return "there are more than 15 Sentinels";
     url.sentinels.push_back(std::move(sentinel));
     if (more) hosts.remove_prefix(comma + 1);
@@ -99,21 +98,21 @@ Fault parse_sentinel(std::string_view text, NodeUrl& url) {
   auto rest = behind_authority(text);
   auto authority = text.substr(0, text.size() - rest.size());
   if (rest.find('@') != std::string_view::npos)
-    return "an @ after the hosts (in users, passwords and the master's name write @ as %40, / as %2F, ? as "
-           "%3F, # as %23)";
+    return "unexpected @ after the hosts (in credentials and the master name, encode @ as %40, / as %2F, ? "
+           "as %3F, # as %23)";
   if (auto fault = take_login(authority, url)) return fault;
   if (auto fault = parse_sentinel_hosts(authority, url)) return fault;
   if (!rest.starts_with('/'))
-    return "behind the Sentinels' hosts comes the master's name: redis+sentinel://host:26379/mymaster";
+    return "missing master name after the Sentinel hosts; use redis+sentinel://host:26379/mymaster";
   rest.remove_prefix(1);
   const auto behind = behind_authority(rest);
-  if (auto fault = decode(rest.substr(0, rest.size() - behind.size()), "the master's name", url.master))
+  if (auto fault = decode(rest.substr(0, rest.size() - behind.size()), "the master name", url.master))
     return fault;
-  if (url.master.empty()) return "the master has no name: redis+sentinel://host:26379/mymaster";
-  if (url.master.size() > kMaxMasterBytes) return "the master's name is longer than 253 bytes";
+  if (url.master.empty()) return "the master name is empty; use redis+sentinel://host:26379/mymaster";
+  if (url.master.size() > kMaxMasterBytes) return "the master name is longer than 253 bytes";
   if (std::any_of(url.master.begin(), url.master.end(),
                   [](char c) { return c <= ' ' || c > '~' || c == ','; }))
-    return "the master's name has a character that none has";
+    return "invalid character in the master name";
   return parse_redis_query(behind, url);
 }
 
@@ -125,7 +124,7 @@ Fault parse(std::string_view text, NodeUrl& url) {
   }
   if (options::is_redis_string(text)) return options::parse_redis_string(text, url);
   if (std::any_of(text.begin(), text.end(), [](char c) { return c <= ' ' || c > '~'; }))
-    return "a byte that is no visible ASCII character must be percent-encoded";
+    return "spaces, control characters and non-ASCII characters must be percent-encoded";
   if (options::database_of(text)) return options::parse_database_url(text, url);
   const auto scheme_end = text.find("://");
   if (scheme_end == std::string_view::npos) return kNoScheme;
@@ -166,10 +165,10 @@ expected<NodeUrl, std::string> parse_node_url(std::string_view text) {
   if (auto fault = parse(text, url)) return unexpected<std::string>(std::move(*fault));
   // Messages show the path, and the other URL may have a password.
   if ((url.path + url.database_name).find("://") != std::string::npos)
-    return unexpected<std::string>("another URL begins within the path; write a comma between two nodes");
+    return unexpected<std::string>("found another URL inside the path; separate nodes with commas");
   if (!url.is_database() &&
       (options::contains_parameter(url.path) || options::contains_parameter(url.master)))
-    return unexpected<std::string>("a parameter stands within the path; write ? before the first parameter");
+    return unexpected<std::string>("found a parameter inside the path; put ? before the first parameter");
   return url;
 }
 

@@ -44,7 +44,7 @@ std::optional<Error> as_error(const std::vector<std::string>& faults) {
 void check_length(std::string_view what, milliseconds value, milliseconds least,
                   std::vector<std::string>& faults) {
   if (value < least)
-    faults.push_back(std::string(what) + " is " + format_duration(value) + "; the least is " +
+    faults.push_back(std::string(what) + " is " + format_duration(value) + "; the minimum is " +
                      format_duration(least));
   if (value > kLongest) faults.push_back(std::string(what) + " is longer than 10000h");
 }
@@ -87,15 +87,15 @@ std::vector<std::string> endpoints(const NodeUrl& url) {
 void check_files(std::size_t files, std::size_t nodes, std::vector<std::string>& faults) {
   if (files > 0 && files < nodes)
     faults.emplace_back(
-        "SQLite and other nodes cannot share a lock: each machine would count a file of its own; take SQLite "
-        "alone, or leave it out");
+        "SQLite cannot be combined with other nodes, because each machine would use its own file; use SQLite "
+        "alone or remove it");
 }
 
 // A server forgets the locks of its sessions when it restarts. With several nodes, a majority of them could each have
 // forgotten a lock that its holder still counts on.
 void check_session_locks(bool has_some, std::size_t nodes, std::vector<std::string>& faults) {
   if (has_some && nodes > 1)
-    faults.emplace_back("lock=session works with a single node; write lock=table to have several");
+    faults.emplace_back("lock=session supports only a single node; use lock=table for multiple nodes");
 }
 
 // Also checks that the certificate files exist, since libpq would silently ignore a missing one.
@@ -112,9 +112,9 @@ void check_parameters(const NodeUrl& url, const std::string& place, std::vector<
 }
 
 Urls check_nodes(const ClientOptions& options, const SettingNames& name, std::vector<std::string>& faults) {
-  if (options.nodes.empty()) faults.emplace_back("there are no nodes; usual are 5, or 3");
+  if (options.nodes.empty()) faults.emplace_back("no nodes are configured; a typical deployment has 3 or 5");
   if (options.nodes.size() > static_cast<std::size_t>(core::kMaxNodes))
-    faults.push_back("there are " + std::to_string(options.nodes.size()) + " nodes; the most is " +
+    faults.push_back("there are " + std::to_string(options.nodes.size()) + " nodes; the maximum is " +
                      std::to_string(core::kMaxNodes));
   Urls urls;
   std::size_t files = 0;
@@ -137,7 +137,8 @@ Urls check_nodes(const ClientOptions& options, const SettingNames& name, std::ve
     // A database may know its user by other means, such as the name of the system's user.
     if (!url->is_database() && !url->user.empty() && !url->has_password && !options.password &&
         !options.password_file && !options.credentials)
-      faults.push_back(place + url->label() + " has a user and no password (for a user without one: user:@)");
+      faults.push_back(place + url->label() +
+                       " has a user but no password (for a passwordless user, use user:@)");
     auto names = endpoints(*url);
     const auto shared = [&names](const std::vector<std::string>& other) {
       return std::find_first_of(other.begin(), other.end(), names.begin(), names.end()) != other.end();
@@ -145,8 +146,8 @@ Urls check_nodes(const ClientOptions& options, const SettingNames& name, std::ve
     const char* const kind = url->transport == NodeUrl::Transport::cluster ? "slot" : "server";
     if (const auto duplicate = std::find_if(seen.begin(), seen.end(), shared); duplicate != seen.end())
       faults.push_back(place + url->label() + " is the same " + kind + " as node " +
-                       std::to_string(duplicate - seen.begin() + 1) + "; each vote must come from another " +
-                       kind);
+                       std::to_string(duplicate - seen.begin() + 1) +
+                       "; each vote must come from a different " + kind);
     seen.back() = std::move(names);
     urls.push_back(*url);
   }
@@ -170,12 +171,12 @@ std::size_t nodes_with_tls(const Urls& urls, const TlsOptions& tls) {
 
 void check_login(const ClientOptions& options, const SettingNames& name, std::vector<std::string>& faults) {
   if (options.user && !options.password && !options.password_file && !options.credentials)
-    faults.emplace_back("user is set and password is not");
+    faults.emplace_back("user is set but password is not");
   if (options.password && options.password_file)
-    faults.emplace_back("password and password_file are both set; take one of them");
+    faults.emplace_back("password and password_file are both set; use only one");
   if (options.credentials) {
     if (options.password || options.password_file)
-      faults.emplace_back("credentials and a password are both set; take one of them");
+      faults.emplace_back("credentials and a password are both set; use only one");
     check_length(name("credentials.timeout"), options.credentials.options().timeout, milliseconds{1}, faults);
     check_length(name("credentials.refresh"), options.credentials.options().refresh, milliseconds{250},
                  faults);
@@ -193,18 +194,18 @@ void check_tls(const ClientOptions& options, const Urls& urls, const SettingName
   // Whoever sets TLS options expects encrypted connections, so it is an error if no node uses TLS.
   if (is_set && nodes_with_tls(urls, options.tls) == 0 && !options.nodes.empty())
     faults.emplace_back(
-        "tls is configured and no node uses it; write rediss:// for the nodes that speak TLS, or "
-        "?sslmode=verify-full for a database");
+        "TLS is configured but no node uses it; use rediss:// for Redis, or ?sslmode=verify-full for a "
+        "database");
   if (tls.certificate_file.empty() != tls.key_file.empty())
     faults.push_back(tls.key_file.empty()
-                         ? name("tls.certificate_file") + " is set and " + name("tls.key_file") + " is not"
-                         : name("tls.key_file") + " is set and " + name("tls.certificate_file") + " is not");
+                         ? name("tls.certificate_file") + " is set but " + name("tls.key_file") + " is not"
+                         : name("tls.key_file") + " is set but " + name("tls.certificate_file") + " is not");
   if (!tls.ca_file.empty() && !tls.verify)
     faults.emplace_back(name("tls.ca_file") + " is set and " + options::no_verify_text(name) +
-                        "; take one of them");
+                        "; use only one");
   const auto bad = [](char c) { return c <= ' ' || c > '~'; };
   if (tls.server_name.size() > 253 || std::any_of(tls.server_name.begin(), tls.server_name.end(), bad))
-    faults.emplace_back(name("tls.server_name") + " is no name that a certificate can have");
+    faults.emplace_back(name("tls.server_name") + " is not a valid host name");
   const std::pair<std::string, const std::string&> files[] = {
       {name("tls.ca_file"), tls.ca_file},
       {name("tls.certificate_file"), tls.certificate_file},
@@ -218,12 +219,12 @@ void check_tls(const ClientOptions& options, const Urls& urls, const SettingName
 void check_guard(const ClientOptions& options, const SettingNames& name, std::vector<std::string>& faults) {
   if (!core::Deployment::fits(options.guard.deployment))
     faults.push_back(name("guard.deployment") + " is \"" + printable(options.guard.deployment) +
-                     "\"; it is 1 to " + std::to_string(core::Deployment::kMostChars) +
+                     "\"; it must be 1 to " + std::to_string(core::Deployment::kMostChars) +
                      " letters, digits, dots, dashes or underscores");
   check_length(name("guard.grace"), options.guard.grace, milliseconds{0}, faults);
   if (options.prefix.starts_with(core::kOwnKeys))
     faults.push_back(name("prefix") + " begins with " + std::string(core::kOwnKeys) +
-                     ", where the guard keeps its own keys; take another");
+                     ", which is reserved for internal keys; choose a different prefix");
 }
 
 void check_slots(const ClientOptions& options, const Urls& urls, const SettingNames& name,
@@ -231,11 +232,12 @@ void check_slots(const ClientOptions& options, const Urls& urls, const SettingNa
   if (std::ranges::count(urls, NodeUrl::Transport::cluster, &NodeUrl::transport) == 0) return;
   if (!options.guard.enabled)
     faults.emplace_back(
-        "the guard is off, and a cluster needs it: each failover and each moved slot could lose a lock");
+        "the guard cannot be disabled for a cluster, because any failover or slot migration could lose a "
+        "lock");
   if (options.guard.grace < core::kLeastSlotGrace)
     faults.push_back(name("guard.grace") + " is " + format_duration(options.guard.grace) +
-                     "; a cluster needs " + format_duration(core::kLeastSlotGrace) +
-                     ", since a former master may vote for so long");
+                     "; a cluster requires at least " + format_duration(core::kLeastSlotGrace) +
+                     ", because a former master can keep voting for that long");
 }
 
 // Texts for people. The nodes store one for each lock, so they must not be long.
@@ -265,9 +267,8 @@ options::Checked options::check(const ClientOptions& options, const SettingNames
   check_length(name("max_ttl"), options.max_ttl, milliseconds{1}, faults);
   check_length(name("connect_timeout"), options.connect_timeout, milliseconds{1}, faults);
   check_length(name("min_node_timeout"), options.min_node_timeout, milliseconds{1}, faults);
-  if (options.max_waiters_per_name == 0)
-    faults.emplace_back("max_waiters_per_name is 0; the least is 1, the one who asks the nodes");
-  if (options.max_pending_calls == 0) faults.emplace_back("max_pending_calls is 0; no call could be made");
+  if (options.max_waiters_per_name == 0) faults.emplace_back("max_waiters_per_name is 0; the minimum is 1");
+  if (options.max_pending_calls == 0) faults.emplace_back("max_pending_calls is 0; the minimum is 1");
   return {as_error(faults), has_bad_nodes, std::move(urls)};
 }
 
@@ -290,7 +291,7 @@ std::optional<Error> validate(const AcquireOptions& options, const ClientOptions
                      " is " + format_duration(client.max_ttl));
   if (options.wait) check_length("wait", *options.wait, milliseconds{0}, faults);
   if (options.min_validity < milliseconds{0})
-    faults.emplace_back("min_validity is negative; 0 takes any lease that is still valid");
+    faults.emplace_back("min_validity is negative; use 0 to accept any lease that is still valid");
   if (ttl_is_sane && options.min_validity > milliseconds{0}) {
     // Compare in milliseconds, since a large min_validity would overflow in microseconds. min_validity is a
     // whole number of milliseconds, so rounding the limit up does not change the result.
@@ -298,16 +299,17 @@ std::optional<Error> validate(const AcquireOptions& options, const ClientOptions
         std::chrono::ceil<milliseconds>(core::Micros{options.ttl} - core::drift(options.ttl));
     if (options.min_validity >= longest)
       faults.push_back("min_validity is " + format_duration(options.min_validity) + "; a ttl of " +
-                       format_duration(options.ttl) + " gives less than " + format_duration(longest));
+                       format_duration(options.ttl) + " is valid for less than " + format_duration(longest));
   }
   if (options.max_hold) {
     check_length("max_hold", *options.max_hold, kLeastTtl, faults);
     if (*options.max_hold >= kLeastTtl && *options.max_hold <= options.min_validity)
-      faults.push_back("max_hold is " + format_duration(*options.max_hold) + "; min_validity asks for " +
-                       format_duration(options.min_validity) + ", so it must be longer");
+      faults.push_back("max_hold is " + format_duration(*options.max_hold) +
+                       "; it must be longer than min_validity (" + format_duration(options.min_validity) +
+                       ")");
   }
   if (options.min_hold < milliseconds{0})
-    faults.emplace_back("min_hold is negative; 0 frees the lock with its release");
+    faults.emplace_back("min_hold is negative; use 0 to free the lock as soon as it is released");
   // If a lock is released before min_hold is over, the nodes keep its key until then. A node that restarted
   // and forgot the key votes again after max_ttl. So min_hold must not be longer than max_ttl.
   if (options.min_hold > client.max_ttl)
@@ -315,8 +317,8 @@ std::optional<Error> validate(const AcquireOptions& options, const ClientOptions
                      options::setting_name("max_ttl") + " is " + format_duration(client.max_ttl) +
                      "; to keep the lock longer, release it later");
   if (options.max_hold && options.min_hold > std::max(*options.max_hold, milliseconds{0}))
-    faults.push_back("min_hold is " + format_duration(options.min_hold) + "; max_hold ends the lease after " +
-                     format_duration(*options.max_hold));
+    faults.push_back("min_hold is " + format_duration(options.min_hold) +
+                     "; it must not exceed max_hold, which is " + format_duration(*options.max_hold));
   check_text("note", options.note, faults);
   check_text("value", options.value, faults);
   check_text("request_id", options.request_id, faults);
@@ -331,21 +333,21 @@ std::vector<std::string> warnings(const ClientOptions& options) {
   // A single database is usual: the work under the lock needs it anyway, and it keeps what it has confirmed.
   if (n == 1 && std::ranges::none_of(urls, &NodeUrl::is_database))
     lines.emplace_back(
-        "a single node: while it is down no lock can be had, and if it forgets, locks are lost");
+        "a single node has no redundancy: locks are unavailable while it is down, and can be lost with its "
+        "data");
   if (n == 2)
     lines.emplace_back(
-        "2 nodes: the lock is gone while either is down, so it fails more often than one node would; take "
-        "three");
+        "2 nodes are less available than one, because both must be up to grant a lock; use three");
   if (n > 2 && n % 2 == 0)
-    lines.push_back(std::to_string(n) + " nodes bear the loss of " + std::to_string((n - 1) / 2) + ", as " +
-                    std::to_string(n - 1) + " do, and one more can fail; take an odd number");
+    lines.push_back(std::to_string(n) + " nodes tolerate the loss of only " + std::to_string((n - 1) / 2) +
+                    ", the same as " + std::to_string(n - 1) + " nodes; use an odd number");
   const auto with_tls = nodes_with_tls(urls, options.tls);
   if (with_tls > 0 && with_tls < n)
     lines.push_back(std::to_string(n - with_tls) + " of " + std::to_string(n) +
-                    " nodes are asked without TLS; whoever listens there learns every token");
+                    " nodes do not use TLS; an eavesdropper could read every lock token");
   if (with_tls > 0 && !options.tls.verify)
     lines.emplace_back(options::no_verify_text(options::setting_name, " is off") +
-                       ": anybody on the way can pass for a node and read the password");
+                       ": an attacker on the network could impersonate a node and read the password");
   return lines;
 }
 

@@ -53,7 +53,7 @@ expected<std::string, std::string> first_line(std::string_view bytes) {
   if (end >= bytes.size() && bytes.size() > kMaxPassword)
     return fault("its first line is longer than 4095 bytes");
   auto line = without_mark(bytes.substr(0, end));
-  if (!line) return fault("it is UTF-16 with a fault in its first line; save it as UTF-8");
+  if (!line) return fault("its first line is invalid UTF-16; save it as UTF-8");
   if (!utf16 && seems_utf16(*line))
     return fault("it seems to be UTF-16 without a byte-order mark; save it as UTF-8");
   return std::move(*line);
@@ -98,12 +98,12 @@ std::string doubt_about_password(std::string_view password) {
   if (password.empty()) return {};
   if (kBlanks.find(password.front()) != std::string_view::npos ||
       kBlanks.find(password.back()) != std::string_view::npos)
-    return "; the password begins or ends with a blank, which counts";
+    return "; note that the password includes leading or trailing whitespace";
   if (!to_utf8(password, "UTF-8"))
-    return "; the password is not UTF-8, as in a file that was saved in an older encoding";
+    return "; the password is not valid UTF-8, so check the encoding of its file";
   const bool quoted = password.size() > 1 && password.front() == password.back() &&
                       (password.front() == '"' || password.front() == '\'');
-  return quoted ? "; the password is in quotes, which count" : "";
+  return quoted ? "; note that the surrounding quotes are part of the password" : "";
 }
 
 }  // namespace redlock::options

@@ -81,25 +81,24 @@ inline constexpr KnownParameter kKnownParameters[] = {
      "maintrelaxedtimeout maintrelaxedwindowmax maintposteventrelaxed"},
 
     {Meaning::refused_if_on, "checkcertificaterevocation sslvalidateocsp sslvalidateocspstapled",
-     "asks for a check of revoked certificates, which this client cannot make; leave it out if you can do "
-     "without"},
-    {Meaning::refused_if_on, "proxy tunnel", "is not supported; name the Redis server itself"},
+     "requests certificate revocation checks, which are not supported; remove it if you do not need them"},
+    {Meaning::refused_if_on, "proxy tunnel", "is not supported; connect directly to the Redis server"},
     {Meaning::refused_if_on, "readonly routebylatency routerandomly replicaonly",
-     "asks for replicas, which grant no lock; leave it out"},
+     "routes requests to replicas, which cannot grant locks; remove it"},
     {Meaning::refused, "prefix keyprefix",
-     "is not read from a node; put its value at the start of the setting prefix, for all clients"},
+     "cannot be set per node; prepend its value to the prefix setting on all clients"},
     {Meaning::refused, "servicename mastername sentinelmasterid sentinels",
-     "is about Sentinels; write redis+sentinel://host1,host2/mymaster"},
+     "is for Sentinel; use redis+sentinel://host1,host2/mymaster"},
     {Meaning::refused, "addr cluster",
-     "is about several hosts; write redis+cluster://host1,host2/TAG, or "
+     "is not supported; for multiple hosts, use redis+cluster://host1,host2/TAG or "
      "redis+sentinel://host1,host2/mymaster"},
-    {Meaning::refused, "host port path", "is not read; host and port stand at the start"},
+    {Meaning::refused, "host port path", "is not supported; put the address before the parameters"},
     {Meaning::refused, "sslcapath sslcadata ssl[capath] ssl[allowselfsigned]",
-     "is not supported; name a file with the authority's certificate in ", "tls.ca_file"},
-    {Meaning::refused, "sslpassword ssl[passphrase]", "is not supported; name a key without a passphrase in ",
+     "is not supported; specify a CA certificate file with ", "tls.ca_file"},
+    {Meaning::refused, "sslpassword ssl[passphrase]", "is not supported; specify an unencrypted key with ",
      "tls.key_file"},
     {Meaning::refused, "sslciphers ssl[ciphers] sslminversion",
-     "is not supported; the client speaks TLS 1.2 or later, so restrict ciphers and versions on the server"},
+     "is not supported; the client uses TLS 1.2 or later, so restrict ciphers and versions on the server"},
 };
 
 }  // namespace redlock::options

@@ -49,7 +49,7 @@ bool is_safe_to_show(const Parameter& parameter) {
 
 Fault parse_database_number(std::string_view digits, std::uint32_t& out) {
   const auto database = parse_number(digits, kMaxDatabase);
-  if (!database) return "the database is not a number such as 0";
+  if (!database) return "the database must be a number, such as 0";
   out = *database;
   return std::nullopt;
 }
@@ -79,7 +79,7 @@ class RedisReader {
                                                                             : std::string(known.advice);
     if (meaning == Meaning::verify || meaning == Meaning::skip_verify)
       return take_check(meaning, name, value);
-    if (!seen_.insert(meaning).second) return "stands there twice";
+    if (!seen_.insert(meaning).second) return "is specified twice";
     switch (meaning) {
       case Meaning::database:
         return take_database(value);
@@ -104,7 +104,7 @@ class RedisReader {
       case Meaning::connect_timeout:
         return take_connect_timeout(name, value);
       case Meaning::provider:  // redis_string.cpp decides what it means for TLS
-        if (values_ != Values::plain) return "is only valid in a connection string; for TLS write rediss://";
+        if (values_ != Values::plain) return "is only valid in a connection string; for TLS, use rediss://";
         return has_word("amr azure rediscloud enterprise", lower(value))
                    ? Fault()
                    : "must be amr, azure, rediscloud or enterprise";
@@ -116,10 +116,10 @@ class RedisReader {
 
   Fault finish() {
     if (seen_.contains(Meaning::sentinel_user) && !url_.has_sentinel_password)
-      return "sentinel_user is there and sentinel_password is not";
+      return "sentinel_user requires sentinel_password";
     if (!url_.tls && !needs_tls_.empty())
       return "the parameter " + needs_tls_ +
-             " is about TLS, which this node does not use; write rediss:// or ssl=true, or leave it out";
+             " requires TLS; use rediss:// or ssl=true, or remove the parameter";
     if (url_.tls && verify_) url_.parameters.emplace_back(kCheckCertificate, *verify_ ? "required" : "none");
     return std::nullopt;
   }
@@ -129,8 +129,9 @@ class RedisReader {
   Fault take_database(std::string_view digits) {
     if (values_ == Values::plain && digits == "-1") return std::nullopt;  // .NET's value for "not set"
     const std::uint32_t before = url_.database;
-    if (auto fault = parse_database_number(digits, url_.database)) return "is wrong: " + *fault;
-    if (has_database_ && url_.database != before) return "names another database than the path; keep one";
+    if (auto fault = parse_database_number(digits, url_.database)) return "is invalid: " + *fault;
+    if (has_database_ && url_.database != before)
+      return "conflicts with the database in the path; remove one of them";
     return std::nullopt;
   }
 
@@ -138,14 +139,14 @@ class RedisReader {
     if (value.empty()) return std::nullopt;
     const bool is_user = meaning == Meaning::user;
     if (is_user ? !url_.user.empty() : std::exchange(url_.has_password, true))
-      return "repeats the login before the @; keep one";
+      return "duplicates the credentials before the @; remove one of them";
     (is_user ? url_.user : url_.password) = value;
     return std::nullopt;
   }
 
   Fault take_sentinel_login(Meaning meaning, const std::string& value) {
     if (url_.transport != NodeUrl::Transport::sentinel)
-      return "is about Sentinels; write redis+sentinel://host1,host2/mymaster";
+      return "is for Sentinel; use redis+sentinel://host1,host2/mymaster";
     url_.has_sentinel_password = url_.has_sentinel_password || meaning == Meaning::sentinel_password;
     (meaning == Meaning::sentinel_user ? url_.sentinel_user : url_.sentinel_password) = value;
     return std::nullopt;
@@ -154,7 +155,7 @@ class RedisReader {
   Fault take_tls(const std::string& value) {
     const auto on = truth_of(lower(value));
     if (!on) return "must be true or false";
-    if (url_.tls && !*on) return "switches off the TLS that the scheme asks for; keep one";
+    if (url_.tls && !*on) return "disables TLS, but the URL scheme enables it; change one of them";
     if (*on && url_.transport == NodeUrl::Transport::unix_socket) return "is not supported for a Unix socket";
     url_.tls = *on;
     return std::nullopt;
@@ -190,14 +191,14 @@ class RedisReader {
     needs_tls_ = name;
     std::replace(versions.begin(), versions.end(), '|', ' ');
     if (has_word(versions, "tls12") || (flags.value_or(0) & kTls12) == kTls12) return std::nullopt;
-    return "must include Tls12, since the client speaks TLS 1.2 or later; restrict the versions on the "
+    return "must include Tls12, because the client uses TLS 1.2 or later; restrict the versions on the "
            "server";
   }
 
   Fault take_connect_timeout(std::string_view name, const std::string& value) {
     const auto time = milliseconds_of(name, value);
     if (!time)
-      return "must be a time of up to an hour: connectTimeout in milliseconds, the others in seconds";
+      return "must be a duration of up to an hour (milliseconds for connectTimeout, otherwise seconds)";
     url_.parameters.emplace_back(kConnectTimeout, std::to_string(*time));
     return std::nullopt;
   }
@@ -237,25 +238,25 @@ Fault swallows_more(const KnownParameter& known, const Parameter& parameter) {
   };
   if (names_password(parameter.name)) {
     if (runs_into_next_node(parameter.value))
-      return "seems to end with another node; " + std::string(kSeveralStrings);
+      return "appears to include the next node; " + std::string(kSeveralStrings);
   } else if (known.meaning != Meaning::sentinel_user && has(",;\"' \t\r\n")) {
-    return "has a blank, a quote or a separator in its value; " + std::string(kSeveralStrings);
+    return "contains a space, quote or separator; " + std::string(kSeveralStrings);
   }
   if (contains_parameter(parameter.value) || (known.meaning == Meaning::no_effect && has("=/|")))
-    return "has more than its own value; write & between the parameters of a URL, and commas in a connection "
-           "string";
+    return "appears to include another parameter; separate parameters with & in a URL, or with commas in a "
+           "connection string";
   return std::nullopt;
 }
 
 Fault unknown_parameter(const Parameter& parameter, std::size_t number, bool follows_password) {
   if (follows_password)
-    return "what follows the password is no known parameter (a password with , or & needs a URL, with %2C or "
-           "%26)";
+    return "unknown parameter after the password (if the password contains , or &, use a URL and encode them "
+           "as %2C and %26)";
   const std::string start = is_safe_to_show(parameter) ? "the parameter " + std::string(parameter.name)
                                                        : "parameter " + std::to_string(number);
   if (parameter.name.starts_with('$'))
-    return start + " renames or disables a command, which is not supported; leave it out";
-  return start + " is not understood; docs/reference/urls.md lists those that are";
+    return start + " renames or disables a command, which is not supported; remove it";
+  return start + " is not recognized; check its spelling or remove it";
 }
 
 }  // namespace
@@ -271,7 +272,7 @@ Fault take_redis_parameters(const std::vector<Parameter>& parameters, Values val
     const std::string start = "the parameter " + std::string(name);
     // Otherwise the next node of a list could vanish in a value that is ignored.
     if (written.find("://") != std::string_view::npos && known->advice.empty())
-      return "another URL begins within " + start + "; write a comma between two nodes";
+      return "found another URL inside " + start + "; separate nodes with commas";
     // Version 0.2 accepted any text as the login of Sentinels.
     const bool is_any_text = values == Values::plain ? is_free_text(parameters[i])
                                                      : known->meaning == Meaning::sentinel_user ||
@@ -291,7 +292,8 @@ Fault parse_redis_query(std::string_view rest, NodeUrl& url) {
   if (is_insecure) rest.remove_suffix(kInsecure.size());
   const auto query = std::min(rest.find('?'), rest.size());
   if (query > 0 && !rest.starts_with('/'))
-    return "behind the address comes nothing but the database and parameters: redis://host:6379/0?protocol=3";
+    return "only a database number and parameters may follow the address, as in "
+           "redis://host:6379/0?protocol=3";
   if (query > 1)
     if (auto fault = parse_database_number(rest.substr(1, query - 1), url.database)) return fault;
   std::vector<Parameter> parameters;
@@ -299,8 +301,7 @@ Fault parse_redis_query(std::string_view rest, NodeUrl& url) {
     for (const auto part : split_at(rest.substr(query + 1), '&')) {
       const auto equals = part.find('=');
       if (equals == 0 || equals == std::string_view::npos)
-        return "behind the '?' stand parameters such as db=1, with & between them (in a value write & as "
-               "%26)";
+        return "expected parameters such as db=1 after the '?', separated by & (in values, encode & as %26)";
       parameters.push_back({part.substr(0, equals), part.substr(equals + 1)});
     }
   if (is_insecure) parameters.push_back({kInsecure.substr(1), "true"});
@@ -330,17 +331,16 @@ bool contains_parameter(std::string_view text) {
 
 Fault tls_mismatch(const NodeUrl& url, const TlsOptions& tls, const SettingNames& setting) {
   const auto differs = [](const std::string& name, const std::string& option) {
-    return "its parameter " + name + " counts only if " + option +
-           " says the same, since that holds for all nodes";
+    return "the parameter " + name + " must match " + option + ", which applies to all nodes";
   };
   for (const auto& [name, value] : url.parameters) {
     if (name == kCheckCertificate && value == "none" && tls.verify)
-      return "a parameter such as ssl_cert_reqs=none or skip_verify turns off the check of its certificate; "
-             "that counts only if " +
-             no_verify_text(setting) + ". Safer: leave it out, and name the authority in " +
+      return "a parameter such as ssl_cert_reqs=none or skip_verify disables certificate verification, which "
+             "is allowed only if " +
+             no_verify_text(setting) + ". It is safer to remove the parameter and specify the CA with " +
              setting("tls.ca_file");
     if (name == kCheckCertificate && value != "none" && !tls.verify)
-      return "a parameter such as ssl_cert_reqs asks for the check of its certificate, and " +
+      return "a parameter such as ssl_cert_reqs requires certificate verification, but " +
              no_verify_text(setting);
     if (name == kServerName && lower(value) != lower(tls.server_name.empty() ? url.host : tls.server_name))
       return differs(name, setting("tls.server_name"));

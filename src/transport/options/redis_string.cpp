@@ -57,7 +57,7 @@ struct StringParts {
 
 Fault read_parts(std::string_view text, StringParts& parts) {
   // The host may come from a variable that was not set.
-  if (trimmed(text).starts_with(',')) return "a connection string begins with its host";
+  if (trimmed(text).starts_with(',')) return "a connection string must start with a host";
   for (auto part : split_at(text, ',')) {
     part = trimmed(part);
     if (part.empty()) continue;
@@ -67,9 +67,8 @@ Fault read_parts(std::string_view text, StringParts& parts) {
       continue;
     }
     if (equals == std::string_view::npos)
-      return "a connection string has its host first, and then only key=value (a password with a comma needs "
-             "a "
-             "URL, with %2C); " +
+      return "a connection string must be a host followed by key=value pairs (if the password contains a "
+             "comma, use a URL and encode it as %2C); " +
              std::string(kSeveralStrings);
     const Parameter parameter{trimmed(part.substr(0, equals)), trimmed(part.substr(equals + 1))};
     if (names_password(parameter.name) && parts.find(plain_name(parameter.name)) != parts.parameters.end())
@@ -86,8 +85,7 @@ Fault read_parts(std::string_view text, StringParts& parts) {
 // Reads host and port with the rules of URLs. A port that is left out stays as it is in `out`.
 Fault read_host(std::string_view host, NodeUrl::Endpoint& out) {
   if (host.find_first_of("; \t\r\n\"'%@") != std::string_view::npos)
-    return "the host of the connection string has a character that no host has; " +
-           std::string(kSeveralStrings);
+    return "invalid character in the host of the connection string; " + std::string(kSeveralStrings);
   return parse_endpoint(host, out);
 }
 
@@ -97,7 +95,7 @@ Fault read_address(const StringParts& parts, std::string_view master, NodeUrl& u
   if (!master.empty()) {
     // Messages show the name, so it must not include the next key and its value.
     if (master.find_first_of("=;\"'") != std::string_view::npos)
-      return "the parameter serviceName has a =, a ; or a quote in its value; write commas between the keys";
+      return "the parameter serviceName contains '=', ';' or a quote; separate parameters with commas";
     for (const auto host : parts.hosts) {
       NodeUrl::Endpoint ignored;
       if (auto fault = read_host(host, ignored)) return fault;
@@ -105,13 +103,12 @@ Fault read_address(const StringParts& parts, std::string_view master, NodeUrl& u
     }
     text += '/' + encoded(master);
   } else if (parts.hosts.size() > 1) {
-    return "a connection string with several hosts means a cluster, or a master with replicas. For a cluster "
-           "write "
-           "redis+cluster://host1,host2/TAG; for Sentinels add serviceName; for independent masters write "
-           "one "
-           "string for each, in quotes";
+    return "a connection string with multiple hosts is ambiguous. For a cluster, use "
+           "redis+cluster://host1,host2/TAG; for Sentinel, add serviceName; for independent masters, use one "
+           "quoted string per node";
   } else if (parts.hosts.front().starts_with('!')) {
-    if (!parts.hosts.front().starts_with("!/")) return "the path of the socket is absolute: !/run/redis.sock";
+    if (!parts.hosts.front().starts_with("!/"))
+      return "the socket path must be absolute, as in !/run/redis.sock";
     text = "unix:///" + encoded(parts.hosts.front().substr(2));
   } else {
     NodeUrl::Endpoint endpoint;

@@ -35,7 +35,7 @@ std::optional<std::string> without_mark(std::string_view bytes) {
 
 expected<std::string, std::string> decoded(std::string_view bytes) {
   const auto whole = without_mark(bytes);
-  if (!whole) return unexpected<std::string>("it is UTF-16 with a fault in it; save it as UTF-8");
+  if (!whole) return unexpected<std::string>("the file contains invalid UTF-16; save it as UTF-8");
   const std::string& text = *whole;
   std::string lines;
   lines.reserve(text.size());

@@ -29,14 +29,14 @@ bool is_ipv6(const std::string& host) {
 
 Fault parse_host(std::string_view text, bool bracketed, std::string& host) {
   if (auto fault = decode(text, "the host", host)) return fault;
-  if (host.empty()) return "there is no host";
+  if (host.empty()) return "missing host";
   if (host.size() > kMaxHostBytes) return "the host is longer than 253 bytes";
   const auto bad = [](char c) {
     return c <= ' ' || c > '~' || std::string_view("/@[]?#&=\\\"").find(c) != std::string_view::npos;
   };
-  if (std::any_of(host.begin(), host.end(), bad)) return "the host has a character that no host has";
-  if (bracketed) return is_ipv6(host) ? Fault{} : "there is no IPv6 address in the brackets";
-  if (host.find(':') != std::string::npos) return "an IPv6 address stands in brackets: //[::1]";
+  if (std::any_of(host.begin(), host.end(), bad)) return "invalid character in the host";
+  if (bracketed) return is_ipv6(host) ? Fault{} : "invalid IPv6 address in brackets";
+  if (host.find(':') != std::string::npos) return "an IPv6 address must be in brackets, as in //[::1]";
   return std::nullopt;
 }
 
@@ -52,7 +52,7 @@ Fault decode(std::string_view part, std::string_view what, std::string& out) {
     const int high = i + 2 < part.size() ? hex_value(part[i + 1]) : -1;
     const int low = i + 2 < part.size() ? hex_value(part[i + 2]) : -1;
     if (high < 0 || low < 0)
-      return std::string(what) + ": % is not followed by two hexadecimal digits (a % itself is %25)";
+      return std::string(what) + ": % must be followed by two hexadecimal digits (encode a literal % as %25)";
     out += static_cast<char>(high * 16 + low);
     i += 2;
   }
@@ -110,11 +110,11 @@ Fault parse_login(std::string_view login, NodeUrl& url) {
   const auto colon = login.find(':');
   if (auto fault = decode(login.substr(0, colon), "the user", url.user)) return fault;
   if (colon == std::string_view::npos) {
-    if (url.user.empty()) return "there is nothing before the @";
+    if (url.user.empty()) return "missing credentials before the @";
     return std::nullopt;
   }
   if (login.find(':', colon + 1) != std::string_view::npos)
-    return "more than one ':' before the @ (in a user or password write %3A)";
+    return "more than one ':' before the @ (in credentials, encode it as %3A)";
   url.has_password = true;
   return decode(login.substr(colon + 1), "the password", url.password);
 }
@@ -125,13 +125,13 @@ Fault take_login(std::string_view& authority, NodeUrl& url) {
   if (auto fault = parse_login(authority.substr(0, at), url)) return fault;
   authority.remove_prefix(at + 1);
   if (authority.find('@') != std::string_view::npos)
-    return "more than one @ (in a user or password write %40)";
+    return "more than one @ (in credentials, encode it as %40)";
   return std::nullopt;
 }
 
 Fault parse_port(std::string_view digits, std::uint16_t& out) {
   const auto port = parse_number(digits, 65535);
-  if (!port || *port == 0) return "the port is not a number from 1 to 65535";
+  if (!port || *port == 0) return "the port must be a number from 1 to 65535";
   out = static_cast<std::uint16_t>(*port);
   return std::nullopt;
 }
@@ -142,13 +142,13 @@ Fault parse_endpoint(std::string_view endpoint, NodeUrl::Endpoint& out) {
   const bool bracketed = endpoint.starts_with('[');
   if (bracketed) {
     const auto close = endpoint.find(']');
-    if (close == std::string_view::npos) return "the [ of the host has no ]";
+    if (close == std::string_view::npos) return "missing ] after the IPv6 address";
     host = endpoint.substr(1, close - 1);
     rest = endpoint.substr(close + 1);
-    if (!rest.empty() && rest[0] != ':') return "between ] and the port stands a ':'";
+    if (!rest.empty() && rest[0] != ':') return "expected ':' between ] and the port";
   } else if (const auto colon = endpoint.find(':'); colon != std::string_view::npos) {
     if (endpoint.find(':', colon + 1) != std::string_view::npos)
-      return "more than one ':' in host and port (an IPv6 address stands in brackets: //[::1])";
+      return "more than one ':' in the address (an IPv6 address must be in brackets, as in //[::1])";
     host = endpoint.substr(0, colon);
     rest = endpoint.substr(colon);
   }
