@@ -38,7 +38,7 @@ class MariadbFaults : public testing::Test {
     Client client(to(url_of(*server_)));
     const auto facts = client.run(dialect().facts);
     EXPECT_EQ(facts.end, End::refused);
-    EXPECT_NE(facts.text.find("`redlock init` makes the table"), std::string::npos) << facts.text;
+    EXPECT_NE(facts.text.find("run 'redlock init' to create the table"), std::string::npos) << facts.text;
     for (const auto& statement : dialect().create) EXPECT_EQ(client.run(statement).end, End::done);
   }
   static void TearDownTestSuite() {

@@ -179,7 +179,7 @@ TEST_F(PostgresqlFaults, RefusedStatementsSayWhy) {
   ASSERT_TRUE(empty.connect());
   outcome = empty.run(d.facts);
   EXPECT_EQ(outcome.end, End::refused);
-  EXPECT_NE(outcome.text.find("`redlock init`"), std::string::npos) << outcome.text;
+  EXPECT_NE(outcome.text.find("'redlock init'"), std::string::npos) << outcome.text;
   for (const auto& statement : d.create) empty.rows(statement);
   EXPECT_EQ(empty.rows(d.facts).size(), 1U);  // the statement is prepared anew
 }

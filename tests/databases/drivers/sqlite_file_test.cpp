@@ -70,11 +70,11 @@ TEST(SqliteFile, HasTheRightsOfItsFolder) {
 TEST(SqliteFile, RefusalNamesTheCause) {
   const Folder folder;
   EXPECT_EQ(refusal(folder.file("missing/locks.db")).text,
-            "the folder " + folder.file("missing") + " does not exist; create it");
-  EXPECT_EQ(refusal(folder.path()).text, "it is not a file");
+            "the directory " + folder.file("missing") + " does not exist; create it");
+  EXPECT_EQ(refusal(folder.path()).text, "it is not a regular file");
   std::ofstream(folder.file("text")) << std::string(5000, 'x');
   EXPECT_NE(refusal(folder.file("text")).text.find("not a database"), std::string::npos);
-  EXPECT_NE(refusal(folder.file("text") + "/locks.db").text.find("not a folder"), std::string::npos);
+  EXPECT_NE(refusal(folder.file("text") + "/locks.db").text.find("not a directory"), std::string::npos);
 }
 
 // Opens the file as a user who owns nothing, and returns why that failed. Without root's rights, it is this user.
@@ -104,12 +104,12 @@ TEST(SqliteFile, MissingRightsAreNamed) {
   server_of(folder.file());
   fs::permissions(folder.file(), static_cast<fs::perms>(0444));
   fs::permissions(folder.path(), static_cast<fs::perms>(0555));
-  EXPECT_EQ(refusal_for_others(folder.file()), "permission: this user may not write " + folder.file());
+  EXPECT_EQ(refusal_for_others(folder.file()), "permission: this user cannot write to " + folder.file());
   EXPECT_EQ(refusal_for_others(folder.file("new.db")),
-            "permission: the file cannot be created: Permission denied");
+            "permission: cannot create the file: Permission denied");
   fs::permissions(folder.file(), static_cast<fs::perms>(0666));
-  EXPECT_EQ(refusal_for_others(folder.file()), "permission: this user may not create files in " +
-                                                   folder.path().string() + ", which SQLite needs");
+  EXPECT_EQ(refusal_for_others(folder.file()), "permission: this user cannot create files in " +
+                                                   folder.path().string() + ", which SQLite requires");
   fs::permissions(folder.path(), static_cast<fs::perms>(0700));
 }
 

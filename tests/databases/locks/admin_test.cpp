@@ -150,7 +150,8 @@ TEST_P(DatabaseAdmin, LookingMakesNoTables) {
   EXPECT_EQ(admin::doctor(options())->at(0).id, "guard-unmarked");
   const auto seen = inspect("a");
   EXPECT_NE(seen.verdict, Verdict::free);
-  EXPECT_NE(seen.nodes.at(0).text.find("no tables of redlock"), std::string::npos) << seen.nodes.at(0).text;
+  EXPECT_NE(seen.nodes.at(0).text.find("the redlock tables do not exist"), std::string::npos)
+      << seen.nodes.at(0).text;
   const auto found = admin::find_locks(options(), {});
   EXPECT_FALSE(found && found->complete);
   EXPECT_FALSE(admin::break_lock(options(), name("a"), {}));

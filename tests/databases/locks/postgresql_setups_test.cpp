@@ -57,7 +57,7 @@ TEST(PostgresqlStandby, GrantsNoSessionLockAndTheAdviceFits) {
                client_at(replica.port(), "?lock=session&connect_timeout=20").nodes.front(), "run", "--try",
                "job", "--", "true"});
   EXPECT_EQ(run.wait(), 69);
-  EXPECT_NE(run.output().find("name the server that takes writes"), std::string::npos) << run.output();
+  EXPECT_NE(run.output().find("use the primary server"), std::string::npos) << run.output();
 }
 
 TEST(PostgresqlStandby, OfSeveralHostsThePrimaryIsUsedAlsoAfterASwitchover) {

@@ -275,7 +275,7 @@ TEST_P(SessionLocks, WhatTheyCannotDoIsRefusedAtOnce) {
   auto locks = manager();
   const auto says_why = [](const auto& result) {
     return !result && result.error().code == ErrorCode::invalid &&
-           result.error().message().find("write lock=table") != std::string::npos;
+           result.error().message().find("use lock=table") != std::string::npos;
   };
   EXPECT_TRUE(says_why(locks.acquire_shared("plain")));
   EXPECT_TRUE(says_why(locks.acquire_permit("plain", 2)));

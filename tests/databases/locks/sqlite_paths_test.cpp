@@ -92,7 +92,7 @@ TEST_F(SqlitePaths, FileThatIsMountedAloneIsRefused) {
                R"(mount --bind "$1" "$2" && "$0" --nodes "sqlite:$2" run --try job -- true)", REDLOCK_PROGRAM,
                file_, other_});
   EXPECT_NE(run.wait(), 0);
-  EXPECT_NE(run.output().find("mount the folder"), std::string::npos) << run.output();
+  EXPECT_NE(run.output().find("mount the directory"), std::string::npos) << run.output();
 }
 
 TEST_F(SqlitePaths, LookingChangesNoFile) {

@@ -84,7 +84,7 @@ TEST(SpanWriterTest, AWaitBecomesAChildOfTheRequest) {
 TEST(SpanWriterTest, AHoldEndsWithTheReleaseTheDetachOrTheLoss) {
   auto lost = event(LockEventKind::lost);
   lost.error = ErrorCode::lost;
-  lost.message = "the lease is over";
+  lost.message = "the lease is no longer held";
   auto lines = written(
       {event(LockEventKind::extended), event(LockEventKind::released), event(LockEventKind::detached), lost});
   ASSERT_EQ(lines.size(), 3U);

@@ -157,7 +157,7 @@ TEST_F(DoctorTest, GuardStates) {
   EXPECT_TRUE(found.only(Severity::warning, "guard-unmarked", 1)) << found.text();
   servers()[1].command({"SET", "redlock:guard", "rubbish"});
   found = doctor();
-  EXPECT_TRUE(found.only(Severity::error, "guard-mismatch", 1, "no guard wrote")) << found.text();
+  EXPECT_TRUE(found.only(Severity::error, "guard-mismatch", 1, "an invalid value")) << found.text();
   auto other = as("doctor");
   other.max_ttl = 40s;
   EXPECT_FALSE(doctor(other).lacks("guard-mismatch"));
@@ -215,7 +215,7 @@ TEST_F(DoctorTest, Persistence) {
   auto plain = as("doctor");
   plain.guard.enabled = false;
   found = doctor(plain);
-  EXPECT_TRUE(found.has(Severity::error, "persistence", 1, "two can hold")) << found.text();
+  EXPECT_TRUE(found.has(Severity::error, "persistence", 1, "granted twice")) << found.text();
   set(1, "appendfsync", "always");
   set(1, "appendonly", "no");
   found = doctor();

@@ -100,13 +100,13 @@ TEST_F(InitTest, RefusesMarkedNodes) {
   ASSERT_TRUE(init().done);
   servers()[0].command({"DEL", "redlock:guard"});
   const auto result = init();
-  expect_refused(result, 1, GuardState::ready, 2, "marked and ready already");
+  expect_refused(result, 1, GuardState::ready, 2, "already initialized and ready");
   EXPECT_EQ(result.nodes[0].outcome, InitOutcome::untouched);
 }
 
 TEST_F(InitTest, RefusesANodeThatDoesNotAnswer) {
   servers()[2].kill();
-  expect_refused(init(), 2, GuardState::unreachable, 0, "has to answer");
+  expect_refused(init(), 2, GuardState::unreachable, 0, "must be reachable");
 }
 
 TEST_F(InitTest, RefusesReplicas) {
@@ -133,19 +133,19 @@ TEST_F(InitTest, RefusesNodesOfAnotherDeploymentEvenByForce) {
   auto theirs = options();
   theirs.guard.deployment = "theirs";
   ASSERT_TRUE(init({}, theirs).done);
-  expect_refused(init(), 0, GuardState::mismatched, 3, "deployment theirs; we are");
+  expect_refused(init(), 0, GuardState::mismatched, 3, "deployment theirs; this client uses");
   expect_refused(init({.force = true}), 0, GuardState::mismatched, 3, "reconfigure");
   auto fewer = options();
   fewer.nodes.pop_back();
   expect_refused(init({}, fewer), 0, GuardState::mismatched, 3, "3 nodes");
   servers()[1].command({"SET", "redlock:guard", "rubbish"});
-  expect_refused(init(), 1, GuardState::mismatched, 3, "no guard wrote");
+  expect_refused(init(), 1, GuardState::mismatched, 3, "an invalid value");
 }
 
 TEST_F(InitTest, ForceEndsSettling) {
   ASSERT_FALSE(lockable());
   ASSERT_TRUE(eventually([] { return settling() == 3; }));
-  expect_refused(init(), 0, GuardState::settling, 3, "settles for another");
+  expect_refused(init(), 0, GuardState::settling, 3, "settling for another");
   const auto result = init({.force = true});
   EXPECT_TRUE(result.done);
   EXPECT_EQ(settling(), 0);
@@ -171,7 +171,7 @@ TEST_F(InitTest, ForceNodeLeavesTheOtherNodesAlone) {
 
   const auto stranger = admin::init(options(), {.force_nodes = {"10.0.0.9:1"}});
   ASSERT_FALSE(stranger);
-  EXPECT_NE(stranger.error().detail.find("none of the nodes"), std::string::npos);
+  EXPECT_NE(stranger.error().detail.find("not a configured node"), std::string::npos);
 }
 
 TEST_F(InitTest, ReconfigureSettlesForTheLongerMaxTtlAndRefusesOldClients) {
@@ -209,7 +209,8 @@ TEST_F(InitTest, AReconfigurationThatFailsHalfWayLeavesNodesThatServeNobody) {
   EXPECT_FALSE(half.done);
   EXPECT_TRUE(half.written);
   for (const auto& node : half.nodes) EXPECT_EQ(node.outcome, InitOutcome::failed) << node.text;
-  EXPECT_NE(half.nodes[0].text.find("waits for the other nodes"), std::string::npos) << half.nodes[0].text;
+  EXPECT_NE(half.nodes[0].text.find("rejects all clients until the others are done"), std::string::npos)
+      << half.nodes[0].text;
   for (const auto& who : {options(), changed}) {
     auto manager = LockManager::create(who);
     ASSERT_TRUE(manager);
@@ -284,7 +285,7 @@ TEST_F(InitTest, ABrokenConnectionIsReportedTruly) {
       EXPECT_EQ(marked(), 0) << bytes;
     } else if (node.outcome == InitOutcome::failed) {
       EXPECT_EQ(result.nodes[0].outcome, InitOutcome::marked) << bytes;
-      EXPECT_NE(node.text.find("not known"), std::string::npos) << node.text;
+      EXPECT_NE(node.text.find("may or may not have been marked"), std::string::npos) << node.text;
       ++broke_after_the_check;
     } else {
       EXPECT_EQ(marked(), 3) << bytes;

@@ -114,7 +114,7 @@ TEST_F(ProvidedCredentials, AreRenewedOnTheOpenConnectionEvenAfterARefusal) {
            server_.command({"CLIENT", "LIST"}).find("user=locker") == std::string::npos;
   }));
   EXPECT_TRUE(manager->try_acquire("another"));
-  EXPECT_TRUE(logged("refuses the new login from the credentials provider: WRONGPASS"));
+  EXPECT_TRUE(logged("rejected the new credentials from the credentials provider: WRONGPASS"));
   EXPECT_FALSE(logged("connection lost"));
   EXPECT_FALSE(logged("secret"));
 }
@@ -152,8 +152,8 @@ TEST_F(ProvidedCredentials, AProviderThatFailsOrThrowsIsNamed) {
 
 TEST_F(ProvidedCredentials, AProviderThatHangsIsNamedAndDelaysNoDestructor) {
   EXPECT_SAYS(failure(options(hanging_in_calls_up_to(99)), {.ttl = 200ms}),
-              "the credentials provider has not answered yet");
-  EXPECT_SAYS(failure(options(hanging_in_calls_up_to(99), {.timeout = 50ms})), "did not answer within 50ms");
+              "the credentials provider has not responded yet");
+  EXPECT_SAYS(failure(options(hanging_in_calls_up_to(99), {.timeout = 50ms})), "did not respond within 50ms");
 }
 
 TEST_F(ProvidedCredentials, AProviderThatHangsOnceIsCalledAgain) {
@@ -191,7 +191,7 @@ TEST_F(ProvidedCredentials, AForkedChildDoesNotWaitForItsParentsCall) {
 TEST_F(ProvidedCredentials, ExcludeAPassword) {
   auto made = options(as_it_is);
   made.password = "x";
-  EXPECT_EQ(validate(made)->detail, "credentials and a password are both set; take one of them");
+  EXPECT_EQ(validate(made)->detail, "credentials and a password are both set; use only one");
 }
 
 }  // namespace

@@ -315,8 +315,7 @@ TEST_F(Fencing, WithoutPermissionToCountItFailsWithTheReason) {
     const auto lease = locks.acquire("a", options);
     ASSERT_FALSE(lease);
     EXPECT_EQ(lease.error().code, ErrorCode::no_quorum);
-    EXPECT_NE(lease.error().message().find("counter of fencing tokens"), std::string::npos)
-        << lease.error().message();
+    EXPECT_NE(lease.error().message().find("fencing counter"), std::string::npos) << lease.error().message();
     EXPECT_TRUE(eventually([] { return copies("a") == 0; }));
     EXPECT_TRUE(locks.acquire("a", {.wait = 30s})) << "without a token all is well";
   }

@@ -100,7 +100,7 @@ TEST_F(LeaseTest, ReleaseDoesNotTouchAnotherClientsKey) {
   auto lease = locks.acquire("a", {.watchdog = false});
   ASSERT_TRUE(lease) << lease.error().message();
   ASSERT_TRUE(eventually([] { return copies("a") == 5; }));
-  for (int i = 0; i < 5; ++i) servers()[i].command({"SET", "lock:a", "somebody else"});
+  for (int i = 0; i < 5; ++i) servers()[i].command({"SET", "lock:a", "another client"});
   EXPECT_EQ(lease->release(), Released::already_gone);
   EXPECT_TRUE(eventually([] { return copies("a") == 5; }));
 }

@@ -104,8 +104,8 @@ TEST_P(ConnectionBadReply, EndsTheConnectionAndTheClientReconnects) {
   EXPECT_EQ(transport.reply_to(second).reply.cause, Cause::protocol);
   EXPECT_FALSE(transport.reply_to(second).text.empty());
   EXPECT_EQ(transport.reply_to(third).reply.cause, Cause::disconnected);
-  EXPECT_TRUE(transport.logged("speaks no Redis: "));
-  EXPECT_FALSE(transport.logged("at once"));
+  EXPECT_TRUE(transport.logged("protocol error: "));
+  EXPECT_FALSE(transport.logged("retrying now"));
   const auto down = transport.acquire("down");
   ASSERT_TRUE(transport.run_for_replies(4));
   EXPECT_EQ(transport.reply_to(down).reply.cause, Cause::protocol);
@@ -129,7 +129,7 @@ TEST(ConnectionFaults, AnUnsolicitedReplyEndsTheConnection) {
   ASSERT_TRUE(transport.run_until_up());
   server.say("+OK\r\n");
   ASSERT_TRUE(transport.run_until([&] { return transport.ups == 2; }));
-  EXPECT_TRUE(transport.logged("nobody asked for"));
+  EXPECT_TRUE(transport.logged("unsolicited"));
   // Two replies to one request: the second one must not count as a grant.
   FakeServer twice(after_handshake([](int, const Words&) { return Act{.bytes = "+OK\r\n+OK\r\n"}; }));
   Transport other(tcp_url(twice.port()));
@@ -375,7 +375,7 @@ TEST(ConnectionFaults, ADeadNodeDoesNotFloodTheLog) {
   std::this_thread::sleep_for(std::chrono::milliseconds(100));
   transport.spin(200);
   EXPECT_EQ(transport.log.size(), 1U);
-  EXPECT_TRUE(transport.logged("cannot connect: connection refused; next try in "));
+  EXPECT_TRUE(transport.logged("cannot connect: connection refused; retrying in "));
 }
 
 TEST(ConnectionFaults, AnErrorReplyThatRepeatsThePasswordIsMasked) {

@@ -73,8 +73,8 @@ TEST(Handshake, ToleratesForbiddenCommandsButNoFailedLogin) {
   EXPECT_EQ(handshake.on_value(error("ERR unknown command 'CLIENT'")), Step::more);
   EXPECT_EQ(handshake.on_value(error("NOPERM no permission to run 'info'")), Step::more);
   EXPECT_EQ(handshake.on_value(error("NOPERM no permission to run 'evalsha'")), Step::ready);
-  for (const char* part :
-       {"no CLIENT ID: ", "; no INFO: ", "; no EVALSHA: ", "(NOPERM no permission to run 'info')"})
+  for (const char* part : {"CLIENT ID is unavailable", "; INFO is unavailable",
+                           "; no EVALSHA: ", "(NOPERM no permission to run 'info')"})
     EXPECT_NE(handshake.shortcomings().find(part), std::string::npos) << handshake.shortcomings();
   EXPECT_EQ(handshake.identity().client_id, 0);
   EXPECT_FALSE(handshake.identity().same_server(handshake.identity())) << "unknown is not the same";
@@ -140,7 +140,8 @@ TEST(Handshake, ServersThatCannotKeepLocksAreRefusedWithTheReason) {
        {"ERR unknown command 'EVALSHA', with args beginning with: ", "ERR unsupported command",
         "ERR 'evalsha' command is not supported", "ERR Scripting is disabled"}) {
     EXPECT_EQ(after(handshake, info("standalone"), error(text)), Step::refused) << text;
-    EXPECT_NE(handshake.complaint().find("no EVALSHA here (ERR"), std::string::npos) << handshake.complaint();
+    EXPECT_NE(handshake.complaint().find("EVALSHA is unavailable (ERR"), std::string::npos)
+        << handshake.complaint();
   }
   // These errors are temporary: the server can store locks, so the client accepts it.
   for (const char* text :
@@ -166,14 +167,16 @@ TEST(Handshake, ChecksTheRoleOfAMasterNamedBySentinels) {
   EXPECT_EQ(step, Step::refused);
   EXPECT_EQ(handshake.refusal().kind, core::ReplyKind::failed);
   EXPECT_EQ(handshake.refusal().cause, Cause::read_only);
-  EXPECT_EQ(handshake.complaint(), "the Sentinels name it as the master, and it is a replica");
+  EXPECT_EQ(handshake.complaint(), "the Sentinels report it as the master, but it is a replica");
   EXPECT_EQ(after_role(value(Value::Type::bulk, "role:master\r\n")).first, Step::more);
   EXPECT_EQ(after_role(ok()).first, Step::protocol_error);
   // Without permission for INFO, the client cannot read the role. It accepts the server: a replica would
   // refuse writes anyway.
   const auto forbidden = after_role(error("NOPERM no permissions to run the 'info' command"));
   EXPECT_EQ(forbidden.first, Step::more);
-  EXPECT_EQ(forbidden.second.shortcomings().find("no INFO: that it is a replica is noticed late"), 0U);
+  EXPECT_EQ(
+      forbidden.second.shortcomings().find("INFO is unavailable, so a demotion to replica is detected late"),
+      0U);
 }
 
 TEST(Handshake, AServerThatSendsOneErrorAndClosesGaveTheReason) {

@@ -93,7 +93,7 @@ TEST_F(KeyFloodTest, TheConnectionIsClosedAndNobodyIsDelayed) {
   int left = 0;
   with_it.log = [&](LogLevel, std::string_view line) {
     const std::lock_guard lock(mutex);
-    left += line.find("new TLS keys without an end") != std::string_view::npos ? 1 : 0;
+    left += line.find("too many TLS key updates") != std::string_view::npos ? 1 : 0;
   };
   auto locks = manager(with_it);
   const auto begun = Clock::now();

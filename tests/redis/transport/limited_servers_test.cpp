@@ -60,9 +60,9 @@ TEST(LimitedServers, WithoutInfoAndClientTheyAreUsed) {
   const auto outcome = try_node(server.url());
   EXPECT_TRUE(outcome.works) << outcome.message;
   EXPECT_TRUE(
-      has(outcome.log, "no CLIENT ID: requests that a broken connection left unread are executed late"))
+      has(outcome.log, "CLIENT ID is unavailable, so requests from a broken connection may be executed late"))
       << outcome.log;
-  EXPECT_TRUE(has(outcome.log, "no INFO: ")) << outcome.log;
+  EXPECT_TRUE(has(outcome.log, "INFO is unavailable")) << outcome.log;
 }
 
 TEST(LimitedServers, WithoutEvalshaTheyAreRefusedBeforeAnyKeyIsSet) {
@@ -71,8 +71,8 @@ TEST(LimitedServers, WithoutEvalshaTheyAreRefusedBeforeAnyKeyIsSet) {
                       .settings = {"rename-command EVALSHA \"\"", "rename-command EVAL \"\""}});
   const auto outcome = try_node(server.url());
   EXPECT_FALSE(outcome.works);
-  EXPECT_TRUE(has(outcome.message, "no EVALSHA here (ERR unknown command ")) << outcome.message;
-  EXPECT_TRUE(has(outcome.message, "name a Redis master that has EVAL and EVALSHA")) << outcome.message;
+  EXPECT_TRUE(has(outcome.message, "EVALSHA is unavailable (ERR unknown command ")) << outcome.message;
+  EXPECT_TRUE(has(outcome.message, "use a Redis master or proxy")) << outcome.message;
   EXPECT_EQ(server.key_count(), 0);
 }
 
@@ -81,14 +81,14 @@ TEST(LimitedServers, ANodeOfAClusterIsRefused) {
   const auto outcome = try_node(server.url());
   EXPECT_FALSE(outcome.works);
   EXPECT_TRUE(has(outcome.message, "it is a member of a Redis Cluster")) << outcome.message;
-  EXPECT_TRUE(has(outcome.message, "write redis+cluster://127.0.0.1:")) << outcome.message;
+  EXPECT_TRUE(has(outcome.message, "use redis+cluster://127.0.0.1:")) << outcome.message;
 }
 
 TEST(LimitedServers, AProxyThatLacksTheCommandsIsRefused) {
   FakeServer proxy([](int, const Words&) { return Act{.bytes = "-ERR unknown command\r\n"}; });
   const auto outcome = try_node(proxy.url());
   EXPECT_FALSE(outcome.works);
-  EXPECT_TRUE(has(outcome.message, "not a proxy without them")) << outcome.message;
+  EXPECT_TRUE(has(outcome.message, "that supports EVAL and EVALSHA")) << outcome.message;
   EXPECT_EQ(proxy.count("SET"), 0);
 }
 
@@ -112,7 +112,7 @@ TEST(LimitedServers, WithoutInfoTheGuardNamesWhatItNeeds) {
   ASSERT_TRUE(locks);
   const auto lease = locks->try_acquire("a", {.ttl = 20s});
   ASSERT_FALSE(lease);
-  EXPECT_TRUE(has(lease.error().message(), "the guard's check needs MGET, TIME and INFO, and this server"))
+  EXPECT_TRUE(has(lease.error().message(), "the guard requires MGET, TIME and INFO, but this server"))
       << lease.error().message();
 }
 
@@ -127,8 +127,8 @@ class WithoutRunId : public testing::Test {
     options_.min_node_timeout = 5s;
   }
   static void expect_reason(const std::string& text) {
-    EXPECT_TRUE(has(text, "its INFO gives no run_id")) << text;
-    EXPECT_TRUE(has(text, "waiting does not help: use a Redis or Valkey server")) << text;
+    EXPECT_TRUE(has(text, "its INFO reply has no run_id")) << text;
+    EXPECT_TRUE(has(text, "use a Redis or Valkey server for this node")) << text;
     EXPECT_FALSE(has(text, "settling")) << text;
   }
 
@@ -194,7 +194,7 @@ TEST(LimitedServers, AServerWithFullMemoryIsNotReportedReady) {
   EXPECT_FALSE(status->ready);
   EXPECT_EQ(status->voting, 0);
   EXPECT_EQ(status->nodes[0].cause, Cause::out_of_memory);
-  EXPECT_TRUE(has(status->nodes[0].text, "its memory is full, so it takes no new lock"))
+  EXPECT_TRUE(has(status->nodes[0].text, "it is out of memory and cannot grant locks"))
       << status->nodes[0].text;
   const auto marked = admin::init(options);
   ASSERT_TRUE(marked);
@@ -203,7 +203,7 @@ TEST(LimitedServers, AServerWithFullMemoryIsNotReportedReady) {
   const auto found = admin::doctor(options);
   ASSERT_TRUE(found);
   EXPECT_TRUE(std::any_of(found->begin(), found->end(), [](const admin::Finding& each) {
-    return each.severity == admin::Severity::error && has(each.what, "its memory is full");
+    return each.severity == admin::Severity::error && has(each.what, "it is out of memory");
   }));
 }
 

@@ -31,9 +31,9 @@ TEST_F(LoadingTest, DoctorReportsWhenTheNodeCanBeUsed) {
     ASSERT_TRUE(found) << found.error().message();
     const admin::Finding& first = found->front();
     EXPECT_EQ(first.id, "refused");
-    EXPECT_EQ(first.what, "it still loads its data");
-    EXPECT_NE(first.remedy.find("it can be used when that has ended"), std::string::npos) << first.remedy;
-    EXPECT_EQ(first.remedy.find("settled") != std::string::npos, guarded) << first.remedy;
+    EXPECT_EQ(first.what, "it is still loading its data");
+    EXPECT_NE(first.remedy.find("wait for it to finish loading"), std::string::npos) << first.remedy;
+    EXPECT_EQ(first.remedy.find("settling") != std::string::npos, guarded) << first.remedy;
   }
 }
 
@@ -41,7 +41,8 @@ TEST_F(LoadingTest, InitReportsWhenToTryAgain) {
   const auto made = admin::init(options);
   ASSERT_TRUE(made) << made.error().message();
   EXPECT_EQ(made->nodes.front().outcome, admin::InitOutcome::refused);
-  EXPECT_EQ(made->nodes.front().text, "it still loads its data; run redlock init again when that has ended");
+  EXPECT_EQ(made->nodes.front().text,
+            "it is still loading its data; run redlock init again when it has finished");
 }
 
 }  // namespace

@@ -133,7 +133,7 @@ TEST(Sentinel, TheConnectTimeoutEndsTheQueryToTheSentinels) {
   ASSERT_TRUE(transport.run_for_replies(1));
   EXPECT_EQ(transport.replies[0].reply.cause, Cause::connecting);
   EXPECT_TRUE(transport.replies[0].reply.never_sent());
-  EXPECT_NE(transport.replies[0].text.find("does not answer"), std::string::npos)
+  EXPECT_NE(transport.replies[0].text.find("is not responding"), std::string::npos)
       << transport.replies[0].text;
 }
 
@@ -145,27 +145,27 @@ struct Fault {
 
 TEST(Sentinel, EveryBadReplyIsReportedInOneLine) {
   const Fault faults[] = {
-      {{.bytes = "*-1\r\n"}, "knows no master by the name mymaster"},
-      {{.bytes = "$-1\r\n"}, "knows no master by the name mymaster"},
+      {{.bytes = "*-1\r\n"}, "has no master named mymaster"},
+      {{.bytes = "$-1\r\n"}, "has no master named mymaster"},
       {{.bytes = "-NOAUTH Authentication required.\r\n"},
-       "asks for a password, to be written as ?sentinel_password=",
+       "requires a password (add ?sentinel_password=",
        Cause::authentication},
-      {{.bytes = "-NOPERM this user has no permissions\r\n"}, "refuses: NOPERM", Cause::permission},
-      {{.bytes = "-ERR unknown command 'SENTINEL', with args beginning with: 'x'\r\n"}, "is no Sentinel"},
-      {{.bytes = "-IDONTKNOW ask\tanother\r\n"}, "refuses: IDONTKNOW ask another"},
-      {{.bytes = "HTTP/1.1 400 Bad Request\r\n"}, "speaks no Redis"},
-      {{.bytes = ":1\r\n"}, "answers with no address"},
-      {{.bytes = "*0\r\n"}, "answers with no address"},
-      {{.bytes = "*1\r\n$1\r\nh\r\n"}, "answers with no address"},
-      {{.bytes = "*2\r\n$1\r\nh\r\n:1\r\n"}, "answers with no address"},
-      {{.bytes = address("h", "0")}, "answers with no address: \"h\", port \"0\""},
-      {{.bytes = address("h", "65536")}, "answers with no address"},
-      {{.bytes = address("h", "1x")}, "answers with no address"},
-      {{.bytes = address("", "1")}, "answers with no address"},
-      {{.bytes = address("a\nb", "1")}, "answers with no address: \"a b\""},
-      {{.bytes = address(std::string(254, 'h'), "1")}, "answers with no address"},
-      {{.bytes = "*1000000000\r\n"}, "speaks no Redis"},
-      {{.bytes = "", .close = true}, "write rediss+sentinel://"},
+      {{.bytes = "-NOPERM this user has no permissions\r\n"}, "returned an error: NOPERM", Cause::permission},
+      {{.bytes = "-ERR unknown command 'SENTINEL', with args beginning with: 'x'\r\n"}, "is not a Sentinel"},
+      {{.bytes = "-IDONTKNOW ask\tanother\r\n"}, "returned an error: IDONTKNOW ask another"},
+      {{.bytes = "HTTP/1.1 400 Bad Request\r\n"}, "sent an invalid reply"},
+      {{.bytes = ":1\r\n"}, "returned no address"},
+      {{.bytes = "*0\r\n"}, "returned no address"},
+      {{.bytes = "*1\r\n$1\r\nh\r\n"}, "returned no address"},
+      {{.bytes = "*2\r\n$1\r\nh\r\n:1\r\n"}, "returned no address"},
+      {{.bytes = address("h", "0")}, "returned an invalid address: \"h\", port \"0\""},
+      {{.bytes = address("h", "65536")}, "returned an invalid address"},
+      {{.bytes = address("h", "1x")}, "returned an invalid address"},
+      {{.bytes = address("", "1")}, "returned an invalid address"},
+      {{.bytes = address("a\nb", "1")}, "returned an invalid address: \"a b\""},
+      {{.bytes = address(std::string(254, 'h'), "1")}, "returned an invalid address"},
+      {{.bytes = "*1000000000\r\n"}, "sent an invalid reply"},
+      {{.bytes = "", .close = true}, "use rediss+sentinel://"},
   };
   for (const Fault& fault : faults) {
     FakeServer sentinel([&fault](int, const Words&) { return fault.act; });
@@ -179,7 +179,7 @@ TEST(Sentinel, EveryBadReplyIsReportedInOneLine) {
     EXPECT_EQ(got.text.find('\n'), std::string::npos) << got.text;
     EXPECT_EQ(got.reply.cause, fault.cause) << got.text;
     EXPECT_TRUE(got.reply.never_sent());
-    EXPECT_TRUE(transport.logged("no Sentinel says where the master is: " + got.text)) << got.text;
+    EXPECT_TRUE(transport.logged("no Sentinel reported the master's address: " + got.text)) << got.text;
   }
 }
 
@@ -193,7 +193,7 @@ TEST(Sentinel, AnErrorReplyThatRepeatsThePasswordIsMasked) {
   transport.acquire("k");
   ASSERT_TRUE(transport.run_for_replies(1));
   EXPECT_EQ(transport.replies[0].reply.cause, Cause::authentication);
-  EXPECT_NE(transport.replies[0].text.find("does not take the URL's sentinel_password"), std::string::npos);
+  EXPECT_NE(transport.replies[0].text.find("rejected the URL's sentinel_password"), std::string::npos);
   EXPECT_EQ(transport.replies[0].text.find("hunter2"), std::string::npos) << transport.replies[0].text;
   EXPECT_FALSE(transport.logged("hunter2"));
 }
@@ -206,8 +206,8 @@ TEST(Sentinel, TheErrorNamesTheReasonOfEachSentinel) {
   transport.acquire("k");
   ASSERT_TRUE(transport.run_for_replies(1));
   const auto& text = transport.replies[0].text;
-  for (const char* part :
-       {"cannot be reached: connection refused; ", "asks for a password", "; 127.0.0.1", "knows no master"})
+  for (const char* part : {"cannot be reached: connection refused; ", "requires a password", "; 127.0.0.1",
+                           "has no master named"})
     EXPECT_NE(text.find(part), std::string::npos) << text;
   EXPECT_EQ(transport.replies[0].reply.cause, Cause::authentication);
   EXPECT_EQ(transport.replies[0].reply.kind, ReplyKind::failed);
@@ -254,7 +254,7 @@ TEST(Sentinel, TheClientLeavesAServerThatBecameAReplica) {
     ASSERT_TRUE(transport.run_until([&] { return transport.ups == 2; }));
     EXPECT_EQ(transport.reply_to(first).reply.kind, ReplyKind::failed) << transport.reply_to(first).text;
     EXPECT_NE(transport.reply_to(second).reply.kind, ReplyKind::granted);  // fails, or is still unanswered
-    EXPECT_TRUE(transport.logged("127.0.0.1:" + std::to_string(demoted.port()) + ": it is a replica now"));
+    EXPECT_TRUE(transport.logged("127.0.0.1:" + std::to_string(demoted.port()) + ": it is now a replica"));
     const auto third = transport.acquire("k");
     ASSERT_TRUE(transport.run_for_replies(3));
     EXPECT_EQ(transport.reply_to(third).reply.kind, ReplyKind::granted);
@@ -280,8 +280,8 @@ TEST(Sentinel, IsAskedRegularlyWhetherTheMasterChanged) {
   ASSERT_TRUE(transport.run_until([&] { return sentinel.accepted() >= before + 3; }));
   EXPECT_EQ(transport.ups, 1);
   const auto is_warning = [](const std::string& line) {
-    return line.find("no Sentinel says where") != std::string::npos &&
-           line.ends_with("; the connection stays");
+    return line.find("no Sentinel reported") != std::string::npos &&
+           line.ends_with("; keeping the current connection");
   };
   EXPECT_EQ(std::count_if(transport.log.begin(), transport.log.end(), is_warning), 1);
   now = promoted.port();
@@ -289,7 +289,7 @@ TEST(Sentinel, IsAskedRegularlyWhetherTheMasterChanged) {
   ASSERT_TRUE(transport.run_until([&] { return transport.ups == 2; }));
   EXPECT_TRUE(transport.logged(
       "127.0.0.1:" + std::to_string(former.port()) +
-      ": the Sentinels name another master, 127.0.0.1:" + std::to_string(promoted.port()) + "; next try "));
+      ": the Sentinels report a new master, 127.0.0.1:" + std::to_string(promoted.port()) + "; retrying "));
   EXPECT_EQ(former.accepted(), 1);
 }
 

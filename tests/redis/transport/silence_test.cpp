@@ -109,7 +109,7 @@ TEST(SilentConnection, IsKilledOnTheServerBeforeTheNextRequest) {
   EXPECT_EQ(transport.replies.back().reply.kind, ReplyKind::unknown);
   EXPECT_EQ(transport.replies.back().reply.cause, Cause::disconnected);
   EXPECT_FALSE(transport.replies.back().reply.never_sent());
-  EXPECT_TRUE(transport.logged("forgotten it"));
+  EXPECT_TRUE(transport.logged("probably dropped it"));
   transport.acquire("after");
   ASSERT_TRUE(transport.spin_until([&] { return server.count("SET") == 2; }));
   const auto said = server.commands();

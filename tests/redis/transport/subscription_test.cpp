@@ -135,8 +135,10 @@ TEST(Subscriptions, AMissingPermissionIsLoggedOnceAndTriedAgain) {
   url.password = "pw";
   Subscriber subscriber(url);
   subscriber.want();
-  ASSERT_TRUE(subscriber.run_until(
-      [&] { return subscriber.transport.logged("learn late that they have a lock: no SUBSCRIBE (NOPERM"); }));
+  ASSERT_TRUE(subscriber.run_until([&] {
+    return subscriber.transport.logged(
+        "hand-overs to waiting callers will be delayed: SUBSCRIBE is unavailable (NOPERM");
+  }));
   const auto lines = subscriber.transport.log.size();
   ASSERT_TRUE(subscriber.run_until([&] {
     return server.command({"INFO", "commandstats"}).find("rejected_calls=2") != std::string::npos;
@@ -156,8 +158,10 @@ TEST(Subscriptions, WithoutResp3TheConnectionIsNotSubscribed) {
   RedisServer server(volatile_server({"rename-command HELLO \"\""}));
   Subscriber subscriber(tcp_url(server.port()));
   subscriber.want();
-  ASSERT_TRUE(subscriber.run_until(
-      [&] { return subscriber.transport.logged("learn late that they have a lock: no RESP3 (ERR"); }));
+  ASSERT_TRUE(subscriber.run_until([&] {
+    return subscriber.transport.logged(
+        "hand-overs to waiting callers will be delayed: RESP3 is unavailable (ERR");
+  }));
   subscriber.transport.acquire("lock:a");
   ASSERT_TRUE(subscriber.transport.run_for_replies(1));
   EXPECT_EQ(subscriber.transport.reply_to(0).reply.kind, core::ReplyKind::granted);
@@ -190,7 +194,7 @@ TEST(Subscriptions, BadRepliesDoNoHarm) {
     FakeServer server(stranger(hello, {.bytes = subscribed}));
     Subscriber subscriber(tcp_url(server.port()));
     subscriber.want();
-    ASSERT_TRUE(subscriber.run_until([&] { return subscriber.transport.logged("(a strange answer)"); }))
+    ASSERT_TRUE(subscriber.run_until([&] { return subscriber.transport.logged("(unexpected reply)"); }))
         << hello;
     subscriber.transport.raw({"PING"});
     ASSERT_TRUE(subscriber.run_until([&] { return !subscriber.transport.answers.empty(); }));
@@ -215,7 +219,7 @@ TEST(Subscriptions, AServerThatFloodsLosesTheConnection) {
     Subscriber subscriber(tcp_url(server.port()));
     subscriber.want();
     EXPECT_TRUE(subscriber.run_until([&] { return server.accepted() >= 3; })) << flood.substr(0, 30);
-    EXPECT_TRUE(subscriber.transport.logged("something that nobody asked for"));
+    EXPECT_TRUE(subscriber.transport.logged("unsolicited message"));
   }
 }
 

@@ -115,15 +115,15 @@ TEST_F(TlsTest, ConnectsToSentinelsAndTheirMaster) {
   distrustful.tls.ca_file = stranger_.file();
   const auto text = why_not(behind, distrustful);
   EXPECT_SAYS(text, "localhost:" + std::to_string(port) + " TLS: ");
-  EXPECT_SAYS(text, "unknown authority 'the authority'");
+  EXPECT_SAYS(text, "unknown CA 'the authority'");
   // The client speaks plain text to the TLS port, and then TLS to the plain port.
   behind.tls = false;
-  EXPECT_SAYS(why_not(behind, {}, Cause::not_connected), "write rediss+sentinel://");
+  EXPECT_SAYS(why_not(behind, {}, Cause::not_connected), "use rediss+sentinel://");
   behind.tls = true;
   behind.sentinels = {{"localhost", sentinel.port()}};
   auto hasty = trusting();
   hasty.connect_timeout = core::Millis{300};
-  EXPECT_SAYS(why_not(behind, hasty, Cause::connecting), "does it speak TLS on this port?");
+  EXPECT_SAYS(why_not(behind, hasty, Cause::connecting), "if this is not a TLS port");
 }
 
 TEST_F(TlsTest, RefusesTheWrongNameAndReportsTheRightOne) {
@@ -131,11 +131,10 @@ TEST_F(TlsTest, RefusesTheWrongNameAndReportsTheRightOne) {
   auto named = trusting();
   named.tls.server_name = "other.example";
   const auto text = why_not(url(), named);
-  EXPECT_SAYS(text,
-              "name mismatch: it is for 'localhost, redis.example, 127.0.0.1' and not for 'other.example'");
+  EXPECT_SAYS(text, "name mismatch: it is for 'localhost, redis.example, 127.0.0.1', not 'other.example'");
   EXPECT_SAYS(text, "tls.server_name");
   named.tls.server_name = "127.0.0.2";
-  EXPECT_SAYS(why_not(url(), named), "and not for '127.0.0.2'");
+  EXPECT_SAYS(why_not(url(), named), ", not '127.0.0.2'");
   // If certificates are not verified, a wrong server name does no harm.
   named.tls = {};
   named.tls.verify = false;
@@ -147,7 +146,7 @@ TEST_F(TlsTest, RefusesAnUnknownAuthority) {
   serve(good());
   TransportOptions options;
   options.tls.ca_file = stranger_.file();
-  EXPECT_SAYS(why_not(url(), options), "unknown authority 'the authority'");
+  EXPECT_SAYS(why_not(url(), options), "unknown CA 'the authority'");
   // Without ca_file, the client uses the system's authorities, which do not include this one.
   EXPECT_SAYS(why_not(url(), {}), "tls.ca_file");
 }
@@ -157,7 +156,7 @@ TEST_F(TlsTest, RefusesCertificatesThatExpiredOrAreNotYetValid) {
   EXPECT_SAYS(why_not(url(), trusting()), "expired at 20");
   server_.reset();
   serve(ca_.issue(files_ / "new", kNames, 2, 9));
-  EXPECT_SAYS(why_not(url(), trusting()), "begins at 20");
+  EXPECT_SAYS(why_not(url(), trusting()), "is not valid before 20");
 }
 
 TEST_F(TlsTest, SendsItsOwnCertificateIfTheServerAsks) {
@@ -175,14 +174,14 @@ TEST_F(TlsTest, SendsItsOwnCertificateIfTheServerAsks) {
     expect_works(url(), options);
     options.tls.certificate_file = theirs.certificate_file;
     options.tls.key_file = theirs.key_file;
-    EXPECT_SAYS(why_not(url(), options), "the server does not accept our certificate");
+    EXPECT_SAYS(why_not(url(), options), "the server rejected the client certificate");
   }
 }
 
 TEST_F(TlsTest, RefusesOldProtocols) {
   serve(good(), false, "TLSv1.1");
   const auto text = why_not(url(), trusting());
-  EXPECT_SAYS(text, "no TLS 1.2 or later");
+  EXPECT_SAYS(text, "does not support TLS 1.2 or later");
 }
 
 // Some of these records are invalid from the first byte, others only later.
@@ -212,8 +211,8 @@ TEST_F(TlsTest, CertificatesRotateWithoutARestart) {
   // While a file cannot be read, every attempt to connect fails.
   std::ofstream(ours.key_file) << "no key";
   server_->command({"CLIENT", "KILL", "TYPE", "normal"});
-  ASSERT_TRUE(
-      transport.run_until([&] { return transport.logged("is not the key of tls.certificate_file"); }));
+  ASSERT_TRUE(transport.run_until(
+      [&] { return transport.logged("must be the private key for tls.certificate_file"); }));
   ca_.issue(files_ / "ours", "DNS:client");
   ASSERT_TRUE(transport.run_until([&] { return transport.ups == 2; }));
 }
@@ -239,9 +238,9 @@ TEST_F(TlsTest, ReportsTlsOnAPlainPortAndPlainOnATlsPort) {
   serve(good());
   FakeServer plain({.greeting = {.bytes = "-ERR what is this\r\n"}, .on_unix_socket = false, .reads = false},
                    [](int, const Words&) { return Act{}; });
-  EXPECT_SAYS(why_not(url(plain.port()), trusting()), "does not speak TLS on this port; write redis://");
+  EXPECT_SAYS(why_not(url(plain.port()), trusting()), "does not use TLS on this port; use redis://");
   EXPECT_SAYS(why_not(tcp_url(tls_port_), {}, Cause::not_connected),
-              "if it speaks TLS on this port, write rediss://");
+              "if it uses TLS on this port, use rediss://");
 }
 
 // If the server has too many clients, neither the certificate nor the port is wrong. The error must not
@@ -293,7 +292,7 @@ TEST_F(TlsTest, ASilentServerTakesNoLongerThanTheConnectTimeout) {
                     [](int, const Words&) { return Act{}; });
   auto options = trusting();
   options.connect_timeout = core::Millis{200};
-  EXPECT_SAYS(why_not(url(silent.port()), options, Cause::connecting), "no answer to the TLS handshake");
+  EXPECT_SAYS(why_not(url(silent.port()), options, Cause::connecting), "the TLS handshake timed out");
   // A server on a port without TLS takes the handshake for an incomplete command, and waits for the rest. The
   // connect timeout must end this attempt, too.
   serve(good());
@@ -362,7 +361,7 @@ TEST_F(TlsTest, AManagerUsesTlsAndChecksItsFiles) {
   ASSERT_FALSE(nobody);
   EXPECT_EQ(nobody.error().code, ErrorCode::no_quorum);
   EXPECT_EQ(nobody.error().nodes.at(0).cause, Cause::tls);
-  EXPECT_SAYS(nobody.error().message(), "unknown authority");
+  EXPECT_SAYS(nobody.error().message(), "unknown CA");
 }
 
 }  // namespace

@@ -20,7 +20,7 @@ TEST(AgentJournal, LimitsEachKindOfLineAndCountsAll) {
   EXPECT_EQ(lines.back(), "answered ERR a\\x0ab");
   journal.on_answer(Reply::error("WRONGPASS secret"), true, start);
   journal.on_answer(Reply::error("NOQUORUM down"), false, start + Journal::kPeriod);
-  EXPECT_EQ(lines.back(), "answered NOQUORUM down (97 such lines were left out before)");
+  EXPECT_EQ(lines.back(), "replied with NOQUORUM down (97 similar messages suppressed)");
   EXPECT_EQ(lines.size(), Journal::kLines + 2);
   EXPECT_EQ(statistics.commands.at(Statistics::no_quorum), 101U);
   EXPECT_EQ(statistics.commands.at(Statistics::refused), 2U);

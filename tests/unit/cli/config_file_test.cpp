@@ -128,11 +128,11 @@ TEST(ConfigFile, TheSuggestedPrefixIsTheOldOneToTheByte) {
         "' a '"s, "''"s, "a   b   #   c"s, "\"lock: \" # ours   "s}) {
     const std::string line = "prefix = " + written;
     const std::string error = value(line, "prefix");
-    const std::string same = between(error, "; write ", " to share locks");
+    const std::string same = between(error, "; use ", " to share locks");
     ASSERT_NE(same, "") << error;
     EXPECT_EQ(value(same, "prefix"), as_0_1_0_reads(line)) << same;
     EXPECT_EQ(as_0_1_0_reads(same), as_0_1_0_reads(line)) << same;
-    const std::string meant = between(error, "to share locks with them, or ", " if that was meant");
+    const std::string meant = between(error + "\n", "or switch all clients to ", "\n");
     EXPECT_EQ(value(meant, "prefix"), as_0_1_0_reads(meant)) << meant;
   }
 }
@@ -144,13 +144,13 @@ TEST(ConfigFile, NoPrefixIsSuggestedThatCopyingWouldChange) {
       {"prefix = lock:\t# ours", "lock:\\x09# ours"},
       {"prefix = lock:\u00a0 # ours", "lock:<U+00A0> # ours"},
       {"prefix = 'lock:\u200b'", "'lock:<U+200B>'"},
-      {"prefix = a://b:geheim@c # ours", "it is not repeated here"},
+      {"prefix = a://b:geheim@c # ours", "not shown because"},
   };
   for (const auto& [line, shown] : lines) {
     const std::string error = value(line, "prefix");
-    EXPECT_EQ(error.find("write prefix = \""), std::string::npos) << error;
+    EXPECT_EQ(error.find("use prefix = \""), std::string::npos) << error;
     EXPECT_EQ(error.find("geheim"), std::string::npos) << error;
-    EXPECT_NE(error.find("put double quotes around all"), std::string::npos) << error;
+    EXPECT_NE(error.find("put double quotes around everything"), std::string::npos) << error;
     EXPECT_NE(error.find(shown), std::string::npos) << error;
     // The error says to put double quotes around the whole old value. Do that here: the result must be the
     // prefix that version 0.1.0 reads.
@@ -182,36 +182,38 @@ TEST(ConfigFile, EveryEncodingOfTextEditors) {
 
 TEST(ConfigFile, EveryMistakeIsOneLineWithItsPlace) {
   const std::pair<std::string, std::string> mistakes[] = {
-      {"ttl", "f:1: no '=' on this line; write NAME = VALUE"},
-      {"\n\nttl 10s\n", "f:3: no '='"},
-      {"= 10s", "f:1: no name before '='"},
+      {"ttl", "f:1: missing '='; expected NAME = VALUE"},
+      {"\n\nttl 10s\n", "f:3: missing '='"},
+      {"= 10s", "f:1: missing name before '='"},
       {"ttl =", "f:1: ttl has no value"},
-      {"[run]", "f:1: there are no sections"},
-      {"ttl = 1s\n# x\nttl = 2s", "f:3: ttl was set on line 1 already"},
+      {"[run]", "f:1: sections are not supported"},
+      {"ttl = 1s\n# x\nttl = 2s", "f:3: ttl is already set on line 1"},
       {"ttl = 10", "f:1: ttl: \"10\" has no unit"},
       {"nodes = redis://u:geheim@h:x", "f:1: nodes: "},
-      {"tls-no-verify = yes", "f:1: tls-no-verify: 'yes' is neither true nor false; write one of them"},
-      {"color = blue", "f:1: color: 'blue' is none of auto, always, never; write one of them"},
-      {"prefix = lock: ; ours", "f:1: prefix: clients of version 0.1.0 take all of it for the prefix"},
-      {"prefix = \"lock:\" ; ours", "f:1: prefix: clients of version 0.1.0 take all of it for the prefix"},
-      {"no-line = true;", "f:1: no-line: a ';' begins no comment there; write # instead"},
-      {"nodes = redis://a ; ours", "f:1: nodes: a ';' begins no comment"},
+      {"tls-no-verify = yes", "f:1: tls-no-verify: invalid value 'yes'; expected true or false"},
+      {"color = blue", "f:1: color: invalid value 'blue'; expected one of auto, always, never"},
+      {"prefix = lock: ; ours", "f:1: prefix is ambiguous: version 0.1.0 treats quotes and comments as part"},
+      {"prefix = \"lock:\" ; ours",
+       "f:1: prefix is ambiguous: version 0.1.0 treats quotes and comments as part"},
+      {"no-line = true;",
+       "f:1: no-line: ';' does not start a comment after a value; use a space followed by #"},
+      {"nodes = redis://a ; ours", "f:1: nodes: ';' does not start a comment"},
       {"nodes = redis://a ; redis://b:x", "f:1: nodes: URL 2: the port"},
       {"ttl = x ; ours", "f:1: ttl: \"x\" does not begin with a number"},
-      {"tl = 1s", "f:1: there is no setting 'tl'; write ttl = ..."},
-      {"Nodes = x", "f:1: there is no setting 'Nodes'; write nodes = ..."},
-      {"max_ttl = 1s", "f:1: there is no setting 'max_ttl'; write max-ttl = ..."},
-      {"nodse = x", "write nodes = ..."},
-      {"something-else = 1", "there is no setting 'something-else'; there are nodes, "},
+      {"tl = 1s", "f:1: unknown setting 'tl'; did you mean ttl?"},
+      {"Nodes = x", "f:1: unknown setting 'Nodes'; did you mean nodes?"},
+      {"max_ttl = 1s", "f:1: unknown setting 'max_ttl'; did you mean max-ttl?"},
+      {"nodse = x", "did you mean nodes?"},
+      {"something-else = 1", "unknown setting 'something-else'; valid settings are nodes, "},
       {"--ttl = 1s", "write ttl = ..."},
-      {"password = geheim", "f:1: a password has a file of its own; write password-file = FILE"},
+      {"password = geheim", "f:1: the password must be in a separate file; use password-file = FILE"},
       {"ttl = 1\x01s", "f:1: byte 8 is not printable UTF-8"},
-      {"ttl = \xff", "f:1: byte 7 is not printable UTF-8; write it without, or save the file as UTF-8"},
+      {"ttl = \xff", "f:1: byte 7 is not printable UTF-8; remove it, or save the file as UTF-8"},
       {"ttl = 1s\0"s, "f:1: byte 9 is not printable UTF-8"},
       {"\x7f"
        "ELF\x02",
        "f:1: byte 1 is not printable UTF-8"},
-      {std::string(60000, 'x') + " = 1", "there is no setting '" + std::string(40, 'x') + "...'"},
+      {std::string(60000, 'x') + " = 1", "unknown setting '" + std::string(40, 'x') + "...'"},
   };
   for (const auto& [text, part] : mistakes) {
     const auto file = parse_config("f", text);

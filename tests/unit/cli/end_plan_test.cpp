@@ -55,12 +55,14 @@ TEST(EndPlan, EveryPlanLeavesTheFirstHalfAlone) {
 
 TEST(EndPlan, WhatCannotWorkIsRefused) {
   EXPECT_EQ(make_end_plan(10s, {}, 4501ms).error(),
-            "--grace: 4501ms is too long for --ttl 10s; write at most 4500ms");
+            "--grace: 4501ms is too long for --ttl 10s; the maximum is 4500ms");
   EXPECT_TRUE(make_end_plan(10s, {}, 4500ms));
   EXPECT_EQ(make_end_plan(10s, 1s, 600ms).error(),
-            "--grace: 600ms is too long for --max-hold 1s; write at most 450ms");
-  EXPECT_EQ(make_end_plan(99ms, {}, {}).error(), "--ttl: 99ms is too short for run; write at least 100ms");
-  EXPECT_EQ(make_end_plan(1s, 0ms, {}).error(), "--max-hold: 0s is too short for run; write at least 100ms");
+            "--grace: 600ms is too long for --max-hold 1s; the maximum is 450ms");
+  EXPECT_EQ(make_end_plan(99ms, {}, {}).error(),
+            "--ttl: 99ms is too short for 'redlock run'; the minimum is 100ms");
+  EXPECT_EQ(make_end_plan(1s, 0ms, {}).error(),
+            "--max-hold: 0s is too short for 'redlock run'; the minimum is 100ms");
 }
 
 }  // namespace

@@ -134,8 +134,7 @@ TEST(List, AnIncompleteSearchNamesTheMissingRight) {
   const auto denied = incomplete_search({}, found);
   ASSERT_TRUE(denied);
   EXPECT_EQ(denied->exit, 77);
-  EXPECT_NE(denied->message.find("+scan is missing on a:1; docs/operate/acl.md"), std::string::npos)
-      << denied->message;
+  EXPECT_NE(denied->message.find("add +scan to its ACL on a:1"), std::string::npos) << denied->message;
   found.nodes[0].cause = Cause::timed_out;
   EXPECT_EQ(incomplete_search({}, found)->exit, 69);
   found.complete = true;

@@ -47,7 +47,7 @@ TEST(ParseNodes, AnEmptyEntryIsAnError) {
     const auto nodes = parse_nodes("X", text);
     ASSERT_FALSE(nodes) << text;
     EXPECT_EQ(nodes.error(), "X: URL " + std::to_string(number) +
-                                 " of the list is empty: is a variable unset? Else take a separator away");
+                                 " is empty; check for an unset variable or an extra separator");
   }
 }
 
@@ -76,47 +76,47 @@ TEST(ParseNodes, PasswordsWithSeparators) {
 
 TEST(ParseNodes, TheRestIsRefusedWithoutAPassword) {
   const std::pair<const char*, const char*> lists[] = {
-      {"", "X: it names no node; write redis://"},
-      {" , ;", "X: it names no node"},
-      {"5", "X: it does not begin with redis://"},
-      {"none", "X: it does not begin with redis://"},
+      {"", "X: the node list is empty; use redis://"},
+      {" , ;", "X: the node list is empty"},
+      {"5", "X: the scheme must be redis://"},
+      {"none", "X: the scheme must be redis://"},
       {"redis://u:secret@h:port", "X: the port"},
       {"redis://a,redis://u:secret@h:port", "X: URL 2: the port"},
       {"redis://:sec,ret@h@i", "X: URL 1: more than one @"},
       {"redis://a,::1", "X: URL 2: more than one ':'"},
-      {"a:99999", "X: the port is not a number"},
-      {"http://a", "X: it does not begin with redis://"},
-      {"h1:1/0,h2:1/0", "X: URL 1: it does not begin with"},
+      {"a:99999", "X: the port must be a number"},
+      {"http://a", "X: the scheme must be redis://"},
+      {"h1:1/0,h2:1/0", "X: URL 1: the scheme must be redis://"},
       // The part behind the comma may belong to a password, or be a second node. So the list is refused.
       {"redis://u:1234,secret@h",
-       "X: URL 2: it does not begin with redis:// or rediss://; if it belongs to a "
-       "password, write , as %2C and ; as %3B"},
-      {"u:secret@h", "X: it does not begin with redis:// or rediss://"},
+       "X: URL 2: expected redis:// or rediss://; if this is part of a password, encode , as %2C and ; as "
+       "%3B"},
+      {"u:secret@h", "X: expected redis:// or rediss://"},
       // A bare host behind a full URL may need that URL's TLS, password or database, too. So the list is
       // refused.
-      {"rediss://a,b,c", "X: URL 2: it does not begin with redis:// or rediss://, and others"},
-      {"redis://:secret@a,b", "X: URL 2: it does not begin"},
-      {"a,redis://b/1", "X: URL 1: it does not begin"},
-      {"redis+sentinel://a/m,b", "X: URL 2: it does not begin"},
-      {"unix:///run/a,b", "X: URL 2: it does not begin"},
+      {"rediss://a,b,c", "X: URL 2: missing redis:// or rediss://; the scheme can be omitted"},
+      {"redis://:secret@a,b", "X: URL 2: missing redis://"},
+      {"a,redis://b/1", "X: URL 1: missing redis://"},
+      {"redis+sentinel://a/m,b", "X: URL 2: missing redis://"},
+      {"unix:///run/a,b", "X: URL 2: missing redis://"},
       {"postgresql://u:secret@a,b/d", "X: URL 1: a comma in the host"},
       {"postgresql://a,b/d", "X: URL 1: a comma in the host"},
-      {"postgresql://u:secret@a", "X: there is no database"},
-      {"sqlite:locks.db", "X: the path of the file is not absolute"},
-      {"redis://a,sqlite:locks.db", "X: URL 2: the path of the file is not absolute"},
-      {"redis://a,mysql://u:secret@b", "X: URL 2: there is no database"},
+      {"postgresql://u:secret@a", "X: missing database name"},
+      {"sqlite:locks.db", "X: the file path must be absolute"},
+      {"redis://a,sqlite:locks.db", "X: URL 2: the file path must be absolute"},
+      {"redis://a,mysql://u:secret@b", "X: URL 2: missing database name"},
       // Hosts beside a connection string may be a part of it, or of its password.
-      {"a:1,\nb:1,abortConnect=false", "X: URL 1: it does not begin"},
-      {"a:1,password=sec\nsecret.b", "X: URL 2: it does not begin"},
-      {"a:1,b:1,password=secret", "X: a connection string with several hosts"},
-      {"redis://a,password=secret", "X: URL 2: it is no node but key=value"},
-      {"redis://a,b:1,password=secret", "X: URL 3: it is no node but key=value"},
-      {"redis://a?password=secret,ssl=true", "X: URL 2: it is no node but key=value"},
-      {"redis://a?password=secret,b:1", "X: URL 2: it does not begin"},
+      {"a:1,\nb:1,abortConnect=false", "X: URL 1: missing redis://"},
+      {"a:1,password=sec\nsecret.b", "X: URL 2: the scheme must be redis://"},
+      {"a:1,b:1,password=secret", "X: a connection string with multiple hosts"},
+      {"redis://a,password=secret", "X: URL 2: expected a node but found key=value"},
+      {"redis://a,b:1,password=secret", "X: URL 3: expected a node but found key=value"},
+      {"redis://a?password=secret,ssl=true", "X: URL 2: expected a node but found key=value"},
+      {"redis://a?password=secret,b:1", "X: URL 2: missing redis://"},
       // A comment behind a URL is refused, because it names no node.
-      {"redis://a ; ours", "X: URL 2: it does not begin"},
-      {"redis://a,redis://b our masters", "X: URL 3: it does not begin"},
-      {"a:1, b ours", "X: URL 2: it does not begin"},
+      {"redis://a ; ours", "X: URL 2: the scheme must be redis://"},
+      {"redis://a,redis://b our masters", "X: URL 3: the scheme must be redis://"},
+      {"a:1, b ours", "X: URL 2: the scheme must be redis://"},
   };
   for (const auto& [text, part] : lists) {
     const auto nodes = parse_nodes("X", text);

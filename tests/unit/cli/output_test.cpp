@@ -15,11 +15,11 @@ TEST(Failure, EveryErrorOfTheLibraryHasItsLineAndItsRemedy) {
     const char* remedy;
   } table[] = {
       {ErrorCode::contended, 75, "'redlock inspect'"},
-      {ErrorCode::settling, 69, "wait: this ends by itself"},
+      {ErrorCode::settling, 69, "wait until settling finishes"},
       {ErrorCode::denied, 77, "--password-file"},
-      {ErrorCode::too_slow, 69, "a longer --ttl"},
-      {ErrorCode::no_quorum, 69, "check that these nodes run"},
-      {ErrorCode::lost, 76, "acquire it anew"},
+      {ErrorCode::too_slow, 69, "increase --ttl"},
+      {ErrorCode::no_quorum, 69, "check that the nodes are running"},
+      {ErrorCode::lost, 76, "acquire it again"},
       {ErrorCode::overloaded, 70, "ulimit -n"},
   };
   for (const auto& [code, exit, remedy] : table) {
@@ -44,16 +44,16 @@ TEST(Failure, NodesThatLoadTheirDataAreWaitedFor) {
     return failure({}, Error{ErrorCode::no_quorum, {}, std::move(nodes), {}}).message;
   };
   const std::string enough = message({down, loading, granted}), too_few = message({down, down, loading});
-  EXPECT_NE(enough.find("; wait: "), std::string::npos) << enough;
+  EXPECT_NE(enough.find("; wait for the nodes"), std::string::npos) << enough;
   EXPECT_EQ(enough.find("check that"), std::string::npos) << enough;
-  EXPECT_NE(too_few.find("; check that these nodes run"), std::string::npos) << too_few;
+  EXPECT_NE(too_few.find("; check that the nodes are running"), std::string::npos) << too_few;
 }
 
 TEST(Failure, NodesThatAnsweredAreNotSaidToBeDown) {
   const NodeReport granted{"a:1", Vote::granted, Cause::none, {}, {}, {}};
   for (const auto& [cause, remedy] : {std::pair{Cause::out_of_memory, "raise maxmemory"},
                                       {Cause::max_clients, "raise maxclients"},
-                                      {Cause::read_only, "name their masters"}}) {
+                                      {Cause::read_only, "use their masters"}}) {
     const NodeReport refused{"b:1", Vote::refused, cause, {}, {}, {}};
     const auto line = failure({}, Error{ErrorCode::no_quorum, {}, {granted, refused, refused}, {}}).message;
     EXPECT_NE(line.find(remedy), std::string::npos) << line;
@@ -64,7 +64,7 @@ TEST(Failure, NodesThatAnsweredAreNotSaidToBeDown) {
 // If the error's detail has a remedy, the message has no second one.
 TEST(Failure, ADetailThatKnowsBetterStandsAlone) {
   const Failure made = failure({}, Error{ErrorCode::contended, "look again", {}, {}}, "n");
-  EXPECT_EQ(made.message, "'n': held by somebody else: look again");
+  EXPECT_EQ(made.message, "'n': held by another client: look again");
   EXPECT_EQ(failure({}, Error{ErrorCode::invalid, "ttl is 0s; the least is 5ms", {}, {}}).message,
             "invalid arguments: ttl is 0s; the least is 5ms");
 }

@@ -25,29 +25,28 @@ RunRecord success(int start) {
 TEST(RunMetrics, HasAllThatIsKnown) {
   RunMetrics metrics;
   metrics.add("a b", success(0));
-  EXPECT_EQ(
-      metrics.text(),
-      "# HELP redlock_run_duration_seconds How long the command ran the last time.\n"
-      "# TYPE redlock_run_duration_seconds gauge\n"
-      "redlock_run_duration_seconds{lock=\"a b\"} 2\n"
-      "# HELP redlock_run_exit_code Exit code of the latest run.\n"
-      "# TYPE redlock_run_exit_code gauge\n"
-      "redlock_run_exit_code{lock=\"a b\"} 0\n"
-      "# HELP redlock_run_wait_seconds How long the latest run waited for the lock.\n"
-      "# TYPE redlock_run_wait_seconds gauge\n"
-      "redlock_run_wait_seconds{lock=\"a b\"} 0.25\n"
-      "# HELP redlock_run_last_start_timestamp_seconds When the latest run started.\n"
-      "# TYPE redlock_run_last_start_timestamp_seconds gauge\n"
-      "redlock_run_last_start_timestamp_seconds{lock=\"a b\"} 1700000000\n"
-      "# HELP redlock_run_last_success_timestamp_seconds When the command last ended with exit code 0.\n"
-      "# TYPE redlock_run_last_success_timestamp_seconds gauge\n"
-      "redlock_run_last_success_timestamp_seconds{lock=\"a b\"} 1700000002.25\n"
-      "# HELP redlock_run_refused_total Runs that did not get the lock.\n"
-      "# TYPE redlock_run_refused_total counter\n"
-      "redlock_run_refused_total{lock=\"a b\"} 0\n"
-      "# HELP redlock_run_lost_total Runs that lost the lock while the command ran.\n"
-      "# TYPE redlock_run_lost_total counter\n"
-      "redlock_run_lost_total{lock=\"a b\"} 0\n");
+  EXPECT_EQ(metrics.text(),
+            "# HELP redlock_run_duration_seconds Duration of the command's latest run.\n"
+            "# TYPE redlock_run_duration_seconds gauge\n"
+            "redlock_run_duration_seconds{lock=\"a b\"} 2\n"
+            "# HELP redlock_run_exit_code Exit code of the latest run.\n"
+            "# TYPE redlock_run_exit_code gauge\n"
+            "redlock_run_exit_code{lock=\"a b\"} 0\n"
+            "# HELP redlock_run_wait_seconds How long the latest run waited for the lock.\n"
+            "# TYPE redlock_run_wait_seconds gauge\n"
+            "redlock_run_wait_seconds{lock=\"a b\"} 0.25\n"
+            "# HELP redlock_run_last_start_timestamp_seconds When the latest run started.\n"
+            "# TYPE redlock_run_last_start_timestamp_seconds gauge\n"
+            "redlock_run_last_start_timestamp_seconds{lock=\"a b\"} 1700000000\n"
+            "# HELP redlock_run_last_success_timestamp_seconds When the command last exited with code 0.\n"
+            "# TYPE redlock_run_last_success_timestamp_seconds gauge\n"
+            "redlock_run_last_success_timestamp_seconds{lock=\"a b\"} 1700000002.25\n"
+            "# HELP redlock_run_refused_total Runs that failed to acquire the lock.\n"
+            "# TYPE redlock_run_refused_total counter\n"
+            "redlock_run_refused_total{lock=\"a b\"} 0\n"
+            "# HELP redlock_run_lost_total Runs that lost the lock while the command ran.\n"
+            "# TYPE redlock_run_lost_total counter\n"
+            "redlock_run_lost_total{lock=\"a b\"} 0\n");
 }
 
 TEST(RunMetrics, ARefusedRunKeepsTheSuccessAndTheDuration) {

@@ -62,8 +62,8 @@ TEST(MaskPasswords, EachUrlOfAText) {
       {"valkeys://h?auth=a,redis://i?pass=b", "valkeys://h?auth=***,redis://i?pass=***"},
       {"redis://h&password=a", "redis://h&password=***"},
       {"redis://h?password=a,b,redis://i", "redis://h?password=***,redis://i"},
-      {"a password, to be written as ?sentinel_password=... behind",
-       "a password, to be written as ?sentinel_password=... behind"},
+      {"a password (add ?sentinel_password=... to the URL)",
+       "a password (add ?sentinel_password=... to the URL)"},
   };
   for (const auto& [text, masked] : cases) EXPECT_EQ(mask_passwords(text), masked);
 }

@@ -20,7 +20,7 @@ TEST(StatusTable, SaysThatNodesLoadTheirData) {
   EXPECT_EQ(status_table({status}, 0, false, VerdictAt::end).find("wait"), std::string::npos);
   node.cause = Cause::loading;
   const std::string text = status_table({status}, 0, false, VerdictAt::end);
-  EXPECT_NE(text.find("1 are needed; wait for the nodes that still load their data"), std::string::npos)
+  EXPECT_NE(text.find("1 are needed; wait for the nodes to finish loading their data"), std::string::npos)
       << text;
 }
 
@@ -33,8 +33,7 @@ TEST(StatusTable, OffersInitOnlyForNewNodes) {
   node.node = "a:1";
   node.state = admin::GuardState::unmarked;
   const std::string text = status_table({status}, 0, false, VerdictAt::end);
-  EXPECT_NE(text.find("the first client makes them settle. Only new nodes: redlock init"), std::string::npos)
-      << text;
+  EXPECT_NE(text.find("settling starts on first use (if new, run redlock init)"), std::string::npos) << text;
 }
 
 TEST(StatusTable, LongNamesOfSlotAndMasterFit80Columns) {

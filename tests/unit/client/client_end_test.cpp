@@ -117,7 +117,7 @@ TEST_F(ClientTest, TheLogWarnsOnceBeforeALeaseThatCannotBeExtendedEnds) {
   host.advance(3s);
   ASSERT_EQ(host.errors.size(), 1U);
   EXPECT_EQ(a.losses, 0);
-  EXPECT_NE(host.errors[0].find(" cannot be extended, and ends in "), std::string::npos) << host.errors[0];
+  EXPECT_NE(host.errors[0].find(" cannot be extended and expires in "), std::string::npos) << host.errors[0];
   EXPECT_NE(host.errors[0].find("node 1"), std::string::npos) << host.errors[0];
   host.advance(10s);
   EXPECT_EQ(a.losses + b.losses, 2);

@@ -69,7 +69,7 @@ TEST_F(ClientGuardTest, OtherDeploymentSettingsEndTheWaitWithBothInTheError) {
   ASSERT_TRUE(a.error) << "waiting does not help";
   EXPECT_EQ(a.error->code, ErrorCode::invalid);
   EXPECT_NE(
-      a.error->message().find("deployment shop; this client says 3 nodes, max_ttl 30s, deployment default"),
+      a.error->message().find("deployment shop; this client has 3 nodes, max_ttl 30s, deployment default"),
       std::string::npos)
       << a.error->message();
 }
@@ -85,7 +85,7 @@ TEST_F(ClientGuardTest, ANodeOfThisDeploymentIsNotReportedAsForeign) {
   ASSERT_TRUE(a.error);
   EXPECT_EQ(a.error->code, ErrorCode::invalid);
   EXPECT_NE(a.error->nodes[0].text.find("deployment shop"), std::string::npos) << a.error->nodes[0].text;
-  EXPECT_NE(a.error->nodes[1].text.find("its own guard is this client's"), std::string::npos)
+  EXPECT_NE(a.error->nodes[1].text.find("its settings match this client's"), std::string::npos)
       << a.error->nodes[1].text;
 }
 

@@ -187,9 +187,10 @@ TEST_F(ClientListsTest, TooFewListedNodesAreAnErrorThatNamesBothLists) {  // S11
   }
   ASSERT_TRUE(a.error);
   EXPECT_EQ(a.error->code, ErrorCode::invalid);
-  EXPECT_NE(a.error->message().find(
-                "the nodes that vote are node 1, node 2, another; this client's settings name node 1, x, y"),
-            std::string::npos)
+  EXPECT_NE(
+      a.error->message().find(
+          "the voting nodes are node 1, node 2, another, but this client is configured with node 1, x, y"),
+      std::string::npos)
       << a.error->message();
 }
 

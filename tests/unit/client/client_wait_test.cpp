@@ -204,7 +204,8 @@ TEST_F(ClientWaitTest, AnOutageIsLoggedWhileCallsWaitOnTheNodes) {
   EXPECT_TRUE(nodes->errors.empty()) << "a restarted node is back by then";
   nodes->advance(10s);
   ASSERT_EQ(nodes->errors.size(), 1U);
-  EXPECT_TRUE(nodes->errors[0].starts_with("no lock can be had, and calls wait: ")) << nodes->errors[0];
+  EXPECT_TRUE(nodes->errors[0].starts_with("calls are waiting because no lock can be acquired: "))
+      << nodes->errors[0];
   nodes->advance(60s);
   EXPECT_EQ(nodes->errors.size(), 2U) << "once a minute, however many wait";
 }

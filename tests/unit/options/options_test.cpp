@@ -54,12 +54,12 @@ TEST(ClientOptions, DefaultsWithNodesAreValid) {
 }
 
 TEST(ClientOptions, LimitsTheNumberOfNodes) {
-  EXPECT_EQ(faults_with_nodes({}), "there are no nodes; usual are 5, or 3");
+  EXPECT_EQ(faults_with_nodes({}), "no nodes are configured; a typical deployment has 3 or 5");
   std::vector<std::string> nodes;
   for (int i = 0; i < core::kMaxNodes; ++i) nodes.push_back("redis://n" + std::to_string(i));
   EXPECT_EQ(faults_with_nodes(nodes), "");
   nodes.emplace_back("redis://one-more");
-  EXPECT_EQ(faults_with_nodes(nodes), "there are 16 nodes; the most is 15");
+  EXPECT_EQ(faults_with_nodes(nodes), "there are 16 nodes; the maximum is 15");
 }
 
 // Two names for one server would give that server two votes (S6).
@@ -100,7 +100,8 @@ TEST(ClientOptions, InvalidNodesAreNotReportedAsDuplicates) {
 TEST(ClientOptions, AUserNeedsAPassword) {
   auto options = good();
   options.nodes[1] = "redis://joe@b";
-  EXPECT_EQ(faults(options), "node 2: b:6379 has a user and no password (for a user without one: user:@)");
+  EXPECT_EQ(faults(options),
+            "node 2: b:6379 has a user but no password (for a passwordless user, use user:@)");
   options.password = "pw";
   EXPECT_EQ(faults(options), "");
   options = good();
@@ -108,7 +109,7 @@ TEST(ClientOptions, AUserNeedsAPassword) {
   EXPECT_EQ(faults(options), "");
   options = good();
   options.user = "joe";
-  EXPECT_EQ(faults(options), "user is set and password is not");
+  EXPECT_EQ(faults(options), "user is set but password is not");
   options.password = "";
   EXPECT_EQ(faults(options), "");
 }
@@ -124,7 +125,7 @@ TEST(ClientOptions, DurationsHaveLimits) {
       auto options = good();
       options.*member = wrong;
       EXPECT_TRUE(faults(options).starts_with(name)) << name;
-      EXPECT_TRUE(faults(options).ends_with("the least is 1ms")) << name;
+      EXPECT_TRUE(faults(options).ends_with("the minimum is 1ms")) << name;
     }
     auto options = good();
     options.*member = milliseconds::max();
@@ -174,7 +175,7 @@ TEST_F(ClientOptionsFiles, APasswordFileNeedsARegularFileWithAShortFirstLine) {
   options.user = "u";
   EXPECT_EQ(faults(options), "");
   options.password = "hunter2";
-  EXPECT_EQ(faults(options), "password and password_file are both set; take one of them");
+  EXPECT_EQ(faults(options), "password and password_file are both set; use only one");
   options.password.reset();
   options.password_file = write("empty", "\nhunter2\n");
   EXPECT_NE(faults(options).find("its first line, the password, is empty"), std::string::npos);
@@ -208,10 +209,10 @@ TEST_F(ClientOptionsFiles, APasswordIsNeverShortened) {
   std::string long_line = "\xff\xfe"s;
   for (int i = 0; i < 3000; ++i) long_line += "x\0"s;
   const std::pair<std::string, const char*> files[] = {
-      {utf16 + half_pair + "t\0\n\0"s, "it is UTF-16 with a fault in its first line; save it as UTF-8"},
-      {utf16 + half_pair, "it is UTF-16 with a fault"},
-      {utf16 + "t", "it is UTF-16 with a fault"},
-      {"\xfe\xff\0h\xdc\0\0t"s, "it is UTF-16 with a fault"},
+      {utf16 + half_pair + "t\0\n\0"s, "its first line is invalid UTF-16; save it as UTF-8"},
+      {utf16 + half_pair, "invalid UTF-16"},
+      {utf16 + "t", "invalid UTF-16"},
+      {"\xfe\xff\0h\xdc\0\0t"s, "invalid UTF-16"},
       {"h\0u\0n\0t\0\r\0\n\0"s, "UTF-16 without a byte-order mark"},
       {"\0h\0u\0n\0t"s, "UTF-16 without a byte-order mark"},
       {long_line, "longer than 4095 bytes"},
@@ -231,10 +232,10 @@ TEST_F(ClientOptionsFiles, APasswordIsNeverShortened) {
 
 TEST(PasswordDoubts, AreReportedForBlanksQuotesAndEncodings) {
   for (const char* password : {" x", "x ", "x\t", "x\r"})
-    EXPECT_NE(options::doubt_about_password(password).find("blank"), std::string::npos) << password;
+    EXPECT_NE(options::doubt_about_password(password).find("whitespace"), std::string::npos) << password;
   for (const char* password : {"'x'", "\"x\""})
     EXPECT_NE(options::doubt_about_password(password).find("quotes"), std::string::npos) << password;
-  EXPECT_NE(options::doubt_about_password("h\xfcnter2").find("not UTF-8"), std::string::npos);
+  EXPECT_NE(options::doubt_about_password("h\xfcnter2").find("not valid UTF-8"), std::string::npos);
   for (const char* password : {"", "x", "h\u00fcnter2", "'", "'x", "x y", "'x\""})
     EXPECT_EQ(options::doubt_about_password(password), "") << password;
 }
@@ -244,13 +245,13 @@ TEST_F(ClientOptionsFiles, TlsOptionsMustFitEachOther) {
   const auto file = write("pem", "");
   options.tls.ca_file = file;
   EXPECT_EQ(faults(options),
-            "tls is configured and no node uses it; write rediss:// for the nodes that speak TLS, or "
-            "?sslmode=verify-full for a database");
+            "TLS is configured but no node uses it; use rediss:// for Redis, or ?sslmode=verify-full for a "
+            "database");
   options.nodes = {"rediss://a", "rediss://b", "rediss://c"};
   EXPECT_EQ(faults(options), "");
   EXPECT_TRUE(warnings(options).empty());
   options.tls.certificate_file = file;
-  EXPECT_EQ(faults(options), "tls.certificate_file is set and tls.key_file is not");
+  EXPECT_EQ(faults(options), "tls.certificate_file is set but tls.key_file is not");
   options.tls.key_file = directory_ + "/none";
   options.tls.verify = false;
   const auto text = faults(options);
@@ -261,7 +262,7 @@ TEST_F(ClientOptionsFiles, TlsOptionsMustFitEachOther) {
        {std::string(254, 'a'), std::string("a\0b", 3), std::string("a b"), std::string("\n")}) {
     options.tls = {};
     options.tls.server_name = name;
-    EXPECT_EQ(faults(options), "tls.server_name is no name that a certificate can have");
+    EXPECT_EQ(faults(options), "tls.server_name is not a valid host name");
   }
   options.tls.server_name = "a.example";
   EXPECT_EQ(faults(options), "");
@@ -270,7 +271,7 @@ TEST_F(ClientOptionsFiles, TlsOptionsMustFitEachOther) {
   options.nodes[0] = "redis://a";
   EXPECT_EQ(faults(options), "");
   ASSERT_EQ(warnings(options).size(), 2U);
-  EXPECT_EQ(warnings(options)[0].find("1 of 3 nodes are asked without TLS"), 0U) << warnings(options)[0];
+  EXPECT_EQ(warnings(options)[0].find("1 of 3 nodes do not use TLS"), 0U) << warnings(options)[0];
   EXPECT_EQ(warnings(options)[1].find("tls.verify is off"), 0U) << warnings(options)[1];
 }
 
@@ -286,10 +287,10 @@ TEST(ClientOptions, WarnsAboutUnwiseNumbersOfNodes) {
   EXPECT_TRUE(warnings(options).empty());
   options.nodes.resize(4, "redis://x");
   ASSERT_EQ(warnings(options).size(), 1U);
-  EXPECT_EQ(warnings(options)[0].find("4 nodes bear the loss of 1, as 3 do"), 0U) << warnings(options)[0];
-  options.nodes.resize(2);
-  EXPECT_EQ(warnings(options)[0].find("2 nodes: the lock is gone while either is down"), 0U)
+  EXPECT_EQ(warnings(options)[0].find("4 nodes tolerate the loss of only 1, the same as 3 nodes"), 0U)
       << warnings(options)[0];
+  options.nodes.resize(2);
+  EXPECT_EQ(warnings(options)[0].find("2 nodes are less available than one"), 0U) << warnings(options)[0];
 }
 
 TEST(AcquireOptions, DefaultsAreValid) {
@@ -322,9 +323,9 @@ TEST(AcquireOptions, MinValidityIsLessThanTtlLessDrift) {
   options.min_validity = 9897ms;
   EXPECT_EQ(faults(options), "");
   options.min_validity = 9898ms;
-  EXPECT_EQ(faults(options), "min_validity is 9898ms; a ttl of 10s gives less than 9898ms");
+  EXPECT_EQ(faults(options), "min_validity is 9898ms; a ttl of 10s is valid for less than 9898ms");
   options.min_validity = -1ms;
-  EXPECT_EQ(faults(options), "min_validity is negative; 0 takes any lease that is still valid");
+  EXPECT_EQ(faults(options), "min_validity is negative; use 0 to accept any lease that is still valid");
   options.min_validity = milliseconds::max();
   EXPECT_NE(faults(options), "");
 }
@@ -336,7 +337,7 @@ TEST(AcquireOptions, WaitAndMaxHoldHaveLimits) {
   EXPECT_EQ(faults(options), "");
   options.wait = -1ms;
   options.max_hold = 0ms;
-  EXPECT_EQ(faults(options), "wait is -1ms; the least is 0s; max_hold is 0s; the least is 5ms");
+  EXPECT_EQ(faults(options), "wait is -1ms; the minimum is 0s; max_hold is 0s; the minimum is 5ms");
   options.wait = milliseconds::max();
   options.max_hold = milliseconds::max();
   EXPECT_EQ(faults(options), "wait is longer than 10000h; max_hold is longer than 10000h");
@@ -348,7 +349,7 @@ TEST(AcquireOptions, MaxHoldMustExceedMinValidity) {
   options.max_hold = 2001ms;
   EXPECT_EQ(faults(options), "");
   options.max_hold = 2s;
-  EXPECT_EQ(faults(options), "max_hold is 2s; min_validity asks for 2s, so it must be longer");
+  EXPECT_EQ(faults(options), "max_hold is 2s; it must be longer than min_validity (2s)");
 }
 
 TEST(AcquireOptions, MinHoldIsAtMostMaxTtlAndMaxHold) {
@@ -358,12 +359,12 @@ TEST(AcquireOptions, MinHoldIsAtMostMaxTtlAndMaxHold) {
   options.max_hold = 30s;
   EXPECT_EQ(faults(options), "");
   options.max_hold = 29s;
-  EXPECT_EQ(faults(options), "min_hold is 30s; max_hold ends the lease after 29s");
+  EXPECT_EQ(faults(options), "min_hold is 30s; it must not exceed max_hold, which is 29s");
   options.max_hold.reset();
   options.min_hold = 31s;
   EXPECT_EQ(faults(options), "min_hold is 31s; max_ttl is 30s; to keep the lock longer, release it later");
   options.min_hold = -1ms;
-  EXPECT_EQ(faults(options), "min_hold is negative; 0 frees the lock with its release");
+  EXPECT_EQ(faults(options), "min_hold is negative; use 0 to free the lock as soon as it is released");
 }
 
 TEST(AcquireOptions, ReportsAllFaultsAtOnce) {

@@ -60,36 +60,37 @@ TEST(RedisString, MeansTheSameAsItsUrl) {
 TEST(RedisString, IsRefusedWithTheReasonAndWithoutThePassword) {
   const std::pair<const char*, const char*> cases[] = {
       {"a:1,b:1,password=secret", "redis+cluster://host1,host2/TAG"},
-      {"h,password=a,secret", "its host first"},
-      {"h,password=a,secret=b", "what follows the password"},
-      {"h,password=a,,secret=b", "what follows the password"},
-      {"h,serviceName=m,sentinelPassword=a,secret=b", "what follows the password"},
-      {"h,secret=", "parameter 1 is not understood"},
-      {"h,secret==", "parameter 1 is not understood"},
-      {"h,passwordsecret=a", "parameter 1 is not understood"},
-      {"h,password=secret,ssl=true,abortConect=false", "the parameter abortConect is not understood"},
+      {"h,password=a,secret", "a host followed by key=value"},
+      {"h,password=a,secret=b", "unknown parameter after the password"},
+      {"h,password=a,,secret=b", "unknown parameter after the password"},
+      {"h,serviceName=m,sentinelPassword=a,secret=b", "unknown parameter after the password"},
+      {"h,secret=", "parameter 1 is not recognized"},
+      {"h,secret==", "parameter 1 is not recognized"},
+      {"h,passwordsecret=a", "parameter 1 is not recognized"},
+      {"h,password=secret,ssl=true,abortConect=false", "the parameter abortConect is not recognized"},
       {"h:0,password=secret", "the port"},
       {"::1,password=secret", "brackets"},
       {"!@abstract,password=secret", "absolute"},
-      {"u:secret@h,ssl=true", "a character that no host has"},
+      {"u:secret@h,ssl=true", "invalid character in the host"},
       {"h,ssl=secret", "ssl must be true or false"},
-      {"h,ssl=true,ssl=false", "ssl stands there twice"},
+      {"h,ssl=true,ssl=false", "ssl is specified twice"},
       {"!/s,ssl=true", "Unix socket"},
       {"h,defaults=secret", "defaults must be amr"},
       {"h,ssl=true,sslProtocols=12288", "sslProtocols must include Tls12"},
-      {"h,name=Order Service ssl=true", "in its value"},
-      {"h,defaultDatabase=-2", "the database is not a number"},
-      {"h,sslHost=i", "sslHost is about TLS"},
+      {"h,name=Order Service ssl=true", "contains a space, quote or separator"},
+      {"h,defaultDatabase=-2", "the database must be a number"},
+      {"h,sslHost=i", "sslHost requires TLS"},
       {"h,ssl=true,sslProtocols=Tls13", "sslProtocols must include Tls12"},
-      {"h,ssl=true,checkCertificateRevocation=true", "checkCertificateRevocation asks for a check"},
+      {"h,ssl=true,checkCertificateRevocation=true",
+       "checkCertificateRevocation requests certificate revocation"},
       {"h,proxy=Twemproxy", "proxy is not supported"},
       {"h,tunnel=http://u:secret@i", "tunnel is not supported"},
       {"h,$EVAL=", "$EVAL renames or disables"},
-      {"h,serviceName=m;password=secret", "write commas between the keys"},
-      {"h,sentinelPassword=secret", "is about Sentinels"},
-      {"h,abortConnect=false&defaultDatabase=3", "has more than its own value"},
-      {"h,password=secret;ssl=true", "has more than its own value"},
-      {"a:1,abortConnect=false|b:1", "has more than its own value"},
+      {"h,serviceName=m;password=secret", "separate parameters with commas"},
+      {"h,sentinelPassword=secret", "is for Sentinel"},
+      {"h,abortConnect=false&defaultDatabase=3", "appears to include another parameter"},
+      {"h,password=secret;ssl=true", "appears to include another parameter"},
+      {"a:1,abortConnect=false|b:1", "appears to include another parameter"},
       // Several nodes without quotes must not become one.
       {"a:1,password=secret,b:1,password=secret", "in quotes or on a line"},
       {"a,password=secret;b,password=secret", "in quotes or on a line"},
@@ -99,7 +100,7 @@ TEST(RedisString, IsRefusedWithTheReasonAndWithoutThePassword) {
       {"a,name=shop b.example.org,abortConnect=false", "in quotes or on a line"},
       {"a,name=shop b,name=shop", "in quotes or on a line"},
       {"a:1 b:1,password=secret", "in quotes or on a line"},
-      {"a:1,password=secret;redis://b", "another URL begins"},
+      {"a:1,password=secret;redis://b", "found another URL"},
   };
   for (const auto& [text, why] : cases) {
     const auto url = parse_node_url(text);
@@ -112,7 +113,7 @@ TEST(RedisString, IsRefusedWithTheReasonAndWithoutThePassword) {
 
 TEST(RedisString, NeedsItsHost) {
   for (const char* text : {",password=x", " ,h,password=x"})
-    EXPECT_EQ(parse_node_url(text), unexpected<std::string>("a connection string begins with its host"));
+    EXPECT_EQ(parse_node_url(text), unexpected<std::string>("a connection string must start with a host"));
 }
 
 TEST(RedisString, EndsInAListWithItsQuotesOrItsLine) {

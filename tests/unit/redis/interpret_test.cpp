@@ -47,7 +47,7 @@ void expect_protocol_error(const Interpreted& got) {
   EXPECT_EQ(got.reply, (Reply{ReplyKind::unknown, Cause::protocol, kNoTimeLeft}));
   EXPECT_TRUE(got.protocol_error);
   EXPECT_FALSE(got.no_script);
-  EXPECT_TRUE(got.text.starts_with("unexpected answer: ")) << got.text;
+  EXPECT_TRUE(got.text.starts_with("unexpected reply: ")) << got.text;
 }
 
 Reply held(Millis time_left = kNoTimeLeft) {
@@ -125,10 +125,10 @@ TEST(Interpret, ErrorRepliesAreRefusalsWithTheServersMessage) {
 }
 
 TEST(Interpret, ProtocolErrorsNameTheUnexpectedReply) {
-  EXPECT_EQ(ask(kAcquire, integer(7)).text, "unexpected answer: an integer 7");
-  EXPECT_EQ(ask(kAcquire, status("QUEUED")).text, "unexpected answer: a status \"QUEUED\"");
-  EXPECT_EQ(ask(kRelease, nil()).text, "unexpected answer: nil");
-  EXPECT_EQ(ask(kRelease, array({})).text, "unexpected answer: an array");
+  EXPECT_EQ(ask(kAcquire, integer(7)).text, "unexpected reply: an integer 7");
+  EXPECT_EQ(ask(kAcquire, status("QUEUED")).text, "unexpected reply: a status \"QUEUED\"");
+  EXPECT_EQ(ask(kRelease, nil()).text, "unexpected reply: nil");
+  EXPECT_EQ(ask(kRelease, array({})).text, "unexpected reply: an array");
   EXPECT_LT(ask(kRelease, bulk(std::string(100000, 'x'))).text.size(), 200U);
 }
 

@@ -59,7 +59,7 @@ TEST(Dialer, AttemptsShareALookUpThatHangs) {
     };
     for (int i = 0; i < 10; ++i) attempt();
     EXPECT_EQ(attempts, 10);
-    EXPECT_EQ(error, "the look-up of node.test takes too long");
+    EXPECT_EQ(error, "the DNS lookup of node.test timed out");
     {
       std::unique_lock lock(mutex);
       changed.wait(lock, [] { return look_ups > 0; });
@@ -73,8 +73,8 @@ TEST(Dialer, AttemptsShareALookUpThatHangs) {
       answers = true;
       changed.notify_all();
     }
-    while (error == "the look-up of node.test takes too long") uv_run(&loop, UV_RUN_ONCE);
-    EXPECT_TRUE(error.starts_with("cannot look up node.test: ")) << error;
+    while (error == "the DNS lookup of node.test timed out") uv_run(&loop, UV_RUN_ONCE);
+    EXPECT_TRUE(error.starts_with("cannot resolve node.test: ")) << error;
     EXPECT_EQ(look_ups, 1);
   }
   uv_run(&loop, UV_RUN_DEFAULT);

@@ -180,7 +180,7 @@ void AgentWorkload::run(std::vector<verify::Command> commands, Millis life, keep
                                          then = std::move(then)](const Reply& reply, auto good_until) {
     const bool is_late = good_until && core::passed(*good_until, process_.now());
     for (std::size_t at = first; at < end; ++at) {
-      note_answer(history_.entries[at], is_late ? Reply::error("NOQUORUM the lock was over") : reply);
+      note_answer(history_.entries[at], is_late ? Reply::error("NOQUORUM the lock expired") : reply);
       close_entry(at);
     }
     const verify::Command answered = history_.entries[first].command;

@@ -51,33 +51,33 @@ TEST(Duration, ReadsANumberAndAUnit) {
 
 TEST(Duration, RefusesEverythingElseAndSaysWhy) {
   const std::pair<std::string, const char*> cases[] = {
-      {"", "is no duration"},
+      {"", "is not a duration"},
       {"10", "has no unit"},
       {"0", "has no unit"},
       {"s", "does not begin with a number"},
       {"-5s", "does not begin with a number"},
       {"+5s", "does not begin with a number"},
-      {"  ", "is no duration"},
+      {"  ", "is not a duration"},
       {"1 0s", "has an unknown unit"},
-      {"1. 5s", "has no digits behind the point"},
+      {"1. 5s", "has no digits after the decimal point"},
       {"5 m s", "has an unknown unit"},
       {"5\u00a0s", "has an unknown unit"},
       {"5S", "has an unknown unit"},
       {"5sec", "has an unknown unit"},
       {"5us", "has an unknown unit"},
-      {"30m1h", "has a larger unit behind a smaller one, or one twice"},
-      {"1m1m", "has a larger unit behind a smaller one, or one twice"},
+      {"30m1h", "has repeated or out-of-order units"},
+      {"1m1m", "has repeated or out-of-order units"},
       {"1h30", "has no unit"},
       {"1h 30", "has no unit"},
       {"1h-30m", "has an unknown unit"},
       {std::string("5s\0", 3), "has an unknown unit"},
       {"1,5s", "has a comma"},
-      {"1.s", "has no digits behind the point"},
+      {"1.s", "has no digits after the decimal point"},
       {".5s", "does not begin with a number"},
       {"1.5", "has no unit"},
-      {"1.5ms", "is no whole number of milliseconds"},
-      {"1.0001s", "is no whole number of milliseconds"},
-      {"0.00000000000000000000000000001h", "is no whole number of milliseconds"},
+      {"1.5ms", "is not a whole number of milliseconds"},
+      {"1.0001s", "is not a whole number of milliseconds"},
+      {"0.00000000000000000000000000001h", "is not a whole number of milliseconds"},
       {"10000h1ms", "is longer than 10000h"},
       {"10000.5h", "is longer than 10000h"},
       {"10001h", "is longer than 10000h"},
@@ -92,7 +92,7 @@ TEST(Duration, RefusesEverythingElseAndSaysWhy) {
     const auto read = parse_duration(text);
     ASSERT_FALSE(read) << text;
     EXPECT_NE(read.error().find(why), std::string::npos) << text << ": " << read.error();
-    EXPECT_NE(read.error().find("write a number and ms, s, m or h"), std::string::npos) << read.error();
+    EXPECT_NE(read.error().find("use a number followed by ms, s, m or h"), std::string::npos) << read.error();
     EXPECT_EQ(read.error().find('\0'), std::string::npos);
   }
 }

@@ -58,11 +58,9 @@ TEST(Message, GroupsNodesWithTheSameAnswer) {
        report("d:1", Vote::unknown, Cause::timed_out),
        report("e:1", Vote::refused, Cause::other, "ERR strange")},
       {}};
-  EXPECT_EQ(
-      error.message(),
-      "no majority of the nodes could be asked; "
-      "a:1, c:1: no vote, not connected (connection refused); b:1: granted; d:1: no vote, no answer in time; "
-      "e:1: refused, ERR strange");
+  EXPECT_EQ(error.message(),
+            "could not reach a majority of the nodes; a:1, c:1: no vote, not connected (connection refused); "
+            "b:1: granted; d:1: no vote, timed out; e:1: refused, ERR strange");
 }
 
 TEST(Message, SaysHowLongTheOtherClientMayHoldTheLock) {
@@ -72,8 +70,8 @@ TEST(Message, SaysHowLongTheOtherClientMayHoldTheLock) {
                      report("b:1", Vote::refused, Cause::held, "", 6934ms), report("c:1", Vote::pending)},
                     6934ms};
   EXPECT_EQ(error.message(),
-            "held by somebody else for another 7s at most, unless extended; "
-            "a:1, b:1: refused, held by another token for another 7s; c:1: not waited for");
+            "held by another client for another 7s at most, unless extended; a:1, b:1: refused, held by "
+            "another token for another 7s; c:1: no reply yet");
 }
 
 TEST(Message, IsOnePrintableLineWhateverTheNodesAnswer) {
@@ -87,7 +85,7 @@ TEST(Message, ManyNodesWithOneAnswerAreOneClause) {
   for (int i = 0; i < 15; ++i)
     error.nodes.push_back(report("n" + std::to_string(i), Vote::unknown, Cause::disconnected));
   const auto line = error.message();
-  EXPECT_EQ(line.find("the connection broke"), line.rfind("the connection broke"));
+  EXPECT_EQ(line.find("connection lost"), line.rfind("connection lost"));
   for (const auto& node : error.nodes) EXPECT_NE(line.find(node.node), std::string::npos);
 }
 

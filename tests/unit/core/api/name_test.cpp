@@ -21,7 +21,7 @@ TEST(LockName, IsOneToThousandAndTwentyFourBytes) {
   const auto too_long = LockName::make(std::string(1025, 'x'));
   ASSERT_FALSE(too_long);
   EXPECT_EQ(too_long.error().code, ErrorCode::invalid);
-  EXPECT_EQ(too_long.error().detail, "the name of a lock has at most 1024 bytes; this one has 1025");
+  EXPECT_EQ(too_long.error().detail, "a lock name is limited to 1024 bytes; this one has 1025");
 }
 
 TEST(LockName, TakesAnyByte) {

@@ -35,7 +35,7 @@ TEST_F(ReplacementTest, ANodeIsReplaced) {
   EXPECT_EQ(unlisted(old_list), "e");
   servers["e"] = used;
   EXPECT_EQ(step("e", "x", false).kind, Kind::done) << "the same command again changes nothing";
-  EXPECT_EQ(step("y", "x", false).why, "'y' was none of the nodes that vote; they are a, b, c, d, x");
+  EXPECT_EQ(step("y", "x", false).why, "'y' was not a voting node; the voting nodes are a, b, c, d, x");
 }
 
 TEST_F(ReplacementTest, AReplacementEndsWhenTheNewNodeKnowsTheList) {
@@ -107,7 +107,7 @@ TEST_F(ReplacementTest, OneReplacementAtATime) {
   step("e", "x", false);
   const auto other = step("d", "y", false);
   EXPECT_EQ(other.kind, Kind::refused);
-  EXPECT_EQ(other.why, "'e' is being replaced by 'x'; complete that first");
+  EXPECT_EQ(other.why, "'e' is being replaced by 'x'; finish that replacement first");
   EXPECT_EQ(step("e", "y", true).why, other.why);
   EXPECT_EQ(step("x", "e", true).why, other.why) << "it cannot be undone before it is complete";
 }
@@ -173,8 +173,8 @@ TEST_F(ReplacementTest, AReplacementNeedsAMajorityThatKnowsIt) {
 
 TEST_F(ReplacementTest, AnImpossibleReplacementSaysWhy) {
   verify(right);
-  EXPECT_EQ(step("y", "x", false).why, "'y' is none of the nodes that vote; they are a, b, c, d, e");
-  EXPECT_EQ(step("e", "a", false).why, "'a' is one of the nodes already");
+  EXPECT_EQ(step("y", "x", false).why, "'y' is not a voting node; the voting nodes are a, b, c, d, e");
+  EXPECT_EQ(step("e", "a", false).why, "'a' is already one of the nodes");
 }
 
 TEST_F(ReplacementTest, NodesOfAnOlderVersionGetTheirListWithTheFirstReplacement) {

@@ -32,7 +32,7 @@ TEST(DetachedLease, TheLineContainsTheFencingToken) {
   for (const std::string fencing : {"0", "-1", "+1", "01", "1.0", "9007199254740992", "", "x"}) {
     const auto wrong = Detached::parse("redlock2 000000000000000100000000000000ab 1s " + fencing + " a");
     ASSERT_FALSE(wrong) << fencing;
-    EXPECT_EQ(wrong.error(), "the fourth word is no fencing token, a number that begins with no zero");
+    EXPECT_EQ(wrong.error(), "the fourth field must be a fencing token (a number without leading zeros)");
   }
 }
 
