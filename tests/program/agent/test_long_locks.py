@@ -46,7 +46,7 @@ class LongLockTest(support.OwnNodesTest, AgentTest):
     def empty_first_node(self) -> None:
         """Returns when it has settled. By then the lock has left the list of renewed locks, so only an audit finds it."""
         self.cluster.nodes[0].command("FLUSHALL")
-        self.expect(self.redlock("probe", self.urls[0]), 69, "it settles")
+        self.expect(self.redlock("probe", self.urls[0]), 69, "it is settling")
         support.eventually(lambda: not self.cluster.nodes[0].command("EXISTS", "redlock:settling"), "it has settled")
 
 
@@ -82,7 +82,7 @@ class OnRedis(LongLockTest):
         self.cluster.nodes[0].command("FLUSHALL")
         address = self.sidecar()
         self.assertEqual(self.redlock("probe", self.urls[0], "--wait", "50s").returncode, 0)
-        becomes(address, 200, "votes, but too few nodes can be asked")
+        becomes(address, 200, "votes, but too few nodes are available")
         self.cluster.nodes[1].start()
         becomes(address, 503, "waiting for an agent to repair 1 long lock")
 

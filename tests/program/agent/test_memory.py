@@ -111,7 +111,7 @@ class Memory(AgentTest):
         self.assert_serves()
         for one in sockets:
             with contextlib.suppress(ConnectionResetError):
-                self.assertRegex(one.recv(200), rb"^(\$-1|-ERR other clients have sent so much)")
+                self.assertRegex(one.recv(200), rb"^(\$-1|-ERR the agent's client buffers are too full)")
 
     def test_huge_transaction(self) -> None:
         client = self.connect(self.port)

@@ -51,7 +51,7 @@ class Messages(AgentTest):
     def test_pattern_and_end_of_a_subscription(self) -> None:
         near, far = self.linked_agents()
         listener, sender = self.listener(near, "gone"), self.connect(far)
-        self.assertIn("one * at the end", listener.ask("PSUBSCRIBE", "j?b").text)
+        self.assertIn("of the form prefix*", listener.ask("PSUBSCRIBE", "j?b").text)
         self.assertEqual(listener.ask("PSUBSCRIBE", "job:*"), ["psubscribe", "job:*", 2])
         self.assertEqual(listener.ask("UNSUBSCRIBE", "gone"), ["unsubscribe", "gone", 1])
         for channel in ("gone", "jobs", "job:1"):
@@ -62,7 +62,7 @@ class Messages(AgentTest):
         near, far = self.linked_agents()
         listener, waiter, holder = self.listener(near, "released"), self.connect(near), self.connect(far)
         self.assertIn(
-            "is not for locks",
+            "stores only locks",
             holder.ask("EVAL", "redis.call('publish', 'released', 'no') redis.call('sadd', 'a', 'b')", "0").text,
         )
         self.assertIsNone(holder.ask("EVAL", HASH_TAKE, "1", self.name, "me", "25000"))
@@ -94,7 +94,7 @@ class Signals(AgentTest):
         script = "redis.call('del', KEYS[1]) for i = 1, ARGV[1] do redis.call('lpush', 'list' .. i, ARGV[2]) end return 1"
         self.assertEqual(take(client, self.name), "OK")
         for lists, text in (("17", "go"), ("1", "x" * 4097)):
-            self.assertIn("16 lists at most", client.ask("EVAL", script, "1", self.name, lists, text).text)
+            self.assertIn("at most 16 lists", client.ask("EVAL", script, "1", self.name, lists, text).text)
         self.assertEqual(client.ask("GET", self.name), "me")
         self.assertEqual(client.ask("EVAL", script, "1", self.name, "16", "x" * 4096), 1)
 

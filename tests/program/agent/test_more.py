@@ -43,7 +43,7 @@ class MoreTest(AgentTest):
         other.close()
         self.assertIsInstance(one.ask("REDLOCK.ACQUIRE", "job", "2000", "WAIT", "60000"), str, "released with its connection")
         self.assertIn("syntax error", one.ask("REDLOCK.ACQUIRE", "job", "2000", "SOON").text)
-        self.assertIn("the least is", one.ask("REDLOCK.ACQUIRE", "job", "1").text)
+        self.assertIn("the minimum is", one.ask("REDLOCK.ACQUIRE", "job", "1").text)
 
     def test_lost_leases_are_announced(self) -> None:
         _, port = self.agent()
@@ -173,7 +173,7 @@ class MoreTest(AgentTest):
         client.ask("MULTI")
         answers = [client.ask("GET", "k") for _ in range(1001)]
         self.assertEqual(answers[999], "QUEUED")
-        self.assertIn("1000 commands at most", answers[1000].text)
+        self.assertIn("limited to 1000 commands", answers[1000].text)
         self.assertIn("EXECABORT", client.ask("EXEC").text)
 
     def agent_without_nodes(self) -> int:

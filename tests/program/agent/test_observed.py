@@ -17,7 +17,7 @@ class Observed(AgentTest):
         """Starts an agent; returns its ports for clients and for metrics."""
         agent = self.start(*support.PATIENT, "agent", "--listen", "127.0.0.1:0", "--metrics", "127.0.0.1:0")
         first = agent.stderr.readline()
-        if "built without" in first:
+        if "not included in this build" in first:
             self.skipTest(first)
         second = agent.stderr.readline()
         self.assertRegex(second, r"metrics are at http://127\.0\.0\.1:\d+/metrics")
@@ -90,7 +90,7 @@ class Observed(AgentTest):
             self.assertIsInstance(client.ask("SADD", "n", "me"), Refusal)
         lines = self.log_of(agent)
         periods = 1 + int(time.monotonic() - began) // PERIOD
-        self.assertIn(sum("'SADD' is not for locks" in line for line in lines), range(LINES, LINES * periods + 1), lines)
+        self.assertIn(sum("'SADD' is not supported" in line for line in lines), range(LINES, LINES * periods + 1), lines)
         self.assertEqual(sum(f"lost the lock '{self.name}'" in line for line in lines), 1, lines)
 
     def test_usual_answers_and_passwords_are_not_logged(self) -> None:

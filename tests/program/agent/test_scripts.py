@@ -102,7 +102,7 @@ class Scripts(AgentTest):
     def test_pcall_hides_no_refused_write(self) -> None:
         one, other = self.two_agents()
         script = "redis.pcall(ARGV[1], 'server', 'x') return redis.call('set', KEYS[1], 'me', 'NX', 'PX', 25000)"
-        self.assertIn("is not for locks", one.ask("EVAL", script, "1", self.name, "sadd").text)
+        self.assertIn("stores only locks", one.ask("EVAL", script, "1", self.name, "sadd").text)
         self.assertEqual(other.ask("EVAL", script, "1", self.name, "info"), "OK")
 
     def test_no_place_is_given_twice(self) -> None:

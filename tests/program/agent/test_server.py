@@ -126,8 +126,8 @@ class ServerTest(support.ProgramTest):
         process.send_signal(signal.SIGKILL)
         process.wait()
         self.agent("--listen", f"unix:{path}")  # the socket was left behind
-        self.expect(self.redlock("agent", "--listen", "0.0.0.0:0"), 64, "clients need a password")
-        self.expect(self.redlock("agent", "--listen", "unix:agent.sock"), 64, "the whole path")
+        self.expect(self.redlock("agent", "--listen", "0.0.0.0:0"), 64, "a password is required")
+        self.expect(self.redlock("agent", "--listen", "unix:agent.sock"), 64, "an absolute socket path")
         secret = self.path("secret")
         Path(secret).write_text("open sesame\n", encoding="utf-8")
         _, port = self.agent("--listen", "127.0.0.1:0", "--client-password-file", secret)

@@ -22,6 +22,31 @@ NOTED = (
     held.detach();
     for (const auto& server : servers) ASSERT_TRUE(eventually([&] { return server->command({"EXISTS", note}) == "1"; }));""",
 )
+# Assertions on the wording of a message are tolerated (programs.py, released_tests.py). That is not enough where a test
+# waits for a message, counts it or branches on it, so these are translated in all versions.
+REWORDED = {
+    "; it does not vote for ": "; it will not vote for ",
+    "new TLS keys without an end": "too many TLS key updates",
+    "a connection string begins with its host": "a connection string must start with a host",
+    "SQLite and other nodes cannot share a lock": "SQLite cannot be combined with other nodes",
+    "mount the folder": "mount the directory",
+    "name the server that takes writes": "use the primary server",
+    "has just run for too long": "one ran for too long",
+    "cannot change in different ways": "cannot be changed in different ways",
+    "could change meanwhile": "could change concurrently",
+    "other clients have sent so much": "the agent's client buffers are too full",
+    "is not for locks": "is not supported",
+    "votes no more": "no longer votes",
+    "} clients wait": "} clients are waiting",
+    "nobody waits": "no clients are waiting",
+    "whose name fits": "matching",
+    "nothing is held": "no locks are held",
+    "no answer in time": "timed out",
+    "has other settings": "has different settings",
+    "the former credentials stay in use": "still using the previous credentials",
+    "everybody can read it; chmod": "world-readable; run chmod",
+    "; it is ignored": " (variable ignored)",
+}
 # For each released version: the file, a text in it, and what replaces that text.
 ADAPTATIONS = {
     "4ac4e93": [
@@ -91,4 +116,6 @@ def adapted(version: str, file: Path, text: str) -> str:
             if old not in text:
                 raise ValueError(f"{name} of {version} does not contain {old!r}")
             text = text.replace(old, new)
+    for old, new in REWORDED.items():
+        text = text.replace(old, new)
     return text

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import functools
 import json
+import linecache
 import os
 import re
 import subprocess
@@ -32,6 +33,10 @@ LIMIT = 900  # seconds for one program
 EMPTIED = "// Emptied: this file uses more of the source than the public headers, or no public header.\n"
 # Released tests repeat some checks until they pass. They get one round here.
 ROUNDS = re.compile(r"(bool in_some_round\(.*\n *for \(int round = 0; round < )\d+")
+# A line that expects certain words in a message. Messages are not promised, and the test continues after an EXPECT.
+# Checks that a text is absent, such as a password, do not match.
+MESSAGE = r"\S*(\.error\(\)|\bmessage\(\)|(\.|->)(detail|text|what|remedy))"
+WORDING = re.compile(rf'\s*EXPECT_(NE\({MESSAGE}\.find\(|EQ\({MESSAGE},\s+"[^"]|TRUE\(\s*(has|logged)\(|SAYS\()')
 
 
 def sources_used(file: Path, tests: Path, known: dict[Path, set[str]]) -> set[str]:
@@ -114,6 +119,12 @@ def run(what: str, words: Sequence[str | Path]) -> tuple[bool, str]:
     return process.returncode == 0, "".join(lines)
 
 
+def is_wording(failure: str) -> bool:
+    """Returns whether a GoogleTest failure, which starts with FILE:LINE, is only about the wording of a message."""
+    place = re.match(r"(.+):(\d+)\n", failure)
+    return bool(place and WORDING.match("".join(linecache.getlines(place[1])[int(place[2]) - 1:])))
+
+
 def failures(name: str, program: Path, only: Sequence[str]) -> list[Difference]:
     """Runs a program, or only some of its tests. Returns single tests if GoogleTest reported them as failed, otherwise the
     whole program if it failed."""
@@ -129,10 +140,11 @@ def failures(name: str, program: Path, only: Sequence[str]) -> list[Difference]:
         said = log.read_text(encoding="utf-8", errors="replace")
         suites = json.loads(results.read_text(encoding="utf-8", errors="replace"))["testsuites"] if results.exists() else []
     tests = {f"{suite['name']}.{test['name']}": test for suite in suites for test in suite["testsuite"] if test["name"]}
-    found = [Difference(f"{name}: {title} fails", test["failures"][0]["failure"],
-                        title if all("in_some_round" in each["failure"] for each in test["failures"]) else "")
-             for title, test in tests.items() if test.get("failures")]
-    if code != 0 and not found:
+    failed = {title: [each["failure"] for each in test["failures"] if not is_wording(each["failure"])]
+              for title, test in tests.items() if test.get("failures")}
+    found = [Difference(f"{name}: {title} fails", texts[0], title if all("in_some_round" in text for text in texts) else "")
+             for title, texts in failed.items() if texts]
+    if code != (1 if failed else 0) and not found:
         found = [Difference(f"{name}: {'did not end' if code is None else f'exit code {code}'}", said[-1000:])]
     print(f"{said if found else ''}{name}: {len(tests)} tests, {len(found)} failures", flush=True)
     return found

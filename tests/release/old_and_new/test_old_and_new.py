@@ -23,7 +23,7 @@ from commands import SHARED, Scene, compared, written_scenes
 from compare import Call, Comparison, neutral_reply
 from crowd import history_of
 from differences import BadList, Difference, intended, unintended
-from programs import EMPTIED, failures, make_tree
+from programs import EMPTIED, failures, is_wording, make_tree
 from released_tests import known_objects, without_new_keys
 from versions import ROOT, released_versions
 
@@ -181,6 +181,13 @@ class Programs(Place):
 
     def test_a_program_that_fails_without_a_report_is_found(self) -> None:
         self.assertEqual([each.what for each in failures("some", Path("/bin/false"), ())], ["some: exit code 1"])
+
+    def test_only_the_wording_of_a_message_may_differ(self) -> None:
+        checks = {'EXPECT_NE(url.error().find(why), npos);': True, 'EXPECT_EQ(error.detail, "no host");': True,
+                  'ASSERT_NE(url.error().find(why), npos);': False, 'EXPECT_EQ(url.error().find("secret"), npos);': False,
+                  'EXPECT_EQ(node.text, "");': False, 'EXPECT_EQ(error.code, lost) << error.message();': False}
+        self.write({"a.cpp": "\n".join(checks)})
+        self.assertEqual({check: is_wording(f"{self.place}/a.cpp:{line}\n") for line, check in enumerate(checks, 1)}, checks)
 
     def test_changed_layout_is_found(self) -> None:
         shutil.copytree(ROOT / "include", self.place / "include")
