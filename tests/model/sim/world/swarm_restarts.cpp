@@ -67,7 +67,12 @@ void Swarm::use_restarts(std::uint64_t seed) {
   watchdog_per_million = 900000;
   expire_per_million = 300000;
   leases_per_million = 500000;
+  // Long leases would often fall under the exemptions for scripts and for stalled agents, and so go unchecked.
   scripts_per_million = 0;
+  if (agents && dice.chance(750000)) {
+    pause_every = freeze_every = timer_late_most = 0us;
+    preempt_per_million = timer_lost_per_million = 0;
+  }
   if (dice.coin()) outage_most = std::min<Micros>(outage_most, 300ms);
   nodes_in_step = nodes_in_step || fenced_per_million > 0;
   if (!has_plain_nodes) return;
