@@ -40,13 +40,15 @@ class UserText(ProgramTest):
     def test_names_and_notes_are_only_data(self) -> None:
         for index, text in enumerate(texts()):
             with self.subTest(text=text):
-                name, note = f"{index} {text}", f"note {text}"
+                name = f"{index} " + "".join(filter(str.isprintable, text))  # other names are usage errors
+                note = f"note {text}"
+                stored = re.sub(r"[\0-\x1f]", " ", note)  # the stored format has no control characters
                 token = self.expect(self.redlock("acquire", "--note", note, name), 0).stdout.strip()
                 for command in (["acquire", "--try", name], ["run", "--try", "free", name, "--", "true"]):
                     refused = self.expect(self.redlock("--json", *command), 75)
                     for message in (refused.stderr, json.loads(refused.stdout)["error"]["message"]):
                         self.assertIn(name, unescaped(message))
-                        self.assertIn(note, unescaped(message))
+                        self.assertIn(stored, unescaped(message))
                 self.expect(self.redlock("release", name, token), 0)
 
     def test_a_name_that_quotes_another_shows_its_own_holder(self) -> None:

@@ -1,3 +1,4 @@
+// Metrics can be larger than the buffers of a socket, so the server must send them in parts.
 #include "cli/health/http_server.h"
 
 #include <gtest/gtest.h>
