@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <iterator>
 #include <map>
 
 #include "model/agents/script.h"
@@ -11,20 +12,6 @@ namespace {
 
 using namespace std::chrono_literals;
 using Memory = sim::Server::Memory;
-
-constexpr Token kStranger{7, 7};
-
-keeper::Words set_nx(const char* value, core::Millis ttl) {
-  return {"SET", "n", value, "NX", "PX", std::to_string(ttl.count())};
-}
-
-// Returns a new agent whose client holds the lock with the value "a".
-int holder(Script& s, core::Millis ttl) {
-  const int agent = s.start_agent();
-  s.expect(s.ask(agent, set_nx("a", ttl)) == "OK");
-  s.wait(1ms);
-  return agent;
-}
 
 int holder_without_node_2(Script& s, core::Millis ttl) {
   s.reject_new_keys(2);
@@ -80,10 +67,10 @@ void partial_release(Script& s) {
   s.expect(s.ask(agent, {"DEL", "n"}) != "0");
 }
 
-// Node 1 has another agent's repair, and refuses the release. An audit then removes its key as a leftover.
+// Another agent's repair makes nodes 1 and 2 refuse the release. An audit then removes the last key as a leftover.
 void release_finished_by_audit(Script& s) {
   const int agent = patient_holder_without_node_2(s, 1h);
-  s.promise_to_another(1, s.owner(1));
+  for (const int node : {1, 2}) s.promise_to_another(node, s.owner(1));
   auto& record = s.server(1).redis().data.values.at(s.owner(1)).record;
   record.version = keeper::next_version({record.promised, 0});
   for (const int node : {0, 1, 2}) s.delay_replies(agent, node, 150ms);
@@ -170,77 +157,6 @@ void promise_before_repair(Script& s) {
   for (const int node : {0, 2}) s.promise_to_another(node, s.owner(0));
   s.reject_new_keys(2, false);
   s.expect(s.ask(other, {"GET", "n"}) == "a");
-}
-
-// ---- a lock that is won 3:2, and then loses a node
-
-void occupy_minority(Script& s) {
-  for (const int node : {3, 4}) s.execute(node, core::AcquireRequest{kStranger, 30s});
-}
-
-// Two clients wait, and one of them gets nodes 3 and 4.
-void split_and_fail(Script& s) {
-  for (int waiter = 0; waiter < 2; ++waiter) s.acquire(s.start_agent());
-  s.wait(100ms);
-  for (const int node : {3, 4}) {
-    auto& data = s.server(node).redis().data;
-    auto& queue = data.queues.at(Script::kKey);
-    data.keys.at(Script::kKey).owner =
-        queue.entries.extract(record::in_order(queue).back().second).mapped().token;
-  }
-  s.server(0).switch_off();
-}
-
-void waiters_yield_to_agent(Script& s) {
-  occupy_minority(s);
-  const int agent = holder(s, 10s);
-  split_and_fail(s);
-  for (int extension = 0; extension < 5; ++extension) {
-    s.wait(2s);
-    s.expect(s.ask(agent, {"PEXPIRE", "n", "10000"}) == "1");
-  }
-}
-
-void waiters_yield_to_lease(Script& s) {
-  occupy_minority(s);
-  const auto lease = s.acquire(s.start_agent());
-  split_and_fail(s);
-  s.wait(30s);
-  s.expect(*lease == "held");
-}
-
-// The holder came through the queue, so the others take it for an earlier waiter.
-void waiters_yield_to_former_waiter(Script& s) {
-  occupy_minority(s);
-  const int agent = holder(s, 10s);
-  const auto lease = s.acquire(s.start_agent());
-  s.wait(100ms);
-  s.expect(s.ask(agent, {"DEL", "n"}) == "1");
-  s.wait(5s);
-  split_and_fail(s);
-  s.wait(30s);
-  s.expect(*lease == "held");
-}
-
-// ---- split votes in the wait queue
-
-// Nobody has a majority. If the first waiter gave its vote back too, the votes could circulate for ever.
-void first_waiter_keeps_its_vote(Script& s) {
-  s.execute(1, core::AcquireRequest{kStranger, 30s});
-  s.execute(2, core::AcquireRequest{{8, 8}, 30s});
-  s.acquire(s.start_agent());
-  s.wait(300ms);
-  const Token waiter = s.owner(0);
-  s.wait(1s);
-  s.expect(waiter != Token{} && s.owner(0) == waiter);
-}
-
-// The holder will want node 2. The second client's failed attempt must not pass it to the first one.
-void failed_attempt_frees_its_node(Script& s) {
-  for (const int node : {0, 1}) s.execute(node, core::AcquireRequest{kStranger, 30s});
-  for (int client = 0; client < 2; ++client) s.acquire(s.start_agent());
-  s.wait(100ms);
-  s.expect(s.owner(2) == Token{});
 }
 
 // ---- long locks
@@ -402,11 +318,6 @@ std::vector<History> histories_named(std::string_view name) {
       {"stale-queue-entry", stale_queue_entry},
       {"forgotten-release", forgotten_release},
       {"promise-before-repair", promise_before_repair},
-      {"waiters-yield-to-agent", waiters_yield_to_agent, 5},
-      {"waiters-yield-to-lease", waiters_yield_to_lease, 5},
-      {"waiters-yield-to-former-waiter", waiters_yield_to_former_waiter, 5},
-      {"first-waiter-keeps-its-vote", first_waiter_keeps_its_vote},
-      {"failed-attempt-frees-its-node", failed_attempt_frees_its_node},
       {"no-agent-runs", no_agent_runs},
       {"all-nodes-settle", all_nodes_settle},
       {"all-nodes-forget", all_nodes_forget},
@@ -422,6 +333,7 @@ std::vector<History> histories_named(std::string_view name) {
       {"lock-of-version-0-3", lock_of_version_0_3},
       {"too-many-long-locks", too_many_long_locks, 1},
   };
+  std::ranges::copy(queue_histories(), std::back_inserter(all));
   std::erase_if(all, [&](const History& history) { return name != "histories" && name != history.name; });
   return all;
 }

@@ -15,6 +15,7 @@ struct History {
   int nodes = 3;
 };
 
+std::vector<History> queue_histories();
 // Returns all of them for the name "histories".
 std::vector<History> histories_named(std::string_view name);
 // Prints the expectations that fail. Returns true if there are none.

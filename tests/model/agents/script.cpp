@@ -158,4 +158,15 @@ void Script::expect(bool condition, int line) {
   if (!condition) failed_lines.push_back(line);
 }
 
+keeper::Words set_nx(const char* value, core::Millis ttl) {
+  return {"SET", "n", value, "NX", "PX", std::to_string(ttl.count())};
+}
+
+int holder(Script& s, core::Millis ttl) {
+  const int agent = s.start_agent();
+  s.expect(s.ask(agent, set_nx("a", ttl)) == "OK");
+  s.wait(1ms);
+  return agent;
+}
+
 }  // namespace redlock::agents

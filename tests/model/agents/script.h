@@ -76,4 +76,10 @@ class Script {
   std::deque<Agent> agents_;
 };
 
+inline constexpr Token kStranger{7, 7};
+
+keeper::Words set_nx(const char* value, core::Millis ttl);
+// Returns a new agent whose client holds the lock with the value "a".
+int holder(Script& s, core::Millis ttl);
+
 }  // namespace redlock::agents

@@ -61,7 +61,7 @@ class OnRedis(LongLockTest):
         self.take_and_stop()
         self.empty_first_node()
         for node in self.cluster.nodes[1:]:
-            self.assertEqual(node.command("PERSIST", "redlock:agent"), 1)
+            self.assertEqual(node.command("PEXPIRE", "redlock:agent", HOUR_MS), 1)
             node.pause()
         address = self.sidecar()
         self.expect(self.redlock("probe", self.urls[0]), 69, "too few nodes have listed their long locks")
@@ -76,7 +76,7 @@ class OnRedis(LongLockTest):
     def test_first_node_becomes_ready_alone_and_is_checked_when_the_others_come(self) -> None:
         self.take_and_stop()
         for node in self.cluster.nodes[1:]:
-            node.command("PERSIST", "redlock:agent")
+            node.command("PEXPIRE", "redlock:agent", HOUR_MS)
             node.command("SAVE")
             node.kill()
         self.cluster.nodes[0].command("FLUSHALL")

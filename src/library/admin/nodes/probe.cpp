@@ -34,11 +34,7 @@ constexpr milliseconds kStopNoticedIn{100};
 class NodeWatch {
  public:
   NodeWatch(OneShot shot, std::size_t ours, const ClientOptions& options, const ProbeOptions& call)
-      : options_(options),
-        call_(call),
-        ours_(ours),
-        repairs_(!call.stay && call.wait <= milliseconds{0}),
-        shot_(std::move(shot)) {
+      : options_(options), call_(call), ours_(ours), repairs_(call.stay), shot_(std::move(shot)) {
     shot_.engine().client().set_guard_hooks(
         {[this](core::Node to, core::ServerId server) {
            const bool allowed = addresses_.has(to) && approved_ == server;

@@ -54,11 +54,12 @@ bool RepairWatch::has_majority() const {
 }
 
 // Whether waiting for a majority is pointless. A node that is merely slow may have locks that the probed one lacks.
+// Only a spot check goes on without it, and only if another node is absent.
 bool RepairWatch::may_go_unchecked() const {
   if (pending_) return false;
   const core::NodeSet missing = core::NodeSet::first(static_cast<int>(pages_.size())) - listed_ - denied_;
   const core::NodeSet absent = missing - present_;
-  return absent == missing || (looks_once_ && !has_locks_ && !absent.empty());
+  return absent == missing || (is_spot_check_ && !has_locks_ && !absent.empty());
 }
 
 // Waits for the probed node and a majority, so a node that hangs causes little delay.

@@ -22,8 +22,7 @@ class RepairWatch final : public client::Guest {
     bool is_checked = true;   // false: too few nodes can be asked, so more locks may be missing
   };
 
-  // With `looks_once`, no later call follows, so the probe must not take long if nodes are down.
-  explicit RepairWatch(bool looks_once) : looks_once_(looks_once) {}
+  explicit RepairWatch(bool probe_stays) : is_spot_check_(!probe_stays) {}
 
   // This object must outlive `shot`, which must be the same in each call. A lock counts only if it has needed a repair
   // ever since the first call, so locks that clients are just changing delay nothing.
@@ -33,6 +32,7 @@ class RepairWatch final : public client::Guest {
   void note_present(core::Node node) { present_.add(node); }
   // Call this when the node may have lost data again.
   void reset() {
+    is_spot_check_ = false;
     pending_.reset();
     next_comparison_ = {};
   }
@@ -49,7 +49,7 @@ class RepairWatch final : public client::Guest {
   void on_timer(std::uint32_t /*slot*/) override {}
   void on_clock_stopped() override {}
 
-  const bool looks_once_;
+  bool is_spot_check_;  // the probe ends with its answer, and has seen no sign of a restart
   core::NodeSet present_;
   std::optional<client::Hosting> hosting_;
   std::optional<std::set<Token>> pending_;
