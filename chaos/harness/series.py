@@ -95,7 +95,7 @@ ALL = [
       for word, count, other in (("three", 3, "rollout-kept"), ("five", 5, "rollout-one-down"))),
     Series("restarts", "default settings: holders keep their leases while all nodes restart empty, twenty times", "clean",
            ["holders-all-empty"], rounds=5, **DEFAULTS_WITH_WAITERS),
-    Series("restarts-database", "default settings: holders keep their leases while PostgreSQL crashes", "clean",
+    Series("restarts-database", "holders keep their leases while PostgreSQL crashes and is restored", "clean",
            ["holders-database"], database="postgresql", **DEFAULTS_WITH_WAITERS),
     # The agent of 0.2.0 refuses a lock of max_ttl. After a slow answer it stops asking the nodes, so that faults of the
     # network would have no proof.

@@ -4,13 +4,12 @@ their claims and fencing tokens together with those of the workers."""
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager
-from functools import partial
 from typing import Any
 
 from ..child import Broken, Program
 from ..cluster.gaps import events
 from ..faults import fault, once
-from ..faults.database import database_killed
+from ..faults.database import database_killed, database_restored
 from .clients import Claims, eventually, urls
 
 RESTARTS_PER_ROUND = 4
@@ -54,8 +53,9 @@ def count_waiters(c: Any) -> int:
 
 
 @asynccontextmanager
-async def holder(c: Any, name: str) -> AsyncIterator[Program]:
-    argv = [c.programs["redlock"], "--nodes", urls(c.nodes), "--deployment", "chaos", "run", "--fence", name]
+async def holder(c: Any, name: str, *options: str) -> AsyncIterator[Program]:
+    """Its claim lasts for the whole block, so the judge may also report a lost lease as overlaps."""
+    argv = [c.programs["redlock"], "--nodes", urls(c.nodes), "--deployment", "chaos", "run", "--fence", *options, name]
     argv += ["--", "sh", "-c", "echo $REDLOCK_FENCE; exec cat"]
     program = Program(f"holder{c.workers.next_number()}", 0, argv, c.folder)
     async with AsyncExitStack() as stack:
@@ -71,13 +71,12 @@ async def holder(c: Any, name: str) -> AsyncIterator[Program]:
             c.problem(f"{program.id} lost its lease on {name}, and exited with {program.code}: {program.said()}")
 
 
-async def hold_through(restart: Any, c: Any) -> None:
+async def hold_through(c: Any, restarts: list[Any], *options: str) -> None:
     began_us = c.now_us()
     async with AsyncExitStack() as stack:
-        holders = [await stack.enter_async_context(holder(c, name)) for name in c.settings.names]
-        # The first restart hits nodes that vote, the others hit nodes that are settling. The pauses vary, so that the
-        # outages fall on every phase of the holders' extensions.
-        for _ in range(RESTARTS_PER_ROUND):
+        holders = [await stack.enter_async_context(holder(c, name, *options)) for name in c.settings.names]
+        # The pauses vary, so that the outages fall on every phase of the holders' extensions.
+        for restart in restarts:
             await asyncio.sleep(c.random.uniform(3, 6))
             if any(program.code is not None for program in holders):
                 return
@@ -104,10 +103,22 @@ async def hold_through_empty_restarts(c: Any) -> None:
             await server.kill()
             await start_empty(server)
     await c.ready()
-    await hold_through(kill_replace_empty, c)
+    await hold_through(c, [kill_replace_empty] * RESTARTS_PER_ROUND)  # all but the first hit nodes that are settling
+
+
+@asynccontextmanager
+async def restore_backup(c: Any, nodes: list[Any]) -> AsyncIterator[None]:
+    async with database_restored(c, nodes):
+        await asyncio.sleep(4)  # the changes of this time are lost
+        yield
+
+
+async def hold_through_database_faults(c: Any) -> None:
+    # Crash recovery can take longer than half the default TTL.
+    await hold_through(c, [database_killed, restore_backup], "--ttl", "30s")
 
 
 RESTART_SCENARIOS = {
     "holders-all-empty": ("all nodes restart empty four times under holders", hold_through_empty_restarts),
-    "holders-database": ("the database crashes four times under holders", partial(hold_through, database_killed)),
+    "holders-database": ("the database crashes and is restored from a backup under holders", hold_through_database_faults),
 }

@@ -3,17 +3,13 @@ and nobody else gets their locks. Each test lasts until the nodes have settled."
 
 import contextlib
 import subprocess
-import sys
 import time
 from collections.abc import Iterator
-from pathlib import Path
 
-sys.path[:0] = [str(Path(__file__).resolve().parent.parent / "cli")]
-
-import managed_services as services  # noqa: E402
-import support  # noqa: E402
-from agent_client import Client  # noqa: E402
-from shared.redis_cluster import Cluster, Server, slot_of  # noqa: E402
+import managed_services as services
+import support
+from shared.resp import Client
+from shared.redis_cluster import Cluster, Server, slot_of
 
 KINDS = (["plain"], ["--fence", "fenced"], ["--shared", "read"], ["--permits", "2", "permit"], ["from", "to"])
 
