@@ -127,11 +127,7 @@ void read_receipts(std::string_view server, std::string_view errors, core::Verif
   if (!keeps_receipts && found.reading.history != core::kHiddenHistory) return;
   found.evicts = false;
   found.eviction = keeps_receipts ? core::Eviction::watched : core::Eviction::counted;
-  for (auto at = errors.find(kReceipt); at != std::string_view::npos; at = errors.find(kReceipt)) {
-    errors.remove_prefix(at + kReceipt.size());
-    if (const auto space = parse_number<std::uint32_t>(errors.substr(0, errors.find(':'))))
-      found.receipted_spaces.push_back(*space);
-  }
+  found.receipted_spaces = receipted_spaces(errors);
 }
 
 std::string format_receipt(const std::optional<core::Receipt>& receipt) {
@@ -280,6 +276,16 @@ std::optional<core::Reading> read_check(const Value* values, Sections sections, 
 std::optional<core::Reading> read_check(const Value* values, Sections sections) {
   CheckMemory none;
   return read_check(values, sections, none);
+}
+
+std::vector<std::uint32_t> receipted_spaces(std::string_view errors) {
+  std::vector<std::uint32_t> spaces;
+  for (auto at = errors.find(kReceipt); at != std::string_view::npos; at = errors.find(kReceipt)) {
+    errors.remove_prefix(at + kReceipt.size());
+    if (const auto space = parse_number<std::uint32_t>(errors.substr(0, errors.find(':'))))
+      spaces.push_back(*space);
+  }
+  return spaces;
 }
 
 std::optional<core::Verification> read_verification(const Value* values) {

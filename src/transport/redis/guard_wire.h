@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/guard/guard.h"
 #include "core/guard/guard_facts.h"
@@ -70,6 +71,8 @@ std::optional<core::Micros> read_time(const Value& value);
 
 inline constexpr int kVerificationReplies = kCheckReplies + 5;
 std::string_view verification_commands();
+// Returns the lock spaces whose receipts appear in this INFO text.
+std::vector<std::uint32_t> receipted_spaces(std::string_view errors);
 // The caller must set `receipt.space` in the result.
 std::optional<core::Verification> read_verification(const Value* values);
 

@@ -101,6 +101,7 @@ std::optional<HeardHandOver> read_hand_over(std::string_view message) {
   if (values.size() != 1 + static_cast<std::size_t>(check_replies(sections))) return std::nullopt;
   heard.reading = read_check(&values[1], sections);
   if (!heard.reading) return std::nullopt;
+  heard.receipted_spaces = receipted_spaces(values.back().text);
   return heard;
 }
 

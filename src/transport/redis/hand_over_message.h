@@ -9,9 +9,11 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/guard/guard_facts.h"
 #include "core/messages/request.h"
@@ -36,7 +38,8 @@ core::Round round_of_heartbeat(std::int64_t number);
 struct HeardHandOver {
   std::string key;
   core::HandOverMessage hand_over;
-  std::optional<core::Reading> reading;  // the guard's check, if any, without `sent` and `received`
+  std::optional<core::Reading> reading;           // the guard's check, if any, without `sent` and `received`
+  std::vector<std::uint32_t> receipted_spaces{};  // as in core::Verification
 };
 
 // Returns nothing if `message` is not valid: every client that may publish can write to the channel.

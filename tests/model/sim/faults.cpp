@@ -153,7 +153,6 @@ void Faults::attach() {
 void Faults::evict() {
   if (!world_.swarm.is_volatile) return any_server().evict_for(outage());
   if (dice_.coin()) return any_server().evict_and_reset();
-  // While nobody is connected, only the receipt can show an eviction that a reset has followed.
   for (auto& server : servers_) server->evict_and_reset();
 }
 void Faults::slew() {

@@ -1,5 +1,6 @@
 #include "uv/redis/redis_node.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/guard/guard.h"
@@ -72,6 +73,8 @@ void RedisNode::watch_verifications(std::uint32_t database) {
       slot_->watch.complete(found);
       doubt(found.reading);
     }
+    if (found.reading.failed == Cause::none) receipt_ = found.needed_receipt();
+    if (receipt_) connection_.verified_at({});  // for requests that the connection has queued, or repeats
     return found;
   };
   events_.verified = [completed, verified = std::move(events_.verified)](const core::Verification* found) {
@@ -111,6 +114,8 @@ Subscription::Events RedisNode::subscription_events(const HostContext& shared) {
   events.hand_over = [this](redis::HeardHandOver heard) {
     if (heard.reading) heard.reading->received = read_clocks();
     if (heard.reading && slot_) slot_->watch.complete(*heard.reading);
+    if (heard.reading && receipt_ && std::ranges::count(heard.receipted_spaces, receipt_->space) == 0)
+      heard.reading->failed = Cause::unverified;
     events_.hand_over(heard.key, heard.hand_over, heard.reading ? &*heard.reading : nullptr);
   };
   events.changed = [this](bool subscribed) { events_.subscribed(subscribed); };
@@ -123,6 +128,7 @@ void RedisNode::send(const client::RequestTag& tag, const core::Request& request
   if (std::holds_alternative<core::EnterRequest>(request)) subscription_.on_enter();
   // A node that settles renews a vote only if a whole verification follows it.
   if (settles_ && std::holds_alternative<core::ExtendRequest>(request)) connection_.verified_at({});
+  if (receipt_) connection_.verified_at({});
   connection_.send(tag, request, key, timeout_cap);
 }
 
@@ -130,7 +136,7 @@ void RedisNode::send(const client::RequestTag& tag, const core::Request& request
 // after a second, or with the next votes.
 void RedisNode::verify() {
   const core::Instant sent = read_clocks();
-  connection_.verified_at(sent);
+  if (!receipt_) connection_.verified_at(sent);
   raw(std::string(redis::verification_commands()), redis::kVerificationReplies, core::Guard::kVerifyEvery,
       [this, sent](const RawAnswer& answer) {
         auto found =

@@ -66,6 +66,7 @@ void Process::append_check(Link& link) {
   Outstanding check;
   check.ask = Ask::check;
   check.cap = Micros::max();
+  check.verifies = world_.swarm.is_volatile;
   for (auto i = link.outstanding.size() - link.unsent; i < link.outstanding.size(); ++i) {
     const auto& o = link.outstanding[i];
     if (o.ask == Ask::request && core::is_vote(o.request)) check.cap = std::min(check.cap, o.cap);

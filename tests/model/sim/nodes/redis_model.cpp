@@ -43,6 +43,12 @@ bool same_values(const ByKey<Value>& a, const ByKey<Value>& b, Same&& same) {
   });
 }
 
+// The receiver of a hand-over rejects its check unless the receipt comes with it.
+core::Reading hand_over_check(core::Verification found) {
+  if (found.lacks_receipt()) found.reading.failed = Cause::unverified;
+  return found.reading;
+}
+
 }  // namespace
 
 bool operator==(const RedisModel::Data& a, const RedisModel::Data& b) {
@@ -76,7 +82,7 @@ core::Reply RedisModel::execute(core::Micros truth, const core::Request& request
   const auto publish_here = [&](core::Waiter waiter, const core::HandOverMessage& hand_over,
                                 bool with_check) {
     Message message{std::string(key), hand_over, {}};
-    if (with_check) message.reading = verify(truth).reading;
+    if (with_check) message.reading = hand_over_check(verify(truth));
     return publish && publish(waiter, message);
   };
   record::LockRecord record = take(key);
@@ -128,7 +134,7 @@ record::ValueResult RedisModel::execute_value(core::Micros truth, const core::Va
     beside.record = found->second.record;
   const auto tell = [&](core::Waiter waiter, const core::HandOverMessage& hand_over, bool with_check) {
     Message message{std::string(key), hand_over, {}};
-    if (with_check) message.reading = verify(truth).reading;
+    if (with_check) message.reading = hand_over_check(verify(truth));
     return publish && publish(waiter, message);
   };
   if (!data.mark || settling(truth)) scripts.barred = record::Scripts::Barred::guarded;

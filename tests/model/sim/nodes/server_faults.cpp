@@ -189,13 +189,10 @@ void Server::evict_for(Micros how_long) {
   });
 }
 
-// A reset hides an eviction from clients that have verified the node just before (docs/concepts/safety.md). So all
-// connections end first.
 void Server::evict_and_reset() {
   if (state_ != State::up || demoted()) return;
   evict_some();
   if (dice_.coin()) return;
-  redirect(alias_of_);
   redis_.identity.lost = 0;
   redis_.identity.has_receipt = false;
   world_.trace(world_.queue.now(), "node", index_, "resets its statistics");

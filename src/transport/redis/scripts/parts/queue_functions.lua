@@ -31,7 +31,13 @@ local function check()
   end
   local out = resp(redis.pcall('MGET', 'redlock:guard', 'redlock:settling')) .. resp(redis.pcall('TIME'))
   local both = redis.pcall('INFO', 'replication', 'stats')
-  if type(both) == 'string' and string.find(both, 'evicted_keys:', 1, true) then return out .. resp(both) end
+  if type(both) == 'string' and string.find(both, 'evicted_keys:', 1, true) then
+    local errors = redis.pcall('INFO', 'errorstats') -- for the receipts of mend.lua
+    for receipt in string.gmatch(type(errors) == 'string' and errors or '', 'errorstat_REDLOCK_WATCH_.-\n') do
+      both = both .. receipt
+    end
+    return out .. resp(both)
+  end
   return out .. resp(redis.pcall('INFO', 'replication')) .. resp(redis.pcall('INFO', 'stats'))
 end
 local nobody = string.rep('-', 107)
