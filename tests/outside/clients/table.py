@@ -28,6 +28,6 @@ def rows() -> list[list[str]]:
 
 
 if __name__ == "__main__":
-    print("| from | libraries | result |\n|---|---|---|")
+    print("| source | libraries | result |\n|---|---|---|")
     for row in rows():
         print(f"| {' | '.join(row)} |")

@@ -40,7 +40,7 @@ BEYOND_MAX_TTL = 33  # seconds
 
 class PageTest(unittest.TestCase):
     def test_table_is_that_of_the_tests(self) -> None:
-        self.assertEqual(manual.table(PAGE, "from"), table.rows(), "table.py prints the table")
+        self.assertEqual(manual.table(PAGE, "source"), table.rows(), "table.py prints the table")
 
     def test_versions_are_those_installed(self) -> None:
         installed = set()
