@@ -12,7 +12,7 @@ class BenchTest(ProgramTest):
         lines = shown.splitlines()
         self.assertEqual([line.split()[0] for line in lines[:4]], ["CALLERS", "1", "8", "64"])
         self.assertLessEqual(max(map(len, lines)), 80)
-        self.assertIn("A ttl should not be shorter than", shown)
+        self.assertIn("Recommended minimum TTL:", shown)
         self.assertEqual(json.loads(self.redlock("--json", "list").stdout)["locks"], [])
 
     def test_numbers(self) -> None:
@@ -31,7 +31,7 @@ class BenchTest(ProgramTest):
         process = self.start("bench", "--for", "60s")
         eventually(lambda: json.loads(self.redlock("--json", "list").stdout)["locks"], "a lock of the measurement")
         process.send_signal(signal.SIGTERM)
-        self.assertIn("interrupted by SIGTERM; nothing is held", process.communicate(timeout=LIMIT)[1])
+        self.assertIn("interrupted by SIGTERM; no locks are held", process.communicate(timeout=LIMIT)[1])
         self.assertEqual(process.returncode, 143)
         self.assertEqual(json.loads(self.redlock("--json", "list").stdout)["locks"], [])
 
@@ -39,7 +39,7 @@ class BenchTest(ProgramTest):
         self.cluster.nodes[0].pause()
         shown = self.redlock("bench", "--for", "100ms", "--in-use").stdout
         self.cluster.nodes[0].resume()
-        self.assertIn("Only 4 of 5 nodes answer", shown)
+        self.assertIn("Only 4 of 5 nodes responded", shown)
 
     def test_mistakes(self) -> None:
         self.expect(self.redlock("bench", "--for", "1ms"), 64, "between 100ms and 10m")

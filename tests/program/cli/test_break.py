@@ -87,10 +87,10 @@ class Break(ProgramTest):
         token = self.take(self.name, "4s")
         breaker = self.start("break", "--yes", self.name)
         eventually(lambda: token not in self.cluster.owners(self.name), "taken over")
-        self.expect(self.redlock(*PATIENT, "acquire", "--try", self.name), 75, "held by somebody else")
+        self.expect(self.redlock(*PATIENT, "acquire", "--try", self.name), 75, "held by another client")
         out, err = breaker.communicate(timeout=LIMIT)
         self.assertEqual((breaker.returncode, err), (0, ""))
-        self.assertIn("broken on 5 of 5 nodes; nobody had it for", out)
+        self.assertIn("broken on 5 of 5 nodes; waited", out)
         self.expect(self.redlock(*PATIENT, "acquire", "--try", self.name), 0)
 
     def test_now_does_not_wait(self):
@@ -100,7 +100,7 @@ class Break(ProgramTest):
         self.assert_free(self.name)
 
     def test_nothing_there(self):
-        self.expect(self.redlock("break", "--yes", self.name), 1, "is held by nobody")
+        self.expect(self.redlock("break", "--yes", self.name), 1, "is not held")
         result = self.expect(self.redlock("--json", "-q", "break", "--yes", self.name), 1)
         self.assertEqual((json.loads(result.stdout)["result"], result.stderr), ("nothing", ""))
         talk = self.talk("break", self.name)
@@ -109,7 +109,7 @@ class Break(ProgramTest):
 
     def test_without_a_terminal_it_needs_yes(self):
         token = self.take(self.name)
-        self.expect(self.redlock("break", self.name), 64, "there is no terminal to ask on; write --yes")
+        self.expect(self.redlock("break", self.name), 64, "cannot ask for confirmation without a terminal; pass --yes")
         self.assert_held(self.name, token)
         self.expect_json_error(self.redlock("--json", "break", self.name), 64, "invalid")
 
@@ -123,12 +123,12 @@ class Break(ProgramTest):
                 self.assertIn("left", talk.seen)
                 talk.type(answer)
                 self.assertEqual(talk.end(), 75)
-                self.assertIn("was left to its holder", talk.seen)
+                self.assertIn("was not broken; answer y", talk.seen)
         talk = self.talk("break", self.name)
         talk.expect(r"\[y/N\] ")
         talk.type("\x03")
         self.assertEqual(talk.end(), 130)
-        self.assertIn("nothing is broken", talk.seen)
+        self.assertIn("the lock was not broken", talk.seen)
         self.assert_held(self.name, token)
 
     def test_the_answer_yes_breaks_the_lock(self):
@@ -136,7 +136,7 @@ class Break(ProgramTest):
         talk = self.talk("break", self.name)
         talk.expect(r"in about [\d.]+m?s\. \[y/N\] ")
         talk.type("y\n")
-        talk.expect("taken from its holder, who may still believe to have it for")
+        talk.expect("is revoked; the lease expires in")
         self.assertEqual(talk.end(), 0)
         self.assertIn("broken on 5 of 5", talk.seen)
         self.assert_free(self.name)
@@ -144,7 +144,7 @@ class Break(ProgramTest):
     def test_now_is_asked_about_as_such(self):
         self.take(self.name)
         talk = self.talk("break", "--now", self.name)
-        talk.expect(r"Delete it at once\?.*\[y/N\] ")
+        talk.expect(r"Delete it immediately\?.*\[y/N\] ")
         talk.type("yes\n")
         self.assertEqual(talk.end(), 0)
         self.assert_free(self.name)
@@ -157,7 +157,7 @@ class Break(ProgramTest):
         second = self.take(self.name)
         talk.type("y\n")
         self.assertEqual(talk.end(), 75)
-        self.assertIn("changed hands", talk.seen)
+        self.assertIn("the holder has changed", talk.seen)
         self.assert_held(self.name, second)
 
     def test_after_an_interrupt_the_keys_expire(self):
@@ -169,8 +169,8 @@ class Break(ProgramTest):
             breaker.send_signal(number)
             out, err = breaker.communicate(timeout=LIMIT)
             self.assertEqual((breaker.returncode, out), (128 + number, ""), err)
-            self.assertIn("is taken from its holder", err)
-            self.assertIn("expire by themselves", err)
+            self.assertIn("was revoked", err)
+            self.assertIn("until its keys expire", err)
         for node in self.cluster.nodes:
             self.assertTrue(0 < node.command("PTTL", "lock:" + self.name) < 60000)
         self.expect(self.redlock("break", "--yes", "--now", self.name), 0)
@@ -179,7 +179,7 @@ class Break(ProgramTest):
         self.cluster.nodes[0].command("SET", "lock:" + self.name, "x")
         self.cluster.nodes[1].command("RPUSH", "lock:" + self.name, "x")
         for words in (["break", "--yes"], ["break", "--yes", "--now"]):
-            result = self.expect(self.redlock(*words, self.name), 65, "is no lock but the data of another program")
+            result = self.expect(self.redlock(*words, self.name), 65, "holds another application's data, not a lock")
             self.assertIn(f"a list on 127.0.0.1:{self.cluster.nodes[1].port}", result.stderr)
             self.assertIn("a string that never expires on", result.stderr)
         self.assertEqual(self.cluster.nodes[0].command("GET", "lock:" + self.name), "x")
@@ -191,7 +191,7 @@ class Break(ProgramTest):
         dead = [f"redis://127.0.0.1:{free_port()}" for _ in range(3)]
         env = self.env(REDLOCK_NODES=",".join(urls[:2] + dead))
         self.cluster.held_everywhere(self.name)
-        self.expect(self.redlock("break", "--yes", self.name, env=env), 69, "no majority of the nodes")
+        self.expect(self.redlock("break", "--yes", self.name, env=env), 69, "could not reach a majority")
         error = self.expect_json_error(self.redlock("--json", "break", "--yes", self.name, env=env), 69, "no_quorum")
         self.assertEqual(len(error["nodes"]), 5)
         self.take(self.name + "2")

@@ -76,11 +76,11 @@ class Slots(ClusterTest):
         member, tag = self.redis.servers[0], self.tags[0]
         attempt = ("run", "--try", self.name, "--", "true")
         for options, code, error in (
-            (("--no-guard",), 64, "a cluster needs it"),
-            (("--guard-grace", "2s"), 64, "a cluster needs 12s"),
+            (("--no-guard",), 64, "cannot be disabled for a cluster"),
+            (("--guard-grace", "2s"), 64, "a cluster requires at least 12s"),
             (("--nodes", self.urls(tag, tag)), 64, "the same slot as node 1"),
-            (("--nodes", f"redis+cluster://{member.address}"), 64, "comes a tag"),
-            (("--nodes", f"redis://{member.address}"), 69, f"write redis+cluster://{member.address}/locks"),
+            (("--nodes", f"redis+cluster://{member.address}"), 64, "missing hash tag"),
+            (("--nodes", f"redis://{member.address}"), 69, f"use redis+cluster://{member.address}/locks"),
             (("--nodes", self.redis.url(tag, "locker:wrong")), 77, "WRONGPASS"),
         ):
             with self.subTest(error):
@@ -104,7 +104,7 @@ class Slots(ClusterTest):
     def test_single_master_is_refused(self) -> None:
         with Cluster(masters=1) as alone:
             result = self.redlock("--nodes", alone.url("locks"), "run", "--try", self.name, "--", "true")
-        self.assertIn("two masters or more", self.expect(result, 69).stderr)
+        self.assertIn("at least two masters", self.expect(result, 69).stderr)
 
 
 class AbortedMigration(ClusterTest):
@@ -125,7 +125,8 @@ class DeadMaster(ClusterTest):
         env = self.env(REDLOCK_NODES=self.urls(self.tags[0]))
         dead = self.redis.owner(self.tags[1])
         dead.kill()
-        self.assertIn("too few masters", self.expect(self.redlock("run", "--try", self.name, "--", "true", env=env), 69).stderr)
+        refusal = self.expect(self.redlock("run", "--try", self.name, "--", "true", env=env), 69).stderr
+        self.assertIn("too few cluster masters", refusal)
         self.assertIn(f":{dead.port}: ", json.loads(self.redlock("--json", "status", env=env).stdout)["nodes"][0]["error"])
 
 

@@ -46,7 +46,7 @@ class Commands(ProgramTest):
         self.expect(self.redlock("extend", "--ttl", "20s", self.name, token), 0)
         self.expect(self.redlock("release", self.name, token), 0)
         self.assert_free(self.name)
-        self.expect(self.redlock("release", self.name, token), 1, "not held by this token any more")
+        self.expect(self.redlock("release", self.name, token), 1, "no longer held by this token")
         self.expect(self.redlock("extend", self.name, token), 76, self.name)
         self.expect(self.redlock("-q", "release", self.name, token), 1)
 
@@ -64,10 +64,10 @@ class Commands(ProgramTest):
 
     def test_held_by_somebody_else(self):
         self.take(self.name)
-        self.expect(self.redlock(*PATIENT, "acquire", "--try", self.name), 75, "held by somebody else")
-        self.expect(self.redlock(*PATIENT, "acquire", "--wait", "0s", self.name), 75, "held by somebody else")
+        self.expect(self.redlock(*PATIENT, "acquire", "--try", self.name), 75, "held by another client")
+        self.expect(self.redlock(*PATIENT, "acquire", "--wait", "0s", self.name), 75, "held by another client")
         start = time.monotonic()
-        self.expect(self.redlock("acquire", "--wait", "3s", self.name), 75, "held by somebody else")
+        self.expect(self.redlock("acquire", "--wait", "3s", self.name), 75, "held by another client")
         self.assertGreaterEqual(time.monotonic() - start, 3)
 
     def test_waits_until_it_is_free(self):
@@ -125,7 +125,7 @@ class Commands(ProgramTest):
             self.cluster.held_everywhere(self.name)
             self.expect(self.redlock(*PATIENT, "run", "--wait", "60s", self.name, "--", "true"), 0)
             pipe.read()
-        self.assertIn("was lost while its token was printed", process.communicate(timeout=LIMIT)[1])
+        self.assertIn("was lost while its token was being printed", process.communicate(timeout=LIMIT)[1])
         self.assertEqual(process.returncode, 76)
 
     def test_closed_standard_output_is_noticed(self):
@@ -270,13 +270,13 @@ class Inspect(ProgramTest):
     def test_no_expiry_is_a_fault(self):
         self.set(0, "SET", "lock:" + self.name, "x")
         result = self.expect(self.redlock("inspect", self.name), 65)
-        self.assertIn("fault:", result.stdout)
+        self.assertIn("problem:", result.stdout)
         self.assertIn("never expires", result.stdout)
 
     def test_strange_type_is_a_fault(self):
         self.set(1, "LPUSH", "lock:" + self.name, "x")
         result = self.expect(self.redlock("inspect", self.name), 65)
-        self.assertIn("fault:", result.stdout)
+        self.assertIn("problem:", result.stdout)
         self.assertIn("(list)", result.stdout)
         lock = json.loads(self.redlock("--json", "inspect", self.name).stdout)["locks"][0]
         self.assertEqual((lock["nodes"][1]["state"], lock["nodes"][1]["type"]), ("wrong_type", "list"))

@@ -81,7 +81,8 @@ class Bash(unittest.TestCase):
         for command in ("", "run", "acquire", "extend", "release", "inspect", "break", "status", "doctor", "exporter", "agent",
                         "init", "config", "completion"):
             words = [command] if command else []
-            text = subprocess.run([PROGRAM, *words, "--help"], env=environment(), stdout=subprocess.PIPE, text=True,
+            topic = [command, "--help"] if command else ["help", "options"]
+            text = subprocess.run([PROGRAM, *topic], env=environment(), stdout=subprocess.PIPE, text=True,
                                   timeout=LIMIT, check=True).stdout
             named = {option for line in text.splitlines() if re.match(r"  -", line)
                      for option in re.findall(r"--[a-z-]+", line.split("   ")[0])}
@@ -93,10 +94,10 @@ class Bash(unittest.TestCase):
         if pid == 0:
             os.execvpe("bash", ["bash", "--norc", "--noprofile", "-i"], environment(PS1="prompt> ", HISTFILE="/dev/null"))
         try:
-            os.write(fd, f"source {self.path}\n".encode() + b"redlock acq\t-name --try --wa\t")
+            os.write(fd, f"source {self.path}\n".encode() + b"redlock acq\t-name --try --wait-s\t")
             seen = ""
             end = time.monotonic() + LIMIT
-            while "redlock acquire -name --try --wait " not in seen:
+            while "redlock acquire -name --try --wait-settling " not in seen:
                 self.assertLess(time.monotonic(), end, seen)
                 if select.select([fd], [], [], 0.1)[0]:
                     seen += os.read(fd, 65536).decode(errors="replace")
@@ -129,7 +130,7 @@ class Others(unittest.TestCase):
         result = subprocess.run([PROGRAM, "completion", "csh"], env=environment(), stdout=subprocess.PIPE,
                                 stderr=subprocess.PIPE, text=True, timeout=LIMIT, check=False)
         self.assertEqual((result.returncode, result.stdout), (64, ""))
-        self.assertIn("'csh' is no shell that is known; write bash, zsh or fish", result.stderr)
+        self.assertIn("unsupported shell 'csh'; expected bash, zsh or fish", result.stderr)
 
 
 if __name__ == "__main__":

@@ -110,24 +110,24 @@ class Config(ProgramTest):
             ("ttl = 10\n", ":1: ttl: \"10\" has no unit"),
             ("\n\nmax-ttl = x\n", ":3: max-ttl: "),
             ("connect-timeout = -1s\n", ":1: connect-timeout: "),
-            ("node-timeout = 0s\n", "{path}:1: node-timeout is 0s; the least is 1ms"),
+            ("node-timeout = 0s\n", "{path}:1: node-timeout is 0s; the minimum is 1ms"),
             ("ttl = 40s\n", ":1: ttl: 40s is longer than --max-ttl 30s"),
             ("max-ttl = 5s\nttl = 6s\n", ":2: ttl: 6s is longer than {path}:1: max-ttl 5s"),
             ("guard-grace = 3\n", ":1: guard-grace: \"3\" has no unit"),
-            ("no-guard = yes\n", ":1: no-guard: 'yes' is neither true nor false"),
-            ("no-line = 1\n", ":1: no-line: '1' is neither true nor false"),
-            ("color = blue\n", ":1: color: 'blue' is none of auto, always, never"),
-            ("tls-no-verify = yes\n", ":1: tls-no-verify: 'yes' is neither true nor false"),
+            ("no-guard = yes\n", ":1: no-guard: invalid value 'yes'; expected true or false"),
+            ("no-line = 1\n", ":1: no-line: invalid value '1'; expected true or false"),
+            ("color = blue\n", ":1: color: invalid value 'blue'; expected one of auto, always, never"),
+            ("tls-no-verify = yes\n", ":1: tls-no-verify: invalid value 'yes'; expected true or false"),
             ("nodes = http://a\n", ":1: nodes: "),
-            ("nodes = ,\n", ":1: nodes: it names no node"),
+            ("nodes = ,\n", ":1: nodes: the node list is empty"),
             ("nodes = redis://a ; ours\n", ":1: nodes: "),
-            ("prefix = lock: ; ours\n", ":1: prefix: "),
-            ("nodes = redis://a\ntls-ca = /dev/null\n", "write rediss:// for the nodes that speak TLS"),
-            ("node = redis://a\n", ":1: there is no setting 'node'; write nodes = ..."),
-            ("ttl = 1s\nttl = 1s\n", ":2: ttl was set on line 1 already"),
+            ("prefix = lock: ; ours\n", ":1: prefix is ambiguous: "),
+            ("nodes = redis://a\ntls-ca = /dev/null\n", "use rediss:// for Redis"),
+            ("node = redis://a\n", ":1: unknown setting 'node'; did you mean nodes?"),
+            ("ttl = 1s\nttl = 1s\n", ":2: ttl is already set on line 1"),
             ("password-file = nowhere\n", ":1: password-file: cannot read '{folder}/nowhere'"),
             (b"\x7fELF\x02\x01\x01\0\0", ":1: byte 1 is not printable UTF-8"),
-            (big, "cannot read '{path}': it is longer than 64 KiB"),
+            (big, "cannot read '{path}': the file is larger than 64 KiB"),
         ):
             path = self.write(text)
             # REDLOCK_NODES takes precedence over the file, and would hide a mistake in the file's nodes.
@@ -144,12 +144,12 @@ class Config(ProgramTest):
     def test_a_fault_is_named_where_the_value_stands(self):
         nodes = self.cluster.urls().replace("redis:", "rediss:")
         for text, env, part in (
-            ("deployment = my team\n", {}, '{path}:2: deployment is "my team"; it is'),
-            ("", {"REDLOCK_DEPLOYMENT": "x y"}, 'REDLOCK_DEPLOYMENT is "x y"; it is'),
-            ("deployment = fine\n", {"REDLOCK_DEPLOYMENT": "x y"}, 'REDLOCK_DEPLOYMENT is "x y"; it is'),
+            ("deployment = my team\n", {}, '{path}:2: deployment is "my team"; it must be'),
+            ("", {"REDLOCK_DEPLOYMENT": "x y"}, 'REDLOCK_DEPLOYMENT is "x y"; it must be'),
+            ("deployment = fine\n", {"REDLOCK_DEPLOYMENT": "x y"}, 'REDLOCK_DEPLOYMENT is "x y"; it must be'),
             ("tls-ca = none.pem\n", {}, "{path}:2: tls-ca: cannot read '{folder}/none.pem'"),
             ("", {"REDLOCK_TLS_CA": "/none.pem"}, "REDLOCK_TLS_CA: cannot read '/none.pem'"),
-            ("tls-key = /dev/null\n", {}, "{path}:2: tls-key is set and --tls-cert is not"),
+            ("tls-key = /dev/null\n", {}, "{path}:2: tls-key is set but --tls-cert is not"),
             ("max-ttl = 0s\n", {}, "{path}:2: max-ttl is 0s"),
             ("prefix = redlock:x\n", {}, "{path}:2: prefix begins with redlock:"),
             ("", {"REDLOCK_NODES": "redis://a,redis://a"}, "REDLOCK_NODES: node 2: a:6379 is the same server"),
@@ -176,7 +176,7 @@ class Config(ProgramTest):
 
     def test_files_that_cannot_be_read(self):
         for path, part in ((self.path("nowhere"), "No such file"), (self.folder, "it is a directory"),
-                           ("", "the name of the file is empty"), ("/dev/zero", "longer than 64 KiB")):
+                           ("", "the file name is empty"), ("/dev/zero", "larger than 64 KiB")):
             with self.subTest(path=path):
                 self.expect(self.redlock("--config", path, "inspect", "n"), 64, part)
         self.expect(self.redlock("inspect", "n", env=self.env(REDLOCK_CONFIG="/nowhere")), 64,
@@ -184,7 +184,7 @@ class Config(ProgramTest):
         # The first file that exists is used. The program does not skip an invalid one.
         self.write("no equals sign\n", "xdg/redlock/redlock.conf")
         env = self.env(XDG_CONFIG_HOME=self.path("xdg"))
-        self.expect(self.redlock("inspect", "n", env=env), 64, "redlock.conf:1: no '='")
+        self.expect(self.redlock("inspect", "n", env=env), 64, "redlock.conf:1: missing '='")
         self.expect(self.redlock("--config", "/dev/null", "inspect", "n", env=env), 0)
         os.remove(self.path("xdg/redlock/redlock.conf"))
         os.mkdir(self.path("xdg/redlock/redlock.conf"))
@@ -201,10 +201,10 @@ class Config(ProgramTest):
             with self.subTest(shell=shell):
                 result = subprocess.run(["bash", "-c", shell, PROGRAM, path], env=environment(), capture_output=True, text=True,
                                         timeout=LIMIT, check=False)
-                self.expect(result, 64, "it is UTF-16 with a fault")
+                self.expect(result, 64, "invalid UTF-16")
                 self.assertIn("--password-file: cannot read '", result.stderr)
         result = self.expect(self.redlock("config", env=environment(REDLOCK_PASSWORD_FILE=path)), 0)
-        self.assertIn("; it is ignored", result.stderr)
+        self.assertIn(" (variable ignored)", result.stderr)
 
     def test_random_bytes(self):
         chance = random.Random(11)
@@ -223,7 +223,7 @@ class Config(ProgramTest):
             with self.subTest(mode=oct(mode)):
                 result = self.redlock("--config", self.write(text, mode=mode), "config", env=environment())
                 self.expect(result, 0)
-                self.assertEqual("everybody can read it; chmod o-r" in result.stderr, warned, result.stderr)
+                self.assertEqual("is world-readable; run chmod o-r" in result.stderr, warned, result.stderr)
                 self.assertNotIn(PASSWORD, result.stdout + result.stderr)
                 self.assertIn("redis://u:***@h", result.stdout)
         public = self.write("nodes = redis://u@h\n", mode=0o644)
@@ -247,13 +247,13 @@ class Config(ProgramTest):
     def test_verbose_names_the_file(self):
         path = self.write(self.nodes())
         result = self.expect(self.redlock("-v", "--config", path, "inspect", "n", env=environment()), 0)
-        self.assertIn(f"settings from {path}", result.stderr)
+        self.assertIn(f"using configuration file {path}", result.stderr)
 
     def test_config_needs_no_nodes_and_says_so(self):
         result = self.expect(self.redlock("config", env=environment()), 0)
         self.assertRegex(result.stdout, r"nodes +- +\(not set\)")
         self.assertRegex(result.stdout, r"ttl +10s +\(default\)")
-        self.expect(self.redlock("config", "x", env=environment()), 64, "one argument too many")
+        self.expect(self.redlock("config", "x", env=environment()), 64, "unexpected argument")
 
     def test_tls_settings_of_a_shared_file_only_count_for_tls_nodes(self):
         path = self.write("tls-ca = /nowhere.pem\n")
@@ -287,19 +287,19 @@ class Variables(ProgramTest):
         return result.stderr.splitlines()
 
     def test_unknown_names(self):
-        for variable, word in (("REDLOCK_TTTL", "there is no variable REDLOCK_TTTL; did you mean REDLOCK_TTL?"),
+        for variable, word in (("REDLOCK_TTTL", "unknown environment variable REDLOCK_TTTL; did you mean REDLOCK_TTL?"),
                                ("REDLOCK_NODE", "did you mean REDLOCK_NODES?"), ("REDLOCK_COLOUR", "did you mean REDLOCK_COLOR?"),
-                               ("REDLOCK_WHATEVER", "'redlock --help' names those that there are"),
-                               ("REDLOCK_PREFIX", "write --prefix '5', or prefix = 5 in a settings file")):
+                               ("REDLOCK_WHATEVER", "see 'man redlock' for the supported variables"),
+                               ("REDLOCK_PREFIX", "use --prefix '5', or prefix = 5 in the configuration file")):
             with self.subTest(variable=variable):
                 (line,) = self.warnings(**{variable: "5"})
                 self.assertIn(word, line)
         (line,) = self.warnings(REDLOCK_NO_GUARD="true")
-        self.assertIn("REDLOCK_NO_GUARD has no effect", line)
-        self.assertIn("no-guard = true in a settings file", line)
+        self.assertIn("REDLOCK_NO_GUARD is ignored", line)
+        self.assertIn("no-guard = true in the configuration file", line)
 
     def test_names_without_their_underscores(self):
-        for variable, word in (("REDLOCK_NOGUARD", "no variable REDLOCK_NOGUARD; did you mean --no-guard, or no-guard = true in"),
+        for variable, word in (("REDLOCK_NOGUARD", "unknown environment variable REDLOCK_NOGUARD; did you mean --no-guard, or no-guard = true in"),
                                ("REDLOCKNO_GUARD", "did you mean --no-guard, or"),
                                ("REDLOCK_TLSNOVERIFY", "did you mean --tls-no-verify, or"),
                                ("REDLOCK_PREFX", "did you mean --prefix '1', or prefix = 1 in"),
@@ -315,7 +315,7 @@ class Variables(ProgramTest):
         with open(path, "w", encoding="utf-8") as file:
             file.write("ttl = 1\n")
         env = environment(REDLOCK_NODE="redis://h")
-        for words, error in ((["run", "x", "--", "true"], "no nodes: "), (["status"], "no nodes: "),
+        for words, error in ((["run", "x", "--", "true"], "no nodes configured: "), (["status"], "no nodes configured: "),
                              (["--nodes", "redis://h:x", "status"], "--nodes: the port"), (["--config", path, "status"], "has no unit"),
                              (["--config", self.path("none"), "config"], "No such file")):
             with self.subTest(words=words):
@@ -337,13 +337,13 @@ class Variables(ProgramTest):
             with self.subTest(variable=variable, value=value):
                 (line,) = self.warnings(**{variable: value})
                 self.assertTrue(line.startswith(f"redlock: {variable}: "), line)
-                self.assertTrue(line.endswith("; it is ignored"), line)
+                self.assertTrue(line.endswith(" (variable ignored)"), line)
 
     def test_a_ttl_that_does_not_fit_the_command_is_ignored(self):
         for ttl, options in (("50ms", []), ("3s", ["--grace", "2s"])):
             with self.subTest(ttl=ttl):
                 result = self.expect(self.redlock("run", *options, self.name, "--", "true", env=self.env(REDLOCK_TTL=ttl)), 0)
-                self.assertIn("; it is ignored", result.stderr)
+                self.assertIn(" (variable ignored)", result.stderr)
 
     def test_a_path_with_a_hash_in_it(self):
         os.mkdir(self.path("redis #1"))

@@ -66,7 +66,7 @@ class ConnectionStrings(ProgramTest):
         self.assertIn(",".join(f"rediss://locker:***@localhost:{port}" for port in self.ports), shown)
 
     def test_a_second_string_as_its_own_argument_is_explained(self) -> None:
-        self.expect(self.with_nodes("", "--nodes", *self.strings(), "status"), 64, "the whole list as one")
+        self.expect(self.with_nodes("", "--nodes", *self.strings(), "status"), 64, "as a single argument")
 
     def test_tls_parameters_count_only_with_the_same_settings(self) -> None:
         named = "\n".join(self.strings("127.0.0.1", ",sslHost=redis.example"))
@@ -77,7 +77,7 @@ class ConnectionStrings(ProgramTest):
         self.expect(self.with_nodes(unchecked, "inspect", self.name), 64, "--tls-no-verify")
         self.expect(self.with_nodes(unchecked, "--tls-no-verify", "inspect", self.name), 0)
         self.expect(self.with_nodes(self.urls("ssl_cert_reqs=required"), "--tls-no-verify", "inspect", self.name), 64,
-                    "asks for the check of its certificate")
+                    "requires certificate verification")
 
     def test_doctor_tries_the_nodes_without_the_login(self) -> None:
         def is_open() -> bool:

@@ -61,7 +61,7 @@ class Exporter(ProgramTest):
             node.command("ACL", "SETUSER", "app", "on", ">pw", "~*", "&*", "+@all", "-scan")
         process, url = self.serve(env=self.env(REDLOCK_NODES=self.cluster.urls("app:pw@")))
         self.scrape(url)
-        self.assertRegex(process.stderr.readline(), r"no metrics of locks: .*\+scan.*--user")
+        self.assertRegex(process.stderr.readline(), r"lock metrics are unavailable: .*\+scan.*--user")
 
     def test_it_logs_in_with_a_password_command(self) -> None:
         for node in self.cluster.nodes:

@@ -31,7 +31,7 @@ class HealthTest(NewNodesTest):
         """Asks for a port that is taken. Only a build that has the command gets as far as to notice that."""
         result = self.redlock("--nodes", f"127.0.0.1:{free_port()}", command, "--listen", label(self.nodes[0]))
         if "already in use" not in result.stderr:
-            self.assertIn("built without", result.stderr)
+            self.assertIn("not included in this build", result.stderr)
             self.skipTest(f"the program was built without '{command}'")
 
 
@@ -47,7 +47,7 @@ class Run(HealthTest):
         self.init()
         leader, first = self.leader()
         _, second = self.serving("run", "job", *JOB)
-        becomes(second, 200, "waits for 'job'; 3 of 3 nodes vote")
+        becomes(second, 200, "waiting for 'job'; 3 of 3 nodes vote")
         self.assertEqual([get(first)[0], get(second, "/leader")[0], get(second, "/alive")[0]], [200, 503, 200])
         leader.terminate()
         becomes(second, 200, "holds", "/leader")
@@ -62,7 +62,7 @@ class Run(HealthTest):
         eventually(lambda: seen.extend([get(leader), get(standby)]) or "2 of 3" in seen[-1][1], "the restart is noticed")
         self.assertEqual({status for status, _ in seen}, {200})
         self.nodes[1].pause()
-        becomes(standby, 503, "1 of 3 nodes vote, and 2 must")
+        becomes(standby, 503, "1 of 3 nodes vote, 2 needed")
         self.assertEqual(get(leader), (200, "holds 'job'\n"))
 
     def test_a_leader_that_was_paused_beyond_its_lease_never_says_that_it_leads(self) -> None:
@@ -93,7 +93,7 @@ class Run(HealthTest):
     def test_a_taken_port_asks_no_node(self) -> None:
         self.expect(self.redlock("run", "--health", label(self.nodes[0]), "job", "--", "true"), 70, "Address already in use")
         self.assertEqual(self.nodes[1].calls("mget"), 0)
-        self.expect(self.redlock("run", "--health", "8080", "job", "--", "true"), 64, "--health: '8080' is not an IP address")
+        self.expect(self.redlock("run", "--health", "8080", "job", "--", "true"), 64, "--health: '8080' is not a valid IP")
 
     def test_slow_and_wrong_callers_keep_nobody_out(self) -> None:
         self.init()
@@ -140,7 +140,7 @@ class Services(HealthTest):
             get(address)
         self.assertLess(self.nodes[0].calls("mget") - reads, 3 + 2 * (time.monotonic() - began))
         self.nodes[1].kill()
-        becomes(address, 503, "1 of 3 nodes vote, and 2 must")
+        becomes(address, 503, "1 of 3 nodes vote, 2 needed")
         self.assertEqual([get(address, "/alive")[0], get(address, "/leader")[0]], [200, 404])
         self.expect(self.redlock(words[0], *SERVICE, "--health", address), 70, "choose another address with --health")
         service.terminate()
@@ -157,7 +157,7 @@ class Services(HealthTest):
 class FirstStart(HealthTest):
     def test_run_waits_and_says_so_once(self) -> None:
         result = self.redlock("--max-ttl", "4s", "run", "job", "--", "echo", "in")
-        self.assertEqual(self.expect(result, 0, "do not vote yet for another").stdout, "in\n")
+        self.assertEqual(self.expect(result, 0, "cannot vote for another").stdout, "in\n")
         self.assertNotIn("127.0.0.1", result.stderr)
 
     def test_the_agent_waits_and_says_so_once(self) -> None:
@@ -167,7 +167,7 @@ class FirstStart(HealthTest):
         agent.terminate()
         lines = agent.stderr.read().splitlines()
         self.assertEqual(len(lines), 2, lines)
-        self.assertRegex(lines[1], "the nodes are new or were restarted, so they settle; locks are given in [12]s")
+        self.assertRegex(lines[1], "settling because they are new or were restarted; locks will be available in [12]s")
 
 
 class Asking(HealthTest):
@@ -216,7 +216,7 @@ class Asking(HealthTest):
         with self.server_that_says(b"HTTP/1.1 503 No\r\n\r\n\x1b[2Jone\ntwo\n") as address:
             self.assertNotIn("\x1b", self.expect(self.ask(address), 69, "one").stderr)
         for wrong in ("8080", ":8080", "127.0.0.1", "127.0.0.1:0", "127.0.0.1:1/a b", "https://127.0.0.1:1"):
-            self.expect(self.ask(wrong), 64, "is not an address and a port")
+            self.expect(self.ask(wrong), 64, "invalid address")
 
 
 if __name__ == "__main__":

@@ -78,12 +78,12 @@ class OneBadNode(IsolationTest):
     def test_an_alias(self) -> None:
         _, first, second = self.cluster.nodes
         options = ("--nodes", f"redis://localhost:{first.port},{first.url()},{second.url()}")
-        self.assertIn(f"same server as {label(first)}; this costs one vote", self.finding("same-server", *options)["what"])
+        self.assertIn(f"same server as {label(first)}; its vote does not count", self.finding("same-server", *options)["what"])
         self.costs_one_vote("same_server", *options)
 
     def test_a_corrupt_mark(self) -> None:
         self.cluster.nodes[0].command("SET", "redlock:guard", "rubbish")
-        self.assertIn("costs one vote", self.finding("guard-mismatch")["what"])
+        self.assertIn("its vote does not count", self.finding("guard-mismatch")["what"])
         self.costs_one_vote("mismatched")
 
     def test_a_replica_of_another_deployment(self) -> None:
@@ -102,7 +102,7 @@ class OneBadNode(IsolationTest):
         holder.send_signal(signal.SIGSTOP)
         node.command("FLUSHALL")
         self.expect(self.try_lock("check", "--nodes", node.url()), 69)
-        self.assertIn("the next client repairs", " ".join(self.expect(self.redlock("status"), 0).stdout.split()))
+        self.assertIn("the next client will repair", " ".join(self.expect(self.redlock("status"), 0).stdout.split()))
         holder.send_signal(signal.SIGCONT)
         eventually(lambda: node.command("GET", "redlock:guard") == mark, "the holder repairs the mark")
         self.expect(self.try_lock("free"), 0)
@@ -120,7 +120,7 @@ class Operators(IsolationTest):
         self.expect(self.redlock(*alone, "init"), 0)
         stray = self.hold(*alone)
         self.assertIn(label(node), self.expect(self.redlock("status"), 69).stdout)
-        self.assertIn("no client gets a lock", self.finding("guard-mismatch")["what"])
+        self.assertIn("no client can acquire locks", self.finding("guard-mismatch")["what"])
         began = time.monotonic()
         self.expect(self.redlock("init", "--yes", "--heal", label(node)), 0, "waiting 4")
         self.assertGreater(time.monotonic() - began, 4)

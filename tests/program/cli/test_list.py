@@ -40,11 +40,11 @@ class List(Listed):
         result = self.expect(self.redlock("list", self.name), 0)
         shown = rf"  {self.name} +{re.escape(socket.gethostname())} sh\[{who['pid']}\] +\d+s +\d\.\ds +1\n"
         self.assertRegex(result.stdout, shown)
-        self.assertIn("is held, and 1 client waits\n", result.stdout)
+        self.assertIn("is held, and 1 client is waiting\n", result.stdout)
         self.assertEqual([each["name"] for each in self.listed(self.name, "--waited-for", "--older-than", "1s")["locks"]],
                          [self.name])
         result = self.expect(self.redlock("list", self.name, "--older-than", "1h"), 0)
-        self.assertIn("is held, but none that you asked for\n", result.stdout)
+        self.assertIn("is held, but none match the filters\n", result.stdout)
 
     def test_readers_are_one_lock(self) -> None:
         for _ in range(2):
@@ -69,13 +69,13 @@ class List(Listed):
 
     def test_nothing_is_held(self) -> None:
         result = self.expect(self.redlock("list", "nothing*"), 0)
-        self.assertEqual(result.stdout, "  no lock whose name fits 'nothing*' is held\n")
+        self.assertEqual(result.stdout, "  no lock matching 'nothing*' is held\n")
         self.assertEqual(self.listed("nothing*")["locks"], [])
 
     def test_a_missing_right_is_named(self) -> None:
         self.without_right("scan")
-        result = self.expect(self.redlock("list"), 77, "the right +scan is missing")
-        self.assertIn("docs/operate/acl.md", result.stderr)
+        result = self.expect(self.redlock("list"), 77, "not allowed to search for locks")
+        self.assertIn("add +scan to its ACL", result.stderr)
         self.assertEqual(result.stdout, "")
         result = self.expect(self.redlock("--json", "list"), 77)
         self.assertFalse(json.loads(result.stdout)["complete"])
@@ -83,23 +83,23 @@ class List(Listed):
     def test_without_the_right_to_inspect_the_names_are_unclear(self) -> None:
         self.take(self.name)
         self.without_right("type")
-        result = self.expect(self.redlock("list", self.name), 77, "who holds the locks")
+        result = self.expect(self.redlock("list", self.name), 77, "not allowed to read lock holders")
         self.assertIn(self.name, result.stdout)
 
     def test_too_few_nodes(self) -> None:
         urls = [node.url() for node in self.cluster.nodes[:2]] + [f"redis://127.0.0.1:{free_port()}" for _ in range(3)]
-        self.expect(self.redlock("list", env=self.env(REDLOCK_NODES=",".join(urls))), 69, "may lack locks")
+        self.expect(self.redlock("list", env=self.env(REDLOCK_NODES=",".join(urls))), 69, "may be incomplete")
 
     def test_faults(self) -> None:
         for node in self.cluster.nodes:
             node.command("RPUSH", "lock:" + self.name, "x")
             self.addCleanup(node.command, "DEL", "lock:" + self.name)
-        self.assertIn(f"explains: {self.name}\n", self.expect(self.redlock("list", self.name), 65).stdout)
+        self.assertIn(f"(see 'redlock inspect NAME'): {self.name}\n", self.expect(self.redlock("list", self.name), 65).stdout)
 
     def test_mistakes(self) -> None:
-        self.expect(self.redlock("list", "--sort", "size"), 64, "--sort: 'size' is none of age, left, waiting, name")
+        self.expect(self.redlock("list", "--sort", "size"), 64, "--sort: invalid value 'size'; expected one of age, left, waiting, name")
         self.expect(self.redlock("list", "--older-than", "5"), 64, "--older-than: ")
-        self.expect(self.redlock("list", "a", "b"), 64, "one argument too many")
+        self.expect(self.redlock("list", "a", "b"), 64, "unexpected argument")
         self.expect(self.redlock("top"), 64, "use 'redlock list' instead")
 
 
@@ -138,8 +138,8 @@ class Top(Listed):
         silent.pause()  # so the first reading takes 5 s, and the next one is due after 50 s
         self.addCleanup(silent.resume)
         program = self.typed("--connect-timeout", "5s", "top", "many:*", "--every", "500ms", columns=80)
-        program.expect("3000 locks whose name fits")
-        program.expect(r"list of \d\d:\d\d:\d\d; only the rows on the screen are read again")
+        program.expect("3000 locks matching")
+        program.expect(r"scanned at \d\d:\d\d:\d\d; only the visible rows are refreshed")
         program.expect("many:1 ")
         silent.resume()
         before = other.calls("type")
@@ -164,7 +164,7 @@ class Top(Listed):
         self.without_right("scan")
         program = self.typed("top")
         self.assertEqual(program.wait(), 77)
-        self.assertRegex(program.seen, r"\033\[\?1049l.*\+scan is missing")
+        self.assertRegex(program.seen, r"\033\[\?1049l.*add \+scan to its ACL")
 
 
 if __name__ == "__main__":

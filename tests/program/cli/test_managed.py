@@ -1,6 +1,7 @@
 """Each managed service either grants locks as delivered, or is refused. Evictions never lead to a second holder."""
 
 import json
+import re
 
 import managed_services as services
 from support import LIMIT, Node, OwnNodesTest, eventually, main
@@ -35,7 +36,8 @@ class ServiceTest(OwnNodesTest):
 
     def assert_settles(self) -> None:
         self.expect(self.redlock("status"), 69)
-        self.expect_json_error(self.redlock("--json", "acquire", "--wait", "300ms", "job"), 69, "settling")
+        refused = self.expect(self.redlock("--json", "acquire", "--wait", "300ms", "job"), 69)
+        self.assertEqual(json.loads(refused.stdout)["error"]["code"], "settling")
 
 
 class Supported(ServiceTest):
@@ -122,11 +124,8 @@ class Refused(ServiceTest):
 class Evictions(ServiceTest):
     def evict(self) -> None:
         self.node.command("provider-config", "SET", "maxmemory", "1")
-        eventually(lambda: self.node.command("INFO", "keyspace").count("expires=0") == self.databases(), "all is evicted")
+        eventually(lambda: not re.search("expires=[^0]", self.node.command("INFO", "keyspace")), "all is evicted")
         self.node.command("provider-config", "SET", "maxmemory", "100mb")
-
-    def databases(self) -> int:
-        return self.node.command("INFO", "keyspace").count("expires=")
 
     def test_an_evicted_lock_is_not_granted_again(self) -> None:
         for service in (services.ELASTICACHE, services.AZURE_CACHE):

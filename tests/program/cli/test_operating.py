@@ -22,7 +22,7 @@ class Callers(OperatingTest):
         # A node that connects after the grant gets the note only with the first extension.
         nodes = self.cluster.nodes
         eventually(lambda: sum(bool(n.command("KEYS", "redlock:holder:*")) for n in nodes) >= 3, "the note is stored", limit=8)
-        short = self.expect(self.redlock("run", "--try", self.name, "--", "true"), 75, "held by somebody else").stderr
+        short = self.expect(self.redlock("run", "--try", self.name, "--", "true"), 75, "held by another client").stderr
         self.assertRegex(short, rf": sh on \S+, pid {holder.pid}, since [0-9:]{{8}} \(.* ago\), for 'the report'; wait")
         self.assertNotIn("127.0.0.1", short)
         self.assertIn("held by another token", self.redlock("-v", "run", "--try", self.name, "--", "true").stderr)
@@ -43,7 +43,7 @@ class Callers(OperatingTest):
             self.assertEqual((result.returncode, result.stdout, result.stderr), (code, "", ""), names)
         self.assertTrue(json.loads(self.expect(self.redlock("--json", "inspect", "--held", "free"), 1).stdout))
         dead = f"redis://127.0.0.1:{free_port()}"
-        self.expect(self.redlock("--nodes", dead, "inspect", "--held", self.name), 69, "too few nodes answer")
+        self.expect(self.redlock("--nodes", dead, "inspect", "--held", self.name), 69, "too few nodes responded")
 
     def test_a_user_for_looking_needs_no_list_of_its_own(self) -> None:
         for node in self.cluster.nodes:
@@ -55,7 +55,7 @@ class Callers(OperatingTest):
         self.expect(self.redlock("bench", "--for", "100ms", env=env), 77, "add --in-use")
         listed = self.redlock("--user", "look@er", "list", env={**env, "REDLOCK_PASSWORD": "two"})
         self.assertIn(self.name[:20], self.expect(listed, 0).stdout)
-        self.expect(self.redlock("--user", "look@er", "list", env=env), 64, "has a user and no password")
+        self.expect(self.redlock("--user", "look@er", "list", env=env), 64, "has a user but no password")
 
 
 class OwnNodes(OperatingTest):
@@ -86,8 +86,10 @@ class OwnNodes(OperatingTest):
 
     def test_the_holder_hears_of_nodes_that_settle(self) -> None:
         holder = self.hold()
-        self.expect(self.redlock("init", "--reconfigure", "--yes"), 0)
-        self.told(holder, "redlock init --reconfigure")
+        for node in self.cluster.nodes:  # as after a failover, whose grace outlasts the lease
+            node.command("REPLICAOF", "127.0.0.1", free_port())
+            node.command("REPLICAOF", "NO", "ONE")
+        self.told(holder, "most nodes are settling")
 
     def test_a_node_that_a_health_check_has_marked_is_healed_alone(self) -> None:
         token = self.take(self.name, "6s")
@@ -110,7 +112,7 @@ class OwnNodes(OperatingTest):
         healthy = f"127.0.0.1:{self.cluster.nodes[0].port}"
         self.assertIn("nothing to heal", self.expect(self.redlock("init", "--yes", "--heal", healthy), 65).stdout)
         self.expect(self.redlock("--deployment", "typo", *command[1:], "--yes"), 65)
-        self.assertIn("settles for", self.expect(self.redlock(*command[1:], "--yes"), 0).stdout)
+        self.assertIn("settling for", self.expect(self.redlock(*command[1:], "--yes"), 0).stdout)
         self.assertTrue(node.command("EXISTS", "redlock:settling"))
         self.assertEqual([other.command("GET", "redlock:guard") for other in self.cluster.nodes[:4]], marks)
         self.assertEqual([other.command("EXISTS", "redlock:settling") for other in self.cluster.nodes[:4]], [0] * 4)
@@ -124,7 +126,7 @@ class OwnNodes(OperatingTest):
         others.init()
         urls = ",".join(node.url() for node in [*self.cluster.nodes[:4], others.nodes[0]])
         refused = self.redlock("--nodes", urls, "init", "--yes", "--heal", others.nodes[0].url())
-        self.assertIn("not on the list", " ".join(self.expect(refused, 65).stdout.split()))
+        self.assertIn("not one of the voting nodes", " ".join(self.expect(refused, 65).stdout.split()))
         self.assertNotIn("--heal", self.redlock("--nodes", urls, "status").stdout)
 
     def test_status_says_that_the_new_node_joins(self) -> None:
@@ -136,7 +138,7 @@ class OwnNodes(OperatingTest):
         replacing.kill()
         shown = " ".join(self.redlock("--nodes", urls, "status").stdout.split())
         self.assertIn(f":{spare.nodes[0].port} joining", shown)
-        self.assertNotRegex(shown, "not listed|the nodes that vote are")
+        self.assertNotRegex(shown, "not listed|the voting nodes are")
 
 
 if __name__ == "__main__":

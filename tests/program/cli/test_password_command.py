@@ -37,8 +37,8 @@ class Commands(WithCommand):
             with self.subTest(words[0]):
                 result = self.given(f"echo $REDLOCK_LOGIN_NODE >>{self.path(words[0])}; {PRINT}", "-v", *words)
                 self.assertEqual(self.lines(words[0]), sorted(f"127.0.0.1:{node.port}" for node in self.cluster.nodes))
-                self.assertNotIn("authentication", result.stdout + result.stderr)
-                self.assertNotIn("without a password", result.stdout)  # doctor's anonymous client must not use the command
+                self.assertNotRegex(result.stdout + result.stderr, "authentication|access denied")
+                self.assertNotIn("requires no password", result.stdout)  # doctor's anonymous client must not use the command
                 if words[0] not in ("init", "doctor"):  # these find something to say about ready nodes
                     self.expect(result, 0)
 
@@ -84,8 +84,8 @@ class Failures(WithCommand):
         for command, code, part in (
             (f"{PRINT}; {PRINT} >&2; exit 3", 77, "the password command 'echo ...' failed: exit code 3"),
             ("no-such-program", 77, "'no-such-program' failed: exit code 127, command not found"),
-            (f"TOKEN={SECRET} true", 77, "'TOKEN ...' failed: it printed no password"),
-            (f"""echo '{{"password": "{SECRET}'""", 77, "begins like JSON, but is not valid"),
+            (f"TOKEN={SECRET} true", 77, "'TOKEN ...' failed: it printed an empty password"),
+            (f"""echo '{{"password": "{SECRET}'""", 77, "malformed JSON"),
             (f"yes {SECRET}", 77, "it printed more than 64 KiB"),
             (f"{PRINT}; kill -9 $$", 77, "it was killed by signal 9"),
             (f"{PRINT}-not", 77, "WRONGPASS"),
@@ -116,7 +116,7 @@ class Failures(WithCommand):
     def test_one_that_hangs_is_named_and_killed(self) -> None:
         command = f"{PRINT}; sleep 600 & echo $! >>{self.path('pids')}; wait"
         result = self.given(command, "--password-timeout", "1s", "acquire", "--try", self.name)
-        self.expect(result, 69, "the password command 'echo ...' did not answer within 1s")
+        self.expect(result, 69, "the password command 'echo ...' did not respond within 1s")
         eventually(lambda: not any(is_running(int(pid)) for pid in self.lines("pids")), "the commands have ended")
 
     def test_one_that_hangs_once_is_killed_and_run_again(self) -> None:
@@ -168,7 +168,7 @@ class BesideTheCommandOfRun(WithCommand):
                             stdin=subprocess.PIPE)
         token = self.cluster.held_everywhere(self.name)
         Path(self.path("broken")).touch()
-        self.assertTrue(any("failed: exit code 1; the former credentials stay in use" in line for line in holder.stderr))
+        self.assertTrue(any("failed: exit code 1; still using the previous credentials" in line for line in holder.stderr))
         for node in self.cluster.nodes:
             node.command("CLIENT", "KILL", "TYPE", "normal")
             eventually(lambda node=node: "name=redlock" in node.command("CLIENT", "LIST"), "it has connected again")
@@ -197,12 +197,12 @@ class Settings(WithCommand):
         self.expect(self.redlock("--config", self.write("password-command = false\n"), "status",
                                  env=self.env(REDLOCK_PASSWORD=SECRET)), 0)
         self.expect(self.redlock("status", env=self.env(REDLOCK_PASSWORD=SECRET, REDLOCK_PASSWORD_COMMAND=PRINT)), 64,
-                    "REDLOCK_PASSWORD_COMMAND and REDLOCK_PASSWORD exclude each other")
+                    "REDLOCK_PASSWORD_COMMAND and REDLOCK_PASSWORD cannot be used together")
 
     def test_mistakes(self) -> None:
         self.expect(self.given(" ", "status"), 64, "--password-command: the command is empty")
-        self.expect(self.given(PRINT, "--password-timeout", "0s", "status"), 64, "--password-timeout is 0s; the least is 1ms")
-        self.expect(self.given(PRINT, "--password-refresh", "1ms", "status"), 64, "--password-refresh is 1ms; the least is 250ms")
+        self.expect(self.given(PRINT, "--password-timeout", "0s", "status"), 64, "--password-timeout is 0s; the minimum is 1ms")
+        self.expect(self.given(PRINT, "--password-refresh", "1ms", "status"), 64, "--password-refresh is 1ms; the minimum is 250ms")
 
     def test_config_shows_the_program_alone(self) -> None:
         shown = json.loads(self.redlock("--json", "config", env=environment(REDLOCK_PASSWORD_COMMAND=PRINT)).stdout)

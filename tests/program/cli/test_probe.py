@@ -20,12 +20,12 @@ class Probe(NewNodesTest):
 
     def test_a_new_node_settles_and_the_others_stay_as_they_are(self) -> None:
         first = self.redlock("--max-ttl", "30s", "--json", "probe", label(self.nodes[0]))
-        self.assertRegex(self.expect(first, 69, "it settles").stderr, r"votes in (31|30|2\d)s\n")
+        self.assertRegex(self.expect(first, 69, "it is settling").stderr, r"will vote in (31|30|2\d)s\n")
         found = json.loads(first.stdout)
         self.assertEqual((found["node"], found["votes"], found["state"]), (label(self.nodes[0]), False, "settling"))
         self.assertGreater(found["votes_in_ms"], 20_000)
         self.assertEqual(self.keys()[1:], [[], []])
-        self.expect(self.redlock("--max-ttl", "30s", "probe", self.nodes[0].url(), "--wait", "300ms"), 69, "it settles")
+        self.expect(self.redlock("--max-ttl", "30s", "probe", self.nodes[0].url(), "--wait", "300ms"), 69, "it is settling")
 
     def test_it_waits_as_the_documented_user_until_clients_get_the_vote(self) -> None:
         self.add_documented_users()
@@ -54,7 +54,7 @@ class Probe(NewNodesTest):
         two = ",".join(node.url() for node in self.nodes[:2])
         for wrong in (["--max-ttl", "2s"], ["--deployment", "typo"], ["-q", "--nodes", two]):
             with self.subTest(wrong):
-                self.expect(self.redlock(*wrong, "probe", label(self.nodes[0])), 69, "has other settings")
+                self.expect(self.redlock(*wrong, "probe", label(self.nodes[0])), 69, "has different settings")
                 self.expect(self.redlock(*wrong, "probe", label(self.nodes[1])), 69, "it is marked for 3 nodes")
                 self.assertEqual(self.keys()[0], [])
 
@@ -68,7 +68,7 @@ class Probe(NewNodesTest):
         time.sleep(0.3)
         self.nodes[1].resume()
         self.nodes[2].resume()
-        self.assertIn("has other settings", probe.communicate(timeout=LIMIT)[1])
+        self.assertIn("has different settings", probe.communicate(timeout=LIMIT)[1])
         self.assertEqual(self.keys()[0], [])
 
     def test_a_server_that_is_not_on_the_list_is_not_marked(self) -> None:
@@ -76,12 +76,12 @@ class Probe(NewNodesTest):
         spare = Cluster(1)
         self.addCleanup(spare.close)
         urls = ",".join(node.url() for node in [*self.nodes[:2], *spare.nodes])
-        self.expect(self.redlock("--nodes", urls, "probe", spare.urls()), 69, "not on the list")
+        self.expect(self.redlock("--nodes", urls, "probe", spare.urls()), 69, "it is not listed")
         self.assertEqual(spare.nodes[0].command("KEYS", "*"), [])
 
     def test_a_list_of_one_marks_a_node_only_with_single(self) -> None:
         alone = ["--nodes", self.nodes[0].url(), "probe", label(self.nodes[0]), "--wait", "50s"]
-        self.expect(self.redlock(*alone), 64, "name all nodes, or write --single")
+        self.expect(self.redlock(*alone), 64, "list all nodes, or pass --single")
         self.assertEqual(self.keys()[0], [])
         self.expect(self.redlock(*alone, "--single"), 0)
         self.expect(self.redlock(*alone), 0)
@@ -98,14 +98,14 @@ class Probe(NewNodesTest):
     def test_mistakes_on_the_command_line(self) -> None:
         node = label(self.nodes[0])
         self.expect(self.redlock("probe"), 64, "NODE is missing")
-        self.expect(self.redlock("probe", "127.0.0.1:1"), 64, f"is none of the nodes; they are {node}")
-        self.assertNotIn("s3cret", self.expect(self.redlock("probe", "redis://:s3cret@127.0.0.1:1"), 64, "none of").stderr)
-        self.expect(self.redlock("probe", node, "--wait", "1s", "--health", "127.0.0.1:0"), 64, "exclude each other")
+        self.expect(self.redlock("probe", "127.0.0.1:1"), 64, f"is not a configured node; the nodes are {node}")
+        self.assertNotIn("s3cret", self.expect(self.redlock("probe", "redis://:s3cret@127.0.0.1:1"), 64, "nodes are").stderr)
+        self.expect(self.redlock("probe", node, "--wait", "1s", "--health", "127.0.0.1:0"), 64, "cannot be used together")
         self.assertEqual(self.keys(), [[], [], []])
 
     def test_a_signal_ends_the_wait(self) -> None:
         probe = self.start("--max-ttl", "50s", "probe", label(self.nodes[0]), "--wait", "5m")
-        self.assertIn("it settles", probe.stderr.readline())
+        self.assertIn("it is settling", probe.stderr.readline())
         probe.terminate()
         self.assertEqual(probe.wait(LIMIT), 128 + signal.SIGTERM)
 
@@ -120,7 +120,7 @@ class Probe(NewNodesTest):
         becomes(address, 200)
         self.assertEqual(self.keys()[0], ["redlock:guard", "redlock:voters"])
         sidecar.terminate()
-        self.assertIn("it settles", sidecar.communicate(timeout=LIMIT)[1])
+        self.assertIn("it is settling", sidecar.communicate(timeout=LIMIT)[1])
         self.assertEqual(sidecar.returncode, 0)
 
     def test_a_sidecar_with_old_settings_does_not_mark_its_restarted_node(self) -> None:
@@ -129,7 +129,7 @@ class Probe(NewNodesTest):
         becomes(address, 200)
         self.expect(self.redlock("--deployment", "new", "init", "--reconfigure", "--yes"), 0)
         restart_empty(self.nodes[0])
-        becomes(address, 503, "has other settings")
+        becomes(address, 503, "has different settings")
         self.assertEqual(self.keys()[0], [])
 
 

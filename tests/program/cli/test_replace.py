@@ -85,27 +85,27 @@ class Replace(unittest.TestCase):
         words = ("replace", self.old[4].url(), self.spares[0].url())
         first = self.start(self.command(self.old, *words))
         assert first.stderr is not None
-        self.assertTrue(any("votes no more" in line for line in iter(first.stderr.readline, "")))  # other steps may be told first
+        self.assertTrue(any("no longer votes" in line for line in iter(first.stderr.readline, "")))  # other steps may be told first
         first.send_signal(signal.SIGTERM)
         self.assertEqual(first.wait(LIMIT), 128 + signal.SIGTERM)
-        self.assertIn("the same command completes the replacement", first.stderr.read())
+        self.assertIn("run the same command again to complete the replacement", first.stderr.read())
         status = self.status(self.old)
         names = [f"127.0.0.1:{node.port}" for node in (self.old[4], self.spares[0])]
         self.assertEqual([status["leaving"], status["joining"], status["voting"]], [*names, 4])
         self.assertIn(f"redlock replace {names[0]} {names[1]}", self.redlock(self.old, "doctor").stdout)
         undone = self.redlock(self.old, "replace", *reversed(names))
-        self.assertIn(f"'{names[0]}' is being replaced by '{names[1]}'; complete that first", undone.stderr)
+        self.assertIn(f"'{names[0]}' is being replaced by '{names[1]}'; finish that replacement first", undone.stderr)
         self.assertEqual(self.redlock(self.old, *words).returncode, 0)
         self.assertIsNone(self.status(self.old)["leaving"])
         never = self.redlock(self.old, "replace", self.spares[1].url(), self.spares[0].url())
         self.assertEqual(never.returncode, 64, "two typing errors in one command")
-        self.assertIn("was none of the nodes that vote", never.stderr)
+        self.assertIn("was not a voting node", never.stderr)
         self.old[4].kill()
         again = self.redlock(self.old, *words)
         self.assertEqual(again.returncode, 0)
         self.assertIn("Nothing to do", again.stdout)
         doctor = self.redlock(self.old, "doctor")
-        self.assertRegex(doctor.stdout, f"not-listed +{names[0]}\n +it does not answer, and need not")
+        self.assertRegex(doctor.stdout, f"not-listed +{names[0]}\n +it is unreachable but not needed")
 
     def test_one_after_the_other_with_the_first_settings(self) -> None:
         """One node comes back. All have a password, which the commands name only where it is another one."""
@@ -137,15 +137,15 @@ class Replace(unittest.TestCase):
         new.command("CONFIG", "SET", "maxmemory", "1")
         refused = self.redlock(self.old, *words)
         self.assertEqual(refused.returncode, 64)
-        self.assertRegex(refused.stderr, f"127.0.0.1:{new.port}: it refuses to write: .*OOM")
+        self.assertRegex(refused.stderr, f"127.0.0.1:{new.port}: it rejects writes: .*OOM")
         self.assertIsNone(self.status(self.old)["leaving"])
         new.command("CONFIG", "SET", "maxmemory", "0")
         old.command("CONFIG", "SET", "maxmemory", "1")
         refused = self.redlock(self.old, *words, "--old-is-off")
         self.assertEqual(refused.returncode, 64)
-        self.assertIn("switch it off, and then repeat this with --old-is-off", refused.stderr)
+        self.assertIn("shut it down, then retry with --old-is-off", refused.stderr)
         old.kill()
-        self.assertIn("does not answer", self.redlock(self.old, *words).stderr)
+        self.assertIn("it is unreachable", self.redlock(self.old, *words).stderr)
         self.assertEqual(self.redlock(self.old, *words, "--old-is-off").returncode, 0)
         self.assertEqual(self.status([*self.old[:4], new])["voting"], 5)
 
@@ -159,7 +159,7 @@ class Replace(unittest.TestCase):
         for node in self.old:
             node.command("DEL", "redlock:voters")
         wrong = self.redlock(self.old, "replace", self.spares[1].url(), self.spares[0].url())
-        self.assertIn("has to be one of the nodes in the settings", wrong.stderr)
+        self.assertIn("must be a configured node", wrong.stderr)
         self.assertEqual(self.redlock(self.old, "replace", self.old[4].url(), self.spares[0].url()).returncode, 0)
 
     def test_a_server_that_is_not_listed_does_not_vote(self) -> None:
@@ -168,20 +168,20 @@ class Replace(unittest.TestCase):
         self.assertEqual(self.redlock(wrong, "run", "x", "--", "true").returncode, 0, "four nodes are enough")
         status = self.redlock(wrong, "status")
         self.assertRegex(status.stdout, f"127.0.0.1:{self.spares[0].port} +not listed")
-        self.assertIn("the nodes that vote are", status.stdout)
+        self.assertIn("the voting nodes are", status.stdout)
         others = [*self.old[:2], *self.spares, Node(self.cluster.folder)]
         self.addCleanup(others[4].kill)
         refused = self.redlock(others, "run", "x", "--", "true")
         self.assertEqual(refused.returncode, 64, refused.stderr)
-        self.assertIn(f"the nodes that vote are 127.0.0.1:{self.old[0].port}", refused.stderr)
-        self.assertIn("this client's settings name", refused.stderr)
+        self.assertIn(f"the voting nodes are 127.0.0.1:{self.old[0].port}", refused.stderr)
+        self.assertIn("this client is configured with", refused.stderr)
 
     def test_a_node_of_another_deployment_is_not_taken(self) -> None:
         self.assertEqual(self.redlock(self.spares, "init").returncode, 0)
         before = self.spares[0].command("GET", "redlock:guard")
         refused = self.redlock(self.old, "replace", self.old[4].url(), self.spares[0].url())
         self.assertEqual(refused.returncode, 64)
-        self.assertIn("it votes for other nodes", refused.stderr)
+        self.assertIn("it belongs to another deployment", refused.stderr)
         self.assertEqual(self.spares[0].command("GET", "redlock:guard"), before)
 
     def test_mistakes(self) -> None:
@@ -189,7 +189,7 @@ class Replace(unittest.TestCase):
                             ((self.old[4].url(), self.old[4].url()), "are the same node"),
                             ((self.old[4].url(), "nonsense://x"), "NEW: "),
                             ((self.old[4].url(), self.old[3].url().replace("127.0.0.1", "localhost")), "the same server as"),
-                            ((self.old[4].url(), f"{self.old[0].url()},{self.old[1].url()}"), "one node each")]:
+                            ((self.old[4].url(), f"{self.old[0].url()},{self.old[1].url()}"), "must each be a single node")]:
             result = self.redlock(self.old, "replace", *words)
             self.assertEqual(result.returncode, 64, result.stderr)
             self.assertIn(said, result.stderr)

@@ -55,7 +55,7 @@ class Story(ProgramTest):
         self.addCleanup(top.close)
         top.expect("4 of 5 nodes vote")
         top.expect(rf"{down.port} unreachable")
-        top.expect(f"are held, and {WAITERS} clients wait")
+        top.expect(f"are held, and {WAITERS} clients are waiting")
         top.expect(rf"{re.escape(busy)} .*sh\[{holders[busy].pid}\].* {WAITERS} ")
         top.type("q")
         self.assertEqual(top.wait(), 0)

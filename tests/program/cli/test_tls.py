@@ -52,13 +52,13 @@ class Tls(ProgramTest):
     def test_errors_name_the_flag_that_helps(self):
         words = [*PATIENT, "acquire", "--try", self.name]
         self.expect(self.tls("--tls-ca", self.ca, *words), 69, "set --tls-cert and --tls-key")
-        self.expect(self.tls("--tls-ca", self.strangers, *words), 69, "unknown authority 'ours'")
+        self.expect(self.tls("--tls-ca", self.strangers, *words), 69, "unknown CA 'ours'")
         result = self.expect(self.tls("--tls-ca", self.ca, "--tls-server-name", "other.example", *words), 69)
-        self.assertIn("it is for 'redis.example, 127.0.0.1' and not for 'other.example'", result.stderr)
+        self.assertIn("it is for 'redis.example, 127.0.0.1', not 'other.example'", result.stderr)
         self.assertIn("--tls-server-name", result.stderr)
         self.expect(self.tls("--tls-ca", "/nonexistent", *words), 64, "--tls-ca: cannot read '/nonexistent'")
-        self.expect(self.tls("--tls-cert", self.ca, *words), 64, "--tls-cert is set and --tls-key is not")
-        self.expect(self.redlock("--tls-ca", self.ca, *words), 64, "write rediss://")
+        self.expect(self.tls("--tls-cert", self.ca, *words), 64, "--tls-cert is set but --tls-key is not")
+        self.expect(self.redlock("--tls-ca", self.ca, *words), 64, "use rediss://")
         error = self.expect_json_error(self.tls("--json", "--tls-ca", self.strangers, *words), 69, "no_quorum")
         self.assertEqual(len(error["nodes"]), 3)
 
@@ -69,7 +69,7 @@ class Tls(ProgramTest):
     def test_without_verification_it_works_and_says_what_that_means(self):
         words = ["--tls-no-verify", "--tls-cert", self.client[0], "--tls-key", self.client[1]]
         result = self.expect(self.tls(*words, "run", self.name, "--", "true", REDLOCK_TLS_CA=self.ca), 0)
-        self.assertIn("--tls-no-verify is set: anybody on the way can pass for a node", result.stderr)
+        self.assertIn("--tls-no-verify is set: an attacker on the network could impersonate a node", result.stderr)
 
     def test_a_password_file_is_read_again(self):
         password = self.path("password")

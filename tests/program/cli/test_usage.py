@@ -12,8 +12,8 @@ TOKEN = "0123456789abcdef0123456789abcdef"
 
 # The arguments, and a part of the expected error.
 MISTAKES = [
-    ([], "a command is missing"),
-    (["--json"], "a command is missing"),
+    ([], "missing command"),
+    (["--json"], "missing command"),
     (["lock"], "unknown command 'lock'"),
     (["--frob", "inspect", "n"], "unknown option '--frob'"),
     (["inspect", "--frob", "n"], "unknown option '--frob'"),
@@ -27,9 +27,9 @@ MISTAKES = [
     (["run", "n", "ls", "-l"], "'--' is missing before the command"),
     (["run", "n", "--frob", "--", "true"], "unknown option '--frob'"),
     (["acquire"], "NAME is missing"),
-    (["acquire", "a", "b"], "'b' is one argument too many"),
+    (["acquire", "a", "b"], "unexpected argument 'b'"),
     (["acquire", ""], "NAME is empty"),
-    (["acquire", "x" * 1025], "NAME has 1025 bytes"),
+    (["acquire", "x" * 1025], "NAME is 1025 bytes long"),
     (["acquire", "a\nb"], "not printable"),
     (["acquire", "a\x1b[31m"], "not printable"),
     (["acquire", "a\x7f"], "not printable"),
@@ -51,50 +51,50 @@ MISTAKES = [
     (["--max-ttl", "x", "acquire", "n"], "--max-ttl: "),
     (["acquire", "--ttl"], "--ttl: the value is missing"),
     (["acquire", "--wait", "soon", "n"], "--wait: "),
-    (["acquire", "--wait", "1s", "--try", "n"], "--try and --wait exclude each other"),
+    (["acquire", "--wait", "1s", "--try", "n"], "--try and --wait cannot be used together"),
     (["acquire", "--max-hold", "1s", "n"], "unknown option '--max-hold'"),
     (["run", "--max-hold", "x", "n", "--", "true"], "--max-hold: "),
     (["run", "--max-hold", "1ms", "n", "--", "true"], "--max-hold: 1ms is too short"),
     (["run", "--ttl", "99ms", "n", "--", "true"], "--ttl: 99ms is too short"),
     (["run", "--grace", "x", "n", "--", "true"], "--grace: "),
     (["run", "--grace", "6s", "n", "--", "true"], "--grace: 6s is too long"),
-    (["run", "--conflict-exit-code", "256", "n", "--", "true"], "--conflict-exit-code: '256'"),
-    (["run", "--conflict-exit-code", "-1", "n", "--", "true"], "--conflict-exit-code: '-1'"),
-    (["run", "--conflict-exit-code", "1x", "n", "--", "true"], "--conflict-exit-code: '1x'"),
-    (["run", "--conflict-exit-code", "", "n", "--", "true"], "--conflict-exit-code: ''"),
+    (["run", "--conflict-exit-code", "256", "n", "--", "true"], "--conflict-exit-code: invalid exit code '256'"),
+    (["run", "--conflict-exit-code", "-1", "n", "--", "true"], "--conflict-exit-code: invalid exit code '-1'"),
+    (["run", "--conflict-exit-code", "1x", "n", "--", "true"], "--conflict-exit-code: invalid exit code '1x'"),
+    (["run", "--conflict-exit-code", "", "n", "--", "true"], "--conflict-exit-code: invalid exit code ''"),
     (["extend", "n"], "TOKEN is missing"),
     (["extend", "n", "short"], "TOKEN: "),
     (["extend", "n", "g" * 32], "TOKEN: "),
     (["extend", "--ttl", "1", "n", TOKEN], "--ttl: "),
     (["extend", "--ttl", "31s", "n", TOKEN], "--ttl: 31s is longer than --max-ttl 30s"),
     (["release", "n"], "TOKEN is missing"),
-    (["release", "n", TOKEN, "x"], "'x' is one argument too many"),
+    (["release", "n", TOKEN, "x"], "unexpected argument 'x'"),
     (["release", "--ttl", "1s", "n", TOKEN], "unknown option '--ttl'"),
     (["release", "n", TOKEN + "0"], "TOKEN: "),
     (["break"], "NAME is missing"),
-    (["break", "n"], "there is no terminal to ask on; write --yes"),
-    (["break", "--yes", "a", "b"], "'b' is one argument too many"),
+    (["break", "n"], "cannot ask for confirmation without a terminal; pass --yes"),
+    (["break", "--yes", "a", "b"], "unexpected argument 'b'"),
     (["break", "--yes", "a\nb"], "not printable"),
     (["break", "--force", "n"], "unknown option '--force'"),
     (["completion"], "SHELL is missing"),
-    (["completion", "csh"], "'csh' is no shell that is known; write bash, zsh or fish"),
-    (["completion", "bash", "zsh"], "'zsh' is one argument too many"),
-    (["config", "x"], "'x' is one argument too many"),
+    (["completion", "csh"], "unsupported shell 'csh'; expected bash, zsh or fish"),
+    (["completion", "bash", "zsh"], "unexpected argument 'zsh'"),
+    (["config", "x"], "unexpected argument 'x'"),
     (["--config", "/nonexistent", "inspect", "n"], "--config: cannot read '/nonexistent': No such file"),
-    (["--config", "/", "inspect", "n"], "--config: cannot read '/': it is a directory; name a file"),
-    (["--config", "", "inspect", "n"], "--config: the name of the file is empty"),
+    (["--config", "/", "inspect", "n"], "--config: cannot read '/': it is a directory, not a file"),
+    (["--config", "", "inspect", "n"], "--config: the file name is empty"),
     (["--config"], "--config: the value is missing"),
-    (["--connect-timeout", "0s", "inspect", "n"], "--connect-timeout is 0s; the least is 1ms"),
+    (["--connect-timeout", "0s", "inspect", "n"], "--connect-timeout is 0s; the minimum is 1ms"),
     (["--connect-timeout", "x", "inspect", "n"], "--connect-timeout: "),
-    (["--node-timeout", "0s", "inspect", "n"], "--node-timeout is 0s; the least is 1ms"),
-    (["--max-ttl", "0s", "inspect", "n"], "--max-ttl is 0s; the least is 1ms"),
-    (["-v", "-q", "inspect", "n"], "-v and -q exclude each other"),
-    (["--color", "blue", "inspect", "n"], "--color: 'blue'"),
+    (["--node-timeout", "0s", "inspect", "n"], "--node-timeout is 0s; the minimum is 1ms"),
+    (["--max-ttl", "0s", "inspect", "n"], "--max-ttl is 0s; the minimum is 1ms"),
+    (["-v", "-q", "inspect", "n"], "-v and -q cannot be used together"),
+    (["--color", "blue", "inspect", "n"], "--color: invalid value 'blue'"),
     (["--password-file", "/nonexistent/file", "inspect", "n"], "--password-file: cannot read '/nonexistent/file'"),
     (["--password-file", "/", "inspect", "n"], "--password-file: cannot read '/'"),
     (["--password-file", "/dev/null", "inspect", "n"], "--password-file: cannot read '/dev/null'"),
-    (["--nodes", "", "inspect", "n"], "--nodes: it names no node; write redis://host:port,"),
-    (["--nodes", ",", "inspect", "n"], "--nodes: it names no node"),
+    (["--nodes", "", "inspect", "n"], "--nodes: the node list is empty; use redis://host:port,"),
+    (["--nodes", ",", "inspect", "n"], "--nodes: the node list is empty"),
     (["--nodes", "http://a", "inspect", "n"], "--nodes: "),
     (["--nodes", "5", "inspect", "n"], "--nodes: "),
     (["--nodes", "redis://a:0", "inspect", "n"], "--nodes: "),
@@ -134,11 +134,11 @@ class Usage(unittest.TestCase):
         for env in ({}, {"REDLOCK_NODES": ""}):
             result = redlock(["inspect", "n"], **env)
             self.assertEqual(result.returncode, 64)
-            self.assertIn(b"no nodes: write --nodes", result.stderr)
+            self.assertIn(b"no nodes configured: pass --nodes", result.stderr)
         # REDLOCK_TOKEN exists only inside `redlock run`, which removes URLs with a password from its command's
         # environment. So the error must give this reason for the missing nodes.
         result = redlock(["inspect", "n"], REDLOCK_TOKEN="0" * 32)
-        self.assertIn(b"keeps URLs with a password from its command", result.stderr)
+        self.assertIn(b"does not pass URLs that contain passwords to its command", result.stderr)
 
     def test_a_faulty_url_is_named_by_its_place(self):
         result = redlock(["--nodes", "redis://a,redis://b:x,redis://c", "inspect", "n"])
@@ -194,6 +194,16 @@ class Help(unittest.TestCase):
                 if words[0][0] != "-":
                     self.assertIn(f"usage: redlock {words[0]}", text)
 
+    def test_the_overview_is_short_and_points_to_the_topics(self):
+        overview = redlock(["--help"]).stdout.decode()
+        self.assertLessEqual(len(overview.splitlines()), 42)
+        for topic, part in (("options", b"redis+cluster://"), ("exit-codes", b"the lease was lost")):
+            self.assertIn(f"'redlock help {topic}'", overview)
+            result = redlock(["help", topic])
+            self.assertEqual((result.returncode, result.stderr), (0, b""))
+            self.assertIn(part, result.stdout)
+            self.assertLessEqual(max(map(len, result.stdout.splitlines())), 80)
+
     def test_help_as_a_word(self):
         for words, like in ((["help"], ["--help"]), (["help", "run"], ["run", "--help"]), (["help", "status"], ["status", "-h"]),
                             (["help", "help"], ["--help"]), (["help", "--help"], ["--help"]), (["-v", "help", "run"], ["run", "--help"])):
@@ -212,12 +222,12 @@ class Help(unittest.TestCase):
     def test_an_option_of_a_command_before_it_gets_its_place_named(self):
         result = redlock(["--ttl", "10s", "run", "x", "--", "true"])
         self.assertEqual(result.returncode, 64)
-        self.assertIn(b"--ttl belongs behind the command: redlock run --ttl ...", result.stderr)
+        self.assertIn(b"--ttl must come after the command: redlock run --ttl ...", result.stderr)
 
     def test_a_slip_of_the_hand_gets_a_suggestion(self):
         for words, meant in ((["rnu", "x"], b"command 'rnu'; did you mean run?"), (["statsu"], b"did you mean status?"), (["conf"], b"did you mean config?"),
                              (["doc"], b"did you mean doctor?"), (["help", "doc"], b"did you mean doctor?"),
-                             (["hlep"], b"did you mean help?"), (["co"], b"'co'; write run, "),
+                             (["hlep"], b"did you mean help?"), (["co"], b"'co'; expected run, "),
                              (["run", "--pass", "x", "--", "true"], b"did you mean --password-file?"),
                              (["run", "--tll", "3s", "x", "--", "true"], b"option '--tll'; did you mean --ttl?"),
                              (["status", "--wacht=3s"], b"option '--wacht'; did you mean --watch?")):

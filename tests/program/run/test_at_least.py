@@ -59,7 +59,7 @@ class AtLeast(ProgramTest):
         run.send_signal(signal.SIGTERM)
         _, err = run.communicate(timeout=LIMIT)
         self.assertEqual(run.returncode, 3, err)
-        self.assertIn("sooner than --at-least 10m", err)
+        self.assertIn("before --at-least 10m", err)
         self.assertTrue(self.lives(), "it is left to itself")
 
     def test_connections_that_died_silently_before_the_release(self):
@@ -87,9 +87,9 @@ class AtLeast(ProgramTest):
 
     def test_bad_values(self):
         self.expect(self.redlock("run", "--at-least", "soon", self.name, "--", "true"), 64, "--at-least")
-        self.expect(self.redlock("run", "--at-least", "3s", "--no-release", self.name, "--", "true"), 64, "exclude each other")
+        self.expect(self.redlock("run", "--at-least", "3s", "--no-release", self.name, "--", "true"), 64, "cannot be used together")
 
-        self.expect(self.redlock("run", "--at-least", "3s", "--max-hold", "2s", self.name, "--", "true"), 64, "exclude each other")
+        self.expect(self.redlock("run", "--at-least", "3s", "--max-hold", "2s", self.name, "--", "true"), 64, "must not exceed")
 
     def test_the_signal_that_ends_the_command_ends_the_stay(self):
         run = self.start("run", *PATIENT, "--at-least", "10m", self.name, "--", "sh", "-c", "echo on; exec sleep 100")
@@ -97,7 +97,7 @@ class AtLeast(ProgramTest):
         run.send_signal(signal.SIGTERM)
         _, err = run.communicate(timeout=LIMIT)
         self.assertEqual(run.returncode, 128 + signal.SIGTERM, err)
-        self.assertIn("sooner than --at-least 10m", err)
+        self.assertIn("before --at-least 10m", err)
 
     @staticmethod
     def children(pid):

@@ -70,7 +70,7 @@ class LostTest(ProgramTest):
         # Before the lease is lost, the program may warn once that nodes do not answer.
         self.assertLessEqual(len(before), 1, err)
         if before:
-            self.assertRegex(before[0], " cannot be extended, and ends in .*no answer in time")
+            self.assertRegex(before[0], " cannot be extended and expires in .*timed out")
         return err
 
 
@@ -111,8 +111,8 @@ class Lost(LostTest):
             file.write(struct.pack("qq", 0, 12 * 60 * 10**6))
         _, err = process.communicate(timeout=LIMIT)
         self.assertEqual(process.returncode, 76, err)
-        self.assertRegex(err, r"this machine was suspended for 1[12]m \d+s, and the lock ran out meanwhile; the command was")
-        self.assertNotIn("slow nodes", err)
+        self.assertRegex(err, r"the lock expired while this machine was suspended for 1[12]m \d+s; the command was")
+        self.assertNotIn("nodes were slow", err)
 
     def test_stopped_itself_until_the_lease_was_over(self):
         """While the program is stopped, the command goes on. After SIGCONT the program must see at once that the lease ended, and end the command."""
@@ -197,7 +197,7 @@ class LostTimed(TimedProgramTest, LostTest):
         beats = self.path("beats")
         process = self.beating(beats, "obey", "--ttl", "2s", "--grace", "900ms")
         self.pause()
-        self.finished(process, 76, "the command was ended", margin=0.85)
+        self.finished(process, 76, "the command was terminated", margin=0.85)
         self.assertEqual(self.beats(beats)[1], 1)
 
     @with_margin(0.3)  # as above
@@ -207,7 +207,7 @@ class LostTimed(TimedProgramTest, LostTest):
                                before=("sh", "-c", f'echo $$ > {beats}.pid; exec "$@"', "sh"))
         self.stop(int(self.content(beats + ".pid")))
         self.pause()
-        self.finished(process, 76, "the command was ended", margin=0.85)
+        self.finished(process, 76, "the command was terminated", margin=0.85)
         self.assertEqual(self.beats(beats)[1], 1)
 
     @staticmethod
@@ -221,7 +221,7 @@ class LostTimed(TimedProgramTest, LostTest):
         """Runs a command with --max-hold 2s; returns for how many seconds it ran."""
         beats = self.path("beats")
         process = self.beating(beats, on_term, "--ttl", ttl, "--max-hold", "2s")
-        self.finished(process, 76, "--max-hold 2s is over", margin=EXTENSION_MARGIN)
+        self.finished(process, 76, "--max-hold limit of 2s was reached", margin=EXTENSION_MARGIN)
         self.assert_free(self.name)
         times, _ = self.beats(beats)
         seconds = (times[-1] - times[0]) / 1e9
@@ -250,7 +250,7 @@ class LostTimed(TimedProgramTest, LostTest):
     @with_margin(0.25)  # the node timeout, after which the program may warn
     def test_extended_for_as_long_as_it_takes(self):
         code, out, err = self.kept_its_lease(self.start(*PATIENT, "run", "--ttl", "1s", self.name, "--", "sleep", "3"))
-        on_time("no answer in time" not in err, err)
+        on_time("timed out" not in err, err)
         self.assertEqual((code, out, err), (0, "", ""))
 
     @with_margin(EXTENSION_MARGIN)

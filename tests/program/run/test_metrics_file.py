@@ -56,7 +56,7 @@ class MetricsFile(ProgramTest):
 
     def test_refused_runs_are_counted(self) -> None:
         token = self.take(self.name)
-        self.expect(self.job("--try", "--", "true"), 75, "held by somebody else")
+        self.expect(self.job("--try", "--", "true"), 75, "held by another client")
         self.assertEqual((self.value("exit_code"), self.value("refused_total")), (75, 1))
         self.assertIsNone(self.value("last_success_timestamp_seconds"))
         self.assertIsNone(self.value("duration_seconds"))
@@ -77,7 +77,7 @@ class MetricsFile(ProgramTest):
 
     def test_lost_locks_are_counted(self) -> None:
         result = self.job("--max-hold", "1s", "--", "sleep", "60")
-        self.expect(result, 76, "--max-hold 1s is over")
+        self.expect(result, 76, "--max-hold limit of 1s was reached")
         self.assertEqual((self.value("exit_code"), self.value("lost_total"), self.value("refused_total")), (76, 1, 0))
         self.expect(self.job("--", "sh", "-c", "exit 76"), 76)  # the command's own exit code
         self.assertEqual(self.value("lost_total"), 1)
@@ -86,7 +86,7 @@ class MetricsFile(ProgramTest):
         for damaged in ("node_load1 1\n", "redlock_run_refused_total{lock=", "\0" * 10):
             with self.subTest(text=damaged):
                 pathlib.Path(self.file).write_text(damaged, encoding="utf-8")
-                self.expect(self.job("--", "true"), 0, "is replaced")
+                self.expect(self.job("--", "true"), 0, "--metrics-file: replacing")
                 self.assertEqual(self.value("exit_code"), 0)
                 self.assertEqual(self.expect(self.job("--", "true"), 0).stderr, "")
 

@@ -177,7 +177,7 @@ class StaleNames(NamesTest):
         self.assertEqual(server.call("DBSIZE"), 0)
         self.pod(here)
         self.answer(here, self.pods[1].host, self.pods[2].host)
-        self.expect(self.named("probe", self.urls()[0], "--local", "--wait", "1s"), 69, "it settles")
+        self.expect(self.named("probe", self.urls()[0], "--local", "--wait", "1s"), 69, "it is settling")
 
 
 class NamesTimed(TimedProgramTest, NamesTest):
@@ -200,8 +200,8 @@ class NamesTimed(TimedProgramTest, NamesTest):
         nodes = json.loads(self.named("--json", "status").stdout)["nodes"]
         on_time(time.monotonic() - began < RESOLVER_GIVES_UP / 2, "status waited for the name server", margin=3)
         on_time([node["state"] for node in nodes] == ["unreachable"] * 2 + ["ready"] * 3, str(nodes))
-        self.assertIn("the look-up of n0.locks.test takes too long", str(nodes[0]))
-        self.assertIn("cannot look up n1.locks.test", str(nodes[1]))
+        self.assertIn("the DNS lookup of n0.locks.test timed out", str(nodes[0]))
+        self.assertIn("cannot resolve n1.locks.test", str(nodes[1]))
 
     @with_margin(3)
     def test_nothing_waits_for_the_name_of_a_database(self) -> None:

@@ -63,9 +63,9 @@ class ExitCodes(ProgramTest):
                 file.write(text)
             os.chmod(self.path(name), 0o755)
         in_path = self.env(PATH=self.folder + ":" + os.environ["PATH"])
-        for command, code, why in (([self.path("windows")], 127, "it has Windows line ends"), (["windows"], 127, "sed -i"),
-                                   ([self.path("missing")], 127, "asks for '/opt/no/such/ruby'"),
-                                   (["make && make install"], 127, "write: -- sh -c 'make && make install'"),
+        for command, code, why in (([self.path("windows")], 127, "Windows line endings"), (["windows"], 127, "sed -i"),
+                                   ([self.path("missing")], 127, "interpreter '/opt/no/such/ruby' not found"),
+                                   (["make && make install"], 127, "use: -- sh -c 'make && make install'"),
                                    ([""], 127, "the command is empty"),
                                    (["no-such-command"], 127, "command not found")):
             with self.subTest(command=command):
@@ -82,8 +82,8 @@ class ExitCodes(ProgramTest):
             os.chmod(os.path.join(folder, name), mode)
         in_path = self.env(PATH=folder + ":" + os.environ["PATH"])
         for command, code, before, shown in (
-            (line, 127, "write: -- ", "a b\nit's found\n"), ("./windows", 127, "convert it: ", ""),
-            ("./job.sh", 126, "To make it so: ", ""), (os.path.join(folder, "job.sh"), 126, "To make it so: ", ""),
+            (line, 127, "use: -- ", "a b\nit's found\n"), ("./windows", 127, "convert them: ", ""),
+            ("./job.sh", 126, "To make it executable: ", ""), (os.path.join(folder, "job.sh"), 126, "To make it executable: ", ""),
         ):
             with self.subTest(command=command):
                 os.chmod(os.path.join(folder, "job.sh"), 0o644)
@@ -104,12 +104,12 @@ class ExitCodes(ProgramTest):
         for options, code in ((["--try"], 75), (["--wait", "3s"], 75),
                               (["--try", "--conflict-exit-code", "255"], 255)):
             with self.subTest(options=options):
-                self.expect(self.run_shell(f"touch {marker}", *PATIENT, *options), code, "held by somebody else")
+                self.expect(self.run_shell(f"touch {marker}", *PATIENT, *options), code, "held by another client")
         # cron sends a mail about any output, so there must be none.
         fine = self.expect(self.run_shell(f"touch {marker}", *PATIENT, "--try", "--conflict-exit-code", "0"), 0)
         self.assertEqual((fine.stdout, fine.stderr), ("", ""))
         told = self.run_shell("", "-v", *PATIENT, "--try", "--conflict-exit-code", "0")
-        self.assertIn("held by somebody else", told.stderr)
+        self.assertIn("held by another client", told.stderr)
         self.assertFalse(os.path.exists(marker))
 
     def test_a_lock_that_is_handed_over_lasts_for_the_grace(self):
@@ -137,9 +137,9 @@ class ExitCodes(ProgramTest):
         unnamed = self.start(*PATIENT, "run", self.name, "--", "true")
         self.take("other", "30s")
         named = self.start(*PATIENT, "run", "other", "--", "true")
-        self.assertRegex(named.stderr.readline(), "^redlock: waiting for 'other' for [0-9]+ s; it is held by python3 on .*, "
+        self.assertRegex(named.stderr.readline(), "^redlock: waiting for 'other' [(][0-9]+ s so far[)]; it is held by python3 on .*, "
                          f"pid {os.getpid()}, for [0-9.]+s\n$")
-        self.assertRegex(unnamed.stderr.readline(), f"^redlock: waiting for '{self.name}' for [0-9]+ s; it is held for another "
+        self.assertRegex(unnamed.stderr.readline(), f"^redlock: waiting for '{self.name}' [(][0-9]+ s so far[)]; it is held for another "
                          f"[0-9]+s, or longer if its holder extends it; 'redlock inspect {self.name}' shows who\\n$")
 
     def test_says_why_it_waits(self):
@@ -149,7 +149,7 @@ class ExitCodes(ProgramTest):
             waiter = self.start("--nodes", nodes, *options, "run", self.name, "--", "true")
             if heard:
                 line = waiter.stderr.readline()
-                self.assertIn("redlock: no lock can be had, and calls wait: ", line)
+                self.assertIn("redlock: calls are waiting because no lock can be acquired: ", line)
                 self.assertIn(dead[1], line)
             else:
                 Signals.wait_until_it_listens(waiter)
@@ -157,7 +157,7 @@ class ExitCodes(ProgramTest):
             waiter.send_signal(signal.SIGINT)
             out, err = waiter.communicate(timeout=LIMIT)
             self.assertEqual((waiter.returncode, out), (128 + signal.SIGINT, ""))
-            self.assertEqual(err.count("no lock can be had"), 0)
+            self.assertEqual(err.count("no lock can be acquired"), 0)
 
     def test_ended_orphans_of_the_command_are_reaped(self):
         runner = self.start("run", self.name, "--", "sh", "-c", "(sh -c 'echo $$; exec sleep 300' &) ; read x",
@@ -193,7 +193,7 @@ class ExitCodes(ProgramTest):
     def test_released_while_it_ran(self):
         delete = f'{PROGRAM} release "$REDLOCK_NAME" "$REDLOCK_TOKEN"; exit 5'
         result = self.run_shell(delete)
-        self.expect(result, 76, "was gone from the nodes when the command ended")
+        self.expect(result, 76, "was missing from the nodes when the command exited")
 
     def test_taken_over_while_it_ran(self):
         for options in ([], ["--no-release"]):
@@ -327,7 +327,7 @@ class Signals(ProgramTest):
                 process.send_signal(number)
                 out, err = process.communicate(timeout=LIMIT)
                 self.assertEqual((process.returncode, out), (128 + number, ""), err)
-                self.assertIn("nothing is held", err)
+                self.assertIn("no locks are held", err)
         self.assertFalse(os.path.exists(self.path("started")))
         self.expect(self.redlock("release", self.name, token), 0)
         self.assert_free(self.name)
@@ -352,7 +352,7 @@ class Signals(ProgramTest):
             out, err = process.communicate(timeout=LIMIT)
             self.assertEqual(process.returncode, 143, (out, err))
             self.assertNotIn("survived", out)
-            if "nothing is held" in err:
+            if "no locks are held" in err:
                 self.assertEqual(out, "")
         self.assert_free(self.name)
 
@@ -406,8 +406,8 @@ class ForeignKeys(ProgramTest):
                 with self.subTest(command=command, options=options):
                     # The error is the last line. Lines before it may name the nodes that refuse.
                     result = self.expect(self.redlock(*options, *command), 65)
-                    self.assertNotIn("by somebody else", result.stderr)
-                    self.assertIn("is no lock but the data of another program", result.stderr.splitlines()[-1])
+                    self.assertNotIn("by another client", result.stderr)
+                    self.assertIn("holds another application's data, not a lock", result.stderr.splitlines()[-1])
                     self.assertIn(f"the key 'lock:{self.name}'", result.stderr)
                     self.assertIn("a hash on 127.0.0.1:", result.stderr)
         self.assertEqual(self.cluster.nodes[0].command("HGET", "lock:" + self.name, "field"), "x")
@@ -470,13 +470,13 @@ class Nested(ProgramTest):
         for words in (again, ["run", "--try", "--conflict-exit-code", "0", *again[1:]], ["acquire", self.name],
                       ["run", "other one", "--", PROGRAM, *again]):
             with self.subTest(words=words):
-                self.expect(self.nested(*words), 64, "leave out the inner 'redlock'")
+                self.expect(self.nested(*words), 64, "remove the inner 'redlock'")
         self.expect(self.nested("run", "another", "--", "true"), 0)
 
     def test_work_in_the_background_may_take_it_again(self):
         later = f"while [ ! -e {self.path('go')} ]; do sleep 0.05; done; {PROGRAM} run {self.name} -- echo again >{self.path('out')}"
         result = self.redlock("run", self.name, "--", "sh", "-c", f"({later}) >/dev/null 2>&1 &")
-        self.expect(result, 0, "left processes in the background")
+        self.expect(result, 0, "left background processes")
         self.assert_free(self.name)
         with open(self.path("go"), "w", encoding="utf-8"):
             pass

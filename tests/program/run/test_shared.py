@@ -74,11 +74,11 @@ class Shared(ProgramTest):
         would ever go on."""
         for options in (("--shared",), ()):
             inner = [PROGRAM, "run", *options, self.name, "--", "true"]
-            self.expect(self.redlock("run", "--shared", self.name, "--", *inner), 64, "that this command runs under")
+            self.expect(self.redlock("run", "--shared", self.name, "--", *inner), 64, "held by the enclosing 'redlock run'")
 
     def test_wrong_options(self) -> None:
-        for options, what in ((("--permits", "0"), "write 1 to 999"), (("--permits", "many"), "write 1 to 999"),
-                              (("--permits", "2", "--shared"), "exclude each other")):
+        for options, what in ((("--permits", "0"), "expected 1 to 999"), (("--permits", "many"), "expected 1 to 999"),
+                              (("--permits", "2", "--shared"), "cannot be used together")):
             with self.subTest(options=options):
                 self.expect(self.redlock("run", *options, self.name, "--", "true"), 64, what)
 

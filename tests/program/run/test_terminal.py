@@ -304,7 +304,7 @@ class Terminal(ProgramTest):
         before = self.shell.expect(r"[0-9a-f]{32}").group(0)
         self.shell.prompt()
         self.shell.line("$redlock top")
-        self.shell.expect("nobody waits|no lock is held")
+        self.shell.expect("no clients are waiting|no lock is held")
         self.shell.type("\x1a")
         self.shell.expect(re.escape("\033[?1049l"))
         self.shell.expect("Stopped")
