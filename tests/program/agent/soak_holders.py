@@ -71,6 +71,36 @@ class PlainNodes(HoldersTest):
         with self.holders():
             self.restart_all()
 
+    def test_a_majority_restarts_while_one_node_is_down(self) -> None:
+        *others, down = self.servers(3)
+        self.init(*(node.url() for node in self.cluster.nodes))
+        down.kill()
+        with self.holders():
+            for step in (support.Node.kill, support.Node.start):
+                for node in others:
+                    step(node)
+            time.sleep(12)
+            down.start()
+
+    def test_a_node_fails_while_another_one_settles(self) -> None:
+        restarted, failing, _ = self.servers(3)
+        self.init(*(node.url() for node in self.cluster.nodes))
+        with self.holders():
+            time.sleep(3)  # until every node has voted for an extension
+            restarted.kill()
+            restarted.start()
+            time.sleep(12)
+            failing.kill()
+            time.sleep(12)
+            failing.start()
+
+    def test_break_does_not_call_a_lock_free_right_after_a_restart(self) -> None:
+        self.init(*(node.url() for node in self.servers(3)))
+        self.hold("--ttl", "30s", "job")
+        self.restart_all()
+        support.eventually(lambda: all(node.command("EXISTS", "redlock:settling") for node in self.cluster.nodes), "they settle")
+        self.expect(self.redlock("break", "--yes", "job"), 69, "a holder may still restore it")
+
     def test_the_only_node_restarts_with_its_data(self) -> None:
         self.init(self.servers(1, "--appendonly", "yes")[0].url())
         with self.holders():

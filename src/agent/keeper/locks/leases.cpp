@@ -142,7 +142,10 @@ void Leases::extend(Token token) {
   locks_.change_lease(leases_.at(token).change, [this, token](const expected<Outcome, std::string>& outcome) {
     const auto lease = leases_.find(token);
     if (lease == leases_.end()) return;
-    if (outcome && outcome->made) return hold(token, outcome->valid_until);
+    if (outcome && outcome->made) {
+      lease->second.renewal->renew_minority();
+      return hold(token, outcome->valid_until);
+    }
     if (outcome) return lose(token, "it was released or broken elsewhere");
     const Micros pause = std::min(Micros{lease->second.change.life} / 20, Micros{250'000});
     lease->second.extension.set(nodes_.now() + pause, [this, token] { extend(token); });

@@ -11,6 +11,7 @@ Renewal::Renewal(Nodes& nodes, std::string key, const core::ExtendRequest& reque
 
 void Renewal::on_written(const Round& round, Node node) {
   const core::Reply& reply = round.at(node).reply;
+  settling_.set(node, reply.cause == Cause::settling);
   votes_.record(node, reply, core::vote_end(round.t0, std::min(reply.time_left, request_.ttl)), nodes_.now());
 }
 
@@ -19,7 +20,12 @@ void Renewal::begin() {
   ask(nodes_.all(), false);
 }
 
+void Renewal::renew_minority() {
+  ask(settling_.where([this](Node node) { return votes_.is_valid(node, nodes_.now()); }), true);
+}
+
 void Renewal::ask(NodeSet nodes, bool sets_keys) {
+  if (nodes.empty()) return;
   core::ExtendRequest request = request_;
   request.heal = sets_keys;
   const auto round = std::make_shared<Round>(

@@ -18,10 +18,13 @@ class Renewal : public std::enable_shared_from_this<Renewal> {
   Renewal(Nodes& nodes, std::string key, const core::ExtendRequest& request, const core::LiveVotes& votes,
           Extended extended);
 
-  // Call this for each node that has granted an ordinary extension.
+  // Call this for each reply to an ordinary extension.
   void on_written(const Round& round, Node node);
   // Call this when an ordinary extension has failed. `extended` is called whenever renewed votes move the lease's end.
   void begin();
+  // Call this when an ordinary extension has succeeded. It renews the votes of a minority that settles, which are needed
+  // if another node fails.
+  void renew_minority();
 
  private:
   void ask(NodeSet nodes, bool sets_keys);
@@ -32,6 +35,7 @@ class Renewal : public std::enable_shared_from_this<Renewal> {
   const core::ExtendRequest request_;
   core::LiveVotes votes_;
   const Extended extended_;
+  NodeSet settling_;
   NodeSet keyless_;  // settling nodes that have lost the key
 };
 

@@ -117,7 +117,6 @@ void Nodes::record(Round& round, Node node, const core::Reply& reply, std::strin
   }
   answer.found = std::move(*found);
   round.counted.add(node);
-  if (written && round.request.step == core::ValueRequest::Step::write) written(round, node);
   // Nearly every key with such a TTL is a long lock, which the node will not trim. So do not ask it each time.
   const bool may_need_trim =
       reply.kind == ReplyKind::held && reply.time_left > core::longest_life(config().max_ttl);
@@ -132,6 +131,8 @@ void Nodes::on_reply(Node node, client::RequestTag tag, const core::Reply& reply
   if (entry == nullptr) return;
   const SharedRound round = entry->value;
   record(*round, node, reply, text);
+  if (written && !round->plain_request && round->request.step == core::ValueRequest::Step::write)
+    written(*round, node);
   round->silent.remove(node);
   if (reply.final()) {
     round->open.remove(node);

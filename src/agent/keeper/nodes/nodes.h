@@ -63,7 +63,7 @@ class Nodes final : public client::Guest {
   [[nodiscard]] std::string failure(const Round& round) const;
 
   std::function<void()> clock_stopped;              // called if this machine's clock stood still
-  std::function<void(const Round&, Node)> written;  // called for each counted reply to a write
+  std::function<void(const Round&, Node)> written;  // called for each reply to a write
 
   // Calls a function at a time. Destroy it before the Nodes.
   class Alarm {

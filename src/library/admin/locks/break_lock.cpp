@@ -71,6 +71,7 @@ class Breaker {
   [[nodiscard]] std::size_t number_broken() const;
   [[nodiscard]] std::vector<NodeReport> reports() const;
   std::optional<Error> probe_first();
+  std::optional<Error> doubt_absence();
   void read_marks();
   bool may_have_lost_keys();
   bool has_kept_keys();
@@ -160,7 +161,7 @@ std::optional<Error> Breaker::probe_first() {
     for (auto& key : result_.nodes) key.broken = key.found.state == KeyState::free || has_key(key.found);
     return unanswered(reports());
   }
-  if (!any) return std::nullopt;
+  if (!any) return doubt_absence();
   if (!expected)
     return Error{ErrorCode::contended,
                  "the holder has changed, so the lock was not broken; inspect it again",
@@ -168,6 +169,14 @@ std::optional<Error> Breaker::probe_first() {
                  {}};
   result_.result = BreakResult::broken;
   return std::nullopt;
+}
+
+// After a restart, a held lock has no keys until its holder's next extension.
+std::optional<Error> Breaker::doubt_absence() {
+  const auto probes = probe_nodes(shot_, options_);
+  const auto settling = std::ranges::count(probes, GuardState::settling, &NodeProbe::state);
+  if (static_cast<std::size_t>(settling) < quorum()) return std::nullopt;
+  return Error{ErrorCode::settling, "no key was found, but a holder may still restore it", {}, {}};
 }
 
 // The nodes' max_ttl applies, not this client's: too long a one would block the lock for everybody (rule I1). One server

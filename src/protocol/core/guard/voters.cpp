@@ -86,6 +86,8 @@ void Voters::find_list() {
   if (newest != nullptr && (!list_ || newest->id != list_->id || *newest > *list_)) list_ = *newest;
   unlisted_ = {};
   if (!list_) return;
+  if (where([&](const Copy& copy) { return has_list(copy); }).count() >= quorum_of(all().count()))
+    established_ = list_->id;
   all().each([&](Node node) {
     if (!at(node).known) return;
     const auto here = place(node);
@@ -203,8 +205,10 @@ std::optional<Voters::Write> Voters::first_write(Node node) const {
 bool Voters::in_turn(Node node) const {
   const NodeSet have = where([&](const Copy& copy) { return list_ && has_list(copy); });
   if (have.count() >= quorum_of(all().count())) return true;
+  // A node that was never reached may come first. That must not keep a holder from restoring an established list.
+  const bool is_new = !list_ || established_ != list_->id;
   const NodeSet before =
-      where([&](const Copy& copy) { return !copy.known || copy.server < at(node).server; });
+      where([&](const Copy& copy) { return copy.known ? copy.server < at(node).server : is_new; });
   return (before - have).empty();
 }
 

@@ -111,6 +111,7 @@ class Voters {
   NodeSet unlisted_;
   bool undecided_ = false;
   bool had_another_list_ = false;
+  std::optional<std::uint64_t> established_;  // the id of the list that was last seen on a majority
 };
 
 }  // namespace redlock::core

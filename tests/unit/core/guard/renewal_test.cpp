@@ -87,6 +87,16 @@ TEST_F(VotersTest, ANewListAllowsRenewalsOnlyIfItHasTheSameNodes) {
   EXPECT_FALSE(right.voters.allows_renewal(node_at(0)));
 }
 
+TEST_F(VotersTest, AHolderRestoresTheListAlthoughItHasNeverReachedOneNode) {
+  verify(right);
+  const std::vector<std::string> reachable = {"a", "b", "c", "d"};
+  Client holder(right.names);
+  verify(holder, reachable);
+  for (const std::string& name : reachable) empty(name);
+  verify(holder, reachable);
+  EXPECT_TRUE(holder.voters.allows_renewal(node_at(0)));
+}
+
 class SlotSuccession : public testing::Test {
  protected:
   static constexpr Succession::Limits kLimits{30s, 12s, 10s};

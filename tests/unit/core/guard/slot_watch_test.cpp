@@ -35,9 +35,9 @@ TEST(SlotWatch, OfFiveMastersTwoOthersMakeAMajorityAndThreeExcludeAFormerOwner) 
   for (const std::uint64_t witness : {1U, 2U, 2U}) watch.heard(view_of(witness, 5), second(1));
   EXPECT_FALSE(watch.owner(second(1)));
   watch.heard(view_of(3, 5, second(2)), second(2));
-  EXPECT_EQ(ownership(watch), (Ownership{second(1), std::nullopt}));
+  EXPECT_EQ(ownership(watch), (Ownership{second(1), std::nullopt, 3, kOwner}));
   watch.heard(view_of(4, 5, second(2)), second(2));
-  EXPECT_EQ(ownership(watch), (Ownership{second(1), second(1)}));
+  EXPECT_EQ(ownership(watch), (Ownership{second(1), second(1), 3, kOwner}));
   EXPECT_EQ(watch.owner(second(11)), kOwner);
   EXPECT_FALSE(watch.owner(second(12)));
 }
