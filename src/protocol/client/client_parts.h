@@ -64,12 +64,12 @@ struct Client::Impl {
   // Returns an error if the call needs something that a database with lock=session cannot do.
   [[nodiscard]] std::optional<Error> refusal(const AcquireOptions& options, core::Sharing sharing) const {
     if (!config.session_locks) return std::nullopt;
-    const char* const lacks = sharing != core::Sharing::exclusive ? "has no shared locks and no permits"
+    const char* const lacks = sharing != core::Sharing::exclusive ? "supports no shared locks or permits"
                               : options.min_hold > core::Millis{0}
-                                  ? "frees a lock when this process ends, so it cannot promise min_hold"
+                                  ? "frees a lock when this process exits, so it cannot honor min_hold"
                                   : nullptr;
     if (lacks == nullptr) return std::nullopt;
-    return Error{ErrorCode::invalid, std::string("lock=session ") + lacks + "; write lock=table", {}, {}};
+    return Error{ErrorCode::invalid, std::string("lock=session ") + lacks + "; use lock=table", {}, {}};
   }
   // Begins a call with `begin`. If there is an observer or a log, the callbacks report to them first.
   template <class Done, class Begin>

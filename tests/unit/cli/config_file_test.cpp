@@ -94,8 +94,8 @@ TEST(ConfigFile, APrefixThatVersion010ReadsDifferentlyIsRefused) {
   for (const Line& line : lines) {
     const std::string error = value("\n" + line.written, "prefix");
     EXPECT_EQ(error.substr(0, 13), "error: f:2: p") << line.written << ": " << error;
-    EXPECT_NE(error.find("write " + line.same + " to share"), std::string::npos) << error;
-    EXPECT_NE(error.find("or " + line.meant), std::string::npos) << error;
+    EXPECT_NE(error.find("use " + line.same + " to share"), std::string::npos) << error;
+    EXPECT_NE(error.find("or switch all clients to " + line.meant), std::string::npos) << error;
     EXPECT_EQ(value(line.same, "prefix"), line.old_prefix);
     EXPECT_EQ(value(line.meant, "prefix"), line.new_prefix);
   }
@@ -205,7 +205,7 @@ TEST(ConfigFile, EveryMistakeIsOneLineWithItsPlace) {
       {"max_ttl = 1s", "f:1: unknown setting 'max_ttl'; did you mean max-ttl?"},
       {"nodse = x", "did you mean nodes?"},
       {"something-else = 1", "unknown setting 'something-else'; valid settings are nodes, "},
-      {"--ttl = 1s", "write ttl = ..."},
+      {"--ttl = 1s", "did you mean ttl?"},
       {"password = geheim", "f:1: the password must be in a separate file; use password-file = FILE"},
       {"ttl = 1\x01s", "f:1: byte 8 is not printable UTF-8"},
       {"ttl = \xff", "f:1: byte 7 is not printable UTF-8; remove it, or save the file as UTF-8"},

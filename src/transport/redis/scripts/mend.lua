@@ -29,7 +29,8 @@
 -- node is settling already, the time is never shortened. The settling key is written before the mark. So if the
 -- second write fails, the node still settles.
 local mark, what = ARGV[1], ARGV[2]
-local old = redis.call('MGET', KEYS[1])[1] -- as in the guard's check, a key of another type is no mark
+-- As in the guard's check, a key of another type is no mark.
+local old = redis.call('MGET', KEYS[1])[1]
 local done, receipt, evicted = 1, string.match(ARGV[9] or '', '^(%S+) (%d+)$')
 if receipt then
   if string.match(redis.call('INFO', 'stats'), 'evicted_keys:(%d+)') ~= evicted then

@@ -154,14 +154,13 @@ TEST(SessionQueue, AMajorityOfHandOversIsTheLock) {  // S2
   EXPECT_FALSE(driver.session.waits_in_queue());
 }
 
-TEST(SessionQueue, TheFirstExtensionComesAfterAThirdOfTheValidity) {
+TEST(SessionQueue, TheFirstExtensionComesSoonAfterAHandOver) {
   QueueDriver driver(setup());
   driver.refused();
   driver.hand_over(0, 2, Round{2});
   driver.hand_over(1, 2, Round{2});
-  const Micros third = (Micros{4s} - 42ms) / 3;
-  EXPECT_EQ(driver.deadline(), 1ms + third);
-  const Lines lines = driver.wake_at(1ms + third);
+  EXPECT_EQ(driver.deadline(), 1ms + 250ms);
+  const Lines lines = driver.wake_at(1ms + 250ms);
   EXPECT_EQ(lines, (Lines{"send {0,1,2} round=3 extend token=2 ttl=10000ms heal"}));
 }
 
