@@ -71,7 +71,7 @@ class Memory(AgentTest):
     def test_limits_of_one_request(self) -> None:
         client = self.connect(self.port)
         self.assertEqual(client.ask("ECHO", LARGEST_WORD), LARGEST_WORD)
-        self.assertIn("at most 65536 bytes", client.ask("SET", "large", LARGEST_VALUE + "v", "NX").text)
+        self.assertIn("limited to 65536 bytes", client.ask("SET", "large", LARGEST_VALUE + "v", "NX").text)
         self.assertEqual(client.ask("SET", "large", LARGEST_VALUE, "NX"), "OK")
         self.assertEqual(client.ask("GETDEL", "large"), LARGEST_VALUE)
 
@@ -86,7 +86,7 @@ class Memory(AgentTest):
 
     def test_too_many_watched_keys(self) -> None:
         client = self.connect(self.port)
-        self.assertIn("may watch 1000 keys", client.ask("WATCH", *map(str, range(1001))).text)
+        self.assertIn("can watch at most 1000 keys", client.ask("WATCH", *map(str, range(1001))).text)
         self.assertEqual([client.ask("MULTI"), client.ask("DEL", "1000")], ["OK", "QUEUED"])
         self.assertNotIsInstance(client.ask("EXEC"), list, "a key that was not watched may have changed")
         self.assert_serves()

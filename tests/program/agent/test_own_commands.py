@@ -166,7 +166,7 @@ class Unavailable(AgentTest):
         self.assertRegex(special.ask("SET", self.name, "me", "NX", "PX", "2000").text, "^UNAVAILABLE NOQUORUM ")
 
     def test_unknown_option(self) -> None:
-        self.expect(self.redlock("agent", "--listen", "127.0.0.1:0?errors=none"), 64, "unknown option")
+        self.expect(self.redlock("agent", "--listen", "127.0.0.1:0?errors=none"), 64, "unknown parameter")
 
 
 if __name__ == "__main__":

@@ -22,6 +22,8 @@ NOTED = (
     held.detach();
     for (const auto& server : servers) ASSERT_TRUE(eventually([&] { return server->command({"EXISTS", note}) == "1"; }));""",
 )
+# --wa has two completions since --wait-settling exists, so the shell appends no space.
+COMPLETED = ("test_completion.py", '--try --wait " not in seen', '--try --wait" not in seen')
 # Assertions on the wording of a message are tolerated (programs.py, released_tests.py). That is not enough where a test
 # waits for a message, counts it or branches on it, so these are translated in all versions.
 REWORDED = {
@@ -29,6 +31,8 @@ REWORDED = {
     "new TLS keys without an end": "too many TLS key updates",
     "a connection string begins with its host": "a connection string must start with a host",
     "SQLite and other nodes cannot share a lock": "SQLite cannot be combined with other nodes",
+    "its memory is full": "it is out of memory",
+    'remedy.find("settled")': 'remedy.find("settling")',
     "mount the folder": "mount the directory",
     "name the server that takes writes": "use the primary server",
     "has just run for too long": "one ran for too long",
@@ -45,12 +49,28 @@ REWORDED = {
     "has other settings": "has different settings",
     "the former credentials stay in use": "still using the previous credentials",
     "everybody can read it; chmod": "world-readable; run chmod",
+    "taken from its holder, who may still believe to have it for": "is revoked; the lease expires in",
+    "Delete it at once": "Delete it immediately",
+    r"for the last 30s \(max_ttl\) nobody was given a lock on": r"30s \(max_ttl\) no client acquired or extended a lock\s+on",
+    "ends every lock": "revokes every lock",
+    "+settles for": "+settling for",
+    "vote, and 2 must": "vote, 2 needed",
+    r"list of \d": r"scanned at \d",
+    "rows on the screen are read again": "visible rows are refreshed",
+    "write: -- ": "use: -- ",
+    "convert it: ": "convert them: ",
+    "To make it so: ": "To make it executable: ",
+    "no lock can be had": "no lock can be acquired",
+    "waits for 'job'": "waiting for 'job'",
+    "the command was ended": "the command was terminated",
+    "--max-hold 2s is over": "--max-hold limit of 2s was reached",
     "; it is ignored": " (variable ignored)",
 }
 # For each released version: the file, a text in it, and what replaces that text.
 ADAPTATIONS = {
     "4ac4e93": [
         NOTED,
+        COMPLETED,
         # Later formats store further keys, which these tests would count as keys that were left behind.
         (
             "tests/integration/redis_server.cpp",
@@ -66,6 +86,7 @@ ADAPTATIONS = {
     ],
     "1bb6698": [
         NOTED,
+        COMPLETED,
         EXPIRED,
         *TOLD,
         # `redlock run` describes itself at once, and not only with its first extension.
@@ -96,6 +117,7 @@ ADAPTATIONS = {
     ],
     "9174648": [
         NOTED,
+        COMPLETED,
         # A long lock's keys have their full lifetime now, so no renewal raises it.
         ("agent/test_stores.py", "return lives[-1] > min(lives) + 1000", "return lives[-1] > 500_000"),
         # Clients now repair a stray mark while its node settles. Only afterwards are they refused until `init --heal`.

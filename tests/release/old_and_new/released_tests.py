@@ -61,7 +61,8 @@ def lenient(check: Callable[..., None]) -> Callable[..., None]:
         try:
             check(self, first, second, message)
         except AssertionError:
-            if not (isinstance(first, str) and isinstance(second, (str, type(None))) or hasattr(second, "pattern")):
+            is_error = isinstance(second, bytes) and second.startswith(b"redlock: ")
+            if not (is_error or isinstance(first, str) and isinstance(second, (str, type(None))) or hasattr(second, "pattern")):
                 raise
             print(f"note: {self.id()}: other words", file=sys.stderr)
     return noted
@@ -75,6 +76,7 @@ def in_some_round(body: Callable[[], Any]) -> Any:
 def run_module(file: Path, options: argparse.Namespace) -> int:
     """Runs one file of tests in this process. Its last line of output names the failed tests."""
     sys.path[:0] = [str(file.parent), str(among_tests(options.released, "cli/support.py").parent), str(options.released / "scripts")]
+    del sys.modules["versions"]  # the released tests have their own, which points to the released source
     setattr(importlib.import_module("support"), "in_some_round", in_some_round)
     known = list(known_objects(json.loads((options.released / "docs/redlock.schema.json").read_text(encoding="utf-8"))))
     read = json.loads
