@@ -357,7 +357,8 @@ TEST_F(DoctorTest, Versions) {
   front.set_info("valkey_version", "8.1.3");
   found = doctor_with_versions(options);
   EXPECT_TRUE(found.has(Severity::warning, "version-faulty", 2, "valkey 8.1.3: ")) << found.text();
-  EXPECT_TRUE(found.has(Severity::warning, "versions-differ", 2, "valkey 8.1.3, others ")) << found.text();
+  EXPECT_TRUE(found.has(Severity::warning, "versions-differ", 2, "valkey 8.1.3, but others "))
+      << found.text();
   const auto status = admin::status(options);
   ASSERT_TRUE(status);
   EXPECT_EQ(status->nodes[2].version, "8.1.3");

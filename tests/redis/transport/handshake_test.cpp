@@ -73,8 +73,8 @@ TEST(Handshake, ToleratesForbiddenCommandsButNoFailedLogin) {
   EXPECT_EQ(handshake.on_value(error("ERR unknown command 'CLIENT'")), Step::more);
   EXPECT_EQ(handshake.on_value(error("NOPERM no permission to run 'info'")), Step::more);
   EXPECT_EQ(handshake.on_value(error("NOPERM no permission to run 'evalsha'")), Step::ready);
-  for (const char* part : {"CLIENT ID is unavailable", "; INFO is unavailable",
-                           "; no EVALSHA: ", "(NOPERM no permission to run 'info')"})
+  for (const char* part : {"CLIENT ID is unavailable", "; INFO is unavailable", "; EVALSHA is unavailable",
+                           "(NOPERM no permission to run 'info')"})
     EXPECT_NE(handshake.shortcomings().find(part), std::string::npos) << handshake.shortcomings();
   EXPECT_EQ(handshake.identity().client_id, 0);
   EXPECT_FALSE(handshake.identity().same_server(handshake.identity())) << "unknown is not the same";
