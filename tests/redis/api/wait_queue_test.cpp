@@ -235,7 +235,7 @@ TEST_F(WaitQueueTest, AWaiterThatDiesOrHangsDoesNotKeepTheLock) {
 
 // ---- with the guard ---------------------------------------------------------------------------------------
 
-TEST_F(WaitQueueTest, WithTheGuardAHandOverCountsOnlyWithItsCheck) {
+TEST_F(WaitQueueTest, WithTheGuardSettlingNodesHandNothingOver) {
   auto guarded = options();
   guarded.guard.enabled = true;
   const auto ready = admin::init(guarded);
@@ -252,10 +252,10 @@ TEST_F(WaitQueueTest, WithTheGuardAHandOverCountsOnlyWithItsCheck) {
     }
     reset_counts();
     held->release();
-    // All five nodes handed the lock over, but three of them settle, so their votes do not count. Do not
-    // check the keys: the waiter removes those of settling nodes, and may set them again.
-    for (int i = 0; i < 5; ++i) EXPECT_TRUE(eventually([&] { return calls(i, "publish") >= 1; })) << i;
+    // Settling nodes hand nothing over, and the other two are not a majority.
+    for (int i = 3; i < 5; ++i) EXPECT_TRUE(eventually([&] { return calls(i, "publish") >= 1; })) << i;
     EXPECT_EQ(call.wait_for(1500ms), std::future_status::timeout);
+    for (int i = 0; i < 3; ++i) EXPECT_EQ(calls(i, "publish"), 0) << i;
     for (int i = 0; i < 3; ++i) servers()[i].command({"DEL", "redlock:settling"});
     auto lease = call.get();
     ASSERT_TRUE(lease) << lease.error().message();
