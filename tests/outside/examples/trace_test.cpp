@@ -95,7 +95,8 @@ TEST(SpanWriterTest, AHoldEndsWithTheReleaseTheDetachOrTheLoss) {
     EXPECT_EQ(span["endTimeUnixNano"], "1700000000123456000");
   }
   EXPECT_EQ(span_of(lines[1])["status"], Json::object());
-  EXPECT_EQ(span_of(lines[2])["status"], Json::parse(R"({"code": 2, "message": "the lease is over"})"));
+  EXPECT_EQ(span_of(lines[2])["status"],
+            Json::parse(R"({"code": 2, "message": "the lease is no longer held"})"));
   EXPECT_NE(span_of(lines[0])["spanId"], span_of(lines[1])["spanId"]);
 }
 

@@ -17,7 +17,7 @@ TEST(AgentJournal, LimitsEachKindOfLineAndCountsAll) {
   for (int i = 0; i < 100; ++i) journal.on_answer(Reply::error("NOQUORUM down"), false, start);
   EXPECT_EQ(lines.size(), Journal::kLines);
   journal.on_answer(Reply::error("ERR a\nb"), false, start);
-  EXPECT_EQ(lines.back(), "answered ERR a\\x0ab");
+  EXPECT_EQ(lines.back(), "replied with ERR a\\x0ab");
   journal.on_answer(Reply::error("WRONGPASS secret"), true, start);
   journal.on_answer(Reply::error("NOQUORUM down"), false, start + Journal::kPeriod);
   EXPECT_EQ(lines.back(), "replied with NOQUORUM down (97 similar messages suppressed)");
