@@ -45,7 +45,9 @@ void GroundTruth::on_request(std::size_t node, int process, const std::string& k
   lock.copies.resize(servers_.size());
   Copy& copy = lock.copies[node];
   const Copy before = std::exchange(copy, stored(node, key));
-  const bool is_unchanged = copy.token == before.token && copy.version == before.version;
+  // A key that was renewed while nodes settled can outlive its record. That is no change by this request.
+  const bool is_unchanged =
+      copy.token == before.token && (copy.version == before.version || copy.version == core::Version{});
   copy.writer = is_unchanged ? before.writer : process;
   copy.is_damaged = is_unchanged && before.is_damaged;
   if (is_unchanged && copy.token != Token{}) lock.met_keys[process] = world_.queue.now();
