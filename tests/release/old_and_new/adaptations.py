@@ -22,8 +22,8 @@ NOTED = (
     held.detach();
     for (const auto& server : servers) ASSERT_TRUE(eventually([&] { return server->command({"EXISTS", note}) == "1"; }));""",
 )
-# --wa has two completions since --wait-settling exists, so the shell appends no space.
-COMPLETED = ("test_completion.py", '--try --wait " not in seen', '--try --wait" not in seen')
+# --wa has two completions since --wait-settling exists, so the shell rings the bell and appends no space.
+COMPLETED = ("test_completion.py", '--try --wait " not in seen', r'--try --wait" not in seen.replace("\a", "")')
 # Assertions on the wording of a message are tolerated (programs.py, released_tests.py). That is not enough where a test
 # waits for a message, counts it or branches on it, so these are translated in all versions.
 REWORDED = {
@@ -118,6 +118,8 @@ ADAPTATIONS = {
     "9174648": [
         NOTED,
         COMPLETED,
+        # -1 is accepted now: it is .NET's value for "not set".
+        ("redis_string_test.cpp", "defaultDatabase=-1", "defaultDatabase=-2"),
         # A long lock's keys have their full lifetime now, so no renewal raises it.
         ("agent/test_stores.py", "return lives[-1] > min(lives) + 1000", "return lives[-1] > 500_000"),
         # Clients now repair a stray mark while its node settles. Only afterwards are they refused until `init --heal`.

@@ -36,7 +36,7 @@ ROUNDS = re.compile(r"(bool in_some_round\(.*\n *for \(int round = 0; round < )\
 # A line that expects certain words in a message. Messages are not promised, and the test continues after an EXPECT.
 # Checks that a text is absent, such as a password, do not match.
 MESSAGE = r"\S*(\.error\(\)|\bmessage\(\)|(\.|->)(detail|text|what|remedy))"
-WORDING = re.compile(rf'\s*EXPECT_(NE\({MESSAGE}\.find\(|EQ\({MESSAGE},\s+"[^"]|TRUE\(\s*(has|logged)\(|SAYS\()')
+WORDING = re.compile(rf'\s*EXPECT_(NE\({MESSAGE}\.find\(|EQ\(\s*{MESSAGE},\s+"[^"]|TRUE\(\s*(has|logged)\(|SAYS\()')
 
 
 def sources_used(file: Path, tests: Path, known: dict[Path, set[str]]) -> set[str]:
