@@ -22,6 +22,8 @@ NOTED = (
     held.detach();
     for (const auto& server : servers) ASSERT_TRUE(eventually([&] { return server->command({"EXISTS", note}) == "1"; }));""",
 )
+# Settling nodes, here the first three, no longer hand a lock over.
+HANDED_OVER = tuple(f'{first}; i < 5; ++i) EXPECT_TRUE(eventually([&] {{ return calls(i, "publish") >= 1' for first in (0, 3))
 # --wa has two completions since --wait-settling exists, so the shell rings the bell and appends no space.
 COMPLETED = ("test_completion.py", '--try --wait " not in seen', r'--try --wait" not in seen.replace("\a", "")')
 # Assertions on the wording of a message are tolerated (programs.py, released_tests.py). That is not enough where a test
@@ -69,6 +71,7 @@ REWORDED = {
 # For each released version: the file, a text in it, and what replaces that text.
 ADAPTATIONS = {
     "4ac4e93": [
+        ("integration/line_test.cpp", *HANDED_OVER),
         NOTED,
         COMPLETED,
         # Later formats store further keys, which these tests would count as keys that were left behind.
@@ -85,6 +88,7 @@ ADAPTATIONS = {
         *TOLD,
     ],
     "1bb6698": [
+        ("integration/wait_queue_test.cpp", *HANDED_OVER),
         NOTED,
         COMPLETED,
         EXPIRED,
@@ -116,6 +120,7 @@ ADAPTATIONS = {
         ),
     ],
     "9174648": [
+        ("api/wait_queue_test.cpp", *HANDED_OVER),
         NOTED,
         COMPLETED,
         # -1 is accepted now: it is .NET's value for "not set".
