@@ -27,6 +27,7 @@ struct ProposedSlot {
 // Errors: invalid, no_quorum, overloaded.
 REDLOCK_API expected<std::vector<ProposedSlot>, Error> propose_slots(const ClientOptions& options);
 
+// The result of status_with_masters().
 struct StatusWithMasters {
   Status status;
   // For each node, "host:port" of the master that owns the slot now. Empty if that is unknown, or the node is not a slot.

@@ -27,7 +27,7 @@ using admin::InitOutcome;
 // once the nodes have settled.
 std::string interruption(const ClientOptions& client) {
   return fmt::format(
-      "This revokes every lock on these nodes, rejects clients with different settings,\nand blocks new "
+      "This can revoke every lock on these nodes, rejects clients with different settings,\nand blocks new "
       "locks for at least {}.\nReconfigure them? [y/N] ",
       format_duration(client.max_ttl));
 }

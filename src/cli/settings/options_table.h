@@ -142,7 +142,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .more = "Use it for scheduled jobs, since a node starts settling only when a client connects. It waits for at most "
            "twice the sum of --max-ttl and --guard-grace."},
   {.name = "shared", .commands = "run acquire",
-   .help = "acquire a shared (read) lock. It excludes only clients that do not use --shared",
+   .help = "acquire a shared (read) lock. Other --shared clients can hold it at the same time",
    .more = "Readers and writers wait in the same queue, in order of arrival."},
   {.name = "permits", .kind = Kind::permits, .value = "N", .commands = "run acquire", .default_text = "exclusive lock",
    .help = "use the lock as a semaphore with up to N holders",

@@ -109,7 +109,7 @@ class Init(Guard):
         self.expect(self.redlock("--deployment", "b", "init", "--reconfigure"), 64, "pass --yes")
         before = self.marks()
         program = self.typed("--deployment", "b", "init", "--reconfigure")
-        program.expect(r"revokes every lock on these nodes")
+        program.expect(r"can revoke every lock on these nodes")
         program.expect(r"\[y/N\] ")
         program.type("n\n")
         self.assertEqual(program.wait(), 65, program.seen)

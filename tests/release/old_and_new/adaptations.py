@@ -54,7 +54,7 @@ REWORDED = {
     "taken from its holder, who may still believe to have it for": "is revoked; the lease expires in",
     "Delete it at once": "Delete it immediately",
     r"for the last 30s \(max_ttl\) nobody was given a lock on": r"30s \(max_ttl\) no client acquired or extended a lock\s+on",
-    "ends every lock": "revokes every lock",
+    "ends every lock": "can revoke every lock",
     "+settles for": "+settling for",
     "vote, and 2 must": "vote, 2 needed",
     r"list of \d": r"scanned at \d",
