@@ -251,7 +251,10 @@ NodeVerdict Guard::follow(Node node, const Reading& reading, Instant now) {
   const NodeVerdict verdict = judge(node, reading, now);
   Succession& succession = at(node).succession;
   renewing_.remove(node);
-  if (verdict.cause == Cause::none) {
+  if (duplicates_.has(node)) {
+    succession =
+        {};  // these votes may come from another node's server, so the next server must not renew them
+  } else if (verdict.cause == Cause::none) {
     succession.voted(reading);
   } else if (only_settles(node, reading, now)) {
     const bool is_sole = !reading.ownership || is_recent(reading.ownership->sole, reading);
@@ -264,12 +267,6 @@ NodeVerdict Guard::follow(Node node, const Reading& reading, Instant now) {
 // renewals continue on a master that keeps migrating keys. A node that settles for ever was replaced.
 bool Guard::only_settles(Node node, const Reading& reading, Instant now) const {
   const NodeState& state = at(node);
-  // If this address has led to another node's server, the holder's vote came from that one.
-  for (const Former& former : former_) {
-    const bool has_left = former.node == node && former.server != state.server && !passed(former.until, now);
-    if (has_left && !where([&](const NodeState& other) { return other.server == former.server; }).empty())
-      return false;
-  }
   const bool is_replaced = reading.settling_left > 10 * settle_time(setup_.settings.max_ttl, setup_.grace);
   return !objection(node, reading, now) && reading.mark.server == state.server && !is_replaced &&
          !state.owes && !clocks_.distrusted_until(node, now) && is_fresh(node, reading);
