@@ -37,7 +37,12 @@ LIMITS = ("-inf", "1", "(1", "+inf")
 WRONG = (("SET", "a", "me", "NX", "XX"), ("SET", "a", "me", "PX", "0"), ("PEXPIRE", "a", "soon"), ("GET",), ("EXEC",))
 
 # What the agent refuses on purpose. Such a command changes nothing.
-REFUSALS = ("this would take the lock", "cannot be changed in different ways", "which could change concurrently", "several owners")
+REFUSALS = (
+    "this would take the lock",
+    "cannot be changed in different ways",
+    "which could change concurrently",
+    "several owners",
+)
 CAME_AND_WENT = "WATCH misses a lock that was taken and has ended since"
 SAME_SCORE = "WATCH also counts a ZADD that keeps the score"
 KNOWN = {*REFUSALS, CAME_AND_WENT, SAME_SCORE}

@@ -5,6 +5,7 @@ import select
 import socket
 import socketserver
 import threading
+from typing import Any
 
 from support import ProgramTest, main
 
@@ -19,7 +20,7 @@ class ThrottledLogin(ProgramTest):
         """Returns the URL of a proxy that answers the first logins with the error."""
         refusals, node = iter(range(times)), self.cluster.nodes[0]
 
-        def serve(client: socket.socket, *_: object) -> None:
+        def serve(client: socket.socket, *_: object) -> Any:
             with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", node.port)) as server:
                 if next(refusals, None) is not None:
                     while client.recv(65536):
