@@ -43,6 +43,12 @@ bool same_values(const ByKey<Value>& a, const ByKey<Value>& b, Same&& same) {
   });
 }
 
+record::Scripts::Barred barred(const RedisModel& node, core::Micros truth) {
+  using Barred = record::Scripts::Barred;
+  if (node.settling(truth)) return Barred::guarded_and_polling;
+  return node.data.mark ? Barred::nobody : Barred::guarded;
+}
+
 // The receiver of a hand-over rejects its check unless the receipt comes with it.
 core::Reading hand_over_check(core::Verification found) {
   if (found.lacks_receipt()) found.reading.failed = Cause::unverified;
@@ -86,7 +92,7 @@ core::Reply RedisModel::execute(core::Micros truth, const core::Request& request
     return publish && publish(waiter, message);
   };
   record::LockRecord record = take(key);
-  if (scripts.shares && (!data.mark || settling(truth))) scripts.barred = record::Scripts::Barred::guarded;
+  if (scripts.shares) scripts.barred = barred(*this, truth);
   const auto reply = record::execute(record, request, clock.read(truth), std::cref(publish_here), scripts);
   put(key, std::move(record));
   return reply;
@@ -137,7 +143,7 @@ record::ValueResult RedisModel::execute_value(core::Micros truth, const core::Va
     if (with_check) message.reading = hand_over_check(verify(truth));
     return publish && publish(waiter, message);
   };
-  if (!data.mark || settling(truth)) scripts.barred = record::Scripts::Barred::guarded;
+  scripts.barred = barred(*this, truth);
   record::ValueResult result = record::execute(lock, beside, request, clock.read(truth), tell, scripts);
   put(key, std::move(lock));
   if (result.stores) data.values.erase(request.token);

@@ -53,6 +53,8 @@ void Swarm::use_restarts(std::uint64_t seed) {
     *this = with_restarts_alone(dice, *this);
     return;
   }
+  // Otherwise the exemptions for scripts, long locks and stalled agents would leave much unchecked.
+  scripts_per_million = 0;
   if (only_a_minority) return;
   faults_stop -= std::exchange(idle_first, 0us);
   crowd = 0;
@@ -67,8 +69,7 @@ void Swarm::use_restarts(std::uint64_t seed) {
   watchdog_per_million = 900000;
   expire_per_million = 300000;
   leases_per_million = 500000;
-  // Otherwise the exemptions for scripts, long locks and stalled agents would leave much unchecked.
-  scripts_per_million = long_per_million = 0;
+  long_per_million = 0;
   if (agents && dice.chance(750000)) {
     pause_every = freeze_every = timer_late_most = 0us;
     preempt_per_million = timer_lost_per_million = 0;

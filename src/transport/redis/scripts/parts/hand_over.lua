@@ -30,7 +30,8 @@
 -- subscribed at the replica would then believe that it got the lock.
 --
 -- A node that settles, or has no mark yet, gives nothing to a client with the guard. The vote would not count, and the
--- key may be missing only because the node has lost it: its holder must be able to set it again.
+-- key may be missing only because the node has lost it: its holder must be able to set it again. The entry of a client
+-- that polls does not show whether it has the guard, so only settling bars it.
 --
 -- The key is set before the message is sent, since a message cannot be taken back.
 local at, checked = 107, nil
@@ -48,9 +49,9 @@ while now and (at < #line or move_up()) do
     if sharing == 0 then share = 0 end
     if not share or sharing == 0 and others then break end
     if entering or waiter ~= own then
-      if wants == '1' and not checked then
+      if wants ~= '0' and not checked then
         local guard = redis.pcall('MGET', 'redlock:guard', 'redlock:settling')
-        if not guard.err and (guard[2] or not guard[1]) then break end
+        if not guard.err and (guard[2] or wants == '1' and not guard[1]) then break end
       end
       local before, value, shares = owner, token, all
       left = string.format('%.0f', left)
