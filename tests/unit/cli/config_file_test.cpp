@@ -95,7 +95,7 @@ TEST(ConfigFile, APrefixThatVersion010ReadsDifferentlyIsRefused) {
     const std::string error = value("\n" + line.written, "prefix");
     EXPECT_EQ(error.substr(0, 13), "error: f:2: p") << line.written << ": " << error;
     EXPECT_NE(error.find("use " + line.same + " to share"), std::string::npos) << error;
-    EXPECT_NE(error.find("or switch all clients to " + line.meant), std::string::npos) << error;
+    EXPECT_TRUE((error + " ").ends_with("or switch all clients to " + line.meant)) << error;
     EXPECT_EQ(value(line.same, "prefix"), line.old_prefix);
     EXPECT_EQ(value(line.meant, "prefix"), line.new_prefix);
   }
