@@ -226,11 +226,14 @@ void Sessions::on_lost(core::Node node, std::string_view key, Token token, std::
 
 std::optional<CallId> Sessions::awaiting(std::string_view key, Token token) {
   if (!key.starts_with(config_.prefix)) return std::nullopt;
-  const auto head = admission_.head(key.substr(config_.prefix.size()));
-  const Entry* entry = head ? find(*head) : nullptr;
-  if (entry == nullptr || !entry->value.session.waits_in_queue()) return std::nullopt;
-  if (entry->value.session.token() != token) return std::nullopt;
-  return head;
+  const auto share = handed_shares_.find(token);
+  const auto call =
+      share != handed_shares_.end() ? share->second : admission_.head(key.substr(config_.prefix.size()));
+  const Entry* entry = call ? find(*call) : nullptr;
+  if (entry == nullptr || entry->value.key != key) return std::nullopt;
+  const core::Session& session = entry->value.session;
+  const bool needs_votes = session.waits_in_queue() || (session.queued() && session.phase() == Phase::held);
+  return needs_votes && session.token() == token ? call : std::nullopt;
 }
 
 std::optional<core::Instant> Sessions::t0_of(CallId call, core::Round heartbeat) {
@@ -309,7 +312,9 @@ void Sessions::run(Entry& entry, const core::Action& action, core::Instant now) 
                             action.end,
                             slot.session.fencing(),
                             reporter_.reports(slot.session.votes(), slot.messages)});
-      if (slot.session.setup().sharing != core::Sharing::exclusive) admission_.leave(entry);
+      if (slot.session.setup().sharing == core::Sharing::exclusive) break;
+      admission_.leave(entry);
+      if (slot.session.queued()) handed_shares_[slot.session.token()] = {entry.slot, entry.generation};
       break;
     case ActionKind::failed:
       notes_.on_ended(slot);
@@ -424,6 +429,7 @@ void Sessions::drop(Entry& entry) {
   if (auto done = std::exchange(entry.value.released, nullptr))
     scheduler_.call_back([done = std::move(done)] { done(Released::already_gone, {}); });
   admission_.on_ended(entry);
+  if (!handed_shares_.empty()) handed_shares_.erase(entry.value.session.token());
   slots_.remove(entry);
 }
 

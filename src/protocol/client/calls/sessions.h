@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -109,7 +110,7 @@ class Sessions final : private Admission::Owner {
   void on_lost(core::Node node, std::string_view key, Token token, std::string_view why);
 
   // ---- hand-over messages
-  // The call that waits for `key` under this token, if there is one.
+  // The call that waits for `key` under this token, or has already won it with the votes of other nodes.
   [[nodiscard]] std::optional<CallId> awaiting(std::string_view key, Token token);
   // Returns when `call` sent this heartbeat, or none if that is no longer stored.
   [[nodiscard]] std::optional<core::Instant> t0_of(CallId call, core::Round heartbeat);
@@ -153,6 +154,8 @@ class Sessions final : private Admission::Owner {
 
   Slots<SessionSlot> slots_;
   Admission admission_;
+  std::map<Token, CallId>
+      handed_shares_;  // shared leases won in the nodes' queues; they leave the local queue
   core::ArrivalClock node_clocks_;
   core::Actions actions_;  // the actions of the current step
   std::uint64_t orders_ = 0;

@@ -257,6 +257,14 @@ constexpr Micros kMostWait{50000};
 // clients with the other votes may have died. Then nobody gets the lock until their keys expire.
 constexpr Micros kUndecided{1000000};
 
+// When two nodes' clocks disagree, the guard discards the votes in flight while it finds out which one is wrong. One bad
+// node must not fail a call (rule I3), so even a single try repeats such an attempt, once.
+bool was_discarded(const Votes& votes) {
+  const int possible = (votes.tally().granted() | votes.tally().pending()).count();
+  return votes.reason() == ErrorCode::no_quorum &&
+         possible + votes.count(Cause::unverified) >= votes.tally().quorum();
+}
+
 }  // namespace
 
 // Returns true while a single try waits for more answers, although a majority has refused it.
@@ -284,7 +292,8 @@ void Acquisition::fail_attempt(ErrorCode why, Instant now, Actions& out) {
   if (setup_.once && votes_shared)
     setup_.give_up_at = sooner(now + kUndecided, running<Attempt>().deadline(), now);
   const bool too_late = gives_up(now);
-  if ((setup_.once && !votes_shared) || is_hopeless(why) || too_late) return fail(why, now, out);
+  const bool tries_again = votes_shared || (!retrying_ && was_discarded(running<Attempt>().votes()));
+  if ((setup_.once && !tries_again) || is_hopeless(why) || too_late) return fail(why, now, out);
   claim_.clean(removal(), setup_.ttl, out);
   if (setup_.queue && why == ErrorCode::contended) {
     claim_.queued = true;

@@ -252,8 +252,8 @@ NodeVerdict Guard::follow(Node node, const Reading& reading, Instant now) {
   Succession& succession = at(node).succession;
   renewing_.remove(node);
   if (duplicates_.has(node)) {
-    succession =
-        {};  // these votes may come from another node's server, so the next server must not renew them
+    // These votes may come from another node's server, so the next server must not renew them.
+    succession = {};
   } else if (verdict.cause == Cause::none) {
     succession.voted(reading);
   } else if (only_settles(node, reading, now)) {

@@ -49,6 +49,8 @@ void HeldLease::step(const Event& event, Instant now, Actions& out) {
     case EventKind::invalidate:
       return lose(out);
     case EventKind::hand_over:
+      if (event.token == claim_.token) record_vote(event, event.reply, now);
+      return;
     case EventKind::subscribed:
     case EventKind::cancel:
     case EventKind::precede:
@@ -82,13 +84,17 @@ std::optional<Instant> HeldLease::end_of_votes(Round round) const {
                                                   : std::nullopt;
 }
 
+// Votes that arrive after their round was decided can be renewed, too.
+void HeldLease::record_vote(const Event& event, const Reply& vote, Instant now) {
+  const bool is_for_our_share = vote.share == claim_.share || vote.share == Share::whole;
+  if (const auto end = end_of_votes(event.round); end && is_for_our_share)
+    live_votes_.record(event.node, vote, *end, now);
+}
+
 void HeldLease::on_reply(const Event& event, Instant now, Actions& out) {
   const bool extends = event.round == extension_.round() && event.round > claim_.first;
   const Reply reply = extends ? live_votes_.with_renewal(event.node, event.reply, now) : event.reply;
-  // Votes that arrive after their round was decided can be renewed, too.
-  const bool is_for_our_share = reply.share == claim_.share || reply.share == Share::whole;
-  if (const auto end = end_of_votes(event.round); end && is_for_our_share)
-    live_votes_.record(event.node, reply, *end, now);
+  record_vote(event, reply, now);
   if (event.round <= claim_.first) return;
   const Extend::Outcome before = extension_.outcome();
   extension_.on_reply(event.node, event.round, reply, now);

@@ -83,6 +83,7 @@ class HeldLease {
   friend bool operator==(const HeldLease&, const HeldLease&) = default;
 
  private:
+  void record_vote(const Event& event, const Reply& vote, Instant now);
   void on_reply(const Event& event, Instant now, Actions& out);
   [[nodiscard]] std::optional<Instant> end_of_votes(Round round) const;
   void on_wake(Instant now, Actions& out);

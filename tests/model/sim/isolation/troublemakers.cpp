@@ -150,7 +150,6 @@ void Troublemakers::disturb_node() {
       if (swarm_.replace_every == 0us) bad.flush();
       return;
     case Trouble::node_clock:
-      ++node_clock_changes_;
       return bad.slew_clock(dice_.between(-kBrokenPpm, kBrokenPpm));
     case Trouble::alias:
       return bad.redirect(bad.alias_of() == nullptr || dice_.coin() ? servers_[1].get() : nullptr);
@@ -239,14 +238,11 @@ void Troublemakers::check_no_stray_lease() {
       observer_.fault("I5: node 0 got our settings while a lease under its old ones was valid");
 }
 
-// When two nodes' clocks first disagree, the client cannot know which is wrong, and discards one round of votes.
 void Troublemakers::check_canaries() {
-  for (std::size_t i = 0; i < canaries_.size(); ++i) {
-    const Caller& canary = *canaries_[i];
-    const std::size_t allowed = i % 2 == 0 ? 0 : node_clock_changes_;
-    if (canary.held().empty()) observer_.fault("I3: a correct client never got its lock");
-    if (canary.errors().size() > allowed)
-      observer_.fault("I3: a correct client was disturbed at " + canary.errors().front());
+  for (const Caller* canary : canaries_) {
+    if (canary->held().empty()) observer_.fault("I3: a correct client never got its lock");
+    if (!canary->errors().empty())
+      observer_.fault("I3: a correct client was disturbed at " + canary->errors().front());
   }
 }
 

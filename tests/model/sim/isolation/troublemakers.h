@@ -55,7 +55,6 @@ class Troublemakers {
   std::vector<const Caller*> canaries_;
   std::vector<const Caller*> strays_;      // they name node 0 alone
   std::vector<const Caller*> successors_;  // they have the settings from after a reconfiguration
-  std::size_t node_clock_changes_ = 0;
 };
 
 }  // namespace redlock::sim

@@ -61,6 +61,15 @@ TEST_F(GuardRenewal, AServerThatHasMovedFromAnotherAddressDoesNot) {
   EXPECT_FALSE(renews());
 }
 
+TEST_F(GuardRenewal, AVoteOfAServerWithTwoAddressesIsNotRenewedByItsSuccessor) {
+  guard.disconnected(node_at(1), now);
+  nodes[1] = nodes[0];
+  connect(1);
+  EXPECT_EQ(check(0), kCounts);
+  reach_new_server();
+  EXPECT_FALSE(renews());
+}
+
 TEST(LiveVotes, OnlyAValidVoteOfTheSameNodeIsRenewed) {
   const LiveVotes votes(NodeSet::of(node_at(0)), VoteEnds(kStart + 1s));
   Reply reply{.kind = ReplyKind::granted, .cause = Cause::settling, .counted = false, .renews = true};

@@ -70,6 +70,18 @@ TEST(SessionQueue, ARefusedCallQueuesUnderAFreshToken) {
   EXPECT_TRUE(driver.session.waits_in_queue());
 }
 
+TEST(SessionQueue, AHandOverThatArrivesAfterTheWinCanBeRenewed) {  // L7
+  QueueDriver driver(setup());
+  driver.refused();
+  for (int node = 0; node < 3; ++node) driver.hand_over(node, 2, Round{2});
+  const Instant before = driver.session.valid_until();
+  driver.extend(10s);
+  const Reply renewal{.kind = ReplyKind::granted, .cause = Cause::settling, .counted = false, .renews = true};
+  driver.reply(1, renewal);
+  driver.reply(2, renewal);
+  EXPECT_GT(elapsed(before, driver.session.valid_until()), 5s);
+}
+
 // With `patience`, as in Mutex::lock(), a call waits for other holders without limit. But it fails soon if
 // the nodes fail.
 TEST(SessionQueue, APatientCallKeepsItsPlaceWhileOthersHoldTheLock) {
