@@ -123,6 +123,8 @@ TEST_F(ClientListsTest, AFailedVerificationEndsTheWaitOfEarlyVotes) {  // L2
   ASSERT_FALSE(a.error || a.lease) << "the votes wait";
   host.event([](Client& client) { client.on_verified(node_at(1), nullptr); });
   host.finish_iteration();
+  EXPECT_TRUE(core::is_cleanup(host.sent.back().request)) << "the attempt is over";
+  host.advance(1s);
   EXPECT_TRUE(a.error);
 }
 

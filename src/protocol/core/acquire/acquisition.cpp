@@ -258,11 +258,13 @@ constexpr Micros kMostWait{50000};
 constexpr Micros kUndecided{1000000};
 
 // When two nodes' clocks disagree, the guard discards the votes in flight while it finds out which one is wrong. One bad
-// node must not fail a call (rule I3), so even a single try repeats such an attempt, once.
+// node must not fail a call (rule I3), so even a single try repeats such an attempt. The bad node
+// may be disputed with each of the others in turn.
+constexpr Round kMaxTryRounds{4};
 bool was_discarded(const Votes& votes) {
   const int possible = (votes.tally().granted() | votes.tally().pending()).count();
-  return votes.reason() == ErrorCode::no_quorum &&
-         possible + votes.count(Cause::unverified) >= votes.tally().quorum();
+  const bool lacks_votes = votes.reason() == ErrorCode::no_quorum || votes.reason() == ErrorCode::settling;
+  return lacks_votes && possible + votes.count(Cause::unverified) >= votes.tally().quorum();
 }
 
 }  // namespace
@@ -289,10 +291,11 @@ void Acquisition::fail_attempt(ErrorCode why, Instant now, Actions& out) {
   last_error_ = why;
   const bool votes_shared = setup_.queue && !setup_.attempt_only && why == ErrorCode::contended &&
                             !claim_.write_set.touched().empty();
-  if (setup_.once && votes_shared)
+  const bool is_repeated = claim_.last < kMaxTryRounds && was_discarded(running<Attempt>().votes());
+  const bool tries_again = votes_shared || is_repeated;
+  if (setup_.once && tries_again && !retrying_)
     setup_.give_up_at = sooner(now + kUndecided, running<Attempt>().deadline(), now);
   const bool too_late = gives_up(now);
-  const bool tries_again = votes_shared || (!retrying_ && was_discarded(running<Attempt>().votes()));
   if ((setup_.once && !tries_again) || is_hopeless(why) || too_late) return fail(why, now, out);
   claim_.clean(removal(), setup_.ttl, out);
   if (setup_.queue && why == ErrorCode::contended) {

@@ -56,6 +56,8 @@ void Guard::find_duplicates(Instant now) {
     const ServerId server = at(node).server;
     const NodeSet same = where([&](const NodeState& other) { return other.server == server; });
     if (server.known() && same.count() > 1) duplicates_.add(node);
+    // Either address may be the wrong one, so the next server behind it must not renew its votes.
+    if (duplicates_.has(node)) at(node).succession = {};
     if ((same - aliases_).empty() && (!setup_.on || moved(node, now) == nullptr)) aliases_.remove(node);
   });
 }
@@ -251,10 +253,8 @@ NodeVerdict Guard::follow(Node node, const Reading& reading, Instant now) {
   const NodeVerdict verdict = judge(node, reading, now);
   Succession& succession = at(node).succession;
   renewing_.remove(node);
-  if (duplicates_.has(node)) {
-    // These votes may come from another node's server, so the next server must not renew them.
-    succession = {};
-  } else if (verdict.cause == Cause::none) {
+  if (duplicates_.has(node)) return verdict;
+  if (verdict.cause == Cause::none) {
     succession.voted(reading);
   } else if (only_settles(node, reading, now)) {
     const bool is_sole = !reading.ownership || is_recent(reading.ownership->sole, reading);

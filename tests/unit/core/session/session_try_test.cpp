@@ -46,12 +46,14 @@ TEST(SessionTry, FailsAtOnceIfEveryNodeRefuses) {
   EXPECT_EQ(call.reply(4, held()), (Lines{"failed contended"}));
 }
 
-TEST(SessionTry, RepeatsOnceIfTheGuardDiscardsTheVotes) {  // I3
+TEST(SessionTry, RepeatsAFewTimesIfTheGuardDiscardsTheVotes) {  // I3
   const Reply discarded{.kind = ReplyKind::granted, .cause = Cause::unverified, .counted = false};
   Try call;
-  for (int node = 0; node < 3; ++node) call.reply(node, discarded);
-  ASSERT_EQ(call.wake_at(call.deadline()), Lines{"want_attempt"});
-  call.attempt();
+  for (int repeated = 0; repeated < 3; ++repeated) {
+    for (int node = 0; node < 3; ++node) call.reply(node, discarded);
+    ASSERT_EQ(call.wake_at(call.deadline()), Lines{"want_attempt"});
+    call.attempt();
+  }
   for (int node = 0; node < 2; ++node) call.reply(node, discarded);
   EXPECT_EQ(call.reply(2, discarded).back(), "failed no_quorum");
 }
