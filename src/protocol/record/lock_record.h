@@ -37,7 +37,8 @@ struct Entry {
   friend bool operator==(const Entry&, const Entry&) = default;
 };
 
-// The lock's fencing counter. It expires a day after its last use.
+// The lock's fencing counter. In a database, it expires a day after its last use; Redis keeps it for less
+// (counter_ttl.lua).
 struct Counter {
   core::Fencing value = core::kNoFencing;
   core::Millis expires{0};

@@ -58,10 +58,11 @@ inline std::string_view flag(bool set) {
 // ---- commands --------------------------------------------------------------------------------------------
 
 inline void append_header(std::string& out, char type, std::size_t count) {
-  const Digits digits(static_cast<std::int64_t>(count));
-  out += type;
-  out += std::string_view(digits);
-  out += "\r\n";
+  std::array<char, 24> line{type};
+  char* end = std::to_chars(line.data() + 1, line.data() + line.size() - 2, count).ptr;
+  *end++ = '\r';
+  *end++ = '\n';
+  out.append(line.data(), static_cast<std::size_t>(end - line.data()));
 }
 
 template <class Word>

@@ -85,6 +85,9 @@ const Script& extend_share_script() {
 const Script& release_script() {
   return script_of_text<lua::kRelease>();
 }
+const Script& release_batch_script() {
+  return script_of_text<lua::kReleaseBatch>();
+}
 const Script& enter_script() {
   return script_of_text<lua::kEnter>();
 }

@@ -49,7 +49,7 @@ const Script& take_over_script();
 // ---- fencing
 //
 // Each lock has a fencing counter in a key of its own. Its value is a decimal number, usually the time of the
-// last grant in microseconds. The key expires a day after its last use. Its name does not begin with the
+// last grant in microseconds. The key expires an hour after its last use. Its name does not begin with the
 // locks' prefix. Otherwise it could be the key of a lock, since a lock's name may contain any bytes.
 inline constexpr std::string_view kFencePrefix = "redlock:fence:";
 // If such a key holds anything but a counter, scripts do not change it: it may be a lock of clients with
@@ -88,6 +88,7 @@ inline constexpr int kLaterEntries = 1024;
 inline constexpr std::size_t kLaterRecord = 67;
 
 const Script& release_script();
+const Script& release_batch_script();
 const Script& enter_script();
 const Script& look_script();
 

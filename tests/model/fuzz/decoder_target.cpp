@@ -8,6 +8,7 @@
 #include "model/fuzz/check.h"
 #include "model/fuzz/targets.h"
 #include "redis/codec.h"
+#include "redis/release_batch.h"
 
 namespace redlock::fuzz {
 namespace {
@@ -36,6 +37,8 @@ std::size_t check_shape(const Value& value, int depth) {
   FUZZ_CHECK(value.type != Value::Type::push || depth == 1);
   FUZZ_CHECK(value.type == Value::Type::integer || value.integer == 0);
   FUZZ_CHECK(value.text.size() <= 100);
+  if (const auto results = read_release_batch(value, core::kMaxBatch))
+    for (const auto& result : *results) FUZZ_CHECK(!result || (*result >= -1 && *result <= 1));
   std::size_t items = value.items.size();
   for (const auto& item : value.items) items += check_shape(item, depth + depth_of(item));
   return items;

@@ -12,7 +12,7 @@ inline constexpr core::Millis kLong = std::chrono::seconds(1000);
 inline constexpr core::Millis kLonger = std::chrono::seconds(2000);
 inline constexpr Token kOurs{0x0123456789abcdef, 0xfedcba9876543210};
 inline constexpr Token kTheirs{7, 7};
-inline constexpr core::Fencing kDay = 86400000;
+inline constexpr core::Fencing kHourMs = 3600000;
 
 inline core::Request remove(Token token = kOurs) {
   return core::RemoveRequest{.token = token, .hand_over = core::HandOver::not_queued};

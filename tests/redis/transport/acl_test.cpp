@@ -166,6 +166,10 @@ TEST(Acl, TheRuleInTheManualSufficesAndGrantsNothingSuperfluous) {
     EXPECT_EQ(fenced->release(), Released::released);
     EXPECT_EQ(admin::release(options, *name, Token{})->result, Released::already_gone);
 
+    auto both = made->acquire_all({"c", "d"}, {.wait = 30s});  // they are released in one batch
+    ASSERT_TRUE(both) << both.error().message();
+    EXPECT_EQ(both->release(), Released::released);
+
     auto broken_one = made->acquire("b", {.wait = 30s});
     ASSERT_TRUE(broken_one) << broken_one.error().message();
     const auto broken = admin::break_lock(options, *LockName::make("b"), {.now = true});
@@ -178,7 +182,7 @@ TEST(Acl, TheRuleInTheManualSufficesAndGrantsNothingSuperfluous) {
       return servers[2].command({"EXISTS", "redlock:guard", "redlock:settling"}) == "2";
     }));
   }
-  for (int i = 0; i < 3; ++i)  // these keys live for a day
+  for (int i = 0; i < 3; ++i)  // these keys outlive the lock
     servers[i].command({"DEL", "redlock:fence:lock:a", "redlock:line:lock:a"});
   EXPECT_TRUE(eventually([&] { return servers.key_count() == 7; }))
       << "three marks, three lists of nodes, and one that settles";

@@ -35,7 +35,7 @@ class TimerHeap {
       position = heap_.size();
       heap_.push_back({at, key});
       up(heap_.size() - 1);
-    } else {
+    } else if (heap_[position].at != at) {
       heap_[position].at = at;
       down(up(position));
     }

@@ -48,7 +48,8 @@ const Script* slot_script(std::string_view word, bool by_text) {
           extend_fenced_script, enter_script,         value_write_script, value_release_script,
           value_read_script,    value_overdue_script, value_index_script, raise_script,
           join_script,          extend_share_script,  keep_script,        look_script,
-          take_over_script,     trim_script,          mend_script,        voters_script})
+          take_over_script,     trim_script,          mend_script,        voters_script,
+          release_batch_script})
       made.push_back(new SlotScript(script()));
     return made;
   }());
@@ -71,8 +72,9 @@ std::size_t take_count(std::string_view& resp) {
 
 std::string slot_script_text(std::string_view text) {
   static constexpr std::pair<std::string_view, std::string_view> kChanges[] = {
-      {":' .. KEYS[1]", ":' .. bare"},
-      {"#KEYS[1]) .. KEYS[1]", "#bare) .. bare"},  // in a hand-over message
+      {":' .. KEYS[1]", ":' .. KEYS[1]:sub(#tag + 1)"},
+      {":' .. KEYS[i]", ":' .. KEYS[i]:sub(#tag + 1)"},
+      {"#KEYS[1]) .. KEYS[1]", "#KEYS[1] - #tag) .. KEYS[1]:sub(#tag + 1)"},  // in a hand-over message
       {"'redlock:", "tag .. 'redlock:"},
       {"'PUBLISH'", "'SPUBLISH'"},
       {"'replication', 'stats'", "'replication', 'stats', 'errorstats'"}};
@@ -80,7 +82,7 @@ std::string slot_script_text(std::string_view text) {
   for (const auto& [from, to] : kChanges)
     for (auto at = made.find(from); at != std::string::npos; at = made.find(from, at + to.size()))
       made.replace(at, from.size(), to);
-  return made == text ? made : "local tag, bare = string.match(KEYS[1], '^({.-})(.*)')\n" + made;
+  return made == text ? made : "local tag = string.match(KEYS[1], '^{.-}')\n" + made;
 }
 
 Tagged::Tagged(std::string_view tag) : prefix_("{" + std::string(tag) + "}") {

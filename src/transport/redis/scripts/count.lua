@@ -30,5 +30,8 @@ local value = math.max(tonumber(stored) + 1, near)
 if value > 9007199254740991 then
   return redis.error_reply('ERR the fencing counter is at its end')
 end
-redis.call('SET', KEYS[2], string.format('%.0f', value), 'PX', '86400000')
+
+--include parts/counter_ttl
+
+redis.call('SET', KEYS[2], string.format('%.0f', value), 'PX', counter_ttl(value, now, ARGV[3]))
 return value

@@ -1,5 +1,5 @@
--- Extends a lock that has a fencing token. Does what extend.lua does, and also raises the lock's counter, which then
--- lives for another day.
+-- Extends a lock that has a fencing token. Does what extend.lua does, and also raises the lock's counter and renews
+-- its TTL.
 --
 -- KEYS[1]       the lock
 -- KEYS[2]       its counter
@@ -32,9 +32,12 @@ elseif ARGV[3] == '1' then
 else
   return 0
 end
+
+--include parts/counter_ttl
+
 if number and tonumber(stored) >= wanted then
-  redis.call('PEXPIRE', KEYS[2], '86400000')
+  redis.call('PEXPIRE', KEYS[2], counter_ttl(stored, now, ARGV[6]))
 elseif number and wanted <= now + tonumber(ARGV[6]) * 500 then
-  redis.call('SET', KEYS[2], ARGV[5], 'PX', '86400000')
+  redis.call('SET', KEYS[2], ARGV[5], 'PX', counter_ttl(wanted, now, ARGV[6]))
 end
 return 1

@@ -38,10 +38,13 @@ local function raise_counter()
   local fence = 'redlock:fence:' .. KEYS[1]
   local stored = redis.pcall('GET', fence) or '0'
   if type(stored) ~= 'string' or #stored > 16 or not string.find(stored, '^%d+$') then return end
+
+--include parts/counter_ttl
+
   if tonumber(stored) >= tonumber(ARGV[6]) then
-    redis.pcall('PEXPIRE', fence, '86400000')
+    redis.pcall('PEXPIRE', fence, counter_ttl(stored, ms * 1000, ARGV[7]))
   elseif tonumber(ARGV[6]) <= (ms + tonumber(ARGV[7]) / 2) * 1000 then
-    redis.pcall('SET', fence, ARGV[6], 'PX', '86400000')
+    redis.pcall('SET', fence, ARGV[6], 'PX', counter_ttl(ARGV[6], ms * 1000, ARGV[7]))
   end
 end
 

@@ -22,8 +22,11 @@ local time = redis.call('TIME')
 local now = tonumber(time[1]) * 1000000 + tonumber(time[2])
 local value = tonumber(stored)
 local wanted = tonumber(ARGV[2])
+
+--include parts/counter_ttl
+
 if value < wanted and wanted <= now + tonumber(ARGV[3]) * 500 then
-  redis.call('SET', KEYS[2], ARGV[2], 'PX', '86400000')
+  redis.call('SET', KEYS[2], ARGV[2], 'PX', counter_ttl(wanted, now, ARGV[3]))
   return wanted
 end
 return math.max(value, 1)

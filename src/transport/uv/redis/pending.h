@@ -36,6 +36,7 @@ struct Pending {
   bool by_text = false;
   bool timed_out = false;
   int replies = 1;
+  std::size_t batch = 1;  // how many requests, starting with this one, share one command and its reply
   std::size_t begin = 0, end = 0;  // for a request that is not sent yet: its bytes in Pipeline::out()
   client::RequestTag tag{};
   core::Request request{};

@@ -8,6 +8,7 @@
 #include "core/base/assert.h"
 #include "core/guard/guard.h"
 #include "core/messages/needless.h"
+#include "redis/scripts.h"
 #include "uv/loop/clocks.h"
 
 namespace redlock::uv {
@@ -35,34 +36,50 @@ bool Pipeline::has_room(const core::Request& request) const {
 
 void Pipeline::push(const client::RequestTag& tag, const core::Request& request, std::string_view key,
                     Micros timeout_cap) {
+  const core::RemoveRequest* release = core::batchable(request);
+  if (release == nullptr || batch_.size() == core::kMaxBatch) end_batch();
   Pending& pending = pending_.push_back();
   pending.kind = Pending::Kind::request;
   pending.timed_out = false;
   pending.replies = redis::replies_expected(request);
+  pending.batch = 1;
   pending.tag = tag;
   pending.request = request;
   pending.sent = Micros{0};
   pending.timeout = timeout_cap;  // the upper limit; sent() computes the timeout
   ++unsent_;
   if (core::is_vote(request)) note_vote(timeout_cap);
-  const redis::Script* script = redis::script_of(request);
-  if (script == nullptr) {
-    pending.by_text = false;
-    pending.key.clear();
-  } else {
-    // The first request that uses a script on this connection sends its full text, and the server caches it.
-    // Later requests send only the hash. If somebody has deleted the server's scripts, it replies NOSCRIPT.
-    // Then send_again_by_text() sends the request once more.
-    pending.by_text = !note_script(script);
-    pending.key.assign(key);
-  }
+  if (redis::script_of(request) != nullptr) pending.key.assign(key);
+  if (release != nullptr) return batch_.add(*release, key);
+  encode(pending, key);
+}
+
+// The first request that uses a script on this connection sends its full text, and the server caches it. Later requests
+// send only the hash. If somebody has deleted the server's scripts, it replies NOSCRIPT, and send_again() repeats the request.
+void Pipeline::encode(Pending& pending, std::string_view key) {
+  const redis::Script* script = redis::script_of(pending.request);
+  pending.by_text = script != nullptr && !note_script(script);
   pending.begin = out_.size();
-  encoder_.append(request, key, pending.by_text, out_);
+  encoder_.append(pending.request, key, pending.by_text, out_);
   pending.end = out_.size();
+}
+
+void Pipeline::end_batch() {
+  if (batch_.size() == 0) return;
+  Pending& first = pending_[pending_.size() - batch_.size()];
+  first.batch = batch_.size();
+  if (first.batch == 1) {
+    encode(first, first.key);
+  } else {
+    first.by_text = !note_script(&redis::release_batch_script());
+    batch_.append(first.by_text, out_);
+  }
+  batch_.clear();
 }
 
 void Pipeline::withdraw(const NodeLink::RequestFilter& remove) {
   if (awaits_answers()) return;
+  end_batch();
   std::string kept;
   std::size_t from = 0;
   for (std::size_t left = pending_.size(); left > 0; --left) {
@@ -72,6 +89,7 @@ void Pipeline::withdraw(const NodeLink::RequestFilter& remove) {
       pending_.push_back() = std::move(pending);
       continue;
     }
+    REDLOCK_ASSERT(core::batchable(pending.request) == nullptr);
     kept.append(out_, from, pending.begin - from);
     from = pending.end;
     if (pending.by_text) std::erase(known_, redis::script_of(pending.request));
@@ -82,6 +100,7 @@ void Pipeline::withdraw(const NodeLink::RequestFilter& remove) {
 
 void Pipeline::push_raw(std::string_view resp, int replies, Micros timeout, std::unique_ptr<RawCall> call) {
   REDLOCK_ASSERT(replies > 0);
+  end_batch();
   Pending& pending = pending_.push_back();
   pending.kind = Pending::Kind::raw;
   pending.by_text = pending.timed_out = false;
@@ -94,6 +113,7 @@ void Pipeline::push_raw(std::string_view resp, int replies, Micros timeout, std:
 }
 
 void Pipeline::push_silent(std::string_view resp) {
+  end_batch();
   Pending& pending = pending_.push_back();
   pending.kind = Pending::Kind::silent;
   pending.by_text = false;
@@ -123,6 +143,7 @@ void Pipeline::push_check() {
 }
 
 void Pipeline::sent(Micros now) {
+  end_batch();
   if (vote_cap_) push_check();
   for (std::size_t i = pending_.size() - unsent_; i < pending_.size(); ++i) {
     Pending& pending = pending_[i];
@@ -175,12 +196,13 @@ bool Pipeline::accept(Micros now) {
 
 void Pipeline::finish_request(Micros now) {
   Pending& front = pending_.front();
+  if (front.batch > 1) return finish_batch(now);
   const redis::Interpreted answer = redis::interpret(front.request, values_.data());
   if (answer.protocol_error) {
     problem_ = answer.text.empty() ? "unexpected reply type" : answer.text;
     return;
   }
-  if (answer.no_script && !front.by_text && !is_released_behind(0)) return send_again_by_text();
+  if (answer.no_script && !front.by_text && !is_released_behind(0)) return send_again(true);
   sample(front, now);
   const client::RequestTag tag = front.tag;
   const bool waits =
@@ -190,6 +212,29 @@ void Pipeline::finish_request(Micros now) {
     votes_.push_back({tag, answer.reply, answer.text});
   } else {
     on_reply_(tag, answer.reply, answer.text);
+  }
+}
+
+void Pipeline::finish_batch(Micros now) {
+  const std::size_t size = pending_.front().batch;
+  const auto results = redis::read_release_batch(values_.front(), size);
+  if (!results) {
+    problem_ = "unexpected reply to a batch of releases";
+    return;
+  }
+  if (values_.front().text.starts_with("NOSCRIPT")) known_.clear();
+  sample(pending_.front(), now);
+  // A callback may end the connection, which answers the remaining requests.
+  for (std::size_t i = 0; i < size && awaits_answers(); ++i) {
+    if (const auto result = (*results)[i]) {
+      const redis::Value value{redis::Value::Type::integer, *result, {}, {}};
+      const core::Reply reply = redis::interpret(pending_.front().request, &value).reply;
+      const client::RequestTag tag = pending_.front().tag;
+      pop();
+      on_reply_(tag, reply, {});
+    } else {
+      send_again(!note_script(&redis::release_script()));
+    }
   }
 }
 
@@ -253,16 +298,18 @@ bool Pipeline::note_script(const redis::Script* script) {
   return false;
 }
 
-// The server did not know the script of the oldest request. Sends this request again, behind all others, with
-// the script's full text. Its timeout does not change.
+// Sends the oldest request again, behind all others, because the server did not know its script or refused its batch. Its
+// timeout does not change.
 //
 // An acquire consists of a SET and the script for the fencing counter. The server has executed the SET, so
 // only the script is sent again.
-void Pipeline::send_again_by_text() {
+void Pipeline::send_again(bool by_text) {
+  end_batch();
   Pending again;
   std::swap(again, pending_.front());
   pop();
-  again.by_text = true;
+  again.by_text = by_text;
+  again.batch = 1;
   if (core::is_vote(again.request)) note_vote(again.timeout);
   if (const auto* acquire = std::get_if<core::AcquireRequest>(&again.request)) {
     again.request = redis::count_alone(*acquire);
@@ -271,7 +318,7 @@ void Pipeline::send_again_by_text() {
   Pending& back = pending_.push_back();
   std::swap(back, again);
   ++unsent_;
-  encoder_.append(back.request, back.key, true, out_);
+  encoder_.append(back.request, back.key, by_text, out_);
 }
 
 // Measures one round trip for each write. Requests that were written together have the same send time, so
@@ -358,6 +405,7 @@ void Pipeline::clear() {
   unsent_ = timed_out_ = have_ = 0;
   known_.clear();
   out_ = {};
+  batch_ = {};
   values_.assign(1, {});
   check_values_.clear();
   next_deadline_.reset();

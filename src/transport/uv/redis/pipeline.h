@@ -22,6 +22,7 @@
 #include "core/vote/rtt.h"
 #include "redis/codec.h"
 #include "redis/guard_wire.h"
+#include "redis/release_batch.h"
 #include "uv/link/node_link.h"
 #include "uv/link/raw_answer.h"
 #include "uv/redis/pending.h"
@@ -72,7 +73,10 @@ class Pipeline {
 
   // The bytes to write next. Call sent() right before the write: it starts the timeouts of these requests,
   // and appends the guard's check if there are votes among them.
-  [[nodiscard]] std::string& out() { return out_; }
+  [[nodiscard]] std::string& out() {
+    end_batch();
+    return out_;
+  }
   void sent(core::Micros now);
 
   // To read a reply, decode the next value into slot(), then call accept(). If accept() returns false, the
@@ -121,13 +125,16 @@ class Pipeline {
   };
 
   void note_vote(core::Micros timeout_cap);
+  void encode(Pending& pending, std::string_view key);
+  void end_batch();
   void push_check();
+  void finish_batch(core::Micros now);
   void finish_request(core::Micros now);
   void finish_check();
   [[nodiscard]] std::optional<core::Verification> read_check();
   void expire_votes();
   void finish_raw(core::Micros now);
-  void send_again_by_text();
+  void send_again(bool by_text);
   // Returns whether a later request removes the token of the request at index `place` of pending_.
   [[nodiscard]] bool is_released_behind(std::size_t place);
   // Returns whether this connection has sent the script's text before. Records that it has from now on.
@@ -145,6 +152,7 @@ class Pipeline {
   std::size_t unsent_ = 0;     // number of requests not sent yet, the last ones in pending_
   std::size_t timed_out_ = 0;  // number of timed-out requests at the start of pending_, which expire() skips
   std::string out_;
+  redis::ReleaseBatch batch_;                // the last requests of pending_, which are not in out_ yet
   std::vector<const redis::Script*> known_;  // scripts that the server has cached
   redis::Sections sections_ = redis::Sections::apart;
   std::optional<core::Micros> vote_cap_;  // the shortest timeout of the unsent votes; empty if there are none

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/messages/batch.h"
 #include "model/sim/clients/process.h"
 
 namespace redlock::sim {
@@ -86,19 +87,26 @@ void Process::flush() {
   for (auto& link : links_) {
     if (link.state != LinkState::up || link.unsent == 0) continue;
     if (world_.swarm.guard) append_check(link);
+    std::size_t batched = 0;
     for (auto i = link.outstanding.size() - std::exchange(link.unsent, 0); i < link.outstanding.size(); ++i) {
       auto& o = link.outstanding[i];
       o.sent_yet = true;
       o.sent = world_.queue.now();
-      transmit(link, o);
+      const bool is_batchable = !is_old_ && o.ask == Ask::request && core::batchable(o.request) != nullptr;
+      batched = is_batchable ? batched % core::kMaxBatch + 1 : 0;
+      if (batched > 1)
+        std::get<core::RemoveRequest>(o.request).proposal =
+            core::batchable(link.outstanding[i - 1].request)->proposal;
+      transmit(link, o, batched > 1);
     }
   }
 }
 
 // Sends one request. A guard check and a verification consist of several commands. At random, these reach the
 // server in two parts, so that the node may change in between.
-void Process::transmit(Link& link, const Outstanding& o) {
+void Process::transmit(Link& link, const Outstanding& o, bool continues_batch) {
   Flight flight;
+  flight.continues_batch = continues_batch;
   flight.order = o.order;
   flight.ask = o.ask;
   flight.request = o.request;

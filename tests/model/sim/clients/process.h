@@ -215,7 +215,7 @@ class Process final : public client::Host, public Listener, public Subscriber {
   void enqueue(Link& link, Outstanding&& what);
   void unanswered(int node, Ask ask, const client::RequestTag& tag, const core::Reply& why);
   void append_check(Link& link);
-  void transmit(Link& link, const Outstanding& o);
+  void transmit(Link& link, const Outstanding& o, bool continues_batch = false);
   void on_vote(int node, const Outstanding& o, const Answer& answer);
   void on_check(int node, const Outstanding& o, const Answer& answer);
   void on_verification(int node, core::Verification found, core::Instant asked);

@@ -13,6 +13,7 @@ void Connection::send(Flight flight) {
   if (severed_) return;
   under_way_.push_back(std::move(flight));
   if (kept_back_) return;
+  if (under_way_.back().continues_batch) return schedule_arrival(last_arrival_);
   schedule_arrival(std::max(world_.queue.now(), way_.blocked_out) + world_.network_delay(dice_) +
                    server_.slowness());
 }

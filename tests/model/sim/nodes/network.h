@@ -58,6 +58,7 @@ struct Flight {
   core::Micros asked{0};  // when the client wanted to send it; the connection may have begun later
   core::Micros sent{0};
   bool by_old_client = false;
+  bool continues_batch = false;  // it arrives together with the previous request
 };
 
 struct Answer {

@@ -17,7 +17,10 @@ local function count(now, proposal, max_ttl, step)
   local near = math.max(now - slack, math.min(now + slack, tonumber(proposal)))
   local value = math.max(tonumber(stored) + step, near)
   if value > 9007199254740991 then return 0 end
-  if redis.pcall('SET', fence, string.format('%.0f', value), 'PX', '86400000').err then return 0 end
+
+--include parts/counter_ttl
+
+  if redis.pcall('SET', fence, string.format('%.0f', value), 'PX', counter_ttl(value, now, max_ttl)).err then return 0 end
   return value
 end
 local function check()
