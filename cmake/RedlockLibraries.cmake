@@ -26,7 +26,7 @@ function(redlock_library kind) # shared, static
   target_compile_features(redlock_${kind} INTERFACE cxx_std_20)
   target_include_directories(redlock_${kind} INTERFACE "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>")
   target_link_libraries(redlock_${kind} INTERFACE tl::expected
-    PRIVATE PkgConfig::hiredis PkgConfig::libuv OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
+    PRIVATE PkgConfig::libuv OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
 endfunction()
 
 # In another project BUILD_SHARED_LIBS decides between the shared and the static library, as for find_package.

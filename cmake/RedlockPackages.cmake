@@ -36,7 +36,7 @@ redlock_package(runtime NAME libredlock${redlock_abi} SECTION libs TITLE library
 redlock_package(development NAME libredlock-dev SECTION libdevel TITLE development
   TEXT "This package has the headers, the static library, the library for unit
 tests, and what CMake and pkg-config need to find them.")
-set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libredlock${redlock_abi} (= ${PROJECT_VERSION}), libexpected-dev, libhiredis-dev (>= 0.14), libssl-dev, libuv1-dev (>= 1.40)")
+set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libredlock${redlock_abi} (= ${PROJECT_VERSION}), libexpected-dev, libssl-dev, libuv1-dev (>= 1.40)")
 set(suggested "")
 if(redlock_with_prometheus)
   list(APPEND suggested prometheus-cpp-dev)

@@ -15,7 +15,7 @@ list(TRANSFORM redlock_drivers PREPEND redlock_ OUTPUT_VARIABLE linked_drivers)
 list(REMOVE_ITEM layers redlock redlock_testing ${linked_drivers})
 list(APPEND layers redlock_cli redlock_foreign)
 list(TRANSFORM layers REPLACE ".+" "$<TARGET_FILE:\\0>" OUTPUT_VARIABLE files)
-foreach(library hiredis uv_a lua5.1 lua5.1-cjson ssl crypto)
+foreach(library uv_a lua5.1 lua5.1-cjson ssl crypto)
   list(APPEND files "${archives}/lib${library}.a")
 endforeach()
 

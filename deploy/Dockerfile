@@ -22,7 +22,7 @@ RUN [ ! -e LICENSE ] || install -D -m 644 LICENSE /image/usr/share/doc/redlock/c
 
 FROM ${BASE}
 # What the program needs, by the names of Debian 12. A base that has them all is built without a network.
-ARG LIBRARIES="ca-certificates libfmt9 libhiredis0.14 liblua5.1-0 libprometheus-cpp-core1.0 libssl3 libuv1 lua-cjson"
+ARG LIBRARIES="ca-certificates libfmt9 liblua5.1-0 libprometheus-cpp-core1.0 libssl3 libuv1 lua-cjson"
 # More packages, such as libpq5 for nodes in PostgreSQL.
 ARG PACKAGES=
 RUN if ! dpkg --status $LIBRARIES $PACKAGES >/dev/null 2>&1; then \

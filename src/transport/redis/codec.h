@@ -46,8 +46,8 @@ void append_command(std::string& out, const std::vector<std::string_view>& words
 
 // ---- replies ---------------------------------------------------------------------------------------------
 
-// One reply from a server. Types of RESP3 are converted to those of RESP2 (reply_scanner.h), except push
-// messages.
+// One reply from a server. RESP3 types other than push messages are converted to RESP2: a map becomes an array of twice
+// its length, a set an array, a verbatim string a plain one, a double or a big number a status, and a boolean 1 or 0.
 struct Value {
   enum class Type : std::uint8_t {
     nil,
@@ -72,9 +72,8 @@ struct DecoderLimits {
   int max_depth = 4;
 };
 
-// Takes bytes as they arrive, and returns values. hiredis parses the replies, but only after a scanner has
-// checked the limits. Without the scanner, hiredis 0.14 would reserve memory for any length that a server
-// claims.
+// Takes bytes as they arrive, and returns values. It does not use hiredis, whose versions have the same symbols but
+// incompatible ABIs: the library would crash in an application that links a different version.
 class Decoder {
  public:
   enum class Status : std::uint8_t { value, need_more, broken };

@@ -1,9 +1,6 @@
-// ReplyScanner finds a complete reply, and hiredis parses it directly into the caller's Value. Nearly all
+// ReplyScanner finds a complete reply and validates it. ValueReader then copies it into the caller's Value. Nearly all
 // replies are short. They cost no allocation if the caller passes the same Value each time.
-#include <hiredis/read.h>
-
-#include <cstdlib>
-#include <new>
+#include <charconv>
 #include <utility>
 
 #include "redis/codec.h"
@@ -16,76 +13,74 @@ namespace {
 // into it.
 constexpr std::size_t kKeptBytes = 64U << 10;
 
-// Returns the Value that hiredis has to fill: the caller's, or the next item of the array that hiredis is
-// reading. The functions below return its address to hiredis, which passes it back as `parent->obj`.
-Value& target(const redisReadTask* task) {
-  if (task->parent == nullptr) return *static_cast<Value*>(task->privdata);
-  return static_cast<Value*>(task->parent->obj)->items[static_cast<std::size_t>(task->idx)];
-}
+// Reads a reply that the scanner has accepted, so it checks neither bounds nor syntax.
+class ValueReader {
+ public:
+  explicit ValueReader(const char* reply) : at_(reply) {}
 
-Value& start(const redisReadTask* task, Value::Type type) {
-  auto& value = target(task);
-  value.type = type;
-  value.integer = 0;
-  if (type != Value::Type::array) value.items.clear();  // an array keeps its items, to reuse their memory
-  value.text.clear();
-  return value;
-}
+  void read(Value& out) {
+    const char type = *at_++;
+    out.integer = 0;
+    out.text.clear();
+    out.type = read_contents(type, next_line(), out);
+    if (out.type != Value::Type::array && out.type != Value::Type::push) out.items.clear();
+  }
 
-void* on_string(const redisReadTask* task, char* text, std::size_t size) noexcept {
-  auto type = Value::Type::bulk;
-  if (task->type == REDIS_REPLY_ERROR) type = Value::Type::error;
-  if (task->type == REDIS_REPLY_STATUS) type = Value::Type::status;
-  auto& value = start(task, type);
-  value.text.assign(text, size);
-  return &value;
-}
+ private:
+  static constexpr std::size_t kLineEndBytes = 2;
 
-// A template, since `count` is an int in hiredis 0.14 and a size_t since 1.0.
-template <class Count>
-void* on_array(const redisReadTask* task, Count count) noexcept {
-  auto& value = start(task, Value::Type::array);
-  value.items.resize(static_cast<std::size_t>(count));
-  return &value;
-}
+  template <class Number>
+  static Number number(std::string_view digits) {
+    Number value = 0;
+    std::from_chars(digits.data(), digits.data() + digits.size(), value);
+    return value;
+  }
 
-void* on_integer(const redisReadTask* task, long long integer) noexcept {
-  auto& value = start(task, Value::Type::integer);
-  value.integer = integer;
-  return &value;
-}
+  std::string_view next_line() {
+    const char* end = at_;
+    while (*end != '\r') ++end;
+    return {std::exchange(at_, end + kLineEndBytes), end};
+  }
 
-void* on_nil(const redisReadTask* task) noexcept {
-  return &start(task, Value::Type::nil);
-}
+  Value::Type read_contents(char type, std::string_view line, Value& out) {
+    switch (type) {
+      case '_':
+        return Value::Type::nil;
+      case '#':
+        out.integer = line == "t" ? 1 : 0;
+        return Value::Type::integer;
+      case ':':
+        out.integer = number<std::int64_t>(line);
+        return Value::Type::integer;
+      case '$':
+      case '=': {
+        if (line == "-1") return Value::Type::nil;
+        const std::string_view text(at_, number<std::size_t>(line));
+        out.text = text.substr(type == '=' ? kVerbatimPrefixBytes : 0);
+        at_ += text.size() + kLineEndBytes;
+        return Value::Type::bulk;
+      }
+      case '*':
+      case '%':
+      case '~':
+      case '>':
+        if (line == "-1") return Value::Type::nil;
+        out.items.resize(number<std::size_t>(line) * (type == '%' ? 2 : 1));  // reuses their memory
+        for (Value& item : out.items) read(item);
+        return type == '>' ? Value::Type::push : Value::Type::array;
+      default:
+        out.text = line;
+        return type == '-' ? Value::Type::error : Value::Type::status;
+    }
+  }
 
-// The functions that hiredis calls for each value. They are assigned by name, because hiredis 1.0 has more
-// members than 0.14. The additional ones are for RESP3 and stay empty: the scanner converts RESP3 into RESP2
-// before hiredis gets it.
-redisReplyObjectFunctions* functions() {
-  static redisReplyObjectFunctions table = [] {
-    redisReplyObjectFunctions f{};
-    f.createString = on_string;
-    f.createArray = on_array;
-    f.createInteger = on_integer;
-    f.createNil = on_nil;
-    f.freeObject = [](void*) {};
-    return f;
-  }();
-  return &table;
-}
-
-struct FreeReader {
-  void operator()(redisReader* reader) const { redisReaderFree(reader); }
+  const char* at_;
 };
-using Reader = std::unique_ptr<redisReader, FreeReader>;
 
 }  // namespace
 
 struct Decoder::Impl {
-  explicit Impl(DecoderLimits limits) : scanner(limits), reader(redisReaderCreateWithFunctions(functions())) {
-    if (reader == nullptr) throw std::bad_alloc();
-  }
+  explicit Impl(DecoderLimits limits) : scanner(limits) {}
 
   Status broken(std::string why) {
     problem = std::move(why);
@@ -94,24 +89,7 @@ struct Decoder::Impl {
     return Status::broken;
   }
 
-  // Parses the reply that the scanner found, converted to RESP2. Returns false if hiredis cannot read it.
-  bool read(std::string_view reply, Value& out) {
-    reader->privdata = &out;
-    std::size_t from = 0;
-    for (const auto& [at, size, text] : scanner.replacements()) {
-      if (!give(reply.substr(from, at - from)) || !give(text)) return false;
-      from = at + size;
-    }
-    void* whole = nullptr;
-    return give(reply.substr(from)) && redisReaderGetReply(reader.get(), &whole) == REDIS_OK &&
-           whole != nullptr;
-  }
-  bool give(std::string_view bytes) {
-    return redisReaderFeed(reader.get(), bytes.data(), bytes.size()) == REDIS_OK;
-  }
-
   ReplyScanner scanner;
-  Reader reader;
   std::string buffer;
   std::size_t begin = 0;  // where the first unread reply begins in `buffer`
   std::string problem;
@@ -146,13 +124,9 @@ Decoder::Status Decoder::next(Value& out) {
     case ReplyScanner::Status::whole:
       break;
   }
-  const auto size = d.scanner.size();
-  if (!d.read(rest.substr(0, size), out))
-    return d.broken("invalid RESP: " +
-                    (d.reader->err != 0 ? clean_text(d.reader->errstr) : "incomplete reply"));
-  if (d.scanner.is_push()) out.type = Value::Type::push;
+  ValueReader(rest.data()).read(out);
+  d.begin += d.scanner.size();
   d.scanner.restart();
-  d.begin += size;
   if (d.begin == d.buffer.size()) {
     d.begin = 0;
     if (d.buffer.capacity() > kKeptBytes) std::string().swap(d.buffer);

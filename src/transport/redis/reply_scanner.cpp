@@ -13,10 +13,9 @@ namespace {
 
 constexpr std::string_view kLineEnd = "\r\n";
 
-// Accepts -1, or a length without a sign and leading zeros. hiredis accepts the same.
-std::optional<long long> parse_length(std::string_view digits) {
-  if (digits == "-1") return -1;
-  if (digits.empty() || digits[0] == '-' || (digits[0] == '0' && digits.size() > 1)) return std::nullopt;
+// Rejects a plus sign and leading zeros, as Redis does.
+std::optional<long long> parse_integer(std::string_view digits) {
+  if (digits.starts_with("-0") || (digits.starts_with('0') && digits.size() > 1)) return std::nullopt;
   long long value = 0;
   const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), value);
   if (error != std::errc{} || end != digits.data() + digits.size()) return std::nullopt;
@@ -45,8 +44,6 @@ std::string not_resp(std::string_view bytes) {
 void ReplyScanner::restart() {
   at_ = searched_ = bulk_end_ = items_ = 0;
   open_.clear();
-  replacements_.clear();
-  is_push_ = false;
 }
 
 ReplyScanner::Status ReplyScanner::scan(std::string_view bytes) {
@@ -88,13 +85,14 @@ ReplyScanner::Status ReplyScanner::scan_line(std::string_view bytes) {
 }
 
 ReplyScanner::Status ReplyScanner::header(char type, std::string_view line, std::size_t next) {
-  if (type == '+' || type == '-' || type == ':') return item_ends(next);
+  if (type == '+' || type == '-') return item_ends(next);
+  if (type == ':') return parse_integer(line) ? item_ends(next) : broken("invalid RESP integer");
   const bool is_string = type == '$' || type == '=';
   if (!is_string && std::string_view("*%~>").find(type) == std::string_view::npos)
     return simple(type, line, next);
-  const auto length = parse_length(line);
+  const auto length = parse_integer(line);
   const bool may_be_nil = type == '$' || type == '*';
-  if (!length || (*length == -1 && !may_be_nil))
+  if (!length || *length < (may_be_nil ? -1 : 0))
     return broken("invalid length: \"" + clean_text(line.substr(0, 40)) + "\"");
   if (*length == -1) return item_ends(next);
   const auto size = static_cast<std::size_t>(*length);
@@ -102,52 +100,29 @@ ReplyScanner::Status ReplyScanner::header(char type, std::string_view line, std:
 }
 
 ReplyScanner::Status ReplyScanner::simple(char type, std::string_view line, std::size_t next) {
-  if (type == '_') {
-    if (!line.empty()) return broken("invalid null value");
-    replace(1, "$-1");
-  } else if (type == '#') {
-    if (line != "t" && line != "f") return broken("invalid boolean value");
-    replace(2, line == "t" ? ":1" : ":0");
-  } else {
-    replace(1, "+");
-  }
+  if (type == '_' && !line.empty()) return broken("invalid null value");
+  if (type == '#' && line != "t" && line != "f") return broken("invalid boolean value");
   return item_ends(next);
 }
 
 ReplyScanner::Status ReplyScanner::string(char type, std::size_t size, std::size_t next) {
-  constexpr std::size_t kFormat = std::string_view("txt:").size();
   if (size > limits_.max_bulk_bytes) return broken("string too long");
   bulk_end_ = next + size + kLineEnd.size();
   if (bulk_end_ > limits_.max_buffered_bytes) return broken("reply too long");
-  if (type == '$') return Status::whole;
-  if (size < kFormat) return broken("verbatim string too short");
-  replace(next + kFormat - at_, "$" + std::to_string(size - kFormat) + "\r\n");
+  if (type == '=' && size < kVerbatimPrefixBytes) return broken("verbatim string too short");
   return Status::whole;
 }
 
 ReplyScanner::Status ReplyScanner::array(char type, std::size_t size, std::size_t next) {
   if (static_cast<int>(open_.size()) == limits_.max_depth) return broken("arrays nested too deeply");
-  if (type == '>') {
-    if (!open_.empty()) return broken("push message inside a reply");
-    is_push_ = true;
-  }
+  if (type == '>' && !open_.empty()) return broken("push message inside a reply");
   const std::size_t items = type == '%' ? 2 * std::min(size, limits_.max_array_items) : size;
-  if (type == '%') {
-    replace(next - at_, "*" + std::to_string(items) + "\r\n");
-  } else if (type != '*') {
-    replace(1, "*");
-  }
   if (items == 0) return item_ends(next);
   if (items > limits_.max_array_items - items_) return broken("too many array elements");
   items_ += items;
   open_.push_back(items);
   at_ = searched_ = next;
   return Status::whole;
-}
-
-// Notes that hiredis must read `text` instead of the next `size` bytes, which begin with the current item.
-void ReplyScanner::replace(std::size_t size, std::string text) {
-  replacements_.push_back({at_, size, std::move(text)});
 }
 
 ReplyScanner::Status ReplyScanner::item_ends(std::size_t at) {

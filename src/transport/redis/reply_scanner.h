@@ -1,10 +1,6 @@
-// Finds the end of a server's reply, and checks the limits, without storing the reply. hiredis gets only
-// complete replies. So hiredis never reserves memory for a length that an untrusted server claims, and never
-// parses a reply twice.
-//
-// hiredis 0.14 cannot read RESP3. For such replies the scanner lists replacements that turn them into RESP2:
-// a map becomes an array of twice its length, a set an array, a verbatim string a plain one, a double or a
-// big number a status, a boolean 1 or 0. (https://github.com/redis/redis-specifications, protocol/RESP3.md)
+// Finds the end of a server's reply, and checks its syntax and the limits, without storing the reply. The decoder reads
+// only complete replies, so it never reserves memory for a length that an untrusted server merely claims.
+// (https://github.com/redis/redis-specifications, protocol/RESP3.md)
 //
 // Each scan continues where the last one stopped, so replies in many pieces cost no more than whole ones.
 #pragma once
@@ -18,15 +14,12 @@
 
 namespace redlock::redis {
 
+// A verbatim string begins with its format.
+inline constexpr std::size_t kVerbatimPrefixBytes = std::string_view("txt:").size();
+
 class ReplyScanner {
  public:
   enum class Status : std::uint8_t { whole, need_more, broken };
-
-  struct Replacement {
-    std::size_t at = 0;    // counted from the reply's first byte
-    std::size_t size = 0;  // number of bytes that are replaced
-    std::string text;
-  };
 
   explicit ReplyScanner(DecoderLimits limits) : limits_(limits) {}
 
@@ -35,12 +28,6 @@ class ReplyScanner {
   Status scan(std::string_view bytes);
   // The reply's length. Valid after scan() returned `whole`.
   [[nodiscard]] std::size_t size() const { return at_; }
-  // What to replace to turn the reply into RESP2, in order of position.
-  // Valid after scan() returned `whole`.
-  [[nodiscard]] const std::vector<Replacement>& replacements() const { return replacements_; }
-  // Whether this is a push message of RESP3. Most of these answer no request, but the reply to SUBSCRIBE is
-  // one, too. Valid after scan() returned `whole`.
-  [[nodiscard]] bool is_push() const { return is_push_; }
   // Why the reply was refused, in one printable line. Valid after scan() returned `broken`.
   [[nodiscard]] const std::string& problem() const { return problem_; }
   void restart();
@@ -51,7 +38,6 @@ class ReplyScanner {
   Status simple(char type, std::string_view line, std::size_t next);
   Status string(char type, std::size_t size, std::size_t next);
   Status array(char type, std::size_t size, std::size_t next);
-  void replace(std::size_t size, std::string text);
   Status item_ends(std::size_t at);
   Status broken(std::string problem);
 
@@ -61,8 +47,6 @@ class ReplyScanner {
   std::size_t bulk_end_ = 0;       // the end of the current item if it is a bulk string, otherwise 0
   std::size_t items_ = 0;          // number of items in all arrays of this reply so far
   std::vector<std::size_t> open_;  // for each array around the current item: how many items are still to come
-  std::vector<Replacement> replacements_;
-  bool is_push_ = false;
   std::string problem_;
 };
 

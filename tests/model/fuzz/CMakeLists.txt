@@ -42,7 +42,7 @@ get_target_property(redis_sources redlock_redis SOURCES)
 add_library(redlock_fuzzed STATIC ${core_sources} ${options_sources} ${record_sources} ${redis_sources}
   "${PROJECT_SOURCE_DIR}/src/databases/sql/access/facts.cpp" "${PROJECT_SOURCE_DIR}/src/databases/sql/table/hand_over_text.cpp" ${target_sources})
 set_target_properties(redlock_fuzzed PROPERTIES UNITY_BUILD_BATCH_SIZE 8) # its layers use the same names
-target_link_libraries(redlock_fuzzed PUBLIC tl::expected PkgConfig::libuv PkgConfig::hiredis OpenSSL::Crypto redlock_flags)
+target_link_libraries(redlock_fuzzed PUBLIC tl::expected PkgConfig::libuv OpenSSL::Crypto redlock_flags)
 if(redlock_with_agent)
   foreach(file keeper/commands/lock_place keeper/commands/reply keeper/commands/transaction keeper/commands/key_commands
       keeper/commands/member_commands keeper/commands/string_commands keeper/state/contents keeper/state/value

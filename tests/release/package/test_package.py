@@ -106,7 +106,7 @@ class Package(unittest.TestCase):
         fields = {run("dpkg-deb", "-f", deb, "Package").strip(): deb for deb in debs}
         runtime = next(name for name in fields if name.startswith("libredlock0") or name.startswith("libredlock1"))
         self.assertEqual(set(fields), {runtime, "libredlock-dev", "redlock"})
-        self.assertRegex(run("dpkg-deb", "-f", fields[runtime], "Depends"), r"libhiredis0\.14.*libssl3.*libuv1")
+        self.assertRegex(run("dpkg-deb", "-f", fields[runtime], "Depends"), r"libssl3.*libuv1")
         self.assertIn(f"{runtime} (= ", run("dpkg-deb", "-f", fields["libredlock-dev"], "Depends"))
         tools = run("dpkg-deb", "-c", fields["redlock"])
         for file in ("man/man1/redlock.1.gz", "bash-completion/completions/redlock", "zsh/vendor-completions/_redlock",

@@ -15,7 +15,7 @@ FOR_COMPONENTS = ("redlock::sql::add_driver(", "redlock::process::look_up(", "re
                   "redlock::process::start_thread(")
 # The libraries that a user must have installed. A new one would also have to be a dependency of the packages. The
 # loader is a part of the C library; thread-local variables need it.
-NEEDED = {"libssl", "libcrypto", "libhiredis", "libuv", "libstdc++", "libgcc_s", "libc", "libm"}
+NEEDED = {"libssl", "libcrypto", "libuv", "libstdc++", "libgcc_s", "libc", "libm"}
 LOADER = "ld-linux"
 
 

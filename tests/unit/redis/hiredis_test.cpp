@@ -1,8 +1,5 @@
 // Compares the codec with plain hiredis. For random commands, both must produce the same bytes. For random
 // replies, also damaged ones, both must decode the same values, as far as the codec accepts the reply.
-//
-// The library's decoder uses hiredis itself. So this tests what the decoder adds: a scanner that checks the
-// bytes before hiredis reads them, and values that are reused.
 #include <gtest/gtest.h>
 #include <hiredis/hiredis.h>
 
