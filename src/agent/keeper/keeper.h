@@ -20,7 +20,7 @@ struct Keeper {
          const Leases::Lost& lost)
       : nodes(client), locks({nodes, std::move(noted_value), lost}), leases(nodes, locks, lost) {
     nodes.clock_stopped = [this] {
-      leases.lose_all("the clock of this machine stood still");
+      leases.lose_all("this machine's clock was paused");
       locks.distrust();
     };
   }

@@ -127,7 +127,7 @@ void OwnCommands::acquire(Caller caller, const Words& words, Answer answer) {
 void OwnCommands::fence(const LockName& name, const Words& words, const Answer& answer) {
   if (old_server_)
     return answer(Reply::error(
-        "ERR fencing tokens are not available with --also, because the old server issues its own"));
+        "ERR fencing tokens are not available with --also, because the old server issues its own tokens"));
   const auto done = [answer](const expected<core::Fencing, std::string>& fencing) {
     if (!fencing) return answer(Reply::error(fencing.error()));
     answer(*fencing == core::kNoFencing ? Reply::nil() : Reply::integer(*fencing));

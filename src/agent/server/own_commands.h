@@ -39,7 +39,7 @@ class OwnCommands {
   void end(std::uint64_t client) { keeper_.leases.end(client); }
   // The agent ends the client's connection. The client may still be at work, so its leases are left to expire.
   void turn_away(std::uint64_t client) {
-    keeper_.leases.lose_all_of(client, "the agent has closed its connection");
+    keeper_.leases.lose_all_of(client, "the agent closed the holder's connection");
   }
 
  private:

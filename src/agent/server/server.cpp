@@ -103,7 +103,8 @@ auto settling_logger(const ClientOptions& client) {
                                     SettlingWatch::Clock::now());
     if (left)
       log(LogLevel::error,
-          "the nodes are settling because they are new or were restarted; locks will be available in " +
+          "the nodes are settling (quarantined) because they are new or were restarted; locks will be "
+          "available in " +
               format_duration(std::chrono::ceil<std::chrono::seconds>(*left)));
   };
 }

@@ -37,11 +37,12 @@ std::vector<::prometheus::MetricFamily> agent_metrics(const agent::Statistics& s
     add(name, help, Type::Gauge).emplace_back().gauge.value = static_cast<double>(count);
   };
   gauge("clients", "Open client connections.", statistics.clients);
-  gauge("long_locks", "Locks longer than max_ttl that this agent last wrote and still maintains.",
+  gauge("long_locks", "Number of locks with a TTL above max_ttl that this agent maintains.",
         statistics.long_locks);
   gauge("leases", "REDLOCK.ACQUIRE leases that this agent extends.", statistics.leases);
   gauge("buffered_bytes", "Memory used to buffer client commands and replies.", statistics.buffered);
-  add("locks_lost_total", "Long locks and leases that this agent could not keep.", Type::Counter)
+  add("locks_lost_total", "Number of locks and leases that were lost while this agent maintained them.",
+      Type::Counter)
       .emplace_back()
       .counter.value = static_cast<double>(statistics.lost);
   auto& commands = add("commands_total", "Client commands, by result.", Type::Counter);

@@ -114,9 +114,10 @@ std::string summary(const admin::Status& status, bool colored) {
                          ? "; settings mismatch: use the nodes' settings, or run redlock init --reconfigure"
                      : any(GuardState::not_listed) ? "; update your node list to match the voting nodes"
                      : loading                     ? "; wait for the nodes to finish loading their data"
-                     : any(GuardState::unmarked) ? "; settling starts on first use (if new, run redlock init)"
-                     : any(GuardState::changed)  ? "; settling starts on next use"
-                                                 : "";
+                     : any(GuardState::unmarked)
+                         ? "; quarantine starts on first use (if new, run redlock init)"
+                     : any(GuardState::changed) ? "; quarantine starts on next use"
+                                                : "";
   return fmt::format("{}: {}{}", not_ready, counts, hint);
 }
 

@@ -46,8 +46,10 @@ class Gauge {
 void add_nodes(const admin::Status& status, std::vector<MetricFamily>& families) {
   Gauge(families, "redlock_deployment_ready", "1 if clients can acquire locks.").set(status.ready ? 1 : 0);
   Gauge(families, "redlock_deployment_nodes_voting", "Nodes whose votes count.").set(status.voting);
-  Gauge(families, "redlock_deployment_quorum", "Nodes that must vote for a lock.").set(status.quorum);
-  Gauge states(families, "redlock_deployment_node_state", "1 for the current state of the node.");
+  Gauge(families, "redlock_deployment_quorum", "Number of votes required to grant a lock.")
+      .set(status.quorum);
+  Gauge states(families, "redlock_deployment_node_state",
+               "1 if the node is in the state given by the label.");
   Gauge round_trips(families, "redlock_deployment_node_round_trip_seconds", "Round-trip time to the node.");
   Gauge offsets(families, "redlock_deployment_node_clock_offset_seconds",
                 "Offset of the node's clock from the exporter's clock.");

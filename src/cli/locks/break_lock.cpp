@@ -60,8 +60,8 @@ std::string question(const admin::Inspection& seen, bool now, milliseconds max_t
   if (now)
     return "Delete it immediately? A running holder would continue as if it still held the lock. [y/N] ";
   if (left > max_ttl)
-    return "Break it? If an agent granted this long lock, its holder is not notified and may continue. "
-           "[y/N] ";
+    return "Break it? This lock lasts longer than max_ttl. If an agent granted it, the holder is not "
+           "notified and may keep working. [y/N] ";
   return fmt::format("Break it? It becomes available when the holder's lease expires, in about {}. [y/N] ",
                      time_text(left));
 }
@@ -121,7 +121,7 @@ std::string what_the_holder_knows(const admin::Break& broken, bool now) {
   const bool outlasts_wait = std::ranges::any_of(broken.nodes, [&](const admin::BrokenKey& key) {
     return key.broken && key.found.time_left > broken.waited;
   });
-  if (outlasts_wait) return "the holder of this long lock may still rely on it";
+  if (outlasts_wait) return "the lock's TTL was longer than the wait, so the holder may still rely on it";
   return fmt::format("waited {} for the holder's lease to expire", time_text(broken.waited));
 }
 
@@ -163,7 +163,7 @@ expected<std::vector<std::string>, int> look_and_ask(const ClientOptions& client
   for (const admin::NodeKey& key : seen.nodes)
     if (key.state == admin::KeyState::held) owners.push_back(key.owner);
   const auto foreign =
-      foreign_key(client, seen, "nothing was deleted; if it is unused, delete it with redis-cli");
+      foreign_key(client, seen, "nothing was deleted; if the key is unused, delete it with redis-cli");
   if (foreign) return unexpected<int>(output.fail(*foreign));
   // Without an owner there is nothing to ask: admin::break_lock() reports that nobody holds the lock.
   if (owners.empty() || arguments.yes) return owners;

@@ -27,8 +27,8 @@ using admin::InitOutcome;
 // once the nodes have settled.
 std::string interruption(const ClientOptions& client) {
   return fmt::format(
-      "This can revoke every lock on these nodes, rejects clients with different settings,\nand blocks new "
-      "locks for at least {}.\nReconfigure them? [y/N] ",
+      "Reconfiguring can revoke every lock on these nodes. Clients with different settings\nwill be "
+      "rejected, and no new locks will be granted for at least {}.\nReconfigure them? [y/N] ",
       format_duration(client.max_ttl));
 }
 
@@ -40,8 +40,9 @@ std::string assertion(const ClientOptions& client, const admin::InitOptions& opt
       (where += where.empty() ? "" : ", ") += printable(mask_passwords(node));
   }
   return fmt::format(
-      "Confirm that in the last {} (max_ttl) no client acquired or extended a lock\non {}. Holders keep "
-      "extending while nodes settle.\nOtherwise two clients could hold the same lock. Mark ready now? [y/N] ",
+      "Confirm that in the last {} (max_ttl) no client acquired or extended a lock\non {}. Holders can "
+      "extend locks even on quarantined nodes.\nIf a lock is still in use, two clients could hold the same "
+      "lock. Mark ready now? [y/N] ",
       format_duration(client.max_ttl), where);
 }
 
@@ -145,14 +146,14 @@ int init(const ClientOptions& client, const InitArguments& arguments, Output& ou
   for (const std::string& note : init->notes) output.note(note);
   if (init->done) return number(Exit::ok);
   Failure failure = failure_of(*init);
-  failure.message = init->written
-                        ? "init: only some of the nodes were marked; see the table for how to fix the others"
-                    : std::any_of(init->nodes.begin(), init->nodes.end(),
-                                  [](const auto& node) { return node.outcome == InitOutcome::failed; })
-                        ? "init: no node was marked; see the table for details"
-                    : std::all_of(init->nodes.begin(), init->nodes.end(), was_ready)
-                        ? "init: nothing was written; all nodes are already initialized"
-                        : "init: nothing was written; see the table for the nodes that prevented it";
+  failure.message =
+      init->written ? "init: only some of the nodes were marked; see the table for how to fix the others"
+      : std::any_of(init->nodes.begin(), init->nodes.end(),
+                    [](const auto& node) { return node.outcome == InitOutcome::failed; })
+          ? "init: no node was marked; see the table for details"
+      : std::all_of(init->nodes.begin(), init->nodes.end(), was_ready)
+          ? "init: nothing was written; all nodes are already initialized"
+          : "init: nothing was written; see the table for the nodes that could not be initialized";
   if (output.json) output.leave_stdout();  // standard output has the result; no error may follow it
   return output.fail(failure);
 }

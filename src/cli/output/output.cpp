@@ -130,8 +130,8 @@ std::string_view remedy(const std::vector<NodeUrl>& urls, const Error& error) {
       if (std::any_of(error.nodes.begin(), error.nodes.end(),
                       [](const NodeReport& node) { return node.cause == Cause::own_clock; }))
         return "check the clock source of this machine";
-      return "wait until settling finishes (see 'redlock status'); new nodes skip this if you run 'redlock "
-             "init' before first use";
+      return "wait until the quarantine ends (see 'redlock status'); new nodes are not quarantined if you "
+             "run 'redlock init' before first use";
     case ErrorCode::denied:
       if (is_of_databases(urls, error.nodes, Cause::permission))
         return "grant the user the privileges listed by 'redlock init --print-sql'";
@@ -143,7 +143,7 @@ std::string_view remedy(const std::vector<NodeUrl>& urls, const Error& error) {
     case ErrorCode::no_quorum:
       return remedy_without_quorum(urls, error.nodes);
     case ErrorCode::lost:
-      return "acquire it again; another client may have held it in the meantime";
+      return "acquire the lock again; another client may have held it in the meantime";
     case ErrorCode::overloaded:
       return "raise the open file limit (ulimit -n)";
   }

@@ -61,7 +61,7 @@ int pages(const std::string& folder, bool check) {
   int outdated = 0;
   for (const Page& page : kPages) {
     if (update(folder, page, check)) continue;
-    fmt::print(stderr, "{0}/{1} is not what src/cli/settings/options_table.h says; run: redlock_pages {0}\n",
+    fmt::print(stderr, "{0}/{1} does not match src/cli/settings/options_table.h; run: redlock_pages {0}\n",
                folder, page.path);
     ++outdated;
   }

@@ -77,7 +77,7 @@ class ArgumentChecker {
     lock.try_once = lock.try_once || lock.wait_settling;
     if (lock.wait_settling && raw_.options.text("wait"))
       values_.reject(
-          "--wait-settling and --wait cannot be used together; --wait also waits for settling nodes");
+          "--wait-settling and --wait cannot be used together; --wait already waits for quarantined nodes");
     lock.options.ttl = lock_ttl(settings_, client_, values_);
     lock.options.wait = values_.duration("--wait", raw_.options.text("wait"));
     lock.options.max_hold = values_.duration("--max-hold", raw_.options.text("max-hold"));
@@ -301,8 +301,9 @@ class ArgumentChecker {
     if (init.print_sql && (asks || options.has("json")))
       values_.reject("--print-sql cannot be used with --json or other init options");
     if (!client_.guard.enabled)
-      values_.reject(fmt::format("init requires the guard, but {} disables it; remove that setting",
-                                 settings_.find("no-guard")->where));
+      values_.reject(fmt::format(
+          "init requires data-loss detection (the guard), but {} disables it; remove that setting",
+          settings_.find("no-guard")->where));
     if (forced && init.options.reconfigure)
       values_.reject("--reconfigure and --force cannot be used together");
     if (asks && !init.yes && (::isatty(STDIN_FILENO) == 0 || ::isatty(STDERR_FILENO) == 0))

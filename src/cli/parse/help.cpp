@@ -45,12 +45,13 @@ D is a duration, such as 250ms, 10s, 2m or 1h30m.
 constexpr std::string_view kExitCodes =
     R"(Exit codes ('redlock run' also passes on the exit code of its command):
   0         success
-  1         release, break, inspect --held: not held; doctor: warnings
-  2         doctor: errors
+  1         the lock was not held (release, break, inspect --held),
+            or doctor found warnings
+  2         doctor found errors
   64        invalid usage or configuration
-  65        the key is not a lock; inspect, list: invalid lock state;
-            init: refused
-  69        no quorum, or the nodes are still settling or too slow
+  65        the key is not a lock, inspect or list found an invalid lock state,
+            or init refused to initialize the nodes
+  69        no quorum: too many nodes are unreachable, quarantined or slow
   70        internal error
   75        the lock is held by another client
   76        the lease was lost

@@ -34,20 +34,21 @@ Loss explain_loss(const std::optional<Error>& error, const std::vector<LockName>
     return lost("this machine's clock stopped (as in a paused VM) or runs at the wrong rate",
                 "check its clock source, and avoid such pauses");
   if (count({Cause::settling}) > 0 && decide({Cause::settling, Cause::held}))
-    return lost("most nodes are settling after a restart or 'redlock init --reconfigure'", kStatus);
+    return lost("most nodes are settling (quarantined) after a restart or 'redlock init --reconfigure'",
+                kStatus);
   if (decide({Cause::authentication, Cause::permission}))
     return lost("the nodes no longer accept this user", "check the password and the user's permissions");
   if (decide({Cause::timed_out, Cause::connecting, Cause::backlog}))
-    return lost("the nodes did not respond in time", "if they are just slow, increase --ttl");
+    return lost("the nodes did not respond in time", "if the nodes are only slow, increase --ttl");
   const std::size_t fine = count({Cause::none});
   if (!nodes.empty() && fine <= nodes.size() / 2)
-    return lost("too few nodes were available to extend it", kStatus);
+    return lost("too few nodes were available to extend the lock", kStatus);
   // With several locks, `detail` may only name the lock that failed, which explains nothing.
   const bool only_names_lock = error && std::ranges::any_of(names, [&](const LockName& name) {
                                  return error->detail == core::detail_for_lock(name.str());
                                });
   if (error && !error->detail.empty() && !only_names_lock) return lost(error->detail, kStatus);
-  return lost("it was not extended in time because this process was paused or the nodes were slow",
+  return lost("the lock was not extended in time because this process was paused or the nodes were slow",
               "increase --ttl to tolerate longer delays");
 }
 

@@ -80,8 +80,9 @@ std::string why_missing(const std::string& command) {
   if (!interpreter.empty())
     return fmt::format("'{}': interpreter '{}' not found; install it, or correct the #! line",
                        printable(path), printable(interpreter.substr(0, interpreter.find(' '))));
-  return fmt::format("'{}': a required loader or library is missing; it may be built for another system",
-                     printable(path));
+  return fmt::format(
+      "'{}': a required loader or library is missing; the program may have been built for another system",
+      printable(path));
 }
 
 }  // namespace

@@ -153,7 +153,7 @@ void warn_of_background(const Child& child, const std::string& name, bool lost, 
         fmt::format("'{}': some processes left the command's process group and run without the lock", name));
   output.note(
       fmt::format("'{}': the command left background processes running without the lock; use --background to "
-                  "hold it until they exit",
+                  "hold the lock until they exit",
                   name));
 }
 

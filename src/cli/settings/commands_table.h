@@ -47,37 +47,40 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
   {.name = "release", .task = Task::locks, .arguments = "NAME TOKEN", .summary = "release a lock",
    .above = "Releases the lock. Exits with 1 if TOKEN no longer holds it."},
   {.name = "inspect", .task = Task::inspection, .arguments = "NAME ...", .summary = "show the state of a lock on each node",
-   .above = "Shows the state, owner and remaining TTL of each lock on every node, and the majority result. Exits with "
-            "65 if a key never expires, a key is not a lock, or the votes are permanently split."},
+   .above = "Shows the state, owner and remaining TTL of each lock on every node, and whether a majority agrees on "
+            "a holder. Exits with 65 if a key never expires, a key is not a lock, or the lock is stuck because its "
+            "keys are split among owners and none has a majority."},
   {.name = "list", .task = Task::inspection, .arguments = "[PATTERN]", .summary = "list held locks",
    .above = "Lists held locks with their holder, age, remaining TTL and number of waiters. PATTERN filters by name: * "
             "matches any text, ? any single character, and [abc] one of the listed characters."
             "\n\n  redlock list 'order:*' --older-than 10m",
-   .below = "A holder that uses the library is identified only by its token until its first extension, usually after "
-            "a third of the TTL. This command requires the ACL permission +scan."},
+   .below = "If a holder uses the C++ library, only its token is shown at first. Its other details appear when it "
+            "first extends the lock, usually after a third of the TTL. This command requires the ACL permission "
+            "+scan."},
   {.name = "top", .task = Task::inspection, .arguments = "[PATTERN]", .summary = "monitor nodes and locks interactively",
    .above = "Shows a live view of the nodes and held locks. Press q to quit, s to change the sort order, and the "
             "arrow keys or space bar to scroll."},
   {.name = "break", .task = Task::inspection, .arguments = "NAME", .summary = "forcibly release a lock",
-   .above = "Forcibly releases a lock on every node. After showing the holder and asking for confirmation, it revokes "
-            "the lease, waits until the holder can no longer rely on it, and frees the lock. The holder finds out at "
-            "its next extension. Exits with 1 if the lock was not held."},
+   .above = "Forcibly releases a lock on every node. After showing the holder and asking for confirmation, redlock "
+            "revokes the lease, waits until the lease would have expired, and frees the lock. The holder is "
+            "notified when it next tries to extend the lock. Exits with 1 if the lock was not held."},
   {.name = "replace", .task = Task::setup, .arguments = "OLD NEW", .summary = "replace a node without downtime",
-   .above = "Replaces node OLD with NEW while clients keep working. It waits --max-ttl for leases that depend on OLD "
-            "to expire. You can update the clients' configuration before or after, in any order. If the command is "
-            "interrupted, run it again to resume."
+   .above = "Replaces node OLD with NEW while clients keep working. The replacement takes about as long as "
+            "--max-ttl, because the leases that OLD granted must expire before NEW can vote. You can update each "
+            "client's node list either before or after you run this command. If the command is interrupted, run it "
+            "again to resume."
             "\n\n  redlock replace 10.0.0.5:6379 10.0.0.6:6379",
-   .below = "OLD and NEW are URLs as in --nodes, or plain addresses, which use the credentials of the other nodes. "
-            "Shut down OLD when the command has finished."},
+   .below = "Specify OLD and NEW as URLs, as in --nodes, or as host:port. With host:port, redlock uses the same "
+            "credentials as for the other nodes. Shut down OLD when the command has finished."},
   {.name = "status", .task = Task::monitoring, .arguments = "", .summary = "show node states and quorum",
    .above = "Shows each node's version, state, latency, clock offset and number of locks. Exits with 0 if a quorum "
             "can vote, and with 69 otherwise."
-            "\n\n  ready          its votes count"
+            "\n\n  ready          can vote on lock requests"
             "\n  settling       quarantined until any locks it may have lost have expired"
-            "\n  unmarked       new or emptied: run 'redlock init', or it will settle"
-            "\n  changed        restarted, promoted or has evicted keys: it will settle"
+            "\n  unmarked       new (run 'redlock init') or emptied; will be quarantined"
+            "\n  changed        restarted, promoted or has evicted keys; will be quarantined"
             "\n  evicting       may evict keys undetected: set maxmemory-policy noeviction"
-            "\n  mismatched     has different deployment settings or a corrupt mark"
+            "\n  mismatched     its stored deployment settings are different or corrupt"
             "\n  replica        not a master, so it cannot vote"
             "\n  same server    two URLs point to the same server"
             "\n  joining        will vote when 'redlock replace' finishes"
@@ -86,9 +89,10 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "\n                 could not be queried",
    .below = "CLOCK is the node's clock minus this host's clock. Columns that do not fit are omitted."},
   {.name = "probe", .task = Task::monitoring, .arguments = "NODE", .summary = "check whether a node can vote",
-   .above = "Exits with 0 if NODE can vote, and with 69 otherwise. A new or restarted node starts settling when "
-            "probed. NODE is the URL or host:port of an entry in --nodes. Use the same settings and full node list as "
-            "the clients: the probe writes nothing if a reachable node has different settings. The other nodes may be "
+   .above = "Exits with 0 if NODE can vote, and with 69 otherwise. Probing a new or restarted node starts the "
+            "quarantine (settling) that the node must complete before it can vote. NODE is the URL or host:port of "
+            "an entry in --nodes. Use the same settings and full node list as the clients. If any reachable node "
+            "has different settings, the probe leaves NODE unchanged. The probe works even if the other nodes are "
             "down."
             "\n\n  ssh redis1 systemctl restart redis-server && redlock probe redis1 --wait 2m",
    .below = "With --health, the probe keeps running, and /ready reports whether the node can vote."},
@@ -104,7 +108,7 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
    .above = "Checks for safety and availability problems in node states, replication, eviction, persistence, clocks, "
             "access, permissions, keys and versions. Each finding comes with an explanation and a fix. This command "
             "is read-only. Exits with 2 for errors, 1 for warnings and 0 otherwise.",
-   .below = "Checks that the user lacks permission to run are reported as notes."},
+   .below = "If the user lacks the permissions for a check, doctor skips that check and prints a note."},
   {.name = "exporter", .task = Task::monitoring, .arguments = "", .summary = "serve Prometheus metrics",
    .above = "Serves Prometheus metrics at /metrics until it is stopped: lock availability, node states, and the "
             "number of held locks and waiters by kind. One exporter per deployment is enough. It queries the nodes "
@@ -120,17 +124,21 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "suggests a minimum TTL. Because it puts load on the nodes, it refuses to run while locks are held."
             "\n\nRun it on a client machine, since network latency dominates the results."},
   {.name = "slots", .task = Task::setup, .arguments = "", .summary = "suggest a node list for a Redis Cluster",
-   .above = "Suggests hash slots on five different masters, or on three or one in a smaller cluster. The first URL in "
-            "--nodes identifies the cluster, and its tag is the prefix of the suggested tags."
+   .above = "Prints a node list for a Redis Cluster. Each node in the list is a hash slot on a different master. "
+            "The list has five nodes, or three if the cluster has fewer than five masters, or one if it has fewer "
+            "than three."
+            "\n\nredlock connects to the cluster through the first URL in --nodes. The suggested hash tags are "
+            "named after the tag in that URL: for /locks, they look like locks-1 and locks-2."
             "\n\n  redlock --nodes redis+cluster://cache1,cache2/locks slots",
    .below = "Save the list in your configuration. Never regenerate it in a script: clients that use different slots "
             "do not see each other's locks."},
   {.name = "init", .task = Task::setup, .arguments = "", .summary = "initialize the nodes of a new deployment",
-   .above = "Initializes a new deployment that has never granted a lock, so that its nodes can vote immediately. It "
-            "changes nothing unless every node is a reachable, unmarked master that cannot evict keys undetected. "
-            "Without init, locks become available --max-ttl after the first client connects."
-            "\n\nIn a database, the first client also creates the tables. If it lacks permission, --print-sql prints "
-            "the statements for an administrator."
+   .above = "Initializes a new deployment that has never granted a lock, so that its nodes can vote immediately. "
+            "Every node must be a reachable, uninitialized master with a safe eviction policy, such as noeviction; "
+            "otherwise nothing is changed. Without init, new nodes are quarantined for the duration of --max-ttl "
+            "when the first client connects."
+            "\n\nIn a SQL database, the first client creates the lock tables. If clients are not allowed to create "
+            "tables, have an administrator run the output of --print-sql."
             "\n\nNever run init at boot: a node that lost its locks in a crash would vote immediately, and two "
             "clients could hold the same lock.",
    .below = "--force, --force-node, --heal and --reconfigure ask for confirmation."},

@@ -18,7 +18,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .in_file = true, .variable = "REDLOCK_NODES",
    .example = "redis://10.0.0.1:6379,redis://10.0.0.2:6379,redis://10.0.0.3:6379",
    .field = "ClientOptions::nodes",
-   .help = "independent Redis masters or a database; must be the same on all clients"
+   .help = "the servers that store the locks: independent Redis masters or a database. The list must be the same on "
+           "all clients"
            "\n  redis://[user[:password]@]host[:port][/db]"
            "\n  rediss://...                            with TLS"
            "\n  unix:///path[?db=n]"
@@ -26,10 +27,11 @@ inline constexpr auto kOptions = std::to_array<Option>({
            "\n  redis+cluster://host,host,.../tag       Redis Cluster"
            "\n  postgresql://[user@]host/database       or mariadb://"
            "\n  sqlite:/path/to/file                    single host",
-   .more = "You can omit redis:// if every node is a plain host and port. A redis+sentinel:// URL counts as one node. "
-           "It accepts credentials, ports and /db like other URLs, and ?sentinel_password=p for the Sentinels; "
-           "rediss+sentinel:// also uses TLS for the Sentinels. A redis+cluster:// URL also counts as one node: the "
-           "hash slot of its tag. A database stores the locks in a table."},
+   .more = "You can omit redis:// if every node is a plain host and port. A redis+sentinel:// URL counts as one "
+           "node. It accepts credentials, ports and /db like other URLs. If the Sentinels require a password, "
+           "append ?sentinel_password=p. With rediss+sentinel://, connections to both the master and the Sentinels "
+           "use TLS. A redis+cluster:// URL also counts as one node, which stores its locks in the hash slot that "
+           "the tag maps to. If a node is a SQL database, the locks are stored in a table."},
   {.name = "password-file", .kind = Kind::path, .value = "FILE",
    .in_file = true, .variable = "REDLOCK_PASSWORD_FILE", .bad_variable_warns = true,
    .example = "/etc/redlock/password", .field = "ClientOptions::password_file",
@@ -41,7 +43,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .example = "/usr/local/bin/redis-token", .field = "ClientOptions::credentials",
    .help = "shell command that prints a short-lived password. It may also print JSON with the keys user, password and "
            "expires",
-   .more = "It runs for each node whose URL has no password, and again before the password expires."},
+   .more = "The command runs for each node whose URL has no password, and again before the password expires."},
   {.name = "password-timeout", .kind = Kind::duration, .value = "D",
    .in_file = true, .variable = "REDLOCK_PASSWORD_TIMEOUT",
    .default_value = "8s", .field = "ClientOptions::credentials.timeout",
@@ -49,7 +51,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "password-refresh", .kind = Kind::duration, .value = "D",
    .in_file = true, .variable = "REDLOCK_PASSWORD_REFRESH",
    .default_value = "1m", .field = "ClientOptions::credentials.refresh",
-   .help = "how often to rerun the password command if the expiry is unknown"},
+   .help = "how often to rerun the password command if the password's expiry time is unknown"},
   {.name = "user", .kind = Kind::text, .value = "NAME", .default_text = "from the URL",
    .help = "authenticate as this user, ignoring credentials in the URLs",
    .more = "Supply the password with --password-file, --password-command or REDLOCK_PASSWORD. This lets an "
@@ -75,7 +77,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .in_file = true, .default_value = "false", .field = "ClientOptions::tls.verify = false",
    .help = "skip certificate verification (unsafe). An attacker on the network could read the password and grant or "
            "steal any lock",
-   .more = "redlock prints a warning each time."},
+   .more = "redlock prints a warning whenever this option is used."},
   {.name = "prefix", .kind = Kind::text, .value = "P",
    .in_file = true, .default_value = "lock:", .field = "ClientOptions::prefix",
    .help = "text prepended to each lock name to form its key",
@@ -87,16 +89,17 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .more = "If the holder crashes, the lock becomes free after this time. The minimum for 'redlock run' is 100ms."},
   {.name = "max-ttl", .kind = Kind::duration, .value = "D",
    .in_file = true, .variable = "REDLOCK_MAX_TTL", .default_value = "30s", .field = "ClientOptions::max_ttl",
-   .help = "maximum TTL; must be the same on all clients",
+   .help = "longest TTL that a client may request; must be the same on all clients",
    .more = "A longer --ttl is rejected."},
   {.name = "deployment", .kind = Kind::text, .value = "NAME",
    .in_file = true, .variable = "REDLOCK_DEPLOYMENT", .default_value = "default",
    .field = "ClientOptions::guard.deployment",
-   .help = "deployment name; must be the same on all clients"},
+   .help = "name of the group of clients and nodes that share the same locks; must be the same on all clients"},
   {.name = "guard-grace", .kind = Kind::duration, .value = "D",
    .in_file = true, .variable = "REDLOCK_GUARD_GRACE", .default_value = "12s", .field = "ClientOptions::guard.grace",
-   .help = "extra settling time for nodes that have or had replicas. Use at least min-replicas-max-lag plus 2s",
-   .more = "It covers the time during which a former master may still accept writes after a failover."},
+   .help = "extra time for which a node that has or had replicas is quarantined after a restart or failover. Set it "
+           "to at least min-replicas-max-lag plus 2s",
+   .more = "This extra time covers the period during which a former master may still accept writes after a failover."},
   {.name = "no-guard",
    .in_file = true, .default_value = "false", .field = "ClientOptions::guard.enabled = false",
    .help = "count votes from nodes that may have lost data (unsafe). Two clients could then hold the same lock"},
@@ -104,7 +107,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .in_file = true, .variable = "REDLOCK_NO_LINE", .bad_variable_warns = true,
    .default_value = "false", .field = "ClientOptions::waiting_line = false",
    .help = "poll for the lock instead of joining the wait queue",
-   .more = "With the queue, a released lock passes directly to the first waiter."},
+   .more = "By default, waiting clients join a queue, and a released lock passes directly to the first of them."},
   {.name = "connect-timeout", .kind = Kind::duration, .value = "D",
    .in_file = true, .variable = "REDLOCK_CONNECT_TIMEOUT", .bad_variable_warns = true,
    .default_value = "1s", .field = "ClientOptions::connect_timeout",
@@ -133,14 +136,15 @@ inline constexpr auto kOptions = std::to_array<Option>({
 
   {.name = "wait", .kind = Kind::duration, .value = "D", .commands = "run acquire probe",
    .default_text = "until interrupted; probe does not wait", .field = "AcquireOptions::wait",
-   .help = "maximum time to wait for the lock, or for the probed node"},
+   .help = "maximum time to wait for the lock, or for the probed node to become ready"},
   {.name = "try", .commands = "run acquire", .field = "AcquireOptions::wait = 0",
    .help = "fail immediately if the lock is held",
    .more = "If several clients try to acquire a free lock simultaneously, one of them succeeds."},
   {.name = "wait-settling", .commands = "run acquire",
-   .help = "like --try, but first wait for nodes that are settling after a restart or failover",
-   .more = "Use it for scheduled jobs, since a node starts settling only when a client connects. It waits for at most "
-           "twice the sum of --max-ttl and --guard-grace."},
+   .help = "fail if the lock is held, like --try, but wait for nodes that are settling (quarantined after a restart "
+           "or failover)",
+   .more = "Use this option for scheduled jobs: the quarantine starts only when a client connects, so --try can "
+           "fail even long after a restart. The wait is limited to twice the sum of --max-ttl and --guard-grace."},
   {.name = "shared", .commands = "run acquire",
    .help = "acquire a shared (read) lock. Other --shared clients can hold it at the same time",
    .more = "Readers and writers wait in the same queue, in order of arrival."},
@@ -151,26 +155,26 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "fence", .commands = "run acquire", .field = "AcquireOptions::fencing",
    .help = "request a fencing token, a number that increases with each holder. 'redlock run' sets REDLOCK_FENCE; "
            "'redlock acquire' prints it after the lock token",
-   .more = "The protected resource should reject tokens lower than the highest it has seen. With --json, the key is "
-           "fencing_token."},
+   .more = "The protected resource should reject tokens lower than the highest it has seen. With --json, the token "
+           "is in the fencing_token field."},
   {.name = "note", .kind = Kind::text, .value = "TEXT", .commands = "run acquire",
    .default_text = "none", .field = "AcquireOptions::note",
-   .help = "description shown by 'redlock inspect' and 'redlock list'",
-   .more = "These commands also show the host, the process and the name of CMD, without its arguments. Notes are "
-           "stored on the nodes, so do not include secrets."},
+   .help = "description of the holder, shown by 'redlock inspect' and 'redlock list'",
+   .more = "Both commands also show the holder's host, its process ID and the name of CMD, but not the arguments of "
+           "CMD. Notes are stored on the nodes, so do not include secrets."},
   {.name = "max-hold", .kind = Kind::duration, .value = "D", .commands = "run",
    .default_text = "no limit", .field = "AcquireOptions::max_hold",
    .help = "terminate CMD so that the lock is held for at most D"},
   {.name = "at-least", .kind = Kind::duration, .value = "D", .commands = "run",
    .default_value = "0s", .field = "AcquireOptions::min_hold",
-   .help = "hold the lock for at least D, even if CMD exits sooner. This stops a host with a slow clock from "
-           "repeating the job",
-   .more = "If more than --max-ttl remains, redlock keeps running to extend the lock. If CMD cannot be started, the "
-           "lock is released immediately so that another host can try."},
+   .help = "hold the lock for at least D, even if CMD exits sooner. This prevents a host whose clock is behind from "
+           "running the same scheduled job again",
+   .more = "If the time remaining when CMD exits is longer than --max-ttl, redlock keeps running to extend the "
+           "lock. If CMD cannot be started, the lock is released immediately so that another host can try."},
   {.name = "grace", .kind = Kind::duration, .value = "D", .commands = "run", .default_text = "a tenth of the TTL",
    .help = "delay between SIGTERM and SIGKILL when the lock is lost"},
   {.name = "conflict-exit-code", .kind = Kind::exit_code, .value = "N", .commands = "run", .default_value = "75",
-   .help = "exit code if another client holds the lock; 0 also suppresses the message",
+   .help = "exit code if another client holds the lock; with 0, no error message is printed",
    .more = "N ranges from 0 to 255. With --json, the result is always printed."},
   {.name = "no-release", .commands = "run",
    .help = "let the lock expire after CMD exits instead of releasing it"},
@@ -180,19 +184,20 @@ inline constexpr auto kOptions = std::to_array<Option>({
            "running."},
   {.name = "metrics-file", .kind = Kind::path, .value = "FILE", .commands = "run",
    .help = "write job metrics to FILE for the node_exporter textfile collector",
-   .more = "The metrics cover the result, timing and number of refused runs. FILE must end in .prom and is replaced "
-           "atomically. Jobs can share a file, but separate files let you remove a job's metrics by deleting its "
-           "file."},
+   .more = "The metrics include the exit code and duration of the latest run, and the number of runs that failed to "
+           "acquire the lock. FILE must end in .prom and is replaced atomically. Jobs can share a file, but "
+           "separate files let you remove a job's metrics by deleting its file."},
   {.name = "held", .commands = "inspect",
-   .help = "report only through the exit code. It is 0 if every NAME is held, 1 if any is not, and 69 if too few "
-           "nodes respond",
-   .more = "The result can become stale immediately. To run a command only if a lock is free, use run --try."},
+   .help = "report the result only through the exit code: 0 if every NAME is held, 1 if any is not, and 69 if too "
+           "few nodes respond",
+   .more = "The lock can be acquired or released right after the check. To run a command only if a lock is free, "
+           "use run --try."},
   {.name = "now", .commands = "break",
    .help = "free the lock without waiting for the holder to notice. Use this only if the holder is dead: a live "
            "holder would keep working and restore its keys"},
   {.name = "old-is-off", .commands = "replace",
-   .help = "confirm that the unreachable node OLD is permanently shut down. If it kept voting, two clients could hold "
-           "the same lock"},
+   .help = "confirm that the unreachable node OLD is permanently shut down. If OLD were still running, two clients "
+           "could hold the same lock"},
   {.name = "watch", .kind = Kind::duration, .value = "D", .commands = "status", .value_is_optional = true,
    .default_text = "2s",
    .help = "refresh at this interval until interrupted",
@@ -201,40 +206,45 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "listen", .kind = Kind::text, .value = "ADDRESS:PORT", .commands = "exporter agent", .repeatable = true,
    .default_text = "127.0.0.1:19637 for the exporter, 127.0.0.1:6380 for the agent",
    .help = "IP address and port to listen on",
-   .more = "Use 0.0.0.0 for all interfaces, and put IPv6 addresses in brackets. The agent also accepts unix:PATH and "
-           "multiple addresses. Append ?errors=unavailable to make errors on that address start with UNAVAILABLE, "
-           "which phpredis requires. Anyone who can reach the metrics port can read the node names and lock kinds."},
+   .more = "Use 0.0.0.0 for all interfaces, and put IPv6 addresses in brackets. The agent also accepts unix:PATH "
+           "and multiple addresses. For phpredis clients, append ?errors=unavailable to the agent's address, so "
+           "that error replies start with UNAVAILABLE. Anyone who can reach the metrics port can read the node "
+           "names and lock kinds."},
   {.name = "client-password-file", .kind = Kind::path, .value = "FILE", .commands = "agent",
-   .help = "require clients to send the password on the first line of FILE",
-   .more = "This is mandatory for addresses that other hosts can reach."},
+   .help = "require clients to authenticate. The password is read from the first line of FILE",
+   .more = "This option is required if the agent listens on an address that other hosts can reach."},
   {.name = "keys", .kind = Kind::text, .value = "PATTERN", .commands = "agent", .repeatable = true, .default_text = "all keys",
    .help = "refuse keys that do not match this glob pattern, such as 'lock:*'; may be repeated",
-   .more = "An application that sends its cache or counters to the agent then gets errors instead of wrong results."},
+   .more = "With this option, an application that sends cache entries or counters to the agent by mistake gets "
+           "errors instead of wrong results."},
   {.name = "for", .kind = Kind::duration, .value = "D", .commands = "bench", .default_value = "2s",
    .help = "duration of the benchmark at each concurrency level"},
   {.name = "in-use", .commands = "bench",
-   .help = "run even if locks are held, which slows down other clients"},
+   .help = "run the benchmark even if locks are held. The extra load slows down other clients"},
   {.name = "also", .kind = Kind::nodes, .value = "URL", .commands = "agent", .variable = "REDLOCK_ALSO",
    .help = "also acquire each lock on this Redis server while migrating clients to the agent",
-   .more = "Specify the server that the clients used before. While it is unreachable, the agent grants no locks. "
-           "Redis Cluster is not supported."},
+   .more = "Specify the server that the clients used before the migration. While that server is unreachable, the "
+           "agent grants no locks. Redis Cluster is not supported."},
   {.name = "strict-ttl", .commands = "agent",
    .help = "reject locks that never expire or last longer than --max-ttl",
-   .more = "By default, such locks are stored with their full TTL. If a node loses its data, an agent must repair "
-           "them before the next node fails."},
+   .more = "By default, such locks are stored with their full TTL. If a node loses its data, a running agent must "
+           "copy these locks back to that node before another node fails."},
   {.name = "long-locks", .commands = "agent", .hidden = true},  // has no effect
   {.name = "metrics", .kind = Kind::text, .value = "ADDRESS:PORT", .commands = "agent",
    .help = "serve Prometheus metrics at this address"},
   {.name = "health", .kind = Kind::text, .value = "ADDRESS:PORT", .commands = "run probe exporter agent",
    .help = "serve HTTP health checks at this address. The paths are /alive, /ready and, for 'redlock run', /leader",
    .more = "The response has status 200 or 503 and one line of text, which can reveal lock and node names to anyone "
-           "who can reach the port. With this option, the probe runs until it is stopped."},
+           "who can reach the port. With this option, 'redlock probe' keeps running until you stop it."},
   {.name = "local", .commands = "probe", .field = "admin::ProbeOptions::local",
-   .help = "require NODE to be a Redis server on this host or pod",
-   .more = "After a pod restarts, DNS may still return its old address, which another server may now be using."},
+   .help = "fail unless NODE is a Redis server on this host or in this pod",
+   .more = "This check prevents probing the wrong server: after a pod restarts, DNS may still return its old "
+           "address, which another server may now be using."},
   {.name = "single", .commands = "probe", .field = "admin::ProbeOptions::single",
-   .help = "confirm that the deployment has only one node. This allows the probe to mark a new node",
-   .more = "A node marked as a single-node deployment blocks all clients that are configured with more nodes."},
+   .help = "confirm that NODE is the only node in the deployment. Required if --nodes lists just one node and that "
+           "node is new or empty",
+   .more = "The probe records the number of nodes on a new node. If you listed only one of several nodes by "
+           "mistake, the wrong number would prevent correctly configured clients from acquiring locks."},
   {.name = "dev", .commands = "agent",
    .help = "store locks in a temporary file, for development",
    .more = "No Redis server is needed. The file and its locks are deleted on exit."},
@@ -251,27 +261,27 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .default_text = "the authenticated user", .field = "admin::DoctorOptions::lock_user",
    .help = "check the permissions of this Redis user"},
   {.name = "force", .commands = "init", .field = "admin::InitOptions::force",
-   .help = "mark all nodes ready, regardless of their state. This is safe only if no client has acquired or extended "
-           "a lock on them within the last --max-ttl",
-   .more = "Holders keep extending their leases while nodes settle, so stop them first."},
+   .help = "mark all nodes ready, skipping any quarantine. This is safe only if at least --max-ttl has passed since "
+           "a client last acquired or extended a lock on them",
+   .more = "Stop all lock holders first, because they keep extending their leases even on quarantined nodes."},
   {.name = "force-node", .kind = Kind::text, .value = "NODE", .commands = "init", .repeatable = true,
    .field = "admin::InitOptions::force_nodes",
    .help = "like --force, but for one node; may be repeated. Give its URL or the name shown by 'redlock status'"},
   {.name = "reconfigure", .commands = "init", .field = "admin::InitOptions::reconfigure",
-   .help = "store a new node count, --max-ttl or --deployment, invalidating all locks",
-   .more = "The nodes then settle for the old or new --max-ttl, whichever is longer, so clients with the old settings "
-           "are locked out before any new lock is granted."},
+   .help = "change the node count, --max-ttl or --deployment stored on the nodes. This invalidates all locks",
+   .more = "The nodes are then quarantined for the old or new --max-ttl, whichever is longer, so clients with the "
+           "old settings are locked out before any new lock is granted."},
   {.name = "old-is-off", .commands = "init",
    .help = "with --reconfigure, confirm that the removed nodes are permanently shut down",
-   .more = "This is required if they are a majority of the old nodes."},
+   .more = "This option is required if you remove a majority of the old nodes."},
   {.name = "heal", .kind = Kind::text, .value = "NODE", .commands = "init", .repeatable = true,
-   .help = "reset a mismatched node to the settings of the majority. Waits for leases under the wrong settings to "
-           "expire, then lets the node settle"},
+   .help = "repair a node whose stored settings differ from those of the majority. The node votes again after its "
+           "leases have expired and it has completed a quarantine"},
   {.name = "print-sql", .commands = "init",
    .help = "print the SQL that creates the lock tables, without running it. Use this if the clients' database user "
            "cannot create tables"},
   {.name = "yes", .letter = "y", .commands = "init break",
-   .help = "skip confirmation; required without a terminal",
+   .help = "do not ask for confirmation; required when not running in a terminal",
    .more = "By default, redlock asks for confirmation before breaking a lock, and for --force, --force-node, --heal "
            "and --reconfigure."},
 });

@@ -57,7 +57,7 @@ Waited wait_out_settling(const ClientOptions& client, LockManager& manager, cons
   // Long enough for the nodes to restart once more. A server that keeps evicting keys would settle forever.
   const auto deadline = Clock::now() + 2 * (client.max_ttl + client.guard.grace);
   Progress progress(output);
-  progress.show("waiting for the nodes to settle (^C to cancel)");
+  progress.show("waiting for the nodes to leave quarantine (^C to cancel)");
   while (true) {
     pollfd pending{signals.descriptor(), POLLIN, 0};
     ::poll(&pending, 1, kRetryIntervalMs);

@@ -100,7 +100,7 @@ expected<AsyncCall, Error> AsyncCore::acquire_all(const std::vector<std::string>
 std::optional<Error> AsyncCore::refusal(const AcquireOptions& options) const {
   if (auto fault = validate(options, options_)) return fault;
   if (options.stop.stop_requested())
-    return Error{ErrorCode::cancelled, "the call had not started yet", {}, {}};
+    return Error{ErrorCode::cancelled, "a stop was requested before the call started", {}, {}};
   return std::nullopt;
 }
 

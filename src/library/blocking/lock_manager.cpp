@@ -91,7 +91,8 @@ expected<Lease, Error> LockManager::acquire_from(std::shared_ptr<detail::Manager
   auto sharing = core::sharing_of(wanted.shared, wanted.permits);
   if (!sharing) return unexpected<Error>(std::move(sharing.error()));
   if (options.stop.stop_requested())
-    return unexpected<Error>(Error{ErrorCode::cancelled, "the call had not started yet", {}, {}});
+    return unexpected<Error>(
+        Error{ErrorCode::cancelled, "a stop was requested before the call started", {}, {}});
 
   const auto lease = std::make_shared<detail::LeaseState>(core, std::move(*lock_name));
   detail::Call call(detail::Command::Kind::acquire);

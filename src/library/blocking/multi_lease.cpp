@@ -54,7 +54,8 @@ expected<MultiLease, Error> LockManager::acquire_all(const std::vector<std::stri
   }
   if (auto fault = validate(options, core->options())) return unexpected<Error>(std::move(*fault));
   if (options.stop.stop_requested())
-    return unexpected<Error>(Error{ErrorCode::cancelled, "the call had not started yet", {}, {}});
+    return unexpected<Error>(
+        Error{ErrorCode::cancelled, "a stop was requested before the call started", {}, {}});
 
   const auto lease = std::make_shared<detail::LeaseState>(core, distinct->front());
   detail::Call call(detail::Command::Kind::acquire);

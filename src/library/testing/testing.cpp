@@ -152,7 +152,7 @@ std::optional<Error> LockManager::refuse(std::string_view name, const AcquireOpt
   if (auto checked = LockName::make(std::string(name)); !checked) return checked.error();
   if (auto fault = validate(options, options_)) return fault;
   if (options.stop.stop_requested())
-    return Error{ErrorCode::cancelled, "the call had not started yet", {}, {}};
+    return Error{ErrorCode::cancelled, "a stop was requested before the call started", {}, {}};
   if (detail::in_callback()) return wrong_thread();
   return std::nullopt;
 }

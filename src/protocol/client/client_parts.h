@@ -64,7 +64,7 @@ struct Client::Impl {
   // Returns an error if the call needs something that a database with lock=session cannot do.
   [[nodiscard]] std::optional<Error> refusal(const AcquireOptions& options, core::Sharing sharing) const {
     if (!config.session_locks) return std::nullopt;
-    const char* const lacks = sharing != core::Sharing::exclusive ? "supports no shared locks or permits"
+    const char* const lacks = sharing != core::Sharing::exclusive ? "does not support shared locks or permits"
                               : options.min_hold > core::Millis{0}
                                   ? "frees a lock when this process exits, so it cannot honor min_hold"
                                   : nullptr;

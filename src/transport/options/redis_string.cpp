@@ -75,7 +75,8 @@ Fault read_parts(std::string_view text, StringParts& parts) {
       return "another node or password seems to follow the password; " + std::string(kSeveralStrings);
     const auto earlier = parts.find(plain_name(parameter.name));
     if (earlier != parts.parameters.end() && earlier->value.find(' ') != std::string_view::npos)
-      return "a key is repeated after a space, so another node seems to follow; " +
+      return "a key is repeated after a space, so the connection string seems to contain more than one "
+             "node; " +
              std::string(kSeveralStrings);
     parts.parameters.push_back(parameter);
   }

@@ -17,7 +17,7 @@ class Errors(ProgramTest):
         for words, code, fault, remedy in (
             ([*PATIENT, "acquire", "--try", self.name], 75, f"'{self.name}': held by another client", "wait for it (--wait)"),
             (["run", "--wait", "3s", self.name, "--", "true"], 75, ", pid ", "wait for it (--wait)"),
-            (["extend", self.name, STRANGER], 76, "the lease is no longer held", "acquire it again"),
+            (["extend", self.name, STRANGER], 76, "the lease is no longer held", "acquire the lock again"),
             (["--deployment", "other", *PATIENT, "acquire", "--try", "n"], 64, "settings differ (the node has", "'redlock init --reconfigure'"),
             (["init", "--force"], 64, "without a terminal", "pass --yes"),
             (["release", "n", "x" * 32], 64, "TOKEN: ", "32 hexadecimal digits"),

@@ -167,7 +167,7 @@ class FirstStart(HealthTest):
         agent.terminate()
         lines = agent.stderr.read().splitlines()
         self.assertEqual(len(lines), 2, lines)
-        self.assertRegex(lines[1], "settling because they are new or were restarted; locks will be available in [12]s")
+        self.assertRegex(lines[1], r"\(quarantined\) because they are new or were restarted; locks will be available in [12]s")
 
 
 class Asking(HealthTest):

@@ -105,7 +105,7 @@ class Replace(unittest.TestCase):
         self.assertEqual(again.returncode, 0)
         self.assertIn("Nothing to do", again.stdout)
         doctor = self.redlock(self.old, "doctor")
-        self.assertRegex(doctor.stdout, f"not-listed +{names[0]}\n +it is unreachable but not needed")
+        self.assertRegex(doctor.stdout, f"not-listed +{names[0]}\n +the node is unreachable but not needed")
 
     def test_one_after_the_other_with_the_first_settings(self) -> None:
         """One node comes back. All have a password, which the commands name only where it is another one."""
@@ -145,7 +145,7 @@ class Replace(unittest.TestCase):
         self.assertEqual(refused.returncode, 64)
         self.assertIn("shut it down, then retry with --old-is-off", refused.stderr)
         old.kill()
-        self.assertIn("it is unreachable", self.redlock(self.old, *words).stderr)
+        self.assertIn("the node is unreachable", self.redlock(self.old, *words).stderr)
         self.assertEqual(self.redlock(self.old, *words, "--old-is-off").returncode, 0)
         self.assertEqual(self.status([*self.old[:4], new])["voting"], 5)
 
@@ -181,7 +181,7 @@ class Replace(unittest.TestCase):
         before = self.spares[0].command("GET", "redlock:guard")
         refused = self.redlock(self.old, "replace", self.old[4].url(), self.spares[0].url())
         self.assertEqual(refused.returncode, 64)
-        self.assertIn("it belongs to another deployment", refused.stderr)
+        self.assertIn("the node belongs to another deployment", refused.stderr)
         self.assertEqual(self.spares[0].command("GET", "redlock:guard"), before)
 
     def test_mistakes(self) -> None:

@@ -167,7 +167,7 @@ TEST(Handshake, ChecksTheRoleOfAMasterNamedBySentinels) {
   EXPECT_EQ(step, Step::refused);
   EXPECT_EQ(handshake.refusal().kind, core::ReplyKind::failed);
   EXPECT_EQ(handshake.refusal().cause, Cause::read_only);
-  EXPECT_EQ(handshake.complaint(), "the Sentinels report it as the master, but it is a replica");
+  EXPECT_EQ(handshake.complaint(), "the Sentinels report this server as the master, but it is a replica");
   EXPECT_EQ(after_role(value(Value::Type::bulk, "role:master\r\n")).first, Step::more);
   EXPECT_EQ(after_role(ok()).first, Step::protocol_error);
   // Without permission for INFO, the client cannot read the role. It accepts the server: a replica would

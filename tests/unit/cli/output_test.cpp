@@ -15,11 +15,11 @@ TEST(Failure, EveryErrorOfTheLibraryHasItsLineAndItsRemedy) {
     const char* remedy;
   } table[] = {
       {ErrorCode::contended, 75, "'redlock inspect'"},
-      {ErrorCode::settling, 69, "wait until settling finishes"},
+      {ErrorCode::settling, 69, "wait until the quarantine ends"},
       {ErrorCode::denied, 77, "--password-file"},
       {ErrorCode::too_slow, 69, "increase --ttl"},
       {ErrorCode::no_quorum, 69, "check that the nodes are running"},
-      {ErrorCode::lost, 76, "acquire it again"},
+      {ErrorCode::lost, 76, "acquire the lock again"},
       {ErrorCode::overloaded, 70, "ulimit -n"},
   };
   for (const auto& [code, exit, remedy] : table) {

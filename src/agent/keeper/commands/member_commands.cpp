@@ -54,8 +54,8 @@ std::optional<Reply> store(Transaction& keys, const std::string& name, const std
   const bool may_join = key.contents.type == Type::sorted_set && is_own;
   if (key.is_foreign() || (key.exists && !members.contains(member) && !may_join))
     return keys.fail("ERR '" + printable(name) +
-                     "' would have several owners; for a semaphore or read-write lock, use REDLOCK.ACQUIRE "
-                     "with PERMITS or SHARED");
+                     "' would have several owners, but a lock can have only one; for a semaphore or "
+                     "read-write lock, use REDLOCK.ACQUIRE with PERMITS or SHARED");
   if (!std::exchange(key.exists, true)) {
     key.life = kEndless;
     key.sets_life = true;
@@ -197,7 +197,8 @@ Reply remove_range(Transaction& keys, Key& key, const Words& words) {
   if (!found->empty() && keys.has_read_clock()) {
     if (key.life != kEndless) return count_of(0);
     return keys.fail("ERR '" + printable(words[1]) +
-                     "' cannot be expired by an agent's clock; set a TTL on its key");
+                     "' has no TTL, and a script cannot expire its holder based on TIME because the clocks "
+                     "of agents may differ; set a TTL on the key");
   }
   for (const std::string& member : *found) erase(key, member);
   return count_of(found->size());
@@ -234,7 +235,8 @@ Reply push(Transaction& keys, const Words& words) {
   Key& key = keys.at(words[1]);
   if (words.size() > 3 || (key.changed && key.exists))
     return keys.fail("ERR the list '" + printable(words[1]) +
-                     "' can hold only one element, as a signal. For semaphores, use REDLOCK.ACQUIRE");
+                     "' can hold only one element, because the agent supports lists only for notifying "
+                     "waiters of a release. For semaphores, use REDLOCK.ACQUIRE");
   key.exists = key.changed = key.is_pushed = key.sets_life = true;
   key.contents = {Type::signal, words[2]};
   key.life = kEndless;

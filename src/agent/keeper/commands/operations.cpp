@@ -135,8 +135,10 @@ void Operations::advance(const Shared& one) {
     const bool is_harmless =
         made.kind == Change::Kind::extend && made.value == made.before && made.life >= states[name].left;
     if (!is_harmless && std::none_of(changes.begin(), changes.end(), is_made))
-      one->error = "ERR another client or an expiry interrupted the update of these locks; '" +
-                   printable(name) + "' was changed";
+      one->error =
+          "ERR the update was only partly applied, because one of its locks expired or was modified by "
+          "another client; '" +
+          printable(name) + "' was changed";
   }
   if (one->error) return finish(one, Reply::error(*one->error));
   one->signals = transaction.signals();

@@ -64,7 +64,8 @@ Reply wrong_number(const Words& words) {
 }
 
 Reply refuse_theft(Transaction& keys, const std::string& key) {
-  return keys.fail("ERR this would take the lock " + quoted(key) + " from its holder; use SET with NX");
+  return keys.fail("ERR cannot overwrite the key, because this would take the lock " + quoted(key) +
+                   " away from its holder; use SET with NX to acquire a lock only if it is free");
 }
 
 std::string upper(std::string_view text) {
@@ -103,7 +104,8 @@ Reply Transaction::execute(const Words& words) {
   for (const std::string& key : named)
     if (has_used(key) && at(key).is_pushed && name != "EXPIRE" && name != "PEXPIRE")
       return fail("ERR the list " + quoted(key) +
-                  " can hold only one element, as a signal. For semaphores, use REDLOCK.ACQUIRE");
+                  " can hold only one element, because the agent supports lists only for notifying waiters "
+                  "of a release. For semaphores, use REDLOCK.ACQUIRE");
   Reply reply = command->run(*this, words);
   for (const std::string& key : named)
     if (const auto found = keys_.find(lock_of(key)); found != keys_.end())
@@ -261,15 +263,17 @@ void Transaction::check(const std::vector<Change>& changes) {
     if (!takes && (change.kind != first->kind || (has_takes && !key.compared)))
       fail("ERR " + quoted(changes.front().name) + " and " +
            quoted(change.name == changes.front().name ? changes.back().name : change.name) +
-           " cannot be changed in different ways at once; acquire, extend or release all of them");
+           " cannot be changed in different ways by one script or transaction; apply the same operation "
+           "(acquire, extend or release) to all of the locks");
     if ((is_new_value || takes) && !others.empty())
-      fail("ERR this sets " + quoted(change.name) + " depending on " + quoted(others.front()) +
-           ", which could change concurrently; acquire both locks, or use only one");
+      fail("ERR a script or transaction cannot set " + quoted(change.name) + " depending on " +
+           quoted(others.front()) + ", which could change concurrently; acquire both locks, or use only one");
     // A change is allowed if the program has compared that lock's own value. So a script that compares each of its
     // locks may skip those that it has lost.
     if (!key.compared && owned != others.end())
-      fail("ERR this changes " + quoted(change.name) + " depending on " + quoted(*owned) +
-           ", which could change concurrently; compare the value of each lock");
+      fail("ERR a script or transaction cannot change " + quoted(change.name) + " depending on " +
+           quoted(*owned) +
+           ", which could change concurrently; check each lock's own value before changing that lock");
   }
 }
 
@@ -279,14 +283,15 @@ void Transaction::check_signals() {
   const std::vector<Change> all = signals();
   const auto is_large = [](const Change& signal) { return signal.value.size() > Message::kMostBytes; };
   if (all.size() > kMostSignals || std::ranges::any_of(all, is_large))
-    fail("ERR a script can push to at most " + std::to_string(kMostSignals) + " lists, each limited to " +
-         std::to_string(Message::kMostBytes) + " bytes");
+    fail("ERR a script can push to at most " + std::to_string(kMostSignals) +
+         " lists, and each pushed element is limited to " + std::to_string(Message::kMostBytes) + " bytes");
   const auto pushed = std::ranges::find_if(keys_, [](const auto& entry) { return entry.second.is_pushed; });
   const auto releases = [](const auto& entry) { return entry.second.is_deleted && !entry.second.is_pushed; };
   const auto keeps = [](const auto& entry) { return entry.second.differs() && entry.second.exists; };
   if (pushed != keys_.end() && (std::ranges::none_of(keys_, releases) || std::ranges::any_of(keys_, keeps)))
     fail("ERR the list " + quoted(pushed->first) +
-         " can only signal a release by the same script. For semaphores, use REDLOCK.ACQUIRE");
+         " cannot be modified: the agent allows a push only to notify waiters, in a script that releases a "
+         "lock and does not acquire or extend any. For semaphores, use REDLOCK.ACQUIRE");
 }
 
 }  // namespace redlock::keeper

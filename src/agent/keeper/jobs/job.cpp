@@ -71,7 +71,7 @@ void Job::retry(std::function<void()> again) {
   leave_round();
   const Instant now = nodes_.now();
   if (++retries_ > kMinRetries && core::elapsed(began_, now) > kRoundTimeout)
-    return fail("NOQUORUM the reachable nodes disagree about '" + printable(lock_.name()) + "'");
+    return fail("NOQUORUM the reachable nodes disagree about the state of '" + printable(lock_.name()) + "'");
   // Each retry doubles the range, so that of two agents one soon has the lock to itself.
   const Micros unit = std::max(nodes_.round_trip(), Micros{500});
   const Micros range = std::min(unit * (1 << std::min(retries_, 7)), std::max(unit * 8, Micros{50'000}));

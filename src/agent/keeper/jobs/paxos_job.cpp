@@ -75,7 +75,8 @@ void PaxosJob::on_few_keys(const Round& round) {
     const bool was_shortened = newest.changes > 0 && !newest.is_long();
     lock_.on_ended(token_, was_shortened || (is_released && newest.text != kLeftoverMark));
     if (verdict == FewKeysVerdict::ended_before) return answer(false);
-    return fail("ERR '" + printable(lock_.name()) + "' expired or was released during the change");
+    return fail("ERR '" + printable(lock_.name()) +
+                "' expired or was released while the command was updating it");
   }
   // If nobody has written since this agent did, its lease still holds, and it may set missing keys.
   const bool is_unchanged =

@@ -133,7 +133,7 @@ void Leases::hold(Token token, Instant valid_until) {
   lease.extension.set(valid_until - Micros{lease.change.life} * 2 / 3, [this, token] { extend(token); });
   lease.end.set(valid_until - core::kSignalMargin, [this, token] {
     const std::string name = leases_.at(token).change.name;
-    lose(token, "too few nodes confirmed its extension in time");
+    lose(token, "too few nodes confirmed the lease extension in time");
     remove(name, token, {});
   });
 }
@@ -146,7 +146,7 @@ void Leases::extend(Token token) {
       lease->second.renewal->renew_minority();
       return hold(token, outcome->valid_until);
     }
-    if (outcome) return lose(token, "it was released or broken elsewhere");
+    if (outcome) return lose(token, "it was released or revoked by another client");
     const Micros pause = std::min(Micros{lease->second.change.life} / 20, Micros{250'000});
     lease->second.extension.set(nodes_.now() + pause, [this, token] { extend(token); });
     lease->second.renewal->begin();
@@ -231,7 +231,7 @@ void Leases::on_released(const std::string& name, Token token) {
   const auto lease = leases_.find(token);
   if (lease == leases_.end() || lease->second.change.name != name) return;
   give_back(token, {});
-  lost_(name, token, "it was released or broken elsewhere");
+  lost_(name, token, "it was released or revoked by another client");
 }
 
 void Leases::end(std::uint64_t client) {

@@ -94,8 +94,9 @@ void Locks::fence(const std::string& name, const std::string& owner, FenceJob::D
     look(name, [=](const expected<KeyState, std::string>& state) {
       if (!state) return done(unexpected<std::string>(state.error()));
       if (state->token == core::kOtherOwner)
-        return done(
-            unexpected<std::string>("ERR '" + printable(name) + "' is shared; add FENCE to REDLOCK.ACQUIRE"));
+        return done(unexpected<std::string>(
+            "ERR '" + printable(name) +
+            "' is a shared lock; to get a fencing token, add FENCE to REDLOCK.ACQUIRE"));
       const bool is_owner =
           state->kind == KeyState::Kind::held &&
           (state->value ? read_contents(*state->value).names(owner) : state->token.to_string() == owner);

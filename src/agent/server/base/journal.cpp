@@ -37,7 +37,8 @@ void Journal::on_misuse(Misuse misuse, const std::string& command, Clock::time_p
           : " looks like a counter or rate limiter, but the agent answers with a fencing token, not a count.";
   // Lower levels are shown only with -v.
   log_(LogLevel::error,
-       command + problem + " Use a separate connection for locks, and list their keys with --keys");
+       command + problem +
+           " Use a separate connection for locks, and restrict the agent to lock keys with --keys");
 }
 
 void Journal::write(Kind kind, Clock::time_point now, const std::function<std::string()>& line) {

@@ -24,7 +24,7 @@ class Script {
   // The step limit of one run. A step is one Lua instruction, or a few bytes that the script allocates or passes to a
   // command. Scripts that take a lock need about 200 steps.
   static constexpr std::int64_t kMostSteps = 500'000;
-  static constexpr const char* kTooLong = "ERR the script runs for too long";
+  static constexpr const char* kTooLong = "ERR the script ran for too long";
   static constexpr std::size_t kMostBytes = 8U << 20U;
   // Checks each command that the script calls. An error fails the whole script.
   using Filter = std::function<std::optional<std::string>(const Words&)>;

@@ -62,7 +62,7 @@ class Queries final : public sql::Connection {
     const bool any_kind = &statement == &node_.facts() || &statement == &node_.dialect().about;
     if (!node_.has_tables() && !any_kind)
       return done({Outcome::End::refused, Cause::other,
-                   "it uses session locks (lock=session), whose holders are known only to the server"});
+                   "the node uses session locks (lock=session), whose holders are known only to the server"});
     attempt(statement, std::move(parameters), std::move(done), kMostTries);
   }
   bool listen(std::string_view /*channel*/, Done /*done*/) override { return false; }

@@ -157,7 +157,8 @@ std::string mismatch_text(const NodeProbe& probe, const core::DeploymentSettings
   if (reading.mark_state == core::MarkState::garbled)
     return "its mark is corrupt: the " + probe.mark_name + " contains an invalid value";
   return "it is marked for " + text_of(reading.mark.settings) + "; this client uses " + text_of(ours) +
-         (probe.repairable ? "; the next client will repair this while the node settles" : "") +
+         (probe.repairable ? "; the next client will repair the stored settings while the node is quarantined"
+                           : "") +
          (probe.stranger ? "; it is not one of the voting nodes" : "");
 }
 

@@ -133,7 +133,8 @@ void add_slot_facts(uv::Slot& slot, NodeProbe& probe) {
                          reading.mark.history == reading.history;
   if (const auto silent = slot.survey.failed_witnesses();
       !is_marked && !is_recent(reading.ownership->sole) && !silent.empty())
-    probe.fail(Cause::no_owner, "it cannot start settling until more masters respond (" + silent + ")");
+    probe.fail(Cause::no_owner,
+               "the node's quarantine cannot start until more cluster masters respond (" + silent + ")");
 }
 
 class RedisAdmin final : public NodeAdmin {

@@ -117,8 +117,8 @@ void check_version(const NodeFacts& node, Findings& out) {
   if (product.preview)
     out.add(Severity::warning, "version-faulty", node,
             product.label() + " is a release candidate or a development build", "use a stable release");
-  check_faults(node, Way::script, "any user with lock permissions can take over the server with a script",
-               out);
+  check_faults(node, Way::script,
+               "any user who is allowed to acquire locks can take over the server with a script", out);
   if (speaks_tls(out, node))
     check_faults(node, Way::tls, "a client can take over the server through its TLS port", out);
   // Before Redis 7.0, a server with I/O threads could grant a lock before storing it on disk. This happened

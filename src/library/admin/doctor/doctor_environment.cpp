@@ -39,7 +39,8 @@ void check_clocks(const std::vector<NodeFacts>& nodes, Findings& out) {
     if (apart > limit)
       out.add(Severity::error, "clocks-apart", node,
               what + ", more than a quarter of max_ttl: fencing tokens may decrease after data loss",
-              "run NTP (chrony) on that host with maxslewrate 400; a clock step makes the node settle");
+              "run NTP (chrony) on that host with maxslewrate 400; a sudden clock change puts the node in "
+              "quarantine");
     else
       out.add(Severity::warning, "clocks-apart", node, what,
               "run NTP (chrony) on that host with maxslewrate 400");
@@ -77,14 +78,15 @@ void check_connections(const NodeFacts& node, Findings& out) {
 void check_access(const NodeFacts& node, Findings& out) {
   if (node.open)
     out.add(Severity::warning, "open", node,
-            "it requires no password: anyone who can reach it can acquire, break and delete locks",
+            "the node requires no password: anyone who can reach it can acquire, break and delete locks",
             "set a password for the default user (requirepass) or disable it (user default off)");
   if (node.dangerous && !node.dangerous->empty()) {
     std::string commands;
     for (const auto& command : *node.dangerous) (commands += commands.empty() ? "" : ", ") += command;
     out.add(Severity::warning, "rights", node,
             "the user " + printable(node.user) + " has unnecessary permissions: " + commands,
-            "remove them from the ACL of the clients' user (to check another user: doctor --lock-user NAME)");
+            "remove these permissions from the ACL of the clients' user (to check another user: doctor "
+            "--lock-user NAME)");
   }
 }
 

@@ -18,12 +18,13 @@ std::string remedy_of_refusal(const NodeProbe& probe, bool guarded) {
     case Cause::max_clients:
       return "disconnect some clients, then raise maxclients or look for a connection leak (CLIENT LIST)";
     case Cause::loading:
-      return guarded ? "wait for it to finish loading and settling" : "wait for it to finish loading";
+      return guarded ? "wait for the node to finish loading and settling (its quarantine after a restart)"
+                     : "wait for the node to finish loading";
     case Cause::authentication:
     case Cause::permission:
       return "check the password and the user's permissions (ACL)";
     default:
-      return "check that it is a standalone Redis or Valkey master, not a cluster member";
+      return "check that the node is a standalone Redis or Valkey master, not a cluster member";
   }
 }
 
@@ -44,9 +45,11 @@ void check_state(const NodeFacts& node, Findings& out) {
                        ' ' + probe.successor);
   if (probe.unlisted) {
     const bool silent = probe.state == GuardState::unreachable;
-    return out.add(probe.too_few_listed ? Severity::error : Severity::warning, "not-listed", node,
-                   (silent ? "it is unreachable but not needed: " : "it does not vote: ") + probe.list_text,
-                   probe.joins ? "wait for redlock replace to finish" : "update your node list to match");
+    return out.add(
+        probe.too_few_listed ? Severity::error : Severity::warning, "not-listed", node,
+        (silent ? "the node is unreachable but not needed: " : "it does not vote: ") + probe.list_text,
+        probe.joins ? "wait for redlock replace to finish"
+                    : "update your node list to match the voting nodes");
   }
   switch (probe.state) {
     case GuardState::unreachable:
@@ -66,10 +69,11 @@ void check_state(const NodeFacts& node, Findings& out) {
                      "list each server only once");
     case GuardState::replica:
       if (probe.database)
-        return out.add(Severity::error, "replica", node, "it is a replica or read-only, so it cannot vote",
-                       "use the primary server, or promote this one and let it settle");
-      return out.add(Severity::error, "replica", node, "it is a replica, so it cannot vote",
-                     "use its master, or promote it (REPLICAOF NO ONE) and let it settle");
+        return out.add(Severity::error, "replica", node,
+                       "the node is a replica or read-only, so it cannot vote",
+                       "use the primary server, or promote this one and wait for its quarantine to end");
+      return out.add(Severity::error, "replica", node, "the node is a replica, so it cannot vote",
+                     "use its master, or promote it (REPLICAOF NO ONE) and wait for its quarantine to end");
     case GuardState::mismatched:
       return out.add(Severity::error, "guard-mismatch", node,
                      mismatch_text(probe, settings_of(out.options)) + consequence(probe),
@@ -78,24 +82,27 @@ void check_state(const NodeFacts& node, Findings& out) {
                      "all nodes, run redlock init --reconfigure");
     case GuardState::evicting:
       return out.add(Severity::error, "evicting", node,
-                     "it may evict locks undetected (maxmemory-policy is allkeys-*, or volatile-* before "
-                     "version 7); its vote does not count",
-                     "set maxmemory-policy noeviction and let the node settle");
+                     "the node may evict locks undetected (maxmemory-policy is allkeys-*, or volatile-* "
+                     "before version 7); its vote does not count",
+                     "set maxmemory-policy noeviction and wait for the node's quarantine to end");
     case GuardState::unmarked:
       if (probe.lacks_tables)
         return out.add(
             Severity::warning, "guard-unmarked", node,
-            "the redlock tables do not exist: the first client will create them and start settling",
+            "the redlock tables do not exist: the first client will create them, and the node will then be "
+            "quarantined",
             "check the URL; for a new deployment, run redlock init or the SQL from redlock init --print-sql");
       return out.add(Severity::warning, "guard-unmarked", node,
-                     "it is new or has lost its data; settling starts on first use",
-                     "for a new deployment, run redlock init; otherwise wait for it to settle");
+                     "the node is new or has lost its data, and will be quarantined on first use",
+                     "for a new deployment, run redlock init; otherwise wait for the quarantine to end");
     case GuardState::changed:
-      return out.add(Severity::warning, "guard-changed", node,
-                     "it was restarted or promoted, or may have evicted keys; settling starts on next use",
-                     "no action needed; it will vote again after settling");
+      return out.add(
+          Severity::warning, "guard-changed", node,
+          "the node was restarted or promoted, or may have evicted keys; it will be quarantined on next use",
+          "no action needed; the node will vote again after its quarantine");
     case GuardState::settling:
-      return out.add(Severity::note, "settling", node, "it is settling and cannot vote yet",
+      return out.add(Severity::note, "settling", node,
+                     "the node is settling (quarantined) and cannot vote yet",
                      "no action needed; redlock status shows the remaining time");
     case GuardState::not_listed:  // reported above
     case GuardState::ready:
@@ -114,7 +121,7 @@ void check_eviction(const NodeFacts& node, Findings& out) {
     return out.add(Severity::error, "evicting", node,
                    what + "without the guard, two clients can then hold one lock",
                    "set maxmemory-policy noeviction");
-  what += "any eviction makes it settle, so a full server grants no locks";
+  what += "any eviction puts the node in quarantine, so a full server grants no locks";
   if (found.eviction == core::Eviction::counted)
     what += "; an eviction goes undetected if the statistics are reset before a client sees it";
   out.add(Severity::warning, "may-evict", node, what, "set maxmemory-policy noeviction");
@@ -123,9 +130,9 @@ void check_eviction(const NodeFacts& node, Findings& out) {
 void check_hidden_replication(const NodeFacts& node, Findings& out) {
   if (!out.options.guard.enabled || node.probe.found.reading.history != core::kHiddenHistory) return;
   out.add(Severity::warning, "replication-hidden", node,
-          "its INFO hides the replication state, as on Azure Cache for Redis. Restarts and failovers to "
-          "another process are detected, but not a process that is demoted, receives older data and is "
-          "promoted again before any client notices",
+          "the node's INFO output hides the replication state, as on Azure Cache for Redis. Restarts and "
+          "failovers to another process are still detected. However, data loss goes undetected if the server "
+          "is demoted, receives older data and is promoted again before any client notices",
           "use three or five independent instances, or a database");
 }
 
@@ -139,8 +146,8 @@ void check_replicas(const NodeFacts& node, Findings& out) {
     const auto lag = parse_number<int>(node.setting("min-replicas-max-lag")).value_or(0);
     if (least == 0 || lag == 0)
       out.add(Severity::warning, "replicas-unbound", node,
-              "it accepts writes without its replicas: during a partition, both it and a promoted replica "
-              "can grant locks (split brain)",
+              "the master accepts writes without its replicas: during a partition, both this master and a "
+              "promoted replica can grant locks (split brain)",
               "set min-replicas-to-write 1 and min-replicas-max-lag 10, or remove the replicas");
     else if (std::chrono::seconds{lag + 2} > grace)
       out.add(Severity::warning, "grace-short", node,
@@ -174,21 +181,23 @@ void check_backlog(const NodeFacts& node, Findings& out) {
   out.add(Severity::warning, "backlog-ttl", node,
           "repl-backlog-ttl is " + std::to_string(*seconds) + "s, shorter than max_ttl (" +
               format_duration(out.options.max_ttl) +
-              "): a promotion could go undetected, letting the node vote without settling",
+              "): a promotion could go undetected, letting the node vote without being quarantined",
           "set repl-backlog-ttl 3600");
 }
 
 void check_persistence(const NodeFacts& node, Findings& out) {
   const std::string append = node.setting("appendonly"), sync = node.setting("appendfsync");
   if (append.empty() || (append == "yes" && sync == "always")) return;
-  const std::string what = append == "yes"
-                               ? "a restart may lose recently granted locks (appendfsync " + sync + ")"
-                               : "a restart loses every lock that it granted (appendonly " + append + ")";
+  const std::string what =
+      append == "yes" ? "a restart may lose recently granted locks (appendfsync " + sync + ")"
+                      : "a restart loses every lock that the node granted (appendonly " + append + ")";
   if (out.options.guard.enabled)
     out.add(Severity::note, "persistence", node,
-            what + "; this is safe because after a restart the guard blocks new locks on it for " +
+            what +
+                "; this is safe because the node is quarantined after a restart, which blocks new locks on "
+                "it for " +
                 out.settle_text(),
-            "no action needed; holders keep their leases if it returns within about half their TTL");
+            "no action needed; holders keep their leases if the node is back within about half their TTL");
   else
     out.add(Severity::error, "persistence", node, what + "; without the guard, a lock can be granted twice",
             "enable the guard, or set appendonly yes and appendfsync always");

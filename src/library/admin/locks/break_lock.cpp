@@ -176,7 +176,10 @@ std::optional<Error> Breaker::doubt_absence() {
   const auto probes = probe_nodes(shot_, options_);
   const auto settling = std::ranges::count(probes, GuardState::settling, &NodeProbe::state);
   if (static_cast<std::size_t>(settling) < quorum()) return std::nullopt;
-  return Error{ErrorCode::settling, "no key was found, but a holder may still restore it", {}, {}};
+  return Error{ErrorCode::settling,
+               "no key was found, but the nodes may have lost it recently and a holder may still restore it",
+               {},
+               {}};
 }
 
 // The nodes' max_ttl applies, not this client's: too long a one would block the lock for everybody (rule I1). One server
@@ -305,7 +308,10 @@ expected<Break, Error> Breaker::run() {
     for (BrokenKey& key : result_.nodes) key.broken = false;
   }
   return unexpected<Error>(Error{
-      ErrorCode::no_quorum, "the nodes keep losing data, so the holder may still have the lock", {}, {}});
+      ErrorCode::no_quorum,
+      "the nodes lost data during every attempt to break the lock, so the holder may still have the lock",
+      {},
+      {}});
 }
 
 // Returns an error if the only node is a database without redlock's tables. Otherwise a mistyped URL would create the

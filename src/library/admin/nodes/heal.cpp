@@ -42,8 +42,9 @@ class HealCall {
   [[nodiscard]] std::string objection(const NodeProbe& probe) const {
     if (!probe.known()) return message_of(probe.cause, probe.text) + "; the node must be reachable";
     if (probe.state != GuardState::mismatched)
-      return "it has no settings mismatch, so there is nothing to heal";
-    if (probe.stranger) return "it is not one of the voting nodes and may belong to another deployment";
+      return "the node has no settings mismatch, so there is nothing to heal";
+    if (probe.stranger)
+      return "this server is not one of the voting nodes and may belong to another deployment";
     if (is_healable(probe, probes_)) return {};
     return mismatch_text(probe, ours_) +
            "; cannot confirm that most nodes match this client, so check your settings or reconfigure all "
@@ -117,7 +118,9 @@ class HealCall {
       NodeInit& node = result_.nodes[i];
       result_.written = true;
       node.outcome = settings == ours_ ? InitOutcome::marked : InitOutcome::failed;
-      node.text = settings == ours_ ? "" : "healing is incomplete, so it rejects all clients; heal it again";
+      node.text = settings == ours_ ? ""
+                                    : "the repair did not finish, so the node rejects all clients; run "
+                                      "'redlock init --heal' for this node again";
       node.settling = settling_of(probes_[i], options_);
     }
     return all;
@@ -127,8 +130,9 @@ class HealCall {
     NodeInit& node = result_.nodes[i];
     node.outcome = InitOutcome::failed;
     node.cause = cause;
-    node.text = cause == Cause::none ? "it was modified concurrently; check 'redlock status'"
-                                     : message_of(cause, text) + "; fix that, then heal it again";
+    node.text = cause == Cause::none ? "the node was modified concurrently; check 'redlock status'"
+                                     : message_of(cause, text) +
+                                           "; fix that, then run 'redlock init --heal' for this node again";
   }
 
   OneShot& shot_;
@@ -148,7 +152,8 @@ expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::
 
 expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes,
                            const HealOptions& call) {
-  if (!options.guard.enabled) return invalid("the guard is disabled, so there is nothing to mark");
+  if (!options.guard.enabled)
+    return invalid("data-loss detection (the guard) is disabled, so the nodes need no initialization");
   if (nodes.empty()) return invalid("no node was specified");
   auto shot = OneShot::open(without_guard(options));
   if (!shot) return unexpected<Error>(std::move(shot.error()));

@@ -84,15 +84,15 @@ std::string InitCall::objection(std::size_t i) const {
   if (!probe.same_as.empty()) return "it is the same server as another node; list each server only once";
   if (meant_[i] && probe.state == GuardState::not_listed && !call_.reconfigure)
     return "it does not vote: " + probe.text + "; to replace a node, use redlock replace";
-  if (probe.unguarded) return "it uses session locks (lock=session), so there is nothing to mark";
+  if (probe.unguarded) return "the node uses session locks (lock=session), which need no initialization";
   if (!meant_[i])
     return probe.state == GuardState::mismatched ? mismatch_text(probe, settings_of(options_))
                                                  : std::string();
   if (probe.state == GuardState::replica)
-    return probe.database ? "it is a replica or read-only, so it cannot vote; use the primary server"
-                          : "it is a replica; only masters vote (promote it with REPLICAOF NO ONE)";
+    return probe.database ? "the node is a replica or read-only, so it cannot vote; use the primary server"
+                          : "the node is a replica; only masters vote (promote it with REPLICAOF NO ONE)";
   if (!probe.full.empty()) return probe.full + "; raise maxmemory first";
-  if (probe.found.evicts) return "it may evict locks undetected; set maxmemory-policy noeviction first";
+  if (probe.found.evicts) return "the node may evict locks undetected; set maxmemory-policy noeviction first";
   return call_.reconfigure ? std::string() : objection_to_mark(probe);
 }
 
@@ -102,17 +102,19 @@ std::string InitCall::objection_to_mark(const NodeProbe& probe) const {
     case GuardState::mismatched:
       return mismatch_text(probe, ours) +
              (is_healable(probe, probes_)
-                  ? "; most nodes match this client, so heal this one (--heal)"
+                  ? "; most nodes match this client, so repair this node with --heal"
                   : "; to change the settings, reconfigure all nodes (--reconfigure)");
     case GuardState::ready:
-      return forced() ? "" : "it is already initialized and ready; no action needed";
+      return forced() ? "" : "the node is already initialized and ready; no action needed";
     case GuardState::settling:
       return forced()
                  ? ""
-                 : "it is already initialized and is settling for another " +
+                 : "the node is already initialized and is settling for another " +
                        core::duration_text(probe.found.reading.settling_left) + "; wait until it is ready";
     case GuardState::changed:
-      return forced() ? "" : "it is already initialized, but was restarted or promoted and must settle";
+      return forced() ? ""
+                      : "the node is already initialized, but was restarted or promoted and must be "
+                        "quarantined first";
     default:
       return {};
   }
@@ -210,8 +212,9 @@ bool InitCall::close(OneShot& shot) {
   for (NodeInit& node : result_.nodes) {
     if (node.outcome == InitOutcome::failed) continue;
     node.text = node.outcome == InitOutcome::marked
-                    ? "it rejects all clients until the others are done; reconfigure all nodes again"
-                    : "it was modified concurrently; check 'redlock status'";
+                    ? "this node rejects all clients until the other nodes have been reconfigured; "
+                      "reconfigure all nodes again"
+                    : "the node was modified concurrently; check 'redlock status'";
     node.outcome = InitOutcome::failed;
   }
   result_.done = false;
@@ -242,7 +245,7 @@ void InitCall::write(OneShot& shot) {
       continue;
     }
     node.outcome = InitOutcome::failed;
-    node.text = "it was modified concurrently; check 'redlock status'";
+    node.text = "the node was modified concurrently; check 'redlock status'";
     result_.done = false;
   }
 }
@@ -262,15 +265,17 @@ void InitCall::read(std::size_t i, const MarkAnswer& answer) {
   node.text = message_of(node.cause, answer.text) +
               (answer.answered ? "" : ", so it may or may not have been marked") +
               (call_.reconfigure ? "; fix that, then reconfigure all nodes again"
-                                 : "; fix that, then check 'redlock status': an unmarked node settles "
-                                   "automatically, or you can mark it with --force-node " +
+                                 : "; fix that, then check 'redlock status': an unmarked node becomes ready "
+                                   "after a quarantine, or you can mark it with --force-node " +
                                        node.node);
 }
 
 expected<Init, Error> run_init(const ClientOptions& options, const InitOptions& call, bool old_is_off) {
-  if (!options.guard.enabled) return invalid("the guard is disabled, so there is nothing to mark");
+  if (!options.guard.enabled)
+    return invalid("data-loss detection (the guard) is disabled, so the nodes need no initialization");
   if (call.reconfigure && (call.force || !call.force_nodes.empty()))
-    return invalid("reconfigure and force cannot be combined: reconfigured nodes must settle");
+    return invalid(
+        "reconfigure and force cannot be combined: reconfigured nodes cannot skip their quarantine");
   if (options.guard.deployment == core::kBeingReconfigured)
     return invalid("'" + options.guard.deployment +
                    "' is reserved for nodes that are being reconfigured; choose another name");

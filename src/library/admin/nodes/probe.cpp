@@ -58,9 +58,11 @@ class NodeWatch {
     const bool current = latest_ && approved_ == latest_->found.server;
     const core::NodeVerdict verdict = current ? latest_->verdict : core::NodeVerdict{};
     if (result.state == GuardState::evicting) {
-      result.why = "it may evict locks undetected; set maxmemory-policy noeviction";
+      result.why = "the node may evict locks undetected; set maxmemory-policy noeviction";
     } else if (result.state == GuardState::unmarked || result.state == GuardState::changed) {
-      result.why = "it must settle, but its mark could not be written; check the user's permissions";
+      result.why =
+          "the node's quarantine cannot start because its mark could not be written; check the user's "
+          "permissions";
     } else if (verdict.cause == Cause::settling || verdict.cause == Cause::own_clock) {
       result.votes_in = verdict.time_left;
       result.why = verdict.cause == Cause::settling ? "it is settling" : "this machine's clock was paused";
@@ -81,9 +83,12 @@ class NodeWatch {
     const std::string locks =
         std::to_string(backlog.locks) + (backlog.locks == 1 ? " long lock" : " long locks");
     if (!backlog.is_complete) {
-      found.why = "too few nodes have listed their long locks";
+      found.why = "too few nodes have listed their long locks (locks that outlast max_ttl)";
     } else if (backlog.locks == 0) {
-      if (!backlog.is_checked) found.why = "too few nodes are available to check for missing long locks";
+      if (!backlog.is_checked)
+        found.why =
+            "too few nodes are available to check whether this node is missing any locks that outlast "
+            "max_ttl";
       return found;
     } else if (backlog.has_agent) {
       found.why = "waiting for an agent to repair " + locks + " on it";
@@ -160,7 +165,7 @@ class NodeWatch {
     });
     Probed result{own.node, false, own.state};
     if (own.known() && call_.local && !shot_.engine().host().link(node()).is_local())
-      result.why = "its address points to a server on another machine";
+      result.why = "the node's address points to a server on another machine";
     if (result.why.empty()) result.why = objection_to_state(probes, ours_, options_);
     if (result.why.empty() && !call_.local)
       result.why =
@@ -170,7 +175,8 @@ class NodeWatch {
         own.state != GuardState::off && own.found.reading.mark_state == core::MarkState::missing;
     if (result.why.empty() && unmarked && probes.size() == 1 && !call_.single) {
       result.needs_single = true;
-      result.why = "it is unmarked and would be initialized as a single-node deployment; list all nodes";
+      result.why =
+          "the node is new or empty and would be initialized as a single-node deployment; list all nodes";
     }
     if (result.why.empty()) approved_ = own.found.server;
     result.votes = result.why.empty() && own.state == GuardState::off;

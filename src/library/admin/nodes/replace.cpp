@@ -133,13 +133,15 @@ class ReplaceCall {
     if (!begun_ && !joins.known())
       return who + message_of(joins.cause, joins.text) + "; the new node must be reachable";
     if (!begun_ && serves_others())
-      return who + "it belongs to another deployment; if that is no longer in use, flush the node first";
+      return who +
+             "the node belongs to another deployment; if that deployment is no longer in use, flush the node "
+             "first";
     for (std::size_t i = 0; i < seen_.size(); ++i)
       if (i != new_ && seen_[i].answers && seen_[new_].answers && seen_[i].server == seen_[new_].server)
         return who + "it is the same server as " + label(i);
-    if (joins.known() && !joins.found.reading.master) return who + "it is a replica; only masters vote";
+    if (joins.known() && !joins.found.reading.master) return who + "the node is a replica; only masters vote";
     if (joins.known() && joins.found.evicts)
-      return who + "it may evict locks undetected; set maxmemory-policy noeviction first";
+      return who + "the node may evict locks undetected; set maxmemory-policy noeviction first";
     return std::nullopt;
   }
 
@@ -156,7 +158,7 @@ class ReplaceCall {
     if (probe.state == GuardState::refused)
       return leaves + message_of(probe.cause, probe.text) + "; fix that, or shut the node down";
     if (call_.old_is_off) return std::nullopt;
-    return leaves + "it is unreachable; if it has been shut down permanently, " + confirm;
+    return leaves + "the node is unreachable; if it has been shut down permanently, " + confirm;
   }
 
   // Whether the new node belongs to another deployment, whose locks would lose its vote.
@@ -259,7 +261,8 @@ class ReplaceCall {
 
 expected<Replaced, Error> replace(const ClientOptions& options, const ReplaceOptions& call) {
   if (!options.guard.enabled) return invalid("cannot replace a node while the guard is disabled");
-  if (options.nodes.size() < 2) return invalid("the only node cannot be replaced while locks are in use");
+  if (options.nodes.size() < 2)
+    return invalid("the node of a single-node deployment cannot be replaced while locks are in use");
   const std::string new_url = url_like(options.nodes, call.new_node);
   if (const auto parsed = parse_node_url(new_url); !parsed) return invalid("NEW: " + parsed.error());
   auto nodes = nodes_that_vote(options);

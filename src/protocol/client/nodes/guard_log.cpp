@@ -17,12 +17,14 @@ bool claim_log_turn(std::optional<core::Instant>& logged_at, core::Instant now) 
 
 std::string why_it_settles(const core::GuardOrder& order) {
   if (order.why == core::Why::repair)
-    return "repairing a mark left by a client with other settings (" + text_of(order.expected.settings) + ")";
-  if (order.why == core::Why::endless) return "its settling period was far too long and has been restarted";
-  if (order.expected == core::Mark{}) return "it has no guard mark, so it is new or was flushed";
+    return "correcting the settings that a differently configured client stored on this node (" +
+           text_of(order.expected.settings) + ")";
+  if (order.why == core::Why::endless)
+    return "the node's remaining quarantine was far longer than expected and has been reset";
+  if (order.expected == core::Mark{}) return "the node has no guard mark, so it is new or was flushed";
   if (order.of_slot) return "its slot has a new owner, or its master was restarted or resharded";
   if (order.why == core::Why::again)
-    return "it evicted keys, or its clock was stepped or runs at the wrong rate";
+    return "the node evicted keys, or its clock was stepped or runs at the wrong rate";
   return order.expected.server != order.mark.server ? "it was restarted" : "it was temporarily a replica";
 }
 
@@ -61,7 +63,7 @@ void GuardLog::unusable(core::NodeSet aliases, core::NodeSet corrupt) {
   });
   (corrupt - unusable_).each([&](core::Node node) {
     write(LogLevel::warning, node,
-          "its mark is corrupt, so it cannot vote; repair it with 'redlock init --heal'");
+          "the node's guard mark is corrupt, so the node cannot vote; repair it with 'redlock init --heal'");
   });
   unusable_ = aliases | corrupt;
 }

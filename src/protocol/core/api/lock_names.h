@@ -35,7 +35,7 @@ inline expected<std::vector<LockName>, Error> distinct_names(const std::vector<s
     distinct.push_back(std::move(*checked));
   }
   if (distinct.size() > kMostNames)
-    return invalid("one call can take at most " + std::to_string(kMostNames) + " locks, not " +
+    return invalid("one call can acquire at most " + std::to_string(kMostNames) + " locks, not " +
                    std::to_string(distinct.size()));
   return distinct;
 }

@@ -36,7 +36,7 @@ std::string what_happened(const LockEvent& event) {
       return "not extended, still valid for " + validity_of(event) + ": " + why;
     case LockEventKind::released:
       if (event.released == Released::already_gone)
-        return "release skipped after " + text_of(event.held) + ": the lock is no longer ours";
+        return "release skipped after " + text_of(event.held) + ": this client no longer holds the lock";
       if (event.released == Released::unknown)
         return "released after " + text_of(event.held) + ", but too few nodes confirmed it";
       return "released after " + text_of(event.held);

@@ -53,7 +53,9 @@ class Planner {
                        "'; finish that replacement first");
     }
     if (size < 3)
-      return refused("with only two nodes both must vote, so neither can be replaced while locks are in use");
+      return refused(
+          "in a two-node deployment, every lock needs both nodes, so neither can be replaced while locks are "
+          "in use");
     VoterNode& self = list_.nodes[*place];
     if (!self.leaving) {
       self.leaving = true;

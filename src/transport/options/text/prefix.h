@@ -10,7 +10,8 @@ namespace redlock::options {
 
 // Says what is suspicious about the prefix, if anything.
 std::optional<std::string> prefix_problem(std::string_view prefix);
-inline constexpr std::string_view kPrefixRemedy = "retype it, unless all clients use exactly this prefix";
+inline constexpr std::string_view kPrefixRemedy =
+    "retype the prefix, unless all clients use exactly this prefix";
 
 // The problem and its remedy in one line.
 std::optional<std::string> prefix_warning(std::string_view prefix);

@@ -168,7 +168,7 @@ Failure ClusterSurvey::failure(std::uint16_t slot) const {
                 ? conflict->seed.label() +
                       " now belongs to another cluster; if that is intended, restart this client"
                 : conflict->member.label() + " and " + conflict->seed.label() +
-                      " belong to different clusters; list members of only one"};
+                      " belong to different clusters; list members of only one cluster"};
   const std::string silent = failed_witnesses();
   const redis::ClusterView* view = nullptr;
   Cause cause = Cause::connecting;

@@ -292,8 +292,8 @@ void Connection::check_silence(Micros now) {
 
 void Connection::on_dead() {
   const std::string what =
-      "this connection went silent although the server responds on others; a proxy, load balancer or router "
-      "probably dropped it";
+      "this connection stopped responding although other connections to the server still work; a proxy, load "
+      "balancer or router probably dropped it";
   stream_->end_by_reset();
   go_down({unknown(Cause::not_connected), what, "connection lost: " + what});
 }

@@ -126,7 +126,7 @@ Handshake::Step Handshake::on_info(std::string_view info) {
                   "/locks, or see 'redlock slots'");
   if (mode == "sentinel")
     return refuse(
-        "it is a Sentinel, which stores no keys; specify the masters directly, or use "
+        "the server is a Sentinel, which stores no keys; specify the masters directly, or use "
         "redis+sentinel://host:26379/mymaster");
   return Step::more;
 }
@@ -146,7 +146,7 @@ Handshake::Step Handshake::on_member_info(std::string_view info) {
 Handshake::Step Handshake::on_replication(std::string_view info) {
   const auto role = redis::info_field(info, "role");
   if (role.empty() || role == "master") return Step::more;
-  refuse("the Sentinels report it as the master, but it is a replica");
+  refuse("the Sentinels report this server as the master, but it is a replica");
   cause_ = Cause::read_only;
   return Step::refused;
 }

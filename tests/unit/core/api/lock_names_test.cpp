@@ -27,7 +27,7 @@ TEST(LockNames, NoneAndTooManyAreErrorsThatSayWhatIsWrong) {
   many.push_back("0");  // the same lock again does not count
   EXPECT_EQ(distinct_names(many)->size(), kMostNames);
   many.push_back("one more");
-  EXPECT_EQ(distinct_names(many).error().detail, "one call can take at most 1000 locks, not 1001");
+  EXPECT_EQ(distinct_names(many).error().detail, "one call can acquire at most 1000 locks, not 1001");
 }
 
 }  // namespace
