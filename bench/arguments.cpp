@@ -14,7 +14,7 @@ namespace {
 
 constexpr const char* kUsage =
     "usage: bench_redlock [--mode batch|times|lat|fault|serve|tput|contend|share|hold|wait|idle]\n"
-    "       [--peer redlock|redlock-async|redlock-coroutine|redlock-blocking|floor|floor-threads|\n"
+    "       [--peer redlock-async|redlock-coroutine|redlock-blocking|floor|floor-threads|\n"
     "               bare-table|bare-session|bare-row|bare-condition] [--ports P,P,...|--node URL]\n"
     "       [--n N] [--workers N] [--timeout MS] [--warm N] [--ttl MS] [--prefix P] [--guard 0|1] [--line "
     "0|1] [--fencing "
@@ -51,18 +51,16 @@ void check(const Arguments& a) {
   one_of("--mode", a.mode,
          {"batch", "times", "lat", "fault", "serve", "tput", "contend", "share", "hold", "wait", "idle"});
   one_of("--peer", a.peer,
-         {"redlock", "redlock-async", "redlock-coroutine", "redlock-blocking", "floor", "floor-threads",
-          "bare-table", "bare-session", "bare-row", "bare-condition"});
+         {"redlock-async", "redlock-coroutine", "redlock-blocking", "floor", "floor-threads", "bare-table",
+          "bare-session", "bare-row", "bare-condition"});
   const bool bare = a.peer.starts_with("bare-");
   if (bare && (a.mode != "times" || a.workers != 1 || a.node.empty()))
     usage("--peer " + a.peer + ": needs --node, --mode times and --workers 1");
   if (a.peer == "floor-threads" && a.mode != "times") usage("--peer floor-threads: needs --mode times");
   if (a.workers < 1) usage("--workers: at least one is needed");
-  if (a.peer.starts_with("floor") && (a.guard != 0 || a.fencing != 0))
-    usage("--peer floor: no guard, no fencing");
-  if ((a.peer.starts_with("floor") || a.peer == "redlock") && !a.tls.empty())
-    usage("--tls: only for the public faces");
-  if (a.peer == "redlock" && !a.node.empty()) usage("--node: not for --peer redlock");
+  if (a.ports.empty() && a.node.empty()) usage("--ports or --node is required");
+  if (a.peer.starts_with("floor") && (a.fencing != 0 || !a.tls.empty()))
+    usage("--peer floor: supports neither --fencing nor --tls");
   if ((a.mode == "hold" || a.mode == "wait" || a.mode == "idle") && a.peer != "redlock-async")
     usage("--mode " + a.mode + ": only for --peer redlock-async");
 }

@@ -17,15 +17,14 @@ namespace redlock::bench {
 struct Arguments {
   // What to run: batch, times, lat, fault, serve, tput, contend, share, hold, wait, idle.
   std::string mode = "lat";
-  // The client to measure. `redlock`: the internal client::Client, on which LockManager and AsyncClient are
-  // built. `redlock-async`: AsyncClient with callbacks. `redlock-coroutine`: AsyncClient with co_await.
+  // The client to measure. `redlock-async`: AsyncClient with callbacks. `redlock-coroutine`: AsyncClient with co_await.
   // `redlock-blocking`: LockManager, with one thread per worker. `floor`: the minimal client. `floor-threads`: the
   // same with a thread per worker, in the mode `times`. `bare-table`,
   // `bare-session`, `bare-row`, `bare-condition`: statements without this library (bare/database.h).
-  std::string peer = "redlock";
+  std::string peer = "redlock-async";
   std::string prefix = "k";
   std::string tls;  // file with the certificate authority; empty: connect without TLS
-  std::vector<int> ports{7101, 7102, 7103, 7104, 7105};
+  std::vector<int> ports;
   // The URL of a single node, such as a database; for the floor, the path of a Unix socket. Then `ports` has no
   // meaning.
   std::string node;
@@ -35,7 +34,7 @@ struct Arguments {
   int timeout_ms = 0;  // node timeout; 0: the library's default
   int warm = 50;       // pairs to warm up, before READY
   int ttl_ms = 10000;
-  int guard = 0;    // 1: enable the guard, with max_ttl = ttl; new nodes then settle once
+  int guard = 1;    // 0: disable the library's guard
   int fencing = 0;  // 1: request fencing tokens
   int line = 1;     // 0: retry at intervals instead of using the wait queue
   int observe = 0;  // mode idle, 1: each client has an observer

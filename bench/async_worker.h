@@ -28,9 +28,7 @@ namespace redlock::bench {
 
 class AsyncSide {
  public:
-  explicit AsyncSide(const Arguments& a) : client_(create(a)) {
-    if (a.guard != 0) wait_until_ready(a);
-  }
+  explicit AsyncSide(const Arguments& a) : client_(create(a)) { wait_until_ready(a); }
   AsyncSide(const AsyncSide&) = delete;
   AsyncSide& operator=(const AsyncSide&) = delete;
   // The client closes its handles on the loop, so run the loop until that is done.
@@ -46,7 +44,7 @@ class AsyncSide {
     if (!client) give_up(client.error());
     return std::move(*client);
   }
-  // Waits for the first lock: new nodes must settle before they grant one.
+  // Waits for the first lock, so that connecting is never timed.
   void wait_until_ready(const Arguments& a) {
     bool ready = false;
     auto call =

@@ -7,15 +7,13 @@
 #include <cstdlib>
 #include <iostream>
 #include <limits>
-#include <mutex>
 #include <string>
-#include <thread>
 #include <utility>
-#include <vector>
 
 #include "client_options.h"
 #include "loop_peer.h"
 #include "redlock/lock_manager.h"
+#include "worker_threads.h"
 
 namespace redlock::bench {
 
@@ -27,10 +25,8 @@ LockManager make_manager(const Arguments& a) {
     std::fprintf(stderr, "bench_redlock: %s\n", manager.error().message().c_str());
     std::exit(70);
   }
-  if (a.guard != 0) {  // new nodes must settle before they grant a lock, so wait until one does
-    auto lease = manager->acquire(a.prefix + "ready", acquire_options(a, {}));
-    if (lease) lease->release();
-  }
+  // Wait for the first lock, so that connecting is never timed.
+  if (auto lease = manager->acquire(a.prefix + "ready", acquire_options(a, {}))) lease->release();
   return std::move(*manager);
 }
 
@@ -53,43 +49,27 @@ void pair(LockManager& manager, const std::string& name, const AcquireOptions& o
   ++samples.done;
 }
 
-void merge(Samples& into, const Samples& from) {
-  into.acquire.insert(into.acquire.end(), from.acquire.begin(), from.acquire.end());
-  into.release.insert(into.release.end(), from.release.begin(), from.release.end());
-  into.done += from.done;
-  into.failed += from.failed;
-  into.errors += from.errors;
-  into.overlaps += from.overlaps;
-}
-
 bool one_name(const Arguments& a) {
   return a.mode == "contend" || a.mode == "share";
 }
 
-// Runs one thread per worker. Each acquires and releases `pairs` times, but begins nothing new after `micros`
+// Each thread acquires and releases `pairs` times, but begins nothing new after `micros`
 // microseconds.
-Samples run_threads(LockManager& manager, const Arguments& a, int pairs, bool one_name, double micros) {
-  Samples all;
-  std::mutex mutex;
+Samples run_threads(WorkerThreads& threads, LockManager& manager, const Arguments& a, int pairs,
+                    bool one_name, double micros) {
   std::atomic<int> holders{0};
   const double give_up = micros_now() + micros;
   const auto options =
       acquire_options(a, one_name ? std::nullopt : std::optional(std::chrono::milliseconds{0}));
-  std::vector<std::jthread> threads;
-  for (int i = 0; i < a.workers; ++i)
-    threads.emplace_back([&, i] {
-      Samples mine;
-      const auto name = one_name ? a.prefix : a.prefix + std::to_string(i);
-      for (int k = 0; k < pairs && micros_now() < give_up; ++k)
-        pair(manager, name, options, mine, [&] {
-          if (one_name && holders.fetch_add(1) != 0) ++mine.overlaps;
-          if (one_name) holders.fetch_sub(1);
-        });
-      const std::scoped_lock guard(mutex);
-      merge(all, mine);
-    });
-  threads.clear();
-  return all;
+  threads.start([&](std::size_t i, Samples& mine) {
+    const auto name = one_name ? a.prefix : a.prefix + std::to_string(i);
+    for (int k = 0; k < pairs && micros_now() < give_up; ++k)
+      pair(manager, name, options, mine, [&] {
+        if (one_name && holders.fetch_add(1) != 0) ++mine.overlaps;
+        if (one_name) holders.fetch_sub(1);
+      });
+  });
+  return threads.finish();
 }
 
 int run_faults(LockManager& manager, const Arguments& a) {
@@ -137,13 +117,14 @@ int run_batches(LockManager& manager, const Arguments& a) {
   return 0;
 }
 
-int run_times(LockManager& manager, const Arguments& a) {
+int run_times(WorkerThreads& threads, LockManager& manager, const Arguments& a) {
   for (std::string line; std::getline(std::cin, line);) {
     const int number = std::atoi(line.c_str());
     const Meter meter;
-    const auto samples = a.mode == "share"
-                             ? run_threads(manager, a, std::numeric_limits<int>::max(), true, number * 1e3)
-                             : run_threads(manager, a, number, false, kLongestRunMicros);
+    const auto samples =
+        a.mode == "share"
+            ? run_threads(threads, manager, a, std::numeric_limits<int>::max(), true, number * 1e3)
+            : run_threads(threads, manager, a, number, false, kLongestRunMicros);
     print_times(samples, meter.wall_us(), meter.cpu_us());
   }
   return 0;
@@ -157,10 +138,11 @@ int run_blocking_peer(const Arguments& a) {
   for (int i = 0; i < a.warm; ++i)
     pair(manager, a.prefix, acquire_options(a, std::chrono::milliseconds{0}), samples, [] {});
   const bool many = a.mode == "tput" || a.mode == "times" || one_name(a);
-  if (many) run_threads(manager, a, 2, false, kLongestRunMicros);
+  WorkerThreads threads(many ? a.workers : 0);
+  if (many) run_threads(threads, manager, a, 2, false, kLongestRunMicros);
   print_ready();
   if (a.mode == "batch") return run_batches(manager, a);
-  if (a.mode == "times" || a.mode == "share") return run_times(manager, a);
+  if (a.mode == "times" || a.mode == "share") return run_times(threads, manager, a);
   if (a.mode == "serve") return run_server(manager, a);
   std::string line;
   if (!std::getline(std::cin, line)) return 3;
@@ -168,8 +150,8 @@ int run_blocking_peer(const Arguments& a) {
   const Meter meter;
   samples = {};
   if (many) {
-    samples =
-        run_threads(manager, a, a.mode == "tput" ? a.n / a.workers : a.n, one_name(a), kLongestRunMicros);
+    samples = run_threads(threads, manager, a, a.mode == "tput" ? a.n / a.workers : a.n, one_name(a),
+                          kLongestRunMicros);
   } else {
     for (int i = 0; i < a.n; ++i)
       pair(manager, a.prefix, acquire_options(a, std::chrono::milliseconds{0}), samples, [] {});

@@ -1,4 +1,4 @@
-// Converts the arguments of bench_redlock to the library's options.
+// Converts the arguments of bench_redlock to the library's options. Everything else keeps its default.
 #pragma once
 
 #include <chrono>
@@ -19,14 +19,9 @@ inline ClientOptions client_options(const Arguments& a) {
   } else {
     for (const int port : a.ports) options.nodes.push_back(scheme + "://127.0.0.1:" + std::to_string(port));
   }
-  options.prefix.clear();  // no prefix: bench/run deletes keys by the names of their locks
   options.tls.ca_file = a.tls;
-  options.max_ttl = std::chrono::milliseconds{a.ttl_ms};
   options.guard.enabled = a.guard != 0;
   options.waiting_line = a.line != 0;
-  options.guard.deployment = "bench";
-  // A slot of a cluster needs the default grace.
-  if (!a.node.starts_with("redis+cluster:")) options.guard.grace = std::chrono::milliseconds{0};
   if (a.timeout_ms > 0) options.min_node_timeout = std::chrono::milliseconds{a.timeout_ms};
   return options;
 }

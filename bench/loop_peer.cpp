@@ -1,4 +1,4 @@
-// Measures clients that run on a single event loop: client::Client, AsyncClient or the floor
+// Measures clients that run on a single event loop: AsyncClient or the floor
 // (floor_worker.h). bench/README.md describes the modes, which are kinds of measurement.
 #include "loop_peer.h"
 
@@ -13,7 +13,6 @@
 #include "floor_worker.h"
 #include "hold.h"
 #include "idle.h"
-#include "lock_worker.h"
 #include "loop.h"
 #include "waiters.h"
 
@@ -135,8 +134,7 @@ int run_loop_peer(const Arguments& a) {
   if (a.mode == "idle") return run_idle(a);
   if (a.mode == "wait") return run_waiters(a);
   if (a.peer == "floor") return run<FloorWorker>(a);
-  if (a.peer == "redlock-async") return run<AsyncWorker>(a);
-  return a.peer == "redlock-coroutine" ? run<CoroutineWorker>(a) : run<LockWorker>(a);
+  return a.peer == "redlock-coroutine" ? run<CoroutineWorker>(a) : run<AsyncWorker>(a);
 }
 
 }  // namespace redlock::bench

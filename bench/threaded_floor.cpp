@@ -7,7 +7,6 @@
 #include <cstdlib>
 #include <mutex>
 #include <string>
-#include <thread>
 #include <utility>
 #include <vector>
 
@@ -15,6 +14,7 @@
 #include "floor_worker.h"
 #include "loop.h"
 #include "loop_peer.h"
+#include "worker_threads.h"
 
 namespace redlock::bench {
 
@@ -57,11 +57,11 @@ class Desk {
     wakeups_.wait(mine.answered);
     return mine.ok;
   }
-  void thread_ended() {
+  void thread_finished() {
     --running_;
     uv_async_send(&wake_);
   }
-  // Runs the loop until `threads` threads have ended.
+  // Runs the loop until `threads` threads have finished their batch.
   void serve(int threads) {
     running_ += threads;
     while (running_ > 0) {
@@ -112,24 +112,14 @@ void work(Desk& desk, FloorWorker& worker, const std::string& name, int pairs, S
   }
 }
 
-Samples run_threads(Desk& desk, std::vector<FloorWorker>& workers, const Arguments& a, int pairs) {
-  std::vector<Samples> each(workers.size());
-  std::vector<std::jthread> threads;
-  for (std::size_t i = 0; i < workers.size(); ++i)
-    threads.emplace_back([&, i] {
-      work(desk, workers[i], a.prefix + std::to_string(i), pairs, each[i]);
-      desk.thread_ended();
-    });
+Samples run_threads(WorkerThreads& threads, Desk& desk, std::vector<FloorWorker>& workers, const Arguments& a,
+                    int pairs) {
+  threads.start([&](std::size_t i, Samples& samples) {
+    work(desk, workers[i], a.prefix + std::to_string(i), pairs, samples);
+    desk.thread_finished();
+  });
   desk.serve(static_cast<int>(workers.size()));
-  threads.clear();
-  Samples all;
-  for (const auto& one : each) {
-    all.acquire.insert(all.acquire.end(), one.acquire.begin(), one.acquire.end());
-    all.release.insert(all.release.end(), one.release.begin(), one.release.end());
-    all.done += one.done;
-    all.failed += one.failed;
-  }
-  return all;
+  return threads.finish();
 }
 
 }  // namespace
@@ -139,13 +129,14 @@ int run_threaded_floor(const Arguments& a) {
   Desk desk(loop());
   std::vector<FloorWorker> workers;
   for (int i = 0; i < a.workers; ++i) workers.emplace_back(side, a, std::chrono::milliseconds{0});
-  run_threads(desk, workers, a, 2);
+  WorkerThreads threads(a.workers);
+  run_threads(threads, desk, workers, a, 2);
   print_ready();
   Lines lines;
   for (std::string line; lines.next(line);) {
     const int number = std::atoi(line.c_str());
     const Meter meter;
-    const auto samples = run_threads(desk, workers, a, number);
+    const auto samples = run_threads(threads, desk, workers, a, number);
     print_times(samples, meter.wall_us(), meter.cpu_us());
   }
   return 0;

@@ -8,13 +8,14 @@ from shared.processes import Failed
 from shared.resp import encode
 
 from . import figures
-from .agent import TTL_MS, Agent, program_of
+from .agent import Agent
 from .nodes import Nodes
 
+TTL_MS = "10000"
 EXTEND = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], ARGV[2]) end return 0"
 CALLS = {
     "GET": (("GET", "held"), b"$2\r\nme\r\n"),
-    "extension": (("EVAL", EXTEND, "1", "held", "me", str(TTL_MS)), b":1\r\n"),
+    "extension": (("EVAL", EXTEND, "1", "held", "me", TTL_MS), b":1\r\n"),
 }
 
 
@@ -38,9 +39,8 @@ def batch(agent: Agent, count: int) -> dict[str, float]:
 
 
 def with_a_hung_node(run: Any, nodes: Nodes) -> tuple[float, str]:
-    others = Nodes(5)
-    agents = {"healthy": Agent(program_of(run), nodes), "hung": Agent(program_of(run), others)}
-    agents["hung"].await_all_nodes()
+    others = run.nodes(5)
+    agents = {"healthy": Agent(run.programs["redlock"], nodes), "hung": Agent(run.programs["redlock"], others)}
     others.hang(1)
     batches: dict[str, list[dict[str, float]]] = {name: [] for name in agents}
     for turn in range(run.rounds * 8):

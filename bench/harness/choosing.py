@@ -1,7 +1,6 @@
 """The set `choosing` of bench/run: what a lock costs in five Redis nodes, in one, in etcd, and in a database, beside the bare
 statements that such a lock needs, and beside the row itself. Its table is the one of docs/reference/performance.md."""
 import itertools
-import json
 import os
 import re
 from typing import Any
@@ -9,9 +8,8 @@ from typing import Any
 from shared.databases import MariaDB, PostgreSQL, SQLite
 
 from . import etcd
-from .clients import Peer, by_turns, ready, settle, summary
-from .nodes import Delay, Nodes
-from .peers import GUARDED_TTL_MS
+from .clients import Peer, Several, by_turns, ready, settle, summary
+from .nodes import Delay, Nodes, initialize
 from .processes import folder
 
 CLIENTS = (1, 16)          # processes, each with a connection and a lock of its own
@@ -29,32 +27,13 @@ TITLES = {"five": "five Redis nodes", "synced": "the same with `appendfsync alwa
 _numbers = itertools.count()
 
 
-class Several:
-    """The same client in several processes, which work at the same time. It is used like one driver."""
-
-    def __init__(self, peer, count):
-        self._drivers = [peer.start("times", (), prefix=f"{peer.name}-{next(_numbers)}-", workers=1, warm=5)
-                         for _ in range(count)]
-
-    def line(self):
-        lines = {driver.line() for driver in self._drivers}
-        return lines.pop() if len(lines) == 1 else " ".join(sorted(lines))
-
-    def ask(self, pairs):
-        for driver in self._drivers:
-            driver.tell(pairs)
-        parts = [json.loads(driver.line()) for driver in self._drivers]
-        whole = {name: sum((part[name] for part in parts), type(parts[0][name])()) for name in parts[0]}
-        return json.dumps({**whole, "wall_us": max(part["wall_us"] for part in parts)})
-
-    def end(self):
-        for driver in self._drivers:
-            driver.end()
+def several(peer: Peer, count: int) -> Several:
+    return Several([peer.start("times", (), prefix=f"{peer.name}-{next(_numbers)}-", workers=1, warm=5) for _ in range(count)])
 
 
 def turns(run, title, peers, count):
     """Lets `count` processes of each client take turns. Returns {client: summary}."""
-    drivers = {peer: Several(options, count) for peer, options in peers.items()}
+    drivers = {peer: several(options, count) for peer, options in peers.items()}
     ready(drivers)
     settle()
     pairs = max(2, round(PAIRS[count] * run.scale))
@@ -76,8 +55,7 @@ def compare(run, name, peers):
 
 
 def library(run, name, **options):
-    return Peer(name, name, [run.programs["bench_redlock"]], peer="redlock-async", guard=1, ttl=GUARDED_TTL_MS,
-                timeout=run.timeout_ms, **options)
+    return Peer(name, name, [run.programs["bench_redlock"]], peer="redlock-async", timeout=run.timeout_ms, **options)
 
 
 def redis(run: Any, name: str, nodes: Nodes) -> Peer:
@@ -86,17 +64,12 @@ def redis(run: Any, name: str, nodes: Nodes) -> Peer:
 
 def redis_and_etcd(run: Any) -> tuple[list[dict[str, Any]], list[str]]:
     """All of them take turns. Returns the rows, and etcd's version."""
-    nodes = {"one": Nodes(1), "five": Nodes(5), "synced": Nodes(5, syncs=True)}
+    nodes = {"one": run.nodes(1), "five": run.nodes(5), "synced": run.nodes(5, syncs=True)}
     peers = {name: redis(run, name, some) for name, some in nodes.items()}
-    clusters = {}
-    if etcd.is_installed():
-        driver = etcd.built_driver(run.programs["bench_redlock"].parent / "etcd")
-        clusters = {"etcd": etcd.Etcd(syncs=True), "etcd-unsynced": etcd.Etcd(syncs=False)}
-        peers |= {name: Peer(name, name, [driver], node=cluster.url) for name, cluster in clusters.items()}
-    else:
-        run.say("without etcd; 'scripts/setup etcd' installs it")
+    clusters = etcd.clusters(run)
+    peers |= {name: peer for name, (peer, _) in clusters.items()}
     rows = compare(run, "Redis and etcd", peers)
-    for servers in [*nodes.values(), *clusters.values()]:
+    for servers in [*nodes.values(), *(cluster for _, cluster in clusters.values())]:
         servers.stop()
     return rows, [etcd.version()] if clusters else []
 
@@ -126,6 +99,7 @@ def create_database(kind: Any) -> Any:
 
 def database(run, kind):
     place, name = create_database(kind), kind.__name__
+    initialize(run.programs["redlock"], place.url())
     locks = ["table", "bare-table", *(["session", "bare-session"] if place.port else [])]
     rows = compare(run, name, clients(run, place.url(), [*locks, *(["bare-row"] if place.port else []), "bare-condition"]))
     if place.port:
@@ -142,18 +116,18 @@ def database(run, kind):
 
 def rounded(value):
     """Two digits: a measurement like this one does not tell more."""
-    return f"{float(f'{value:.2g}'):,.10g}".replace(",", " ")
+    return f"{float(f'{value:.2g}'):,.10g}"
 
 
 def markdown(rows):
     """Returns the lines of the table in docs/reference/performance.md. The bare statements are in its last columns."""
-    lines = [f"| | lock and release | locks/s | locks/s, 16 clients | × bare | × bare, {AWAY_MS} ms away |",
+    lines = ["| lock | latency | locks/s | with 16 clients | overhead | remote overhead |",
              "|---|---|---|---|---|---|"]
     compared = {"bare-" + row["name"] for row in rows}
     for row in (row for row in rows if row["name"] not in compared):
         alone, many = row["clients"]["1"], row["clients"]["16"]
         both = (alone["acquire_us"]["p50"] + alone["release_us"]["p50"]) / 1000
-        ratios = [f"{one['ratio']['pair']:.2f}" if one and row["compared"] else "" for one in (alone, row.get("away"))]
+        ratios = [f"{one['ratio']['pair'] - 1:+.0%}" if one and row["compared"] else "" for one in (alone, row.get("away"))]
         lines.append(f"| {row['title']} | {rounded(both)} ms | {rounded(alone['per_s'])} | "
                      f"{rounded(many['per_s'])} | {' | '.join(ratios)} |")
     return lines

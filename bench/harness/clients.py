@@ -27,6 +27,28 @@ class Peer:
         return {"name": self.name, "title": self.title, "bound": self.bound}
 
 
+class Several:
+    """The same client in several processes, which work at the same time. It is used like one driver."""
+
+    def __init__(self, drivers):
+        self._drivers = drivers
+
+    def line(self):
+        lines = {driver.line() for driver in self._drivers}
+        return lines.pop() if len(lines) == 1 else " ".join(sorted(lines))
+
+    def ask(self, pairs):
+        for driver in self._drivers:
+            driver.tell(pairs)
+        parts = [json.loads(driver.line()) for driver in self._drivers]
+        whole = {name: sum((part[name] for part in parts), type(parts[0][name])()) for name in parts[0]}
+        return json.dumps({**whole, "wall_us": max(part["wall_us"] for part in parts)})
+
+    def end(self):
+        for driver in self._drivers:
+            driver.end()
+
+
 def ready(drivers):
     for name, driver in drivers.items():
         if (line := driver.line()) != "READY":
@@ -63,6 +85,7 @@ def summary(batches, base):
         "release_us": figures.spread([t for batch in batches for t in batch["release_us"]]),
         "per_s": figures.median([rate(batch) for batch in batches]),
         "cpu_us": sum(batch["cpu_us"] for batch in batches) / max(1, done),
+        "node_cpu_us": sum(batch["node_cpu_us"] for batch in batches) / max(1, done) if "node_cpu_us" in batches[0] else None,
         "failed": sum(batch["failed"] + batch["errors"] for batch in batches),
         "ratio": {
             "acquire": figures.ratio([middle(b, "acquire") for b in batches], [middle(b, "acquire") for b in base]),

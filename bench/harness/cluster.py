@@ -5,12 +5,11 @@ import contextlib
 from collections.abc import Iterator
 from typing import Any
 
-from shared.processes import Failed, output
+from shared.processes import Failed
 from shared.redis_cluster import Cluster, wait_until
 
 from .clients import by_turns, ready, settle, summary
-from .nodes import Delay, Nodes
-from .peers import GUARDED_TTL_MS
+from .nodes import Delay, Nodes, initialize
 from .processes import folder
 
 COUNT = 5
@@ -42,22 +41,14 @@ def cpu_us(cluster: Cluster) -> float:
     return sum(float(one["used_cpu_user"]) + float(one["used_cpu_sys"]) for one in stats) * 1e6
 
 
-def make_ready(run: Any, urls: str) -> None:
-    """Saves the time for which new nodes would settle."""
-    program = run.programs["bench_redlock"].parents[1] / "src/cli/redlock"
-    if not program.exists():
-        raise Failed(f"{program} is missing; build the target redlock_program")
-    output([program, "--nodes", urls, "--max-ttl", f"{GUARDED_TTL_MS}ms", "--deployment", "bench", "init", "--force", "--yes"])
-
-
 def against_masters(run: Any, delay_ms: float, rounds: int, pairs: int) -> tuple[float, str]:
     """Returns the ratio of the times for an acquire, and the figures that explain it."""
     with both_sides(run, delay_ms) as (cluster, nodes, ports):
         masters = ",".join(f"redis://127.0.0.1:{port}" for port in ports)
         urls = {"apart": masters, "again": masters, "slots": ",".join(map(cluster.url, cluster.tags()))}
         for name in ("apart", "slots"):
-            make_ready(run, urls[name])
-        peer = run.peers["guarded"]
+            initialize(run.programs["redlock"], urls[name], "--force", "--yes")
+        peer = run.peers["callbacks"]
         drivers = {name: peer.start("times", None, node=url, prefix=name, workers=1, warm=5) for name, url in urls.items()}
         ready(drivers)
         settle()

@@ -7,11 +7,10 @@ from shared.processes import Failed
 
 from . import figures
 from .clients import ready, settle
-from .nodes import Nodes
 from .peers import as_peer
 
 CASES = ((1, 16), (1, 100), (2, 1), (4, 1), (8, 1), (16, 1), (4, 4), (10, 10), (200, 10))
-NAMES = ("floor", "callbacks", "trying", "guarded", "blocking")
+NAMES = ("floor", "callbacks", "trying", "unguarded", "blocking")
 SPAN_MS = 1000
 MOST_OF_FLOOR = 8  # the floor polls every millisecond; with more contenders, hardly any gets the lock
 MOST_OF_OTHERS = 100  # more contenders only show how the wait queue grows
@@ -45,7 +44,7 @@ def one_peer(run, peer, nodes, case, rounds):
 
 
 def contention(run):
-    nodes = Nodes(5)
+    nodes = run.nodes(5)
     peers, npm, cases = {name: run.peers[name] for name in NAMES[:run.most]}, run.npm.peers(), []
     for case in (((2, 1), (4, 4)) if run.quick else CASES)[:run.most]:
         processes, workers = case

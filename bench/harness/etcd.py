@@ -6,10 +6,12 @@ import shutil
 import time
 import urllib.request
 from pathlib import Path
+from typing import Any
 
 from shared.ports import free_port
 from shared.processes import Failed, Process, output
 
+from .clients import Peer
 from .processes import folder
 
 SOURCE = Path(__file__).resolve().parents[1] / "peers" / "etcd" / "driver.go"
@@ -39,13 +41,13 @@ class Etcd:
         clients, peers = ([f"http://127.0.0.1:{free_port()}" for _ in range(MEMBERS)] for _ in range(2))
         common = ["--initial-cluster", ",".join(f"m{i}={url}" for i, url in enumerate(peers))]
         common += [] if syncs else ["--unsafe-no-fsync"]
-        self._members = []
+        self.members = []
         for i, (client, peer) in enumerate(zip(clients, peers)):
             own = ["--name", f"m{i}", "--data-dir", place / f"m{i}"]
             own += ["--listen-client-urls", client, "--advertise-client-urls", client]
             own += ["--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer]
-            self._members.append(Process(["etcd", *own, *common], place / f"m{i}.log"))
-            self._members[-1].start()
+            self.members.append(Process(["etcd", *own, *common], place / f"m{i}.log"))
+            self.members[-1].start()
         self.url = self._leader(clients)
 
     @staticmethod
@@ -60,5 +62,15 @@ class Etcd:
         raise Failed("etcd elects no leader; run it by hand to see why")
 
     def stop(self) -> None:
-        for member in self._members:
+        for member in self.members:
             member.kill()
+
+
+def clusters(run: Any) -> dict[str, tuple[Peer, Etcd]]:
+    """Starts one cluster with fsync and one without, and returns each with its client. Empty if etcd is not installed."""
+    if not is_installed():
+        run.say("without etcd; 'scripts/setup etcd' installs it")
+        return {}
+    driver = built_driver(run.programs["bench_redlock"].parent / "etcd")
+    started = ("etcd", "etcd, with fsync", Etcd(syncs=True)), ("etcd-unsynced", "etcd, no fsync (unsafe)", Etcd(syncs=False))
+    return {name: (Peer(name, title, [driver], node=cluster.url), cluster) for name, title, cluster in started}

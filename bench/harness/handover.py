@@ -14,12 +14,11 @@ from shared.processes import Failed
 
 from . import figures
 from .clients import ready, settle
-from .nodes import Nodes
 from .peers import as_peer
 
 PROCESSES = (2, 4, 8, 16, 200)
 MOST_OF_OTHERS = 16  # more processes only show how the wait queue grows
-NAMES = ("floor", "callbacks", "trying", "guarded", "blocking")
+NAMES = ("floor", "callbacks", "trying", "unguarded", "blocking")
 HANDOVERS = 4  # hand-overs in each round
 QUIET_PAIRS = 200
 # In seconds. The holder keeps the lock for a random time in this range. So its release is never in step with the
@@ -97,7 +96,7 @@ def one_peer(run, peer, nodes, processes, handovers):
 
 
 def handover(run):
-    nodes = Nodes(5)
+    nodes = run.nodes(5)
     peers = {**{name: run.peers[name] for name in NAMES[:run.most]}, **run.npm.peers()}
     points = []
     for processes in ((2, 8) if run.quick else PROCESSES)[:run.most]:

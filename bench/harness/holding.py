@@ -7,7 +7,6 @@ from typing import Any
 from shared.processes import Failed
 
 from .clients import ready, settle
-from .nodes import Nodes
 
 TTL_MS = 10000
 LEASES = 10000
@@ -15,7 +14,7 @@ SPANS = 2  # how long to measure, in ttls
 
 
 def hold(run: Any, name: str, leases: int) -> dict[str, Any]:
-    peer, nodes = run.peers[name], Nodes(5)
+    peer, nodes = run.peers[name], run.nodes(5)
     # Even in a brief run the ttl is long enough that no lease is lost if the machine stalls.
     ttl_ms, count, spans = (6000, 100, 1) if run.brief else (TTL_MS, leases, SPANS)
     driver = peer.start("hold", nodes.ports, n=count, ttl=ttl_ms)
@@ -44,4 +43,4 @@ def hold(run: Any, name: str, leases: int) -> dict[str, Any]:
 
 
 def holding(run):
-    return {"nodes": 5, "cases": [hold(run, name, LEASES) for name in (("callbacks",) if run.quick else ("callbacks", "guarded"))]}
+    return {"nodes": 5, "cases": [hold(run, name, LEASES) for name in (("callbacks",) if run.quick else ("callbacks", "unguarded"))]}

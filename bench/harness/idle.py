@@ -10,14 +10,13 @@ import time
 from .clients import ready, settle
 from .nodes import Nodes
 
-TTL_MS = 6000  # at least, so that the clocks are read once a minute
 CLIENTS = 1000  # in one process
 
 
 def measure(run, nodes, clients, observe, seconds):
     """Starts so many clients, and returns which part of a processor a node needs meanwhile."""
     progress, empty = run.progress(f"{clients} idle clients" + (", observed" if observe else "")), nodes.memory()
-    drivers = {f"idle{i}": run.peers["callbacks"].start("idle", nodes.ports, n=min(CLIENTS, clients - i), ttl=TTL_MS, guard=1,
+    drivers = {f"idle{i}": run.peers["callbacks"].start("idle", nodes.ports, n=min(CLIENTS, clients - i),
                                                         observe=int(observe), prefix=f"idle{observe}{clients}-{i}-")
                for i in range(0, clients, CLIENTS)}
     ready(drivers)
@@ -55,7 +54,7 @@ def silent_connections(nodes: Nodes, count: int, seconds: float) -> float:
 
 
 def idle(run):
-    nodes = Nodes(3, most_clients=12000)
+    nodes = run.nodes(3, most_clients=12000)
     settle()
     plans = [(5, True, 1), (5, False, 1)] if run.brief else [(200, True, 10), (400, True, 10), (5000, False, 65)]
     cases = [measure(run, nodes, *plan) for plan in plans]

@@ -6,12 +6,15 @@ import json
 import shlex
 import signal
 import sys
+from collections.abc import Callable
 from pathlib import Path
+from typing import Any
 
 from shared.processes import STOPS, Failed, need, output
 from shared.resp import RedisError
 
 from . import machine
+from .nodes import Nodes
 from .peers import Npm, loop_peers
 from .processes import end_all
 from .progress import Progress
@@ -20,16 +23,16 @@ from .sets import BUNDLES, SETS, explain, names_of
 
 ROOT = Path(__file__).resolve().parents[2]
 PROGRAMS = {"bench_redlock": "bench/bench_redlock", "bench_delay_proxy": "bench/bench_delay_proxy",
-            "bench_core": "bench/bench_core"}
+            "bench_core": "bench/bench_core", "bench_latency": "bench/bench_latency", "redlock": "src/cli/redlock"}
 QUICK_ROUNDS = 4
-WITH_PEERS = {"latency", "throughput", "handover", "contention", "agent"}
+WITH_PEERS = {"overview", "latency", "throughput", "handover", "contention", "agent"}
 
 
 class Run:
     """What all sets of measurements need: the clients, and the amount of work."""
 
-    def __init__(self, args, programs, npm, progress):
-        self.programs, self.npm = programs, npm
+    def __init__(self, args, programs, npm, progress, out):
+        self.programs, self.npm, self.out = programs, npm, out
         # The node timeout is long in a brief run, which must succeed even if the machine stalls for a second.
         self.timeout_ms = 2000 if args.brief else 0
         self.peers = loop_peers(programs["bench_redlock"], timeout_ms=self.timeout_ms)
@@ -40,6 +43,12 @@ class Run:
         self.only = args.only
         self.say, self.progress = progress.say, progress.of
         self.rounds = 1
+
+    def nodes(self, count: int, **options: Any) -> Nodes:
+        """Starts nodes that are ready for clients with default settings."""
+        nodes = Nodes(count, **options)
+        nodes.initialize(self.programs["redlock"])
+        return nodes
 
 
 class Usage(argparse.ArgumentParser):
@@ -77,7 +86,7 @@ def find_programs(build):
     for name, path in found.items():
         if not path.exists():
             raise Failed(f"{path} is missing; 'cmake --preset release && cmake --build --preset release --target "
-                         f"{' '.join(PROGRAMS)}' builds it")
+                         "benchmarks' builds it")
     return found
 
 
@@ -96,9 +105,10 @@ def measure(args):
     npm = Npm(ROOT / "bench", build / "bench-npm", wanted=not args.no_npm and set(names) & WITH_PEERS)
     if npm.missing:
         progress.say(f"without clients from npm: {npm.missing}")
-    run, began = Run(args, programs, npm, progress), datetime.datetime.now(datetime.timezone.utc)
+    began = datetime.datetime.now(datetime.timezone.utc)
     out = args.out or ROOT / "build" / "bench" / f"{began:%Y%m%dT%H%M%S}-{args.set}"
     out.mkdir(parents=True, exist_ok=True)
+    run = Run(args, programs, npm, progress, out)
     record = {"format": 1, "began": f"{began:%Y-%m-%dT%H:%M:%SZ}", "command": shlex.join(["bench/run", *sys.argv[1:]]),
               **machine.facts(ROOT, build), "brief": args.brief, "sets": {}}
     if record["versions"]["build"] != "Release":
@@ -145,17 +155,22 @@ def main(argv):
     if args.list:
         explain()
         return 0
+    return supervised("bench/run", lambda: 0 if measure(args) else 1)
+
+
+def supervised(command: str, work: Callable[[], int]) -> int:
+    """Runs `work`, ends all processes that it started, and returns the exit code."""
     on_stop(interrupted)
     try:
         try:
-            return 0 if measure(args) else 1
+            return work()
         finally:
             on_stop(not_now)
             # Ends all processes before the final message, so that this message is the last line of the output.
             end_all()
     except (Failed, OSError, RedisError) as fault:
-        Progress().say(f"bench/run: {fault}")
+        Progress().say(f"{command}: {fault}")
         return 69
     except KeyboardInterrupt:
-        Progress().say("bench/run: stopped")
+        Progress().say(f"{command}: stopped")
         return 130

@@ -100,10 +100,8 @@ def top(program: list[str], nodes: Nodes, seconds: float) -> list[Figures]:
 
 
 def names(run: Any) -> Figures:
-    path = run.programs["bench_redlock"].parents[1] / "src/cli/redlock"
-    if not path.exists():
-        raise Failed(f"{path} is missing; build the target redlock_program")
-    held = hold(run, "guarded", 1000 if run.quick else LEASES)
+    path = run.programs["redlock"]
+    held = hold(run, "callbacks", 1000 if run.quick else LEASES)
     run.say(f"{held['leases']} leases: {held['bytes_per_lease'] / 1000:.1f} kB each, {held['cpu_share']:.0%} of a core, "
             f"{held['server_cpu_share'] / 5:.0%} of one on each node, {held['lost']} lost")
     nodes, locks = Nodes(5), 3000 if run.quick else LOCKS

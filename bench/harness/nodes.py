@@ -3,6 +3,7 @@ the proxy that simulates a network delay before them."""
 import contextlib
 import os
 import time
+from pathlib import Path
 
 from shared.certificates import issue, make_authority
 from shared.ports import free_port
@@ -14,6 +15,11 @@ from .processes import Talker, folder
 # Only these commands count as requests of clients. The statistics of the servers also contain other commands, which run
 # only inside Lua scripts.
 REQUESTS = ("set", "eval", "evalsha", "subscribe", "unsubscribe")
+
+
+def initialize(program: Path, urls: str, *options: object) -> None:
+    """Runs `redlock init`, without which new nodes would not vote for 30 s."""
+    output([program, "--nodes", urls, "--connect-timeout", "10s", "init", *options])
 
 
 class Nodes:
@@ -33,6 +39,10 @@ class Nodes:
         certificate, key = issue(self.folder, "bench", f"node-{port}", "IP:127.0.0.1")
         return RedisServer(self.folder, *options, "--tls-port", port, "--tls-auth-clients", "no",
                            "--tls-ca-cert-file", self.ca, "--tls-cert-file", certificate, "--tls-key-file", key)
+
+    def initialize(self, program: Path, *options: str) -> None:
+        scheme, tls = ("rediss", ["--tls-ca", self.ca]) if self.ca else ("redis", [])
+        initialize(program, ",".join(f"{scheme}://127.0.0.1:{port}" for port in self.ports), *tls, *options)
 
     def start_again(self, i):
         start_all([self.servers[i]])
@@ -79,7 +89,7 @@ class Nodes:
         """Deletes the key of a lock that a client may have left. Otherwise the next client that uses the name would
         wait until the key expires."""
         for server in self.servers:
-            server.call("DEL", key)
+            server.call("DEL", key, f"lock:{key}")  # only this library adds a prefix
 
     def fill(self, locks: int) -> None:
         """Stores so many locks on each node, which last for an hour."""

@@ -4,7 +4,6 @@ from shared.processes import Failed, output
 
 from .clients import Peer
 
-GUARDED_TTL_MS = 2000  # also the time for which new nodes settle, once per set of nodes
 NPM = {"npm-redlock": ("redlock4", "npm: redlock 4"), "npm-redlock-5": ("redlock5", "npm: redlock 5 beta"),
        "npm-universal": ("universal", "npm: redlock-universal")}
 
@@ -15,20 +14,17 @@ def loop_peers(driver, timeout_ms=0):
     def peer(name, title, kind="redlock-async", **options):
         return Peer(name, title, [driver], peer=kind, timeout=timeout_ms, **options)
 
-    guarded = {"guard": 1, "ttl": GUARDED_TTL_MS}
     peers = [
-        peer("floor", "bound: the floor over all nodes", "floor", bound=True),
-        peer("again", "the floor once more (noise)", "floor", bound=True),
-        peer("single", "bound: one node's round trip", "floor", bound=True),
-        peer("floor-threads", "bound: the floor with threads", "floor-threads", bound=True),
-        peer("bare", "the client under all faces", "redlock"),
+        peer("floor", "baseline", "floor", bound=True),
+        peer("again", "baseline again (noise)", "floor", bound=True),
+        peer("single", "baseline, one node", "floor", bound=True),
+        peer("floor-threads", "baseline with threads", "floor-threads", bound=True),
         peer("callbacks", "callbacks"),
         peer("trying", "callbacks, no queue", line=0),
         peer("coroutine", "coroutines", "redlock-coroutine"),
         peer("blocking", "LockManager (threads)", "redlock-blocking"),
-        peer("guarded", "callbacks, guarded", **guarded),
+        peer("unguarded", "callbacks, unguarded", guard=0),
         peer("fenced", "callbacks, fenced", fencing=1),
-        peer("both", "callbacks, guarded and fenced", fencing=1, **guarded),
         peer("tls", "callbacks, TLS"),
         peer("hung", "callbacks, one node hung"),
         peer("dead", "callbacks, one node dead"),
@@ -40,7 +36,7 @@ def loop_peers(driver, timeout_ms=0):
 def as_peer(name):
     """Describes a client in measurements where clients wait for a lock. There the floor, the minimal client, is not a
     lower bound: it polls, and others may be faster."""
-    return {"bound": False, **({"title": "the floor, polling every ms"} if name == "floor" else {})}
+    return {"bound": False, **({"title": "baseline, polling every ms"} if name == "floor" else {})}
 
 
 class Npm:

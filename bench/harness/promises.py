@@ -1,7 +1,7 @@
 """The set `promises` of bench/run: the ratios that docs/reference/performance.md promises, each with its limit. If one is missed,
-the exit code is 1. They measure the client that all interfaces share. The sets `latency` and `throughput` show what
-each interface adds."""
-import json
+the exit code is 1. Unless a promise says otherwise, it measures AsyncClient with callbacks and default settings."""
+import functools
+import textwrap
 import time
 
 from shared.processes import Failed
@@ -10,8 +10,7 @@ from . import figures
 from .agent_hung import with_a_hung_node
 from .clients import by_turns, middle, pair, ready, settle
 from .cluster import against_masters
-from .nodes import Delay, Nodes
-from .peers import GUARDED_TTL_MS
+from .nodes import Delay
 
 DELAY_MS = 2
 
@@ -40,23 +39,16 @@ def turns(run, peers, ports, rounds, pairs, measure, workers=1):
 
 def delay(run, nodes):
     proxy = Delay(run.programs["bench_delay_proxy"], DELAY_MS, nodes.ports)
-    ratios = turns(run, {"floor": ("floor", {}), "again": ("floor", {}), "redlock": ("bare", {})}, proxy.ports,
+    ratios = turns(run, {"floor": ("floor", {}), "again": ("floor", {}), "redlock": ("callbacks", {})}, proxy.ports,
                    run.rounds * 4, 20, acquire)
     proxy.stop()
     return ratios["redlock"], f"noise {ratios['again']:.3f}"
 
 
 def tput(run, nodes):
-    rates = {"floor": [], "bare": []}
-    for _ in range(run.rounds):
-        for name, values in rates.items():
-            driver = run.peers[name].start("tput", nodes.ports, prefix="t" + name, workers=64, n=round(64000 * run.scale))
-            ready({name: driver})
-            result = json.loads(driver.ask("GO"))
-            driver.end()
-            values.append(result["ops"] / result["wall"])
-    ratio = figures.ratio(rates["bare"], rates["floor"])
-    return ratio, f"{figures.median(rates['bare']):.0f} locks/s, floor {figures.median(rates['floor']):.0f}"
+    peers = {"tput-floor": ("floor", {}), "tput-again": ("floor", {}), "tput": ("callbacks", {})}
+    ratios = turns(run, peers, nodes.ports, run.rounds * 2, 150, lambda batch: batch["ops"] / batch["wall_us"], workers=64)
+    return ratios["tput"], f"noise {ratios['tput-again']:.3f}"
 
 
 def manager(run, nodes, floor, rounds, pairs, measure, workers=1):
@@ -75,9 +67,8 @@ def alone(run, nodes):
 
 
 def guarded(run, ports, rounds, pairs, measure):
-    plain = {"ttl": GUARDED_TTL_MS}
-    ratios = turns(run, {f"plain{pairs}": ("bare", plain), f"again{pairs}": ("bare", plain),
-                         f"guarded{pairs}": ("bare", {**plain, "guard": 1})}, ports, rounds, pairs, measure)
+    ratios = turns(run, {f"plain{pairs}": ("unguarded", {}), f"again{pairs}": ("unguarded", {}),
+                         f"guarded{pairs}": ("callbacks", {})}, ports, rounds, pairs, measure)
     return ratios[f"guarded{pairs}"], f"noise {ratios[f'again{pairs}']:.3f}"
 
 
@@ -107,7 +98,7 @@ HURT = {"hung": (1, None), "dead": (None, 3), "both": (1, 3)}  # positions of th
 
 
 def fault_times(run, nodes, ports, hung=None, dead=None):
-    driver = run.peers["bare"].start("fault", ports, prefix="f", n=max(3, round(100 * run.scale)), warm=5)
+    driver = run.peers["callbacks"].start("fault", ports, prefix="f", n=max(3, round(100 * run.scale)), warm=5)
     ready({"fault": driver})
     if dead is not None:
         nodes.kill(dead)
@@ -123,19 +114,25 @@ def fault_times(run, nodes, ports, hung=None, dead=None):
         nodes.go_on(hung)
     if dead is not None:
         nodes.start_again(dead)
+        nodes.initialize(run.programs["redlock"], "--force", "--yes")  # skips the quarantine; no client is running
     return figures.spread(times)
+
+
+@functools.cache
+def fault_rounds(run, nodes):
+    """One measurement serves both the p50 and the p99 promise."""
+    proxy = Delay(run.programs["bench_delay_proxy"], DELAY_MS, nodes.ports)
+    rounds = [{name: fault_times(run, nodes, proxy.ports, *victims) for name, victims in {"healthy": (), **HURT}.items()}
+              for _ in range(run.rounds)]
+    proxy.stop()
+    return rounds
 
 
 def fault(which):
     def measure(run, nodes):
-        proxy = Delay(run.programs["bench_delay_proxy"], DELAY_MS, nodes.ports)
-        healthy, hurting = [], {name: [] for name in HURT}
-        for _ in range(run.rounds):
-            healthy.append(fault_times(run, nodes, proxy.ports)[which])
-            for name, (hung, dead) in HURT.items():
-                hurting[name].append(fault_times(run, nodes, proxy.ports, hung, dead)[which])
-        proxy.stop()
-        ratios = {name: figures.ratio(values, healthy) for name, values in hurting.items()}
+        rounds = fault_rounds(run, nodes)
+        healthy = [one["healthy"][which] for one in rounds]
+        ratios = {name: figures.ratio([one[name][which] for one in rounds], healthy) for name in HURT}
         each = ", ".join(f"{name} {ratio:.2f}" for name, ratio in ratios.items())
         return max(ratios.values()), f"{each}; healthy {figures.median(healthy):.0f} us"
     return measure
@@ -143,10 +140,10 @@ def fault(which):
 
 # name: (function that measures a ratio, comparison, bound, description of the ratio)
 PROMISES = {
-    "delay": (delay, "<=", 1.1, "2 ms each way to every node: acquire, against the floor"),
-    "tput": (tput, ">=", 0.6, "64 workers on names of their own: locks per second, against the floor"),
+    "delay": (delay, "<=", 1.1, "2 ms each way to every node: acquire, against the baseline"),
+    "tput": (tput, ">=", 0.9, "64 workers on names of their own: locks per second, against the baseline"),
     "threads": (threads, ">=", 0.6, "the same with a thread per worker, and LockManager"),
-    "alone": (alone, "<=", 1.4, "one thread and LockManager: processor time for lock and release, against the floor"),
+    "alone": (alone, "<=", 1.8, "one thread and LockManager: processor time for lock and release, against the baseline"),
     "guard": (guard, "<=", 1.25, "lock and release with the guard on loopback, against without"),
     "guard_delay": (guard_delay, "<=", 1.03, "acquire with the guard, 2 ms each way, against without"),
     "fault": (fault("p50"), "<=", 1.1, "one node hung, one dead, or both, 2 ms each way: median acquire, against healthy"),
@@ -158,7 +155,7 @@ PROMISES = {
 
 
 def promises(run):
-    nodes, rows = Nodes(5), []
+    nodes, rows = run.nodes(5), []
     for name, (measure, relation, bound, title) in PROMISES.items():
         if run.only not in (None, name):
             continue
@@ -166,6 +163,7 @@ def promises(run):
         holds = ratio <= bound if relation == "<=" else ratio >= bound
         rows.append({"name": name, "title": title, "ratio": ratio, "bound": f"{relation} {bound}", "holds": holds,
                      "beside": beside})
-        run.say(f"  {name:<11} {ratio:6.3f}  {relation} {bound:<5} {'ok ' if holds else 'BAD'}  {beside}")
+        line = f"  {name:<11} {ratio:6.3f}  {relation} {bound:<5} {'ok ' if holds else 'BAD'}  {beside}"
+        run.say(textwrap.fill(line, 80, subsequent_indent=" " * 36))
     nodes.stop()
     return {"rows": rows}

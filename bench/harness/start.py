@@ -4,13 +4,11 @@ import shutil
 import statistics
 import subprocess
 import time
-from pathlib import Path
 from typing import Any
 
-from shared.processes import Failed, output
+from shared.processes import Failed
 
 from .etcd import Etcd
-from .nodes import Nodes
 
 BATCH = 10  # runs of a command in its turn
 OURS, THEIRS = "redlock run x -- true", "etcdctl lock x true"
@@ -27,12 +25,8 @@ def once(argv: list[str]) -> float:
 
 
 def start(run: Any) -> dict[str, Any]:
-    path: Path = run.programs["bench_redlock"].parents[1] / "src/cli/redlock"
-    if not path.exists():
-        raise Failed(f"{path} is missing; build the target redlock_program")
-    nodes = Nodes(5)
-    program = [str(path), "--nodes", ",".join(f"redis://127.0.0.1:{port}" for port in nodes.ports)]
-    output([*program, "init"])
+    nodes = run.nodes(5)
+    program = [str(run.programs["redlock"]), "--nodes", ",".join(f"redis://127.0.0.1:{port}" for port in nodes.ports)]
     commands = {OURS: [*program, *OURS.split()[1:]]}
     etcd = Etcd(syncs=True) if shutil.which("etcd") and shutil.which("etcdctl") else None
     if etcd:

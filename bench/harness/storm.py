@@ -10,16 +10,15 @@ from .clients import ready, settle
 from .network import Network
 from .nodes import Nodes
 
-TTL_MS = 6000
 CLIENTS = 1000  # in one process
 
 
 def one_storm(run, kind, count, tls, strike):
     """`strike` ends the connections of the nodes that it is given, and returns when the clients can connect again."""
-    nodes = Nodes(3, tls=tls, most_clients=12000)
+    nodes = run.nodes(3, tls=tls, most_clients=12000)
     settle()
     options = {"tls": nodes.ca} if tls else {}
-    drivers = {f"storm{i}": run.peers["callbacks"].start("idle", nodes.ports, n=min(CLIENTS, count), ttl=TTL_MS, guard=1,
+    drivers = {f"storm{i}": run.peers["callbacks"].start("idle", nodes.ports, n=min(CLIENTS, count),
                                                          prefix=f"storm{i}-", **options) for i in range(0, count, CLIENTS)}
     ready(drivers)
     nodes.put_first()

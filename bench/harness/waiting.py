@@ -3,7 +3,6 @@ their cost while nothing happens: processor time, and requests to the servers.""
 import json
 
 from .clients import ready, settle
-from .nodes import Nodes
 
 WAITERS = 200
 SPAN_MS = 20000
@@ -11,8 +10,8 @@ SPAN_MS = 20000
 
 def waiting(run):
     cases = []
-    for name in ("callbacks",) if run.quick else ("callbacks", "guarded", "trying"):
-        peer, nodes = run.peers[name], Nodes(5)
+    for name in ("callbacks",) if run.quick else ("callbacks", "unguarded", "trying"):
+        peer, nodes = run.peers[name], run.nodes(5)
         waiters, span_ms = (20, 1000) if run.brief else (WAITERS, SPAN_MS)
         holder = peer.start("hold", nodes.ports, n=1, prefix="held")  # the lock is named held0
         driver = peer.start("wait", nodes.ports, workers=waiters, prefix="held0")

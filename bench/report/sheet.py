@@ -8,7 +8,7 @@ import tables
 from shared.standalone import assemble
 from tables import safe
 
-MOST_NOISE = 0.1  # the floor is compared with itself; a ratio further from 1 than this shows a noisy machine
+MOST_NOISE = 0.1  # the baseline is compared with itself; a ratio further from 1 than this shows a noisy machine
 HERE = os.path.dirname(os.path.abspath(__file__))
 SCRIPTS = ("format.js", "colours.js", "lines.js", "ranges.js", "sets.js", "main.js")
 # The sections of the page, from top to bottom: (title, description, function that makes the table)
@@ -16,9 +16,9 @@ SETS = {
     "promises": ("Promised ratios", "Each is measured within this run, by turns; the bound is what docs/reference/performance.md promises.",
                  tables.promises),
     "latency": ("Latency", "Acquire and release of one lock that nobody else wants. The dashed lines are bounds of the same run: "
-                "the floor sends to all nodes and counts a majority of answers, and does nothing that makes a lock of it; one "
+                "the baseline sends to all nodes and counts a majority of answers, and does nothing that makes a lock of it; one "
                 "node's round trip is the same with a single node. Clients are resident and take turns in small batches. A range "
-                "goes from the median over 95 % to 99 %; × compares medians with the floor's, batch by batch.", tables.latency),
+                "goes from the median over 95 % to 99 %; × compares medians with the baseline's, batch by batch.", tables.latency),
     "throughput": ("Throughput", "Workers that each take and give back a lock of their own, as fast as it goes, on one client.",
                    tables.throughput),
     "handover": ("Hand-over", "Processes wait for one lock; from the holder's call of release to the moment when the next has it. "
@@ -86,7 +86,7 @@ def warnings(results):
         lines.append("The machine was busy with other things before the run began: times are longer, and ratios less sure.")
     unsure = [where for where, ratio in noises(results["sets"]) if abs(ratio - 1) > MOST_NOISE]
     if unsure and not results.get("brief"):
-        lines.append(f"The floor against itself is off by more than {MOST_NOISE:.0%} here, so that ratios say little: "
+        lines.append(f"The baseline against itself is off by more than {MOST_NOISE:.0%} here, so that ratios say little: "
                      f"{'; '.join(unsure)}. Measure again on a quieter machine, or with more --rounds.")
     left_out = {one.get("left_out") for one in results["sets"].values() if one.get("left_out")}
     lines += [f"The clients from npm were left out: {why}." for why in sorted(left_out)]

@@ -57,7 +57,7 @@ def spread(of):
 
 
 def noise(of, what):
-    return f"the floor against itself: {times(of[what])}" if of else "noise was not measured"
+    return f"the baseline against itself: {times(of[what])}" if of else "noise was not measured"
 
 
 def promises(result):
@@ -73,7 +73,7 @@ def latency(result):
                  times(m["ratio"]["pair"]), micros(m["cpu_us"]), count(m["failed"])] for m in group["members"]]
         caption = (f"{group['nodes']} node{'s' if group['nodes'] > 1 else ''}, {group['delay_ms']:g} ms each way; "
                    f"{noise(group['noise'], 'acquire')}")
-        parts.append(table(["", "acquire p50", "p95", "p99", "release p50", "p95", "p99", "acquire × floor", "both × floor",
+        parts.append(table(["", "acquire p50", "p95", "p99", "release p50", "p95", "p99", "acquire × baseline", "both × baseline",
                             "processor, a pair", "failed"], rows, caption))
     return "".join(parts)
 
@@ -84,7 +84,7 @@ def throughput(result):
         rows = [[m["title"], count(m["per_s"]), times(m["ratio"]["per_s"]), *spread(m["acquire_us"]), micros(m["cpu_us"]),
                  count(m["failed"])] for m in point["members"]]
         workers = point["workers"]
-        parts.append(table(["", "locks/s", "× floor", "acquire p50", "p95", "p99", "processor, a pair", "failed"], rows,
+        parts.append(table(["", "locks/s", "× baseline", "acquire p50", "p95", "p99", "processor, a pair", "failed"], rows,
                            f"{workers} worker{'s' if workers > 1 else ''}; {noise(point['noise'], 'per_s')}"))
     return "".join(parts)
 

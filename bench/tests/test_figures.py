@@ -8,12 +8,14 @@ import os
 import sys
 import unittest
 from unittest import mock
+from xml.etree import ElementTree
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 # pylint: disable=wrong-import-position
 from harness import clients, figures, main  # noqa: E402
-from harness.latency import Place  # noqa: E402
+from harness.chart import chart  # noqa: E402
+from harness.table import table  # noqa: E402
 
 
 class Figures(unittest.TestCase):
@@ -85,21 +87,23 @@ class Turns(unittest.TestCase):
         self.assertEqual((none["acquire_us"], none["ratio"]["acquire"]), (None, None))
 
 
-class Ports(unittest.TestCase):
-    def test_each_client_gets_its_nodes(self):
-        class Some:
-            def __init__(self, *ports):
-                self.ports = list(ports)
+def row(title, acquire, **more):
+    batches = [{**batch(acquire, acquire, **more), "node_cpu_us": 7}]
+    return {"title": title, "ours": False, **clients.summary(batches, batches)}
 
-        place = Place.__new__(Place)
-        place.nodes, place.victims, place.secret = Some(1, 2, 3, 4, 5), Some(6, 7), Some(11, 12, 13, 14, 15)
-        doors = {port: 100 + port for port in place.all_ports()}
-        self.assertEqual(place.ports_of("callbacks", doors), [101, 102, 103, 104, 105])
-        self.assertEqual(place.ports_of("single", doors), [101])
-        self.assertEqual(place.ports_of("tls", doors), [111, 112, 113, 114, 115])
-        self.assertEqual(place.ports_of("hung", doors), [102, 103, 104, 105, 106])
-        self.assertEqual(place.ports_of("dead", doors), [102, 103, 104, 105, 107])
-        self.assertEqual(place.ports_of("hung_dead", doors), [103, 104, 105, 106, 107])
+
+class Output(unittest.TestCase):
+    def test_table_has_percentiles_and_cpu_time_per_lock(self):
+        self.assertEqual(table([row("x", [100] * 9 + [12345])]).splitlines()[2].split(), ["x", "100", "12,300", "10", "10", "0.7"])
+
+    def test_table_fits_80_columns_and_shows_failures(self):
+        lines = table([row("x" * 100, [], failed=3)]).splitlines()
+        self.assertEqual((max(map(len, lines)), lines[-1].strip()), (80, "3 failed"))
+
+    def test_bars_are_proportional(self):
+        rows = [row("a < b", [100, 100]), row("c", [400])]
+        _, *bars = ElementTree.fromstring(chart(rows, rows, 64)).findall("{*}rect")
+        self.assertEqual([float(bar.get("width")) for bar in bars], [55, 220, 220, 110])
 
 
 class Arguments(unittest.TestCase):

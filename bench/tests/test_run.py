@@ -5,6 +5,7 @@ remains, even after Ctrl-C. The test does not check any speed."""
 import glob
 import json
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -61,9 +62,13 @@ class Run(unittest.TestCase):
         self.assertTrue(os.path.exists(os.path.join(self.out, "report.html")))
         sets = results["sets"]
         groups = sets["latency"]["groups"] + sets["throughput"]["points"]
+        groups += [{"members": sets["overview"][part]} for part in ("alone", "loaded", "one_lock")]
+        self.assertTrue(os.path.exists(os.path.join(self.out, "overview.svg")))
         for member in (member for group in groups for member in group["members"]):
             self.assertGreater(member["acquire_us"]["n"], 0, member)
             self.assertEqual(member["failed"], 0, member)
+            self.assertGreater(member["node_cpu_us"], 0, member)
+            self.assertRegex(err, re.escape(member["title"]) + r"( +[\d,.]+){5}\n")
         # Both directions are delayed, so a request takes at least twice the delay.
         for group in sets["latency"]["groups"]:
             for member in group["members"]:
@@ -94,6 +99,18 @@ class Run(unittest.TestCase):
         self.assertEqual([row["name"] for row in sets["promises"]["rows"]],
                          ["delay", "tput", "threads", "alone", "guard", "guard_delay", "fault", "fault_p99", "agent_hung",
                           "cluster", "cluster_far"])
+
+    def test_google_benchmark(self):
+        # The long node timeout lets the run survive a stall of the machine.
+        out = subprocess.check_output([sys.executable, "-B", os.path.join(os.path.dirname(RUN), "gbench"), "--build", BUILD,
+                                       "--timeout", "2000", "--benchmark_format=json", "--benchmark_min_time=0.01",
+                                       "--benchmark_filter=-fenced"],
+                                      env={**os.environ, "TMPDIR": self.tmp, MARK: self.mark}, timeout=60)
+        rows = json.loads(out)["benchmarks"]
+        self.assertEqual([row["name"].removesuffix("/real_time") for row in rows],
+                         ["baseline", "LockManager", "AsyncClient", "AsyncClient/unguarded"])
+        for row in rows:
+            self.assertTrue(0 < row["acquire_p50_us"] <= row["acquire_p99_us"] and row["node_cpu_us"] > 0, row)
 
     def test_ctrl_c(self):
         run = self.start("contention")

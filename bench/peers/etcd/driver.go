@@ -11,6 +11,7 @@ import (
 	"log"
 	"os"
 	"strconv"
+	"sync"
 	"syscall"
 	"time"
 
@@ -45,41 +46,54 @@ func processorMicros() float64 {
 	return float64(usage.Utime.Nano()+usage.Stime.Nano()) / 1000
 }
 
-func measure(lock *concurrency.Mutex, pairs int) batch {
-	result := batch{Ops: pairs}
+// Each lock has its own goroutine, which fills its own part of the results.
+func measure(locks []*concurrency.Mutex, pairs int) batch {
+	total := pairs * len(locks)
+	result := batch{Ops: total, Acquire: make([]float64, total), Release: make([]float64, total)}
 	began, processor := time.Now(), processorMicros()
-	for i := 0; i < pairs; i++ {
-		asked := time.Now()
-		check(lock.Lock(context.Background()))
-		result.Acquire = append(result.Acquire, microsSince(asked))
-		asked = time.Now()
-		check(lock.Unlock(context.Background()))
-		result.Release = append(result.Release, microsSince(asked))
+	var workers sync.WaitGroup
+	workers.Add(len(locks))
+	for worker, lock := range locks {
+		go func(first int, lock *concurrency.Mutex) {
+			defer workers.Done()
+			for i := first; i < first+pairs; i++ {
+				asked := time.Now()
+				check(lock.Lock(context.Background()))
+				result.Acquire[i] = microsSince(asked)
+				asked = time.Now()
+				check(lock.Unlock(context.Background()))
+				result.Release[i] = microsSince(asked)
+			}
+		}(worker*pairs, lock)
 	}
+	workers.Wait()
 	result.Wall, result.CPU = microsSince(began), processorMicros()-processor
 	return result
 }
 
 func main() {
 	mode := flag.String("mode", "times", "only times")
-	workers := flag.Int("workers", 1, "only 1")
+	workers := flag.Int("workers", 1, "each has its own lock")
 	node := flag.String("node", "", "the URL of a member")
 	prefix := flag.String("prefix", "", "of the lock's name")
 	warm := flag.Int("warm", 0, "pairs before the first batch")
 	flag.Parse()
-	if *mode != "times" || *workers != 1 || *node == "" {
-		log.Fatal("usage: driver --node URL --prefix NAME [--warm N]")
+	if *mode != "times" || *workers < 1 || *node == "" {
+		log.Fatal("usage: driver --node URL --prefix NAME [--workers N] [--warm N]")
 	}
 	client, err := clientv3.New(clientv3.Config{Endpoints: []string{*node}, DialTimeout: 10 * time.Second})
 	check(err)
 	session, err := concurrency.NewSession(client)
 	check(err)
-	lock := concurrency.NewMutex(session, *prefix+"0")
-	measure(lock, *warm)
+	locks := make([]*concurrency.Mutex, *workers)
+	for i := range locks {
+		locks[i] = concurrency.NewMutex(session, *prefix+strconv.Itoa(i))
+	}
+	measure(locks[:1], *warm)
 	fmt.Println("READY")
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		pairs, err := strconv.Atoi(lines.Text())
 		check(err)
-		check(json.NewEncoder(os.Stdout).Encode(measure(lock, pairs)))
+		check(json.NewEncoder(os.Stdout).Encode(measure(locks, pairs)))
 	}
 }

@@ -9,8 +9,8 @@ function colour(member) {
 
 // Within one drawing, no two clients have the same shape, so nobody needs to distinguish colours. Clients from npm have
 // hollow dots.
-const SHAPES = {callbacks: d3.symbolCircle, coroutine: d3.symbolSquare, blocking: d3.symbolTriangle, guarded: d3.symbolDiamond,
-  fenced: d3.symbolStar, both: d3.symbolWye, bare: d3.symbolCross, floor: d3.symbolCross, "npm-redlock": d3.symbolCircle,
+const SHAPES = {callbacks: d3.symbolCircle, coroutine: d3.symbolSquare, blocking: d3.symbolTriangle, unguarded: d3.symbolDiamond,
+  fenced: d3.symbolStar, floor: d3.symbolCross, "npm-redlock": d3.symbolCircle,
   "npm-redlock-5": d3.symbolSquare, "npm-universal": d3.symbolTriangle};
 
 function dot(selection, member, size) {

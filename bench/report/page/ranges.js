@@ -29,10 +29,10 @@ function drawRanges(place, chart) {
   along.append("text").attr("y", height - 8).attr("text-anchor", "middle").text(duration);
   // The label of the smallest bound is on its left, those of the others on their right, because bounds may be close
   // together.
-  const least = d3.min(chart.bounds, bound => bound.value);
+  const least = d3.min(chart.bounds, bound => bound.value), labelWidth = 56;
   for (const bound of chart.bounds) {
     svg.append("line").attr("class", "line bound").attr("x1", x(bound.value)).attr("x2", x(bound.value)).attr("y1", top - 4).attr("y2", height - 22);
-    svg.append("text").attr("class", "mild").attr("x", x(bound.value)).attr("y", top - 8)
+    svg.append("text").attr("class", "mild").attr("x", Math.max(labelWidth, x(bound.value))).attr("y", top - 8)
       .attr("text-anchor", chart.bounds.length > 1 && bound.value === least ? "end" : "start").text(bound.title);
   }
   const rows = named(svg, chart.rows, room, top);
@@ -43,7 +43,7 @@ function drawRanges(place, chart) {
   rows.append("circle").attr("cx", row => x(row.of.p50)).attr("r", 5).style("fill", row => colour(row.member));
   rows.append("text").attr("class", "mild").attr("x", width).attr("dy", "0.32em").attr("text-anchor", "end").text(row => row.beside);
   tell(rows, row => `${row.member.title}\nmedian ${duration(row.of.p50)}, 95 % below ${duration(row.of.p95)}, 99 % below ` +
-    `${duration(row.of.p99)}\n${grouped(row.of.n)} measured; ${row.beside} the floor`);
+    `${duration(row.of.p99)}\n${grouped(row.of.n)} measured; ${row.beside} the baseline`);
 }
 
 // One bar for each step, on a logarithmic axis in nanoseconds.

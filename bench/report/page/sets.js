@@ -36,10 +36,10 @@ function drawLatency(place, {groups}) {
 
 function drawGroup(place, group) {
   const bounds = group.members.filter(one => one.bound && one.acquire_us)
-    .map(one => ({value: one.acquire_us.p50, title: one.name === "floor" ? "floor" : "one node"}));
+    .map(one => ({value: one.acquire_us.p50, title: one.name === "floor" ? "baseline" : "one node"}));
   drawRanges(place, {
     title: `Acquire, ${group.nodes} nodes, ${group.delay_ms} ms each way`,
-    hint: group.noise ? `noise: the floor against itself ${times(group.noise.acquire)}` : "", bounds,
+    hint: group.noise ? `noise: the baseline against itself ${times(group.noise.acquire)}` : "", bounds,
     rows: group.members.filter(one => !one.bound && one.acquire_us)
       .map(member => ({member, of: member.acquire_us, beside: times(member.ratio.acquire)})),
   });
@@ -49,10 +49,10 @@ function drawThroughput(place, {points}) {
   const workers = {label: "workers", log: true, ticks: points.map(point => point.workers), ...plain};
   drawLines(place, {title: "Locks per second", x: workers, y: {log: true, ...plain},
     series: seriesOf(points, point => point.workers, one => one.per_s)});
-  drawLines(place, {title: "Against the floor", hint: "paired by batch; the floor against itself is the noise", x: workers,
+  drawLines(place, {title: "Against the baseline", hint: "paired by batch; the baseline against itself is the noise", x: workers,
     y: {zero: true, write: ratio => ratio.toFixed(2)},
     series: [...seriesOf(points, point => point.workers, one => one.ratio.per_s, one => !one.bound),
-      {member: {name: "again", title: "the floor against itself", bound: true}, points: points.map(point =>
+      {member: {name: "again", title: "the baseline against itself", bound: true}, points: points.map(point =>
         [point.workers, point.noise ? point.noise.per_s : null])}]});
   drawLines(place, {title: "Acquire under that load", hint: "median; thin: 99 %", x: workers, y: {log: true, write: duration},
     series: [...seriesOf(points, point => point.workers, one => one.acquire_us && one.acquire_us.p50),
@@ -91,7 +91,7 @@ function drawContention(place, {cases}) {
 
 function drawCore(place, {benchmarks}) {
   const rows = benchmarks.filter(one => one.ns > 0).map(one => ({
-    member: {name: one.bytes_per_s ? "guarded" : "callbacks", title: one.name}, of: {p50: one.ns, name: one.name},
+    member: {name: one.bytes_per_s ? "unguarded" : "callbacks", title: one.name}, of: {p50: one.ns, name: one.name},
     beside: one.bytes_per_s ? `${grouped(one.bytes_per_s / 1e6)}${NARROW}MB/s` : ""}));
   drawBars(place, {title: "Processor time of a step", hint: "codec in orange", rows});
 }

@@ -34,7 +34,7 @@ class Page(InFolder):
         captions = re.findall(r"<summary>(\d+ (?:node|worker)s?[^<]*)</summary>", page)
         self.assertGreater(len(captions), 5)
         for caption in captions:
-            self.assertRegex(caption, r"the floor against itself: [\d.]+\u202f×")
+            self.assertRegex(caption, r"the baseline against itself: [\d.]+\u202f×")
 
     def test_much_noise_causes_a_warning(self):
         results = recorded()
