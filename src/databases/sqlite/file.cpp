@@ -160,8 +160,8 @@ std::optional<Fault> check_file(const std::string& path) {
   }
   if (file.st_nlink <= 1) return {};
   return Fault{Cause::other,
-               "the file has several hard links, and each would have separate locks; delete the others, and "
-               "use symbolic links or mount the directory"};
+               "the file has several hard links, so clients that use different paths would not see each "
+               "other's locks; replace the extra links with symbolic links, or mount the directory"};
 }
 
 std::optional<Fault> make_file(const std::string& path) {

@@ -33,7 +33,8 @@ Fault parse_cluster_url(std::string_view text, NodeUrl& url) {
   auto rest = behind_authority(text);
   auto authority = text.substr(0, text.size() - rest.size());
   if (rest.find('@') != std::string_view::npos)
-    return "unexpected @ after the hosts (in credentials, encode @ as %40, / as %2F, ? as %3F, # as %23)";
+    return "unexpected @ after the hosts; if the credentials contain special characters, encode @ as %40, / "
+           "as %2F, ? as %3F and # as %23";
   if (auto fault = take_login(authority, url)) return fault;
   if (auto fault = parse_members(authority, url)) return fault;
   if (rest.starts_with('/')) {

@@ -131,7 +131,7 @@ expected<std::string, std::string> url_of_connection_string(std::string_view tex
   const std::string database = take({"database", "initialcatalog", "db"});
   if (hosts.empty() || database.empty())
     return unexpected<std::string>(
-        "a connection string needs a server and a database: Host=db;Database=shop");
+        "a connection string needs a server and a database, as in Host=db;Database=shop");
   std::string url = scheme + "://" + encoded(user) + (password.empty() ? "" : ':' + encoded(password));
   if (!user.empty() || !password.empty()) url += '@';
   url += authority_of(hosts, port) + '/' + encoded(database);

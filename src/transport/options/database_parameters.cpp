@@ -118,8 +118,8 @@ class Reader {
     read_.needs_tls = mode_ >= Tls::require;
     if (forbids_key_retrieval_ && !read_.needs_tls)
       return unexpected<std::string>(
-          "without TLS, the client may have to ask the server for its public key; set ssl-mode=REQUIRED or "
-          "allowPublicKeyRetrieval=true");
+          "public key retrieval is disabled, but the client may need the server's public key to log in "
+          "without TLS; set ssl-mode=REQUIRED or allowPublicKeyRetrieval=true");
     if (postgresql_ && read_.chooses_tls)
       read_.for_driver.emplace_back("sslmode", kModes[static_cast<std::size_t>(mode_)].ours);
     if (!postgresql_ && mode_ > Tls::disable)

@@ -38,8 +38,8 @@ Fault take_socket(std::string path, NodeUrl& url) {
 }
 
 constexpr const char* kComma =
-    "unexpected comma in the host; specify only the primary, or for PostgreSQL append "
-    "?target_session_attrs=read-write (in credentials, encode , as %2C)";
+    "unexpected comma in the host; specify only the primary, or append ?target_session_attrs=read-write to "
+    "list several PostgreSQL hosts. If the comma is part of the credentials, encode it as %2C";
 
 // Reads the hosts behind the first comma, and removes them from `text`.
 Fault take_further_hosts(std::string_view& text, NodeUrl& url) {
@@ -132,8 +132,8 @@ Fault parse_parameters(std::string_view query, NodeUrl& url) {
     const auto equals = std::min(part.find('='), part.size());
     std::string name(part.substr(0, equals));
     if (equals == 0 || equals == part.size() || !std::all_of(name.begin(), name.end(), fits))
-      return "expected parameters such as lock=table after the '?', separated by & (in values, encode & as "
-             "%26)";
+      return "expected parameters such as lock=table after the '?', separated by &; inside a value, encode & "
+             "as %26";
     std::string value;
     if (auto fault = decode(part.substr(equals + 1), "a parameter value", value)) return fault;
     if (value.find('\0') != std::string::npos) return "a parameter value contains a NUL byte";
@@ -152,8 +152,8 @@ Fault parse_server_url(std::string_view text, NodeUrl& url) {
   const auto rest = behind_authority(text);
   auto authority = text.substr(0, text.size() - rest.size());
   if (rest.find('@') != std::string_view::npos)
-    return "unexpected @ after the host (in credentials, encode / as %2F, ? as %3F, # as %23; after the "
-           "host, encode @ as %40)";
+    return "unexpected @ after the host; in a path or parameter, encode @ as %40. If this @ ends the "
+           "credentials, encode their special characters instead: / as %2F, ? as %3F and # as %23";
   if (auto fault = take_login(authority, url)) return fault;
   if (url.user.find('\0') != std::string::npos || url.password.find('\0') != std::string::npos)
     return "the user or password contains a NUL byte";
@@ -163,7 +163,8 @@ Fault parse_server_url(std::string_view text, NodeUrl& url) {
   const auto name = rest.substr(0, query);
   if (name.size() < 2 || name[0] != '/') return "missing database name; use //host/database";
   if (name.find_first_of("/#", 1) != std::string_view::npos)
-    return "unexpected text after the database name (in the name, encode / as %2F, # as %23)";
+    return "unexpected text after the database name; if the text is part of the name, encode / as %2F and # "
+           "as %23";
   if (auto fault = decode(name.substr(1), "the database", url.database_name)) return fault;
   if (url.database_name.find('\0') != std::string::npos) return "the database name contains a NUL byte";
   if (url.database_name.size() > kMaxNameBytes) return "the database name is longer than 256 bytes";
@@ -218,7 +219,7 @@ Fault parse_file_url(std::string_view text, NodeUrl& url) {
   if (url.path.size() > kMaxFileBytes) return "the path exceeds SQLite's limit of 500 bytes";
   // SQLite's own parameters are refused, since some of them, such as nolock, switch its locks off.
   if (query < text.size() && text.substr(query) != "?lock=table")
-    return "only ?lock=table may follow the path (in the path, encode ? as %3F)";
+    return "only ?lock=table may follow the path; if the ? is part of the path, encode it as %3F";
   return std::nullopt;
 }
 

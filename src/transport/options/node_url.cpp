@@ -45,8 +45,8 @@ Fault parse_tcp(std::string_view text, NodeUrl& url) {
   auto authority = text.substr(0, slash);
   const auto rest = slash == std::string_view::npos ? std::string_view{} : text.substr(slash);
   if (rest.find('@') != std::string_view::npos)
-    return "unexpected @ after the host (in credentials, encode / as %2F, ? as %3F, # as %23; after the "
-           "host, encode @ as %40)";
+    return "unexpected @ after the host; in a path or parameter, encode @ as %40. If this @ ends the "
+           "credentials, encode their special characters instead: / as %2F, ? as %3F and # as %23";
   if (auto fault = take_login(authority, url)) return fault;
   if (authority.find(',') != std::string_view::npos)
     return "unexpected comma in the host; give each node its own URL, or use redis+sentinel:// for Sentinels";
@@ -63,8 +63,8 @@ Fault parse_unix(std::string_view text, NodeUrl& url) {
   if (slash != 0) {
     const auto at = text.substr(0, slash).find('@');
     if (slash == std::string_view::npos || at != slash - 1)
-      return "the socket path must be absolute, as in unix:///run/redis.sock (in credentials, encode / as "
-             "%2F, @ as %40)";
+      return "the socket path must be absolute, as in unix:///run/redis.sock; if the URL includes "
+             "credentials, encode any / in them as %2F and any @ as %40";
     if (auto fault = parse_login(text.substr(0, at), url)) return fault;
     text.remove_prefix(slash);
   }
@@ -98,8 +98,8 @@ Fault parse_sentinel(std::string_view text, NodeUrl& url) {
   auto rest = behind_authority(text);
   auto authority = text.substr(0, text.size() - rest.size());
   if (rest.find('@') != std::string_view::npos)
-    return "unexpected @ after the hosts (in credentials and the master name, encode @ as %40, / as %2F, ? "
-           "as %3F, # as %23)";
+    return "unexpected @ after the hosts; if the credentials or the master name contain special characters, "
+           "encode @ as %40, / as %2F, ? as %3F and # as %23";
   if (auto fault = take_login(authority, url)) return fault;
   if (auto fault = parse_sentinel_hosts(authority, url)) return fault;
   if (!rest.starts_with('/'))

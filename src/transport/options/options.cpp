@@ -138,7 +138,8 @@ Urls check_nodes(const ClientOptions& options, const SettingNames& name, std::ve
     if (!url->is_database() && !url->user.empty() && !url->has_password && !options.password &&
         !options.password_file && !options.credentials)
       faults.push_back(place + url->label() +
-                       " has a user but no password (for a passwordless user, use user:@)");
+                       " has a user but no password; if the user needs none, put a colon after the name, as "
+                       "in user:@host");
     auto names = endpoints(*url);
     const auto shared = [&names](const std::vector<std::string>& other) {
       return std::find_first_of(other.begin(), other.end(), names.begin(), names.end()) != other.end();
@@ -298,8 +299,9 @@ std::optional<Error> validate(const AcquireOptions& options, const ClientOptions
     const auto longest =
         std::chrono::ceil<milliseconds>(core::Micros{options.ttl} - core::drift(options.ttl));
     if (options.min_validity >= longest)
-      faults.push_back("min_validity is " + format_duration(options.min_validity) + "; a ttl of " +
-                       format_duration(options.ttl) + " is valid for less than " + format_duration(longest));
+      faults.push_back("min_validity is " + format_duration(options.min_validity) +
+                       ", but a lease with a ttl of " + format_duration(options.ttl) +
+                       " is valid for less than " + format_duration(longest));
   }
   if (options.max_hold) {
     check_length("max_hold", *options.max_hold, kLeastTtl, faults);
@@ -337,7 +339,8 @@ std::vector<std::string> warnings(const ClientOptions& options) {
         "data");
   if (n == 2)
     lines.emplace_back(
-        "2 nodes are less available than one, because both must be up to grant a lock; use three");
+        "2 nodes are less available than a single node, because both must be up to grant a lock; use 3 "
+        "nodes");
   if (n > 2 && n % 2 == 0)
     lines.push_back(std::to_string(n) + " nodes tolerate the loss of only " + std::to_string((n - 1) / 2) +
                     ", the same as " + std::to_string(n - 1) + " nodes; use an odd number");

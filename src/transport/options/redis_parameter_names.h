@@ -98,7 +98,8 @@ inline constexpr KnownParameter kKnownParameters[] = {
     {Meaning::refused, "sslpassword ssl[passphrase]", "is not supported; specify an unencrypted key with ",
      "tls.key_file"},
     {Meaning::refused, "sslciphers ssl[ciphers] sslminversion",
-     "is not supported; the client uses TLS 1.2 or later, so restrict ciphers and versions on the server"},
+     "is not supported; the client always uses TLS 1.2 or later. To restrict ciphers or versions, configure "
+     "the server"},
 };
 
 }  // namespace redlock::options

@@ -191,14 +191,15 @@ class RedisReader {
     needs_tls_ = name;
     std::replace(versions.begin(), versions.end(), '|', ' ');
     if (has_word(versions, "tls12") || (flags.value_or(0) & kTls12) == kTls12) return std::nullopt;
-    return "must include Tls12, because the client uses TLS 1.2 or later; restrict the versions on the "
-           "server";
+    return "must include Tls12, because TLS 1.2 cannot be disabled in this client; to require TLS 1.3, "
+           "configure the server";
   }
 
   Fault take_connect_timeout(std::string_view name, const std::string& value) {
     const auto time = milliseconds_of(name, value);
     if (!time)
-      return "must be a duration of up to an hour (milliseconds for connectTimeout, otherwise seconds)";
+      return "must be a duration of up to an hour; connectTimeout is in milliseconds, and other timeouts are "
+             "in seconds";
     url_.parameters.emplace_back(kConnectTimeout, std::to_string(*time));
     return std::nullopt;
   }
@@ -250,8 +251,8 @@ Fault swallows_more(const KnownParameter& known, const Parameter& parameter) {
 
 Fault unknown_parameter(const Parameter& parameter, std::size_t number, bool follows_password) {
   if (follows_password)
-    return "unknown parameter after the password (if the password contains , or &, use a URL and encode them "
-           "as %2C and %26)";
+    return "unknown parameter after the password; if the password contains ',' or '&', use a URL and encode "
+           "them as %2C and %26";
   const std::string start = is_safe_to_show(parameter) ? "the parameter " + std::string(parameter.name)
                                                        : "parameter " + std::to_string(number);
   if (parameter.name.starts_with('$'))
@@ -301,7 +302,8 @@ Fault parse_redis_query(std::string_view rest, NodeUrl& url) {
     for (const auto part : split_at(rest.substr(query + 1), '&')) {
       const auto equals = part.find('=');
       if (equals == 0 || equals == std::string_view::npos)
-        return "expected parameters such as db=1 after the '?', separated by & (in values, encode & as %26)";
+        return "expected parameters such as db=1 after the '?', separated by &; inside a value, encode & as "
+               "%26";
       parameters.push_back({part.substr(0, equals), part.substr(equals + 1)});
     }
   if (is_insecure) parameters.push_back({kInsecure.substr(1), "true"});

@@ -114,7 +114,7 @@ Fault parse_login(std::string_view login, NodeUrl& url) {
     return std::nullopt;
   }
   if (login.find(':', colon + 1) != std::string_view::npos)
-    return "more than one ':' before the @ (in credentials, encode it as %3A)";
+    return "more than one ':' before the @; if the user name or password contains a colon, encode it as %3A";
   url.has_password = true;
   return decode(login.substr(colon + 1), "the password", url.password);
 }
@@ -125,7 +125,7 @@ Fault take_login(std::string_view& authority, NodeUrl& url) {
   if (auto fault = parse_login(authority.substr(0, at), url)) return fault;
   authority.remove_prefix(at + 1);
   if (authority.find('@') != std::string_view::npos)
-    return "more than one @ (in credentials, encode it as %40)";
+    return "more than one @; if the user name or password contains an @, encode it as %40";
   return std::nullopt;
 }
 

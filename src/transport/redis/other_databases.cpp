@@ -38,7 +38,7 @@ std::vector<std::uint32_t> read_keyspace(std::string_view info) {
 std::string other_database_problem(std::uint32_t own, std::uint32_t other, std::string_view deployment) {
   return "this client uses database " + std::to_string(own) + ", but deployment \"" +
          std::string(deployment) + "\" also exists in database " + std::to_string(other) +
-         ", and clients of different databases can hold the same lock";
+         "; clients that use different databases can hold the same lock at the same time";
 }
 
 }  // namespace redlock::redis

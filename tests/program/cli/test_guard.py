@@ -66,7 +66,7 @@ class Init(Guard):
     def test_times_have_units(self):
         self.settle()
         self.assertRegex(self.expect(self.redlock("init"), 65).stdout, r"settling for another (30|2\d)s; wait until it is ready")
-        self.assertIn("blocks new locks on it for 30s", self.redlock("doctor").stdout)
+        self.assertIn("grants no new locks for 30s", self.redlock("doctor").stdout)
 
     def test_json(self):
         seen = json.loads(self.expect(self.redlock("--json", "init"), 0).stdout)
@@ -186,7 +186,7 @@ class Status(Guard):
     def test_other_settings_and_silent_nodes(self):
         self.expect(self.redlock("init"), 0)
         result = self.expect(self.redlock("--max-ttl", "20s", "status"), 69)
-        self.assertIn("marked for 3 nodes, max_ttl 30s, deployment default; this client uses 3 nodes, max_ttl 20s",
+        self.assertIn("with 3 nodes, max_ttl 30s, deployment default, but this client uses 3 nodes, max_ttl 20s",
                       result.stdout)
         nodes = ",".join([*(node.url() for node in self.cluster.nodes[:2]), f"redis://127.0.0.1:{free_port()}"])
         result = self.expect(self.redlock("--nodes", nodes, "status"), 0)

@@ -103,7 +103,7 @@ class OwnNodes(OperatingTest):
 
         refusals = (self.redlock("run", "--try", "other", "--", "true") for _ in range(100))
         refused = next(result for result in refusals if result.returncode != 0)  # the other nodes may answer first
-        self.expect(refused, 64, f"{label}: it is marked for 1 node")
+        self.expect(refused, 64, f"{label}: the node was initialized with 1 node")
         self.assertEqual(refused.stderr.count("127.0.0.1"), 2, "no other node is named")
         command = shlex.split(refused.stderr.rpartition(": ")[2])
         self.assertEqual(command, ["redlock", "init", "--heal", label])

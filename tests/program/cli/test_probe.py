@@ -55,7 +55,7 @@ class Probe(NewNodesTest):
         for wrong in (["--max-ttl", "2s"], ["--deployment", "typo"], ["-q", "--nodes", two]):
             with self.subTest(wrong):
                 self.expect(self.redlock(*wrong, "probe", label(self.nodes[0])), 69, "has different settings")
-                self.expect(self.redlock(*wrong, "probe", label(self.nodes[1])), 69, "it is marked for 3 nodes")
+                self.expect(self.redlock(*wrong, "probe", label(self.nodes[1])), 69, "initialized with 3 nodes")
                 self.assertEqual(self.keys()[0], [])
 
     def test_an_empty_node_is_not_marked_before_slow_nodes_have_answered(self) -> None:

@@ -88,7 +88,7 @@ class Replace(unittest.TestCase):
         self.assertTrue(any("no longer votes" in line for line in iter(first.stderr.readline, "")))  # other steps may be told first
         first.send_signal(signal.SIGTERM)
         self.assertEqual(first.wait(LIMIT), 128 + signal.SIGTERM)
-        self.assertIn("run the same command again to complete the replacement", first.stderr.read())
+        self.assertIn("run the same command again to complete it", first.stderr.read())
         status = self.status(self.old)
         names = [f"127.0.0.1:{node.port}" for node in (self.old[4], self.spares[0])]
         self.assertEqual([status["leaving"], status["joining"], status["voting"]], [*names, 4])

@@ -134,7 +134,7 @@ class StaleNames(NamesTest):
 
     def test_a_probe_does_not_take_the_word_of_another_node(self) -> None:
         self.answer(self.pods[1].host, FAIL, self.pods[2].host)
-        self.expect(self.named("probe", self.urls()[0], "--wait", "1s"), 69, "the server at its address is n1.locks.test")
+        self.expect(self.named("probe", self.urls()[0], "--wait", "1s"), 69, "identifies itself as n1.locks.test")
         asked = name_server().asked["n0.locks.test"]
         waiter = self.start("--nodes", ",".join(self.urls()), "probe", self.urls()[0], "--wait", "50s")
         eventually(lambda: name_server().asked["n0.locks.test"] > asked + 2, "it asks for the name again")

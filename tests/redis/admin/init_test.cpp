@@ -133,7 +133,7 @@ TEST_F(InitTest, RefusesNodesOfAnotherDeploymentEvenByForce) {
   auto theirs = options();
   theirs.guard.deployment = "theirs";
   ASSERT_TRUE(init({}, theirs).done);
-  expect_refused(init(), 0, GuardState::mismatched, 3, "deployment theirs; this client uses");
+  expect_refused(init(), 0, GuardState::mismatched, 3, "deployment theirs, but this client uses");
   expect_refused(init({.force = true}), 0, GuardState::mismatched, 3, "reconfigure");
   auto fewer = options();
   fewer.nodes.pop_back();
@@ -285,7 +285,7 @@ TEST_F(InitTest, ABrokenConnectionIsReportedTruly) {
       EXPECT_EQ(marked(), 0) << bytes;
     } else if (node.outcome == InitOutcome::failed) {
       EXPECT_EQ(result.nodes[0].outcome, InitOutcome::marked) << bytes;
-      EXPECT_NE(node.text.find("may or may not have been marked"), std::string::npos) << node.text;
+      EXPECT_NE(node.text.find("may or may not have been initialized"), std::string::npos) << node.text;
       ++broke_after_the_check;
     } else {
       EXPECT_EQ(marked(), 3) << bytes;

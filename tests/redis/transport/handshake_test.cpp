@@ -174,9 +174,8 @@ TEST(Handshake, ChecksTheRoleOfAMasterNamedBySentinels) {
   // refuse writes anyway.
   const auto forbidden = after_role(error("NOPERM no permissions to run the 'info' command"));
   EXPECT_EQ(forbidden.first, Step::more);
-  EXPECT_EQ(
-      forbidden.second.shortcomings().find("INFO is unavailable, so a demotion to replica is detected late"),
-      0U);
+  EXPECT_EQ(forbidden.second.shortcomings().find("INFO is unavailable, so the client may be slow to notice"),
+            0U);
 }
 
 TEST(Handshake, AServerThatSendsOneErrorAndClosesGaveTheReason) {

@@ -80,7 +80,7 @@ TEST(LimitedServers, ANodeOfAClusterIsRefused) {
   RedisServer server({.durable = false, .password = {}, .settings = {"cluster-enabled yes"}});
   const auto outcome = try_node(server.url());
   EXPECT_FALSE(outcome.works);
-  EXPECT_TRUE(has(outcome.message, "it is a member of a Redis Cluster")) << outcome.message;
+  EXPECT_TRUE(has(outcome.message, "the server is a member of a Redis Cluster")) << outcome.message;
   EXPECT_TRUE(has(outcome.message, "use redis+cluster://127.0.0.1:")) << outcome.message;
 }
 

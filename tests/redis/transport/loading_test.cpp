@@ -42,7 +42,7 @@ TEST_F(LoadingTest, InitReportsWhenToTryAgain) {
   ASSERT_TRUE(made) << made.error().message();
   EXPECT_EQ(made->nodes.front().outcome, admin::InitOutcome::refused);
   EXPECT_EQ(made->nodes.front().text,
-            "it is still loading its data; run redlock init again when it has finished");
+            "it is still loading its data; run redlock init again once the data is loaded");
 }
 
 }  // namespace

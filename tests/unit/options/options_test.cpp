@@ -101,7 +101,8 @@ TEST(ClientOptions, AUserNeedsAPassword) {
   auto options = good();
   options.nodes[1] = "redis://joe@b";
   EXPECT_EQ(faults(options),
-            "node 2: b:6379 has a user but no password (for a passwordless user, use user:@)");
+            "node 2: b:6379 has a user but no password; if the user needs none, put a colon after the name, "
+            "as in user:@host");
   options.password = "pw";
   EXPECT_EQ(faults(options), "");
   options = good();
@@ -290,7 +291,8 @@ TEST(ClientOptions, WarnsAboutUnwiseNumbersOfNodes) {
   EXPECT_EQ(warnings(options)[0].find("4 nodes tolerate the loss of only 1, the same as 3 nodes"), 0U)
       << warnings(options)[0];
   options.nodes.resize(2);
-  EXPECT_EQ(warnings(options)[0].find("2 nodes are less available than one"), 0U) << warnings(options)[0];
+  EXPECT_EQ(warnings(options)[0].find("2 nodes are less available than a single node"), 0U)
+      << warnings(options)[0];
 }
 
 TEST(AcquireOptions, DefaultsAreValid) {
@@ -323,7 +325,8 @@ TEST(AcquireOptions, MinValidityIsLessThanTtlLessDrift) {
   options.min_validity = 9897ms;
   EXPECT_EQ(faults(options), "");
   options.min_validity = 9898ms;
-  EXPECT_EQ(faults(options), "min_validity is 9898ms; a ttl of 10s is valid for less than 9898ms");
+  EXPECT_EQ(faults(options),
+            "min_validity is 9898ms, but a lease with a ttl of 10s is valid for less than 9898ms");
   options.min_validity = -1ms;
   EXPECT_EQ(faults(options), "min_validity is negative; use 0 to accept any lease that is still valid");
   options.min_validity = milliseconds::max();

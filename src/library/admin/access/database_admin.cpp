@@ -61,8 +61,9 @@ class Queries final : public sql::Connection {
   void execute(const sql::Statement& statement, sql::Parameters parameters, Done done) override {
     const bool any_kind = &statement == &node_.facts() || &statement == &node_.dialect().about;
     if (!node_.has_tables() && !any_kind)
-      return done({Outcome::End::refused, Cause::other,
-                   "the node uses session locks (lock=session), whose holders are known only to the server"});
+      return done(
+          {Outcome::End::refused, Cause::other,
+           "the node uses session locks (lock=session), which this command cannot inspect or modify"});
     attempt(statement, std::move(parameters), std::move(done), kMostTries);
   }
   bool listen(std::string_view /*channel*/, Done /*done*/) override { return false; }

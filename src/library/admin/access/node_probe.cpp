@@ -156,10 +156,11 @@ std::string mismatch_text(const NodeProbe& probe, const core::DeploymentSettings
   const core::Reading& reading = probe.found.reading;
   if (reading.mark_state == core::MarkState::garbled)
     return "its mark is corrupt: the " + probe.mark_name + " contains an invalid value";
-  return "it is marked for " + text_of(reading.mark.settings) + "; this client uses " + text_of(ours) +
+  return "the node was initialized with " + text_of(reading.mark.settings) + ", but this client uses " +
+         text_of(ours) +
          (probe.repairable ? "; the next client will repair the stored settings while the node is quarantined"
                            : "") +
-         (probe.stranger ? "; it is not one of the voting nodes" : "");
+         (probe.stranger ? "; this node is missing from the deployment's stored node list" : "");
 }
 
 core::Millis settling_of(const NodeProbe& probe, const ClientOptions& options) {

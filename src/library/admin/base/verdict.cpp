@@ -69,7 +69,7 @@ void name_faults_of_nodes(Inspection& inspection) {
                                   "this node cannot grant the lock until the key is deleted");
     if (key.state == KeyState::wrong_type)
       inspection.faults.push_back(key.node + ": the key is of type " + key.type +
-                                  ", not a lock; it blocks this node's vote until it is deleted");
+                                  ", not a lock; this node cannot grant the lock until the key is deleted");
   }
 }
 

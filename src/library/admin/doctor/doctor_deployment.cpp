@@ -97,7 +97,8 @@ void check_slots(const std::vector<NodeFacts>& nodes, Findings& out) {
     };
     if (std::any_of(nodes.begin(), nodes.end(), is_beside))
       out.add(Severity::warning, "same-master", node, "several slots share a master and would fail together",
-              "move a slot to another master; 'redlock slots' suggests a list for a new deployment");
+              "move a slot to another master; for a new deployment, run 'redlock slots' to find slots on "
+              "different masters");
     if (nodes.size() > 1 && node.setting("cluster-require-full-coverage") == "yes")
       out.add(Severity::warning, "full-coverage", node,
               "the whole cluster becomes unavailable when one master fails",

@@ -59,7 +59,8 @@ void check_distance(const NodeFacts& node, Findings& out) {
   else if (trip > Micros{out.options.min_node_timeout} && !node.probe.database)  // a database gets more time
     out.add(Severity::warning, "slow", node,
             "a round trip takes " + text + ", longer than the node timeout of " +
-                format_duration(out.options.min_node_timeout) + ", which delays locks that need its vote",
+                format_duration(out.options.min_node_timeout) +
+                "; acquisitions that need this node's vote will be delayed",
             "find the cause (SLOWLOG, LATENCY), or raise the node timeout if the node is far away");
 }
 
@@ -85,8 +86,8 @@ void check_access(const NodeFacts& node, Findings& out) {
     for (const auto& command : *node.dangerous) (commands += commands.empty() ? "" : ", ") += command;
     out.add(Severity::warning, "rights", node,
             "the user " + printable(node.user) + " has unnecessary permissions: " + commands,
-            "remove these permissions from the ACL of the clients' user (to check another user: doctor "
-            "--lock-user NAME)");
+            "remove these permissions from the ACL; if your clients connect as a different user, check that "
+            "user with doctor --lock-user NAME");
   }
 }
 

@@ -18,7 +18,8 @@ std::string remedy_of_refusal(const NodeProbe& probe, bool guarded) {
     case Cause::max_clients:
       return "disconnect some clients, then raise maxclients or look for a connection leak (CLIENT LIST)";
     case Cause::loading:
-      return guarded ? "wait for the node to finish loading and settling (its quarantine after a restart)"
+      return guarded ? "wait for the node to load its data and finish settling (the quarantine that follows "
+                       "a restart)"
                      : "wait for the node to finish loading";
     case Cause::authentication:
     case Cause::permission:
@@ -77,13 +78,13 @@ void check_state(const NodeFacts& node, Findings& out) {
     case GuardState::mismatched:
       return out.add(Severity::error, "guard-mismatch", node,
                      mismatch_text(probe, settings_of(out.options)) + consequence(probe),
-                     "check its address, and use the same nodes, max_ttl and deployment on all clients; if "
-                     "most nodes match this client, run redlock init --heal NODE; to change the settings on "
-                     "all nodes, run redlock init --reconfigure");
+                     "check the node's address, and use the same node list, max_ttl and deployment name on "
+                     "all clients. If most nodes match this client, run redlock init --heal NODE. To change "
+                     "the settings on all nodes, run redlock init --reconfigure");
     case GuardState::evicting:
       return out.add(Severity::error, "evicting", node,
-                     "the node may evict locks undetected (maxmemory-policy is allkeys-*, or volatile-* "
-                     "before version 7); its vote does not count",
+                     "the node may silently evict locks (maxmemory-policy is allkeys-*, or volatile-* before "
+                     "version 7), so its vote does not count",
                      "set maxmemory-policy noeviction and wait for the node's quarantine to end");
     case GuardState::unmarked:
       if (probe.lacks_tables)
@@ -153,8 +154,8 @@ void check_replicas(const NodeFacts& node, Findings& out) {
       out.add(Severity::warning, "grace-short", node,
               "min-replicas-max-lag is " + std::to_string(lag) + "s, so an old master may grant locks for " +
                   std::to_string(lag + 2) + "s, but the grace period is only " + format_duration(grace),
-              "on all clients, set --guard-grace to " + std::to_string(lag + 2) +
-                  "s, or lower min-replicas-max-lag");
+              "set --guard-grace to " + std::to_string(lag + 2) +
+                  "s on all clients, or lower min-replicas-max-lag on the server");
   }
   const Product& product = node.probe.product;
   if (product.name == "redis" && read_version(product.version) < Version{{6, 2, 7}})
@@ -193,9 +194,7 @@ void check_persistence(const NodeFacts& node, Findings& out) {
                       : "a restart loses every lock that the node granted (appendonly " + append + ")";
   if (out.options.guard.enabled)
     out.add(Severity::note, "persistence", node,
-            what +
-                "; this is safe because the node is quarantined after a restart, which blocks new locks on "
-                "it for " +
+            what + "; this is safe because a restarted node is quarantined and grants no new locks for " +
                 out.settle_text(),
             "no action needed; holders keep their leases if the node is back within about half their TTL");
   else

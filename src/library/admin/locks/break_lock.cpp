@@ -177,7 +177,8 @@ std::optional<Error> Breaker::doubt_absence() {
   const auto settling = std::ranges::count(probes, GuardState::settling, &NodeProbe::state);
   if (static_cast<std::size_t>(settling) < quorum()) return std::nullopt;
   return Error{ErrorCode::settling,
-               "no key was found, but the nodes may have lost it recently and a holder may still restore it",
+               "no key was found, but the lock may still be held: the nodes may have lost data recently, and "
+               "a holder restores its keys on its next extension",
                {},
                {}};
 }
@@ -307,11 +308,11 @@ expected<Break, Error> Breaker::run() {
     }
     for (BrokenKey& key : result_.nodes) key.broken = false;
   }
-  return unexpected<Error>(Error{
-      ErrorCode::no_quorum,
-      "the nodes lost data during every attempt to break the lock, so the holder may still have the lock",
-      {},
-      {}});
+  return unexpected<Error>(
+      Error{ErrorCode::no_quorum,
+            "the nodes lost data during every attempt to break the lock, so it may still be held",
+            {},
+            {}});
 }
 
 // Returns an error if the only node is a database without redlock's tables. Otherwise a mistyped URL would create the

@@ -78,7 +78,7 @@ std::string InitCall::objection(std::size_t i) const {
     if (!meant_[i]) return {};
     if (!probe.missing.empty()) return probe.text;
     return message_of(probe.cause, probe.text) + (probe.cause == Cause::loading
-                                                      ? "; run redlock init again when it has finished"
+                                                      ? "; run redlock init again once the data is loaded"
                                                       : "; a node must be reachable to be initialized");
   }
   if (!probe.same_as.empty()) return "it is the same server as another node; list each server only once";
@@ -92,7 +92,7 @@ std::string InitCall::objection(std::size_t i) const {
     return probe.database ? "the node is a replica or read-only, so it cannot vote; use the primary server"
                           : "the node is a replica; only masters vote (promote it with REPLICAOF NO ONE)";
   if (!probe.full.empty()) return probe.full + "; raise maxmemory first";
-  if (probe.found.evicts) return "the node may evict locks undetected; set maxmemory-policy noeviction first";
+  if (probe.found.evicts) return "the node may silently evict locks; set maxmemory-policy noeviction first";
   return call_.reconfigure ? std::string() : objection_to_mark(probe);
 }
 
@@ -134,8 +134,8 @@ bool InitCall::may_drop_nodes(const uv::Engine& engine) {
   const auto is_empty = [](const NodeProbe& probe) { return probe.state == GuardState::unmarked; };
   if (!old_is_off_ && std::all_of(probes_.begin(), probes_.end(), is_empty))
     result_.notes.emplace_back(
-        "none of these nodes has a record of the old settings; shut down all other old nodes now, or they "
-        "will keep granting locks");
+        "none of these nodes has a record of the old settings; if any old nodes are not in the new list, "
+        "shut them down now, or they will keep granting locks");
   if (dropped.count == 0 || old_is_off_) return true;
   std::string names;
   for (const std::string& name : dropped.names) (names += names.empty() ? "" : ", ") += name;
@@ -143,7 +143,7 @@ bool InitCall::may_drop_nodes(const uv::Engine& engine) {
       "the new settings leave out " + (names.empty() ? std::to_string(dropped.count) + " of the old nodes"
                                                      : core::without_host(names, engine.machine()));
   if (!dropped.are_majority) {
-    result_.notes.push_back(left_out + "; shut down every node that is left out");
+    result_.notes.push_back(left_out + "; shut down any node that you removed");
     return true;
   }
   for (NodeInit& node : result_.nodes) {
@@ -212,8 +212,8 @@ bool InitCall::close(OneShot& shot) {
   for (NodeInit& node : result_.nodes) {
     if (node.outcome == InitOutcome::failed) continue;
     node.text = node.outcome == InitOutcome::marked
-                    ? "this node rejects all clients until the other nodes have been reconfigured; "
-                      "reconfigure all nodes again"
+                    ? "this node rejects all clients until the other nodes have been reconfigured; run the "
+                      "same command again"
                     : "the node was modified concurrently; check 'redlock status'";
     node.outcome = InitOutcome::failed;
   }
@@ -263,10 +263,10 @@ void InitCall::read(std::size_t i, const MarkAnswer& answer) {
   result_.done = false;
   node.cause = answer.cause;
   node.text = message_of(node.cause, answer.text) +
-              (answer.answered ? "" : ", so it may or may not have been marked") +
+              (answer.answered ? "" : ", so the node may or may not have been initialized") +
               (call_.reconfigure ? "; fix that, then reconfigure all nodes again"
-                                 : "; fix that, then check 'redlock status': an unmarked node becomes ready "
-                                   "after a quarantine, or you can mark it with --force-node " +
+                                 : "; fix that, then check 'redlock status': if the node is uninitialized, "
+                                   "wait for its quarantine to end or initialize it with --force-node " +
                                        node.node);
 }
 

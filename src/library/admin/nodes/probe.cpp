@@ -58,7 +58,7 @@ class NodeWatch {
     const bool current = latest_ && approved_ == latest_->found.server;
     const core::NodeVerdict verdict = current ? latest_->verdict : core::NodeVerdict{};
     if (result.state == GuardState::evicting) {
-      result.why = "the node may evict locks undetected; set maxmemory-policy noeviction";
+      result.why = "the node may silently evict locks; set maxmemory-policy noeviction";
     } else if (result.state == GuardState::unmarked || result.state == GuardState::changed) {
       result.why =
           "the node's quarantine cannot start because its mark could not be written; check the user's "
@@ -83,7 +83,7 @@ class NodeWatch {
     const std::string locks =
         std::to_string(backlog.locks) + (backlog.locks == 1 ? " long lock" : " long locks");
     if (!backlog.is_complete) {
-      found.why = "too few nodes have listed their long locks (locks that outlast max_ttl)";
+      found.why = "too few nodes responded to the scan for long locks (locks that outlast max_ttl)";
     } else if (backlog.locks == 0) {
       if (!backlog.is_checked)
         found.why =

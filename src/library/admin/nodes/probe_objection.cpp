@@ -37,14 +37,16 @@ std::string objection_to_identity(const std::vector<NodeProbe>& probes, std::siz
   const auto copy = copy_of_list(probes[ours]);
   if (!copy || copy->server != probes[ours].found.server || !copy->place) return {};
   const auto place = copy->list.find(name);
-  std::string answers_as = "the server at its address is " + copy->list.nodes[*copy->place].label();
+  std::string answers_as =
+      "the server at this address identifies itself as " + copy->list.nodes[*copy->place].label();
   if (place && place != copy->place) return answers_as;
   std::size_t same = 0, different = 0;
   for (std::size_t i = 0; i < probes.size(); ++i)
     if (const auto other = i == ours ? std::nullopt : copy_of_list(probes[i]))
       ++(other->list.id == copy->list.id ? same : different);
   if (different > probes.size() / 2) return answers_as + " of another deployment";
-  if (!place && same == 0) return answers_as + ", and no other node confirms its membership";
+  if (!place && same == 0)
+    return answers_as + ", but no other node confirms that it belongs to this deployment";
   return {};
 }
 

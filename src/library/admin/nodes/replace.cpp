@@ -57,11 +57,11 @@ class ReplaceCall {
                                        [](const std::string& refusal) { return !refusal.empty(); });
       if (step.kind != Kind::write || refused) shot_.run_for(kPause);
     }
-    return unexpected<Error>(Error{
-        ErrorCode::cancelled,
-        "interrupted; the nodes keep serving clients; run the same command again to complete the replacement",
-        {},
-        {}});
+    return unexpected<Error>(Error{ErrorCode::cancelled,
+                                   "the replacement was interrupted, but the nodes keep serving clients; run "
+                                   "the same command again to complete it",
+                                   {},
+                                   {}});
   }
 
  private:
@@ -141,7 +141,7 @@ class ReplaceCall {
         return who + "it is the same server as " + label(i);
     if (joins.known() && !joins.found.reading.master) return who + "the node is a replica; only masters vote";
     if (joins.known() && joins.found.evicts)
-      return who + "the node may evict locks undetected; set maxmemory-policy noeviction first";
+      return who + "the node may silently evict locks; set maxmemory-policy noeviction first";
     return std::nullopt;
   }
 
@@ -262,7 +262,7 @@ class ReplaceCall {
 expected<Replaced, Error> replace(const ClientOptions& options, const ReplaceOptions& call) {
   if (!options.guard.enabled) return invalid("cannot replace a node while the guard is disabled");
   if (options.nodes.size() < 2)
-    return invalid("the node of a single-node deployment cannot be replaced while locks are in use");
+    return invalid("the only node in a deployment cannot be replaced while locks are in use");
   const std::string new_url = url_like(options.nodes, call.new_node);
   if (const auto parsed = parse_node_url(new_url); !parsed) return invalid("NEW: " + parsed.error());
   auto nodes = nodes_that_vote(options);

@@ -17,7 +17,7 @@ bool claim_log_turn(std::optional<core::Instant>& logged_at, core::Instant now) 
 
 std::string why_it_settles(const core::GuardOrder& order) {
   if (order.why == core::Why::repair)
-    return "correcting the settings that a differently configured client stored on this node (" +
+    return "the node is being repaired because another client initialized it with different settings (" +
            text_of(order.expected.settings) + ")";
   if (order.why == core::Why::endless)
     return "the node's remaining quarantine was far longer than expected and has been reset";
@@ -38,7 +38,8 @@ void GuardLog::write(LogLevel level, core::Node node, const std::string& text) c
 
 void GuardLog::order(core::Node node, const core::GuardOrder& order, core::Instant now) {
   if (!order.settle)
-    return write(LogLevel::info, node, "a replica was attached or its counters were reset; no data was lost");
+    return write(LogLevel::info, node,
+                 "the node gained a replica or had its statistics reset; no data was lost");
   auto& logged_at = node_logged_at_[static_cast<std::size_t>(core::index(node))];
   if (order.why == core::Why::again && !claim_log_turn(logged_at, now)) return;
   write(LogLevel::warning, node,
@@ -51,8 +52,8 @@ void GuardLog::own_clock(bool is_fast, core::Instant now) {
   config_.log(LogLevel::warning,
               std::string("this machine's clock ") +
                   (is_fast ? "runs more than 1% faster" : "stopped or runs more than 1% slower") +
-                  " than the nodes' clocks; this client loses its leases and cannot acquire locks until the "
-                  "clocks have agreed for " +
+                  " than the nodes' clocks; this client will lose its leases and cannot acquire locks until "
+                  "the clocks have agreed for " +
                   core::duration_text(core::longest_life(config_.max_ttl)));
 }
 
@@ -77,8 +78,8 @@ std::string explain_mismatch(const ClientConfig& config, const core::Marks& mark
     (others += others.empty() ? "" : ", ") +=
         config.node_labels[static_cast<std::size_t>(core::index(other))];
   });
-  return "its settings match this client's, but those of " + (others.empty() ? "another node" : others) +
-         " belong to another deployment";
+  return "its settings match this client's, but another deployment's settings were found on " +
+         (others.empty() ? "another node" : others);
 }
 
 }  // namespace redlock::client

@@ -58,7 +58,7 @@ void HeldLease::step(const Event& event, Instant now, Actions& out) {
     case EventKind::begin:
     case EventKind::adopt:
     case EventKind::attempt:
-      REDLOCK_ASSERT(!"a session that holds a lease acquires nothing");
+      REDLOCK_ASSERT(!"a session cannot start an acquisition while it holds a lease");
   }
 }
 

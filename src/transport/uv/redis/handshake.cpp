@@ -120,7 +120,7 @@ Handshake::Step Handshake::on_info(std::string_view info) {
   const auto mode = redis::server_mode(info);
   if (url_.transport == NodeUrl::Transport::cluster) return on_member_info(info);
   if (mode == "cluster" && !allows_cluster_member_)
-    return refuse("it is a member of a Redis Cluster, where keys can move between servers; use " +
+    return refuse("the server is a member of a Redis Cluster and needs a cluster URL; use " +
                   std::string(url_.tls ? "rediss" : "redis") + "+cluster://" +
                   (url_.host.empty() ? "host:port" : NodeUrl::Endpoint{url_.host, url_.port}.label()) +
                   "/locks, or see 'redlock slots'");
@@ -135,10 +135,11 @@ Handshake::Step Handshake::on_info(std::string_view info) {
 Handshake::Step Handshake::on_member_info(std::string_view info) {
   const auto mode = redis::server_mode(info);
   if (!mode.empty() && mode != "cluster")
-    return refuse("it is not a member of a Redis Cluster; use redis:// or rediss://, without a tag");
+    return refuse(
+        "the server is not a member of a Redis Cluster; use redis:// or rediss:// without a hash tag");
   const auto version = redis::info_field(info, "redis_version");
   if (redis::parse_number<int>(version.substr(0, version.find('.'))).value_or(7) < 7)
-    return refuse("it is Redis " + redis::clean_text(version) +
+    return refuse("the server runs Redis " + redis::clean_text(version) +
                   ", but cluster nodes require version 7 or later");
   return Step::more;
 }
@@ -189,10 +190,10 @@ std::string Handshake::shortcoming(Command command) {
     case Command::client_id:
       return "CLIENT ID is unavailable, so requests from a broken connection may be executed late";
     case Command::info:
-      return "INFO is unavailable, so requests from a broken connection may be executed late and cluster "
+      return "INFO is unavailable, so requests from a broken connection may be executed late, and cluster "
              "mode cannot be detected";
     case Command::replication:
-      return "INFO is unavailable, so a demotion to replica is detected late";
+      return "INFO is unavailable, so the client may be slow to notice if the server becomes a replica";
     case Command::script:
       return "EVALSHA is unavailable, so locks cannot be extended or released";
     default:
