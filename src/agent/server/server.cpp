@@ -121,7 +121,8 @@ expected<std::unique_ptr<Server>, std::string> Server::start(uv_loop_t* loop, co
   auto configuration = uv::configure(client);
   if (!configuration) return unexpected<std::string>(configuration.error().message());
   if (configuration->client.session_locks)
-    return unexpected<std::string>("with lock=session, locks are lost when the agent exits; use lock=table");
+    return unexpected<std::string>(
+        "with lock=session, locks would be lost when the agent exits; use lock=table");
   auto old = connect_old(loop, client, options.also);
   if (!old) return unexpected<std::string>("--also: " + old.error().message());
   std::unique_ptr<Server> server(

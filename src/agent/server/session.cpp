@@ -234,7 +234,7 @@ Reply Session::client(const Words& words) {
 
 Reply Session::config(const Words& words) const {
   if (words.size() < 3 || upper(words[1]) != "GET")
-    return Reply::error("ERR redlock agent has no such setting");
+    return Reply::error("ERR redlock agent supports only CONFIG GET <parameter>");
   const std::map<std::string, std::string> settings{{"databases", std::to_string(LockPlace::kDatabases)},
                                                     {"slave-read-only", "yes"},
                                                     {"replica-read-only", "yes"},

@@ -95,7 +95,7 @@ std::string verdict_text(const Inspection& lock) {
                          count([&](const NodeKey& key) { return key.owner == lock.owner; }), nodes,
                          lock.time_left ? fmt::format(", {} left", time_text(*lock.time_left)) : "");
     case Verdict::split:
-      return "split: no owner has a majority, and these keys block other clients";
+      return "split: no owner has a majority, but the existing keys block other clients";
     case Verdict::uncertain:
       return fmt::format("uncertain: only {} of {} nodes answered", count([](const NodeKey& key) {
                            return key.state != KeyState::unreachable && key.state != KeyState::refused;

@@ -60,7 +60,7 @@ std::string question(const admin::Inspection& seen, bool now, milliseconds max_t
   if (now)
     return "Delete it immediately? A running holder would continue as if it still held the lock. [y/N] ";
   if (left > max_ttl)
-    return "Break it? This lock lasts longer than max_ttl. If an agent granted it, the holder is not "
+    return "Break it? This lock's TTL exceeds max_ttl. If an agent granted the lock, its holder will not be "
            "notified and may keep working. [y/N] ";
   return fmt::format("Break it? It becomes available when the holder's lease expires, in about {}. [y/N] ",
                      time_text(left));
@@ -121,7 +121,7 @@ std::string what_the_holder_knows(const admin::Break& broken, bool now) {
   const bool outlasts_wait = std::ranges::any_of(broken.nodes, [&](const admin::BrokenKey& key) {
     return key.broken && key.found.time_left > broken.waited;
   });
-  if (outlasts_wait) return "the lock's TTL was longer than the wait, so the holder may still rely on it";
+  if (outlasts_wait) return "did not wait for the full TTL, so the holder may still be using the lock";
   return fmt::format("waited {} for the holder's lease to expire", time_text(broken.waited));
 }
 
@@ -143,7 +143,7 @@ int report(const BreakArguments& arguments, const admin::Break& broken, Output& 
   if (missed)
     output.note(
         fmt::format("'{}' was not broken on every node; let the remaining keys expire, or break it again "
-                    "when those nodes are back",
+                    "when all nodes are available",
                     name));
   if (broken.expires_in > milliseconds{0})
     output.note(fmt::format("'{}': cleanup failed on some nodes; the remaining keys expire within {}", name,

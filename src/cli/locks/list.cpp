@@ -25,8 +25,9 @@ std::optional<Failure> failure_of(const ClientOptions& client, const admin::Foun
   if (seen.unclear.empty() || seen.refusal.empty()) return std::nullopt;
   return Failure{
       number(Exit::denied), std::string(to_string(ErrorCode::denied)),
-      fmt::format("the user is not allowed to read lock holders: {}; grant the missing permission in its ACL",
-                  seen.refusal),
+      fmt::format(
+          "the user is not allowed to read lock holders: {}; grant the missing permission in the user's ACL",
+          seen.refusal),
       found.nodes};
 }
 

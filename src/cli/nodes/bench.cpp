@@ -99,7 +99,8 @@ std::optional<Failure> refusal(const ClientOptions& client, const std::stop_toke
   if (!found) return failure(client, found.error());
   if (found->names.empty()) {
     auto failed = incomplete_search(client, *found);
-    if (failed) failed->message += "; locks may be in use, so add --in-use to run the benchmark anyway";
+    if (failed)
+      failed->message += "; other clients may be using the nodes; add --in-use to run the benchmark anyway";
     return failed;
   }
   return Failure{

@@ -41,8 +41,8 @@ std::string assertion(const ClientOptions& client, const admin::InitOptions& opt
   }
   return fmt::format(
       "Confirm that in the last {} (max_ttl) no client acquired or extended a lock\non {}. Holders can "
-      "extend locks even on quarantined nodes.\nIf a lock is still in use, two clients could hold the same "
-      "lock. Mark ready now? [y/N] ",
+      "extend locks even on quarantined nodes.\nA lock that is still in use could be granted twice. Mark "
+      "ready now? [y/N] ",
       format_duration(client.max_ttl), where);
 }
 

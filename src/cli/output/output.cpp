@@ -103,8 +103,8 @@ std::string_view remedy_without_quorum(const std::vector<NodeUrl>& urls,
     if (lacks_only(nodes, cause) && is_of_databases(urls, nodes, cause)) return remedy;
   for (const auto& [cause, remedy] : kRemedies)
     if (lacks_only(nodes, cause)) return remedy;
-  return "check that the nodes are running and their addresses are correct (--nodes, REDLOCK_NODES, 'redlock "
-         "config')";
+  return "check that the nodes are running and that their addresses are correct (--nodes, REDLOCK_NODES, "
+         "'redlock config')";
 }
 
 // Returns what to do about an error of the library. Empty if there is nothing to do, or if the error's own
@@ -117,8 +117,8 @@ std::string_view remedy(const std::vector<NodeUrl>& urls, const Error& error) {
   switch (error.code) {
     case ErrorCode::invalid:
       return foreign ? "use the same --nodes, --max-ttl and --deployment as the other clients, or see "
-                       "'redlock status' for a fix ('redlock init --reconfigure' changes them for all "
-                       "clients, but revokes all locks)"
+                       "'redlock status' for a fix. To change these settings for the whole deployment, run "
+                       "'redlock init --reconfigure', which revokes all locks"
                      : "";
     case ErrorCode::cancelled:
     case ErrorCode::closed:

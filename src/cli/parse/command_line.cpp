@@ -119,8 +119,8 @@ ClientOptions client_options(const Settings& settings, const std::optional<std::
   else if (needed)
     values.reject(
         environment("REDLOCK_TOKEN") != nullptr
-            ? "no nodes configured: 'redlock run' does not pass URLs that contain passwords to its command; "
-              "add nodes = ... to the configuration file, or use --nodes with --password-file"
+            ? "no nodes configured: the parent 'redlock run' does not export node URLs that contain "
+              "passwords; add nodes = ... to the configuration file, or use --nodes with --password-file"
             : "no nodes configured: pass --nodes redis://host:port,redis://host:port,..., set REDLOCK_NODES, "
               "or add nodes = ... to the configuration file");
   if (user)

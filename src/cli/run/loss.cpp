@@ -32,14 +32,14 @@ Loss explain_loss(const std::optional<Error>& error, const std::vector<LockName>
                 "'redlock inspect' shows the current holder");
   if (count({Cause::own_clock}) > 0)
     return lost("this machine's clock stopped (as in a paused VM) or runs at the wrong rate",
-                "check its clock source, and avoid such pauses");
+                "check the clock source, and avoid pausing the machine");
   if (count({Cause::settling}) > 0 && decide({Cause::settling, Cause::held}))
     return lost("most nodes are settling (quarantined) after a restart or 'redlock init --reconfigure'",
                 kStatus);
   if (decide({Cause::authentication, Cause::permission}))
     return lost("the nodes no longer accept this user", "check the password and the user's permissions");
   if (decide({Cause::timed_out, Cause::connecting, Cause::backlog}))
-    return lost("the nodes did not respond in time", "if the nodes are only slow, increase --ttl");
+    return lost("the nodes did not respond in time", "if they are up but slow, increase --ttl");
   const std::size_t fine = count({Cause::none});
   if (!nodes.empty() && fine <= nodes.size() / 2)
     return lost("too few nodes were available to extend the lock", kStatus);

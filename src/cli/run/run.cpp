@@ -53,7 +53,7 @@ Loss why_lost(const RunArguments& arguments, const Supervisor::Outcome& outcome,
             "increase --max-hold to allow more time"};
   if (outcome.slept.count() > 0)
     return {fmt::format("the lock expired while this machine was suspended for {}", time_text(outcome.slept)),
-            "to keep the machine awake: systemd-inhibit redlock run ..."};
+            "to keep the machine awake, use: systemd-inhibit redlock run ..."};
   const auto extended = lease.extend();
   return explain_loss(extended ? std::nullopt : std::optional(extended.error()), arguments.lock.names);
 }
@@ -65,15 +65,15 @@ Failure lost_while_running(const RunArguments& arguments, const Supervisor::Outc
                         ? "the command could not be terminated and kept the lock until it exited"
                     : outcome.killed ? "the command was killed"
                     : outcome.told   ? "the command was terminated"
-                                     : "the command exited too late";
+                                     : "the command did not exit in time";
   return lost(fmt::format("'{}' after {}: {}; {}; {}", arguments.lock.title(), time_text(held), loss.reason,
                           end, loss.remedy));
 }
 
 Failure gone(const std::string& name) {
   return lost(
-      fmt::format("'{}' was missing from the nodes when the command exited, so another holder may have run "
-                  "concurrently; find out what deleted it",
+      fmt::format("'{}' was missing from the nodes when the command exited, so another client may have held "
+                  "the lock at the same time; find out what deleted its keys",
                   name));
 }
 
@@ -149,8 +149,9 @@ void warn_of_background(const Child& child, const std::string& name, bool lost, 
     std::this_thread::sleep_for(milliseconds(10));
   }
   if (lost)
-    return output.note(
-        fmt::format("'{}': some processes left the command's process group and run without the lock", name));
+    return output.note(fmt::format(
+        "'{}': some processes left the command's process group and are still running without the lock",
+        name));
   output.note(
       fmt::format("'{}': the command left background processes running without the lock; use --background to "
                   "hold the lock until they exit",
@@ -199,9 +200,10 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
     { const Child called_off = std::move(*child); }
     lease.release_now();
     if (signal) return output.fail(interrupted(*signal, name));
-    return output.fail(lost(fmt::format(
-        "'{}': the lease had almost expired when granted, so the command was not run; increase --ttl",
-        name)));
+    return output.fail(
+        lost(fmt::format("'{}': the lease had almost expired by the time it was granted, so the command was "
+                         "not run; increase --ttl",
+                         name)));
   }
   Terminal terminal;
   const auto keeps_lock = [&](Supervisor::Obstacle obstacle) {

@@ -24,9 +24,8 @@ expected<LockName, std::string> parse_name(std::string text) {
     return unexpected<std::string>(
         fmt::format("NAME is {} bytes long; the maximum is {}", text.size(), LockName::kMaxBytes));
   if (const auto at = first_unprintable(text))
-    return unexpected<std::string>(
-        fmt::format("NAME '{}' has a byte at position {} that is not printable UTF-8; remove it",
-                    printable(text), *at + 1));
+    return unexpected<std::string>(fmt::format(
+        "NAME '{}' is not printable UTF-8; remove the byte at position {}", printable(text), *at + 1));
   auto name = LockName::make(std::move(text));
   if (!name) return unexpected<std::string>(name.error().message());
   return std::move(*name);

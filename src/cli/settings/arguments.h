@@ -130,8 +130,8 @@ struct AgentAddress {
 struct AgentArguments {
   static constexpr const char* kAlsoIsCluster =
       "a Redis Cluster is not supported as the old server, because the agent does not route keys to their "
-      "shards; "
-      "stop all clients, let their locks expire, and restart them with the agent's address";
+      "shards. To migrate, stop all clients, let their locks expire, and restart them with the agent's "
+      "address";
 
   std::vector<AgentAddress> listen;
   std::string password;  // the password that clients must give; empty: none

@@ -32,8 +32,8 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "\n\nWith several names, redlock acquires all of the locks or none; their order does not matter. "
             "REDLOCK_NAME and REDLOCK_TOKEN then refer to the first lock, and REDLOCK_OUTER lists the others as "
             "TOKEN:NAME.",
-   .below = "To run a cron job on only one of several hosts, set --at-least longer than the clock skew between the "
-            "hosts and shorter than the interval between runs:"
+   .below = "To run a cron job on only one of several hosts, set --at-least to more than the clock skew between the "
+            "hosts but less than the interval between runs:"
             "\n\n  redlock run --wait-settling --at-least 30s --conflict-exit-code 0 NAME -- CMD"},
   {.name = "acquire", .task = Task::locks, .arguments = "NAME", .summary = "acquire a lock and print its token",
    .above = "Acquires the lock, prints its token and exits. The lock expires after --ttl unless you extend or release "
@@ -42,21 +42,21 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "\n  ./deploy"
             "\n  redlock release deploy \"$token\""},
   {.name = "extend", .task = Task::locks, .arguments = "NAME TOKEN", .summary = "extend the TTL of a lock",
-   .above = "Extends the lock to expire --ttl from now, but never shortens it. Exits with 76 if TOKEN does not hold "
-            "the lock."},
+   .above = "Resets the lock's remaining time to --ttl, unless that would shorten it. Exits with 76 if TOKEN does "
+            "not hold the lock."},
   {.name = "release", .task = Task::locks, .arguments = "NAME TOKEN", .summary = "release a lock",
    .above = "Releases the lock. Exits with 1 if TOKEN no longer holds it."},
   {.name = "inspect", .task = Task::inspection, .arguments = "NAME ...", .summary = "show the state of a lock on each node",
-   .above = "Shows the state, owner and remaining TTL of each lock on every node, and whether a majority agrees on "
-            "a holder. Exits with 65 if a key never expires, a key is not a lock, or the lock is stuck because its "
-            "keys are split among owners and none has a majority."},
+   .above = "Shows the state, owner and remaining TTL of each lock on every node, and whether a majority agrees on a "
+            "holder. Exits with 65 if a key never expires, a key is not a lock, or the lock is stuck because several "
+            "owners have keys but no owner has a majority."},
   {.name = "list", .task = Task::inspection, .arguments = "[PATTERN]", .summary = "list held locks",
    .above = "Lists held locks with their holder, age, remaining TTL and number of waiters. PATTERN filters by name: * "
             "matches any text, ? any single character, and [abc] one of the listed characters."
             "\n\n  redlock list 'order:*' --older-than 10m",
-   .below = "If a holder uses the C++ library, only its token is shown at first. Its other details appear when it "
-            "first extends the lock, usually after a third of the TTL. This command requires the ACL permission "
-            "+scan."},
+   .below = "If a holder uses the C++ library, only its token is shown at first. The other details appear once the "
+            "holder extends the lock, usually after a third of the TTL."
+            "\n\nThis command requires the ACL permission +scan."},
   {.name = "top", .task = Task::inspection, .arguments = "[PATTERN]", .summary = "monitor nodes and locks interactively",
    .above = "Shows a live view of the nodes and held locks. Press q to quit, s to change the sort order, and the "
             "arrow keys or space bar to scroll."},
@@ -78,7 +78,7 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "\n\n  ready          can vote on lock requests"
             "\n  settling       quarantined until any locks it may have lost have expired"
             "\n  unmarked       new (run 'redlock init') or emptied; will be quarantined"
-            "\n  changed        restarted, promoted or has evicted keys; will be quarantined"
+            "\n  changed        restart, promotion or eviction detected; will be quarantined"
             "\n  evicting       may evict keys undetected: set maxmemory-policy noeviction"
             "\n  mismatched     its stored deployment settings are different or corrupt"
             "\n  replica        not a master, so it cannot vote"
@@ -91,17 +91,18 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
   {.name = "probe", .task = Task::monitoring, .arguments = "NODE", .summary = "check whether a node can vote",
    .above = "Exits with 0 if NODE can vote, and with 69 otherwise. Probing a new or restarted node starts the "
             "quarantine (settling) that the node must complete before it can vote. NODE is the URL or host:port of "
-            "an entry in --nodes. Use the same settings and full node list as the clients. If any reachable node "
-            "has different settings, the probe leaves NODE unchanged. The probe works even if the other nodes are "
-            "down."
+            "an entry in --nodes. Use the same settings and full node list as the clients. If any reachable node has "
+            "different settings, the probe does not start the quarantine. The probe works even if the other nodes "
+            "are down."
             "\n\n  ssh redis1 systemctl restart redis-server && redlock probe redis1 --wait 2m",
    .below = "With --health, the probe keeps running, and /ready reports whether the node can vote."},
   {.name = "health", .task = Task::monitoring, .arguments = "ADDRESS:PORT[/PATH]", .summary = "query a --health endpoint",
    .above = "Queries a redlock process that was started with --health, and prints the response. Exits with 0 if the "
             "check passes, and with 69 if it fails or times out after 3s. No configuration is needed."
             "\n\n  /alive    the process is responsive"
-            "\n  /ready    agent, exporter: a quorum can vote; probe: its node can vote;"
-            "\n            run: it holds the lock, or is waiting and a quorum can vote"
+            "\n  /ready    agent, exporter: a quorum can vote"
+            "\n            probe: the probed node can vote"
+            "\n            run: the lock is held, or run is waiting and a quorum can vote"
             "\n  /leader   run: CMD is running and the lock is held",
    .below = "The default PATH is /ready."},
   {.name = "doctor", .task = Task::monitoring, .arguments = "", .summary = "diagnose problems and suggest fixes",
@@ -110,25 +111,24 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "is read-only. Exits with 2 for errors, 1 for warnings and 0 otherwise.",
    .below = "If the user lacks the permissions for a check, doctor skips that check and prints a note."},
   {.name = "exporter", .task = Task::monitoring, .arguments = "", .summary = "serve Prometheus metrics",
-   .above = "Serves Prometheus metrics at /metrics until it is stopped: lock availability, node states, and the "
-            "number of held locks and waiters by kind. One exporter per deployment is enough. It queries the nodes "
-            "when scraped, at most once every few seconds."},
+   .above = "Serves Prometheus metrics at /metrics until stopped. The metrics cover lock availability, node states, "
+            "and the number of held locks and waiters by kind. One exporter per deployment is enough. It queries the "
+            "nodes when scraped, at most once every few seconds."},
   {.name = "agent", .task = Task::locks, .arguments = "", .summary = "expose locks over the Redis protocol",
    .above = "Exposes locks over the Redis protocol, so applications in any language can use their existing Redis lock "
             "library. The locks are stored on the nodes, survive a node failure and are shared with 'redlock run'. "
             "Stopping the agent does not release them."
             "\n\n  redlock agent --listen unix:/run/redlock/agent.sock --listen 127.0.0.1:6380",
-   .below = "Point the application's lock client at the agent, and keep its other data in Redis."},
+   .below = "Point the application's lock client at the agent, and keep all other data in Redis."},
   {.name = "bench", .task = Task::monitoring, .arguments = "", .summary = "benchmark lock throughput and latency",
    .above = "Measures lock throughput and latency with 1, 8 and 64 concurrent callers, using its own lock names, and "
             "suggests a minimum TTL. Because it puts load on the nodes, it refuses to run while locks are held."
             "\n\nRun it on a client machine, since network latency dominates the results."},
   {.name = "slots", .task = Task::setup, .arguments = "", .summary = "suggest a node list for a Redis Cluster",
-   .above = "Prints a node list for a Redis Cluster. Each node in the list is a hash slot on a different master. "
-            "The list has five nodes, or three if the cluster has fewer than five masters, or one if it has fewer "
-            "than three."
-            "\n\nredlock connects to the cluster through the first URL in --nodes. The suggested hash tags are "
-            "named after the tag in that URL: for /locks, they look like locks-1 and locks-2."
+   .above = "Prints a node list for a Redis Cluster. Each node in the list is a hash slot on a different master. The "
+            "list has one, three or five nodes, depending on how many masters the cluster has."
+            "\n\nredlock connects to the cluster through the first URL in --nodes. The suggested hash tags are named "
+            "after the tag in that URL: for /locks, they look like locks-1 and locks-2."
             "\n\n  redlock --nodes redis+cluster://cache1,cache2/locks slots",
    .below = "Save the list in your configuration. Never regenerate it in a script: clients that use different slots "
             "do not see each other's locks."},

@@ -97,11 +97,11 @@ std::optional<std::string> prefix_fault(std::string_view value) {
   if (survives_copying(today))
     return fmt::format(
         "prefix is ambiguous: version 0.1.0 treats quotes and comments as part of the prefix; use prefix = "
-        "\"{}\" to share locks with those clients, or switch all clients to {}",
+        "\"{}\" to share locks with 0.1.0 clients, or switch all clients to {}",
         today, other);
   return fmt::format(
       "prefix is ambiguous: version 0.1.0 treats quotes and comments as part of the prefix; to share locks "
-      "with those clients, put double quotes around everything after the '=' on this line ({}), or switch "
+      "with 0.1.0 clients, put double quotes around everything after the '=' on this line ({}), or switch "
       "all clients to {}",
       visible(today) == today ? "not shown because it may contain a password"
                               : "shown escaped, so do not copy it: " + visible(today),

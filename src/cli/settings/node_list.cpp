@@ -57,13 +57,13 @@ expected<std::string, std::string> url_of_host(const options::ListEntry& entry, 
         "expected a node but found key=value. URL parameters go after a '?'; {}", options::kSeveralStrings));
   if (word.find('@') != std::string::npos)
     return unexpected<std::string>(
-        "expected redis:// or rediss://; if this is part of a password, encode , as %2C and ; as %3B");
+        "expected redis:// or rediss://; if a password contains ',' or ';', encode them as %2C and %3B");
   const bool is_clear = is_alone ? word == "localhost" || word.find_first_of(".[:") != std::string::npos
                                  : has_port(word) || entry.between_commas;
   if (is_host(word) && is_clear) return "redis://" + word;
   return unexpected<std::string>(
       fmt::format("the scheme must be redis://, rediss://, unix://, redis+sentinel://, redis+cluster://, "
-                  "postgresql://, mariadb:// or sqlite:/; use {}",
+                  "postgresql://, mariadb:// or sqlite:/ (example: {})",
                   kForm));
 }
 

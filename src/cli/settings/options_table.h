@@ -36,14 +36,15 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .in_file = true, .variable = "REDLOCK_PASSWORD_FILE", .bad_variable_warns = true,
    .example = "/etc/redlock/password", .field = "ClientOptions::password_file",
    .help = "read the node password from the first line of FILE. Alternatively, set REDLOCK_PASSWORD",
-   .more = "A password in a URL takes precedence. A regular file is reread for each connection, so you can rotate the "
-           "password without a restart."},
+   .more = "A password in a URL takes precedence. If FILE is a regular file, it is reread for each connection, so "
+           "you can rotate the password without a restart."},
   {.name = "password-command", .kind = Kind::text, .value = "COMMAND",
    .in_file = true, .variable = "REDLOCK_PASSWORD_COMMAND",
    .example = "/usr/local/bin/redis-token", .field = "ClientOptions::credentials",
    .help = "shell command that prints a short-lived password. It may also print JSON with the keys user, password and "
            "expires",
-   .more = "The command runs for each node whose URL has no password, and again before the password expires."},
+   .more = "The command is run for each node whose URL has no password, and is rerun before the password it returned "
+           "expires."},
   {.name = "password-timeout", .kind = Kind::duration, .value = "D",
    .in_file = true, .variable = "REDLOCK_PASSWORD_TIMEOUT",
    .default_value = "8s", .field = "ClientOptions::credentials.timeout",
@@ -97,8 +98,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "name of the group of clients and nodes that share the same locks; must be the same on all clients"},
   {.name = "guard-grace", .kind = Kind::duration, .value = "D",
    .in_file = true, .variable = "REDLOCK_GUARD_GRACE", .default_value = "12s", .field = "ClientOptions::guard.grace",
-   .help = "extra time for which a node that has or had replicas is quarantined after a restart or failover. Set it "
-           "to at least min-replicas-max-lag plus 2s",
+   .help = "extra quarantine time after a restart or failover, for nodes that have or once had replicas. Set it to "
+           "at least min-replicas-max-lag plus 2s",
    .more = "This extra time covers the period during which a former master may still accept writes after a failover."},
   {.name = "no-guard",
    .in_file = true, .default_value = "false", .field = "ClientOptions::guard.enabled = false",
@@ -151,10 +152,10 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "permits", .kind = Kind::permits, .value = "N", .commands = "run acquire", .default_text = "exclusive lock",
    .help = "use the lock as a semaphore with up to N holders",
    .more = "N ranges from 1 to 999 and should be the same on all clients. If the values differ, each client acquires "
-           "the lock only when there are fewer holders than its own N."},
+           "the lock only while the number of holders is below that client's N."},
   {.name = "fence", .commands = "run acquire", .field = "AcquireOptions::fencing",
-   .help = "request a fencing token, a number that increases with each holder. 'redlock run' sets REDLOCK_FENCE; "
-           "'redlock acquire' prints it after the lock token",
+   .help = "request a fencing token, a number that increases with each holder. 'redlock run' exports it as "
+           "REDLOCK_FENCE; 'redlock acquire' prints it after the lock token",
    .more = "The protected resource should reject tokens lower than the highest it has seen. With --json, the token "
            "is in the fencing_token field."},
   {.name = "note", .kind = Kind::text, .value = "TEXT", .commands = "run acquire",
@@ -169,8 +170,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .default_value = "0s", .field = "AcquireOptions::min_hold",
    .help = "hold the lock for at least D, even if CMD exits sooner. This prevents a host whose clock is behind from "
            "running the same scheduled job again",
-   .more = "If the time remaining when CMD exits is longer than --max-ttl, redlock keeps running to extend the "
-           "lock. If CMD cannot be started, the lock is released immediately so that another host can try."},
+   .more = "If the remaining hold time exceeds --max-ttl when CMD exits, redlock keeps running to extend the lock. "
+           "If CMD cannot be started, the lock is released immediately so that another host can try."},
   {.name = "grace", .kind = Kind::duration, .value = "D", .commands = "run", .default_text = "a tenth of the TTL",
    .help = "delay between SIGTERM and SIGKILL when the lock is lost"},
   {.name = "conflict-exit-code", .kind = Kind::exit_code, .value = "N", .commands = "run", .default_value = "75",
@@ -185,13 +186,13 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "metrics-file", .kind = Kind::path, .value = "FILE", .commands = "run",
    .help = "write job metrics to FILE for the node_exporter textfile collector",
    .more = "The metrics include the exit code and duration of the latest run, and the number of runs that failed to "
-           "acquire the lock. FILE must end in .prom and is replaced atomically. Jobs can share a file, but "
-           "separate files let you remove a job's metrics by deleting its file."},
+           "acquire the lock. FILE must end in .prom and is replaced atomically. Jobs can share a file, but one file "
+           "per job makes it easier to remove old metrics."},
   {.name = "held", .commands = "inspect",
    .help = "report the result only through the exit code: 0 if every NAME is held, 1 if any is not, and 69 if too "
            "few nodes respond",
-   .more = "The lock can be acquired or released right after the check. To run a command only if a lock is free, "
-           "use run --try."},
+   .more = "Another client may acquire or release the lock right after the check. To run a command only if a lock is "
+           "free, use run --try."},
   {.name = "now", .commands = "break",
    .help = "free the lock without waiting for the holder to notice. Use this only if the holder is dead: a live "
            "holder would keep working and restore its keys"},
@@ -201,8 +202,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "watch", .kind = Kind::duration, .value = "D", .commands = "status", .value_is_optional = true,
    .default_text = "2s",
    .help = "refresh at this interval until interrupted",
-   .more = "On a terminal, the screen is redrawn, and the last line shows how many lines did not fit. Otherwise each "
-           "update is printed as a separate block, or as one line with --json."},
+   .more = "On a terminal, the screen is redrawn, and a footer shows how many lines did not fit. If the output is "
+           "not a terminal, each update is printed as a separate block, or as one line with --json."},
   {.name = "listen", .kind = Kind::text, .value = "ADDRESS:PORT", .commands = "exporter agent", .repeatable = true,
    .default_text = "127.0.0.1:19637 for the exporter, 127.0.0.1:6380 for the agent",
    .help = "IP address and port to listen on",
@@ -243,8 +244,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "single", .commands = "probe", .field = "admin::ProbeOptions::single",
    .help = "confirm that NODE is the only node in the deployment. Required if --nodes lists just one node and that "
            "node is new or empty",
-   .more = "The probe records the number of nodes on a new node. If you listed only one of several nodes by "
-           "mistake, the wrong number would prevent correctly configured clients from acquiring locks."},
+   .more = "Probing a new node stores the deployment size on it. If --nodes were incomplete, the stored size would "
+           "be wrong and would prevent correctly configured clients from acquiring locks."},
   {.name = "dev", .commands = "agent",
    .help = "store locks in a temporary file, for development",
    .more = "No Redis server is needed. The file and its locks are deleted on exit."},
@@ -282,8 +283,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
            "cannot create tables"},
   {.name = "yes", .letter = "y", .commands = "init break",
    .help = "do not ask for confirmation; required when not running in a terminal",
-   .more = "By default, redlock asks for confirmation before breaking a lock, and for --force, --force-node, --heal "
-           "and --reconfigure."},
+   .more = "By default, redlock asks for confirmation before breaking a lock, and before running init with --force, "
+           "--force-node, --heal or --reconfigure."},
 });
 // clang-format on
 

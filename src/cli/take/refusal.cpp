@@ -68,7 +68,7 @@ Failure with_other_settings(const ClientOptions& client, const std::string& titl
   for (const admin::NodeStatus& node : status->nodes)
     if (node.state == admin::GuardState::mismatched)
       failed.message += fmt::format("; {}: {}", node.node, node.text);
-  failed.message += "; most nodes match this client, so run: " + *command;
+  failed.message += "; most nodes have this client's settings; to repair the others, run: " + *command;
   return failed;
 }
 

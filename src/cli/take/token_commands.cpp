@@ -63,7 +63,9 @@ int release(const ClientOptions& client, const ReleaseArguments& arguments, Outp
   if (release->result == Released::unknown)
     return output.fail(
         {number(Exit::no_quorum), std::string(to_string(ErrorCode::no_quorum)),
-         fmt::format("'{}' could not be released on a majority of the nodes; it is left to expire", name),
+         fmt::format(
+             "'{}' could not be released on a majority of the nodes; it will expire when its TTL runs out",
+             name),
          release->nodes});
   if (output.json &&
       !output.print(release_json(name, arguments.token.to_string(), release->result, release->nodes)))

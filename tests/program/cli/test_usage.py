@@ -138,7 +138,7 @@ class Usage(unittest.TestCase):
         # REDLOCK_TOKEN exists only inside `redlock run`, which removes URLs with a password from its command's
         # environment. So the error must give this reason for the missing nodes.
         result = redlock(["inspect", "n"], REDLOCK_TOKEN="0" * 32)
-        self.assertIn(b"does not pass URLs that contain passwords to its command", result.stderr)
+        self.assertIn(b"does not export node URLs that contain passwords", result.stderr)
 
     def test_a_faulty_url_is_named_by_its_place(self):
         result = redlock(["--nodes", "redis://a,redis://b:x,redis://c", "inspect", "n"])

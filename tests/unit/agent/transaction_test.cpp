@@ -133,7 +133,7 @@ TEST_F(AgentTransaction, NewValueMustNotRestOnAnotherKey) {
   auto one = with(held("me"));
   for (const Words& words : {Words{"EXISTS", "other"}, {"GET", "k"}, {"SET", "k", "you"}}) one.execute(words);
   EXPECT_TRUE(one.changes().empty());
-  EXPECT_NE(one.fault().value_or("").find("'k' depending on 'other'"), std::string::npos);
+  EXPECT_NE(one.fault().value_or("").find("'k' based on the state of 'other'"), std::string::npos);
 }
 
 TEST_F(AgentTransaction, ReleaseMustNotRestOnTheValueOfAnotherLock) {

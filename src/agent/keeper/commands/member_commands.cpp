@@ -197,8 +197,8 @@ Reply remove_range(Transaction& keys, Key& key, const Words& words) {
   if (!found->empty() && keys.has_read_clock()) {
     if (key.life != kEndless) return count_of(0);
     return keys.fail("ERR '" + printable(words[1]) +
-                     "' has no TTL, and a script cannot expire its holder based on TIME because the clocks "
-                     "of agents may differ; set a TTL on the key");
+                     "' has no TTL; set a TTL on the key instead of using TIME to expire its holder, because "
+                     "the agents' clocks may differ");
   }
   for (const std::string& member : *found) erase(key, member);
   return count_of(found->size());
@@ -235,8 +235,8 @@ Reply push(Transaction& keys, const Words& words) {
   Key& key = keys.at(words[1]);
   if (words.size() > 3 || (key.changed && key.exists))
     return keys.fail("ERR the list '" + printable(words[1]) +
-                     "' can hold only one element, because the agent supports lists only for notifying "
-                     "waiters of a release. For semaphores, use REDLOCK.ACQUIRE");
+                     "' can hold only one element, because the agent supports lists only for release "
+                     "notifications. For semaphores, use REDLOCK.ACQUIRE");
   key.exists = key.changed = key.is_pushed = key.sets_life = true;
   key.contents = {Type::signal, words[2]};
   key.life = kEndless;

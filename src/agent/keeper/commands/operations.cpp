@@ -137,8 +137,8 @@ void Operations::advance(const Shared& one) {
     if (!is_harmless && std::none_of(changes.begin(), changes.end(), is_made))
       one->error =
           "ERR the update was only partly applied, because one of its locks expired or was modified by "
-          "another client; '" +
-          printable(name) + "' was changed";
+          "another client; the change to '" +
+          printable(name) + "' did take effect";
   }
   if (one->error) return finish(one, Reply::error(*one->error));
   one->signals = transaction.signals();

@@ -104,8 +104,8 @@ Reply Transaction::execute(const Words& words) {
   for (const std::string& key : named)
     if (has_used(key) && at(key).is_pushed && name != "EXPIRE" && name != "PEXPIRE")
       return fail("ERR the list " + quoted(key) +
-                  " can hold only one element, because the agent supports lists only for notifying waiters "
-                  "of a release. For semaphores, use REDLOCK.ACQUIRE");
+                  " can hold only one element, because the agent supports lists only for release "
+                  "notifications. For semaphores, use REDLOCK.ACQUIRE");
   Reply reply = command->run(*this, words);
   for (const std::string& key : named)
     if (const auto found = keys_.find(lock_of(key)); found != keys_.end())
@@ -266,12 +266,12 @@ void Transaction::check(const std::vector<Change>& changes) {
            " cannot be changed in different ways by one script or transaction; apply the same operation "
            "(acquire, extend or release) to all of the locks");
     if ((is_new_value || takes) && !others.empty())
-      fail("ERR a script or transaction cannot set " + quoted(change.name) + " depending on " +
+      fail("ERR a script or transaction cannot set " + quoted(change.name) + " based on the state of " +
            quoted(others.front()) + ", which could change concurrently; acquire both locks, or use only one");
     // A change is allowed if the program has compared that lock's own value. So a script that compares each of its
     // locks may skip those that it has lost.
     if (!key.compared && owned != others.end())
-      fail("ERR a script or transaction cannot change " + quoted(change.name) + " depending on " +
+      fail("ERR a script or transaction cannot change " + quoted(change.name) + " based on the state of " +
            quoted(*owned) +
            ", which could change concurrently; check each lock's own value before changing that lock");
   }
@@ -290,8 +290,8 @@ void Transaction::check_signals() {
   const auto keeps = [](const auto& entry) { return entry.second.differs() && entry.second.exists; };
   if (pushed != keys_.end() && (std::ranges::none_of(keys_, releases) || std::ranges::any_of(keys_, keeps)))
     fail("ERR the list " + quoted(pushed->first) +
-         " cannot be modified: the agent allows a push only to notify waiters, in a script that releases a "
-         "lock and does not acquire or extend any. For semaphores, use REDLOCK.ACQUIRE");
+         " cannot be modified: the agent supports lists only for release notifications, so the script must "
+         "release a lock and must not acquire or extend one. For semaphores, use REDLOCK.ACQUIRE");
 }
 
 }  // namespace redlock::keeper

@@ -14,7 +14,7 @@ namespace {
 constexpr int kMaxObstructed = 4;
 
 constexpr const char* kMayBeTaken =
-    "NOQUORUM the nodes responded too slowly; the lock may stay held until it expires";
+    "NOQUORUM the nodes responded too slowly; if the lock was acquired, it may stay held until it expires";
 
 }  // namespace
 

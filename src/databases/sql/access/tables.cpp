@@ -15,8 +15,8 @@ void create(Connection& connection, const Dialect& dialect, std::size_t next,
                        if (outcome.end == Outcome::End::refused && outcome.cause == Cause::permission) {
                          Outcome refused = outcome;
                          refused.text =
-                             "redlock's tables are missing and this user cannot create them; 'redlock init "
-                             "--print-sql' prints the statements: " +
+                             "redlock's tables are missing and this user cannot create them; have an "
+                             "administrator run the output of 'redlock init --print-sql'. Database error: " +
                              outcome.text;
                          return done(refused);
                        }

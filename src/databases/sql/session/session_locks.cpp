@@ -31,7 +31,8 @@ bool says(const Outcome& outcome, std::string_view number) {
          outcome.rows[0][0] == number;
 }
 
-constexpr const char* kReadOnly = "it is a replica or read-only, so it cannot see the primary's locks";
+constexpr const char* kReadOnly =
+    "the server is a replica or is read-only, so it cannot see the primary's locks";
 
 Answer read_only() {
   return {{ReplyKind::failed, Cause::read_only}, kReadOnly};

@@ -169,7 +169,7 @@ class Call : public std::enable_shared_from_this<Call> {
   }
 
   static Answer strange() {
-    return {{ReplyKind::unknown, Cause::protocol}, "the query result lacks the server status"};
+    return {{ReplyKind::unknown, Cause::protocol}, "the query result does not include the server status"};
   }
   static Answer wrong_row() {
     return {{ReplyKind::failed, Cause::wrong_type},

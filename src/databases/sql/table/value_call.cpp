@@ -119,7 +119,8 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
     answer_.facts =
         cells.size() > kFacts + kColumnsBeside ? read_facts(cells, sent_, uv::read_clocks()) : std::nullopt;
     if (!answer_.facts)
-      return done_({{core::ReplyKind::unknown, Cause::protocol}, "the query result lacks the server status"});
+      return done_({{core::ReplyKind::unknown, Cause::protocol},
+                    "the query result does not include the server status"});
     const Row notes(cells.end() - kColumnsBeside, cells.end());
     cells.resize(cells.size() - kColumnsBeside);
     const core::Micros clock = answer_.facts->reading.node_time;
