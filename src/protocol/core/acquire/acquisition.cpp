@@ -123,6 +123,13 @@ void Acquisition::on_deadline(Instant now, Actions& out) {
   fail(last_error_, now, out);
 }
 
+// A call that started in the queue has had no failed attempt, so its heartbeats must show why it waits.
+ErrorCode Acquisition::last_error() const {
+  if (state_ != State::queued || retrying_ || last_error_ != ErrorCode::no_quorum) return last_error_;
+  const Votes& votes = claim_.wait->votes();
+  return votes.tally().verdict() == Verdict::lost ? votes.reason() : ErrorCode::contended;
+}
+
 void Acquisition::await_token(Actions& out) {
   state_ = State::awaiting_token;
   out.push_back({.kind = ActionKind::want_attempt});
@@ -291,7 +298,8 @@ void Acquisition::fail_attempt(ErrorCode why, Instant now, Actions& out) {
   last_error_ = why;
   const bool votes_shared = setup_.queue && !setup_.attempt_only && why == ErrorCode::contended &&
                             !claim_.write_set.touched().empty();
-  const bool is_repeated = claim_.last < kMaxTryRounds && was_discarded(running<Attempt>().votes());
+  const bool is_repeated =
+      !setup_.attempt_only && claim_.last < kMaxTryRounds && was_discarded(running<Attempt>().votes());
   const bool tries_again = votes_shared || is_repeated;
   if (setup_.once && tries_again && !retrying_)
     setup_.give_up_at = sooner(now + kUndecided, running<Attempt>().deadline(), now);

@@ -73,7 +73,7 @@ class Acquisition {
   // too short for the caller.
   [[nodiscard]] const LeaseTerm& term() const { return term_; }
   // Why the last attempt failed.
-  [[nodiscard]] ErrorCode last_error() const { return last_error_; }
+  [[nodiscard]] ErrorCode last_error() const;
   // The votes of the last attempt or queue wait, whether it won the lock or not.
   [[nodiscard]] const Votes& votes() const {
     if (claim_.adopted) return extension().votes();

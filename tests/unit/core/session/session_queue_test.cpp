@@ -82,6 +82,16 @@ TEST(SessionQueue, AHandOverThatArrivesAfterTheWinCanBeRenewed) {  // L7
   EXPECT_GT(elapsed(before, driver.session.valid_until()), 5s);
 }
 
+// Other callers in the process report this error while they wait behind the call.
+TEST(SessionQueue, ACallThatStartsInTheQueueBlamesTheNodesOnlyIfTheyFail) {
+  QueueDriver driver(setup());
+  driver.step({.kind = EventKind::begin, .contended = true});
+  driver.attempt();
+  EXPECT_EQ(driver.session.last_error(), ErrorCode::contended);
+  for (int node = 0; node < 2; ++node) driver.reply(node, {ReplyKind::unknown, Cause::not_connected});
+  EXPECT_EQ(driver.session.last_error(), ErrorCode::no_quorum);
+}
+
 // With `patience`, as in Mutex::lock(), a call waits for other holders without limit. But it fails soon if
 // the nodes fail.
 TEST(SessionQueue, APatientCallKeepsItsPlaceWhileOthersHoldTheLock) {
