@@ -151,8 +151,8 @@ std::optional<Fault> check_file(const std::string& path) {
   // processes would use different WALs, and miss each other's locks.
   if (is_mount_point(path))
     return Fault{Cause::other,
-                 "only the file is mounted, so other clients cannot see the locks in its -wal and -shm "
-                 "files; mount the directory"};
+                 "the file is mounted without its directory, so other clients cannot see the locks in its "
+                 "-wal and -shm files; mount the directory instead"};
   // make_file() in another process gives a new file two names for a moment, so wait for that to end.
   for (int tries = 0; tries < 20 && file.st_nlink > 1 && file.st_size == 0; ++tries) {
     std::this_thread::sleep_for(std::chrono::milliseconds(10));

@@ -72,7 +72,7 @@ SharedMetrics::SharedMetrics(std::shared_ptr<Registry> registry, const Options& 
       acquisitions_(counter(*registry_, "redlock_acquisitions_total", "Lock acquisition calls, by outcome.")),
       waits_(histogram(*registry_, "redlock_wait_seconds", "Time spent waiting to acquire a lock.")),
       holds_(histogram(*registry_, "redlock_hold_seconds",
-                       "Time a lock was held until it was released, detached or lost.")),
+                       "How long a lock was held before it was released, detached or lost.")),
       validities_(histogram(*registry_, "redlock_validity_left_seconds",
                             "Remaining validity of a lease when it was released.")),
       losses_(

@@ -157,7 +157,7 @@ class Reader {
     if (!in_milliseconds && value.ends_with('s')) value.remove_suffix(1);
     const auto number = parse_number(value, in_milliseconds ? 3'600'000 : 3600);
     if (!number)
-      return in_milliseconds ? "must be a number of milliseconds, up to an hour"
+      return in_milliseconds ? "must be a number of milliseconds, up to 3600000 (one hour)"
                              : "must be a number of seconds, up to 3600";
     read_.connect_timeout = std::chrono::milliseconds(*number * (in_milliseconds ? 1 : 1000));
     return std::nullopt;
@@ -215,7 +215,8 @@ expected<DatabaseParameters, std::string> read_parameters(const NodeUrl& url) {
   for (const auto& [name, value] : url.parameters)
     if (auto fault = reader.take(name, value))
       return unexpected<std::string>(
-          (name == kFurtherHosts ? "the list of hosts " : "the parameter " + printable(name) + ' ') + *fault);
+          (name == kFurtherHosts ? "the list of hosts " : "the parameter '" + printable(name) + "' ") +
+          *fault);
   return reader.finish();
 }
 

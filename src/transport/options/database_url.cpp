@@ -79,7 +79,7 @@ Fault parse_server(std::string_view text, NodeUrl& url) {
 }
 
 Fault take_lock_kind(std::string_view value, NodeUrl& url) {
-  if (value != "table" && value != "session") return "the parameter 'lock' must be table or session";
+  if (value != "table" && value != "session") return "the parameter 'lock' must be 'table' or 'session'";
   url.session_locks = value == "session";
   return std::nullopt;
 }

@@ -172,12 +172,12 @@ std::size_t nodes_with_tls(const Urls& urls, const TlsOptions& tls) {
 
 void check_login(const ClientOptions& options, const SettingNames& name, std::vector<std::string>& faults) {
   if (options.user && !options.password && !options.password_file && !options.credentials)
-    faults.emplace_back("user is set but password is not");
+    faults.emplace_back("a user is set without a password");
   if (options.password && options.password_file)
-    faults.emplace_back("password and password_file are both set; use only one");
+    faults.emplace_back("'password' and 'password_file' are both set; use only one");
   if (options.credentials) {
     if (options.password || options.password_file)
-      faults.emplace_back("credentials and a password are both set; use only one");
+      faults.emplace_back("a credentials provider and a password are both set; use only one");
     check_length(name("credentials.timeout"), options.credentials.options().timeout, milliseconds{1}, faults);
     check_length(name("credentials.refresh"), options.credentials.options().refresh, milliseconds{250},
                  faults);
@@ -335,8 +335,8 @@ std::vector<std::string> warnings(const ClientOptions& options) {
   // A single database is usual: the work under the lock needs it anyway, and it keeps what it has confirmed.
   if (n == 1 && std::ranges::none_of(urls, &NodeUrl::is_database))
     lines.emplace_back(
-        "a single node has no redundancy: locks are unavailable while it is down, and can be lost with its "
-        "data");
+        "a single node has no redundancy: locks are unavailable while it is down, and can be lost if it "
+        "loses data");
   if (n == 2)
     lines.emplace_back(
         "2 nodes are less available than a single node, because both must be up to grant a lock; use 3 "

@@ -53,7 +53,7 @@ expected<std::string, std::string> first_line(std::string_view bytes) {
   if (end >= bytes.size() && bytes.size() > kMaxPassword)
     return fault("its first line is longer than 4095 bytes");
   auto line = without_mark(bytes.substr(0, end));
-  if (!line) return fault("its first line is invalid UTF-16; save it as UTF-8");
+  if (!line) return fault("its first line is invalid UTF-16; save the file as UTF-8");
   if (!utf16 && seems_utf16(*line))
     return fault("it seems to be UTF-16 without a byte-order mark; save it as UTF-8");
   return std::move(*line);

@@ -81,7 +81,8 @@ inline constexpr KnownParameter kKnownParameters[] = {
      "maintrelaxedtimeout maintrelaxedwindowmax maintposteventrelaxed"},
 
     {Meaning::refused_if_on, "checkcertificaterevocation sslvalidateocsp sslvalidateocspstapled",
-     "requests certificate revocation checks, which are not supported; remove it if you do not need them"},
+     "requests certificate revocation checks, which are not supported; remove the parameter if you do not "
+     "need these checks"},
     {Meaning::refused_if_on, "proxy tunnel", "is not supported; connect directly to the Redis server"},
     {Meaning::refused_if_on, "readonly routebylatency routerandomly replicaonly",
      "routes requests to replicas, which cannot grant locks; remove it"},

@@ -104,7 +104,9 @@ class RedisReader {
       case Meaning::connect_timeout:
         return take_connect_timeout(name, value);
       case Meaning::provider:  // redis_string.cpp decides what it means for TLS
-        if (values_ != Values::plain) return "is only valid in a connection string; for TLS, use rediss://";
+        if (values_ != Values::plain)
+          return "is only valid in a StackExchange.Redis connection string; remove it from the URL, and use "
+                 "rediss:// if you relied on it to enable TLS";
         return has_word("amr azure rediscloud enterprise", lower(value))
                    ? Fault()
                    : "must be amr, azure, rediscloud or enterprise";
@@ -118,8 +120,8 @@ class RedisReader {
     if (seen_.contains(Meaning::sentinel_user) && !url_.has_sentinel_password)
       return "sentinel_user requires sentinel_password";
     if (!url_.tls && !needs_tls_.empty())
-      return "the parameter " + needs_tls_ +
-             " requires TLS; use rediss:// or ssl=true, or remove the parameter";
+      return "the parameter '" + needs_tls_ +
+             "' requires TLS; use rediss:// or ssl=true, or remove the parameter";
     if (url_.tls && verify_) url_.parameters.emplace_back(kCheckCertificate, *verify_ ? "required" : "none");
     return std::nullopt;
   }
@@ -253,7 +255,7 @@ Fault unknown_parameter(const Parameter& parameter, std::size_t number, bool fol
   if (follows_password)
     return "unknown parameter after the password; if the password contains ',' or '&', use a URL and encode "
            "them as %2C and %26";
-  const std::string start = is_safe_to_show(parameter) ? "the parameter " + std::string(parameter.name)
+  const std::string start = is_safe_to_show(parameter) ? "the parameter '" + std::string(parameter.name) + "'"
                                                        : "parameter " + std::to_string(number);
   if (parameter.name.starts_with('$'))
     return start + " renames or disables a command, which is not supported; remove it";
@@ -270,7 +272,7 @@ Fault take_redis_parameters(const std::vector<Parameter>& parameters, Values val
     const KnownParameter* const known = name.size() > kMaxShownName ? nullptr : find_parameter(name);
     if (known == nullptr)
       return unknown_parameter(parameters[i], i + 1, i > 0 && names_password(parameters[i - 1].name));
-    const std::string start = "the parameter " + std::string(name);
+    const std::string start = "the parameter '" + std::string(name) + "'";
     // Otherwise the next node of a list could vanish in a value that is ignored.
     if (written.find("://") != std::string_view::npos && known->advice.empty())
       return "found another URL inside " + start + "; separate nodes with commas";
@@ -333,7 +335,7 @@ bool contains_parameter(std::string_view text) {
 
 Fault tls_mismatch(const NodeUrl& url, const TlsOptions& tls, const SettingNames& setting) {
   const auto differs = [](const std::string& name, const std::string& option) {
-    return "the parameter " + name + " must match " + option + ", which applies to all nodes";
+    return "the parameter '" + name + "' must match " + option + ", which applies to all nodes";
   };
   for (const auto& [name, value] : url.parameters) {
     if (name == kCheckCertificate && value == "none" && tls.verify)

@@ -67,8 +67,8 @@ Fault read_parts(std::string_view text, StringParts& parts) {
       continue;
     }
     if (equals == std::string_view::npos)
-      return "a connection string must be a host followed by key=value pairs (if the password contains a "
-             "comma, use a URL and encode it as %2C); " +
+      return "a connection string must be a host followed by key=value pairs. If the password contains a "
+             "comma, use a URL and encode the comma as %2C. Also, " +
              std::string(kSeveralStrings);
     const Parameter parameter{trimmed(part.substr(0, equals)), trimmed(part.substr(equals + 1))};
     if (names_password(parameter.name) && parts.find(plain_name(parameter.name)) != parts.parameters.end())
@@ -96,7 +96,7 @@ Fault read_address(const StringParts& parts, std::string_view master, NodeUrl& u
   if (!master.empty()) {
     // Messages show the name, so it must not include the next key and its value.
     if (master.find_first_of("=;\"'") != std::string_view::npos)
-      return "the parameter serviceName contains '=', ';' or a quote; separate parameters with commas";
+      return "the parameter 'serviceName' contains '=', ';' or a quote; separate parameters with commas";
     for (const auto host : parts.hosts) {
       NodeUrl::Endpoint ignored;
       if (auto fault = read_host(host, ignored)) return fault;

@@ -191,7 +191,7 @@ TEST_F(ProvidedCredentials, AForkedChildDoesNotWaitForItsParentsCall) {
 TEST_F(ProvidedCredentials, ExcludeAPassword) {
   auto made = options(as_it_is);
   made.password = "x";
-  EXPECT_EQ(validate(made)->detail, "credentials and a password are both set; use only one");
+  EXPECT_EQ(validate(made)->detail, "a credentials provider and a password are both set; use only one");
 }
 
 }  // namespace

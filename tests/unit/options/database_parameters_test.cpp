@@ -47,14 +47,14 @@ TEST(DatabaseParameters, EachWishForTlsIsFollowed) {
 
 TEST(DatabaseParameters, WhatIsNotUnderstoodIsAnErrorOfTheOptions) {
   const std::pair<const char*, const char*> cases[] = {
-      {"mysql://h/d?ssl-mode=REQIRED", "the parameter ssl-mode must be DISABLED,"},
-      {"mysql://h/d?ssl=%7B%22secret%22%7D", "the parameter ssl must be DISABLED,"},
-      {"mysql://h/d?ssl-mode=", "the parameter ssl-mode must be DISABLED,"},
-      {"mysql://h/d?ssl-cipher=secret", "the parameter ssl-cipher is not recognized"},
+      {"mysql://h/d?ssl-mode=REQIRED", "the parameter 'ssl-mode' must be DISABLED,"},
+      {"mysql://h/d?ssl=%7B%22secret%22%7D", "the parameter 'ssl' must be DISABLED,"},
+      {"mysql://h/d?ssl-mode=", "the parameter 'ssl-mode' must be DISABLED,"},
+      {"mysql://h/d?ssl-cipher=secret", "the parameter 'ssl-cipher' is not recognized"},
       {"mysql://h/d?ssl-ca=a&ssl_ca=b", "is specified twice"},
       {"mysql://h/d?allowPublicKeyRetrieval=false", "public key"},
       {"mysql://h/d?redlock_only_looks=1", "not recognized"},
-      {"postgresql://h/d?sslmode=verify", "the parameter sslmode must be disable,"},
+      {"postgresql://h/d?sslmode=verify", "the parameter 'sslmode' must be disable,"},
       {"postgresql://h/d?channel_binding=yes", "disable, prefer or require"},
       {"postgresql://h/d?sslrootcert=/nowhere/ca.pem", "sslrootcert: "},
       {"postgresql://h/d?sslfactory=secret", "not recognized"},
@@ -67,7 +67,7 @@ TEST(DatabaseParameters, WhatIsNotUnderstoodIsAnErrorOfTheOptions) {
       {"Host=h;Port=5432;Password=secret", "needs a server and a database"},
       {"Host=h;Database=d;Password=sec;ret", "quote values that contain ';'"},
       {"Host=h;Database=d;Password='secret", "missing closing quote"},
-      {"Host=h;Database=d;Password=secret;Pwd=secret", "the parameter pwd is not recognized"},
+      {"Host=h;Database=d;Password=secret;Pwd=secret", "the parameter 'pwd' is not recognized"},
       {"Server=h;Database=d;Integrated Security=true", "not recognized"}};
   for (const auto& [text, why] : cases) {
     ClientOptions options;

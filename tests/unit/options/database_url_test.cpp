@@ -128,7 +128,7 @@ TEST(DatabaseUrl, RefusesBadUrlsWithTheReasonAndWithoutThePassword) {
       {"postgresql://h/d?=secret", "expected parameters such as"},
       {"postgresql://h/d?p%61ssword=secret", "expected parameters such as"},
       {"postgresql://h/d?password=secret%", "a parameter value: %"},
-      {"postgresql://h/d?lock=row", "table or session"},
+      {"postgresql://h/d?lock=row", "'table' or 'session'"},
       {"postgresql://h/d?connections=5", "requires lock=session"},
       {"postgresql://h/d?lock=session&connections=0", "from 1 to 1000"},
       {"postgresql://h/d?lock=session&connections=1001", "from 1 to 1000"},

@@ -214,12 +214,12 @@ TEST(NodeUrl, RefusesBadUrlsWithTheReasonAndWithoutThePassword) {
       {"redis+sentinel://h/m?sentinel_password", "expected parameters such as"},
       {"redis+sentinel://h/m?sentinel_password=sec&ret", "encode & as %26"},
       {"redis+sentinel://h/m?sentinel_password=secret&", "encode & as %26"},
-      {"redis+sentinel://h/m?sentinel_password=secret%", "sentinel_password: %"},
-      {"redis+sentinel://h/m?sentinel_user=secret%&sentinel_password=x", "sentinel_user: %"},
+      {"redis+sentinel://h/m?sentinel_password=secret%", "'sentinel_password': %"},
+      {"redis+sentinel://h/m?sentinel_user=secret%&sentinel_password=x", "'sentinel_user': %"},
       {"redis+sentinel://h/m?sentinel_user=u", "requires sentinel_password"},
       {"redis+sentinel://h/m?sentinel_password=secret&sentinel_password=x",
-       "sentinel_password is specified twice"},
-      {"redis+sentinel://h/m?sentinel_user=u&sentinel_user=u", "sentinel_user is specified twice"},
+       "'sentinel_password' is specified twice"},
+      {"redis+sentinel://h/m?sentinel_user=u&sentinel_user=u", "'sentinel_user' is specified twice"},
   };
   for (const auto& [text, why] : cases) {
     const auto url = parse_node_url(text);

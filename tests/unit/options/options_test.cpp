@@ -110,7 +110,7 @@ TEST(ClientOptions, AUserNeedsAPassword) {
   EXPECT_EQ(faults(options), "");
   options = good();
   options.user = "joe";
-  EXPECT_EQ(faults(options), "user is set but password is not");
+  EXPECT_EQ(faults(options), "a user is set without a password");
   options.password = "";
   EXPECT_EQ(faults(options), "");
 }
@@ -176,7 +176,7 @@ TEST_F(ClientOptionsFiles, APasswordFileNeedsARegularFileWithAShortFirstLine) {
   options.user = "u";
   EXPECT_EQ(faults(options), "");
   options.password = "hunter2";
-  EXPECT_EQ(faults(options), "password and password_file are both set; use only one");
+  EXPECT_EQ(faults(options), "'password' and 'password_file' are both set; use only one");
   options.password.reset();
   options.password_file = write("empty", "\nhunter2\n");
   EXPECT_NE(faults(options).find("its first line, the password, is empty"), std::string::npos);
@@ -210,7 +210,7 @@ TEST_F(ClientOptionsFiles, APasswordIsNeverShortened) {
   std::string long_line = "\xff\xfe"s;
   for (int i = 0; i < 3000; ++i) long_line += "x\0"s;
   const std::pair<std::string, const char*> files[] = {
-      {utf16 + half_pair + "t\0\n\0"s, "its first line is invalid UTF-16; save it as UTF-8"},
+      {utf16 + half_pair + "t\0\n\0"s, "its first line is invalid UTF-16; save the file as UTF-8"},
       {utf16 + half_pair, "invalid UTF-16"},
       {utf16 + "t", "invalid UTF-16"},
       {"\xfe\xff\0h\xdc\0\0t"s, "invalid UTF-16"},

@@ -37,10 +37,12 @@ void check_faults(const NodeFacts& node, Way way, const std::string& what, Findi
   if (!is_shipped_by_distributions(product))
     return out.add(Severity::warning, "version-faulty", node, text,
                    "upgrade to the latest patch release of a maintained version");
-  out.add(Severity::note, "version-faulty", node,
-          text + ", unless the fix was backported, as Debian and Ubuntu do without changing the version",
-          "check for the fix on that host: cd /usr/share/doc/" + product.name + "-server && zgrep " +
-              std::string(faults.back()) + " changelog.Debian.gz");
+  out.add(
+      Severity::note, "version-faulty", node,
+      text +
+          ", unless the fix was backported (Debian and Ubuntu backport fixes without changing the version)",
+      "check for the fix on that host: cd /usr/share/doc/" + product.name + "-server && zgrep " +
+          std::string(faults.back()) + " changelog.Debian.gz");
 }
 
 }  // namespace
@@ -97,8 +99,8 @@ void check_slots(const std::vector<NodeFacts>& nodes, Findings& out) {
     };
     if (std::any_of(nodes.begin(), nodes.end(), is_beside))
       out.add(Severity::warning, "same-master", node, "several slots share a master and would fail together",
-              "move a slot to another master; for a new deployment, run 'redlock slots' to find slots on "
-              "different masters");
+              "move one of these slots to another master; for a new deployment, run 'redlock slots' to find "
+              "slots on different masters");
     if (nodes.size() > 1 && node.setting("cluster-require-full-coverage") == "yes")
       out.add(Severity::warning, "full-coverage", node,
               "the whole cluster becomes unavailable when one master fails",

@@ -39,8 +39,8 @@ void check_clocks(const std::vector<NodeFacts>& nodes, Findings& out) {
     if (apart > limit)
       out.add(Severity::error, "clocks-apart", node,
               what + ", more than a quarter of max_ttl: fencing tokens may decrease after data loss",
-              "run NTP (chrony) on that host with maxslewrate 400; a sudden clock change puts the node in "
-              "quarantine");
+              "run NTP (chrony) on that host with maxslewrate 400 to correct the clock gradually, because a "
+              "sudden change puts the node in quarantine");
     else
       out.add(Severity::warning, "clocks-apart", node, what,
               "run NTP (chrony) on that host with maxslewrate 400");
@@ -121,7 +121,8 @@ void check_keys(const NodeFacts& node, Findings& out) {
   }
   if (!endless.empty())
     out.add(Severity::error, "endless-keys", node,
-            "keys under the prefix never expire, which blocks those locks on this node: " + some(endless),
+            "some keys under the prefix never expire, so this node cannot grant the corresponding locks: " +
+                some(endless),
             "check each key with redlock inspect NAME; delete it if unused, or use a dedicated prefix");
   if (!forgotten.empty())
     out.add(Severity::warning, "old-locks", node,
@@ -129,8 +130,8 @@ void check_keys(const NodeFacts& node, Findings& out) {
             "if the holder has died, free the lock with redlock break NAME");
   if (!lasting.empty())
     out.add(Severity::warning, "lasting-keys", node,
-            "keys under the prefix have a longer TTL than max_ttl allows (" + core::duration_text(longest) +
-                "): " + some(lasting),
+            "some keys under the prefix have a longer TTL than max_ttl allows (" +
+                core::duration_text(longest) + "): " + some(lasting),
             "look for a client with a different max_ttl, or a backward clock step on the node");
 }
 

@@ -42,14 +42,14 @@ void check_state(const NodeFacts& node, Findings& out) {
   if (!probe.successor.empty() &&
       (probe.state == GuardState::not_listed || probe.state == GuardState::unreachable))
     return out.add(Severity::warning, "leaving", node, "it is being replaced by " + probe.successor,
-                   "wait for redlock replace; if it was interrupted, run: redlock replace " + probe.node +
-                       ' ' + probe.successor);
+                   "wait for 'redlock replace' to finish; if it was interrupted, run: redlock replace " +
+                       probe.node + ' ' + probe.successor);
   if (probe.unlisted) {
     const bool silent = probe.state == GuardState::unreachable;
     return out.add(
         probe.too_few_listed ? Severity::error : Severity::warning, "not-listed", node,
         (silent ? "the node is unreachable but not needed: " : "it does not vote: ") + probe.list_text,
-        probe.joins ? "wait for redlock replace to finish"
+        probe.joins ? "wait for 'redlock replace' to finish"
                     : "update your node list to match the voting nodes");
   }
   switch (probe.state) {
@@ -73,14 +73,16 @@ void check_state(const NodeFacts& node, Findings& out) {
         return out.add(Severity::error, "replica", node,
                        "the node is a replica or read-only, so it cannot vote",
                        "use the primary server, or promote this one and wait for its quarantine to end");
-      return out.add(Severity::error, "replica", node, "the node is a replica, so it cannot vote",
-                     "use its master, or promote it (REPLICAOF NO ONE) and wait for its quarantine to end");
+      return out.add(
+          Severity::error, "replica", node, "the node is a replica, so it cannot vote",
+          "use the master, or promote this replica (REPLICAOF NO ONE) and wait for its quarantine to end");
     case GuardState::mismatched:
-      return out.add(Severity::error, "guard-mismatch", node,
-                     mismatch_text(probe, settings_of(out.options)) + consequence(probe),
-                     "check the node's address, and use the same node list, max_ttl and deployment name on "
-                     "all clients. If most nodes match this client, run redlock init --heal NODE. To change "
-                     "the settings on all nodes, run redlock init --reconfigure");
+      return out.add(
+          Severity::error, "guard-mismatch", node,
+          mismatch_text(probe, settings_of(out.options)) + consequence(probe),
+          "check the node's address, and use the same node list, max_ttl and deployment name on "
+          "all clients. If most nodes have this client's settings, run redlock init --heal NODE. To change "
+          "the settings on all nodes, run redlock init --reconfigure");
     case GuardState::evicting:
       return out.add(Severity::error, "evicting", node,
                      "the node may silently evict locks (maxmemory-policy is allkeys-*, or volatile-* before "
@@ -92,7 +94,8 @@ void check_state(const NodeFacts& node, Findings& out) {
             Severity::warning, "guard-unmarked", node,
             "the redlock tables do not exist: the first client will create them, and the node will then be "
             "quarantined",
-            "check the URL; for a new deployment, run redlock init or the SQL from redlock init --print-sql");
+            "check the URL; for a new deployment, run 'redlock init', or apply the SQL from 'redlock init "
+            "--print-sql'");
       return out.add(Severity::warning, "guard-unmarked", node,
                      "the node is new or has lost its data, and will be quarantined on first use",
                      "for a new deployment, run redlock init; otherwise wait for the quarantine to end");
@@ -161,8 +164,8 @@ void check_replicas(const NodeFacts& node, Findings& out) {
   if (product.name == "redis" && read_version(product.version) < Version{{6, 2, 7}})
     out.add(Severity::warning, "replicas-unbound", node,
             product.label() +
-                " lets scripts write despite min-replicas-to-write: during a partition, it keeps extending "
-                "locks after a replica is promoted (split brain)",
+                " lets scripts write despite min-replicas-to-write: during a partition, the old master keeps "
+                "extending locks after a replica is promoted (split brain)",
             "upgrade to 6.2.7 or later, or remove the replicas");
   for (int i = 0; i < replicas; ++i) {
     const auto line = info_field(info, "slave" + std::to_string(i));

@@ -47,8 +47,8 @@ class HealCall {
       return "this server is not one of the voting nodes and may belong to another deployment";
     if (is_healable(probe, probes_)) return {};
     return mismatch_text(probe, ours_) +
-           "; cannot confirm that most nodes match this client, so check your settings or reconfigure all "
-           "nodes (--reconfigure)";
+           "; cannot confirm that most nodes have this client's settings, so check the client's "
+           "configuration or reconfigure all nodes (--reconfigure)";
   }
 
   bool wait_out_leases() {

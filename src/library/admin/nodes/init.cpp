@@ -89,8 +89,9 @@ std::string InitCall::objection(std::size_t i) const {
     return probe.state == GuardState::mismatched ? mismatch_text(probe, settings_of(options_))
                                                  : std::string();
   if (probe.state == GuardState::replica)
-    return probe.database ? "the node is a replica or read-only, so it cannot vote; use the primary server"
-                          : "the node is a replica; only masters vote (promote it with REPLICAOF NO ONE)";
+    return probe.database
+               ? "the node is a replica or read-only, so it cannot vote; use the primary server"
+               : "the node is a replica; only masters vote (to promote this node, run REPLICAOF NO ONE)";
   if (!probe.full.empty()) return probe.full + "; raise maxmemory first";
   if (probe.found.evicts) return "the node may silently evict locks; set maxmemory-policy noeviction first";
   return call_.reconfigure ? std::string() : objection_to_mark(probe);
@@ -102,7 +103,7 @@ std::string InitCall::objection_to_mark(const NodeProbe& probe) const {
     case GuardState::mismatched:
       return mismatch_text(probe, ours) +
              (is_healable(probe, probes_)
-                  ? "; most nodes match this client, so repair this node with --heal"
+                  ? "; most nodes have this client's settings, so repair this node with --heal"
                   : "; to change the settings, reconfigure all nodes (--reconfigure)");
     case GuardState::ready:
       return forced() ? "" : "the node is already initialized and ready; no action needed";
@@ -114,7 +115,7 @@ std::string InitCall::objection_to_mark(const NodeProbe& probe) const {
     case GuardState::changed:
       return forced() ? ""
                       : "the node is already initialized, but was restarted or promoted and must be "
-                        "quarantined first";
+                        "quarantined before it can vote";
     default:
       return {};
   }
@@ -149,7 +150,7 @@ bool InitCall::may_drop_nodes(const uv::Engine& engine) {
   for (NodeInit& node : result_.nodes) {
     node.outcome = InitOutcome::refused;
     node.text = left_out +
-                ", which would keep granting locks to hosts with the old settings; shut them down "
+                ", which would keep granting locks to clients with the old settings; shut those nodes down "
                 "permanently, then retry with --old-is-off";
   }
   return false;
@@ -275,7 +276,8 @@ expected<Init, Error> run_init(const ClientOptions& options, const InitOptions& 
     return invalid("data-loss detection (the guard) is disabled, so the nodes need no initialization");
   if (call.reconfigure && (call.force || !call.force_nodes.empty()))
     return invalid(
-        "reconfigure and force cannot be combined: reconfigured nodes cannot skip their quarantine");
+        "the options 'reconfigure' and 'force' cannot be combined: reconfigured nodes cannot skip their "
+        "quarantine");
   if (options.guard.deployment == core::kBeingReconfigured)
     return invalid("'" + options.guard.deployment +
                    "' is reserved for nodes that are being reconfigured; choose another name");

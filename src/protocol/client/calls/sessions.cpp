@@ -17,8 +17,8 @@ using Phase = core::Session::Phase;
 std::optional<Error> Sessions::refusal(const LockName& name) const {
   if (config_.prefix.empty() && name.str().starts_with(core::kOwnKeys))
     return Error{ErrorCode::invalid,
-                 "a lock name cannot start with " + std::string(core::kOwnKeys) +
-                     " when the prefix is empty, because those keys are reserved",
+                 "a lock name cannot start with '" + std::string(core::kOwnKeys) +
+                     "' when the prefix is empty, because such names are reserved for internal keys",
                  {},
                  {}};
   if (admission_.is_closed()) return Error{ErrorCode::closed, "", {}, {}};

@@ -24,7 +24,7 @@ std::string why_it_settles(const core::GuardOrder& order) {
   if (order.expected == core::Mark{}) return "the node has no guard mark, so it is new or was flushed";
   if (order.of_slot) return "its slot has a new owner, or its master was restarted or resharded";
   if (order.why == core::Why::again)
-    return "the node evicted keys, or its clock was stepped or runs at the wrong rate";
+    return "the node evicted keys or had a clock problem (a jump or a wrong rate)";
   return order.expected.server != order.mark.server ? "it was restarted" : "it was temporarily a replica";
 }
 
@@ -49,12 +49,13 @@ void GuardLog::order(core::Node node, const core::GuardOrder& order, core::Insta
 
 void GuardLog::own_clock(bool is_fast, core::Instant now) {
   if (!config_.log || !claim_log_turn(clock_logged_at_, now)) return;
-  config_.log(LogLevel::warning,
-              std::string("this machine's clock ") +
-                  (is_fast ? "runs more than 1% faster" : "stopped or runs more than 1% slower") +
-                  " than the nodes' clocks; this client will lose its leases and cannot acquire locks until "
-                  "the clocks have agreed for " +
-                  core::duration_text(core::longest_life(config_.max_ttl)));
+  config_.log(
+      LogLevel::warning,
+      std::string("this machine's clock ") +
+          (is_fast ? "is running more than 1% faster" : "has stopped, or is running more than 1% slower") +
+          " than the nodes' clocks; this client will lose its leases and cannot acquire locks until "
+          "the clocks have agreed for " +
+          core::duration_text(core::longest_life(config_.max_ttl)));
 }
 
 void GuardLog::unusable(core::NodeSet aliases, core::NodeSet corrupt) {

@@ -54,8 +54,7 @@ class Planner {
     }
     if (size < 3)
       return refused(
-          "in a two-node deployment, every lock needs both nodes, so neither can be replaced while locks are "
-          "in use");
+          "in a two-node deployment, every lock needs both nodes, so neither can be replaced online");
     VoterNode& self = list_.nodes[*place];
     if (!self.leaving) {
       self.leaving = true;
