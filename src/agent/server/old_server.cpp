@@ -53,7 +53,7 @@ expected<std::unique_ptr<OldServer>, Error> OldServer::connect(uv_loop_t* loop,
 void OldServer::find_mistake() {
   server_->ask({{"INFO", "server"}}, kTimeout, [this](const expected<Answers, std::string>& answers) {
     if (answers && answers->front().text.find("redlock_version:") != std::string::npos)
-      mistake_ = "it is a redlock agent; specify the Redis server that you are migrating from";
+      mistake_ = "this server is a redlock agent; specify the Redis server that you are migrating from";
   });
 }
 

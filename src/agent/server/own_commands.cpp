@@ -57,7 +57,7 @@ expected<Wanted, std::string> read_wanted(const Words& words) {
     }
   }
   if (int{wanted.shared} + int{wanted.permits.has_value()} + int{wanted.keys.size() > 1} > 1)
-    return Wrong("ERR use only one of SHARED, PERMITS and AND");
+    return Wrong("ERR use only one of these options: SHARED, PERMITS, AND");
   return wanted;
 }
 

@@ -117,7 +117,7 @@ Failure stopped(int signal, const std::string& name, milliseconds expires_in) {
 
 // The wait covers at most max_ttl of a long lock.
 std::string what_the_holder_knows(const admin::Break& broken, bool now) {
-  if (now) return "did not wait for the holder to notice";
+  if (now) return "did not wait for the holder to notice that it lost the lock";
   const bool outlasts_wait = std::ranges::any_of(broken.nodes, [&](const admin::BrokenKey& key) {
     return key.broken && key.found.time_left > broken.waited;
   });
@@ -141,10 +141,10 @@ int report(const BreakArguments& arguments, const admin::Break& broken, Output& 
   const bool missed = std::any_of(broken.nodes.begin(), broken.nodes.end(),
                                   [](const admin::BrokenKey& key) { return !key.broken; });
   if (missed)
-    output.note(
-        fmt::format("'{}' was not broken on every node; let the remaining keys expire, or break it again "
-                    "when all nodes are available",
-                    name));
+    output.note(fmt::format(
+        "'{}' was not broken on every node; let the remaining keys expire, or run 'redlock break' again "
+        "when all nodes are available",
+        name));
   if (broken.expires_in > milliseconds{0})
     output.note(fmt::format("'{}': cleanup failed on some nodes; the remaining keys expire within {}", name,
                             time_text(broken.expires_in)));

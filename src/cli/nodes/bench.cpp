@@ -138,10 +138,11 @@ int bench(const ClientOptions& client, const BenchArguments& arguments, Signals&
   const int signal = run_until_signal(
       signals, [&](const std::stop_token& stop) { measured = measure(client, arguments, stop, output); });
   if (signal != 0)
-    return output.fail({kSignalBase + signal,
-                        std::string(to_string(ErrorCode::cancelled)),
-                        fmt::format("interrupted by {}; no locks are held", signal_name(signal)),
-                        {}});
+    return output.fail(
+        {kSignalBase + signal,
+         std::string(to_string(ErrorCode::cancelled)),
+         fmt::format("interrupted by {}; no locks are held by the benchmark", signal_name(signal)),
+         {}});
   if (measured.failed) return output.fail(*measured.failed);
   const std::string text = output.json
                                ? json_of(measured.loads, measured.answers)

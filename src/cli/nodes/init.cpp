@@ -28,7 +28,7 @@ using admin::InitOutcome;
 std::string interruption(const ClientOptions& client) {
   return fmt::format(
       "Reconfiguring can revoke every lock on these nodes. Clients with different settings\nwill be "
-      "rejected, and no new locks will be granted for at least {}.\nReconfigure them? [y/N] ",
+      "rejected, and no new locks will be granted for at least {}.\nReconfigure the nodes? [y/N] ",
       format_duration(client.max_ttl));
 }
 
@@ -51,7 +51,7 @@ std::string healing(const std::vector<std::string>& nodes) {
   for (const std::string& node : nodes)
     (where += where.empty() ? "" : ", ") += printable(mask_passwords(node));
   return fmt::format(
-      "Clients using the current settings of {} will be rejected and lose their locks.\nHeal it? [y/N] ",
+      "Clients using the current settings of {} will be rejected and lose their locks.\nContinue? [y/N] ",
       where);
 }
 

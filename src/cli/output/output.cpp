@@ -111,7 +111,7 @@ std::string_view remedy_without_quorum(const std::vector<NodeUrl>& urls,
 // text says it.
 std::string_view remedy(const std::vector<NodeUrl>& urls, const Error& error) {
   if (blames_password_command(error))
-    return "run the command manually to see its output, which redlock never prints";
+    return "run the password command manually to see its output, which redlock never prints";
   const bool foreign = std::any_of(error.nodes.begin(), error.nodes.end(),
                                    [](const NodeReport& node) { return node.cause == Cause::mismatch; });
   switch (error.code) {

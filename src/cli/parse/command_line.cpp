@@ -45,7 +45,7 @@ Stop help_about(const Grammar& grammar) {
   const Words& topics = grammar.raw.names;
   if (topics.empty()) return {help(""), {}};
   if (topics.size() > 1)
-    return {{}, usage("help: too many arguments; try redlock help " + printable(topics.front()))};
+    return {{}, usage("help: too many arguments; try 'redlock help " + printable(topics.front()) + "'")};
   Words commands = grammar.commands();
   commands.insert(commands.end(), {"options", "exit-codes"});
   if (std::find(commands.begin(), commands.end(), topics.front()) == commands.end())
@@ -120,9 +120,9 @@ ClientOptions client_options(const Settings& settings, const std::optional<std::
     values.reject(
         environment("REDLOCK_TOKEN") != nullptr
             ? "no nodes configured: the parent 'redlock run' does not export node URLs that contain "
-              "passwords; add nodes = ... to the configuration file, or use --nodes with --password-file"
+              "passwords; add 'nodes = ...' to the configuration file, or use --nodes with --password-file"
             : "no nodes configured: pass --nodes redis://host:port,redis://host:port,..., set REDLOCK_NODES, "
-              "or add nodes = ... to the configuration file");
+              "or add 'nodes = ...' to the configuration file");
   if (user)
     for (std::string& node : client.nodes)
       node = values.take(with_user(node, *user), "--user: ").value_or(node);

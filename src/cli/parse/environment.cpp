@@ -100,7 +100,7 @@ std::optional<std::string> warning_about(std::string_view name, std::string_view
     if (!instead) return std::nullopt;
     return name == *meant
                ? fmt::format(
-                     "{} is ignored to stay compatible with version 0.1.0, which did not read it; use {}",
+                     "{} is ignored for compatibility with version 0.1.0, which did not read it; use {}",
                      name, *instead)
                : fmt::format("unknown environment variable {}; did you mean {}?", printable(name), *instead);
   }

@@ -115,7 +115,7 @@ std::string Grammar::all_commands() const {
 
 std::string Grammar::unknown_command(const std::string& name) const {
   if (const auto meant = nearest(name, commands()))
-    return fmt::format("unknown command '{}'; did you mean {}?", printable(name), *meant);
+    return fmt::format("unknown command '{}'; did you mean '{}'?", printable(name), *meant);
   return fmt::format("unknown command '{}'; expected {}", printable(name), all_commands());
 }
 
@@ -146,7 +146,8 @@ std::string Grammar::describe(const CLI::ParseError& error) const {
                  : fmt::format("unknown option '{}'; {}", printable(extra.front()), hint);
   }
   if (!extra.empty() && options::is_redis_string(extra.front()))
-    return "unexpected connection string; pass the whole list to --nodes as a single argument: '\"a,...\" "
+    return "unexpected connection string; pass the whole list to --nodes as a single argument, with double "
+           "quotes around each connection string: '\"a,...\" "
            "\"b,...\"'";
   if (!extra.empty() && name.empty()) return unknown_command(extra.front());
   if (!extra.empty())

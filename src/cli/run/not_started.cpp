@@ -59,7 +59,8 @@ std::string first_line(const std::string& path) {
 
 std::string windows_lines(const std::string& path) {
   return fmt::format(
-      "'{}': interpreter not found because of Windows line endings; convert them: sed -i 's/\\r$//' {}",
+      "'{}': interpreter not found because of Windows line endings; run this to convert them: sed -i "
+      "'s/\\r$//' {}",
       printable(path), shell_word(path));
 }
 

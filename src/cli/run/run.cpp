@@ -103,14 +103,16 @@ int finish_after_stay(const ClientOptions& client, const RunArguments& arguments
                              ? MinHold::interrupted
                              : keep_for_min_hold(lease, name, arguments.stay - held, signals, signal, output);
   if (stayed == MinHold::lost)
-    output.note(fmt::format("'{}' was lost after the command exited, before --at-least {} had elapsed", name,
-                            format_duration(arguments.stay)));
+    output.note(
+        fmt::format("'{}' was lost after the command exited, before the --at-least period of {} had elapsed",
+                    name, format_duration(arguments.stay)));
   if (stayed != MinHold::interrupted) {
     give_back(client, lease, arguments.lock.options, arguments.stay);
     return outcome.change.exit_code;
   }
-  output.note(fmt::format("interrupted: '{}' will expire in {}, before --at-least {} has elapsed", name,
-                          format_duration(arguments.lock.options.ttl), format_duration(arguments.stay)));
+  output.note(fmt::format("interrupted: '{}' will expire in {}, before the --at-least period of {} ends",
+                          name, format_duration(arguments.lock.options.ttl),
+                          format_duration(arguments.stay)));
   const int code = leave_locked(arguments, outcome, lease, output);
   // After ^C, return 128 + the number of the signal. For this code, main.cpp ends the program by the signal
   // itself, so that a loop in the shell ends, too.

@@ -20,7 +20,7 @@ expected<AgentAddress, std::string> parse_agent_address(std::string_view where, 
                                                printable(text), kUnavailable));
   if (text.starts_with('/'))
     return unexpected<std::string>(
-        fmt::format("{}: a socket path must start with unix:, as in unix:{}", where, printable(text)));
+        fmt::format("{}: a socket path must start with 'unix:', as in unix:{}", where, printable(text)));
   if (!text.starts_with(kUnix)) {
     auto network = parse_listen(where, text);
     if (!network) return unexpected<std::string>(std::move(network.error()));

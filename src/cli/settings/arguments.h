@@ -130,7 +130,8 @@ struct AgentAddress {
 struct AgentArguments {
   static constexpr const char* kAlsoIsCluster =
       "a Redis Cluster is not supported as the old server, because the agent does not route keys to their "
-      "shards. To migrate, stop all clients, let their locks expire, and restart them with the agent's "
+      "shards. To migrate, stop all clients, let their locks expire, and restart the clients with the "
+      "agent's "
       "address";
 
   std::vector<AgentAddress> listen;

@@ -102,7 +102,7 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "\n\n  /alive    the process is responsive"
             "\n  /ready    agent, exporter: a quorum can vote"
             "\n            probe: the probed node can vote"
-            "\n            run: the lock is held, or run is waiting and a quorum can vote"
+            "\n            run: it holds the lock, or is waiting and a quorum can vote"
             "\n  /leader   run: CMD is running and the lock is held",
    .below = "The default PATH is /ready."},
   {.name = "doctor", .task = Task::monitoring, .arguments = "", .summary = "diagnose problems and suggest fixes",
@@ -128,7 +128,7 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
    .above = "Prints a node list for a Redis Cluster. Each node in the list is a hash slot on a different master. The "
             "list has one, three or five nodes, depending on how many masters the cluster has."
             "\n\nredlock connects to the cluster through the first URL in --nodes. The suggested hash tags are named "
-            "after the tag in that URL: for /locks, they look like locks-1 and locks-2."
+            "after the tag in that URL: a URL that ends in /locks yields tags such as locks-1 and locks-2."
             "\n\n  redlock --nodes redis+cluster://cache1,cache2/locks slots",
    .below = "Save the list in your configuration. Never regenerate it in a script: clients that use different slots "
             "do not see each other's locks."},

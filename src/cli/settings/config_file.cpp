@@ -39,7 +39,7 @@ std::string unknown(std::string_view name) {
   for (const Option& option : kOptions)
     if (option.in_file) names.emplace_back(option.name);
   if (const auto meant = nearest(name, names))
-    return fmt::format("unknown setting '{}'; did you mean {}?", shown, *meant);
+    return fmt::format("unknown setting '{}'; did you mean '{}'?", shown, *meant);
   std::string all;
   for (const std::string& each : names) (all += all.empty() ? "" : ", ") += each;
   return fmt::format("unknown setting '{}'; valid settings are {}", shown, all);
@@ -96,11 +96,13 @@ std::optional<std::string> prefix_fault(std::string_view value) {
       survives_copying(wanted) ? prefix_line(wanted) : "the value without quotes and comments";
   if (survives_copying(today))
     return fmt::format(
-        "prefix is ambiguous: version 0.1.0 treats quotes and comments as part of the prefix; use prefix = "
+        "the prefix is ambiguous: version 0.1.0 treats quotes and comments as part of the prefix; use prefix "
+        "= "
         "\"{}\" to share locks with 0.1.0 clients, or switch all clients to {}",
         today, other);
   return fmt::format(
-      "prefix is ambiguous: version 0.1.0 treats quotes and comments as part of the prefix; to share locks "
+      "the prefix is ambiguous: version 0.1.0 treats quotes and comments as part of the prefix; to share "
+      "locks "
       "with 0.1.0 clients, put double quotes around everything after the '=' on this line ({}), or switch "
       "all clients to {}",
       visible(today) == today ? "not shown because it may contain a password"
@@ -115,7 +117,7 @@ std::optional<std::string> semicolon_fault(const Option& setting, std::string_vi
   if (semicolon == std::string_view::npos || value.find("://", semicolon) != std::string_view::npos ||
       value_fault(setting, setting.name, trimmed(value.substr(0, semicolon))))
     return std::nullopt;
-  return fmt::format("{}: ';' does not start a comment after a value; use a space followed by #",
+  return fmt::format("{}: ';' does not start a comment after a value; use a space followed by '#'",
                      setting.name);
 }
 
@@ -165,7 +167,7 @@ expected<void, std::string> parse_line(std::string_view line, int number, Config
   if (name == "password-command") value = command_in(written);
   if (const auto former = file.entries.find(name); former != file.entries.end())
     return fault(
-        fmt::format("{} is already set on line {}; remove one of the lines", name, former->second.line));
+        fmt::format("'{}' is already set on line {}; remove one of the lines", name, former->second.line));
   // Version 0.1.0 reads " #" and " ;" as a part of a path, and not as the start of a comment. Do the same if the file
   // with that longer path exists.
   const std::string_view literal = without_double_quotes(written);
@@ -175,7 +177,7 @@ expected<void, std::string> parse_line(std::string_view line, int number, Config
   if (name == "prefix")
     if (auto bad = prefix_fault(written)) return fault(std::move(*bad));
   if (value.empty() && name != "prefix")
-    return fault(fmt::format("{} has no value; add one or remove the line", name));
+    return fault(fmt::format("'{}' has no value; add one or remove the line", name));
   const std::string nodes = setting->kind == Kind::nodes ? with_file_beside(file.path, value) : "";
   if (!nodes.empty()) value = nodes;
   if (auto bad = value_fault(*setting, name, value))

@@ -54,7 +54,8 @@ std::optional<std::string> left_out_database(const std::vector<NodeUrl>& nodes) 
     for (const auto& [transport, name, driver, package, library] : kDatabases) {
       if (node.transport != transport) continue;
       if (kDrivers.find(driver) == std::string_view::npos)
-        return fmt::format("redlock was built without {} support; install {} and rebuild it", name, package);
+        return fmt::format("redlock was built without {} support; install {} and rebuild redlock", name,
+                           package);
       if (const auto& fault = library().load()) return fault;
     }
   return std::nullopt;

@@ -29,7 +29,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
            "\n  sqlite:/path/to/file                    single host",
    .more = "You can omit redis:// if every node is a plain host and port. A redis+sentinel:// URL counts as one "
            "node. It accepts credentials, ports and /db like other URLs. If the Sentinels require a password, "
-           "append ?sentinel_password=p. With rediss+sentinel://, connections to both the master and the Sentinels "
+           "append ?sentinel_password=PASSWORD. With rediss+sentinel://, connections to both the master and the Sentinels "
            "use TLS. A redis+cluster:// URL also counts as one node, which stores its locks in the hash slot that "
            "the tag maps to. If a node is a SQL database, the locks are stored in a table."},
   {.name = "password-file", .kind = Kind::path, .value = "FILE",
@@ -55,8 +55,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "how often to rerun the password command if the password's expiry time is unknown"},
   {.name = "user", .kind = Kind::text, .value = "NAME", .default_text = "from the URL",
    .help = "authenticate as this user, ignoring credentials in the URLs",
-   .more = "Supply the password with --password-file, --password-command or REDLOCK_PASSWORD. This lets an "
-           "administrator reuse the clients' node list."},
+   .more = "This option lets an administrator reuse the clients' node list. Supply the password with --password-file, --password-command or REDLOCK_PASSWORD."},
   {.name = "tls-ca", .kind = Kind::path, .value = "FILE",
    .in_file = true, .variable = "REDLOCK_TLS_CA",
    .default_text = "system CAs", .example = "/etc/redlock/ca.pem", .field = "ClientOptions::tls.ca_file",
@@ -156,8 +155,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "fence", .commands = "run acquire", .field = "AcquireOptions::fencing",
    .help = "request a fencing token, a number that increases with each holder. 'redlock run' exports it as "
            "REDLOCK_FENCE; 'redlock acquire' prints it after the lock token",
-   .more = "The protected resource should reject tokens lower than the highest it has seen. With --json, the token "
-           "is in the fencing_token field."},
+   .more = "The protected resource should reject fencing tokens lower than the highest it has seen. With --json, the number is in the fencing_token field."},
   {.name = "note", .kind = Kind::text, .value = "TEXT", .commands = "run acquire",
    .default_text = "none", .field = "AcquireOptions::note",
    .help = "description of the holder, shown by 'redlock inspect' and 'redlock list'",
@@ -192,7 +190,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "report the result only through the exit code: 0 if every NAME is held, 1 if any is not, and 69 if too "
            "few nodes respond",
    .more = "Another client may acquire or release the lock right after the check. To run a command only if a lock is "
-           "free, use run --try."},
+           "free, use 'redlock run' with --try."},
   {.name = "now", .commands = "break",
    .help = "free the lock without waiting for the holder to notice. Use this only if the holder is dead: a live "
            "holder would keep working and restore its keys"},
@@ -263,7 +261,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "check the permissions of this Redis user"},
   {.name = "force", .commands = "init", .field = "admin::InitOptions::force",
    .help = "mark all nodes ready, skipping any quarantine. This is safe only if at least --max-ttl has passed since "
-           "a client last acquired or extended a lock on them",
+           "a client last acquired or extended a lock on these nodes",
    .more = "Stop all lock holders first, because they keep extending their leases even on quarantined nodes."},
   {.name = "force-node", .kind = Kind::text, .value = "NODE", .commands = "init", .repeatable = true,
    .field = "admin::InitOptions::force_nodes",

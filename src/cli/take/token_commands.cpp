@@ -41,10 +41,11 @@ int acquire(const ClientOptions& client, const AcquireArguments& arguments, Sign
   taken.manager.reset();  // waits a moment for nodes that do not answer
   if (std::chrono::steady_clock::now() - detached < validity) return number(Exit::ok);
   output.leave_stdout();
-  return output.fail({number(Exit::lost),
-                      std::string(to_string(ErrorCode::lost)),
-                      fmt::format("'{}' was lost while its token was being printed; acquire it again", name),
-                      {}});
+  return output.fail(
+      {number(Exit::lost),
+       std::string(to_string(ErrorCode::lost)),
+       fmt::format("'{}' was lost while its token was being printed; acquire the lock again", name),
+       {}});
 }
 
 int extend(const ClientOptions& client, const ExtendArguments& arguments, Output& output) {

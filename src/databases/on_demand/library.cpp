@@ -18,8 +18,8 @@ std::optional<std::string> Library::open() {
   for (const auto& [function, address] : needed_) {
     *address = dlsym(handle, function);
     if (*address == nullptr)
-      return std::string(file_) + " lacks " + function + "; install a newer version of the package " +
-             package_;
+      return std::string(file_) + " lacks the function " + function +
+             "; install a newer version of the package " + package_;
   }
   // If the program has OpenSSL linked in, the library brings a second copy. Like ours, that must not free its memory at
   // exit, while a thread may still be connecting.

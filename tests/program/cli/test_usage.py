@@ -212,7 +212,7 @@ class Help(unittest.TestCase):
                 self.assertEqual((result.returncode, result.stdout), (0, redlock(like).stdout))
         result = redlock(["help", "rnu"])
         self.assertEqual((result.returncode, result.stdout), (64, b""))
-        self.assertIn(b"unknown command 'rnu'; did you mean run?", result.stderr)
+        self.assertIn(b"unknown command 'rnu'; did you mean 'run'?", result.stderr)
 
     def test_options_before_and_after_the_command(self):
         for words in (["-v", "config"], ["config", "-v"], ["--json", "config"], ["config", "--json"]):
@@ -225,9 +225,9 @@ class Help(unittest.TestCase):
         self.assertIn(b"--ttl must come after the command: redlock run --ttl ...", result.stderr)
 
     def test_a_slip_of_the_hand_gets_a_suggestion(self):
-        for words, meant in ((["rnu", "x"], b"command 'rnu'; did you mean run?"), (["statsu"], b"did you mean status?"), (["conf"], b"did you mean config?"),
-                             (["doc"], b"did you mean doctor?"), (["help", "doc"], b"did you mean doctor?"),
-                             (["hlep"], b"did you mean help?"), (["co"], b"'co'; expected run, "),
+        for words, meant in ((["rnu", "x"], b"command 'rnu'; did you mean 'run'?"), (["statsu"], b"did you mean 'status'?"), (["conf"], b"did you mean 'config'?"),
+                             (["doc"], b"did you mean 'doctor'?"), (["help", "doc"], b"did you mean 'doctor'?"),
+                             (["hlep"], b"did you mean 'help'?"), (["co"], b"'co'; expected run, "),
                              (["run", "--pass", "x", "--", "true"], b"did you mean --password-file?"),
                              (["run", "--tll", "3s", "x", "--", "true"], b"option '--tll'; did you mean --ttl?"),
                              (["status", "--wacht=3s"], b"option '--wacht'; did you mean --watch?")):

@@ -59,7 +59,7 @@ class AtLeast(ProgramTest):
         run.send_signal(signal.SIGTERM)
         _, err = run.communicate(timeout=LIMIT)
         self.assertEqual(run.returncode, 3, err)
-        self.assertIn("before --at-least 10m", err)
+        self.assertIn("before the --at-least period of 10m", err)
         self.assertTrue(self.lives(), "it is left to itself")
 
     def test_connections_that_died_silently_before_the_release(self):
@@ -97,7 +97,7 @@ class AtLeast(ProgramTest):
         run.send_signal(signal.SIGTERM)
         _, err = run.communicate(timeout=LIMIT)
         self.assertEqual(run.returncode, 128 + signal.SIGTERM, err)
-        self.assertIn("before --at-least 10m", err)
+        self.assertIn("before the --at-least period of 10m", err)
 
     @staticmethod
     def children(pid):

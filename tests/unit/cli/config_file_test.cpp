@@ -74,7 +74,7 @@ TEST(ConfigFile, QuotesAndCommentsAsPeopleWriteThem) {
   EXPECT_EQ(value("prefix =\u00a0lock:\u00a0# ours", "prefix"), "\u00a0lock:\u00a0# ours");
   EXPECT_EQ(value("ttl = 20s # longer", "ttl"), "20s");
   EXPECT_EQ(value("tls-server-name = \"a # b\"", "tls-server-name"), "a # b");
-  EXPECT_NE(value("ttl = # later", "ttl").find("ttl has no value"), std::string::npos);
+  EXPECT_NE(value("ttl = # later", "ttl").find("'ttl' has no value"), std::string::npos);
 }
 
 // Version 0.1.0 takes quotes and comments for a part of the prefix. Clients of both versions would then have
@@ -185,27 +185,28 @@ TEST(ConfigFile, EveryMistakeIsOneLineWithItsPlace) {
       {"ttl", "f:1: missing '='; expected NAME = VALUE"},
       {"\n\nttl 10s\n", "f:3: missing '='"},
       {"= 10s", "f:1: missing name before '='"},
-      {"ttl =", "f:1: ttl has no value"},
+      {"ttl =", "f:1: 'ttl' has no value"},
       {"[run]", "f:1: sections are not supported"},
-      {"ttl = 1s\n# x\nttl = 2s", "f:3: ttl is already set on line 1"},
+      {"ttl = 1s\n# x\nttl = 2s", "f:3: 'ttl' is already set on line 1"},
       {"ttl = 10", "f:1: ttl: \"10\" has no unit"},
       {"nodes = redis://u:geheim@h:x", "f:1: nodes: "},
       {"tls-no-verify = yes", "f:1: tls-no-verify: invalid value 'yes'; expected true or false"},
       {"color = blue", "f:1: color: invalid value 'blue'; expected one of auto, always, never"},
-      {"prefix = lock: ; ours", "f:1: prefix is ambiguous: version 0.1.0 treats quotes and comments as part"},
+      {"prefix = lock: ; ours",
+       "f:1: the prefix is ambiguous: version 0.1.0 treats quotes and comments as part"},
       {"prefix = \"lock:\" ; ours",
-       "f:1: prefix is ambiguous: version 0.1.0 treats quotes and comments as part"},
+       "f:1: the prefix is ambiguous: version 0.1.0 treats quotes and comments as part"},
       {"no-line = true;",
-       "f:1: no-line: ';' does not start a comment after a value; use a space followed by #"},
+       "f:1: no-line: ';' does not start a comment after a value; use a space followed by '#'"},
       {"nodes = redis://a ; ours", "f:1: nodes: ';' does not start a comment"},
       {"nodes = redis://a ; redis://b:x", "f:1: nodes: URL 2: the port"},
       {"ttl = x ; ours", "f:1: ttl: \"x\" does not begin with a number"},
-      {"tl = 1s", "f:1: unknown setting 'tl'; did you mean ttl?"},
-      {"Nodes = x", "f:1: unknown setting 'Nodes'; did you mean nodes?"},
-      {"max_ttl = 1s", "f:1: unknown setting 'max_ttl'; did you mean max-ttl?"},
-      {"nodse = x", "did you mean nodes?"},
+      {"tl = 1s", "f:1: unknown setting 'tl'; did you mean 'ttl'?"},
+      {"Nodes = x", "f:1: unknown setting 'Nodes'; did you mean 'nodes'?"},
+      {"max_ttl = 1s", "f:1: unknown setting 'max_ttl'; did you mean 'max-ttl'?"},
+      {"nodse = x", "did you mean 'nodes'?"},
       {"something-else = 1", "unknown setting 'something-else'; valid settings are nodes, "},
-      {"--ttl = 1s", "did you mean ttl?"},
+      {"--ttl = 1s", "did you mean 'ttl'?"},
       {"password = geheim", "f:1: the password must be in a separate file; use password-file = FILE"},
       {"ttl = 1\x01s", "f:1: byte 8 is not printable UTF-8"},
       {"ttl = \xff", "f:1: byte 7 is not printable UTF-8; remove it, or save the file as UTF-8"},

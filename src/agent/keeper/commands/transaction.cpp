@@ -64,8 +64,9 @@ Reply wrong_number(const Words& words) {
 }
 
 Reply refuse_theft(Transaction& keys, const std::string& key) {
-  return keys.fail("ERR cannot overwrite the key, because this would take the lock " + quoted(key) +
-                   " away from its holder; use SET with NX to acquire a lock only if it is free");
+  return keys.fail("ERR cannot overwrite the key " + quoted(key) +
+                   ", because this would take the lock away from its holder; use SET with NX to acquire a "
+                   "lock only if it is free");
 }
 
 std::string upper(std::string_view text) {
@@ -188,8 +189,8 @@ Micros Transaction::read_clock() {
 
 Reply Transaction::publish(Message message) {
   if (message.channel.size() + message.text.size() > Message::kMostBytes)
-    return fail("ERR a message and its channel name are limited to " + std::to_string(Message::kMostBytes) +
-                " bytes");
+    return fail("ERR a message and its channel name are limited to a total of " +
+                std::to_string(Message::kMostBytes) + " bytes");
   if (messages_.size() == kMostMessages)
     return fail("ERR a script can publish at most " + std::to_string(kMostMessages) + " messages");
   messages_.push_back(std::move(message));
@@ -290,8 +291,9 @@ void Transaction::check_signals() {
   const auto keeps = [](const auto& entry) { return entry.second.differs() && entry.second.exists; };
   if (pushed != keys_.end() && (std::ranges::none_of(keys_, releases) || std::ranges::any_of(keys_, keeps)))
     fail("ERR the list " + quoted(pushed->first) +
-         " cannot be modified: the agent supports lists only for release notifications, so the script must "
-         "release a lock and must not acquire or extend one. For semaphores, use REDLOCK.ACQUIRE");
+         " cannot be modified: the agent supports lists only for release notifications. A script that pushes "
+         "to a list must release a lock and must not acquire or extend one. For semaphores, use "
+         "REDLOCK.ACQUIRE");
 }
 
 }  // namespace redlock::keeper

@@ -33,7 +33,8 @@ void Journal::on_misuse(Misuse misuse, const std::string& command, Clock::time_p
   next_warning_[misuse] = now + kMisusePeriod;
   const char* const problem =
       misuse == Misuse::cache
-          ? " looks like a cache write, but the agent treats every key as a lock and will not overwrite it."
+          ? " looks like a cache write, but the agent treats every key as a lock and will not overwrite an "
+            "existing key."
           : " looks like a counter or rate limiter, but the agent returns a fencing token, not a count.";
   // Lower levels are shown only with -v.
   log_(LogLevel::error,

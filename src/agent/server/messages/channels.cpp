@@ -50,7 +50,8 @@ std::optional<std::string> Channels::refusal(std::uint64_t client, By by, const 
       return "ERR '" + printable(name.substr(0, 40)) + "...' is longer than " + std::to_string(longest) +
              " bytes";
     if (by == By::pattern && (!name.ends_with('*') || name.find_first_of("*?[\\") != name.size() - 1))
-      return "ERR redlock agent supports only patterns of the form prefix*";
+      return "ERR redlock agent supports only channel patterns with a single trailing wildcard, such as "
+             "'locks:*'";
     if (by == By::pattern && !by_pattern_.contains(name) && ++patterns > kMostPatterns)
       return "ERR an agent is limited to " + std::to_string(kMostPatterns) + " distinct patterns";
   }

@@ -93,7 +93,7 @@ void SessionLocks::execute(const core::Request& request, const std::string& key,
   }
   // The server does not reveal who waits in its queue, so report that nobody does.
   if (std::holds_alternative<core::LookRequest>(request)) return answer_later(done, {{ReplyKind::granted}});
-  answer_later(done, refused("lock=session supports only plain locks; use lock=table"));
+  answer_later(done, refused("lock=session does not support this operation; use lock=table"));
 }
 
 void SessionLocks::close() {
