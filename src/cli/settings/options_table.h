@@ -29,8 +29,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
            "\n  sqlite:/path/to/file                    single host",
    .more = "You can omit redis:// if every node is a plain host and port. A redis+sentinel:// URL counts as one "
            "node. It accepts credentials, ports and /db like other URLs. If the Sentinels require a password, "
-           "append ?sentinel_password=PASSWORD. With rediss+sentinel://, connections to both the master and the Sentinels "
-           "use TLS. A redis+cluster:// URL also counts as one node, which stores its locks in the hash slot that "
+           "append ?sentinel_password=PASSWORD. With rediss+sentinel://, connections to both the master and the "
+           "Sentinels use TLS. A redis+cluster:// URL also counts as one node, which stores its locks in the hash slot that "
            "the tag maps to. If a node is a SQL database, the locks are stored in a table."},
   {.name = "password-file", .kind = Kind::path, .value = "FILE",
    .in_file = true, .variable = "REDLOCK_PASSWORD_FILE", .bad_variable_warns = true,
@@ -55,7 +55,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "how often to rerun the password command if the password's expiry time is unknown"},
   {.name = "user", .kind = Kind::text, .value = "NAME", .default_text = "from the URL",
    .help = "authenticate as this user, ignoring credentials in the URLs",
-   .more = "This option lets an administrator reuse the clients' node list. Supply the password with --password-file, --password-command or REDLOCK_PASSWORD."},
+   .more = "This option lets an administrator reuse the clients' node list. Supply the password with "
+           "--password-file, --password-command or REDLOCK_PASSWORD."},
   {.name = "tls-ca", .kind = Kind::path, .value = "FILE",
    .in_file = true, .variable = "REDLOCK_TLS_CA",
    .default_text = "system CAs", .example = "/etc/redlock/ca.pem", .field = "ClientOptions::tls.ca_file",
@@ -155,7 +156,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "fence", .commands = "run acquire", .field = "AcquireOptions::fencing",
    .help = "request a fencing token, a number that increases with each holder. 'redlock run' exports it as "
            "REDLOCK_FENCE; 'redlock acquire' prints it after the lock token",
-   .more = "The protected resource should reject fencing tokens lower than the highest it has seen. With --json, the number is in the fencing_token field."},
+   .more = "The protected resource should reject fencing tokens lower than the highest it has seen. With --json, "
+           "the number is in the fencing_token field."},
   {.name = "note", .kind = Kind::text, .value = "TEXT", .commands = "run acquire",
    .default_text = "none", .field = "AcquireOptions::note",
    .help = "description of the holder, shown by 'redlock inspect' and 'redlock list'",

@@ -225,7 +225,8 @@ class Help(unittest.TestCase):
         self.assertIn(b"--ttl must come after the command: redlock run --ttl ...", result.stderr)
 
     def test_a_slip_of_the_hand_gets_a_suggestion(self):
-        for words, meant in ((["rnu", "x"], b"command 'rnu'; did you mean 'run'?"), (["statsu"], b"did you mean 'status'?"), (["conf"], b"did you mean 'config'?"),
+        for words, meant in ((["rnu", "x"], b"command 'rnu'; did you mean 'run'?"), (["statsu"], b"did you mean 'status'?"),
+                             (["conf"], b"did you mean 'config'?"),
                              (["doc"], b"did you mean 'doctor'?"), (["help", "doc"], b"did you mean 'doctor'?"),
                              (["hlep"], b"did you mean 'help'?"), (["co"], b"'co'; expected run, "),
                              (["run", "--pass", "x", "--", "true"], b"did you mean --password-file?"),
