@@ -1,5 +1,7 @@
 # Generates a header with the Lua scripts: each FOLDER/NAME.lua becomes `inline constexpr std::string_view kName`. Comments
 # and indentation are removed, since servers receive and keep the text. A line `--include OTHER` is replaced by the text of OTHER.lua.
+#
+# Without a build:  cmake -D FOLDER=DIRECTORY -D HEADER=FILE -P EmbedLua.cmake
 
 function(redlock_read_lua folder name result)
   set(file "${folder}/${name}.lua")
@@ -19,8 +21,8 @@ function(redlock_read_lua folder name result)
   set(${result} "${text}" PARENT_SCOPE)
 endfunction()
 
-function(redlock_embed_lua target folder header)
-  file(GLOB files CONFIGURE_DEPENDS "${folder}/*.lua")
+function(redlock_write_lua_header folder header)
+  file(GLOB files ${ARGN} "${folder}/*.lua")
   set(constants "")
   foreach(file IN LISTS files)
     get_filename_component(name "${file}" NAME_WE)
@@ -35,8 +37,7 @@ function(redlock_embed_lua target folder header)
     endforeach()
     string(APPEND constants "inline constexpr std::string_view ${constant} = R\"lua(${text})lua\";\n\n")
   endforeach()
-  set(generated "${CMAKE_CURRENT_BINARY_DIR}/generated")
-  file(CONFIGURE OUTPUT "${generated}/${header}" @ONLY CONTENT "// Generated from ${folder}.
+  file(CONFIGURE OUTPUT "${header}" @ONLY CONTENT "// Generated from ${folder}.
 #pragma once
 
 #include <string_view>
@@ -45,5 +46,14 @@ namespace redlock::redis::lua {
 
 ${constants}}  // namespace redlock::redis::lua
 ")
+endfunction()
+
+function(redlock_embed_lua target folder header)
+  set(generated "${CMAKE_CURRENT_BINARY_DIR}/generated")
+  redlock_write_lua_header("${folder}" "${generated}/${header}" CONFIGURE_DEPENDS)
   target_include_directories(${target} PRIVATE "${generated}")
 endfunction()
+
+if(CMAKE_SCRIPT_MODE_FILE)
+  redlock_write_lua_header("${FOLDER}" "${HEADER}")
+endif()

@@ -71,6 +71,8 @@ REWORDED = {
 # For each released version: the file, a text in it, and what replaces that text.
 ADAPTATIONS = {
     "4ac4e93": [
+        # The test's own command misses a signal that arrives just before pause().
+        ("tests/cli/test_run.py", "while True: signal.pause()", "import time\nwhile True: time.sleep(0.1)"),
         ("integration/line_test.cpp", *HANDED_OVER),
         NOTED,
         COMPLETED,
