@@ -29,6 +29,7 @@ COMPLETED = ("test_completion.py", '--try --wait " not in seen', r'--try --wait"
 # Assertions on the wording of a message are tolerated (programs.py, released_tests.py). That is not enough where a test
 # waits for a message, counts it or branches on it, so these are translated in all versions.
 REWORDED = {
+    "write lock=table": "use lock=table",
     "; it does not vote for ": "; it will not vote for ",
     "new TLS keys without an end": "too many TLS key updates",
     "a connection string begins with its host": "a connection string must start with a host",

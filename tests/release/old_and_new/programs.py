@@ -119,10 +119,14 @@ def run(what: str, words: Sequence[str | Path]) -> tuple[bool, str]:
     return process.returncode == 0, "".join(lines)
 
 
-def is_wording(failure: str) -> bool:
+def is_wording(failure: str, program: Path) -> bool:
     """Returns whether a GoogleTest failure, which starts with FILE:LINE, is only about the wording of a message."""
     place = re.match(r"(.+):(\d+)\n", failure)
-    return bool(place and WORDING.match("".join(linecache.getlines(place[1])[int(place[2]) - 1:])))
+    if not place:
+        return False
+    # ccache makes FILE relative to the build directory.
+    files = (linecache.getlines(str(directory / place[1])) for directory in program.parents)
+    return any(WORDING.match("".join(lines[int(place[2]) - 1:])) for lines in files)
 
 
 def failures(name: str, program: Path, only: Sequence[str]) -> list[Difference]:
@@ -140,7 +144,7 @@ def failures(name: str, program: Path, only: Sequence[str]) -> list[Difference]:
         said = log.read_text(encoding="utf-8", errors="replace")
         suites = json.loads(results.read_text(encoding="utf-8", errors="replace"))["testsuites"] if results.exists() else []
     tests = {f"{suite['name']}.{test['name']}": test for suite in suites for test in suite["testsuite"] if test["name"]}
-    failed = {title: [each["failure"] for each in test["failures"] if not is_wording(each["failure"])]
+    failed = {title: [each["failure"] for each in test["failures"] if not is_wording(each["failure"], program)]
               for title, test in tests.items() if test.get("failures")}
     found = [Difference(f"{name}: {title} fails", texts[0], title if all("in_some_round" in text for text in texts) else "")
              for title, texts in failed.items() if texts]

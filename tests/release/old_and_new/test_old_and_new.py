@@ -187,7 +187,9 @@ class Programs(Place):
                   'ASSERT_NE(url.error().find(why), npos);': False, 'EXPECT_EQ(url.error().find("secret"), npos);': False,
                   'EXPECT_EQ(node.text, "");': False, 'EXPECT_EQ(error.code, lost) << error.message();': False}
         self.write({"a.cpp": "\n".join(checks)})
-        self.assertEqual({check: is_wording(f"{self.place}/a.cpp:{line}\n") for line, check in enumerate(checks, 1)}, checks)
+        for file in (f"{self.place}/a.cpp", "a.cpp"):
+            found = {check: is_wording(f"{file}:{line}\n", Path(self.place, "test")) for line, check in enumerate(checks, 1)}
+            self.assertEqual(found, checks)
 
     def test_changed_layout_is_found(self) -> None:
         shutil.copytree(ROOT / "include", self.place / "include")
