@@ -35,13 +35,15 @@ class HiddenEviction(support.OwnNodesTest, AgentTest):
         self.assertNotIsInstance(client.ask("REDLOCK.ACQUIRE", "job", "10000"), str)
 
     def test_a_hand_over_does_not_count(self) -> None:
-        waiter, leaver = self.active_client(), self.active_client()
-        token = leaver.ask("REDLOCK.ACQUIRE", "passed", "10000")
-        waiter.send("REDLOCK.ACQUIRE", "passed", "10000", "WAIT", "3000")
-        support.eventually(lambda: self.node.command("EXISTS", "redlock:line:lock:passed"), "the waiter queues")
+        """The waiter is `run`, because an agent would notice the loss in the round that writes its record."""
+        token = self.take("passed")
+        waiter = self.start("run", "--wait", "3s", "passed", "--", "echo", "started")
+        server = self.connect(self.node.port)
+        support.eventually(lambda: str(server.ask("GET", "redlock:line:lock:passed")).endswith(" 1\n"), "the waiter subscribes")
         self.lose_the_lock()
-        leaver.ask("REDLOCK.RELEASE", "passed", token)
-        self.assertNotIsInstance(waiter.read(), str)
+        self.expect(self.redlock("--no-guard", "release", "passed", token), 0)
+        self.assertEqual(waiter.communicate(timeout=support.LIMIT)[0], "")
+        self.assertIn(waiter.returncode, (69, 75))
 
 
 if __name__ == "__main__":
