@@ -43,12 +43,16 @@ class Slots(ClusterTest):
         self.assertTrue(any("cmdstat_spublish" in commands for commands in sent))
         self.assertFalse(any("cmdstat_publish" in commands for commands in sent))
 
-    def test_locks_are_released_in_one_batch(self) -> None:
+    def test_concurrent_releases_are_batched(self) -> None:
+        def calls(command: str) -> int:
+            stats = self.redis.owner(self.tags[0]).facts("INFO", "commandstats")
+            return int(stats.get(f"cmdstat_{command}", "calls=0").split(",")[0].removeprefix("calls="))
+
+        before = calls("set") - calls("del")
+        self.expect(self.redlock("bench", "--in-use", "--for", "500ms"), 0)
+        self.assertGreater(calls("set") - calls("del") - before, 100, "many keys share one DEL")
         owner = self.redis.owner(self.tags[0])
-        owner.call("CONFIG", "SET", "slowlog-log-slower-than", 0)
-        self.expect(self.redlock("run", "batch-a", "batch-b", "--", "true"), 0)
-        keys = [f"{{{self.tags[0]}}}lock:batch-{name}" for name in "ab"]
-        support.eventually(lambda: ["DEL", *keys] in [entry[3] for entry in owner.call("SLOWLOG", "GET", 128)], "one DEL")
+        support.eventually(lambda: not owner.call("KEYS", "*lock:*bench*"), "all keys are removed")
 
     def test_proposed_list_has_one_slot_on_each_master(self) -> None:
         proposed = json.loads(self.expect(self.redlock("--json", "slots"), 0).stdout)["slots"]

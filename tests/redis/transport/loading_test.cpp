@@ -32,7 +32,7 @@ TEST_F(LoadingTest, DoctorReportsWhenTheNodeCanBeUsed) {
     const admin::Finding& first = found->front();
     EXPECT_EQ(first.id, "refused");
     EXPECT_EQ(first.what, "it is still loading its data");
-    EXPECT_NE(first.remedy.find("wait for the node to finish loading"), std::string::npos) << first.remedy;
+    EXPECT_NE(first.remedy.find("wait for the node to load its data"), std::string::npos) << first.remedy;
     EXPECT_EQ(first.remedy.find("settling") != std::string::npos, guarded) << first.remedy;
   }
 }

@@ -93,7 +93,7 @@ TEST(ConfigFile, APrefixThatVersion010ReadsDifferentlyIsRefused) {
   };
   for (const Line& line : lines) {
     const std::string error = value("\n" + line.written, "prefix");
-    EXPECT_EQ(error.substr(0, 13), "error: f:2: p") << line.written << ": " << error;
+    EXPECT_EQ(error.substr(0, 22), "error: f:2: the prefix") << line.written << ": " << error;
     EXPECT_NE(error.find("use " + line.same + " to share"), std::string::npos) << error;
     EXPECT_TRUE((error + " ").ends_with("or switch all clients to " + line.meant)) << error;
     EXPECT_EQ(value(line.same, "prefix"), line.old_prefix);
