@@ -17,7 +17,7 @@ std::vector<Space> without_queue() {
       // Nothing fails, but the search lasts five ticks instead of three.
       {"calls", false, "--ticks 5", 626537, 21},
       // A lease is extended.
-      {"extension", false, "--watchdogs 1 --ticks 4", 692665, 31},
+      {"extension", false, "--watchdogs 1 --ticks 4", 700136, 31},
       // The replies to an extension come after the client has stopped waiting for them.
       {"late-extension", false, "--watchdogs 1 --timeouts 2 --ticks 3", 1482685, 24},
       // A releases the lock and takes it a second time.
@@ -40,7 +40,7 @@ std::vector<Space> without_queue() {
       {"late-requests", true, "--guard --prompt --ticks 4 --breaks 1 --losses 1 --loss-kinds resync,flush",
        641894, 18},
       // A node loses its data while a lease is extended.
-      {"healing", false, "--guard --prompt --watchdogs 1 --ticks 5 --losses 1 --loss-kinds resync", 1248555,
+      {"healing", false, "--guard --prompt --watchdogs 1 --ticks 5 --losses 1 --loss-kinds resync", 1324552,
        26},
       // All nodes lose their data while a lease is extended, and renew its votes.
       {"renewal", false,
@@ -81,14 +81,14 @@ std::vector<Space> with_queue_or_readers() {
       {"line-healing", false,
        "--line --held --guard --prompt --watchdogs 1 --ticks 4 --losses 1 --loss-kinds resync "
        "--mended-at-once",
-       2181032, 34},
+       2414395, 34},
       // Two readers and a writer.
       {"readers", false, "--calls 1,1,1 --readers 3 --ticks 3", 2113159, 20},
       // Two readers wait in the queue. A writer also tries to take the lock, but does not enter the queue.
       {"readers-line", true, "--calls 1,1,1 --readers 3 --line --prompt --nodes 2 --ticks 3", 453891, 29},
       // A node loses its data. The extension sets a reader's share again.
       {"readers-healing", false,
-       "--readers 1 --guard --prompt --watchdogs 1 --ticks 5 --losses 1 --loss-kinds resync", 1248555, 26},
+       "--readers 1 --guard --prompt --watchdogs 1 --ticks 5 --losses 1 --loss-kinds resync", 1324552, 26},
       // A client stops waiting, and the request that removes its queue entry arrives late.
       {"line-leave", true, "--line --prompt --nodes 2 --ticks 3 --cancels 1", 195826, 27},
   };
