@@ -20,7 +20,7 @@ std::string remedy_of_refusal(const NodeProbe& probe, bool guarded) {
     case Cause::loading:
       return guarded ? "wait for the node to load its data and finish settling (the quarantine that follows "
                        "a restart)"
-                     : "wait for the node to finish loading";
+                     : "wait for the node to load its data";
     case Cause::authentication:
     case Cause::permission:
       return "check the password and the user's permissions (ACL)";
