@@ -20,7 +20,7 @@ std::string why_it_settles(const core::GuardOrder& order) {
     return "the node is being repaired because another client initialized it with different settings (" +
            text_of(order.expected.settings) + ")";
   if (order.why == core::Why::endless)
-    return "the node's remaining quarantine was far longer than expected and has been reset";
+    return "the node's remaining quarantine was far too long and has been shortened";
   if (order.expected == core::Mark{}) return "the node has no guard mark, so it is new or was flushed";
   if (order.of_slot) return "its slot has a new owner, or its master was restarted or resharded";
   if (order.why == core::Why::again)
