@@ -49,6 +49,15 @@ async def shorter_max_ttl(c: Any) -> None:
     await refused_client(c, Config(max_ttl_factor=0.1))
 
 
+@scenario("refused-all-empty", "all nodes restart empty while a client with a tenth of max_ttl keeps running")
+async def refused_all_empty(c: Any) -> None:
+    async with faults.wrong_settings(c, config=Config(max_ttl_factor=0.1), name=await hold_until_expiry(c)):
+        await outlast_lease(c)
+        async with kill_restart_empty(c, c.nodes):
+            await c.sleep(0.3)
+        await outlast_lease(c)
+
+
 @scenario("longer-max-ttl", "a client with a hundred times max_ttl requests locks for that long")
 async def longer_max_ttl(c: Any) -> None:
     await refused_client(c, Config(max_ttl_factor=100))

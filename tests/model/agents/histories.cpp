@@ -191,6 +191,22 @@ void all_nodes_forget(Script& s) {
   s.expect(s.reported_losses == 1);
 }
 
+// The misconfigured agent reaches the emptied nodes before the holder does.
+void rejected_agent_after_restart(Script& s) {
+  const int correct = s.start_agent();
+  const auto lease = s.acquire(correct);
+  s.expect(s.await(lease) == "held");
+  const int rejected = s.start_agent(2s);
+  for (const int node : {0, 1, 2}) {
+    s.delay_requests(correct, node, 1500ms);
+    s.server(node).crash(100ms, Memory::none);
+  }
+  s.wait(5s);
+  s.expect(s.ask(rejected, set_nx("b", 1s)) == "error");
+  s.wait(1min);
+  s.expect(*lease == "held");
+}
+
 void rolling_restart(Script& s) {
   holder(s, 1h);
   replace_agents(s);
@@ -321,6 +337,7 @@ std::vector<History> histories_named(std::string_view name) {
       {"no-agent-runs", no_agent_runs},
       {"all-nodes-settle", all_nodes_settle},
       {"all-nodes-forget", all_nodes_forget},
+      {"rejected-agent-after-restart", rejected_agent_after_restart},
       {"rolling-restart", rolling_restart},
       {"abandoned-take", abandoned_take},
       {"read-of-unfinished-take", read_of_unfinished_take},

@@ -32,7 +32,7 @@ Script::Script(int nodes) : world_(1, faultless(nodes), false) {
     servers_.push_back(std::make_unique<sim::Server>(world_, i, sim::SkewedClock{1h, 0}));
 }
 
-int Script::start_agent() {
+int Script::start_agent(std::optional<core::Millis> wrong_max_ttl) {
   const int id = static_cast<int>(agents_.size());
   std::vector<int> list;
   std::vector<std::string> names;
@@ -40,6 +40,7 @@ int Script::start_agent() {
     names.push_back("node" + std::to_string(list.emplace_back(server->index())));
   Agent& agent = agents_.emplace_back();
   agent.process = std::make_unique<sim::Process>(world_, observer_, servers_, list, id);
+  if (wrong_max_ttl) agent.process->settings.max_ttl = *wrong_max_ttl;
   agent.process->start(names);
   agent.keeper.emplace(
       agent.process->client(), [](const std::string& value) { return value; },

@@ -27,7 +27,7 @@ class Script {
   ~Script() { stop_agents(); }
 
   // ---- agents, by their numbers
-  int start_agent();
+  int start_agent(std::optional<core::Millis> wrong_max_ttl = {});
   void stop_agents();
   Pending send(int agent, keeper::Words command);
   std::string await(const Pending& reply);

@@ -25,6 +25,7 @@ bool Marks::checked(Node node, const Reading& reading, bool votes) {
   voting_.set(node, votes);
   corrupt_.set(node, reading.mark_state == MarkState::garbled);
   conflicts_.set(node, conflict);
+  if (marked) rejecting_.set(node, conflict && reading.mark.settings.deployment.view() != kBeingReconfigured);
   if (conflict) nodes_[i].reading = reading;
   if (is_new) {
     nodes_[i].voters.reset();
@@ -57,6 +58,8 @@ NodeSet Marks::recent(Instant now) const {
 }
 
 bool Marks::may_mark_empty_nodes(Instant now) const {
+  // A rejected client that keeps running must not impose its settings when all nodes restart empty.
+  if (ours_.nodes - rejecting_.count() < quorum_of(ours_.nodes)) return false;
   const NodeSet confirming = conflicts_.empty() ? recent(now) : recent(now) & matching_;
   return confirming.count() >= quorum_of(ours_.nodes);
 }

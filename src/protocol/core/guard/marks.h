@@ -66,6 +66,7 @@ class Marks {
   NodeSet voting_;
   NodeSet corrupt_;
   NodeSet conflicts_;
+  NodeSet rejecting_;   // their last known mark was a conflict; unlike conflicts_, this outlasts a restart
   NodeSet unverified_;  // conflicts of which only a check is known
   NodeSet failed_;      // conflicts whose repair has failed since their last verification
 };

@@ -118,6 +118,19 @@ TEST_F(MarksTest, AnEmptyNodeIsMarkedOnlyAfterAskingOthers) {  // I1
   EXPECT_TRUE(marks.may_mark_empty_nodes(kStart));
 }
 
+TEST_F(MarksTest, ARejectedClientMarksNoNodeUntilItsSettingsAppear) {  // I1
+  Verification empty = ours(0);
+  empty.reading.mark_state = MarkState::missing;
+  for (int node = 0; node < 5; ++node) {
+    marks.verified(node_at(node), stray(5, 1h, true), false);
+    marks.forget(node_at(node));
+    marks.verified(node_at(node), empty, false);
+  }
+  EXPECT_FALSE(marks.may_mark_empty_nodes(kStart));
+  for (int node = 0; node < 3; ++node) read(node);
+  EXPECT_TRUE(marks.may_mark_empty_nodes(kStart));
+}
+
 TEST_F(MarksTest, HealingWaitsForTheStrayClientsMaxTtl) {  // I5
   EXPECT_EQ(wait_before_healing(stray(1, 1s, false), kSettings, &list), longest_life(1s));
   EXPECT_EQ(wait_before_healing(stray(5, 1h, true), kSettings, &list), longest_life(1h));
