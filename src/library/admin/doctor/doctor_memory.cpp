@@ -29,6 +29,18 @@ std::string remedy_of_refusal(const NodeProbe& probe, bool guarded) {
   }
 }
 
+void report_refusal(const NodeFacts& node, Findings& out) {
+  const NodeProbe& probe = node.probe;
+  if (!probe.missing.empty())
+    return out.add(Severity::error, "refused", node, core::missing_in_words(probe.missing),
+                   std::string(core::kMissingRemedy));
+  if (!probe.full.empty())
+    return out.add(Severity::error, "refused", node, probe.full,
+                   "raise maxmemory, or delete other data on this node");
+  out.add(Severity::error, "refused", node, message_of(probe.cause, probe.text),
+          remedy_of_refusal(probe, out.options.guard.enabled));
+}
+
 const char* consequence(const NodeProbe& probe) {
   return probe.stops_clients ? "; no client can acquire locks" : "; its vote does not count";
 }
@@ -57,14 +69,7 @@ void check_state(const NodeFacts& node, Findings& out) {
       return out.add(Severity::error, "unreachable", node, message_of(probe.cause, probe.text),
                      "start the server, or check the network connection to it");
     case GuardState::refused:
-      if (!probe.missing.empty())
-        return out.add(Severity::error, "refused", node, core::missing_in_words(probe.missing),
-                       std::string(core::kMissingRemedy));
-      if (!probe.full.empty())
-        return out.add(Severity::error, "refused", node, probe.full,
-                       "raise maxmemory, or delete other data on this node");
-      return out.add(Severity::error, "refused", node, message_of(probe.cause, probe.text),
-                     remedy_of_refusal(probe, out.options.guard.enabled));
+      return report_refusal(node, out);
     case GuardState::same_server:
       return out.add(Severity::error, "same-server", node, probe.text + consequence(probe),
                      "list each server only once");
