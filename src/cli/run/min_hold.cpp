@@ -7,6 +7,7 @@
 
 #include "cli/display/lock_table.h"
 #include "cli/output/progress.h"
+#include "cli/run/supervision.h"
 #include "cli/take/waiting.h"
 
 namespace redlock::cli {
@@ -21,7 +22,7 @@ MinHold keep_for_min_hold(const MultiLease& lease, const std::string& name, mill
   for (;;) {
     const auto left = std::chrono::ceil<milliseconds>(end - Clock::now());
     signal = end_requested(signals).value_or(0);
-    if (signal != 0) return MinHold::interrupted;
+    if (ends_waiting(signal)) return MinHold::interrupted;
     if (lease.lost().stop_requested()) return MinHold::lost;
     if (left <= milliseconds{0}) return MinHold::to_the_end;
     progress.show(fmt::format("the command has exited; holding '{}' for another {} (--at-least)", name,

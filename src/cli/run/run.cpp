@@ -217,8 +217,9 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
                           "lock until it exits; to avoid this, use: sudo redlock run ...",
                           name));
   };
-  Supervisor supervisor(lease, {arguments.plan, arguments.max_hold, arguments.background}, *child, signals,
-                        terminal, keeps_lock);
+  Supervisor supervisor(
+      lease, {arguments.plan, arguments.max_hold, arguments.background, Terminal::wanted_at_once()}, *child,
+      signals, terminal, keeps_lock);
   const Supervisor::Outcome outcome = [&] {
     const RunHealth::Leading leading(health, lease);
     return supervisor.run();

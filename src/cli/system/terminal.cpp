@@ -3,7 +3,10 @@
 
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 
+#include <cerrno>
+#include <csignal>
 #include <cstdlib>
 #include <string_view>
 
@@ -14,6 +17,14 @@ namespace {
 bool is_pipe(int descriptor) {
   struct stat status {};
   return ::fstat(descriptor, &status) == 0 && (S_ISFIFO(status.st_mode) || S_ISSOCK(status.st_mode));
+}
+
+// A shell without job control leaves a background command in the script's process group. POSIX has it ignore SIGINT
+// and read from /dev/null instead.
+bool may_be_background_of_script() {
+  struct sigaction action {};
+  ::sigaction(SIGINT, nullptr, &action);
+  return ::getpgrp() != ::getpid() && (action.sa_handler == SIG_IGN || ::isatty(STDIN_FILENO) == 0);
 }
 
 }  // namespace
@@ -30,19 +41,29 @@ bool Terminal::ours() const {
 }
 
 bool Terminal::wanted_at_once() {
-  return !is_pipe(STDIN_FILENO) && !is_pipe(STDOUT_FILENO);
+  return !is_pipe(STDIN_FILENO) && !is_pipe(STDOUT_FILENO) && !may_be_background_of_script();
 }
 
 void Terminal::hand_to(pid_t group) {
   if (!ours()) return;
   if (!has_settings_) has_settings_ = ::tcgetattr(terminal_.number(), &settings_) == 0;
-  handed_over_ = ::tcsetpgrp(terminal_.number(), group) == 0;
+  if (::tcsetpgrp(terminal_.number(), group) == 0) handed_to_ = group;
+}
+
+bool Terminal::handed_over() const {
+  if (handed_to_ == 0) return false;
+  const pid_t foreground = ::tcgetpgrp(terminal_.number());
+  if (foreground <= 0) return false;
+  // The command may be a shell that was killed while one of its jobs had the terminal. That job has either exited, or
+  // become our child.
+  siginfo_t child{};
+  return foreground == handed_to_ || (::kill(-foreground, 0) != 0 && errno == ESRCH) ||
+         ::waitid(P_PGID, foreground, &child, WEXITED | WNOHANG | WNOWAIT) == 0;
 }
 
 void Terminal::take_back() {
-  if (!handed_over_) return;
-  handed_over_ = false;
-  ::tcsetpgrp(terminal_.number(), ::getpgrp());
+  if (handed_over()) ::tcsetpgrp(terminal_.number(), ::getpgrp());
+  handed_to_ = 0;
 }
 
 void Terminal::restore_settings() const {

@@ -99,6 +99,17 @@ class AtLeast(ProgramTest):
         self.assertEqual(run.returncode, 128 + signal.SIGTERM, err)
         self.assertIn("before the --at-least period of 10m", err)
 
+    def test_a_signal_for_the_command_does_not_end_the_stay(self) -> None:
+        job = "trap 'heard=1' USR1; echo on; until test $heard; do sleep 0.05; done"
+        run = self.start("run", *PATIENT, "--at-least", "10m", self.name, "--", "sh", "-c", job)
+        self.assertEqual(run.stdout.readline(), "on\n")
+        for _ in ("while the command runs", "after it has exited"):
+            run.send_signal(signal.SIGUSR1)
+            eventually(lambda: not self.children(run.pid), "the command has exited")
+            self.assertRaises(subprocess.TimeoutExpired, run.wait, 0.5)
+        run.terminate()
+        self.assertEqual(run.wait(LIMIT), 0)
+
     @staticmethod
     def children(pid):
         with open(f"/proc/{pid}/task/{pid}/children", encoding="ascii") as file:

@@ -137,6 +137,38 @@ class Terminal(ProgramTest):
         self.shell.expect("second two")
         self.assertEqual(self.shell.code(), 0)
 
+    def start_in_the_background_of_a_script(self, rest: str) -> None:
+        """The job runs until the file `go` exists. `rest` is what the script does once the job has started."""
+        on, go, path = self.path("on"), self.path("go"), self.path("around.sh")
+        self.addCleanup(self.end_job)
+        with open(path, "w", encoding="utf-8") as file:
+            file.write(f"$redlock run {self.name} -- sh -c 'touch {on}; until test -e {go}; do sleep 0.05; done' &\n"
+                       f"until test -e {on}; do sleep 0.05; done\n{rest}\n")
+        self.shell.line(f"bash {path}")
+
+    def end_job(self) -> None:
+        with open(self.path("go"), "w", encoding="utf-8"):
+            eventually(lambda: self.cluster.holder(self.name) is None, "the job has released its lock")
+
+    def test_a_script_with_a_background_job_keeps_its_input_and_its_interrupt_key(self) -> None:
+        self.start_in_the_background_of_a_script("read x; echo got $x; read y")
+        self.shell.type("it\n")
+        self.shell.expect("got it")
+        self.shell.type("\x03")
+        self.assertEqual(self.shell.code(), 130)
+        self.assertIsNotNone(self.cluster.holder(self.name))
+
+    def test_a_job_that_outlives_its_script_leaves_the_terminal_to_the_shell(self) -> None:
+        # Unlike `&`, Popen gives no sign that the job is in the background, so the command gets the terminal.
+        job = f"touch {self.path('on')}; until test -e {self.path('go')}; do sleep 0.05; done"
+        self.shell.line(self.script(
+            "import os, subprocess, time\n"
+            f"subprocess.Popen([os.environ['redlock'], 'run', {self.name!r}, '--', 'sh', '-c', {job!r}])\n"
+            f"while not os.path.exists({self.path('on')!r}): time.sleep(0.01)\n"))
+        self.shell.prompt()
+        self.end_job()
+        self.assertEqual(os.tcgetpgrp(self.shell.fd), self.shell.pid)
+
     def test_stop_and_foreground(self):
         self.run_line("cat")
         self.shell.type("one\n")

@@ -1,0 +1,183 @@
+#include "cli/run/supervision.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "cli/system/exit_code.h"
+
+namespace redlock::cli {
+
+namespace {
+
+// How often to check whether the process group has exited after SIGKILL. No event reports that.
+constexpr Supervision::Millis kGroupPoll{5};
+// A killed process may be stuck in the kernel. After this time, it counts as impossible to terminate.
+constexpr Supervision::Millis kKillTimeout{5000};
+// How often to check such a process.
+constexpr Supervision::Millis kSurvivorPoll{100};
+
+// Commands give the other signals meanings of their own, such as "reload" or "print your progress".
+bool requests_termination(int signal) {
+  return signal == SIGTERM || signal == SIGINT || signal == SIGQUIT;
+}
+
+}  // namespace
+
+bool ends_waiting(int signal) {
+  return requests_termination(signal) || signal == SIGHUP;
+}
+
+Supervision::Supervision(const Limits& limits, Millis now)
+    : limits_(limits), hold_until_(limits.max_hold ? now + *limits.max_hold : Millis::max()) {}
+
+Supervision::Actions Supervision::on_start(const Facts& facts) {
+  Actions actions = on_resumed(facts);
+  if (limits_.plan.due(left(facts)) != EndPlan::Due::kill) actions.push_back({Action::Kind::start_command});
+  return actions;
+}
+
+Supervision::Actions Supervision::on_signal(int signal, bool typed, const Facts& facts) {
+  if (meaning(signal) == SignalMeaning::child) return {};
+  if (meaning(signal) == SignalMeaning::proceed) return on_resumed(facts);
+  Actions actions{{Action::Kind::signal_group, signal}};
+  if (meaning(signal) != SignalMeaning::end) return actions;
+  forwarded_[signal] = true;
+  typed_[signal] = typed;
+  if (facts.group == Group::gone ? ends_waiting(signal) : requests_termination(signal))
+    outcome_.asked_to_end = signal;
+  if (facts.group == Group::another_user && facts.valid_for > Millis{0}) keep_lock(facts, actions);
+  return actions;
+}
+
+Supervision::Actions Supervision::on_stopped(int signal, const Facts& facts) {
+  command_ = Command::stopped;
+  // Suspending this process now would delay SIGKILL. During the grace period, the command must run in order to exit.
+  if (outcome_.killed || limits_.plan.due(left(facts)) == EndPlan::Due::kill) return {};
+  if (outcome_.told) return {{Action::Kind::signal_group, SIGCONT}};
+  const bool needs_terminal = signal == SIGTTIN || signal == SIGTTOU;
+  limits_.wants_terminal = limits_.wants_terminal || needs_terminal;
+  if (needs_terminal && facts.foreground == Foreground::supervisor) return on_resumed(facts);
+  // A terminal stops whole process groups.
+  if (facts.foreground == Foreground::command)
+    return {{Action::Kind::take_terminal}, {Action::Kind::suspend_job, signal}};
+  // Somebody stopped the command alone. No shell waits for this process to stop, so it keeps extending the lease.
+  if (signal == SIGSTOP) return {};
+  return {{needs_terminal ? Action::Kind::suspend_job : Action::Kind::suspend_self, signal}};
+}
+
+Supervision::Actions Supervision::on_exited(const Child::Change& change, const Facts& facts) {
+  command_ = Command::exited;
+  outcome_.change = change;
+  // This also recognizes a shell that reports the signal in its exit code.
+  const int fatal = change.exit_code - kSignalBase;
+  if (fatal > 0 && fatal < NSIG && forwarded_[fatal]) outcome_.asked_to_end = fatal;
+  // After ^C, this program must die of the same signal, so that a shell ends its loop. After kill(), it returns an
+  // exit code.
+  const bool had_terminal = facts.foreground == Foreground::command;
+  const bool typed = forwarded_[change.signal] ? typed_[change.signal] : had_terminal;
+  if (typed && (change.signal == SIGINT || change.signal == SIGQUIT)) outcome_.interrupt = change.signal;
+  if (limits_.background && had_terminal)
+    return {{Action::Kind::take_terminal}};  // ^C must reach this process
+  return {};
+}
+
+Supervision::Actions Supervision::on_resumed(const Facts& facts) {
+  // The lease may have run out while this process was suspended. on_check() then terminates the command.
+  if (command_ == Command::exited || limits_.plan.due(left(facts)) != EndPlan::Due::nothing) return {};
+  Actions actions;
+  if (limits_.wants_terminal && facts.foreground == Foreground::supervisor)
+    actions.push_back({Action::Kind::give_terminal});
+  // This runs again when this process reads its own SIGCONT. By then a second ^Z may have stopped the command, and
+  // that stop must last. So continue the command only once per stop.
+  if (std::exchange(command_, Command::running) == Command::stopped)
+    actions.push_back({Action::Kind::signal_group, SIGCONT});
+  return actions;
+}
+
+Supervision::Actions Supervision::on_check(const Facts& facts) {
+  Actions actions;
+  if (facts.warden.term && !std::exchange(outcome_.told, true)) kill_at_ = facts.now + limits_.plan.grace;
+  outcome_.lost = outcome_.lost || facts.warden.kill;
+  if (!outcome_.killed && (facts.warden.kill || !work_is_over(facts))) enforce_lease(facts, actions);
+  if (work_is_over(facts)) {
+    finish(facts, actions);
+    return actions;
+  }
+  // A command that cannot be terminated keeps the lock for as long as the lease can be extended.
+  const bool unreachable = facts.group == Group::another_user;
+  const bool overdue = outcome_.killed ? unreachable || facts.now >= give_up_at_
+                                       : unreachable && command_ == Command::exited && forwarded_.any();
+  outcome_.survived = overdue && facts.valid_for == Millis{0};
+  if (outcome_.survived) {
+    finish(facts, actions);
+  } else if (overdue) {
+    keep_lock(facts, actions);
+  }
+  return actions;
+}
+
+Supervision::Millis Supervision::next_check(const Facts& facts) const {
+  if (outcome_.killed) return outcome_.outlasted ? kSurvivorPoll : kGroupPoll;
+  if (outcome_.told) {
+    const Millis kill_in = std::min(kill_at_ - facts.now, left(facts) - limits_.plan.kill_margin);
+    return command_ == Command::exited ? std::min(kill_in, kGroupPoll) : kill_in;
+  }
+  // No event reports an extension, so wake up often enough to move the warden's deadlines forward.
+  return std::min({left(facts) - limits_.plan.term_at(), left(facts) / 8,
+                   outcome_.outlasted ? kSurvivorPoll : Millis::max()});
+}
+
+// The warden's SIGTERM is due a little later than ours, and is cancelled once we have sent ours. So the command gets
+// only one.
+Supervision::Deadlines Supervision::warden_deadlines(const Facts& facts) const {
+  const EndPlan& plan = limits_.plan;
+  const Millis kill_at = facts.now + left(facts) - plan.kill_margin;
+  if (outcome_.told) return {std::nullopt, std::min(kill_at, kill_at_)};
+  return {kill_at - plan.grace + std::min(plan.kill_margin, plan.grace / 2), kill_at};
+}
+
+// Returns the time until the command must have exited.
+Supervision::Millis Supervision::left(const Facts& facts) const {
+  return std::clamp(hold_until_ - facts.now, Millis{0}, facts.valid_for);
+}
+
+bool Supervision::work_is_over(const Facts& facts) const {
+  if (command_ != Command::exited) return false;
+  // Signals do not reach processes outside the group, so do not wait for them after a request to terminate.
+  if (facts.group == Group::gone)
+    return !limits_.background || !facts.has_descendants || terminating() || outcome_.asked_to_end != 0;
+  if (facts.group == Group::another_user && forwarded_.any()) return false;
+  // After SIGTERM, a shell exits immediately, while the programs in its group may still be cleaning up.
+  return !limits_.background && !terminating() && !forwarded_[SIGTERM];
+}
+
+void Supervision::enforce_lease(const Facts& facts, Actions& actions) {
+  const EndPlan::Due due = limits_.plan.due(left(facts));
+  // SIGTERM is final: SIGKILL follows even if an extension succeeds in between.
+  if (due == EndPlan::Due::kill || facts.warden.kill || (outcome_.told && facts.now >= kill_at_)) {
+    outcome_.killed = true;
+    give_up_at_ = facts.now + kKillTimeout;
+    actions.push_back({Action::Kind::signal_group, SIGKILL});
+  } else if (due == EndPlan::Due::term && !outcome_.told) {
+    outcome_.told = true;
+    kill_at_ = facts.now + limits_.plan.grace;
+    actions.push_back({Action::Kind::signal_group, SIGTERM});
+    actions.push_back({Action::Kind::signal_group, SIGCONT});  // a stopped process cannot handle SIGTERM
+  }
+}
+
+void Supervision::keep_lock(const Facts& facts, Actions& actions) {
+  if (std::exchange(outcome_.outlasted, true)) return;
+  actions.push_back(
+      {facts.group == Group::another_user ? Action::Kind::report_another_user : Action::Kind::report_stuck});
+}
+
+void Supervision::finish(const Facts& facts, Actions& actions) {
+  finished_ = true;
+  outcome_.lost = outcome_.lost || terminating() || left(facts) == Millis{0};
+  const bool abandons_descendants = limits_.background && facts.has_descendants && !terminating();
+  if (abandons_descendants) outcome_.change.exit_code = kSignalBase + outcome_.asked_to_end;
+  if (facts.foreground == Foreground::command) actions.push_back({Action::Kind::take_terminal});
+}
+
+}  // namespace redlock::cli
