@@ -31,6 +31,19 @@ if(REDLOCK_BUILD_CLI)
   redlock_needs(nlohmann-json3-dev nlohmann_json_FOUND)
 endif()
 
+# Only our tests and examples compile redlock/asio.h.
+find_path(REDLOCK_ASIO_INCLUDE asio.hpp)
+mark_as_advanced(REDLOCK_ASIO_INCLUDE)
+if(REDLOCK_ASIO_INCLUDE)
+  add_library(redlock_asio_flags INTERFACE)
+  target_include_directories(redlock_asio_flags SYSTEM INTERFACE "${REDLOCK_ASIO_INCLUDE}")
+  # Asio 1.22 does not detect the coroutines of clang 14, and g++ warns that ThreadSanitizer ignores its fences.
+  target_compile_definitions(redlock_asio_flags INTERFACE ASIO_HAS_CO_AWAIT ASIO_HAS_STD_COROUTINE)
+  target_compile_options(redlock_asio_flags INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-tsan>)
+elseif(REDLOCK_BUILD_TESTS)
+  redlock_needs(libasio-dev REDLOCK_ASIO_INCLUDE)
+endif()
+
 set(redlock_with_prometheus OFF)
 if(REDLOCK_PROMETHEUS AND PKG_CONFIG_FOUND)
   pkg_check_modules(prometheus QUIET IMPORTED_TARGET prometheus-cpp-core>=1.0)

@@ -1,6 +1,6 @@
 // The lock for programs with an event loop: a client that runs on your uv_loop_t, with callbacks or C++20
 // coroutines. It never blocks: only look-ups of names and some work of databases run in other threads.
-// docs/use/async.md has examples, also for Asio and GLib.
+// docs/use/async.md has examples. For Asio, use asio.h instead.
 //
 //   auto client = redlock::AsyncClient::create(loop, {.nodes = {...}});
 //   client->acquire("stock:42", {},
@@ -196,17 +196,17 @@ class REDLOCK_API AsyncClient {
   // Errors returned at once: invalid, overloaded (max_waiters_per_name, max_pending_calls), cancelled
   // (options.stop had already fired), closed (the client was moved from).
   expected<AsyncCall, Error> acquire(std::string_view name, AcquireOptions options, AcquireCallback done);
-  [[nodiscard]] AsyncWait<AsyncLease> acquire(std::string_view name, AcquireOptions options = {});
+  [[nodiscard]] AsyncWait<AsyncLease> acquire(std::string_view name, AcquireOptionsView options = {});
   // Acquires the lock as a reader: other readers may hold it at the same time. See
   // LockManager::acquire_shared.
   expected<AsyncCall, Error> acquire_shared(std::string_view name, AcquireOptions options,
                                             AcquireCallback done);
-  [[nodiscard]] AsyncWait<AsyncLease> acquire_shared(std::string_view name, AcquireOptions options = {});
+  [[nodiscard]] AsyncWait<AsyncLease> acquire_shared(std::string_view name, AcquireOptionsView options = {});
   // Acquires one of several permits for the lock; see LockManager::acquire_permit.
   expected<AsyncCall, Error> acquire_permit(std::string_view name, int permits, AcquireOptions options,
                                             AcquireCallback done);
   [[nodiscard]] AsyncWait<AsyncLease> acquire_permit(std::string_view name, int permits,
-                                                     AcquireOptions options = {});
+                                                     AcquireOptionsView options = {});
 
   // Acquires several locks together: all of them or none. See LockManager::acquire_all; the errors are
   // reported like those of acquire().
@@ -215,15 +215,15 @@ class REDLOCK_API AsyncClient {
   // With g++ 12, `co_await client.acquire_all({"a", "b"})` does not compile. Put the names into a variable
   // first.
   [[nodiscard]] AsyncWait<AsyncMultiLease> acquire_all(std::vector<std::string> names,
-                                                       AcquireOptions options = {});
+                                                       AcquireOptionsView options = {});
 
   // Takes over a lease that another process detached; see LockManager::adopt.
   expected<AsyncCall, Error> adopt(std::string_view name, const Token& token, AcquireOptions options,
                                    AcquireCallback done);
   expected<AsyncCall, Error> adopt(const Detached& lease, AcquireOptions options, AcquireCallback done);
   [[nodiscard]] AsyncWait<AsyncLease> adopt(std::string_view name, const Token& token,
-                                            AcquireOptions options = {});
-  [[nodiscard]] AsyncWait<AsyncLease> adopt(const Detached& lease, AcquireOptions options = {});
+                                            AcquireOptionsView options = {});
+  [[nodiscard]] AsyncWait<AsyncLease> adopt(const Detached& lease, AcquireOptionsView options = {});
 
   // Deletes the lock on every node where `token` holds it, for a caller that has no lease of it. Errors returned at
   // once: invalid, closed.
@@ -234,6 +234,42 @@ class REDLOCK_API AsyncClient {
   void cancel(AsyncCall call);
 
   [[nodiscard]] std::size_t nodes() const;
+
+  // The awaitable calls for anything that converts to AcquireOptions. Existing binaries need them as exported functions.
+  // Applications see templates, so that options in braces select the overloads above.
+#ifdef REDLOCK_BUILDING_ASYNC
+  AsyncWait<AsyncLease> acquire(std::string_view name, AcquireOptions options);
+  AsyncWait<AsyncLease> acquire_shared(std::string_view name, AcquireOptions options);
+  AsyncWait<AsyncLease> acquire_permit(std::string_view name, int permits, AcquireOptions options);
+  AsyncWait<AsyncMultiLease> acquire_all(std::vector<std::string> names, AcquireOptions options);
+  AsyncWait<AsyncLease> adopt(std::string_view name, const Token& token, AcquireOptions options);
+  AsyncWait<AsyncLease> adopt(const Detached& lease, AcquireOptions options);
+#else
+  template <class = void>
+  AsyncWait<AsyncLease> acquire(std::string_view name, const AcquireOptions& options) {
+    return acquire(name, AcquireOptionsView(options));
+  }
+  template <class = void>
+  AsyncWait<AsyncLease> acquire_shared(std::string_view name, const AcquireOptions& options) {
+    return acquire_shared(name, AcquireOptionsView(options));
+  }
+  template <class = void>
+  AsyncWait<AsyncLease> acquire_permit(std::string_view name, int permits, const AcquireOptions& options) {
+    return acquire_permit(name, permits, AcquireOptionsView(options));
+  }
+  template <class = void>
+  AsyncWait<AsyncMultiLease> acquire_all(std::vector<std::string> names, const AcquireOptions& options) {
+    return acquire_all(std::move(names), AcquireOptionsView(options));
+  }
+  template <class = void>
+  AsyncWait<AsyncLease> adopt(std::string_view name, const Token& token, const AcquireOptions& options) {
+    return adopt(name, token, AcquireOptionsView(options));
+  }
+  template <class = void>
+  AsyncWait<AsyncLease> adopt(const Detached& lease, const AcquireOptions& options) {
+    return adopt(lease, AcquireOptionsView(options));
+  }
+#endif
 
  private:
   explicit AsyncClient(std::shared_ptr<detail::AsyncCore> core) : core_(std::move(core)) {}

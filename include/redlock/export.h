@@ -1,6 +1,5 @@
-// REDLOCK_API marks everything that the shared library exports. All other symbols stay hidden. So the
-// library's copies of hiredis and of its own helpers cannot clash with other copies in the program. See
-// docs/reference/compatibility.md.
+// REDLOCK_API marks everything that the shared library exports. All other symbols stay hidden, so that they cannot clash
+// with those of the application. This header also rejects compiler settings that cannot work.
 #pragma once
 
 #if __cplusplus < 202002L
@@ -9,3 +8,14 @@
 #endif
 
 #define REDLOCK_API __attribute__((visibility("default")))
+
+#ifdef _GLIBCXX_DEBUG
+namespace redlock {
+// This macro changes the layout of the standard containers. Only a library that was also compiled with it defines this
+// function, so a mismatch is a linker error that names the remedy.
+REDLOCK_API bool rebuild_redlock_with_GLIBCXX_DEBUG_or_use_GLIBCXX_ASSERTIONS();
+namespace detail {
+inline const bool kDebugContainersMatch = rebuild_redlock_with_GLIBCXX_DEBUG_or_use_GLIBCXX_ASSERTIONS();
+}
+}  // namespace redlock
+#endif

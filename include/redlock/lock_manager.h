@@ -106,6 +106,26 @@ class REDLOCK_API LockManager {
   auto with_lock(std::string_view name, AcquireOptions options, Fn&& fn)
       -> expected<std::invoke_result_t<Fn, std::stop_token>, Error>;
 
+  using AcquireCallback = std::function<void(expected<Lease, Error>)>;
+  using AcquireAllCallback = std::function<void(expected<MultiLease, Error>)>;
+
+  // Non-blocking forms of the calls above, for thread pools and event loops; Lease::release_async() is their
+  // counterpart. Any thread may call them, even from a callback, and may cancel them through options.stop.
+  //
+  // `done` runs exactly once on the manager's loop thread, possibly before the call has returned. It must not block,
+  // because that thread extends all leases. If it throws an exception, the process terminates. Destroying the manager
+  // completes pending calls with `closed`.
+  //
+  // Errors returned immediately, without a callback: invalid, cancelled, closed.
+  [[nodiscard]] expected<void, Error> acquire_async(std::string_view name, AcquireOptions options,
+                                                    AcquireCallback done);
+  [[nodiscard]] expected<void, Error> acquire_shared_async(std::string_view name, AcquireOptions options,
+                                                           AcquireCallback done);
+  [[nodiscard]] expected<void, Error> acquire_permit_async(std::string_view name, int permits,
+                                                           AcquireOptions options, AcquireCallback done);
+  [[nodiscard]] expected<void, Error> acquire_all_async(const std::vector<std::string>& names,
+                                                        AcquireOptions options, AcquireAllCallback done);
+
   [[nodiscard]] std::size_t nodes() const;
 
  private:
@@ -121,6 +141,8 @@ class REDLOCK_API LockManager {
   };
   static expected<Lease, Error> acquire_from(std::shared_ptr<detail::ManagerCore> core, std::string_view name,
                                              AcquireOptions options, Wanted wanted);
+  expected<void, Error> start_acquire(std::string_view name, AcquireOptions options, const Wanted& wanted,
+                                      AcquireCallback done);
   // Returns a function for SharedMutex and Semaphore. Each call of it tries to acquire the lock. Its two
   // arguments are used as options.wait and wanted.patient.
   [[nodiscard]] std::function<expected<Lease, Error>(std::chrono::milliseconds, bool)> acquirer(

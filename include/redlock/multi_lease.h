@@ -49,6 +49,7 @@ class REDLOCK_API MultiLease {
   [[nodiscard]] std::chrono::milliseconds valid_for() const { return lease_.valid_for(); }
   // Returns a stop token that fires when the first of the locks is lost; see Lease::lost().
   [[nodiscard]] std::stop_token lost() const { return lease_.lost(); }
+  [[nodiscard]] std::stop_token given_up() const { return lease_.given_up(); }
   // What each node answered about the first of the locks, names()[0], when the lease was granted.
   [[nodiscard]] const std::vector<NodeReport>& nodes() const { return lease_.nodes(); }
 
@@ -61,6 +62,7 @@ class REDLOCK_API MultiLease {
   // the functions return the worst one: `unknown`, or else `already_gone`.
   Released release();
   Released release_now();
+  expected<void, Error> release_async(std::function<void(Released)> done);
   // Returns what another process needs to adopt each lock, in the order of names().
   std::vector<Detached> detach();
 

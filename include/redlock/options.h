@@ -71,7 +71,7 @@ struct HolderIdentity {
 struct ClientOptions {
   // The URLs of the N independent nodes, at most 15; see node_url.h. Use an odd N, usually 5 Redis masters. An
   // even N works, but causes a warning. With N = 1 the lock depends on a single node, which is usual for a
-  // database. Two URLs with the same address are refused.
+  // database. Two URLs with the same address are refused. "host:port" is short for "redis://host:port".
   std::vector<std::string> nodes{};
   std::string prefix = "lock:";  // the key of a lock is this prefix and the lock's name; may be empty
   std::optional<std::string> password{};  // for nodes whose URL contains none
@@ -122,14 +122,18 @@ struct ClientOptions {
   CredentialsProvider credentials{};
 };
 
+struct AcquireOptionsView;
+
 // The options of a call that acquires a lock or adopts a detached lease.
 struct AcquireOptions {
+  static constexpr std::chrono::milliseconds kDefaultTtl{10000};
+
   // How long the lock stays on the nodes if its holder dies. While the holder runs, the watchdog extends the
-  // lock.
-  std::chrono::milliseconds ttl{10000};
+  // lock. At most ClientOptions::max_ttl. If that is below the default and the watchdog is on, it replaces the default.
+  std::chrono::milliseconds ttl = kDefaultTtl;
 
   // How long to wait if another client holds the lock, or if too few nodes vote. Without a value (the
-  // default) the call waits until it is cancelled. With 0 it does not wait.
+  // default), or with milliseconds::max(), the call waits until it is cancelled. With 0 it does not wait.
   //
   // If several clients try to get a free lock at the same moment, one of them gets it. With waiting_line
   // off, it can happen that none of them gets it.
@@ -164,10 +168,53 @@ struct AcquireOptions {
   // An id of yours that the log lines and events of this call contain, such as the id of the web request, or
   // a W3C traceparent. At most 200 bytes. It is not stored on the nodes.
   ShortText request_id{};
+
+  operator AcquireOptionsView() const;  // NOLINT(google-explicit-constructor)
 };
+
+// The parameter type of calls that are used with co_await. Pass an AcquireOptions, or its members in braces. A view only
+// refers to its stop token, so do not store it.
+//
+// In a co_await expression, g++ 12 destroys the members of a temporary aggregate twice. That frees the state of a
+// std::stop_token while it is in use, but is harmless for this type, which has no destructor.
+struct AcquireOptionsView {
+  class StopTokenRef {
+   public:
+    constexpr StopTokenRef() : token_(nullptr) {}
+    StopTokenRef(const std::stop_token& token) : token_(&token) {}  // NOLINT(google-explicit-constructor)
+    [[nodiscard]] std::stop_token get() const { return token_ != nullptr ? *token_ : std::stop_token{}; }
+
+   private:
+    const std::stop_token* token_;
+  };
+
+  std::chrono::milliseconds ttl = AcquireOptions::kDefaultTtl;
+  std::optional<std::chrono::milliseconds> wait{};
+  std::chrono::milliseconds min_validity{0};
+  std::optional<std::chrono::milliseconds> max_hold{};
+  bool watchdog = true;
+  bool want_time_left = false;
+  bool fencing = false;
+  StopTokenRef stop{};
+  std::chrono::milliseconds min_hold{0};
+  ShortText note{};
+  ShortText value{};
+  ShortText request_id{};
+
+  [[nodiscard]] AcquireOptions copy() const {
+    return {ttl,     wait,       min_validity, max_hold, watchdog, want_time_left,
+            fencing, stop.get(), min_hold,     note,     value,    request_id};
+  }
+};
+
+inline AcquireOptions::operator AcquireOptionsView() const {
+  return {ttl,     wait, min_validity, max_hold, watchdog, want_time_left,
+          fencing, stop, min_hold,     note,     value,    request_id};
+}
 
 // Returns one `invalid` error that lists all mistakes, or nothing if the options are valid.
 REDLOCK_API std::optional<Error> validate(const ClientOptions& options);
+// Takes the values literally, whereas a call first adapts the default ttl and an unlimited wait.
 REDLOCK_API std::optional<Error> validate(const AcquireOptions& options, const ClientOptions& client);
 
 // Returns one line for each setting that works but is unwise, for instance an even number of nodes, or a

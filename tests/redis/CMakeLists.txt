@@ -8,11 +8,12 @@ target_link_options(redis_test PRIVATE LINKER:--wrap=uv_run) # api/lent_loop_tes
 # The scripts on the nodes, and the simulator's model of them beside a real server.
 redlock_test(scripts_test GROUP main SECONDS 40 LABELS redis FOLDERS scripts LINK redlock_fixtures redlock_sim_world)
 
-# The headers of examples/ that drive a client's loop from another one. ThreadSanitizer does not support Asio's fences.
-if(NOT REDLOCK_SANITIZE STREQUAL "thread")
-  pkg_check_modules(glib REQUIRED IMPORTED_TARGET glib-2.0)
-  find_path(asio_include asio.hpp REQUIRED)
-  redlock_test(other_loops_test GROUP main LABELS redis FOLDERS other_loops LINK redlock_fixtures PkgConfig::glib)
-  target_include_directories(other_loops_test SYSTEM PRIVATE "${asio_include}")
-  target_include_directories(other_loops_test PRIVATE "${PROJECT_SOURCE_DIR}")
-endif()
+# The header of examples/ that drives a client's loop from GLib.
+pkg_check_modules(glib REQUIRED IMPORTED_TARGET glib-2.0)
+redlock_test(other_loops_test GROUP main LABELS redis FOLDERS other_loops LINK redlock_fixtures PkgConfig::glib)
+target_include_directories(other_loops_test PRIVATE "${PROJECT_SOURCE_DIR}")
+
+redlock_test(asio_test GROUP main LABELS threads FOLDERS asio LINK redlock_fixtures redlock_asio_flags)
+redlock_test(boost_asio_test GROUP packages FOLDERS asio LINK redlock_fixtures)
+target_compile_definitions(boost_asio_test PRIVATE REDLOCK_BOOST_ASIO=1)
+set_target_properties(boost_asio_test PROPERTIES EXCLUDE_FROM_ALL ON) # only `scripts/setup all` installs Boost

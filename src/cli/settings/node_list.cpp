@@ -10,6 +10,7 @@
 #include "options/connection_string.h"
 #include "options/node_url_list.h"
 #include "options/redis_string.h"
+#include "options/url_parts.h"
 #include "redlock/node_url.h"
 
 namespace redlock::cli {
@@ -70,7 +71,7 @@ expected<std::string, std::string> url_of_host(const options::ListEntry& entry, 
 
 bool is_written_in_full(const std::string& node) {
   return node.find("://") != std::string::npos || node.starts_with("sqlite:") ||
-         options::is_connection_string(node) || parse_node_url(node);
+         options::is_connection_string(node) || (!options::is_host_and_port(node) && parse_node_url(node));
 }
 
 }  // namespace

@@ -233,6 +233,33 @@ AsyncWait<AsyncLease> AsyncClient::adopt(const Detached& lease, AcquireOptions o
   return wait_for_lease(core_, lease.name, {.adopted = lease}, std::move(options));
 }
 
+AsyncWait<AsyncLease> AsyncClient::acquire(std::string_view name, AcquireOptionsView options) {
+  return acquire(name, options.copy());
+}
+
+AsyncWait<AsyncLease> AsyncClient::acquire_shared(std::string_view name, AcquireOptionsView options) {
+  return acquire_shared(name, options.copy());
+}
+
+AsyncWait<AsyncLease> AsyncClient::acquire_permit(std::string_view name, int permits,
+                                                  AcquireOptionsView options) {
+  return acquire_permit(name, permits, options.copy());
+}
+
+AsyncWait<AsyncMultiLease> AsyncClient::acquire_all(std::vector<std::string> names,
+                                                    AcquireOptionsView options) {
+  return acquire_all(std::move(names), options.copy());
+}
+
+AsyncWait<AsyncLease> AsyncClient::adopt(std::string_view name, const Token& token,
+                                         AcquireOptionsView options) {
+  return adopt(name, token, options.copy());
+}
+
+AsyncWait<AsyncLease> AsyncClient::adopt(const Detached& lease, AcquireOptionsView options) {
+  return adopt(lease, options.copy());
+}
+
 expected<void, Error> AsyncClient::release(std::string_view name, const Token& token,
                                            AsyncLease::ReleaseCallback done) {
   if (!core_) return unexpected<Error>(moved_from());

@@ -5,6 +5,7 @@
 
 #include <string>
 
+#include "core/api/adapt_options.h"
 #include "core/api/lock_names.h"
 #include "core/base/sharing.h"
 
@@ -48,6 +49,7 @@ expected<AsyncCall, Error> AsyncCore::acquire(std::string_view name, const Wante
   if (closing()) return unexpected<Error>(closed_error());
   auto lock_name = LockName::make(std::string(name));
   if (!lock_name) return unexpected<Error>(std::move(lock_name.error()));
+  core::adapt_options(options, options_);
   if (auto why = refusal(options)) return unexpected<Error>(std::move(*why));
   auto sharing = core::sharing_of(wanted.shared, wanted.permits);
   if (!sharing) return unexpected<Error>(std::move(sharing.error()));
@@ -83,6 +85,7 @@ expected<AsyncCall, Error> AsyncCore::acquire_all(const std::vector<std::string>
     done(AsyncMultiLease(std::move(*lease), std::move(kept), std::move(*tokens)));
   };
   if (one) return acquire(first, {}, std::move(options), std::move(wrapped));
+  core::adapt_options(options, options_);
   if (auto why = refusal(options)) return unexpected<Error>(std::move(*why));
 
   auto lease = std::make_shared<AsyncLeaseState>(shared_from_this(), distinct->front());

@@ -42,6 +42,11 @@ void end_lease(std::shared_ptr<LeaseState>& state, Command::Kind how) noexcept {
 
 }  // namespace
 
+void detail::LeaseState::give_up() noexcept {
+  given_up_ = true;
+  if (on_give_up.stop_possible() && core->in_own_process()) on_give_up.request_stop();
+}
+
 Lease& Lease::operator=(Lease&& other) noexcept {
   if (this == &other) return *this;
   if (state_) end_lease(state_, Command::Kind::release);
@@ -74,6 +79,12 @@ std::chrono::milliseconds Lease::valid_for() const {
 
 std::stop_token Lease::lost() const {
   return state_ ? state_->lost.get_token() : std::stop_token{};
+}
+
+std::stop_token Lease::given_up() const {
+  if (!state_) return {};
+  if (!state_->on_give_up.stop_possible()) state_->on_give_up = std::stop_source();
+  return state_->on_give_up.get_token();
 }
 
 expected<std::chrono::milliseconds, Error> Lease::extend(std::optional<std::chrono::milliseconds> ttl) {

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "blocking/happens_before.h"
 #include "blocking/mailbox.h"
 #include "client/client.h"
 #include "core/base/time.h"
@@ -27,6 +28,7 @@ struct LeaseState {
       : core(std::move(owner)), name(std::move(lock_name)) {
     cancel.kind = Command::Kind::cancel;
   }
+  ~LeaseState() { happens_after(&mutex_); }
 
   // ---- set before the caller gets the lease, then constant
   const std::shared_ptr<ManagerCore> core;
@@ -34,7 +36,8 @@ struct LeaseState {
   Token token;
   std::optional<std::uint64_t> fencing;
   client::Reports reports;
-  std::vector<NodeReport> reports_listed;  // made from `reports` when the holder first asks
+  std::vector<NodeReport> reports_listed;         // made from `reports` when the holder first asks
+  std::stop_source on_give_up{std::nostopstate};  // created when the holder first asks
 
   // ---- used by any thread
   std::stop_source lost;
@@ -62,7 +65,7 @@ struct LeaseState {
   }
   // Call this when the holder gives up the lease. From then on, `lost` is not signalled. This function must
   // not lock the mutex: in a child after fork, the copy of the mutex may be locked for ever.
-  void give_up() noexcept { given_up_ = true; }
+  void give_up() noexcept;
 
   // ---- commands to the loop for which no caller waits; each is posted once at most
   Command cancel;

@@ -7,6 +7,7 @@
 
 #include "blocking/lease_state.h"
 #include "blocking/manager_core.h"
+#include "core/api/adapt_options.h"
 #include "core/base/sharing.h"
 #include "redlock/name.h"
 
@@ -87,6 +88,7 @@ expected<Lease, Error> LockManager::acquire_from(std::shared_ptr<detail::Manager
   if (!core) return unexpected<Error>(moved_from());
   auto lock_name = LockName::make(std::string(name));
   if (!lock_name) return unexpected<Error>(std::move(lock_name.error()));
+  core::adapt_options(options, core->options());
   if (auto fault = validate(options, core->options())) return unexpected<Error>(std::move(*fault));
   auto sharing = core::sharing_of(wanted.shared, wanted.permits);
   if (!sharing) return unexpected<Error>(std::move(sharing.error()));

@@ -317,6 +317,11 @@ void LoopSide::expect(Call& call) {
 
 void LoopSide::answer(Call& call) {
   unlink(waiting_, call);
+  if (call.on_answer != nullptr) {
+    quick_calls_ = 0;  // this caller will not run the loop
+    wakeups_.wake();   // a waiting thread may have locked what the callback needs
+    return turns_.run_on_own_thread([&call] { call.on_answer(call); });
+  }
   const std::uint64_t now = uv_now(engine_->loop());
   const bool quick = waiting_ == nullptr && now - last_answer_ < LoopTurns::kPause.count();
   quick_calls_ = quick ? std::min(quick_calls_ + 1, kQuickCalls) : 0;

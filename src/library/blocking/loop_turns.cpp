@@ -6,12 +6,15 @@
 #include <utility>
 
 #include "blocking/futex.h"
+#include "blocking/happens_before.h"
 
 namespace redlock::detail {
 
 bool LoopTurns::take(Runner who) noexcept {
   Runner expected = Runner::nobody;
-  return runner_.compare_exchange_strong(expected, who, std::memory_order_seq_cst);
+  if (!runner_.compare_exchange_strong(expected, who, std::memory_order_seq_cst)) return false;
+  happens_after(this);
+  return true;
 }
 
 bool LoopTurns::try_take() noexcept {
@@ -31,6 +34,7 @@ void LoopTurns::set_due(std::chrono::milliseconds rest) noexcept {
 void LoopTurns::give_back(bool needed, std::chrono::milliseconds rest) noexcept {
   turns_.fetch_add(1, std::memory_order_relaxed);
   set_due(rest);
+  happens_before(this);
   runner_.store(Runner::nobody, std::memory_order_seq_cst);
   if (needed || mailbox_.has_commands()) recalled_.store(true, std::memory_order_seq_cst);
   if (recalled_.load(std::memory_order_seq_cst) ||
@@ -65,6 +69,7 @@ void LoopTurns::run_errands() {
 void LoopTurns::lend(std::chrono::milliseconds rest) {
   set_due(rest);
   recalled_.store(false, std::memory_order_relaxed);
+  happens_before(this);
   runner_.store(Runner::nobody, std::memory_order_seq_cst);
   if (mailbox_.has_commands()) recalled_.store(true, std::memory_order_seq_cst);
   while (true) {

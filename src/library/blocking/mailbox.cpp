@@ -5,6 +5,8 @@
 
 #include <cerrno>
 
+#include "blocking/happens_before.h"
+
 namespace redlock::detail {
 
 int Mailbox::open() {
@@ -17,6 +19,7 @@ Mailbox::~Mailbox() {
 }
 
 bool Mailbox::push(Command& command) noexcept {
+  happens_before(this);
   Command* head = newest_.load(std::memory_order_relaxed);
   do {
     if (head == &closed_mark_) return false;
@@ -50,6 +53,7 @@ Command* Mailbox::close() noexcept {
 
 Command* Mailbox::take_and_leave(Command* mark) noexcept {
   Command* newest = newest_.exchange(mark, std::memory_order_acquire);
+  happens_after(this);
   if (newest == &closed_mark_) return nullptr;
   Command* oldest = nullptr;
   while (newest != nullptr) {

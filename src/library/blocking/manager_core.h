@@ -47,6 +47,8 @@ struct Call {
   std::optional<core::Millis> ttl;  // for an extend
   // For an acquire of several locks: their names. The name of the lease is ignored then.
   const std::vector<LockName>* names = nullptr;
+  // For a non-blocking call, which is on the heap: runs on the loop thread instead of waking a caller.
+  void (*on_answer)(Call&) noexcept = nullptr;
 
   // ---- set by the loop, before it answers
   std::optional<Error> error;
@@ -80,6 +82,8 @@ class ManagerCore {
   std::optional<Error> ask(Call& call, const std::stop_token& stop = {});
   // Has the loop execute a command for which nobody waits. Returns false, without effect, once the manager has ended.
   bool post(Command& command) noexcept;
+  // Like post(), but never runs the loop on the calling thread.
+  bool push(Command& command) noexcept;
   // Ends the loop and waits for its thread. If this runs on the loop thread itself, it returns at once, and
   // the loop ends later.
   void shut_down();
@@ -91,7 +95,6 @@ class ManagerCore {
   // Returns true if this thread has taken the loop and executed the command. Signals are then blocked by `signals`,
   // which the caller must keep until the loop is given back.
   [[nodiscard]] bool start_here(Command& command, std::optional<SignalsBlocked>& signals) noexcept;
-  bool push(Command& command) noexcept;
 
   const ClientOptions options_;
   const pid_t process_;

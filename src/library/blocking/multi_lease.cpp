@@ -6,6 +6,7 @@
 
 #include "blocking/lease_state.h"
 #include "blocking/manager_core.h"
+#include "core/api/adapt_options.h"
 #include "core/api/lock_names.h"
 #include "redlock/lock_manager.h"
 
@@ -52,6 +53,7 @@ expected<MultiLease, Error> LockManager::acquire_all(const std::vector<std::stri
     if (!one) return unexpected<Error>(std::move(one.error()));
     return MultiLease(std::move(*one));
   }
+  core::adapt_options(options, core->options());
   if (auto fault = validate(options, core->options())) return unexpected<Error>(std::move(*fault));
   if (options.stop.stop_requested())
     return unexpected<Error>(

@@ -14,6 +14,7 @@
 #include <cstdint>
 
 #include "blocking/futex.h"
+#include "blocking/happens_before.h"
 
 namespace redlock::detail {
 
@@ -42,7 +43,7 @@ class Wakeups {
     std::atomic<int>& round = rounds_[group(answer)];
     while (true) {
       const int seen = round.load(std::memory_order_acquire);
-      if (answer.noted_.load(std::memory_order_acquire)) return;
+      if (answer.noted_.load(std::memory_order_acquire)) return happens_after(&round);
       futex_wait(round, seen, bit(answer));
     }
   }
@@ -52,6 +53,7 @@ class Wakeups {
   void note(Answered& answer) noexcept {
     groups_ |= std::uint64_t{1} << group(answer);
     bits_[group(answer)] |= bit(answer);
+    happens_before(&rounds_[group(answer)]);
     answer.noted_.store(true, std::memory_order_release);
   }
   void wake() noexcept {

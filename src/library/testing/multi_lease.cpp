@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/api/adapt_options.h"
 #include "core/api/lock_names.h"
 #include "redlock/testing.h"
 #include "testing/model.h"
@@ -63,6 +64,7 @@ expected<MultiLease, Error> LockManager::acquire_all(const std::vector<std::stri
                                                      AcquireOptions options) {
   const auto distinct = core::distinct_names(names);
   if (!distinct) return unexpected<Error>(distinct.error());
+  core::adapt_options(options, options_);
   if (auto why = refuse(distinct->front().str(), options)) return unexpected<Error>(std::move(*why));
   const auto first = new_lease(distinct->front().str(), options);
   for (std::size_t i = 1; i < distinct->size(); ++i) {

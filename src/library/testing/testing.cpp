@@ -2,6 +2,7 @@
 // to the simulated nodes in testing/model.h.
 #include "redlock/testing.h"
 
+#include "core/api/adapt_options.h"
 #include "core/base/sharing.h"
 #include "redlock/name.h"
 #include "testing/model.h"
@@ -188,6 +189,7 @@ expected<Lease, Error> LockManager::acquire_permit(std::string_view name, int pe
 
 expected<Lease, Error> LockManager::acquire(std::string_view name, AcquireOptions options, bool shared,
                                             std::optional<int> permits) {
+  core::adapt_options(options, options_);
   if (auto why = refuse(name, options)) return unexpected<Error>(std::move(*why));
   const auto sharing = core::sharing_of(shared, permits);
   if (!sharing) return unexpected<Error>(sharing.error());
@@ -205,6 +207,7 @@ expected<Lease, Error> LockManager::adopt(std::string_view name, const Token& to
 
 expected<Lease, Error> LockManager::adopt(const Detached& from, AcquireOptions options) {
   options.wait.reset();
+  core::adapt_options(options, options_);
   if (auto why = refuse(from.name, options)) return unexpected<Error>(std::move(*why));
   auto lease = std::make_shared<detail::Held>();
   lease->model = model_;

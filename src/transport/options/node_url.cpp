@@ -126,6 +126,7 @@ Fault parse(std::string_view text, NodeUrl& url) {
   if (std::any_of(text.begin(), text.end(), [](char c) { return c <= ' ' || c > '~'; }))
     return "spaces, control characters and non-ASCII characters must be percent-encoded";
   if (options::database_of(text)) return options::parse_database_url(text, url);
+  if (options::is_host_and_port(text)) return parse_tcp(text, url);
   const auto scheme_end = text.find("://");
   if (scheme_end == std::string_view::npos) return kNoScheme;
   std::string scheme = lower(text.substr(0, scheme_end + 3));

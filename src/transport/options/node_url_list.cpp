@@ -15,6 +15,7 @@
 #include "options/redis_parameters.h"
 #include "options/redis_string.h"
 #include "options/text_file.h"
+#include "options/url_parts.h"
 #include "redlock/node_url.h"
 
 namespace redlock::options {
@@ -90,7 +91,7 @@ std::vector<std::string_view> split_at_commas(std::string_view list) {
 
 // Like parse_node_url(), but refuses a host with a semicolon or a quote: in a list, these are separators.
 bool is_url(std::string_view text) {
-  if (is_redis_string(text)) return false;
+  if (is_redis_string(text) || is_host_and_port(text)) return false;
   const auto url = parse_node_url(text);
   if (text.find(";sqlite:") != std::string_view::npos) return false;
   return url && (url->host.starts_with('/') || url->host.find_first_of(";'") == std::string::npos);

@@ -152,6 +152,10 @@ Urls check_nodes(const ClientOptions& options, const SettingNames& name, std::ve
     seen.back() = std::move(names);
     urls.push_back(*url);
   }
+  // The author of such a list may expect TLS for all nodes, so do not send the password in plain text.
+  if (std::ranges::any_of(urls, &NodeUrl::tls) &&
+      std::ranges::any_of(options.nodes, options::is_host_and_port))
+    faults.emplace_back("missing redis:// or rediss://; the scheme cannot be omitted if other nodes use TLS");
   check_files(files, options.nodes.size(), faults);
   check_session_locks(session_locks, options.nodes.size(), faults);
   return urls;

@@ -3,13 +3,10 @@
 #include <iconv.h>
 
 #include <algorithm>
+#include <bit>
 
 namespace redlock::options {
-
-std::string_view trimmed(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(kBlanks), text.size()));
-  return text.substr(0, text.find_last_not_of(kBlanks) + 1);
-}
+namespace {
 
 std::optional<std::string> to_utf8(std::string_view bytes, const char* encoding) {
   iconv_t converter = ::iconv_open("UTF-8", encoding);
@@ -27,9 +24,42 @@ std::optional<std::string> to_utf8(std::string_view bytes, const char* encoding)
   return whole ? std::optional(std::move(text)) : std::nullopt;
 }
 
+// glibc loads its UTF-16 converter from a module, which the static binary and minimal images lack. UCS-4 is built in.
+std::optional<std::string> from_utf16(std::string_view bytes, std::endian order) {
+  if (bytes.size() % 2 != 0) return std::nullopt;
+  const auto next_unit = [&]() -> char32_t {
+    const auto first = static_cast<unsigned char>(bytes[0]);
+    const auto second = static_cast<unsigned char>(bytes[1]);
+    bytes.remove_prefix(2);
+    return order == std::endian::big ? first << 8 | second : second << 8 | first;
+  };
+  std::string ucs4;
+  while (!bytes.empty()) {
+    char32_t code = next_unit();
+    if (code >= 0xD800 && code <= 0xDFFF) {  // a surrogate pair: RFC 2781, section 2.2
+      const char32_t low = bytes.empty() ? 0 : next_unit();
+      if (code > 0xDBFF || low < 0xDC00 || low > 0xDFFF) return std::nullopt;
+      code = 0x10000 + ((code - 0xD800) << 10) + (low - 0xDC00);
+    }
+    for (const int shift : {24, 16, 8, 0}) ucs4 += static_cast<char>(code >> shift);
+  }
+  return to_utf8(ucs4, "UCS-4BE");
+}
+
+}  // namespace
+
+std::string_view trimmed(std::string_view text) {
+  text.remove_prefix(std::min(text.find_first_not_of(kBlanks), text.size()));
+  return text.substr(0, text.find_last_not_of(kBlanks) + 1);
+}
+
+bool is_utf8(std::string_view bytes) {
+  return to_utf8(bytes, "UTF-8").has_value();
+}
+
 std::optional<std::string> without_mark(std::string_view bytes) {
-  if (bytes.starts_with("\xff\xfe")) return to_utf8(bytes.substr(2), "UTF-16LE");
-  if (bytes.starts_with("\xfe\xff")) return to_utf8(bytes.substr(2), "UTF-16BE");
+  if (bytes.starts_with("\xff\xfe")) return from_utf16(bytes.substr(2), std::endian::little);
+  if (bytes.starts_with("\xfe\xff")) return from_utf16(bytes.substr(2), std::endian::big);
   return std::string(bytes.substr(bytes.starts_with("\xef\xbb\xbf") ? 3 : 0));
 }
 

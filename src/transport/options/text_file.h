@@ -14,9 +14,7 @@ inline constexpr std::string_view kBlanks = " \t\r\n";
 // Returns `text` without blanks and line ends at its ends.
 std::string_view trimmed(std::string_view text);
 
-// `encoding` is a name that iconv_open(3) knows, such as "UTF-16LE". Returns nothing if `bytes` are not valid
-// in that encoding.
-std::optional<std::string> to_utf8(std::string_view bytes, const char* encoding);
+bool is_utf8(std::string_view bytes);
 
 // Returns the bytes of a file without their byte-order mark, and converts them from UTF-16 if the mark says so.
 // Returns nothing if that fails.

@@ -157,6 +157,12 @@ Fault parse_endpoint(std::string_view endpoint, NodeUrl::Endpoint& out) {
   return parse_port(rest.substr(1), out.port);
 }
 
+bool is_host_and_port(std::string_view text) {
+  const auto colon = text.find_last_not_of("0123456789");
+  return colon != std::string_view::npos && colon + 1 < text.size() && text[colon] == ':' &&
+         text.find_first_of("/@?#,;='\"") == std::string_view::npos && !lower(text).starts_with("sqlite:");
+}
+
 std::string_view behind_authority(std::string_view text) {
   const auto end = text.find_first_of("/?#");
   return end == std::string_view::npos ? std::string_view{} : text.substr(end);

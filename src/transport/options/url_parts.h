@@ -45,6 +45,9 @@ Fault parse_port(std::string_view digits, std::uint16_t& out);
 // Reads host and port into `out`. If the text has no port, out.port does not change.
 Fault parse_endpoint(std::string_view endpoint, NodeUrl::Endpoint& out);
 
+// Whether the text has the form host:port or [address]:port, which is short for a redis:// URL.
+bool is_host_and_port(std::string_view text);
+
 // Returns what follows the hosts and ports: the rest of the URL from the first '/', '?' or '#' on.
 std::string_view behind_authority(std::string_view text);
 

@@ -48,8 +48,9 @@ TEST_F(ExamplesTest, EveryExampleHasATest) {
   std::set<std::string> sources;
   for (const auto& file : std::filesystem::directory_iterator(REDLOCK_EXAMPLES_SOURCE))
     if (file.path().extension() == ".cpp") sources.insert(file.path().stem());
-  const std::set<std::string> run_by_tests{"coroutine", "cron_job", "hold",           "leader", "metrics",
-                                           "own_loop",  "sell",     "timed_lockable", "trace"};
+  const std::set<std::string> run_by_tests{"asio_service",   "coroutine", "cron_job", "hold",
+                                           "leader",         "metrics",   "own_loop", "sell",
+                                           "timed_lockable", "trace"};
   EXPECT_EQ(sources, run_by_tests) << "a new example needs a test that runs it, here or beside this one";
 }
 
@@ -71,6 +72,10 @@ TEST_F(ExamplesTimed, Coroutine) {
   const auto said = run_without_timeouts("coroutine");
   EXPECT_EQ(count(said, "has the lock"), 3) << said;
   EXPECT_EQ(count(said, "released\n"), 3) << said;
+}
+
+TEST_F(ExamplesTest, AsioService) {
+  EXPECT_EQ(count(run("asio_service", servers().urls()), "sold one\n"), 3);
 }
 
 TEST_F(ExamplesTest, TimedLockable) {

@@ -105,7 +105,8 @@ class Quotes(unittest.TestCase):
         self.assertEqual(manual.README_INSTALLATION.lines(), manual.FIRST_INSTALLATION.lines())
 
     def test_the_page_on_event_loops_quotes_the_examples(self) -> None:
-        sources = "".join((ROOT / "examples" / name).read_text(encoding="utf-8") for name in ("own_loop.cpp", "coroutine.cpp"))
+        names = ("asio_service.cpp", "own_loop.cpp", "coroutine.cpp")
+        sources = "".join((ROOT / "examples" / name).read_text(encoding="utf-8") for name in names)
         blocks = [block for block in manual.blocks("docs/use/async.md") if block.language == "cpp"]
         quotes = [line.strip() for block in blocks for line in block.code.splitlines()]
         self.assertTrue(quotes)

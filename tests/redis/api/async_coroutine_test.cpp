@@ -92,6 +92,40 @@ TEST_F(AsyncCoroutineTest, IsCancelledByItsStopToken) {
   EXPECT_EQ(second.error, ErrorCode::cancelled);
 }
 
+static_assert(sizeof(AcquireOptionsView) == sizeof(AcquireOptions) &&
+              std::is_trivially_copyable_v<AcquireOptionsView>);
+
+Task acquire_with_braces(AsyncClient& client, std::stop_source& stop, Seen& seen) {
+  for (int round = 0; round < 20; ++round) {
+    const auto lease = co_await client.acquire("a", {.ttl = 5s,
+                                                     .wait = std::chrono::milliseconds::max(),
+                                                     .min_validity = 1ms,
+                                                     .max_hold = 1min,
+                                                     .watchdog = false,
+                                                     .want_time_left = true,
+                                                     .fencing = true,
+                                                     .stop = stop.get_token(),
+                                                     .min_hold = 1ms,
+                                                     .note = std::string(100, 'n'),
+                                                     .value = "value",
+                                                     .request_id = "id"});
+    if (lease && lease->fencing_token() && lease->valid_for() <= 5s) seen.steps.emplace_back("acquired");
+  }
+  stop.request_stop();
+  const auto lease = co_await client.acquire_shared("a", {.stop = stop.get_token()});
+  if (!lease) seen.error = lease.error().code;
+}
+
+TEST_F(AsyncCoroutineTest, EveryOptionWorksInBraces) {
+  leaves_keys();  // the fencing counter
+  Seen seen;
+  std::stop_source stop;
+  const Task task = acquire_with_braces(*client_, stop, seen);
+  ASSERT_TRUE(loop_.run_until([&] { return task.done(); }));
+  EXPECT_EQ(seen.steps.size(), 20U);
+  EXPECT_EQ(seen.error, ErrorCode::cancelled);
+}
+
 TEST_F(AsyncCoroutineTest, DestroyingAWaitingFrameRemovesItsCallFromTheQueue) {
   Seen first, second, third;
   const Task holder = keep(*client_, "a", {}, first);

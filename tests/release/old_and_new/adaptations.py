@@ -26,6 +26,8 @@ NOTED = (
 HANDED_OVER = tuple(f'{first}; i < 5; ++i) EXPECT_TRUE(eventually([&] {{ return calls(i, "publish") >= 1' for first in (0, 3))
 # --wa has two completions since --wait-settling exists, so the shell rings the bell and appends no space.
 COMPLETED = ("test_completion.py", '--try --wait " not in seen', r'--try --wait" not in seen.replace("\a", "")')
+# host:port is now short for redis://host:port.
+BARE = ("node_url_test.cpp", '{"host:6379", ', '{"host:port", ')
 # Assertions on the wording of a message are tolerated (programs.py, released_tests.py). That is not enough where a test
 # waits for a message, counts it or branches on it, so these are translated in all versions.
 REWORDED = {
@@ -77,6 +79,7 @@ ADAPTATIONS = {
         ("integration/line_test.cpp", *HANDED_OVER),
         NOTED,
         COMPLETED,
+        BARE,
         # Later formats store further keys, which these tests would count as keys that were left behind.
         (
             "tests/integration/redis_server.cpp",
@@ -94,6 +97,7 @@ ADAPTATIONS = {
         ("integration/wait_queue_test.cpp", *HANDED_OVER),
         NOTED,
         COMPLETED,
+        BARE,
         EXPIRED,
         *TOLD,
         # `redlock run` describes itself at once, and not only with its first extension.
@@ -126,6 +130,7 @@ ADAPTATIONS = {
         ("api/wait_queue_test.cpp", *HANDED_OVER),
         NOTED,
         COMPLETED,
+        BARE,
         # -1 is accepted now: it is .NET's value for "not set".
         ("redis_string_test.cpp", "defaultDatabase=-1", "defaultDatabase=-2"),
         # A long lock's keys have their full lifetime now, so no renewal raises it.

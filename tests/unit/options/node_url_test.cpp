@@ -118,7 +118,7 @@ TEST(NodeUrl, RefusesBadUrlsWithTheReasonAndWithoutThePassword) {
   const std::pair<std::string, const char*> cases[] = {
       {"", "empty"},
       {"secret", "the scheme must be redis://"},
-      {"host:6379", "the scheme must be redis://"},
+      {"user:secret@host:6379", "the scheme must be redis://"},
       {"http://user:secret@h", "the scheme must be redis://"},
       {"secret://h", "the scheme must be redis://"},
       {"redis:/h", "the scheme must be redis://"},

@@ -8,7 +8,9 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
+#include <cstdlib>
 #include <utility>
 
 #include "options/text/setting_name.h"
@@ -23,6 +25,31 @@ std::string openssl_says() {
   ERR_clear_error();
   const char* reason = code != 0 ? ERR_reason_error_string(code) : nullptr;
   return reason == nullptr ? std::string() : std::string(" (") + redis::clean_text(reason) + ")";
+}
+
+constexpr const char* kCaBundles[] = {
+    "/etc/ssl/certs/ca-certificates.crt",                 // Debian, Ubuntu, Alpine, Arch, distroless
+    "/etc/pki/tls/certs/ca-bundle.crt",                   // RHEL, Amazon Linux
+    "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",  // Fedora
+    "/etc/ssl/ca-bundle.pem",                             // SUSE
+    "/etc/ssl/cert.pem"};
+
+// A statically linked OpenSSL knows only the paths of the distribution that built it. If those do not exist, and the
+// environment names no others, this falls back to the bundle of the running system.
+bool load_system_cas(SSL_CTX* context) {
+  const auto exists = [](const char* path) { return ::access(path, F_OK) == 0; };
+  const bool configured = std::getenv(X509_get_default_cert_file_env()) != nullptr ||
+                          std::getenv(X509_get_default_cert_dir_env()) != nullptr ||
+                          exists(X509_get_default_cert_file()) || exists(X509_get_default_cert_dir());
+  for (const char* bundle : kCaBundles)
+    if (!configured && exists(bundle)) return SSL_CTX_load_verify_locations(context, bundle, nullptr) == 1;
+  return SSL_CTX_set_default_verify_paths(context) == 1;
+}
+
+// A copy of OpenSSL inside the application overrides ours. With another major version, which the top four bits hold,
+// objects would pass between two incompatible libraries.
+bool has_compatible_openssl() {
+  return OpenSSL_version_num() >> 28 == static_cast<unsigned long>(OPENSSL_VERSION_NUMBER) >> 28;
 }
 
 }  // namespace
@@ -47,6 +74,10 @@ std::vector<long long> TlsContext::signature() const {
 }
 
 expected<TlsContext::Context, std::string> TlsContext::make() const {
+  if (!has_compatible_openssl())
+    return unexpected<std::string>(std::string("this program contains ") + OpenSSL_version(OPENSSL_VERSION) +
+                                   ", but redlock was built for " OPENSSL_VERSION_TEXT
+                                   "; rebuild redlock with the program's version");
   ERR_clear_error();
   const auto failed = [](const std::string& what) { return unexpected<std::string>(what + openssl_says()); };
   Context context(SSL_CTX_new(TLS_client_method()));
@@ -59,7 +90,7 @@ expected<TlsContext::Context, std::string> TlsContext::make() const {
   SSL_CTX_set_default_passwd_cb(raw, [](char*, int, int, void*) { return 0; });
 
   const auto& ca = options_.ca_file;
-  if (options_.verify && ca.empty() && SSL_CTX_set_default_verify_paths(raw) != 1)
+  if (options_.verify && ca.empty() && !load_system_cas(raw))
     return failed("cannot read the system's CA certificates; specify a CA file with " +
                   options::setting_name("tls.ca_file"));
   if (!ca.empty() && SSL_CTX_load_verify_locations(raw, ca.c_str(), nullptr) != 1)

@@ -2,6 +2,7 @@
 // them. It uses no server: the calls fail as the headers promise, or work in memory. If all results are
 // right, it prints the version and exits with 0.
 #include <redlock/admin.h>
+#include <redlock/asio.h>
 #include <redlock/async_client.h>
 #include <redlock/async_wait.h>
 #include <redlock/copyable_lease.h>
