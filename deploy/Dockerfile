@@ -3,6 +3,9 @@
 #   docker build -f deploy/Dockerfile -t redlock .                                  compiles it
 #   docker build -f deploy/Dockerfile -t redlock --build-arg PROGRAM=FILE FOLDER    takes FOLDER/FILE instead
 #
+# Other images can copy /usr/bin/redlock-static, which needs no libraries. With PROGRAM, it comes from FILE-static, if
+# that exists.
+#
 # docs/operate/compose.md describes the other arguments.
 ARG BASE=debian:12-slim
 
@@ -11,12 +14,15 @@ ARG PROGRAM=
 COPY . /source
 WORKDIR /source
 RUN if [ -n "$PROGRAM" ]; then \
-      install -D "$PROGRAM" /image/usr/bin/redlock; \
+      install -D "$PROGRAM" /image/usr/bin/redlock && \
+      { [ ! -e "$PROGRAM-static" ] || install "$PROGRAM-static" /image/usr/bin/redlock-static; }; \
     else \
-      scripts/setup build && \
-      cmake --preset install -D REDLOCK_INSTALL=OFF -D REDLOCK_UNITY=ON && \
-      cmake --build --preset install --parallel "$(nproc)" --target redlock_program && \
-      install -D --strip build/install/src/cli/redlock /image/usr/bin/redlock; \
+      scripts/setup package && \
+      bash -ec 'for part in common apt archive; do . scripts/lib/$part.sh; done; fetch_libraries "$(dpkg --print-architecture)" "$PWD/libraries"' && \
+      cmake --preset install -D REDLOCK_INSTALL=OFF -D REDLOCK_UNITY=ON -D REDLOCK_PORTABLE="$PWD/libraries" && \
+      cmake --build --preset install --parallel "$(nproc)" --target redlock_program redlock_standalone && \
+      install -D --strip build/install/src/cli/redlock /image/usr/bin/redlock && \
+      install build/install/standalone/redlock /image/usr/bin/redlock-static; \
     fi
 RUN [ ! -e LICENSE ] || install -D -m 644 LICENSE /image/usr/share/doc/redlock/copyright
 

@@ -2,9 +2,10 @@
 # Makes the archives of a release. Sourced by scripts/release, after common.sh and apt.sh.
 # shellcheck disable=SC2154  # common.sh sets root
 
-# The packages whose code is in the program. gcc-12-base has the licence of the C++ library.
+# The packages whose code is in the program. gcc-12-base has the licence of the C++ library. Only the static binary
+# contains SQLite.
 linked_in=(libuv1-dev libssl-dev liblua5.1-0-dev libfmt-dev prometheus-cpp-dev
-  lua-cjson-dev libexpected-dev libcli11-dev nlohmann-json3-dev gcc-12-base)
+  lua-cjson-dev libexpected-dev libcli11-dev nlohmann-json3-dev gcc-12-base libsqlite3-dev)
 # Debian has no static libraries of these, so cmake/RedlockPortable.cmake compiles its source packages.
 compiled_here=(fmtlib prometheus-cpp)
 
@@ -17,10 +18,14 @@ fetch_libraries() { # ARCHITECTURE FOLDER
   sed -i 'p; s/^deb /deb-src /' "$2/apt/sources.list"
   sed -i /-backports/d "$2/apt/sources.list"
   apt_get update --error-on=any
-  apt_get install --download-only --no-install-recommends "${linked_in[@]}" libpq-dev libmariadb-dev libsqlite3-dev
+  apt_get install --download-only --no-install-recommends "${linked_in[@]}" libpq-dev libmariadb-dev
   rm "$2"/apt/archives/libc6{,-dev}_*.deb # the compiler has its own, and the headers of two versions do not mix
   for file in "$2"/apt/archives/*.deb; do dpkg-deb -x "$file" "$2"; done
   for name in "${linked_in[@]}"; do dpkg-deb --show "$2/apt/archives/${name}_"*.deb; done >"$2/versions"
+  # The static binary contains the compiler's C library.
+  name=libc6-dev
+  [[ $1 == "$(dpkg --print-architecture)" ]] || name+=-$1-cross
+  dpkg-query --show --showformat 'libc6-dev\t${Version}\n' "$name" >>"$2/versions"
   mkdir "$2/sources"
   for name in "${compiled_here[@]}"; do
     (cd "$2/apt" && apt_get source --download-only "$name")
@@ -36,6 +41,7 @@ copy_licences() { # LIBRARIES FOLDER
   mkdir "$2"
   cp "$1/versions" "$2/VERSIONS"
   for name in "${linked_in[@]}"; do cp -L "$1/usr/share/doc/$name/copyright" "$2/$name"; done
+  cp -L /usr/share/doc/libc6-dev/copyright "$2/libc6-dev"
   # Debian's files only refer to the long licences.
   grep -ohP '/usr/share/common-licenses/[\w.-]*\w' "$2"/* | sort -u | xargs cp -L -t "$2"
 }

@@ -74,10 +74,12 @@ def import_tree(tree: Path, name: str, settings: Sequence[str] = ()) -> None:
     docker("import", *(f"--change={line}" for line in (PATH, *settings)), tree, name)
 
 
-def build(program: Path, name: str = REDLOCK, base: str = BASE) -> None:
+def build(program: Path, name: str = REDLOCK, base: str = BASE, static: Path | None = None) -> None:
     """Builds the Dockerfile with a program that is already compiled."""
     with tempfile.TemporaryDirectory() as context:
         shutil.copy(program, Path(context, "redlock"))
+        if static:
+            shutil.copy(static, Path(context, "redlock-static"))
         shutil.copy(ROOT / "LICENSE", context)
         arguments = [f"--build-arg=BASE={base}", "--build-arg=PROGRAM=redlock"]
         docker("build", "--network=none", "--force-rm", f"--file={DOCKERFILE}", f"--tag={name}", *arguments, context)

@@ -55,15 +55,16 @@ class Image(unittest.TestCase):
             images.build(ROOT / "LICENSE", "localhost/broken")
 
     def test_the_files_that_a_build_gets_can_be_configured(self) -> None:
-        """Compiling them takes minutes, and Debian's mirror. So this runs the commands before that, on this machine."""
+        """Compiling them takes minutes. So this runs the commands before that, on this machine."""
         run("docker", "build", "--tag=sources", "--file=-", ROOT, given="FROM scratch\nCOPY . /source\n")
-        (configure,) = re.findall(r"(cmake --preset .*) &&", images.DOCKERFILE.read_text())
+        fetch, configure = re.findall(r"((?:bash -ec|cmake --preset) .*) &&", images.DOCKERFILE.read_text())
         with tempfile.TemporaryDirectory() as folder:
             run("docker", "cp", run("docker", "create", "sources", "none").strip() + ":/source", folder)
             source = Path(folder, "source")
             self.assertFalse((source / ".git").exists())
             run("bash", "-n", "scripts/setup", "scripts/lib/common.sh", cwd=source)
-            run(*configure.split(), cwd=source)
+            run("sh", "-c", f"{fetch} && {configure}", cwd=source)
+            run("ninja", "-C", "build/install", "-t", "query", "standalone/redlock", cwd=source)
             (program,) = re.findall(r"--strip (\S+)", images.DOCKERFILE.read_text())
             targets = run("ninja", "-C", "build/install", "-t", "query", "redlock_program", cwd=source)
             self.assertIn(program.removeprefix("build/install/"), targets.split())

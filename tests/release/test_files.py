@@ -24,9 +24,10 @@ sys.path += [str(ROOT / "scripts"), str(ROOT / "tests/program/cli")]
 sys.dont_write_bytecode = True
 os.environ["REDLOCK_PROGRAM"] = ""  # the fixtures only start nodes here
 
-from shared import images, manual, registry  # noqa: E402
+from shared import conda, images, manual, registry  # noqa: E402
 from support import LIMIT, PATIENT, Cluster, Node, eventually, free_port  # noqa: E402
 from shared.certificates import issue, make_authority  # noqa: E402
+from shared.engine import own_engine  # noqa: E402
 
 COMPLETE = sys.argv[1] == "--complete"
 FOLDER, *OPTIONS = sys.argv[1 + COMPLETE :]
@@ -167,6 +168,64 @@ class Files(unittest.TestCase):
 
     def test_the_archive_locks_with_only_the_c_library_of_debian_13(self) -> None:
         self.assert_archive_locks_in("trixie")
+
+    def empty_system(self, architecture: str) -> Path:
+        """Returns a tree with only the archive and a hosts file."""
+        need(attempt("chroot", "/", "true").returncode == 0, "systems of their own, since chroot is not allowed")
+        system = self.work / architecture
+        for name in ("etc", "tmp"):
+            (system / name).mkdir(parents=True)
+        (system / "tmp").chmod(0o1777)
+        (system / "etc/hosts").write_text(f"127.0.0.1 {HOST}\n")
+        run("tar", "-xf", archive(architecture), "-C", system, "--strip-components=1")
+        return system
+
+    def test_the_static_binary_locks_without_any_c_library(self) -> None:
+        system = self.empty_system("amd64-static")
+        self.assert_locks([*inside(system), "redlock"], ["redlock", "--version"], HOST, system)
+
+    def test_both_archives_lock_with_glibc_2_34(self) -> None:
+        (libraries,) = conda.prefix_of("sysroot_linux-64=2.34").glob("*-conda-*/sysroot/lib64")
+        for architecture in ("amd64", "amd64-static"):
+            system = self.empty_system(architecture)
+            shutil.copytree(libraries, system / "lib64")
+            (system / "etc/nsswitch.conf").write_text("hosts: compat myhostname files dns\n")
+            self.assert_locks([*inside(system), "redlock"], ["redlock", "--version"], HOST, system)
+            self.assertEqual(attempt(*inside(system), "redlock", "run", "--ttl").returncode, 64, "exceptions are caught")
+
+    def test_the_static_binary_uses_dns_and_the_ca_store_of_each_distribution(self) -> None:
+        system = self.empty_system("amd64-static")
+        need(attempt("unshare", "--net", "true").returncode == 0, "DNS, since network namespaces are not allowed")
+        run("unshare", "--net", sys.executable, "-B", Path(__file__).with_name("lock_by_dns.py"), system)
+
+    def test_the_static_binary_has_sqlite_and_names_the_download_for_other_databases(self) -> None:
+        system = self.empty_system("amd64-static")
+        program = [*inside(system), "redlock"]
+        for url in ("postgresql:///shop?host=/nonexistent", "mariadb://localhost/shop?socket=/nonexistent"):
+            (system / "redlock.conf").write_text(f"nodes = {url}\n", encoding="utf-16")  # needs no iconv module
+            refused = attempt(*program, "--config", "/redlock.conf", "status")
+            self.assertEqual((refused.returncode, refused.stderr.count("\n")), (64, 1), refused.stderr)
+            self.assertIn("tar.gz (without -static)", refused.stderr)
+        port = str(free_port())
+        words = [*program, "agent", "--dev", "--listen", f"127.0.0.1:{port}"]
+        agent = self.enterContext(subprocess.Popen(words, env=ENVIRONMENT))
+        self.addCleanup(agent.kill)
+        eventually(lambda: attempt("redis-cli", "-p", port, "PING").stdout == "PONG\n", "the agent answers")
+        replies = [run("redis-cli", "-p", port, "SET", "x", owner, "NX", "PX", "20000") for owner in "ab"]
+        self.assertEqual(replies, ["OK\n", "\n"])
+
+    def test_another_image_can_copy_the_static_binary(self) -> None:
+        image = file(f"redlock-{VERSION}-image-amd64.tar.gz")
+        (self.work / "Dockerfile").write_text(f"FROM scratch\nCOPY --from=redlock:{VERSION} /usr/bin/redlock-static /redlock\n")
+        with own_engine():
+            images.docker("load", "--input", image)
+            images.docker("build", "--network=none", "--tag=application", self.work)
+            self.assertIn(VERSION, images.docker("run", "--rm", "--network=none", "application", "/redlock", "--version"))
+
+    def test_the_static_binary_for_arm64_locks_under_qemu(self) -> None:
+        run("tar", "-xf", archive("arm64-static"), "-C", self.work, "--strip-components=1")
+        need(shutil.which("qemu-aarch64"), "arm64, since qemu-user is missing")
+        self.assert_locks(["qemu-aarch64", self.work / "bin/redlock"], ["true"], "localhost")
 
     def test_the_archive_for_arm64_locks_under_qemu(self) -> None:
         run("tar", "-xf", archive("arm64"), "-C", self.work, "--strip-components=1")

@@ -40,19 +40,4 @@ void Library::require() {
   }
 }
 
-Library& libpq() {
-  static auto& library = *new Library("libpq.so.5", "libpq5");
-  return library;
-}
-
-Library& libmariadb() {
-  static auto& library = *new Library("libmariadb.so.3", "libmariadb3");
-  return library;
-}
-
-Library& libsqlite3() {
-  static auto& library = *new Library("libsqlite3.so.0", "libsqlite3-0");
-  return library;
-}
-
 }  // namespace redlock::on_demand

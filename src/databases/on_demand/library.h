@@ -38,8 +38,19 @@ class Library {
 };
 
 // They are never destroyed or unloaded, since threads may still use them when the program ends.
-Library& libpq();
-Library& libmariadb();
-Library& libsqlite3();
+inline Library& libpq() {
+  static auto& library = *new Library("libpq.so.5", "libpq5");
+  return library;
+}
+
+inline Library& libmariadb() {
+  static auto& library = *new Library("libmariadb.so.3", "libmariadb3");
+  return library;
+}
+
+inline Library& libsqlite3() {
+  static auto& library = *new Library("libsqlite3.so.0", "libsqlite3-0");
+  return library;
+}
 
 }  // namespace redlock::on_demand

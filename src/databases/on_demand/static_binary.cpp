@@ -1,0 +1,18 @@
+// Replaces library.cpp and the forwarding functions in the static binary, which contains SQLite and cannot load shared libraries.
+#include "on_demand/library.h"
+
+namespace redlock::on_demand {
+
+const std::optional<std::string>& Library::load() {
+  std::call_once(tried_, [this] {
+    if (this == &libsqlite3()) return;
+    fault_ = std::string("this database needs ") + file_ +
+             ", which the static binary cannot load; download redlock-VERSION-linux-ARCH.tar.gz (without "
+             "-static) or the "
+             "Debian package, and install " +
+             package_;
+  });
+  return fault_;
+}
+
+}  // namespace redlock::on_demand
