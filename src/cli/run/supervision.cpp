@@ -68,9 +68,7 @@ Supervision::Actions Supervision::on_stopped(int signal, const Facts& facts) {
 Supervision::Actions Supervision::on_exited(const Child::Change& change, const Facts& facts) {
   command_ = Command::exited;
   outcome_.change = change;
-  // This also recognizes a shell that reports the signal in its exit code.
-  const int fatal = change.exit_code - kSignalBase;
-  if (fatal > 0 && fatal < NSIG && forwarded_[fatal]) outcome_.asked_to_end = fatal;
+  if (forwarded_[change.signal]) outcome_.asked_to_end = change.signal;
   // After ^C, this program must die of the same signal, so that a shell ends its loop. After kill(), it returns an
   // exit code.
   const bool had_terminal = facts.foreground == Foreground::command;

@@ -100,7 +100,7 @@ class AtLeast(ProgramTest):
         self.assertIn("before the --at-least period of 10m", err)
 
     def test_a_signal_for_the_command_does_not_end_the_stay(self) -> None:
-        job = "trap 'heard=1' USR1; echo on; until test $heard; do sleep 0.05; done"
+        job = "trap 'heard=1' USR1; echo on; until test $heard; do sleep 0.05; done; exit 138"
         run = self.start("run", *PATIENT, "--at-least", "10m", self.name, "--", "sh", "-c", job)
         self.assertEqual(run.stdout.readline(), "on\n")
         for _ in ("while the command runs", "after it has exited"):
@@ -108,7 +108,7 @@ class AtLeast(ProgramTest):
             eventually(lambda: not self.children(run.pid), "the command has exited")
             self.assertRaises(subprocess.TimeoutExpired, run.wait, 0.5)
         run.terminate()
-        self.assertEqual(run.wait(LIMIT), 0)
+        self.assertEqual(run.wait(LIMIT), 138)  # as if it had died of the signal
 
     @staticmethod
     def children(pid):
