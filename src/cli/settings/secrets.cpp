@@ -10,6 +10,7 @@
 
 #include "options/password_file.h"
 #include "options/redis_parameters.h"
+#include "options/text/url_parts.h"
 #include "options/text_file.h"
 
 namespace redlock::cli {
@@ -37,7 +38,8 @@ std::size_t end_of_url(std::string_view text, std::size_t begin) {
 // Returns the offset of the first password that is written as key=value, as in Host=db;Password=x, host,password=x or ?pass=x.
 // Skips those that `found` already covers. Returns text.size() if there is none.
 std::size_t password_behind_key(std::string_view text, const std::vector<Range>& found) {
-  if (text.find_first_of(";?,&") == std::string_view::npos) return text.size();
+  const bool is_libpq = text.find("dbname") != std::string_view::npos || text.find("host") < text.rfind('=');
+  if (!is_libpq && text.find_first_of(";?,&") == std::string_view::npos) return text.size();
   for (auto equals = text.find('='); equals != std::string_view::npos; equals = text.find('=', equals + 1)) {
     const auto has_it = [equals](const Range& range) {
       return range.begin <= equals + 1 && equals < range.end;
@@ -50,7 +52,9 @@ std::size_t password_behind_key(std::string_view text, const std::vector<Range>&
     const std::string_view name = options::trimmed(before.substr(separator + 1));
     // Messages advise to write ?sentinel_password=..., which is a secret only within a URL.
     const bool is_in_url = (opening == '?' || opening == '&') && before.find("://") != std::string_view::npos;
-    if (name.ends_with(" password")) return equals + 1;  // a blank in place of the comma
+    // libpq separates its keys with spaces, and people write them in place of commas.
+    const std::string last_word = options::lower(name.substr(name.find_last_of(options::kBlanks) + 1));
+    if (last_word == "password" || last_word == "sslpassword") return equals + 1;
     if ((opening == ',' || is_in_url) && options::names_password(name)) return equals + 1;
     std::string key;
     for (const unsigned char c : name)
@@ -71,6 +75,22 @@ std::size_t password_parameter(std::string_view url) {
     if (options::names_password(url.substr(name, equals - name))) return equals;
   }
   return named;
+}
+
+// Adds the password of a Go DSN, as in app:secret@tcp(db)/shop. It may contain any character.
+void add_dsn_password(std::string_view text, std::vector<Range>& found) {
+  std::size_t end = 0;
+  for (const std::string_view network : {"@tcp(", "@tcp4(", "@tcp6(", "@unix("})
+    if (const auto at = text.rfind(network); at != std::string_view::npos) end = std::max(end, at);
+  const std::size_t colon = text.find(':');
+  const auto is_in_url = [end](const Range& range) { return range.end == end; };
+  if (colon >= end || colon + 1 == end ||
+      (text.substr(colon).starts_with("://") && std::ranges::any_of(found, is_in_url)))
+    return;
+  Range password{colon + 1, end};
+  for (; !found.empty() && found.front().begin <= end; found.erase(found.begin()))
+    password = {std::min(password.begin, found.front().begin), std::max(password.end, found.front().end)};
+  found.insert(found.begin(), password);
 }
 
 // Finds the passwords in `text`. A '@' or '/' in a password should be encoded. If it is not, everything up
@@ -101,6 +121,7 @@ std::vector<Range> find_passwords(std::string_view text) {
     if (found.empty() || found.back().end < begin) found.push_back({begin, begin});
     found.back().end = text.size();
   }
+  add_dsn_password(text, found);
   return found;
 }
 

@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "options/url_parts.h"
+#include "options/text/url_parts.h"
 
 namespace redlock::options {
 

@@ -7,14 +7,56 @@
 #include <utility>
 
 #include "options/database_parameters.h"
+#include "options/dsn.h"
+#include "options/text/url_parts.h"
 #include "options/text_file.h"
-#include "options/url_parts.h"
 
 namespace redlock::options {
 namespace {
 
 using Keys = std::map<std::string, std::string>;  // by the key's plain_name()
 using Names = std::initializer_list<const char*>;
+
+constexpr const char* kSqlServer =
+    "this looks like a connection string for SQL Server, which is not supported; use Redis, PostgreSQL, "
+    "MySQL, "
+    "MariaDB or SQLite, or SQL Server's own sp_getapplock";
+
+bool has_any(const Keys& keys, Names names) {
+  return std::any_of(names.begin(), names.end(), [&](const char* name) { return keys.contains(name); });
+}
+
+// Removes the first of several synonyms, and returns its value. Any other one is later refused as an unknown parameter.
+std::string take_any(Keys& keys, Names names) {
+  for (const char* name : names)
+    if (auto found = keys.extract(name)) return std::move(found.mapped());
+  return {};
+}
+
+bool is_sql_server_url(std::string_view text) {
+  const auto end = text.find("://");
+  const std::string scheme = lower(text.substr(0, std::min(end, text.find('+'))));
+  return end != std::string_view::npos &&
+         has_word("sqlserver mssql jdbc:sqlserver jdbc:jtds:sqlserver", scheme);
+}
+
+// A string with only Server, Database, User ID and Password is also valid for MySQL, and cannot be told apart.
+bool is_for_sql_server(Keys keys) {
+  if (has_any(keys, {"host", "username", "sslmode"})) return false;
+  if (keys.contains("port")) return keys.at("port") == "1433";
+  if (has_any(keys, {"trustedconnection", "integratedsecurity", "multipleactiveresultsets", "encrypt",
+                     "trustservercertificate", "applicationintent", "multisubnetfailover", "attachdbfilename",
+                     "authentication"}))
+    return true;
+  const std::string server = lower(take_any(keys, {"server", "datasource", "address"}));
+  const auto comma = server.rfind(',');
+  return server == "." || server.starts_with("tcp:") || server.starts_with("(local") ||
+         server.find('\\') != std::string::npos || server.ends_with(".database.windows.net") ||
+         (comma != std::string::npos &&
+          parse_number(trimmed(std::string_view(server).substr(comma + 1)), 65535)) ||
+         lower(take_any(keys, {"driver"})).find("sql server") != std::string::npos ||
+         take_any(keys, {"userid", "uid", "user"}) == "sa";
+}
 
 bool is_key(std::string_view key) {
   const auto fits = [](unsigned char c) { return std::isalnum(c) != 0 || c == ' ' || c == '-' || c == '_'; };
@@ -65,9 +107,7 @@ Fault read_keys(std::string_view text, Keys& keys) {
 }
 
 std::string scheme_by_keys(const Keys& keys) {
-  const auto has = [&](Names names) {
-    return std::any_of(names.begin(), names.end(), [&](const char* name) { return keys.contains(name); });
-  };
+  const auto has = [&](Names names) { return has_any(keys, names); };
   const std::string port = keys.contains("port") ? keys.at("port") : "";
   const std::string mode = keys.contains("sslmode") ? plain_name(keys.at("sslmode")) : "";
   const bool postgresql = port == "5432" || mode == "disable" || mode == "prefer" || mode == "require" ||
@@ -101,9 +141,45 @@ std::string authority_of(std::string_view hosts, const std::string& port) {
   return all;
 }
 
+// `keys` has the credentials and the parameters.
+std::string url_of_keys(const std::string& scheme, const std::string& authority, const std::string& database,
+                        Keys keys) {
+  const std::string user = take_any(keys, {"username", "userid", "uid", "user"});
+  const std::string password = take_any(keys, {"password", "pwd", "psw"});
+  std::string url = scheme + "://" + encoded(user) + (password.empty() ? "" : ':' + encoded(password));
+  if (!user.empty() || !password.empty()) url += '@';
+  url += authority + '/' + encoded(database);
+  char before = '?';
+  for (const auto& [name, value] : keys) url += std::exchange(before, '&') + name + '=' + encoded(value);
+  return url;
+}
+
+expected<std::string, std::string> url_of_libpq_dsn(std::string_view text) {
+  Keys keys;
+  if (auto fault = read_libpq_dsn(text, keys)) return unexpected<std::string>(std::move(*fault));
+  std::erase_if(keys, [](const auto& key) { return key.second.empty(); });
+  const std::string database = take_any(keys, {"dbname"});
+  if (database.empty()) return unexpected<std::string>("missing database name; use host=db dbname=shop");
+  if (database.find_first_of(",;\"") != std::string::npos)
+    return unexpected<std::string>("unexpected separator or double quote in dbname; use a postgresql:// URL");
+  const std::string host_list = take_any(keys, {"host", "hostaddr"});
+  if (keys.contains("hostaddr")) return unexpected<std::string>("specify either host or hostaddr, not both");
+  if (host_list.empty()) return url_of_keys("postgresql", "", database, std::move(keys));
+  const std::string port_list = take_any(keys, {"port"});
+  const auto hosts = split_at(host_list, ',');
+  const auto ports = split_at(port_list, ',');
+  if (ports.size() != 1 && ports.size() != hosts.size())
+    return unexpected<std::string>("specify one port for all hosts, or one for each");
+  std::string authority;
+  for (std::size_t i = 0; i < hosts.size(); ++i)
+    authority += (i == 0 ? "" : ",") + authority_of(hosts[i], std::string(ports[i % ports.size()]));
+  return url_of_keys("postgresql", authority, database, std::move(keys));
+}
+
 }  // namespace
 
 bool is_connection_string(std::string_view text) {
+  if (is_libpq_dsn(text) || is_go_dsn(text) || is_sql_server_url(text)) return true;
   take_scheme(text);
   const auto equals = text.find('=');
   return equals != std::string_view::npos && is_key(text.substr(0, equals)) &&
@@ -111,33 +187,26 @@ bool is_connection_string(std::string_view text) {
 }
 
 expected<std::string, std::string> url_of_connection_string(std::string_view text) {
+  if (is_libpq_dsn(text)) return url_of_libpq_dsn(text);
+  if (is_go_dsn(text)) return url_of_go_dsn(text);
+  if (is_sql_server_url(text)) return unexpected<std::string>(kSqlServer);
   std::string scheme = take_scheme(text);
   Keys keys;
   if (auto fault = read_keys(text, keys)) return unexpected<std::string>(std::move(*fault));
+  if (scheme.empty() && is_for_sql_server(keys)) return unexpected<std::string>(kSqlServer);
   if (scheme.empty()) scheme = scheme_by_keys(keys);
+  if (scheme.empty() && keys.contains("datasource") && keys.contains("initialcatalog"))
+    return unexpected<std::string>(kSqlServer);
   if (scheme.empty())
     return unexpected<std::string>(
         "cannot determine the database type of the connection string; prefix it with postgresql: or mysql:");
-  // Takes the first of several synonyms. Any other one stays in `keys`, and is later refused as an unknown parameter.
-  const auto take = [&](Names names) {
-    for (const char* name : names)
-      if (auto found = keys.extract(name)) return std::move(found.mapped());
-    return std::string();
-  };
-  const std::string hosts = take({"host", "server", "datasource", "address"});
-  const std::string port = take({"port"});
-  const std::string user = take({"username", "userid", "uid", "user"});
-  const std::string password = take({"password", "pwd", "psw"});
-  const std::string database = take({"database", "initialcatalog", "db"});
+  const std::string hosts = take_any(keys, {"host", "server", "datasource", "address"});
+  const std::string port = take_any(keys, {"port"});
+  const std::string database = take_any(keys, {"database", "initialcatalog", "db"});
   if (hosts.empty() || database.empty())
     return unexpected<std::string>(
         "a connection string needs a server and a database, as in Host=db;Database=shop");
-  std::string url = scheme + "://" + encoded(user) + (password.empty() ? "" : ':' + encoded(password));
-  if (!user.empty() || !password.empty()) url += '@';
-  url += authority_of(hosts, port) + '/' + encoded(database);
-  char before = '?';
-  for (const auto& [name, value] : keys) url += std::exchange(before, '&') + name + '=' + encoded(value);
-  return url;
+  return url_of_keys(scheme, authority_of(hosts, port), database, std::move(keys));
 }
 
 }  // namespace redlock::options

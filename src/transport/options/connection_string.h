@@ -1,6 +1,6 @@
 // Reads the connection strings of the .NET libraries Npgsql and MySqlConnector, such as Host=db;Database=shop.
 // The prefix `postgresql:` or `mysql:` says which database a string is for. Without one, its port or its keys
-// must show that.
+// must show that. These functions also cover the formats of dsn.h, and refuse those of SQL Server by name.
 #pragma once
 
 #include <string>

@@ -6,7 +6,7 @@
 #include <iterator>
 #include <optional>
 
-#include "options/url_parts.h"
+#include "options/text/url_parts.h"
 #include "redlock/name.h"
 
 namespace redlock::options {
@@ -38,7 +38,7 @@ constexpr Name kOfPostgresql[] = {{"sslrootcert", "rootcertificate"},
                                   {"keepalives_interval"},
                                   {"keepalives_count"},
                                   {"tcp_user_timeout"},
-                                  {"search_path", "currentschema schema"}};
+                                  {"search_path", "currentschema schema schemasearchpath"}};
 constexpr Name kOfMariadb[] = {{"ssl-ca", "cacertificatefile serversslcert"}, {"ssl-cert"}, {"ssl-key"}};
 constexpr std::string_view kCertificates = "sslrootcert sslcert sslcrl sslcrldir ssl-ca ssl-cert ssl-key";
 
@@ -54,7 +54,14 @@ constexpr std::string_view kWithoutEffect =
     "connectionidletimeout connectionreset commandtimeout defaultcommandtimeout sockettimeout keepalive "
     "tcpkeepalive "
     "preparethreshold cacheprepstmts useserverprepstmts rewritebatchedinserts rewritebatchedstatements "
-    "includeerrordetail persistsecurityinfo serverversion allowmultiqueries uselegacydatetimecode";
+    "includeerrordetail persistsecurityinfo serverversion allowmultiqueries uselegacydatetimecode "
+    // Supabase, Rails and Prisma
+    "supa preparedstatements advisorylocks checkouttimeout idletimeout reapingfrequency statementlimit "
+    "statementcachesize "
+    // pgx and Go's MySQL driver
+    "poolmaxconns poolminconns poolmaxconnlifetime poolmaxconnidletime poolhealthcheckperiod "
+    "statementcachecapacity defaultqueryexecmode readtimeout writetimeout interpolateparams multistatements "
+    "maxallowedpacket clientfoundrows columnswithalias checkconnliveness";
 
 // From the weakest to the strongest.
 enum class Tls : std::uint8_t { unsaid, disable, allow, prefer, require, verify_ca, verify_full };
@@ -87,7 +94,7 @@ class Reader {
     if (has_word("verifyservercertificate trustservercertificate allowpublickeyretrieval", plain))
       return take_check(plain, plain_name(value));
     if (has_word("connecttimeout connectiontimeout logintimeout timeout", plain))
-      return take_timeout(value, !postgresql_ && name == "connectTimeout");
+      return take_timeout(name, value);
     if (postgresql_ && chooses_host(name)) return take_target(plain_name(value));
     if (postgresql_ && name == kFurtherHosts) return take_hosts(value);
     if (has_word(kWithoutEffect, plain)) return std::nullopt;
@@ -152,14 +159,23 @@ class Reader {
     return std::nullopt;
   }
 
-  // For MySQL, `connectTimeout` of JDBC and Node.js is in milliseconds. All other timeouts are in seconds.
-  Fault take_timeout(std::string_view value, bool in_milliseconds) {
-    if (!in_milliseconds && value.ends_with('s')) value.remove_suffix(1);
-    const auto number = parse_number(value, in_milliseconds ? 3'600'000 : 3600);
+  // Timeouts are in seconds, except for MySQL's `connectTimeout` in JDBC and Node.js, and for the `timeout=5000` of Rails.
+  // Go appends a unit.
+  Fault take_timeout(const std::string& name, std::string_view value) {
+    const bool in_milliseconds = value.ends_with("ms") || (!postgresql_ && name == "connectTimeout") ||
+                                 (name == "timeout" && parse_number(value, 3'600'000) > 3600U);
+    std::uint32_t unit = in_milliseconds ? 1 : 1000;
+    if (value.ends_with("ms")) {
+      value.remove_suffix(2);
+    } else if (value.ends_with('s') || value.ends_with('m')) {
+      unit = value.ends_with('s') ? 1000 : 60'000;
+      value.remove_suffix(1);
+    }
+    const auto number = parse_number(value, 3'600'000 / unit);
     if (!number)
       return in_milliseconds ? "must be a number of milliseconds, up to 3600000 (one hour)"
                              : "must be a number of seconds, up to 3600";
-    read_.connect_timeout = std::chrono::milliseconds(*number * (in_milliseconds ? 1 : 1000));
+    read_.connect_timeout = std::chrono::milliseconds(*number * unit);
     return std::nullopt;
   }
 

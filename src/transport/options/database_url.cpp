@@ -223,6 +223,11 @@ Fault parse_file_url(std::string_view text, NodeUrl& url) {
   return std::nullopt;
 }
 
+// SQLAlchemy reads a path after exactly three slashes as relative, and most other libraries as absolute.
+bool has_three_slashes(std::string_view text) {
+  return text.find_first_not_of('/') == 3;
+}
+
 // Removes the scheme and its colon. JDBC writes jdbc: before the scheme, and SQLAlchemy appends +driver to it.
 std::optional<Transport> take_transport(std::string_view& text) {
   constexpr std::string_view kJdbc = "jdbc:";
@@ -231,7 +236,7 @@ std::optional<Transport> take_transport(std::string_view& text) {
   if (colon == std::string_view::npos) return std::nullopt;
   const std::string scheme = lower(text.substr(0, colon));
   text.remove_prefix(colon + 1);
-  if (scheme == "sqlite") return Transport::sqlite;
+  if (has_word("sqlite sqlite+pysqlite sqlite+aiosqlite", scheme)) return Transport::sqlite;
   const auto fits = [](unsigned char c) { return std::isalnum(c) != 0 || c == '+' || c == '_'; };
   if (!text.starts_with("//") || !std::all_of(scheme.begin(), scheme.end(), fits)) return std::nullopt;
   const std::string product = scheme.substr(0, scheme.find('+'));
@@ -239,8 +244,8 @@ std::optional<Transport> take_transport(std::string_view& text) {
   // A suffix with one of these words asks for a kind of connection, so it must not be ignored like a driver's name.
   for (const char* meaning : {"ssl", "tls", "ssh", "srv", "unix"})
     if (driver.find(meaning) != std::string::npos) return std::nullopt;
-  if (product == "postgresql" || product == "postgres") return Transport::postgresql;
-  if (product == "mariadb" || product == "mysql" || product == "mysql2") return Transport::mariadb;
+  if (has_word("postgresql postgres postgis", product)) return Transport::postgresql;
+  if (has_word("mariadb mysql mysql2 trilogy", product)) return Transport::mariadb;
   return std::nullopt;
 }
 
@@ -251,7 +256,9 @@ std::optional<Transport> database_of(std::string_view text) {
 }
 
 Fault parse_database_url(std::string_view text, NodeUrl& url) {
+  const bool is_sqlalchemy = lower(text).starts_with("sqlite+");
   url.transport = *take_transport(text);
+  if (is_sqlalchemy && has_three_slashes(text)) return relative(text.substr(3));
   if (url.transport == Transport::sqlite) return parse_file_url(text, url);
   url.port = url.transport == Transport::postgresql ? 5432 : 3306;
   const char* const usual = url.transport == Transport::postgresql ? std::getenv("PGPORT") : nullptr;
@@ -259,6 +266,22 @@ Fault parse_database_url(std::string_view text, NodeUrl& url) {
   if (is_wrong) url.port = 0;
   if (auto fault = parse_server_url(text.substr(2), url)) return fault;
   return url.port == 0 ? "the URL has no port, and PGPORT is not a number from 1 to 65535" : Fault();
+}
+
+Fault ambiguous_file(std::string_view text, const NodeUrl& url) {
+  namespace fs = std::filesystem;
+  constexpr std::string_view kScheme = "sqlite:";
+  if (!lower(text).starts_with(kScheme) || !has_three_slashes(text.substr(kScheme.size())))
+    return std::nullopt;
+  std::error_code error;
+  const fs::path absolute = fs::path(url.path).lexically_normal();
+  const fs::path local = (fs::current_path(error) / url.path.substr(1)).lexically_normal();
+  if (local == absolute || fs::exists(absolute, error)) return std::nullopt;
+  const bool is_implausible = absolute.parent_path() == "/" || (!fs::exists(absolute.parent_path(), error) &&
+                                                                fs::exists(local.parent_path(), error));
+  if (!is_implausible && !fs::exists(local, error)) return std::nullopt;
+  return "sqlite:/// is ambiguous, because SQLAlchemy reads the path as relative; use sqlite:" +
+         printable(local.string()) + " or sqlite:" + printable(absolute.string());
 }
 
 std::string database_label(const NodeUrl& url) {

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "options/url_parts.h"
+#include "options/text/url_parts.h"
 #include "redlock/node_url.h"
 
 namespace redlock::options {
@@ -15,6 +15,9 @@ std::optional<NodeUrl::Transport> database_of(std::string_view text);
 
 // Reads a URL for which database_of() returns something.
 Fault parse_database_url(std::string_view text, NodeUrl& url);
+
+// Reports a URL such as sqlite:///app.db whose file does not exist, and which probably means a relative path.
+Fault ambiguous_file(std::string_view text, const NodeUrl& url);
 
 // Returns NodeUrl::label() for a database: its name in messages, without user and password.
 std::string database_label(const NodeUrl& url);

@@ -11,7 +11,7 @@
 #include "options/database_url.h"
 #include "options/redis_parameters.h"
 #include "options/redis_string.h"
-#include "options/url_parts.h"
+#include "options/text/url_parts.h"
 #include "redlock/name.h"
 
 namespace redlock {

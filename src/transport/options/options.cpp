@@ -15,10 +15,11 @@
 #include "core/vote/validity.h"
 #include "options/check.h"
 #include "options/database_parameters.h"
+#include "options/database_url.h"
 #include "options/password_file.h"
 #include "options/redis_parameters.h"
 #include "options/text/prefix.h"
-#include "options/url_parts.h"
+#include "options/text/url_parts.h"
 #include "redlock/duration.h"
 #include "redlock/name.h"
 #include "redlock/node_url.h"
@@ -132,6 +133,7 @@ Urls check_nodes(const ClientOptions& options, const SettingNames& name, std::ve
       check_parameters(*url, place, faults);
     else if (const auto fault = options::tls_mismatch(*url, options.tls, name))
       faults.push_back(place + *fault);
+    if (const auto fault = options::ambiguous_file(node, *url)) faults.push_back(place + *fault);
     if (url->transport == NodeUrl::Transport::sqlite) ++files;
     session_locks = session_locks || url->session_locks;
     // A database may know its user by other means, such as the name of the system's user.

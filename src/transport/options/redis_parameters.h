@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "options/text/setting_name.h"
-#include "options/url_parts.h"
+#include "options/text/url_parts.h"
 #include "redlock/node_url.h"
 #include "redlock/options.h"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "options/url_parts.h"
+#include "options/text/url_parts.h"
 #include "redlock/node_url.h"
 #include "redlock/result.h"
 

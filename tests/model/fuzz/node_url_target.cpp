@@ -109,15 +109,16 @@ void password_stays_secret(std::string_view text) {
         "postgresql://user:hunter2@", "mariadb://h/d?password=hunter2&",
         "postgresql://h/d?sslpassword=hunter2&", "Host=h;Database=d;Password=hunter2;",
         "redis://h?password=hunter2&", "redis://h?pass=a&hunter2", "h,password=hunter2,",
-        "h,password=a,hunter2", "h,serviceName=m,sentinelPassword=hunter2,"}) {
+        "password=hunter2 dbname=d ", "user:hunter2@tcp(", "h,password=a,hunter2",
+        "h,serviceName=m,sentinelPassword=hunter2,"}) {
     const auto with_secret = std::string(scheme) + std::string(text);
     const auto url = parse_node_url(with_secret);
     // Skip inputs that contain the password themselves, or may contain it in escaped form (%). In them it may
     // be part of a host or a path, which labels show.
     if (text.find("hunter2") != std::string_view::npos || text.find('%') != std::string_view::npos) return;
     if (!url) FUZZ_CHECK(url.error().find(secret) == std::string::npos);
-    if (url &&
-        (scheme.ends_with('@') || scheme.ends_with('&') || scheme.ends_with(';') || scheme.starts_with("h,")))
+    if (url && (scheme.ends_with('@') || scheme.ends_with('&') || scheme.ends_with(';') ||
+                scheme.ends_with(' ') || scheme.ends_with('(') || scheme.starts_with("h,")))
       FUZZ_CHECK(url->label().find(secret) == std::string::npos);
   }
 }

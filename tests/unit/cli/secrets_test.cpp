@@ -14,6 +14,12 @@ TEST(MaskPasswords, EachUrlOfAText) {
   const std::pair<const char*, const char*> cases[] = {
       {"", ""},
       {"nothing to hide: a@b", "nothing to hide: a@b"},
+      {"host=h password = 'p w' dbname=d", "host=h password =***"},
+      {"password=pw dbname=d", "password=***"},
+      {"dbname=d\tsslpassword=pw", "dbname=d\tsslpassword=***"},
+      {"--nodes=u:p@ :w@tcp(h:1)/d", "--nodes=u:***@tcp(h:1)/d"},
+      {"mysql://u:pw@unix(/s)/d", "mysql://u:***@unix(/s)/d"},
+      {"u@tcp(h:1)/d", "u@tcp(h:1)/d"},
       {"redis://h:1", "redis://h:1"},
       {"redis://[::1]:1/2", "redis://[::1]:1/2"},
       {"redis://u@[::1]:1", "redis://u@[::1]:1"},

@@ -45,6 +45,17 @@ TEST(DatabaseParameters, EachWishForTlsIsFollowed) {
   for (const auto& [text, right] : cases) EXPECT_EQ(for_driver(text), right) << text;
 }
 
+TEST(DatabaseParameters, ThoseOfFrameworksAreUnderstood) {
+  for (const char* query : {"supa=base-pooler.x", "prepared_statements=false&advisory_locks=false",
+                            "statement_cache_size=0", "pool_max_conns=10"})
+    EXPECT_EQ(for_driver(std::string("postgres://h/d?") + query), "") << query;
+  for (const std::string minute : {"60", "60s", "1m", "60000", "60000ms"})
+    EXPECT_EQ(options::read_parameters(*parse_node_url("tcp(h)/d?timeout=" + minute))->connect_timeout,
+              std::chrono::minutes(1))
+        << minute;
+  EXPECT_EQ(parse_node_url(R"(user='' password='it\'s a \\' dbname=d)")->password, R"(it's a \)");
+}
+
 TEST(DatabaseParameters, WhatIsNotUnderstoodIsAnErrorOfTheOptions) {
   const std::pair<const char*, const char*> cases[] = {
       {"mysql://h/d?ssl-mode=REQIRED", "the parameter 'ssl-mode' must be DISABLED,"},
@@ -68,7 +79,24 @@ TEST(DatabaseParameters, WhatIsNotUnderstoodIsAnErrorOfTheOptions) {
       {"Host=h;Database=d;Password=sec;ret", "quote values that contain ';'"},
       {"Host=h;Database=d;Password='secret", "missing closing quote"},
       {"Host=h;Database=d;Password=secret;Pwd=secret", "the parameter 'pwd' is not recognized"},
-      {"Server=h;Database=d;Integrated Security=true", "not recognized"}};
+      {"mysql:Server=h;Database=d;Integrated Security=true", "not recognized"},
+      {"Server=h;Database=d;Integrated Security=true", "SQL Server"},
+      {"Server=h;Database=d;User Id=u;Password=secret;TrustServerCertificate=True", "SQL Server"},
+      {"Server=h;Database=d;User Id=sa;Password=secret", "SQL Server"},
+      {"Server=h,1433;Database=d", "SQL Server"},
+      {"Server=.\\SQLEXPRESS;Database=d", "SQL Server"},
+      {"Data Source=h;Initial Catalog=d", "SQL Server"},
+      {"jdbc:sqlserver://h:1433;databaseName=d;password=secret", "SQL Server"},
+      {"mssql+pyodbc://u:secret@h/d", "SQL Server"},
+      {"host=h password=secret", "missing database name"},
+      {"host=h dbname=d password='secret", "missing closing quote"},
+      {"host=h dbname=d password=my secret", "single quotes"},
+      {"host=h dbname= password=secret", "has no value"},
+      {"host=a dbname=d host=b dbname=d", "duplicate keyword"},
+      {"host=a,b,c port=1,2 dbname=d", "one for each"},
+      {"u:secret@tcp(h)", "a Go DSN must end"},
+      {"u:secret@tcp(a)/d,u:secret@tcp(b)/d", "several nodes"},
+      {"sqlite+aiosqlite:///app.db", "must be absolute"}};
   for (const auto& [text, why] : cases) {
     ClientOptions options;
     options.nodes = {text};
@@ -87,6 +115,19 @@ TEST(DatabaseParameters, FormsOfOtherLibrariesMeanTheSame) {
       {"mysql+pymysql://h/d", "mariadb://h/d"},
       {"mysql://u@localhost/d?unix_socket=/s", "mysql://u@/d?socket=/s"},
       {"postgresql://h/d?currentSchema=a,public", "postgresql://h/d?currentSchema=a%2Cpublic"},
+      {"sqlite+aiosqlite:////a.db", "sqlite:/a.db"},
+      {"trilogy://h/d", "mysql://h/d"},
+      {"postgis://h/d", "postgresql://h/d"},
+      {"host=h port = 1\tuser=u password=a\\ b;c, dbname=d sslmode=require\n",
+       "postgresql://u:a%20b%3Bc%2C@h:1/d?sslmode=require"},
+      {"dbname=d port=1", "postgresql:///d?port=1"},
+      {"dbname=d host=/run/pg", "postgresql:///d?host=/run/pg"},
+      {"host=::1,b port=1,2 dbname=d target_session_attrs=primary",
+       "postgresql://[::1]:1,b:2/d?target_session_attrs=primary"},
+      {"u:p@/:(%@tcp(h:1)/d?charset=a,b", "mysql://u:p%40%2F%3A(%25@h:1/d?charset=a%2Cb"},
+      {"u@unix(/run/s)/d", "mysql://u@/d?socket=/run/s"},
+      {"tcp([::1])/d", "mysql://[::1]/d"},
+      {"mysql://u:p%40@tcp(h)/d", "mysql://u:p%40@h/d"},
       {"jdbc:sqlite:/a.db", "sqlite:/a.db"},
       {"Host=h;Database=d;Username=u;Password=p", "postgresql://u:p@h/d"},
       {" host = h ; DATABASE=my shop;;Password=\"a;\"\"b, c@\" ;\r\n",

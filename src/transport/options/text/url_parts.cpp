@@ -1,4 +1,4 @@
-#include "options/url_parts.h"
+#include "options/text/url_parts.h"
 
 #include <arpa/inet.h>
 
