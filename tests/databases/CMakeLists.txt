@@ -7,7 +7,7 @@ if(NOT TARGET redlock_sqlite OR NOT TARGET redlock_mariadb OR NOT TARGET redlock
 endif()
 
 # Each driver alone. The dialect_*contract.cpp have the tests that all of them must pass.
-set(contract drivers/dialect_contract.cpp drivers/dialect_guard_contract.cpp)
+set(contract drivers/dialect_contract.cpp drivers/dialect_guard_contract.cpp drivers/dialect_queue_contract.cpp)
 foreach(database sqlite mariadb postgresql)
   file(GLOB sources CONFIGURE_DEPENDS drivers/${database}*_test.cpp)
   string(REPLACE sqlite "" label ${database})
@@ -25,6 +25,10 @@ target_compile_definitions(databases_test PRIVATE REDLOCK_PROGRAM="$<TARGET_FILE
   REDLOCK_CLOCK_SHIM="$<TARGET_FILE:clock_shim>" REDLOCK_DISK_SHIM="$<TARGET_FILE:disk_shim>")
 redlock_test(contract_test GROUP main SECONDS 120 LABELS redis postgresql mariadb FOLDERS contract
   LINK redlock::testing redlock_fixtures redlock_sqlite redlock_mariadb redlock_postgresql)
+
+# The CLI in an application's database, alongside its backups, migrations and poolers.
+redlock_python_test(database_neighbors GROUP main SECONDS 20 FILE test_neighbors.py NEEDS redlock_program
+  ENVIRONMENT "REDLOCK=$<TARGET_FILE:redlock_program>")
 
 # How protected resources check fencing tokens.
 redlock_test(resources_test GROUP main LABELS redis postgresql mariadb threads FOLDERS resources LINK redlock_fixtures PkgConfig::sqlite3)

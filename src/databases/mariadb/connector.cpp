@@ -210,7 +210,9 @@ bool Connector::set_up(MYSQL* session) {
   if (!row[2]) return true;
   if (*row[2] != "InnoDB")
     return fail(Cause::other, "the table redlock_locks must use the InnoDB engine, not " + *row[2]);
-  if (to_.only_looks || ask(session, rename_copy(), row)) return true;
+  if (to_.only_looks) return true;
+  if (ask(session, count_copies(), row) && (row == sql::Row{"0"} || ask(session, rename_copy(), row)))
+    return true;
   // A user who may not write can still inspect locks.
   const Cause cause = cause_of(mysql_errno(session));
   return cause == Cause::read_only || cause == Cause::permission || fail(session);

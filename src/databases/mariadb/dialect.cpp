@@ -21,6 +21,18 @@ namespace redlock::mariadb {
 namespace {
 
 constexpr sql::Word kWords[] = {
+    // For sql::add_queue_statements().
+    {"{queue expiry}", "SUBSTRING_INDEX(SUBSTRING_INDEX(more, 'queue ', -1), '\\n', 1)"},
+    {"{last arrival}",
+     "CAST(SUBSTRING_INDEX(SUBSTRING_INDEX(SUBSTRING_INDEX({ahead}, 'waits ', -1), ' ', 2), ' ', -1) AS "
+     "SIGNED)"},
+    {"{ahead}", "SUBSTRING_INDEX(more, $2, 1)"},
+    {"{ms}", "{now}"},
+    {"{bytes}", ""},
+    {"{text}", ""},
+    {"{bigint}", ""},
+    {"{integer}", ""},
+    {"{is copy}", "name = 'redlock:guard' AND (fence <> {made} OR used <> {started}) AND {writable}"},
     // `g` is the guard's row.
     {"{facts}", "{us}, {server}, '', {primary}, g.more, NULLIF(g.expires, 0)"},
     // Each subquery costs as much as a third of a simple UPDATE, so there is only one.
@@ -107,6 +119,7 @@ void add_records(sql::Dialect& d) {
   d.renew = {
       text("UPDATE redlock_locks SET version = version + 1, expires = $5, fence = $6, used = {now}"
            " WHERE name = $1 AND owner = $2 AND expires = $3 AND fence = $4 AND {writable}")};
+  sql::add_queue_statements(d, kWords, " AND {writable}");
 }
 
 void add_simple_case(sql::Dialect& d) {
@@ -210,6 +223,14 @@ void add_administration(sql::Dialect& d) {
       text("SELECT name FROM redlock_locks WHERE name > $1 AND LEFT(name, 8) <> 'redlock:'"
            " AND (more IS NOT NULL OR owner IS NOT NULL AND expires >= {now}) ORDER BY name LIMIT $2")};
   d.about = {"SELECT /*M! 'MariaDB'*//*!80000 'MySQL'*/, SUBSTRING_INDEX(VERSION(), '-', 1)"};
+  sql::add_privileges(d, "redlock_locks", "expires");
+  d.grantee = {
+      "SELECT CONCAT('`', REPLACE(DATABASE(), '`', '``'), '`'),"
+      " CONCAT(QUOTE(LEFT(account, CHAR_LENGTH(account) - CHAR_LENGTH(host) - 1)), '@', QUOTE(host))"
+      " FROM (SELECT CURRENT_USER() AS account, SUBSTRING_INDEX(CURRENT_USER(), '@', -1) AS host) me"};
+  d.write_probe = {"SELECT 1 FROM redlock_locks WHERE name = '' FOR UPDATE"};
+  d.blocked_hint =
+      "a backup or another session has locked redlock_locks; run mysqldump with --single-transaction";
 }
 
 }  // namespace
@@ -272,10 +293,12 @@ std::string check() {
          " WHERE table_schema = DATABASE() AND table_name = 'redlock_locks')";
 }
 
+std::string count_copies() {
+  return text("SELECT COUNT(*) FROM redlock_locks WHERE {is copy}");
+}
+
 std::string rename_copy() {
-  return text(
-      "UPDATE redlock_locks SET owner = UUID(), fence = {made}, used = {started}"
-      " WHERE name = 'redlock:guard' AND (fence <> {made} OR used <> {started}) AND {writable}");
+  return text("UPDATE redlock_locks SET owner = UUID(), fence = {made}, used = {started} WHERE {is copy}");
 }
 
 }  // namespace redlock::mariadb

@@ -33,5 +33,7 @@ std::string check();
 // Gives the table's data a new random id if they may lack rows: after a restore from a backup, or after a restart of a
 // server that does not commit durably. The guard then sees another server, and makes the node settle.
 std::string rename_copy();
+// Returns 0 if rename_copy() would change nothing. Unlike that statement, it does not wait for a running backup.
+std::string count_copies();
 
 }  // namespace redlock::mariadb

@@ -5,7 +5,6 @@
 #include <string_view>
 #include <utility>
 
-#include "postgresql/dialect.h"
 #include "postgresql/errors.h"
 
 namespace redlock::postgresql {
@@ -16,7 +15,7 @@ using End = sql::Outcome::End;
 constexpr int kText = 0;
 constexpr int kBinary = 1;
 constexpr Oid kBytea = 17;  // the type's fixed number, as in the server's pg_type.dat
-constexpr std::size_t kMostParameters = 10;
+constexpr std::size_t kMostParameters = 12;
 
 std::string name_of(unsigned prepared) {
   return "redlock" + std::to_string(prepared);
@@ -86,9 +85,6 @@ void Call::take(PGresult* result) {
   }
   failed = true;
   refuse(result, outcome);
-  // lock_not_available: the wait for a session lock has timed out, which is a normal result.
-  if (statement == &session_dialect().wait && state_of(result) == "55P03")
-    outcome = {End::done, {}, {}, {{"0"}}, 0};
 }
 
 void Call::commit() {

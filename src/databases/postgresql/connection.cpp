@@ -125,7 +125,10 @@ class PgConnection final : public sql::Connection {
       call.prepared = number;
       if (call.preparing) fine = send_prepare(db_, call);
     }
-    fine = fine && send(db_, call) && PQpipelineSync(db_) == 1;
+    fine = fine && send(db_, call);
+    if (call.statement == &session_dialect().wait)
+      for (const sql::Statement& step : wait_steps()) fine = fine && send(db_, Call{.statement = &step});
+    fine = fine && PQpipelineSync(db_) == 1;
     call.parameters.clear();
     sent_.push_back(std::move(call));
     if (!fine || !watch()) broken_.start(0);  // the caller expects no callback before this returns

@@ -3,7 +3,7 @@
 //   SELECT encode(name, 'escape') AS name, owner, to_timestamp(expires / 1000.0) AS expires, fence
 //   FROM redlock_locks WHERE owner IS NOT NULL OR more IS NOT NULL;
 //
-// All times come from now(), the time at which the server received the statement. If the statement then waits
+// Writes take their times from now(), the time at which the server received the statement. If the statement then waits
 // for a row that another one changes, now() is in the past: a lock counts as held for longer, and never as free
 // too early. The new holder counts its lease from an even earlier time.
 #include "postgresql/dialect.h"
@@ -24,6 +24,11 @@ constexpr sql::Word kWords[] = {
     {"{old row}", "used < {ms} - 86400000 AND {old note}"},
     {"{old note}", "expires < {ms} - 86400000"},
     {"{indexed key}", "decode(substr(n.note, 73), 'hex')"},
+    {"{queue expiry}", "split_part(split_part(more, 'queue ', 2), chr(10), 1)"},
+    // split_part() counts from the end only since PostgreSQL 14.
+    {"{last arrival}",
+     "split_part(reverse(split_part(reverse({ahead}), reverse('waits '), 1)), ' ', 2)::bigint"},
+    {"{ahead}", "split_part(more, $2::text, 1)"},
     {"{with lock}", "(SELECT) one LEFT JOIN redlock_locks l ON l.name = $1::bytea"},
     {"{returned facts}", "{facts}"},
     {"{facts}",
@@ -124,6 +129,12 @@ void add_any_request(sql::Dialect& d) {
       "fence = $5::bigint, more = $6::text, used = {ms} "
       "WHERE name = $1::bytea AND version = $2::bigint RETURNING {notify}",
       "$7");
+  sql::add_queue_statements(d, kWords);
+  d.write_front = make(d.write_front.text + " RETURNING {notify}", "$12");
+  // now() may be older than the row, if the statement has had to wait. The clock is the first column.
+  constexpr std::string_view kNow = "now()";
+  for (Statement* read : {&d.read, &d.read_value})
+    read->text.replace(read->text.find(kNow), kNow.size(), "clock_timestamp()");
 }
 
 void add_guard(sql::Dialect& d) {
@@ -164,14 +175,38 @@ void add_administration(sql::Dialect& d) {
   d.about = {"SELECT 'PostgreSQL', split_part(current_setting('server_version'), ' ', 1)"};
 }
 
+void add_diagnosis(sql::Dialect& d) {
+  // A dump in plain format is restored with psql. The queries of other users are hidden, but their locks are not.
+  // Behind a pooler, older clients may use tables that only the pooler's own search_path leads to.
+  d.creation_veto = {
+      "SELECT 'its tables are missing, and are not created while ' || application_name ||"
+      " ' may be restoring the database' FROM pg_stat_activity a WHERE datname = current_database()"
+      " AND (application_name = 'pg_restore' OR application_name = 'psql'"
+      " AND (query ~ '^(DROP|CREATE|ALTER|COMMENT) ' AND query_start > now() - interval '1 s'"
+      " OR pid IN (SELECT pid FROM pg_locks WHERE mode = 'AccessExclusiveLock')))"
+      " UNION ALL SELECT 'its tables are in the schema ' || schemaname ||"
+      " ', which is not on the default search_path; add ?search_path=SCHEMA to the URL' FROM pg_tables"
+      " WHERE tablename = 'redlock_locks' AND to_regclass('redlock_locks') IS NULL"
+      " AND current_setting('redlock.default_path', true) = 'true'"};
+  sql::add_privileges(d, "redlock_locks", "expires");
+  sql::add_privileges(d, "redlock_guard", "settles");
+  d.privileges.pop_back();  // no client deletes the guard's row
+  sql::add_privileges(d, "redlock_notes", "expires");
+  d.grantee = {
+      "SELECT relnamespace::regnamespace, quote_ident(current_user) FROM pg_class"
+      " WHERE oid = 'redlock_locks'::regclass"};
+  d.write_probe = {"EXPLAIN UPDATE redlock_locks SET used = 0 WHERE false"};
+  d.blocked_hint = "another session has locked redlock_locks; find it in pg_locks";
+}
+
 sql::SessionDialect make_session_dialect() {
   sql::SessionDialect d;
   d.take = make("SELECT CASE {writable} WHEN 1 THEN pg_try_advisory_lock({number})::integer ELSE -1 END");
-  // CASE fixes the order: first the limit, then the wait. At the limit the server reports an error, and the
-  // connection returns 0 instead.
+  // A waiting statement holds a snapshot, which blocks VACUUM and CREATE INDEX CONCURRENTLY. So it gives up after 5 s,
+  // and the client waits again. This statement only passes the parameters to wait_steps().
   d.wait = make(
-      "SELECT CASE WHEN set_config('lock_timeout', greatest($2::bigint, 1)::text, true) IS NOT NULL "
-      "THEN 1 + length(pg_advisory_lock({number})::text) END");
+      "SELECT set_config('lock_timeout', least(greatest($2::bigint, 1), 5000)::text, true),"
+      " set_config('redlock.awaited', ({number})::text, true)");
   d.give = make("SELECT pg_advisory_unlock({number})::integer");
   d.facts = make("SELECT {us}, {server}, {history}, {writable}, NULL::text, NULL::bigint");
   // Without idle_session_timeout, which is new in PostgreSQL 14, a process that hangs would keep its locks. The
@@ -204,13 +239,14 @@ constexpr std::string_view kDurable =
 // pg_settings lacks them.
 // - client_min_messages: a warning tells us that a commit did not reach the replica for which it had to wait.
 // - enable_seqscan: statistics of a small table must not lead to plans that read all of it once it has grown.
+// - lock_timeout: below the default deadlock_timeout, so that we give way before a restore or migration is aborted.
 // - statement_timeout: a client may wait for a session lock for as long as it likes.
 // - tcp_keepalives, client_connection_check_interval: the server notices that we are gone, and frees our locks.
 Statement make_set_up(Identity identity) {
   const std::string values =
       "('TimeZone', 'UTC'), ('synchronous_commit', " + std::string(kDurable) +
       "), ('client_min_messages', 'warning'), "
-      "('lock_timeout', '5000'), ('idle_session_timeout', '0'), "
+      "('lock_timeout', '800'), ('idle_session_timeout', '0'), "
       "('idle_in_transaction_session_timeout', '10000'), "
       "('default_transaction_isolation', 'read committed'), ('plan_cache_mode', 'force_generic_plan'), "
       "('enable_seqscan', 'off'), ('jit', 'off'), ('tcp_keepalives_idle', '5'), "
@@ -223,14 +259,17 @@ Statement make_set_up(Identity identity) {
       identify(identity, "pg_backend_pid() <> $1::bigint"));
 }
 
+// Other clients of the pooler may have left settings in the session. The tables' location depends on search_path and,
+// through "$user", on the role. NULL restores the value with which the session began.
 Statement make_set_up_transaction(Identity identity) {
-  return make(
-      "SELECT " + identify(identity, "true") +
-      ", set_config('lock_timeout', '5000', true), set_config('statement_timeout', '10000', true), "
-      "set_config('client_min_messages', 'warning', true), "
-      "set_config('search_path', coalesce(nullif($1::text, ''), current_setting('search_path')), true), "
-      "set_config('synchronous_commit', " +
-      std::string(kDurable) + ", true)");
+  return make("SELECT " + identify(identity, "true") +
+              ", set_config('lock_timeout', '800', true), set_config('statement_timeout', '10000', true), "
+              "set_config('client_min_messages', 'warning', true), "
+              "set_config('session_authorization', NULL, true), set_config('role', NULL, true), "
+              "set_config('search_path', nullif($1::text, ''), true), "
+              "set_config('redlock.default_path', ($1::text = '')::text, true), "
+              "set_config('synchronous_commit', " +
+              std::string(kDurable) + ", true)");
 }
 
 }  // namespace
@@ -244,6 +283,7 @@ const sql::Dialect& dialect() {
     add_guard(made);
     add_values(made);
     add_administration(made);
+    add_diagnosis(made);
     return made;
   }());
   return texts;
@@ -251,6 +291,17 @@ const sql::Dialect& dialect() {
 
 const sql::SessionDialect& session_dialect() {
   static const auto& texts = *new sql::SessionDialect(make_session_dialect());
+  return texts;
+}
+
+// The block catches the timeout, which would otherwise fill the server's log. The server may grant the lock just as the
+// timeout fires, so the handler releases it.
+const std::array<Statement, 2>& wait_steps() {
+  static const auto& texts = *new std::array{
+      Statement{"DO $$ BEGIN PERFORM pg_advisory_lock(current_setting('redlock.awaited')::bigint);"
+                " PERFORM set_config('redlock.awaited', 'granted', true);"
+                " EXCEPTION WHEN lock_not_available THEN PERFORM pg_advisory_unlock_all(); END $$"},
+      Statement{"SELECT (current_setting('redlock.awaited') = 'granted')::integer"}};
   return texts;
 }
 

@@ -1,6 +1,7 @@
 // The statements for lock nodes in PostgreSQL (sql/driver/driver.h says what each of them does).
 #pragma once
 
+#include <array>
 #include <cstdint>
 
 #include "sql/driver/driver.h"
@@ -9,6 +10,8 @@ namespace redlock::postgresql {
 
 const sql::Dialect& dialect();
 const sql::SessionDialect& session_dialect();
+// These follow SessionDialect::wait in the same transaction. The connection must hold no other session lock.
+const std::array<sql::Statement, 2>& wait_steps();
 
 // How a connection identifies the server: by its WAL position and control data, or by its start time.
 enum class Identity : std::uint8_t { by_wal, by_start };

@@ -53,7 +53,7 @@ Cause cause_of(std::string_view state) {
   if (state == "53200") return Cause::out_of_memory;
   if (group == "53" || group == "58") return Cause::misconfigured;  // disk full, I/O error
   if (state == "57P03") return Cause::loading;
-  if (state == "57014") return Cause::timed_out;
+  if (state == "57014" || state == "55P03") return Cause::timed_out;
   return Cause::other;
 }
 

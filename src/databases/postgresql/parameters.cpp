@@ -4,7 +4,9 @@
 #include <libpq-fe.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdlib>
+#include <filesystem>
 #include <memory>
 #include <string_view>
 
@@ -15,13 +17,54 @@ namespace {
 
 constexpr std::string_view kSearchPath = "search_path";
 
-// Without a host, libpq's default applies: PGHOST, or else the local server's socket.
-std::string default_host() {
+// Returns what libpq takes from the environment or a service file if the parameter is not given.
+std::string default_of(std::string_view parameter) {
   const std::unique_ptr<PQconninfoOption, decltype(&PQconninfoFree)> defaults(PQconndefaults(),
                                                                               &PQconninfoFree);
   for (const auto* option = defaults.get(); option != nullptr && option->keyword != nullptr; ++option)
-    if (std::string_view(option->keyword) == "host" && option->val != nullptr) return option->val;
+    if (std::string_view(option->keyword) == parameter && option->val != nullptr) return option->val;
   return {};
+}
+
+bool file_exists(const std::string& path) {
+  std::error_code error;
+  return std::filesystem::exists(path, error);
+}
+
+// Whether the file exists that libpq uses without sslrootcert.
+bool has_personal_ca() {
+  std::array<char, 4096> home{};
+  std::size_t size = home.size();
+  return uv_os_homedir(home.data(), &size) == 0 &&
+         file_exists(std::string(home.data()) + "/.postgresql/root.crt");
+}
+
+// Returns the value of sslrootcert for the system's CAs. Before version 16, libpq needs a file.
+std::string system_cas() {
+  if (PQlibVersion() >= 160000) return "system";
+  if (const char* file = std::getenv("SSL_CERT_FILE"); file != nullptr && *file != '\0') return file;
+  for (const char* file :
+       {"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem"})
+    if (file_exists(file)) return file;
+  return "/etc/ssl/cert.pem";
+}
+
+// Uses the system's CAs if they were requested, or if verify-full has no others. Anybody can get a certificate from
+// these CAs, so the host name is always checked.
+void use_system_cas(std::vector<std::pair<std::string, std::string>>& parameters) {
+  const auto value_of = [&](std::string_view wanted) {
+    for (const auto& [name, value] : parameters)
+      if (name == wanted && !value.empty()) return value;
+    return default_of(wanted);
+  };
+  const std::string ca = value_of("sslrootcert");
+  const std::string mode = value_of("sslmode");
+  const bool lacks_ca = ca.empty() && mode == "verify-full" && !has_personal_ca();
+  if (!lacks_ca && (ca != "system" || mode == "disable")) return;
+  std::erase_if(parameters,
+                [](const auto& one) { return one.first == "sslrootcert" || one.first == "sslmode"; });
+  parameters.emplace_back("sslmode", "verify-full");
+  parameters.emplace_back("sslrootcert", system_cas());
 }
 
 }  // namespace
@@ -45,7 +88,7 @@ Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls) {
   for (const auto& parameter : url.parameters)
     if (parameter.first != kSearchPath && parameter.first != sql::kOnlyLooks)
       made.others.push_back(parameter);
-  if (made.host.empty()) made.host = default_host();
+  if (made.host.empty()) made.host = default_of("host");  // if empty, the local server's socket
   made.is_directory = made.host.empty() || made.host.front() == '/' || made.host.front() == '@';
   made.certified_name = made.is_directory || tls.server_name.empty() ? made.host : tls.server_name;
 
@@ -68,6 +111,7 @@ Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls) {
     const bool insists = name == "sslmode" && (value == "require" || value == "verify-ca");
     if (insists && !tls.server_name.empty() && tls.verify) value = "verify-full";
   }
+  use_system_cas(made.others);
   otherwise("sslcert", tls.certificate_file);
   otherwise("sslkey", tls.key_file);
 

@@ -25,10 +25,15 @@ constexpr core::Millis kLeastTimeout{1000};
 // A driver limits each statement to less than this. If not even an error has arrived so long after a request's timeout,
 // the connection is dead.
 constexpr core::Millis kSilence{20000};
-constexpr int kMendTries = 10;
 // Somebody has restored a backup of the tables, or has switched durability off. What the guard knows about the node is
 // no longer true, so no answer counts until the next connection has read the facts.
 constexpr const char* kReplaced = "its tables were replaced, or its storage settings changed";
+
+bool asks_for_lock(const core::Request& request) {
+  return std::holds_alternative<core::AcquireRequest>(request) ||
+         std::holds_alternative<core::JoinRequest>(request) ||
+         std::holds_alternative<core::EnterRequest>(request);
+}
 
 }  // namespace
 
@@ -98,9 +103,18 @@ void DatabaseNode::deliver() {
 
 void DatabaseNode::on_up(const core::Verification& facts) {
   server_ = facts.server;
+  table_.expect_server(server_);
+  is_stalled_ = false;
   later([this, facts] { events_.up(facts.server, events_.check ? &facts : nullptr); });
   hand_overs_.on_up();
-  for (auto& [key, queue] : requests_) start(queue.front());
+  // Requests that have waited for the first connection get their whole timeout from now on.
+  for (auto& [key, queue] : requests_) {
+    for (const auto& request : queue) {
+      request->deadline = uv::transport_clock() + request->timeout;
+      arm(request->deadline);
+    }
+    start(queue.front());
+  }
   for (Query& query : std::exchange(waiting_queries_, {})) start(std::move(query));
 }
 
@@ -148,8 +162,11 @@ void DatabaseNode::send(const client::RequestTag& tag, const core::Request& requ
   if (link_.connection() == nullptr && link_.tried()) return answer(tag, down_reply_, down_text_);
   if (pending_ >= (core::is_cleanup(request) ? 2 * kBacklog : kBacklog))
     return answer(tag, uv::unknown(Cause::backlog), {});
-  const Micros timeout = std::min<Micros>(timeout_cap, std::max(kLeastTimeout, shared_.min_node_timeout));
-  Request added{tag, request, std::string(key), uv::transport_clock() + timeout};
+  Micros timeout = std::max(kLeastTimeout, shared_.min_node_timeout);
+  if (sessions_ && asks_for_lock(request))
+    timeout += link_.connections().timeout();  // it may have to connect
+  timeout = std::min(timeout, timeout_cap);
+  Request added{tag, request, std::string(key), timeout, uv::transport_clock() + timeout};
   hand_overs_.on_request(added.key, added.request);
   arm(added.deadline);
   add(std::move(added));
@@ -175,11 +192,12 @@ void DatabaseNode::start(const std::shared_ptr<Request>& request) {
 void DatabaseNode::finish(const Request& request, const Answer& answer) {
   // The connection has ended. Its other requests get their answers in on_down(), in the right order.
   if (tables_ && answer.reply.cause == Cause::disconnected) return;
-  // Somebody has dropped the tables. The next connection makes them again, and the guard then lets the node settle.
+  // Somebody has dropped the tables. Once they exist again, the guard lets the node settle.
   if (tables_ && answer.reply.kind == ReplyKind::failed && answer.reply.cause == Cause::missing)
     return link_.cut("its tables no longer exist");
   if (answer.facts && answer.facts->server != server_) return link_.cut(kReplaced);
   if (answer.reply.cause == Cause::read_only && link_.leave_standby()) return;
+  is_stalled_ = false;
   if (may_add_rows(request.request, answer.reply, tables_)) cleaner_.on_new_row();
   const auto queue = requests_.find(request.key);
   // With session locks, the lock's connection may answer after on_down() has already failed the request.
@@ -193,6 +211,14 @@ void DatabaseNode::finish(const Request& request, const Answer& answer) {
   arm(hand_overs_.deadline());
   queue->second.pop_front();
   --pending_;
+  // On a slow connection, attempts that have timed out would make each later one time out, too.
+  for (; !queue->second.empty(); queue->second.pop_front(), --pending_) {
+    const Request& next = *queue->second.front();
+    if (!next.timed_out || !asks_for_lock(next.request)) break;
+    core::Reply skipped = uv::unknown(Cause::backlog);
+    skipped.nothing_sent = true;
+    this->answer(next, skipped, {});
+  }
   if (queue->second.empty()) {
     requests_.erase(queue);
   } else if (link_.connection() != nullptr) {
@@ -265,21 +291,29 @@ void DatabaseNode::arm(std::optional<Micros> at) {
   timer_.set(uv::read_clocks() + (*at - uv::transport_clock()));
 }
 
+// A client cannot tell a locked table from a slow server, since its only connection is busy.
+std::string DatabaseNode::timeout_hint() const {
+  if (!tables_ || !driver_.has(&Dialect::write_probe)) return {};
+  return "the server is slow, or " + dialect().blocked_hint;
+}
+
+std::string DatabaseNode::delay() const {
+  return is_stalled_ && link_.connection() != nullptr ? timeout_hint() : link_.delay();
+}
+
 void DatabaseNode::check_timers() {
   if (closed_ || !std::exchange(timer_due_, false)) return;
   const Micros now = uv::transport_clock();
   link_.expire(now);
+  if (!link_.tried()) return arm(link_.deadline());  // only the connect timeout runs
   if (queries_end_ && now >= *queries_end_) fail_queries({End::unknown, Cause::timed_out});
   for (const auto& [key, queue] : requests_) {
     for (const auto& request : queue) {
-      // The time that the first connection waits for credentials does not count.
-      if (const Micros delayed = link_.delayed_until(now); delayed != Micros{0})
-        request->deadline = std::max(request->deadline, delayed + kLeastTimeout);
       if (now >= request->deadline + kSilence && request->started)
         return link_.cut("the connection stopped responding");
       if (now < request->deadline || request->timed_out) continue;
-      request->timed_out = true;
-      answer(*request, uv::unknown(Cause::timed_out), {});
+      request->timed_out = is_stalled_ = true;
+      answer(*request, uv::unknown(Cause::timed_out), timeout_hint());
     }
   }
   for (auto& [key, heartbeat] : hand_overs_.inquire(now))
@@ -317,49 +351,6 @@ void DatabaseNode::verify() {
       execute(driver_.dialect->settled, {});
     later([this, found] { events_.verified(found ? &*found : nullptr); });
   });
-}
-
-void DatabaseNode::mend(const core::GuardOrder& order) {
-  if (link_.connection() == nullptr || !tables_) return mended(core::MendResult::failed);
-  if (order.settle) return settle(order, kMendTries);
-  link_.connection()->execute(
-      driver_.dialect->remark, {mark_text(order.expected), mark_text(order.mark)},
-      [this](const Outcome& outcome) {
-        if (outcome.end != End::done) return mended(core::MendResult::failed);
-        mended(outcome.changed == 1 ? core::MendResult::done : core::MendResult::unneeded);
-      });
-}
-
-// Reads the mark, then replaces it and makes the node settle. Starts again if another client changes the mark in
-// between.
-void DatabaseNode::settle(const core::GuardOrder& order, int tries) {
-  if (tries == 0 || link_.connection() == nullptr) return mended(core::MendResult::failed);
-  link_.connection()->execute(driver_.dialect->facts, {}, [this, order, tries](const Outcome& outcome) {
-    const auto found = outcome.end == End::done && !outcome.rows.empty()
-                           ? read_facts(outcome.rows.front(), {}, {})
-                           : std::nullopt;
-    if (!found || !found->reading.master || link_.connection() == nullptr)
-      return mended(core::MendResult::failed);
-    const core::Reading& reading = found->reading;
-    const bool marked = reading.mark_state == core::MarkState::present;
-    if (reading.mark_state == core::MarkState::garbled ||
-        (marked && reading.mark.settings != order.mark.settings))
-      return mended(core::MendResult::mismatched);
-    if (marked && order.why == core::Why::lost && reading.mark == order.mark)
-      return mended(core::MendResult::unneeded);
-    const core::Millis life = core::settle_time(order.mark.settings.max_ttl, order.grace);
-    link_.connection()->execute(driver_.dialect->settle,
-                                {marked ? Parameter(mark_text(reading.mark)) : Parameter(nullptr),
-                                 mark_text(order.mark), life.count()},
-                                [this, order, tries](const Outcome& settled) {
-                                  const bool done = settled.end == End::done && settled.changed == 1;
-                                  done ? mended(core::MendResult::done) : settle(order, tries - 1);
-                                });
-  });
-}
-
-void DatabaseNode::mended(core::MendResult result) {
-  later([this, result] { events_.mended(result); });
 }
 
 // ---- hand-overs, notes -----------------------------------------------------------------------------------

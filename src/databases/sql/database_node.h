@@ -38,7 +38,7 @@ class DatabaseNode final : public uv::NodeLink {
   void note_holder(const core::HolderNote& note) override;
   void subscribe(core::Waiter waiter) override;
   void drop_needless() override;
-  [[nodiscard]] std::string delay() const override { return link_.delay(); }
+  [[nodiscard]] std::string delay() const override;
   [[nodiscard]] bool idle() const override { return pending_ == 0; }
   [[nodiscard]] bool is_cleaning() const override { return cleaner_.is_busy(); }
   void close() override;
@@ -64,6 +64,7 @@ class DatabaseNode final : public uv::NodeLink {
     client::RequestTag tag;
     core::Request request;
     std::string key;
+    core::Micros timeout{0};
     core::Micros deadline{0};  // on the transport clock
     bool repeated = false;     // a heartbeat that this class repeats to poll; the client gets no reply
     bool started = false;      // a statement was sent
@@ -81,6 +82,7 @@ class DatabaseNode final : public uv::NodeLink {
   void on_up(const core::Verification& facts);
   void on_down(Cause cause, const std::string& text, bool was_up);
   HandOvers::Events hand_over_events();
+  [[nodiscard]] std::string timeout_hint() const;
   void add(Request request);
   void start(const std::shared_ptr<Request>& request);
   void finish(const Request& request, const Answer& answer);
@@ -119,6 +121,7 @@ class DatabaseNode final : public uv::NodeLink {
   std::vector<std::function<void()>> due_;  // events for the end of the loop iteration
   core::ServerId server_;                   // the identity that the database reported on connecting
   core::Instant verified_at_{};             // when the last verification was sent
+  bool is_stalled_ = false;                 // a request has timed out since the last answer
   core::Reply down_reply_;
   std::string down_text_;
   bool closed_ = false;

@@ -25,6 +25,8 @@ DialectContract::DialectContract()
 
 void DialectContract::SetUp() {
   const std::string name = testing::UnitTest::GetInstance()->current_test_info()->name();
+  if (name.starts_with("Queue") && dialect_.write_front.text.empty())
+    GTEST_SKIP() << "SQLite writes whole rows";
   for (const char* simple : {"EachStatementGives", "FreeLockIsTaken", "Proposal", "Extension"})
     if (!backend_.has_simple_case && name.starts_with(simple))
       GTEST_SKIP() << "MySQL has no single statement that takes or extends a lock";

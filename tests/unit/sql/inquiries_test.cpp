@@ -25,6 +25,7 @@ struct Waiter {
 
   Waiter(int rank, std::uint64_t holder) {
     heartbeat.token = Token{1, 1};
+    heartbeat.stay = 4s;
     refusal.rank = static_cast<std::uint16_t>(rank);
     refusal.holder = holder;
   }
@@ -70,7 +71,7 @@ TEST(Inquiries, ManyWaitersAskLittleMoreThanAFew) {
     }
     return sum;
   };
-  EXPECT_LT(requests(50), 4 * requests(1));
+  EXPECT_LT(requests(50), 6 * requests(1));
 }
 
 TEST(Inquiries, AMoveOfTheQueueMakesThemFrequentAgain) {
@@ -80,6 +81,25 @@ TEST(Inquiries, AMoveOfTheQueueMakesThemFrequentAgain) {
   second.refusal.rank = 0;
   second.wait(10s, 10100ms);
   EXPECT_GT(second.asked.size(), before + 5);
+}
+
+// Far back in the queue, heartbeats are seconds apart.
+TEST(Inquiries, FollowTheQueueBetweenRareHeartbeats) {
+  constexpr Micros kPace = 80ms;
+  Waiter last(50, 7);
+  last.heartbeat.stay = 9s;
+  last.inquiries.on_request("lock", last.heartbeat, 0s);
+  Micros now{0};
+  int polls = 0;
+  for (; now < kPace * 50; ++polls) {
+    last.refusal.rank = static_cast<std::uint16_t>(50 - now / kPace);
+    last.inquiries.on_refusal("lock", last.heartbeat, last.refusal, now + kRoundTrip);
+    ASSERT_TRUE(last.inquiries.deadline());
+    now = *last.inquiries.deadline();
+    last.inquiries.take_due(now);
+  }
+  EXPECT_LT(now, kPace * 51) << "it is back before its turn";
+  EXPECT_LE(polls, 10);
 }
 
 TEST(Inquiries, OnlyWhileTheClientWaits) {

@@ -1,6 +1,7 @@
 #include "sql/access/link.h"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "redlock/name.h"
@@ -21,6 +22,11 @@ constexpr const char* kStandby = "it is a standby, or read-only";
 constexpr const char* kPooled =
     "lock=session does not work through a connection pooler such as pgbouncer; connect directly to the "
     "database, or use lock=table";
+// A restore drops the tables and creates them later, and fails if they exist by then. So a client that has seen the
+// tables leaves them missing for this long.
+constexpr std::chrono::minutes kRestoreTime{10};
+constexpr const char* kDropped =
+    "its tables were dropped; waiting up to 10 minutes for a restore or a new client to create them";
 
 // Makes a server's message safe for a log: printable, and in one line.
 std::string one_line(std::string text) {
@@ -52,14 +58,10 @@ void Link::attempt() {
 // The connect timeout does not run while the attempt waits for a credentials provider, which has its own.
 void Link::time_attempt(bool awaits_credentials) {
   const core::Micros now = uv::transport_clock();
-  if (std::exchange(awaits_credentials_, awaits_credentials) && !tried_) delayed_until_ = now;
+  awaits_credentials_ = awaits_credentials;
   deadline_.reset();
   if (!awaits_credentials) deadline_ = now + connections_.timeout();
   events_.moved();
-}
-
-core::Micros Link::delayed_until(core::Micros now) const {
-  return awaits_credentials_ && !tried_ ? now : delayed_until_;
 }
 
 std::string Link::delay() const {
@@ -80,6 +82,8 @@ void Link::read_facts() {
   connection_->execute(facts(), {}, [this, sent](const Outcome& outcome) {
     if (outcome.end == End::refused && outcome.cause == Cause::missing && !lacks_tables_)
       return on_missing_tables();
+    // The tables are locked. The connect timeout limits the wait.
+    if (outcome.end == End::conflict && outcome.cause == Cause::timed_out) return read_facts();
     if (outcome.end != End::done) return refuse(outcome);
     const auto facts =
         outcome.rows.empty() ? std::nullopt : sql::read_facts(outcome.rows.front(), sent, uv::read_clocks());
@@ -89,6 +93,8 @@ void Link::read_facts() {
     if (!facts->reading.master && connections_.hosts() > 1) return fail(Cause::read_only, kStandby);
     failed_hosts_ = 0;
     failures_.clear();
+    tables_missing_since_.reset();
+    had_tables_ = !lacks_tables_;
     tried_ = up_ = true;
     up_since_ = uv::transport_clock();
     deadline_.reset();
@@ -100,7 +106,10 @@ void Link::read_facts() {
 void Link::on_missing_tables() {
   lacks_tables_ = connections_.only_looks();
   if (lacks_tables_) return read_facts();
-  create_tables(*connection_, *driver_.dialect, [this](const Outcome& created) {
+  const core::Micros now = uv::transport_clock();
+  if (!tables_missing_since_) tables_missing_since_ = now;
+  if (had_tables_ && now - *tables_missing_since_ < kRestoreTime) return fail(Cause::not_connected, kDropped);
+  create_tables(*connection_, driver_, [this](const Outcome& created) {
     created.end == End::done ? read_facts() : refuse(created);
   });
 }

@@ -51,8 +51,6 @@ class Link {
   Connections& connections() { return connections_; }
   // Whether the first attempt to connect has ended.
   [[nodiscard]] bool tried() const { return tried_; }
-  // Until when a credentials provider has delayed the first attempt; 0 if none did.
-  [[nodiscard]] core::Micros delayed_until(core::Micros now) const;
   // See uv::NodeLink::delay().
   [[nodiscard]] std::string delay() const;
   // When to call expire(), on the transport clock.
@@ -80,10 +78,11 @@ class Link {
   std::unique_ptr<Connection> connection_;
   std::optional<core::Micros> deadline_;
   core::Micros up_since_{0};
-  core::Micros delayed_until_{0};
+  std::optional<core::Micros> tables_missing_since_;
   std::size_t failed_hosts_ = 0;  // in this attempt
   std::string failures_;          // the errors of these hosts
   bool lacks_tables_ = false;
+  bool had_tables_ = false;
   bool awaits_credentials_ = false;
   bool up_ = false;
   bool tried_ = false;

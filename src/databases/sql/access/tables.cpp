@@ -28,8 +28,17 @@ void create(Connection& connection, const Dialect& dialect, std::size_t next,
 
 }  // namespace
 
-void create_tables(Connection& connection, const Dialect& dialect, std::function<void(const Outcome&)> done) {
-  create(connection, dialect, 0, std::move(done));
+void create_tables(Connection& connection, const Driver& driver, std::function<void(const Outcome&)> done) {
+  const Dialect& dialect = *driver.dialect;
+  if (!driver.has(&Dialect::creation_veto)) return create(connection, dialect, 0, std::move(done));
+  connection.execute(dialect.creation_veto, {},
+                     [&connection, &dialect, done = std::move(done)](const Outcome& veto) {
+                       // A hardened server may hide its sessions. That must not prevent the installation.
+                       if (veto.end != Outcome::End::done && veto.cause != Cause::permission)
+                         return done(veto);
+                       if (veto.rows.empty()) return create(connection, dialect, 0, done);
+                       done({Outcome::End::refused, Cause::other, veto.rows.front().at(0).value_or("")});
+                     });
 }
 
 }  // namespace redlock::sql

@@ -105,8 +105,8 @@ class Connection {
 // A lock's row has these columns:
 //
 //   name       the key: the prefix and the lock's name, as bytes
-//   version    counts the changes. It begins with the clock in microseconds, so a row that was deleted and made anew
-//              never has a version that somebody has read before
+//   version    counts the changes, except for heartbeats. It begins with the clock in microseconds, so a row that was
+//              deleted and made anew never has a version that somebody has read before
 //   owner      the token of the holder, or NULL; also NULL if several clients share the lock
 //   expires    until when the lock is taken, in milliseconds since 1970
 //   fence      the fencing counter; 0 if nobody has asked for a fencing token
@@ -125,7 +125,8 @@ struct Dialect {
   Statement facts;                // returns the facts alone
 
   // ---- any request: read the row, then write it if nobody else did in between
-  // $1 key. Returns facts, version, owner, expires, fence, more. Without a row, the last five are NULL.
+  // $1 key. Returns facts, version, owner, expires, fence, more. Without a row, the last five are NULL. If the database
+  // sends messages, the clock must not be older than the row: a hand-over counts from a heartbeat in that row.
   Statement read;
   // $1 key, $2 owner, $3 expires, $4 fence, $5 more, $6 messages. Changes nothing if there is a row. `messages`
   // is a JSON array of [channel, payload], sent together with the change by databases that can. Both are printable
@@ -196,7 +197,39 @@ struct Dialect {
   // are a token, a version of 40 digits, and a key in hexadecimal digits. Returns each note's text and TTL, and the
   // owner and TTL of its lock.
   Statement index;
+
+  // The next three statements change some lines of `more` (record/record_text.h), whatever other clients have done to
+  // the rest. They are empty for a database without network latency, where `write` seldom loses a race.
+  //
+  // $1 key, $2 a waiter's line, $3 its new line or an empty text, $4 the queue's minimum expiry, $5 what to add to the
+  // version. Changes the row if it has the line $2.
+  Statement replace_waiter;
+  // $1 key, $2 the beginning of the next waiter's line or kQueueEnd, $3 the new line, $4 the queue's minimum expiry,
+  // $5 the waiter's arrival, $6 its id between spaces, $7 the queue's capacity, $8 an empty queue, which stands in for
+  // NULL. Inserts the line before $2 if there is a queue that has room and lacks $6. The preceding waiter must have
+  // arrived earlier; if there is none, the lock must have an owner.
+  Statement add_waiter;
+  // $1 key; as they were read: $2 owner or an empty text, $3 the owner's expiry, $4 fence, $5 a LIKE pattern for `more`;
+  // $6 owner, $7 expires, $8 fence, $9 and $10 the new text before and after the queue's expiry, $11 the position in
+  // `more`, from 1, of the rest that stays, $12 messages.
+  Statement write_front;
+
+  // Returns a row with the reason if missing tables must not be created now. May be empty.
+  Statement creation_veto;
+  // A privilege that locking needs. `check` changes nothing, but is refused without the privilege.
+  struct Privilege {
+    std::string name;
+    std::string table;
+    Statement check;
+  };
+  std::vector<Privilege> privileges;
+  Statement grantee;  // returns the tables' schema and the user, both quoted for GRANT
+  // Changes nothing, but waits while another session has locked the table against writes. May be empty.
+  Statement write_probe;
+  std::string blocked_hint;  // for messages: what usually blocks writes, and the remedy
 };
+
+inline constexpr std::string_view kQueueEnd = ".";  // does not occur in `more`
 
 // Released drivers, which are linked statically into programs, rely on the next two conventions.
 inline constexpr char kObjection = '!';
@@ -207,7 +240,7 @@ inline constexpr std::string_view kOnlyLooks = "redlock_only_looks";
 // connection ends.
 struct SessionDialect {
   Statement take;  // $1 key. Returns 1 if the lock was free, 0 if not, and -1 if the server is not writable
-  Statement wait;  // $1 key, $2 how long in ms. Waits in the server's queue. Returns 1 or 0
+  Statement wait;  // $1 key, $2 the limit in ms. Waits in the server's queue. Returns 1, or 0 if it gave up
   Statement give;  // $1 key. Returns 1 if this connection had the lock
   // $1 time in ms. Makes the server end the connection once it has received nothing for that long, but no earlier.
   Statement limit;
@@ -223,6 +256,11 @@ struct Driver {
   const SessionDialect* sessions = nullptr;  // null if the database has no such locks
   std::unique_ptr<Connection> (*connect)(uv_loop_t* loop, const NodeUrl& url, const TlsOptions& tls,
                                          Connection::Events events) = nullptr;
+
+  // Whether the dialect has this optional statement of version 3.
+  [[nodiscard]] bool has(Statement Dialect::*statement) const {
+    return version >= 3 && !(dialect->*statement).text.empty();
+  }
 };
 
 // Makes the driver known to the library. A component calls this when the program starts. Ignores a driver of

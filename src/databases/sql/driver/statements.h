@@ -86,4 +86,48 @@ inline Dialect common_statements(Words words) {
   return d;
 }
 
+// Adds the statements that change single lines of `more`. Besides the casts and {ms}, `words` must define:
+//
+//   {queue expiry}   the number in the line `queue`, as text
+//   {ahead}          the part of `more` before $2, or all of it
+//   {last arrival}   the arrival of the last waiter in {ahead}, as a number
+//
+// `guard` is appended to each WHERE clause.
+inline void add_queue_statements(Dialect& d, Words words, const std::string& guard = {}) {
+  const auto update = [&](const std::string& changes, const std::string& conditions) {
+    return Statement{expanded("UPDATE redlock_locks SET used = {ms}, " + changes +
+                                  " WHERE name = $1{bytes} AND " + conditions + guard,
+                              words)};
+  };
+  const std::string prolonged =
+      "replace(more, concat('queue ', {queue expiry}), concat('queue ', greatest({queue expiry}, $4{text})))";
+  d.replace_waiter =
+      update("version = version + $5{bigint}, more = replace(" + prolonged + ", $2{text}, $3{text})",
+             "position($2{text} IN more) > 0");
+  d.add_waiter = update(
+      "version = version + 1, more = replace(replace(concat(coalesce(" + prolonged +
+          ", $8{text}), '.'), $2{text}, concat($3{text}, $2{text})), '.', '')",
+      "(more IS NULL AND $2{text} = '.' OR more LIKE '%queue %'"
+      " AND position($2{text} IN concat(more, '.')) > 0 AND position($6{text} IN more) = 0"
+      " AND length(more) - length(replace(more, 'waits', 'wait')) < $7{bigint})"
+      " AND CASE WHEN {ahead} LIKE '%waits %' THEN {last arrival} < $5{bigint} ELSE owner IS NOT NULL END");
+  d.write_front = update(
+      "version = version + 1, owner = $6{text}, expires = $7{bigint}, fence = $8{bigint},"
+      " more = concat($9{text}, {queue expiry}, $10{text}, substr(more, $11{integer}))",
+      "coalesce(owner, '') = $2{text} AND (owner IS NULL OR expires = $3{bigint}) AND fence = $4{bigint}"
+      " AND more LIKE $5{text}");
+}
+
+// Adds the privileges that locking needs on a table, which has the integer column `column`. EXPLAIN checks privileges and
+// takes table locks like the statement itself, but does not execute it.
+inline void add_privileges(Dialect& d, const std::string& table, const std::string& column) {
+  const auto add = [&](const char* name, const std::string& rest) {
+    d.privileges.push_back({name, table, {std::string("EXPLAIN ") + name + ' ' + rest}});
+  };
+  add("SELECT", "* FROM " + table);
+  add("INSERT", "INTO " + table + " (" + column + ") VALUES (0)");
+  add("UPDATE", table + " SET " + column + " = 0 WHERE false");
+  add("DELETE", "FROM " + table + " WHERE false");
+}
+
 }  // namespace redlock::sql

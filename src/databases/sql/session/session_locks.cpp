@@ -200,7 +200,7 @@ void SessionLocks::count(Lock& lock, bool may_create) {
         }
         if (answer.reply.cause != Cause::missing || !may_create)
           return drop(lock, {answer.reply, answer.text});  // without facts: these describe the tables
-        create_tables(lock.connection->connection(), *driver_.dialect, [this, &lock](const Outcome& created) {
+        create_tables(lock.connection->connection(), driver_, [this, &lock](const Outcome& created) {
           created.end == End::done ? count(lock, false) : drop(lock, failure(created));
         });
       });

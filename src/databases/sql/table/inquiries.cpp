@@ -15,8 +15,7 @@ constexpr Micros kShortest{5000};
 constexpr Micros kLongest{100000};
 // A client that waits for more locks than this asks for each of them less often.
 constexpr std::size_t kManyLocks = 8;
-// A waiting client sends a heartbeat each second. Without one for this long, it no longer waits.
-constexpr Micros kAbandoned{2500000};
+constexpr Micros kAbandonedMargin{1500000};
 
 }  // namespace
 
@@ -24,7 +23,7 @@ void Inquiries::on_request(const std::string& key, const core::Request& request,
   if (const auto* heartbeat = std::get_if<core::EnterRequest>(&request)) {
     Waiting& waiting = waiting_[key];
     waiting.heartbeat = *heartbeat;
-    waiting.sent = now;
+    waiting.sent = waiting.asked = now;
     waiting.next.reset();
     return;
   }
@@ -42,16 +41,22 @@ void Inquiries::on_refusal(const std::string& key, const core::EnterRequest& hea
   const auto found = waiting_.find(key);
   if (found == waiting_.end() || found->second.heartbeat != heartbeat) return;
   Waiting& waiting = found->second;
-  if (now - waiting.sent > kAbandoned) {
+  // A client that still waits sends its next heartbeat well before the entry expires.
+  if (now - waiting.sent > heartbeat.stay - kAbandonedMargin) {
     waiting_.erase(found);
     return;
   }
+  if (waiting.moved && reply.rank < waiting.rank)
+    waiting.pace = (now - *waiting.moved) / (waiting.rank - reply.rank);
   if (!waiting.moved || waiting.holder != reply.holder || waiting.rank != reply.rank) waiting.moved = now;
   waiting.holder = reply.holder;
   waiting.rank = reply.rank;
   const auto crowd = static_cast<int>(1 + waiting_.size() / kManyLocks);
-  waiting.next =
-      now + std::clamp((now - *waiting.moved) / kParts, kShortest, kLongest) * (reply.rank + 1) * crowd;
+  const Micros pause = std::clamp((now - *waiting.moved) / kParts, kShortest, kLongest);
+  // The queue may speed up at any time, but no hand-over is faster than a round trip.
+  const Micros max_step = std::max(kLongest / 2, now - waiting.asked);
+  const Micros step = std::clamp(std::max(pause, waiting.pace) / 2, kShortest, max_step);
+  waiting.next = now + (pause + step * reply.rank) * crowd;
 }
 
 std::optional<Micros> Inquiries::deadline() const {
@@ -66,6 +71,7 @@ std::vector<std::pair<std::string, core::EnterRequest>> Inquiries::take_due(Micr
   for (auto& [key, waiting] : waiting_) {
     if (!waiting.next || *waiting.next > now) continue;
     waiting.next.reset();
+    waiting.asked = now;
     due.emplace_back(key, waiting.heartbeat);
   }
   return due;

@@ -3,7 +3,8 @@
 //
 // The client sends a heartbeat every second. In between, its latest heartbeat is sent again, which usually only reads
 // the lock's row. A hand-over should be noticed soon, but many waiting clients must not load the server. So:
-//   - The first in the queue asks most often, and each client behind it less.
+//   - The first in the queue asks most often, and each client behind it less. While the queue moves, a client asks again
+//     when about half of those before it should have had their turn.
 //   - The pauses grow with the time since the queue last moved. Locks that are held for a short time are handed over
 //     quickly, and one that is held for long costs few requests.
 #pragma once
@@ -43,7 +44,9 @@ class Inquiries {
  private:
   struct Waiting {
     core::EnterRequest heartbeat;
-    core::Micros sent{0};  // when the client sent the heartbeat
+    core::Micros sent{0};   // when the client sent the heartbeat
+    core::Micros asked{0};  // when it was last sent or repeated
+    core::Micros pace{0};   // how long the queue last took to advance by one position
     std::uint64_t holder = 0;
     std::uint16_t rank = 0;
     std::optional<core::Micros> moved{};  // when holder or rank last changed

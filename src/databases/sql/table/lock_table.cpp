@@ -12,6 +12,7 @@
 #include "sql/access/facts.h"
 #include "sql/table/hand_over_text.h"
 #include "sql/table/row.h"
+#include "sql/table/row_update.h"
 #include "sql/table/value_call.h"
 #include "uv/loop/clocks.h"
 
@@ -23,9 +24,13 @@ using End = Outcome::End;
 
 // The limit of conflicts with other transactions for one request. Each conflict means that another client progressed.
 constexpr int kMostTries = 200;
-// A request that only waits for the lock is not repeated after this time. If the server is slow, all waiting clients
-// would otherwise compete for the row without a pause, and the holder could neither confirm nor release its lock.
+// A request that only waits for the lock stops competing for the row's version after this time. If the server is slow,
+// the waiters would otherwise keep the holder from confirming or releasing its lock.
 constexpr core::Millis kWaiterYields{100};
+// An older snapshot is safe, too, but would shorten the lease that is handed over.
+constexpr core::Millis kMaxSnapshotAge{250};
+// Locks that expire or are detached leave their snapshots behind.
+constexpr std::size_t kMaxSnapshots = 256;
 
 // Returns whether the request only prolongs a queue entry that is still valid for a while, so that the write can be
 // skipped. A client that may get no hand-over message polls several times a second (inquiries.h), and storing each of
@@ -34,6 +39,9 @@ bool write_can_wait(const core::Request& request, const record::LockRecord& befo
                     const record::LockRecord& after, core::Millis now) {
   const auto* enter = std::get_if<core::EnterRequest>(&request);
   if (enter == nullptr || !before.queue || !after.queue) return false;
+  if (after.key != before.key || after.counter != before.counter) return false;
+  // The queue is full, and has no room for this waiter.
+  if (after.queue->entries == before.queue->entries && after.queue->last == before.queue->last) return true;
   const auto old = before.queue->entries.find(enter->waiter);
   const auto renewed = after.queue->entries.find(enter->waiter);
   if (old == before.queue->entries.end() || renewed == after.queue->entries.end()) return false;
@@ -46,25 +54,39 @@ bool write_can_wait(const core::Request& request, const record::LockRecord& befo
   entry.expires = old->second.expires;
   entry.heartbeat = old->second.heartbeat;
   queue.expires = before.queue->expires;
-  return queue == *before.queue && after.key == before.key && after.counter == before.counter;
+  return queue == *before.queue;
 }
 
-// Returns whether the lock keeps its only owner and its queue, and does not end earlier than before.
-bool only_extends(const record::LockRecord& before, const record::LockRecord& after) {
-  return before.key && after.key && !before.key->shared() && after.key->owner == before.key->owner &&
-         after.key->expires >= before.key->expires && after.queue == before.queue;
+bool has_lock(const record::LockRecord& record, const core::HandOverMessage& message, core::Millis now) {
+  if (!record.key || record.key->expires < now) return false;
+  if (record.key->owner == message.token) return true;
+  for (const record::Holder& holder : record::live_holders(*record.key, now))
+    if (holder.token == message.token && holder.share == message.share) return true;
+  return false;
 }
+
+}  // namespace
 
 // One request, from the first statement to the answer.
-class Call : public std::enable_shared_from_this<Call> {
+class LockTable::Call : public std::enable_shared_from_this<Call> {
  public:
-  Call(Connection& connection, const Dialect& dialect, const core::Request& request, std::string key,
-       LockTable::Done done)
-      : connection_(connection),
-        dialect_(dialect),
+  Call(LockTable& table, Connection& connection, const core::Request& request, std::string key, Done done)
+      : table_(table),
+        connection_(connection),
+        dialect_(table.dialect_),
         request_(request),
         key_(std::move(key)),
         done_(std::move(done)) {}
+
+  // Begins a request for a lock that has a queue. Only a release may use the snapshot: a lease must count from a time
+  // after its request was made.
+  void begin(const Snapshot& snapshot) {
+    const bool is_release = std::holds_alternative<core::RemoveRequest>(request_);
+    if (!is_release || core::elapsed(snapshot.reading.received, began_) > kMaxSnapshotAge) return read();
+    const auto update = apply(snapshot);
+    if (!update || answer_.reply.kind != ReplyKind::granted) return read();
+    execute(*update->statement, update->parameters, &Call::on_written);
+  }
 
   void begin() {
     if (const auto* acquire = std::get_if<core::AcquireRequest>(&request_))
@@ -116,54 +138,57 @@ class Call : public std::enable_shared_from_this<Call> {
 
   void on_read(const Outcome& outcome) {
     if (outcome.rows.empty()) return done_(strange());
-    Answer answer;
-    answer.facts = read_facts(outcome.rows.front(), sent_, uv::read_clocks());
-    if (!answer.facts) return done_(strange());
-    const core::Micros clock = answer.facts->reading.node_time;
-    const auto now = std::chrono::floor<core::Millis>(clock);
-    auto row = read_row(outcome.rows.front(), now);
+    answer_.facts = read_facts(outcome.rows.front(), sent_, uv::read_clocks());
+    if (!answer_.facts) return done_(strange());
+    if (table_.server_ && answer_.facts->server != *table_.server_)
+      return done_({{ReplyKind::failed, Cause::unverified}, {}, answer_.facts});
+    const core::Reading& reading = answer_.facts->reading;
+    auto row = read_row(outcome.rows.front(), std::chrono::floor<core::Millis>(reading.node_time));
     if (!row) return done_(wrong_row());
-    const record::LockRecord before = row->record;
+    auto update = apply({std::move(*row), reading});
+    if (!update) return finish();
+    // Give up storing the queue entry. The next heartbeat stores it, at the same position in the queue.
+    if (only_waits_ && tries_ > 0 && update->statement == &dialect_.write &&
+        core::elapsed(began_, uv::read_clocks()) > kWaiterYields)
+      return finish();
+    execute(*update->statement, std::move(update->parameters), &Call::on_written);
+  }
+
+  // Executes the request on a copy of the row. Returns the statement that stores the result, if one is needed.
+  std::optional<RowUpdate> apply(const Snapshot& snapshot) {
+    result_ = snapshot;
+    const record::LockRecord& before = snapshot.row.record;
+    record::LockRecord& after = result_.row.record;
+    const core::Micros clock = snapshot.reading.node_time;
     record::Scripts scripts{.later = 0};
-    if (answer.facts->reading.settling) scripts.barred = record::Scripts::Barred::guarded_and_polling;
+    if (snapshot.reading.settling) scripts.barred = record::Scripts::Barred::guarded_and_polling;
     HandOverList messages;
-    answer.reply = record::execute(
-        row->record, request_, clock,
+    answer_.reply = record::execute(
+        after, request_, clock,
         [&](core::Waiter waiter, const core::HandOverMessage& message, bool /*with_check*/) {
           messages.add(waiter, key_, message);
           return true;
         },
         scripts);
-    record::remove_expired(row->record, clock);
-    answer_ = std::move(answer);
-    if (row->record == before || write_can_wait(request_, before, row->record, now)) return done_(answer_);
-    only_waits_ = std::holds_alternative<core::EnterRequest>(request_) &&
-                  answer_.reply.kind == ReplyKind::held && row->record.key == before.key;
-    if (only_extends(before, row->record)) return renew(before, row->record);
-    write(*row, messages.json());
+    record::remove_expired(after, clock);
+    auto* const enter = std::get_if<core::EnterRequest>(&request_);
+    only_waits_ = enter != nullptr && answer_.reply.kind == ReplyKind::held && after.key == before.key;
+    if (only_waits_) enter->arrival = answer_.reply.arrival;  // a retry keeps its position
+    if (after == before || write_can_wait(request_, before, after, std::chrono::floor<core::Millis>(clock)))
+      return std::nullopt;
+    // If others change the row as well, its real version is higher, and `write` fails as it must.
+    if (result_.row.version) ++*result_.row.version;
+    return plan_update(table_.driver_, key_, snapshot.row, after, messages.json());
   }
 
-  // Changes only the lock's end and its fencing counter. Waiters give the row new versions all the time. On a slow or
-  // distant server, the holder would seldom have the latest one, which write() needs.
-  void renew(const record::LockRecord& before, const record::LockRecord& after) {
-    execute(dialect_.renew,
-            {Bytes{key_}, before.key->owner.to_string(), before.key->expires.count(), before.counter.value,
-             after.key->expires.count(), after.counter.value},
-            &Call::on_written);
-  }
-
-  void write(const LockRow& row, std::string messages) {
-    Parameters parameters{Bytes{key_}};
-    if (row.version) parameters.emplace_back(*row.version);
-    append_columns(row.record, parameters);
-    parameters.emplace_back(std::move(messages));
-    execute(row.version ? dialect_.write : dialect_.insert, std::move(parameters), &Call::on_written);
+  void finish() {
+    if (answer_.reply.kind == ReplyKind::granted && !core::is_cleanup(request_))
+      table_.remember(key_, std::move(result_));
+    done_(answer_);
   }
 
   void on_written(const Outcome& outcome) {
-    if (outcome.changed == 1) return done_(answer_);
-    // Give up storing the queue entry. The next heartbeat stores it, at the same position in the queue.
-    if (only_waits_ && core::elapsed(began_, uv::read_clocks()) > kWaiterYields) return done_(answer_);
+    if (outcome.changed == 1) return finish();
     if (++tries_ < kMostTries) return read();
     done_({{ReplyKind::failed, Cause::other}, "too many concurrent changes to this lock"});
   }
@@ -176,27 +201,19 @@ class Call : public std::enable_shared_from_this<Call> {
             "the lock's row contains data that redlock did not write"};
   }
 
+  LockTable& table_;
   Connection& connection_;
   const Dialect& dialect_;
-  const core::Request request_;
+  core::Request request_;
   const std::string key_;
-  const LockTable::Done done_;
+  const Done done_;
   core::Instant sent_;  // when the latest statement was sent
   const core::Instant began_ = uv::read_clocks();
   int tries_ = 0;
   bool only_waits_ = false;
-  Answer answer_;  // valid once the row is written
+  Answer answer_;    // valid once the row is written
+  Snapshot result_;  // likewise
 };
-
-bool has_lock(const record::LockRecord& record, const core::HandOverMessage& message, core::Millis now) {
-  if (!record.key || record.key->expires < now) return false;
-  if (record.key->owner == message.token) return true;
-  for (const record::Holder& holder : record::live_holders(*record.key, now))
-    if (holder.token == message.token && holder.share == message.share) return true;
-  return false;
-}
-
-}  // namespace
 
 Answer failure(const Outcome& outcome) {
   if (outcome.end == End::unknown) return {{ReplyKind::unknown, Cause::disconnected}, outcome.text};
@@ -204,28 +221,44 @@ Answer failure(const Outcome& outcome) {
   return {{ReplyKind::failed, cause}, outcome.text};
 }
 
+void LockTable::expect_server(core::ServerId server) {
+  server_ = server;
+  snapshots_.clear();
+}
+
+void LockTable::remember(const std::string& key, Snapshot snapshot) {
+  if (!snapshot.row.version || !snapshot.row.record.queue) return;
+  if (snapshots_.size() == kMaxSnapshots) snapshots_.clear();
+  snapshots_.insert_or_assign(key, std::move(snapshot));
+}
+
 void LockTable::execute(Connection& connection, const core::Request& request, const std::string& key,
                         Done done) {
+  const auto snapshot = snapshots_.extract(key);
   const auto* value = std::get_if<core::ValueRequest>(&request);
-  if (value != nullptr && value->step == core::ValueRequest::Step::index && !has_index_)
+  if (value != nullptr && value->step == core::ValueRequest::Step::index && driver_.version < 3)
     return connection.execute(dialect_.facts, {}, [done = std::move(done)](const Outcome& /*outcome*/) {
       done({{ReplyKind::failed, Cause::other}, "this database driver is too old to list long locks"});
     });
   if (value != nullptr) return execute_value(connection, dialect_, *value, key, std::move(done));
-  std::make_shared<Call>(connection, dialect_, request, key, std::move(done))->begin();
+  const auto call = std::make_shared<Call>(*this, connection, request, key, std::move(done));
+  snapshot ? call->begin(snapshot.mapped()) : call->begin();
 }
 
 void LockTable::read_hand_over(Connection& connection, const std::string& key,
                                const core::HandOverMessage& message, Done done) {
   const core::Instant sent = uv::read_clocks();
-  connection.execute(dialect_.read, {Bytes{key}}, [=, done = std::move(done)](const Outcome& outcome) {
+  connection.execute(dialect_.read, {Bytes{key}}, [=, this, done = std::move(done)](const Outcome& outcome) {
     if (outcome.end != End::done || outcome.rows.empty()) return done(failure(outcome));
     Answer answer{{ReplyKind::held, Cause::held}};
     answer.facts = read_facts(outcome.rows.front(), sent, uv::read_clocks());
     if (!answer.facts) return done(failure(outcome));
     const auto now = std::chrono::floor<core::Millis>(answer.facts->reading.node_time);
-    const auto row = read_row(outcome.rows.front(), now);
-    if (row && has_lock(row->record, message, now)) answer.reply = {ReplyKind::granted};
+    auto row = read_row(outcome.rows.front(), now);
+    if (row && answer.facts->server == server_ && has_lock(row->record, message, now)) {
+      answer.reply = {ReplyKind::granted};
+      remember(key, {std::move(*row), answer.facts->reading});
+    }
     done(std::move(answer));
   });
 }

@@ -2,20 +2,23 @@
 //
 // Most locks are free or have a single holder, and nobody waits. One statement then does everything. Otherwise a
 // request takes two statements: the first reads the row, src/protocol/record computes what becomes of it, and the second
-// writes it, but only if nobody else has changed it in between. If somebody has, the request starts again. An
-// extension by the only holder need not start again if just the queue has changed.
+// writes it, but only if nobody has changed the parts on which the result depends (row_update.h). If somebody has, the
+// request starts again. A release soon after a hand-over skips the first statement, since the row has just been read.
 //
 // Each statement is a transaction of its own. So a client that hangs blocks nobody, there are no deadlocks, and a
 // connection pooler does no harm. A slow client is safe as well: the key's life counts from the time at which the row
 // was read, and that is later than T0, from which the client counts its lease.
 #pragma once
 
+#include <optional>
 #include <string>
+#include <unordered_map>
 
 #include "core/base/time.h"
 #include "core/messages/request.h"
 #include "sql/access/locks.h"
 #include "sql/driver/driver.h"
+#include "sql/table/row.h"
 
 namespace redlock::sql {
 
@@ -23,7 +26,10 @@ class LockTable {
  public:
   using Done = Answered;
 
-  explicit LockTable(const Driver& driver) : dialect_(*driver.dialect), has_index_(driver.version >= 3) {}
+  explicit LockTable(const Driver& driver) : driver_(driver), dialect_(*driver.dialect) {}
+
+  // Call this for each new connection. If a row then comes from other tables, as during a restore, it is not written.
+  void expect_server(core::ServerId server);
 
   // Calls `done` exactly once, never from inside the call. The connection must last until then.
   void execute(Connection& connection, const core::Request& request, const std::string& key, Done done);
@@ -34,8 +40,19 @@ class LockTable {
   void trim(Connection& connection, const std::string& key, const core::DeploymentSettings& ours);
 
  private:
+  class Call;
+  struct Snapshot {
+    LockRow row;
+    core::Reading reading;  // of the statement that read the row
+  };
+
+  void remember(const std::string& key, Snapshot snapshot);
+
+  const Driver driver_;
   const Dialect& dialect_;
-  bool has_index_;
+  std::optional<core::ServerId> server_;
+  // The rows of contended locks as this client last saw them while holding the lock, until its next request.
+  std::unordered_map<std::string, Snapshot> snapshots_;
 };
 
 }  // namespace redlock::sql

@@ -36,11 +36,15 @@ std::optional<LockRow> read_row(const Row& row, core::Millis now) {
   return found;
 }
 
-void append_columns(const record::LockRecord& record, Parameters& parameters) {
+void append_lock_columns(const record::LockRecord& record, Parameters& parameters) {
   const bool owned = record.key && !record.key->shared();
   parameters.emplace_back(owned ? Parameter(record.key->owner.to_string()) : Parameter(nullptr));
   parameters.emplace_back(record.key ? record.key->expires.count() : std::int64_t{0});
   parameters.emplace_back(record.counter.value);
+}
+
+void append_columns(const record::LockRecord& record, Parameters& parameters) {
+  append_lock_columns(record, parameters);
   std::string more = record::more_text(record);
   parameters.emplace_back(more.empty() ? Parameter(nullptr) : Parameter(std::move(more)));
 }

@@ -19,7 +19,9 @@ struct LockRow {
 // holds something that no version of this library wrote.
 std::optional<LockRow> read_row(const Row& row, core::Millis now);
 
-// Appends the columns owner, expires, fence and more to the parameters of a statement.
+// Appends the columns owner, expires and fence to the parameters of a statement.
+void append_lock_columns(const record::LockRecord& record, Parameters& parameters);
+// Appends these and the column more.
 void append_columns(const record::LockRecord& record, Parameters& parameters);
 
 }  // namespace redlock::sql

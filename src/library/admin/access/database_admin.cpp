@@ -10,6 +10,7 @@
 #include <string_view>
 #include <utility>
 
+#include "admin/access/database_checks.h"
 #include "admin/access/key_probe.h"
 #include "admin/base/pattern.h"
 #include "admin/base/verdict.h"
@@ -79,7 +80,8 @@ class Queries final : public sql::Connection {
         return done({Outcome::End::refused, Cause::other, kNoTables});
       }
       if (outcome.end != Outcome::End::conflict || tries == 1) return done(outcome);
-      attempt(statement, parameters, done, tries - 1);
+      // A lock timeout is no sign of progress, so it gets only one retry.
+      attempt(statement, parameters, done, outcome.cause == Cause::timed_out ? 1 : tries - 1);
     });
   }
 
@@ -194,6 +196,8 @@ class DatabaseAdmin final : public NodeAdmin {
   void find_keys(const std::string& pattern, const std::string& from, Done<KeyPage> done) override;
 
   void probe(bool guarded, Done<NodeProbe> done) override;
+
+  void missing_grants(Done<std::string> done) override { find_missing_grants(node_, std::move(done)); }
 
   void read_clock(Done<ClockAnswer> done) override {
     queries_.execute(node_.facts(), {},
@@ -353,14 +357,14 @@ void DatabaseAdmin::probe(bool /*guarded*/, Done<NodeProbe> done) {
     if (probe.lacks_tables) probe.text = kNoTables;
     probe.mark = outcome.rows.front()[4].value_or("");
     probe.role = facts->reading.master ? "master" : "replica";
-    queries_.execute(dialect().about, {}, [probe, done](const Outcome& about) mutable {
+    queries_.execute(dialect().about, {}, [this, probe, done](const Outcome& about) mutable {
       if (!about.rows.empty() && about.rows.front().size() == 2) {
         std::string name = about.rows.front()[0].value_or("");
         std::transform(name.begin(), name.end(), name.begin(),
                        [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
         probe.product = {printable(name), printable(about.rows.front()[1].value_or("")), false};
       }
-      done(std::move(probe));
+      check_writes(node_, std::move(probe), done);
     });
   });
 }

@@ -129,6 +129,8 @@ class NodeAdmin {
   // `guarded` says whether the guard is on. If so, a server whose INFO lacks fields that the guard needs counts as
   // refused.
   virtual void probe(bool guarded, Done<NodeProbe> done) = 0;
+  // Returns the GRANT statements that the user of a database still needs, or an empty text.
+  virtual void missing_grants(Done<std::string> done) { done({}); }
   virtual void read_clock(Done<ClockAnswer> done) = 0;
   virtual void write_mark(const MarkOrder& order, Done<MarkAnswer> done) = 0;
   // write_voters() and settle_for_ever() work only on Redis servers. A database keeps no list of the nodes that vote.

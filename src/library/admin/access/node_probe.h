@@ -41,6 +41,7 @@ struct NodeProbe {
   GuardState state = GuardState::unreachable;  // how a client with the same options treats the node
   bool database = false;                       // the node is a database, not a Redis server
   bool lacks_tables = false;
+  bool blocked = false;    // another session has locked the table against writes
   bool unguarded = false;  // a database with lock=session, which stores no mark
   bool unlisted = false;   // the node is not on the stored list of the nodes that vote
   bool stranger = false;   // that list names some of our configured nodes, but not this one

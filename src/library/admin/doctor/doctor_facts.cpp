@@ -3,6 +3,8 @@
 #include <cstddef>
 #include <utility>
 
+#include "admin/access/database_checks.h"
+#include "admin/access/node_admin.h"
 #include "admin/doctor/redis_facts.h"
 
 namespace redlock::admin {
@@ -17,7 +19,15 @@ std::vector<NodeFacts> gather_facts(const ClientOptions& options, OneShot& shot,
   }
   const auto clocks = read_clocks_of_nodes(shot, known);
   auto scans = scan_locks(shot, options, known);
+  auto grants = shot.ask_all<std::string>([&](std::size_t i, auto done) {
+    if (known[i]) return shot.node(i).missing_grants(std::move(done));
+    const NodeUrl& url = shot.engine().urls()[i];
+    const bool needs_grants =
+        url.is_database() && url.transport != NodeUrl::Transport::sqlite && !url.session_locks;
+    done(needs_grants && nodes[i].probe.cause == Cause::permission ? full_grant(url) : "");
+  });
   for (std::size_t i = 0; i < nodes.size(); ++i) {
+    nodes[i].missing_grants = std::move(grants[i]);
     nodes[i].clock = clocks[i];
     nodes[i].scan = std::move(scans[i]);
   }

@@ -38,7 +38,8 @@ struct NodeFacts {
   // `user` are unknown; `rights_refusal` then says why.
   std::optional<std::vector<std::string>> dangerous;
   std::string rights_refusal;
-  bool open = false;  // the node serves clients without a password
+  std::string missing_grants;  // the GRANT statements that the user of a database needs
+  bool open = false;           // the node serves clients without a password
   int connections = 0;
   int most_connections = 0;                    // 0: not known
   std::vector<std::uint32_t> other_databases;  // of this server, in which the same deployment exists

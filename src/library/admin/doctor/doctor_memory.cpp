@@ -34,6 +34,9 @@ void report_refusal(const NodeFacts& node, Findings& out) {
   if (!probe.missing.empty())
     return out.add(Severity::error, "refused", node, core::missing_in_words(probe.missing),
                    std::string(core::kMissingRemedy));
+  if (probe.blocked)
+    return out.add(Severity::error, "refused", node, probe.text,
+                   "end that session, or keep the locks in a database of their own");
   if (!probe.full.empty())
     return out.add(Severity::error, "refused", node, probe.full,
                    "raise maxmemory, or delete other data on this node");
@@ -51,6 +54,9 @@ const char* consequence(const NodeProbe& probe) {
 
 void check_state(const NodeFacts& node, Findings& out) {
   const NodeProbe& probe = node.probe;
+  if (!node.missing_grants.empty())
+    out.add(Severity::error, "missing-privileges", node, "the user lacks privileges that locking needs",
+            node.missing_grants);
   if (!probe.successor.empty() &&
       (probe.state == GuardState::not_listed || probe.state == GuardState::unreachable))
     return out.add(Severity::warning, "leaving", node, "it is being replaced by " + probe.successor,

@@ -1,0 +1,57 @@
+#include "admin/access/database_checks.h"
+
+#include <map>
+#include <memory>
+#include <utility>
+
+#include "redlock/name.h"
+
+namespace redlock::admin {
+
+void check_writes(sql::DatabaseNode& node, NodeProbe probe, std::function<void(NodeProbe)> done) {
+  if (!node.has_tables() || node.lacks_tables() || !probe.found.reading.master ||
+      !node.driver().has(&sql::Dialect::write_probe))
+    return done(std::move(probe));
+  node.query(node.dialect().write_probe, {},
+             [&node, probe = std::move(probe), done = std::move(done)](const sql::Outcome& outcome) mutable {
+               probe.blocked =
+                   outcome.end == sql::Outcome::End::conflict || outcome.cause == Cause::timed_out;
+               if (probe.blocked)
+                 probe.fail(Cause::other, "writes are blocked: " + node.dialect().blocked_hint);
+               done(std::move(probe));
+             });
+}
+
+void find_missing_grants(sql::DatabaseNode& node, std::function<void(std::string)> done) {
+  if (!node.has_tables() || node.lacks_tables() || !node.driver().has(&sql::Dialect::grantee))
+    return done({});
+  const auto missing = std::make_shared<std::map<std::string, std::string>>();  // privileges by table
+  for (const auto& privilege : node.dialect().privileges)
+    node.query(privilege.check, {}, [missing, &privilege](const sql::Outcome& outcome) {
+      if (outcome.cause != Cause::permission) return;
+      std::string& names = (*missing)[privilege.table];
+      names += (names.empty() ? "" : ", ") + privilege.name;
+    });
+  // Queries are answered in order.
+  node.query(node.dialect().grantee, {}, [missing, done = std::move(done)](const sql::Outcome& outcome) {
+    if (outcome.rows.empty()) return done({});
+    const std::string schema = printable(outcome.rows.front().at(0).value_or(""));
+    const std::string user = printable(outcome.rows.front().at(1).value_or(""));
+    std::string grants;
+    for (const auto& [table, names] : *missing) {
+      grants.append(grants.empty() ? "GRANT " : " GRANT ").append(names);
+      grants.append(" ON ").append(schema).append(".").append(table).append(" TO ").append(user).append(";");
+    }
+    done(std::move(grants));
+  });
+}
+
+std::string full_grant(const NodeUrl& url) {
+  const std::string user = url.user.empty() ? "USER" : printable(url.user);
+  const std::string grant = "GRANT SELECT, INSERT, UPDATE, DELETE ON ";
+  if (url.transport == NodeUrl::Transport::postgresql)
+    return grant + "redlock_locks, redlock_guard, redlock_notes TO \"" + user + "\";";
+  return grant + '`' + printable(url.database_name) + "`.redlock_locks TO '" + user + "'@'%';";
+}
+
+}  // namespace redlock::admin

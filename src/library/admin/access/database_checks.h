@@ -1,0 +1,21 @@
+// Finds out, without writing, whether a database that answers would also store locks.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "admin/access/node_probe.h"
+#include "sql/database_node.h"
+
+namespace redlock::admin {
+
+// Passes the probe on, as failed if another session blocks writes to the lock table.
+void check_writes(sql::DatabaseNode& node, NodeProbe probe, std::function<void(NodeProbe)> done);
+
+// `done` gets the GRANT statements for the privileges that the user lacks, or an empty text.
+void find_missing_grants(sql::DatabaseNode& node, std::function<void(std::string)> done);
+
+// Returns the GRANT statement for all privileges, for a user who cannot even read the tables.
+std::string full_grant(const NodeUrl& url);
+
+}  // namespace redlock::admin

@@ -1,0 +1,214 @@
+"""Locks in an application's database neither harm its backups, migrations and pools, nor fail silently because of them."""
+
+import contextlib
+import json
+import os
+import shutil
+import subprocess
+import tempfile
+import unittest
+from collections.abc import Iterator
+from pathlib import Path
+
+from shared import certificates, processes
+from shared.databases import PASSWORD, USER, DatabaseServer, MariaDB, MySQL, PostgreSQL
+from shared.polling import eventually
+from shared.ports import free_port
+
+
+def redlock(url: str, *words: str, cwd: str | None = None, **env: str) -> tuple[int, str]:
+    command = [os.environ["REDLOCK"], "--nodes", url, *words]
+    done = subprocess.run(command, capture_output=True, text=True, timeout=60, cwd=cwd, env=processes.environment(**env))
+    return done.returncode, done.stdout + done.stderr
+
+
+class WithServer(unittest.TestCase):
+    kind: type[DatabaseServer]
+    server: DatabaseServer
+    folder: Path
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.folder = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        cls.folder.chmod(0o755)
+        cls.server = cls.kind(cls.folder / "server")
+        cls.addClassCleanup(cls.server.end)
+        cls.server.create()
+
+    def setUp(self) -> None:
+        self.url = self.server.url() + "?connect_timeout=5"
+        self.drop_tables()
+        self.expect(0, "", self.url, "init")
+
+    def drop_tables(self) -> None:
+        self.server.query("DROP TABLE IF EXISTS redlock_locks, redlock_guard, redlock_notes")
+
+    def expect(self, code: int, text: str, url: str, *words: str, **env: str) -> None:
+        found, printed = redlock(url, *(words or ("run", "--try", "job", "--", "true")), cwd=None, **env)
+        self.assertEqual(found, code, printed)
+        self.assertIn(text, " ".join(printed.split()))
+
+    def background(self, *command: object) -> processes.Process:
+        process = processes.Process(command, Path(tempfile.mkdtemp(dir=self.folder)) / "log")
+        process.start()
+        self.addCleanup(process.end)
+        return process
+
+    def hold(self, url: str, *options: str) -> processes.Process:
+        return self.background(os.environ["REDLOCK"], "--nodes", url, "run", *options, "leader", "--", "sleep", "60")
+
+    def await_row(self, sql: str) -> list[str]:
+        return eventually(lambda: self.server.query(sql), sql, interval=0.1)[0]
+
+    def missing_grants(self, user: str) -> str:
+        url = self.url.replace(f"//{USER}:", f"//{user}:")
+        findings = json.loads(redlock(url, "doctor", "--json")[1])["findings"]
+        return "".join(finding["remedy"] for finding in findings if finding["id"] == "missing-privileges")
+
+
+class InPostgreSQL(WithServer):
+    kind = PostgreSQL
+
+    @contextlib.contextmanager
+    def session(self, sql: str) -> Iterator[None]:
+        """Keeps a transaction open after these statements."""
+        self.background(*self.server.client_line(f"{sql}; SELECT pg_sleep(60)"))
+        [pid] = self.await_row("SELECT pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'")
+        try:
+            yield
+        finally:
+            self.server.query(f"SELECT pg_terminate_backend({pid}, 10000)")
+
+    def start_pooler(self) -> str:
+        port, settings = free_port(), self.folder / "pgbouncer.ini"
+        settings.write_text(
+            f"[databases]\npostgres = host=127.0.0.1 port={self.server.port} user={USER} password={PASSWORD}\n"
+            "[pgbouncer]\npool_mode = transaction\ndefault_pool_size = 1\nauth_type = any\n"
+            f"unix_socket_dir =\nlisten_addr = 127.0.0.1\nlisten_port = {port}\n"
+        )
+        pooler = self.background(*processes.unprivileged("/usr/sbin/pgbouncer", settings))
+        pooler.wait_ready(lambda: "process up" in pooler.log.read_text())
+        return self.server.url(port=port) + "?connect_timeout=5"
+
+    def test_settings_left_on_pooled_connections_do_not_move_the_tables(self) -> None:
+        pooled = self.start_pooler()
+        self.server.query("CREATE ROLE tenant SUPERUSER; CREATE SCHEMA tenant")
+        self.addCleanup(self.server.query, "DROP SCHEMA tenant CASCADE")
+        self.expect(0, "", pooled + "&search_path=tenant", "init")
+        self.expect(0, "", pooled, "acquire", "--ttl", "30s", "job")
+        psql = [self.server.programs / "psql", "-XAt", pooled, "-c"]
+        for leftover in ("SET ROLE tenant", "SET SESSION AUTHORIZATION tenant", "SET search_path = tenant"):
+            processes.output([*psql, "DISCARD ALL", "-c", leftover])
+            self.expect(75, "", pooled)
+            self.assertEqual(processes.output([*psql, "SELECT current_schema"]).strip(), "tenant", leftover)
+        self.drop_tables()
+        self.expect(69, "add ?search_path=", pooled)
+
+    def test_connected_client_waits_for_the_restore_of_its_tables(self) -> None:
+        dump = self.folder / "dump"
+        processes.output([self.server.programs / "pg_dump", "-Fc", "-t", "redlock_*", "-f", dump, self.url])
+        self.expect(0, "", self.url, "acquire", "--ttl", "30s", "leader")
+        waiter = self.hold(self.url, "-v")
+        self.await_row("SELECT 1 FROM redlock_locks WHERE more IS NOT NULL")
+        self.drop_tables()
+        eventually(lambda: "were dropped" in waiter.log.read_text(), "the client misses its tables", 20)
+        processes.output([self.server.programs / "pg_restore", "--exit-on-error", "-d", self.url, dump])
+        self.await_row("SELECT 1 FROM redlock_guard WHERE settles IS NOT NULL")
+
+    def test_new_client_creates_no_tables_during_a_restore(self) -> None:
+        self.drop_tables()
+        for restore in ("SET application_name = pg_restore", "CREATE TABLE restored ()"):
+            with self.session(restore):
+                self.expect(69, "may be restoring the database", self.url)
+        self.assertEqual(self.server.query("SELECT 1 FROM pg_tables WHERE tablename LIKE 'redlock%'"), [])
+
+    def test_waiter_for_a_session_lock_does_not_block_a_migration(self) -> None:
+        self.server.query("CREATE TABLE orders (id integer)")
+        logged = len(self.server.log.read_text())
+        for _ in range(2):
+            self.hold(self.url + "&lock=session")
+        waiter = "SELECT pid FROM pg_locks WHERE locktype = 'advisory' AND NOT granted"
+        before = self.await_row(waiter)
+        processes.output(self.server.client_line("CREATE INDEX CONCURRENTLY ON orders (id)"), timeout=20)
+        self.assertEqual(self.await_row(waiter), before)
+        self.assertNotIn("ERROR", self.server.log.read_text()[logged:])
+
+    def test_locked_table_is_reported(self) -> None:
+        with self.session("LOCK redlock_locks IN SHARE MODE"):
+            self.expect(69, "has locked redlock_locks", self.url, "status")
+
+    def test_slow_login_gets_the_whole_connect_timeout(self) -> None:
+        slow = self.server.url() + "?options=-cpost_auth_delay%3D2"
+        self.expect(69, "connect timeout", slow)
+        for kind in ("table", "session"):
+            self.expect(0, "", f"{slow}&connect_timeout=15&lock={kind}")
+
+    def test_doctor_prints_the_missing_grants(self) -> None:
+        self.server.query(f"CREATE USER clerk PASSWORD '{PASSWORD}'")
+        self.server.query(self.missing_grants("clerk"))
+        self.assertEqual(self.missing_grants("clerk"), "")
+        self.server.query("REVOKE INSERT, DELETE ON redlock_notes FROM clerk; REVOKE UPDATE ON redlock_locks FROM clerk")
+        self.assertEqual(
+            self.missing_grants("clerk"),
+            "GRANT UPDATE ON public.redlock_locks TO clerk; GRANT INSERT, DELETE ON public.redlock_notes TO clerk;",
+        )
+
+    def test_system_cas_are_used_and_the_name_is_checked(self) -> None:
+        ours, other = (certificates.make_authority(self.folder, name) for name in ("ours", "other"))
+        for file in certificates.issue(self.folder, "ours", "server", "IP:127.0.0.1"):
+            shutil.chown(shutil.copy(file, self.server.data), self.server.data.stat().st_uid)
+        self.server.query("ALTER SYSTEM SET ssl = on")
+        self.server.restart()
+        home = str(self.folder)
+        for url in (self.url + "&ssl=true", self.url + "&sslrootcert=system"):
+            self.expect(0, "", url, "status", HOME=home, SSL_CERT_FILE=ours)
+            self.expect(69, "certificate verify failed", url, "status", HOME=home, SSL_CERT_FILE=other)
+            self.expect(69, "does not match", url, "status", "--tls-server-name", "db.example", HOME=home, SSL_CERT_FILE=ours)
+
+
+class InMariaDB(WithServer):
+    # scripts/servers puts MySQL first on PATH. MariaDB's mysqld is a link.
+    kind = MySQL if Path(shutil.which("mysqld") or "").resolve().name == "mysqld" else MariaDB
+
+    def test_backup_that_blocks_writes_is_named_with_its_remedy(self) -> None:
+        holder = self.hold(self.url)
+        self.await_row("SELECT 1 FROM redlock_locks WHERE name = 'lock:leader'")
+        self.background(*self.server.client_line("LOCK TABLES redlock_locks READ LOCAL; DO SLEEP(60)"))
+        [dump] = self.await_row("SELECT id FROM information_schema.processlist WHERE state = 'User sleep'")
+        self.addCleanup(self.server.query, f"KILL {dump}")
+        self.expect(69, "--single-transaction", self.url)
+        self.expect(69, "--single-transaction", self.url, "status")
+        self.expect(2, "--single-transaction", self.url, "doctor")
+        eventually(lambda: not holder.up, "the holder loses its lock")
+        self.assertIn("--single-transaction", holder.log.read_text())
+
+    def test_doctor_prints_the_missing_grants(self) -> None:
+        clerk = "'clerk'@'127.0.0.1'"
+        self.server.query(f"CREATE USER {clerk} IDENTIFIED BY '{PASSWORD}'; GRANT SELECT ON redlock_locks TO {clerk}")
+        grants = self.missing_grants("clerk")
+        self.assertEqual(grants, f"GRANT INSERT, UPDATE, DELETE ON `shop`.redlock_locks TO {clerk};")
+        self.server.query(grants)
+        self.assertEqual(self.missing_grants("clerk"), "")
+
+
+class InSQLite(unittest.TestCase):
+    def test_three_slashes_are_refused_only_if_they_may_be_relative(self) -> None:
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        absolute, relative = Path(folder, "app.db"), Path(folder + folder, "app.db")
+
+        def is_refused(url: str) -> bool:
+            return "ambiguous" in redlock(url, "status", cwd=folder)[1]
+
+        self.assertTrue(is_refused("sqlite:///no-such-app.db"))
+        self.assertFalse(is_refused(f"sqlite://{absolute}"))
+        relative.parent.mkdir(parents=True)
+        relative.touch()
+        self.assertTrue(is_refused(f"sqlite://{absolute}"))
+        for clear in ("sqlite:", "sqlite:///", "jdbc:sqlite://"):
+            self.assertFalse(is_refused(f"{clear}{absolute}"))
+        absolute.touch()
+        self.assertFalse(is_refused(f"sqlite://{absolute}"))
+
+
+if __name__ == "__main__":
+    unittest.main()
