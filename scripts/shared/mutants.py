@@ -4,7 +4,7 @@ A mutant is a table under its name:
 
     what, rule   the fault in one sentence, and the rules that it breaks
     edits        pairs of an old and a new text. The old one occurs exactly once in FOLDERS, so it names no file
-    sim, search, search_agents
+    sim, sim_tables, search, search_agents
                  options with which that program must find the fault in `scripts/test mutants`. These mutants share one
                  copy of the sources, so their edits must change nothing unless the word MUTATED is true
     tests        entries of ctest that must fail, for a fault that only real time or a real database can show
@@ -37,6 +37,7 @@ class Mutant:
     rule: str
     edits: list[list[str]]
     sim: str | None = None
+    sim_tables: str | None = None
     search: str | None = None
     search_agents: str | None = None
     tests: list[str] = field(default_factory=list)
@@ -44,7 +45,7 @@ class Mutant:
     seeds: int = 6000
 
     def finders(self) -> dict[str, str]:
-        named = {"sim": self.sim, "search": self.search, "search_agents": self.search_agents}
+        named = {"sim": self.sim, "sim_tables": self.sim_tables, "search": self.search, "search_agents": self.search_agents}
         return {program: options for program, options in named.items() if options is not None}
 
     def changed(self, sources: Sources, condition: str = "true") -> Sources:

@@ -1,5 +1,5 @@
-# Tests of the protocol without a server and without a clock. They link only the core and the client, never libuv or
-# hiredis.
+# Tests of the protocol without a server and without a clock. Except for sim_tables, they link only the core and the
+# client, never libuv or hiredis.
 redlock_test(scenarios_test GROUP quick FOLDERS scenarios LINK redlock_client)
 target_compile_definitions(scenarios_test PRIVATE REDLOCK_SCENARIOS="${CMAKE_CURRENT_SOURCE_DIR}/scenarios")
 
@@ -36,6 +36,13 @@ redlock_command_test(sim_agents GROUP main SECONDS 20 NEEDS sim_run COMMAND $<TA
 redlock_command_test(sim_libraries GROUP main SECONDS 20 NEEDS sim_run
   COMMAND $<TARGET_FILE:sim_run> --libraries --count ${seeds_with_lists})
 redlock_command_test(sim_few_seeds GROUP quick NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --count 200)
+
+# The simulator for locks in a table. It replaces libuv's loop and the clocks (tables/virtual_loop.h).
+file(GLOB tables_sources CONFIGURE_DEPENDS tables/*.cpp)
+add_executable(sim_tables ${tables_sources})
+target_link_libraries(sim_tables PRIVATE redlock_sql redlock_verify redlock_flags -Wl,--wrap=clock_gettime)
+redlock_command_test(sim_tables GROUP main SECONDS 5 NEEDS sim_tables COMMAND $<TARGET_FILE:sim_tables> --count ${seeds_with_lists})
+redlock_command_test(sim_tables_contention GROUP main NEEDS sim_tables COMMAND $<TARGET_FILE:sim_tables> --contention --count 8)
 
 # The search. With sanitizers it takes ten times as long, and small spaces are enough for the errors that they report.
 file(GLOB search_sources CONFIGURE_DEPENDS search/*.cpp)

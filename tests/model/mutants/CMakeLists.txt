@@ -1,6 +1,6 @@
 # The mutants of *.toml that name a finder are all in one copy of the pure layers, which is compiled once.
 # `--break NAME` activates one. scripts/mutants builds each mutant alone, and also asks the unit tests.
-set(layers protocol agent/keeper)
+set(layers protocol agent/keeper databases/sql)
 set(copy "${CMAKE_CURRENT_BINARY_DIR}/mutated")
 set(generator "${PROJECT_SOURCE_DIR}/scripts/shared/mutants.py")
 list(TRANSFORM layers REPLACE ".+" "${PROJECT_SOURCE_DIR}/src/\\0/*" OUTPUT_VARIABLE patterns)
@@ -12,6 +12,9 @@ execute_process(COMMAND "${Python3_EXECUTABLE}" "${generator}" "${PROJECT_SOURCE
 
 list(FILTER sources INCLUDE REGEX "\\.cpp$")
 string(REPLACE "${PROJECT_SOURCE_DIR}/src/" "${copy}/src/" sources "${sources}")
+set(sql_sources ${sources})
+list(FILTER sql_sources INCLUDE REGEX "/src/databases/sql/")
+list(REMOVE_ITEM sources ${sql_sources})
 add_library(redlock_mutated_core STATIC ${sources})
 target_compile_options(redlock_mutated_core PUBLIC "SHELL:-include ${CMAKE_CURRENT_SOURCE_DIR}/mutant.h")
 target_include_directories(redlock_mutated_core PUBLIC "${copy}" "${copy}/src/protocol" "${copy}/src/agent"
@@ -27,14 +30,23 @@ foreach(program redlock_mutated_world sim_mutants search_mutants search_agents_m
   target_link_libraries(${program} PRIVATE redlock_mutated_core redlock_verify redlock_flags)
 endforeach()
 
-# redlock_finder_test(finder what option... FAULT option...) adds a test in which the finder (sim, search or search_agents)
+# Only the layer sql is mutated here, and only in its .cpp files.
+add_library(redlock_mutated_sql STATIC ${sql_sources})
+target_compile_options(redlock_mutated_sql PUBLIC "SHELL:-include ${CMAKE_CURRENT_SOURCE_DIR}/mutant.h")
+target_include_directories(redlock_mutated_sql PUBLIC "${copy}")
+target_link_libraries(redlock_mutated_sql PUBLIC redlock_uv redlock_record PRIVATE redlock_flags)
+add_executable(sim_tables_mutants ${tables_sources})
+target_compile_definitions(sim_tables_mutants PRIVATE REDLOCK_SIM_BREAKS)
+target_link_libraries(sim_tables_mutants PRIVATE redlock_mutated_sql redlock_verify redlock_flags -Wl,--wrap=clock_gettime)
+
+# redlock_finder_test(finder what option... FAULT option...) adds a test in which the finder (such as sim or search)
 # must find a violation. It also asks for a control: without the options after FAULT, the finder must find nothing.
 function(redlock_finder_test finder what)
   cmake_parse_arguments(ARG "" "" FAULT ${ARGN})
   set(options ${ARG_UNPARSED_ARGUMENTS})
   if(finder STREQUAL "search")
     list(APPEND options --expect-violation)
-  elseif(finder STREQUAL "sim" AND NOT options MATCHES "--expect")
+  elseif(finder MATCHES "^sim" AND NOT options MATCHES "--expect")
     message(FATAL_ERROR "${what}: without --expect, the test would pass if the simulator finds nothing")
   endif()
   redlock_command_test(${finder}_finds_${what} GROUP mutants NEEDS ${finder}_mutants
@@ -60,6 +72,8 @@ redlock_finder_test(search clocks-unread-while-idle --space silent-clock FAULT -
 redlock_finder_test(search check-before-vote --space loss --apart FAULT --check-first)
 redlock_finder_test(sim half-a-settling --count 2000 --expect-two-holders FAULT --settle-percent 50)
 redlock_finder_test(sim no-guard --count 500 --expect-two-holders FAULT --unguarded)
+redlock_finder_test(sim_tables clock-older-than-row --count 5000 --expect S2 FAULT --early-clock)
+redlock_finder_test(sim_tables cleanup-of-a-granted-row --count 5000 --expect S FAULT --blind-cleanup)
 # A known limit of the protocol: fencing tokens lose their order if nodes forget them and the nodes' clocks are too far
 # apart.
 redlock_finder_test(sim clocks-too-far-apart --count 10000 --expect S5 FAULT --apart-percent 150)

@@ -1,0 +1,40 @@
+// The tables of a simulated database. Each statement does what sql/driver/driver.h specifies, which the dialect contract
+// in tests/databases/drivers checks for real servers. Notes are not stored.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "core/base/time.h"
+#include "sql/driver/driver.h"
+
+namespace redlock::sim {
+
+// The text of each statement is its name.
+sql::Dialect simulated_dialect(bool with_queue_statements);
+
+struct Tables {
+  struct Row {
+    std::int64_t version = 0;
+    sql::Cell owner{};
+    std::int64_t expires = 0;
+    std::int64_t fence = 0;
+    sql::Cell more{};
+    std::int64_t used = 0;
+  };
+
+  sql::Outcome execute(const sql::Statement& statement, const sql::Parameters& parameters,
+                       core::Micros clock);
+  [[nodiscard]] sql::Row facts(core::Micros clock) const;
+
+  std::map<std::string, Row> rows;
+  std::string server = "server";
+  sql::Cell mark;
+  std::int64_t settles = 0;
+  core::Millis retention{86'400'000};  // how long an unused row stays
+  bool has_simple_case = true;         // MySQL has none
+  bool deletes_blindly = false;  // a deliberate bug: the clean-up does not check again whether a row is old
+};
+
+}  // namespace redlock::sim
