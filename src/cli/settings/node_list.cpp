@@ -10,7 +10,7 @@
 #include "options/connection_string.h"
 #include "options/node_url_list.h"
 #include "options/redis_string.h"
-#include "options/url_parts.h"
+#include "options/text/url_parts.h"
 #include "redlock/node_url.h"
 
 namespace redlock::cli {

@@ -14,8 +14,8 @@
 #include "options/list_pieces.h"
 #include "options/redis_parameters.h"
 #include "options/redis_string.h"
+#include "options/text/url_parts.h"
 #include "options/text_file.h"
-#include "options/url_parts.h"
 #include "redlock/node_url.h"
 
 namespace redlock::options {
