@@ -58,8 +58,10 @@ NodeSet Marks::recent(Instant now) const {
 }
 
 bool Marks::may_mark_empty_nodes(Instant now) const {
-  // A rejected client that keeps running must not impose its settings when all nodes restart empty.
-  if (ours_.nodes - rejecting_.count() < quorum_of(ours_.nodes)) return false;
+  // A rejected client that keeps running must not impose its settings when all nodes restart empty. But if a
+  // node still votes for it, then the settings that have disappeared were the wrong ones.
+  const bool was_rejected = ours_.nodes - rejecting_.count() < quorum_of(ours_.nodes);
+  if (was_rejected && (voting_ & recent(now)).empty()) return false;
   const NodeSet confirming = conflicts_.empty() ? recent(now) : recent(now) & matching_;
   return confirming.count() >= quorum_of(ours_.nodes);
 }

@@ -127,7 +127,9 @@ TEST_F(MarksTest, ARejectedClientMarksNoNodeUntilItsSettingsAppear) {  // I1
     marks.verified(node_at(node), empty, false);
   }
   EXPECT_FALSE(marks.may_mark_empty_nodes(kStart));
-  for (int node = 0; node < 3; ++node) read(node);
+  marks.verified(node_at(0), ours(0), false);  // still settling, so it may be a stray mark
+  EXPECT_FALSE(marks.may_mark_empty_nodes(kStart));
+  read(0);
   EXPECT_TRUE(marks.may_mark_empty_nodes(kStart));
 }
 
