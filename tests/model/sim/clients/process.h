@@ -150,7 +150,8 @@ class Process final : public client::Host, public Listener, public Subscriber {
     core::Micros next_due = core::Micros::max();  // no request times out before this
     client::Silence silence;
     Way way;
-    int voter = 0;  // the node whose server answers here; another one if this address is an alias
+    core::ServerId server;  // according to the latest check
+    int voter = 0;          // the node whose server answers here; another one if this address is an alias
     std::optional<core::SlotWatch> slot;
     std::optional<core::ClusterMembers> members;
   };

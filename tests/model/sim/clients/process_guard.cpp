@@ -135,13 +135,17 @@ void Process::on_check(int node, const Outstanding& o, const Answer& found) {
   if (o.verifies) on_verification(node, found.found, o.asked);
   complete(node, reading, o.verifies);
   client_->on_check(core::node_at(node), reading);
+  if (reading.mark.server.known()) link.server = reading.mark.server;
+  // S12 identifies a node by its address. A server that the client knows under no other address is its successor.
+  const bool is_successor = links_[static_cast<std::size_t>(link.voter)].server != link.server;
   for (const auto& vote : votes) {
+    const auto renews = [&](int voter) {
+      return reading.master && observer_.may_renew(voter, vote.token, vote.tag, reading.received);
+    };
     if (!is_agent_ && vote.reply.kind == ReplyKind::granted)
-      observer_.voted(
-          link.voter, vote.token, vote.tag, vote.kept,
-          reading.failed == Cause::none &&
-              (found.may_vote ||
-               (reading.master && observer_.may_renew(link.voter, vote.token, vote.tag, reading.received))));
+      observer_.voted(link.voter, vote.token, vote.tag, vote.kept,
+                      reading.failed == Cause::none &&
+                          (found.may_vote || renews(link.voter) || (is_successor && renews(node))));
     answer(node, vote.tag, vote.reply, vote.text);
   }
 }
