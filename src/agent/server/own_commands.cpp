@@ -103,7 +103,7 @@ void OwnCommands::acquire(Caller caller, const Words& words, Answer answer) {
   if (old_server_)
     return answer(
         Reply::error("ERR REDLOCK.ACQUIRE is not available with --also; use SET until all clients have "
-                     "migrated and the agent runs without --also"));
+                     "migrated, then restart the agent without --also"));
   auto wanted = read_wanted(words);
   if (!wanted) return answer(Reply::error(std::move(wanted.error())));
   if (const auto fault = validate(wanted->options, options_))

@@ -168,7 +168,7 @@ expected<Program, Reply> Session::script_program(Words words, bool by_sha) {
                  words = std::move(words)](Transaction& transaction) {
     if (std::chrono::steady_clock::now() < *pause)
       return transaction.fail(
-          "ERR scripts are paused on this connection because an earlier one ran for too long");
+          "ERR scripts are paused on this connection because an earlier script ran for too long");
     transaction.reveal_by([&words](const std::string& noted) { return value_among(words, noted); });
     const std::uint32_t database = transaction.database;
     transaction.is_in_script = true;

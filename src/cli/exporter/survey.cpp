@@ -98,7 +98,8 @@ void Surveyor::count_locks(const std::stop_token& stop) {
   const auto failure = found ? incomplete_search(client_, *found) : std::nullopt;
   const bool denied = failure && failure->exit == number(Exit::denied);
   if (!std::exchange(denied_, denied) && denied)
-    warn_("lock metrics are unavailable: " + failure->message + "; use --user to connect as another user");
+    warn_("lock metrics are unavailable: " + failure->message +
+          "; use --user to connect as a user with the required permissions");
   std::size_t unclear = 0;
   const auto take = [&](const HeldLocks& some, int) {
     unclear += some.unclear.size();

@@ -126,7 +126,7 @@ class ArgumentChecker {
     if (ends_with_us && !run.release)
       values_.reject(
           "--no-release does not support lock=session, which releases the lock when the process exits; use "
-          "--at-least or lock=table");
+          "--at-least instead, or switch to lock=table");
     const bool nodes_keep_it = at_least <= client_.max_ttl && !ends_with_us;
     (nodes_keep_it ? run.lock.options.min_hold : run.stay) = at_least;
     // A lock that another client hands over lasts only a few seconds at first. Refuse it if it is so short

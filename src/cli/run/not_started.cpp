@@ -59,7 +59,7 @@ std::string first_line(const std::string& path) {
 
 std::string windows_lines(const std::string& path) {
   return fmt::format(
-      "'{}': interpreter not found because of Windows line endings; run this to convert them: sed -i "
+      "'{}': interpreter not found because of Windows line endings; to convert them: sed -i "
       "'s/\\r$//' {}",
       printable(path), shell_word(path));
 }
@@ -95,8 +95,8 @@ Failure not_started(const std::string& command, int error) {
   const bool nowhere = command.find('/') == std::string::npos && file_of(command, F_OK).empty();
   if (error == ENOENT || (error == EACCES && nowhere))
     return {kNotFound, "not_found", why_missing(command), {}};
-  std::string line = fmt::format("'{}': cannot be started: {}; is it an executable file?", printable(command),
-                                 std::strerror(error));
+  std::string line = fmt::format("'{}': cannot be started: {}; check that the file is a valid executable",
+                                 printable(command), std::strerror(error));
   const std::string path = file_of(command, F_OK);
   if (error == EACCES && std::filesystem::is_regular_file(path, ignored) && ::access(path.c_str(), X_OK) != 0)
     line += fmt::format(" To make it executable: chmod +x {}", shell_word(path));

@@ -29,8 +29,9 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
    .above = "Waits for the lock, runs CMD, releases the lock and exits with CMD's exit code. REDLOCK_NAME and "
             "REDLOCK_TOKEN are set in CMD's environment. If the lock is lost, redlock sends SIGTERM and then SIGKILL "
             "to CMD's process group before another client can acquire the lock, and exits with 76."
-            "\n\nWith several names, redlock acquires all of the locks or none; their order does not matter. "
-            "REDLOCK_NAME and REDLOCK_TOKEN then refer to the first lock, and REDLOCK_OUTER lists the others as "
+            "\n\nWith several names, redlock acquires all of the locks or none, so you can list them in any order "
+            "without risking a deadlock. REDLOCK_NAME and REDLOCK_TOKEN then refer to the first lock, and "
+            "REDLOCK_OUTER lists the others as "
             "TOKEN:NAME.",
    .below = "To run a cron job on only one of several hosts, set --at-least to more than the clock skew between the "
             "hosts but less than the interval between runs:"
@@ -42,7 +43,7 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "\n  ./deploy"
             "\n  redlock release deploy \"$token\""},
   {.name = "extend", .task = Task::locks, .arguments = "NAME TOKEN", .summary = "extend the TTL of a lock",
-   .above = "Resets the lock's remaining time to --ttl, unless that would shorten it. Exits with 76 if TOKEN does "
+   .above = "Resets the lock's remaining time to --ttl, unless more time than that is left. Exits with 76 if TOKEN does "
             "not hold the lock."},
   {.name = "release", .task = Task::locks, .arguments = "NAME TOKEN", .summary = "release a lock",
    .above = "Releases the lock. Exits with 1 if TOKEN no longer holds it."},
@@ -91,9 +92,8 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
   {.name = "probe", .task = Task::monitoring, .arguments = "NODE", .summary = "check whether a node can vote",
    .above = "Exits with 0 if NODE can vote, and with 69 otherwise. Probing a new or restarted node starts the "
             "quarantine (settling) that the node must complete before it can vote. NODE is the URL or host:port of "
-            "an entry in --nodes. Use the same settings and full node list as the clients. If any reachable node has "
-            "different settings, the probe does not start the quarantine. The probe works even if the other nodes "
-            "are down."
+            "an entry in --nodes. Use the same settings and full node list as the clients. The other nodes may be "
+            "down, but if one of them responds with different settings, the probe does not start the quarantine."
             "\n\n  ssh redis1 systemctl restart redis-server && redlock probe redis1 --wait 2m",
    .below = "With --health, the probe keeps running, and /ready reports whether the node can vote."},
   {.name = "health", .task = Task::monitoring, .arguments = "ADDRESS:PORT[/PATH]", .summary = "query a --health endpoint",
@@ -102,7 +102,7 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "\n\n  /alive    the process is responsive"
             "\n  /ready    agent, exporter: a quorum can vote"
             "\n            probe: the probed node can vote"
-            "\n            run: it holds the lock, or is waiting and a quorum can vote"
+            "\n            run: redlock holds the lock, or is waiting and a quorum can vote"
             "\n  /leader   run: CMD is running and the lock is held",
    .below = "The default PATH is /ready."},
   {.name = "doctor", .task = Task::monitoring, .arguments = "", .summary = "diagnose problems and suggest fixes",
@@ -112,7 +112,8 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
    .below = "If the user lacks the permissions for a check, doctor skips that check and prints a note."},
   {.name = "exporter", .task = Task::monitoring, .arguments = "", .summary = "serve Prometheus metrics",
    .above = "Serves Prometheus metrics at /metrics until stopped. The metrics cover lock availability, node states, "
-            "and the number of held locks and waiters by kind. One exporter per deployment is enough. It queries the "
+            "and the number of held locks and waiters, grouped by lock name pattern. One exporter per deployment is "
+            "enough. It queries the "
             "nodes when scraped, at most once every few seconds."},
   {.name = "agent", .task = Task::locks, .arguments = "", .summary = "expose locks over the Redis protocol",
    .above = "Exposes locks over the Redis protocol, so applications in any language can use their existing Redis lock "
@@ -122,7 +123,8 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
    .below = "Point the application's lock client at the agent, and keep all other data in Redis."},
   {.name = "bench", .task = Task::monitoring, .arguments = "", .summary = "benchmark lock throughput and latency",
    .above = "Measures lock throughput and latency with 1, 8 and 64 concurrent callers, using its own lock names, and "
-            "suggests a minimum TTL. Because it puts load on the nodes, it refuses to run while locks are held."
+            "suggests a minimum TTL. The benchmark puts load on the nodes, so it refuses to run while other clients "
+            "hold locks."
             "\n\nRun it on a client machine, since network latency dominates the results."},
   {.name = "slots", .task = Task::setup, .arguments = "", .summary = "suggest a node list for a Redis Cluster",
    .above = "Prints a node list for a Redis Cluster. Each node in the list is a hash slot on a different master. The "
@@ -135,7 +137,8 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
   {.name = "init", .task = Task::setup, .arguments = "", .summary = "initialize the nodes of a new deployment",
    .above = "Initializes a new deployment that has never granted a lock, so that its nodes can vote immediately. "
             "Every node must be a reachable, uninitialized master with a safe eviction policy, such as noeviction; "
-            "otherwise nothing is changed. Without init, new nodes are quarantined for the duration of --max-ttl "
+            "otherwise nothing is changed. Without init, new nodes look like nodes that have lost their data, so "
+            "they are quarantined for the duration of --max-ttl "
             "when the first client connects."
             "\n\nIn a SQL database, the first client creates the lock tables. If clients are not allowed to create "
             "tables, have an administrator run the output of --print-sql."

@@ -105,8 +105,8 @@ std::optional<std::string> prefix_fault(std::string_view value) {
       "locks "
       "with 0.1.0 clients, put double quotes around everything after the '=' on this line ({}), or switch "
       "all clients to {}",
-      visible(today) == today ? "not shown because it may contain a password"
-                              : "shown escaped, so do not copy it: " + visible(today),
+      visible(today) == today ? "the value is not shown because it may contain a password"
+                              : "do not copy this escaped form: " + visible(today),
       other);
 }
 

@@ -41,7 +41,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "password-command", .kind = Kind::text, .value = "COMMAND",
    .in_file = true, .variable = "REDLOCK_PASSWORD_COMMAND",
    .example = "/usr/local/bin/redis-token", .field = "ClientOptions::credentials",
-   .help = "shell command that prints a short-lived password. It may also print JSON with the keys user, password and "
+   .help = "shell command that prints a short-lived password. The output may also be JSON with the keys user, "
+           "password and "
            "expires",
    .more = "The command is run for each node whose URL has no password, and is rerun before the password it returned "
            "expires."},
@@ -108,7 +109,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .in_file = true, .variable = "REDLOCK_NO_LINE", .bad_variable_warns = true,
    .default_value = "false", .field = "ClientOptions::waiting_line = false",
    .help = "poll for the lock instead of joining the wait queue",
-   .more = "By default, waiting clients join a queue, and a released lock passes directly to the first of them."},
+   .more = "By default, waiting clients join a queue, and a released lock passes directly to the first waiter."},
   {.name = "connect-timeout", .kind = Kind::duration, .value = "D",
    .in_file = true, .variable = "REDLOCK_CONNECT_TIMEOUT", .bad_variable_warns = true,
    .default_value = "1s", .field = "ClientOptions::connect_timeout",
@@ -209,8 +210,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "IP address and port to listen on",
    .more = "Use 0.0.0.0 for all interfaces, and put IPv6 addresses in brackets. The agent also accepts unix:PATH "
            "and multiple addresses. For phpredis clients, append ?errors=unavailable to the agent's address, so "
-           "that error replies start with UNAVAILABLE. Anyone who can reach the metrics port can read the node "
-           "names and lock kinds."},
+           "that error replies start with UNAVAILABLE and are not mistaken for a held lock. Anyone who can reach "
+           "the metrics port can read the node names and lock name patterns."},
   {.name = "client-password-file", .kind = Kind::path, .value = "FILE", .commands = "agent",
    .help = "require clients to authenticate. The password is read from the first line of FILE",
    .more = "This option is required if the agent listens on an address that other hosts can reach."},
@@ -229,7 +230,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "strict-ttl", .commands = "agent",
    .help = "reject locks that never expire or last longer than --max-ttl",
    .more = "By default, such locks are stored with their full TTL. If a node loses its data, a running agent must "
-           "copy these locks back to that node before another node fails."},
+           "copy these locks back to that node. If another node fails first, the locks may be lost."},
   {.name = "long-locks", .commands = "agent", .hidden = true},  // has no effect
   {.name = "metrics", .kind = Kind::text, .value = "ADDRESS:PORT", .commands = "agent",
    .help = "serve Prometheus metrics at this address"},
@@ -239,7 +240,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
            "who can reach the port. With this option, 'redlock probe' keeps running until you stop it."},
   {.name = "local", .commands = "probe", .field = "admin::ProbeOptions::local",
    .help = "fail unless NODE is a Redis server on this host or in this pod",
-   .more = "This check prevents probing the wrong server: after a pod restarts, DNS may still return its old "
+   .more = "This check prevents probing the wrong server: after a pod restarts, DNS may still return the pod's old "
            "address, which another server may now be using."},
   {.name = "single", .commands = "probe", .field = "admin::ProbeOptions::single",
    .help = "confirm that NODE is the only node in the deployment. Required if --nodes lists just one node and that "
@@ -271,7 +272,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "reconfigure", .commands = "init", .field = "admin::InitOptions::reconfigure",
    .help = "change the node count, --max-ttl or --deployment stored on the nodes. This invalidates all locks",
    .more = "The nodes are then quarantined for the old or new --max-ttl, whichever is longer, so clients with the "
-           "old settings are locked out before any new lock is granted."},
+           "old settings lose their locks before any new lock is granted."},
   {.name = "old-is-off", .commands = "init",
    .help = "with --reconfigure, confirm that the removed nodes are permanently shut down",
    .more = "This option is required if you remove a majority of the old nodes."},

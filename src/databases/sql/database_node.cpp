@@ -27,7 +27,7 @@ constexpr core::Millis kLeastTimeout{1000};
 constexpr core::Millis kSilence{20000};
 // Somebody has restored a backup of the tables, or has switched durability off. What the guard knows about the node is
 // no longer true, so no answer counts until the next connection has read the facts.
-constexpr const char* kReplaced = "its tables were replaced, or its storage settings changed";
+constexpr const char* kReplaced = "the lock tables were replaced, or the database's storage settings changed";
 
 bool asks_for_lock(const core::Request& request) {
   return std::holds_alternative<core::AcquireRequest>(request) ||
@@ -194,7 +194,7 @@ void DatabaseNode::finish(const Request& request, const Answer& answer) {
   if (tables_ && answer.reply.cause == Cause::disconnected) return;
   // Somebody has dropped the tables. Once they exist again, the guard lets the node settle.
   if (tables_ && answer.reply.kind == ReplyKind::failed && answer.reply.cause == Cause::missing)
-    return link_.cut("its tables no longer exist");
+    return link_.cut("the lock tables no longer exist");
   if (answer.facts && answer.facts->server != server_) return link_.cut(kReplaced);
   if (answer.reply.cause == Cause::read_only && link_.leave_standby()) return;
   is_stalled_ = false;

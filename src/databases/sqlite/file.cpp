@@ -213,7 +213,8 @@ Fault explain(const std::string& path, std::string_view message) {
     if (may(name, F_OK) && !may(name, R_OK | W_OK))
       return {Cause::permission, "this user cannot write to " + name};
   if (!may(folder, W_OK | X_OK))
-    return {Cause::permission, "this user cannot create files in " + folder + ", which SQLite requires"};
+    return {Cause::permission, "this user cannot create files in " + folder +
+                                   ", but SQLite needs to create its -wal and -shm files there"};
   return {Cause::other, std::string(message)};
 }
 

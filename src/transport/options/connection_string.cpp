@@ -20,7 +20,7 @@ using Names = std::initializer_list<const char*>;
 constexpr const char* kSqlServer =
     "this looks like a connection string for SQL Server, which is not supported; use Redis, PostgreSQL, "
     "MySQL, "
-    "MariaDB or SQLite, or SQL Server's own sp_getapplock";
+    "MariaDB or SQLite. To keep locks in SQL Server, use its sp_getapplock procedure";
 
 bool has_any(const Keys& keys, Names names) {
   return std::any_of(names.begin(), names.end(), [&](const char* name) { return keys.contains(name); });

@@ -152,8 +152,9 @@ Fault parse_server_url(std::string_view text, NodeUrl& url) {
   const auto rest = behind_authority(text);
   auto authority = text.substr(0, text.size() - rest.size());
   if (rest.find('@') != std::string_view::npos)
-    return "unexpected @ after the host; in a path or parameter, encode @ as %40. If this @ ends the "
-           "credentials, encode their special characters instead: / as %2F, ? as %3F and # as %23";
+    return "unexpected @ after the host; in a path or parameter, encode @ as %40. If this @ follows a "
+           "password, encode the special characters in the credentials instead: / as %2F, ? as %3F and # as "
+           "%23";
   if (auto fault = take_login(authority, url)) return fault;
   if (url.user.find('\0') != std::string::npos || url.password.find('\0') != std::string::npos)
     return "the user or password contains a NUL byte";
@@ -280,7 +281,8 @@ Fault ambiguous_file(std::string_view text, const NodeUrl& url) {
   const bool is_implausible = absolute.parent_path() == "/" || (!fs::exists(absolute.parent_path(), error) &&
                                                                 fs::exists(local.parent_path(), error));
   if (!is_implausible && !fs::exists(local, error)) return std::nullopt;
-  return "sqlite:/// is ambiguous, because SQLAlchemy reads the path as relative; use sqlite:" +
+  return "sqlite:/// is ambiguous, because SQLAlchemy reads the path as relative and most other libraries "
+         "read it as absolute; use sqlite:" +
          printable(local.string()) + " or sqlite:" + printable(absolute.string());
 }
 

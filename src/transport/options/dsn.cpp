@@ -71,7 +71,7 @@ Fault read_libpq_dsn(std::string_view text, std::map<std::string, std::string>& 
     if (auto fault = take_libpq_value(text, place->second)) return fault;
     // In `user= password=x`, libpq takes the second pair for the user, which messages would then show.
     if (has_word("host user dbname", keyword) && place->second.find('=') != std::string::npos)
-      return "a keyword has no value; write '' for an empty one";
+      return "a keyword has no value; write '' for an empty value";
   }
   return std::nullopt;
 }

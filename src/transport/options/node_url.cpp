@@ -45,8 +45,9 @@ Fault parse_tcp(std::string_view text, NodeUrl& url) {
   auto authority = text.substr(0, slash);
   const auto rest = slash == std::string_view::npos ? std::string_view{} : text.substr(slash);
   if (rest.find('@') != std::string_view::npos)
-    return "unexpected @ after the host; in a path or parameter, encode @ as %40. If this @ ends the "
-           "credentials, encode their special characters instead: / as %2F, ? as %3F and # as %23";
+    return "unexpected @ after the host; in a path or parameter, encode @ as %40. If this @ follows a "
+           "password, encode the special characters in the credentials instead: / as %2F, ? as %3F and # as "
+           "%23";
   if (auto fault = take_login(authority, url)) return fault;
   if (authority.find(',') != std::string_view::npos)
     return "unexpected comma in the host; give each node its own URL, or use redis+sentinel:// for Sentinels";

@@ -321,9 +321,10 @@ std::optional<Error> validate(const AcquireOptions& options, const ClientOptions
   // If a lock is released before min_hold is over, the nodes keep its key until then. A node that restarted
   // and forgot the key votes again after max_ttl. So min_hold must not be longer than max_ttl.
   if (options.min_hold > client.max_ttl)
-    faults.push_back("min_hold is " + format_duration(options.min_hold) + "; " +
-                     options::setting_name("max_ttl") + " is " + format_duration(client.max_ttl) +
-                     "; to keep the lock longer, release it later");
+    faults.push_back(
+        "min_hold is " + format_duration(options.min_hold) + "; " + options::setting_name("max_ttl") +
+        " is " + format_duration(client.max_ttl) +
+        "; min_hold must not exceed that limit, so release the lock later if you need it for longer");
   if (options.max_hold && options.min_hold > std::max(*options.max_hold, milliseconds{0}))
     faults.push_back("min_hold is " + format_duration(options.min_hold) +
                      "; it must not exceed max_hold, which is " + format_duration(*options.max_hold));

@@ -68,7 +68,7 @@ Fault read_parts(std::string_view text, StringParts& parts) {
     }
     if (equals == std::string_view::npos)
       return "a connection string must be a host followed by key=value pairs. If the password contains a "
-             "comma, use a URL and encode the comma as %2C. Also, " +
+             "comma, use a URL and encode the comma as %2C. Note that " +
              std::string(kSeveralStrings);
     const Parameter parameter{trimmed(part.substr(0, equals)), trimmed(part.substr(equals + 1))};
     if (names_password(parameter.name) && parts.find(plain_name(parameter.name)) != parts.parameters.end())

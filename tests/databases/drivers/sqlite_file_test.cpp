@@ -108,8 +108,9 @@ TEST(SqliteFile, MissingRightsAreNamed) {
   EXPECT_EQ(refusal_for_others(folder.file("new.db")),
             "permission: cannot create the file: Permission denied");
   fs::permissions(folder.file(), static_cast<fs::perms>(0666));
-  EXPECT_EQ(refusal_for_others(folder.file()), "permission: this user cannot create files in " +
-                                                   folder.path().string() + ", which SQLite requires");
+  EXPECT_EQ(refusal_for_others(folder.file()),
+            "permission: this user cannot create files in " + folder.path().string() +
+                ", but SQLite needs to create its -wal and -shm files there");
   fs::permissions(folder.path(), static_cast<fs::perms>(0700));
 }
 

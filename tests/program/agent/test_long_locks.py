@@ -46,7 +46,7 @@ class LongLockTest(support.OwnNodesTest, AgentTest):
     def empty_first_node(self) -> None:
         """Returns when it has settled. By then the lock has left the list of renewed locks, so only an audit finds it."""
         self.cluster.nodes[0].command("FLUSHALL")
-        self.expect(self.redlock("probe", self.urls[0]), 69, "it is settling")
+        self.expect(self.redlock("probe", self.urls[0]), 69, "the node is settling")
         support.eventually(lambda: not self.cluster.nodes[0].command("EXISTS", "redlock:settling"), "it has settled")
 
 

@@ -33,7 +33,7 @@ class Errors(ProgramTest):
              "TLS handshake", "use redis://"),
             (["--tls-ca", "/nowhere", "inspect", "n"], 64, "--tls-ca: cannot read '/nowhere'", "use rediss://"),
             (["run", "n", "--", "no-such-command"], 127, "'no-such-command': command not found", "PATH"),
-            (["run", "n", "--", self.path("plain")], 126, "Permission denied", "executable file?"),
+            (["run", "n", "--", self.path("plain")], 126, "Permission denied", "valid executable"),
         ):
             with self.subTest(words=words):
                 result = self.expect(self.redlock(*words), code, fault)

@@ -20,12 +20,12 @@ class Probe(NewNodesTest):
 
     def test_a_new_node_settles_and_the_others_stay_as_they_are(self) -> None:
         first = self.redlock("--max-ttl", "30s", "--json", "probe", label(self.nodes[0]))
-        self.assertRegex(self.expect(first, 69, "it is settling").stderr, r"will vote in (31|30|2\d)s\n")
+        self.assertRegex(self.expect(first, 69, "is settling").stderr, r"will vote in (31|30|2\d)s\n")
         found = json.loads(first.stdout)
         self.assertEqual((found["node"], found["votes"], found["state"]), (label(self.nodes[0]), False, "settling"))
         self.assertGreater(found["votes_in_ms"], 20_000)
         self.assertEqual(self.keys()[1:], [[], []])
-        self.expect(self.redlock("--max-ttl", "30s", "probe", self.nodes[0].url(), "--wait", "300ms"), 69, "it is settling")
+        self.expect(self.redlock("--max-ttl", "30s", "probe", self.nodes[0].url(), "--wait", "300ms"), 69, "is settling")
 
     def test_it_waits_as_the_documented_user_until_clients_get_the_vote(self) -> None:
         self.add_documented_users()
@@ -38,7 +38,7 @@ class Probe(NewNodesTest):
     def test_a_user_who_cannot_mark_is_told_so(self) -> None:
         self.add_documented_users()
         env = self.env(REDLOCK_NODES=self.cluster.urls("doctor:choose-another@"))
-        self.expect(self.redlock("probe", label(self.nodes[0]), env=env), 69, "its mark could not be written")
+        self.expect(self.redlock("probe", label(self.nodes[0]), env=env), 69, "could not write to the node")
         env = self.env(REDLOCK_NODES=self.cluster.urls("doctor:wrong@"))
         self.expect(self.redlock("probe", label(self.nodes[0]), env=env), 69, "authentication")
 
@@ -76,7 +76,7 @@ class Probe(NewNodesTest):
         spare = Cluster(1)
         self.addCleanup(spare.close)
         urls = ",".join(node.url() for node in [*self.nodes[:2], *spare.nodes])
-        self.expect(self.redlock("--nodes", urls, "probe", spare.urls()), 69, "it is not listed")
+        self.expect(self.redlock("--nodes", urls, "probe", spare.urls()), 69, "the node is not listed")
         self.assertEqual(spare.nodes[0].command("KEYS", "*"), [])
 
     def test_a_list_of_one_marks_a_node_only_with_single(self) -> None:
@@ -105,7 +105,7 @@ class Probe(NewNodesTest):
 
     def test_a_signal_ends_the_wait(self) -> None:
         probe = self.start("--max-ttl", "50s", "probe", label(self.nodes[0]), "--wait", "5m")
-        self.assertIn("it is settling", probe.stderr.readline())
+        self.assertIn("is settling", probe.stderr.readline())
         probe.terminate()
         self.assertEqual(probe.wait(LIMIT), 128 + signal.SIGTERM)
 
@@ -120,7 +120,7 @@ class Probe(NewNodesTest):
         becomes(address, 200)
         self.assertEqual(self.keys()[0], ["redlock:guard", "redlock:voters"])
         sidecar.terminate()
-        self.assertIn("it is settling", sidecar.communicate(timeout=LIMIT)[1])
+        self.assertIn("is settling", sidecar.communicate(timeout=LIMIT)[1])
         self.assertEqual(sidecar.returncode, 0)
 
     def test_a_sidecar_with_old_settings_does_not_mark_its_restarted_node(self) -> None:

@@ -137,7 +137,7 @@ class Replace(unittest.TestCase):
         new.command("CONFIG", "SET", "maxmemory", "1")
         refused = self.redlock(self.old, *words)
         self.assertEqual(refused.returncode, 64)
-        self.assertRegex(refused.stderr, f"127.0.0.1:{new.port}: it rejects writes: .*OOM")
+        self.assertRegex(refused.stderr, f"127.0.0.1:{new.port}: the server rejects writes: .*OOM")
         self.assertIsNone(self.status(self.old)["leaving"])
         new.command("CONFIG", "SET", "maxmemory", "0")
         old.command("CONFIG", "SET", "maxmemory", "1")

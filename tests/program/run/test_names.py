@@ -177,7 +177,7 @@ class StaleNames(NamesTest):
         self.assertEqual(server.call("DBSIZE"), 0)
         self.pod(here)
         self.answer(here, self.pods[1].host, self.pods[2].host)
-        self.expect(self.named("probe", self.urls()[0], "--local", "--wait", "1s"), 69, "it is settling")
+        self.expect(self.named("probe", self.urls()[0], "--local", "--wait", "1s"), 69, "the node is settling")
 
 
 class NamesTimed(TimedProgramTest, NamesTest):

@@ -127,7 +127,7 @@ class WithoutRunId : public testing::Test {
     options_.min_node_timeout = 5s;
   }
   static void expect_reason(const std::string& text) {
-    EXPECT_TRUE(has(text, "its INFO reply has no run_id")) << text;
+    EXPECT_TRUE(has(text, "the node's INFO reply has no run_id")) << text;
     EXPECT_TRUE(has(text, "use a Redis or Valkey server for this node")) << text;
     EXPECT_FALSE(has(text, "settling")) << text;
   }
@@ -194,7 +194,7 @@ TEST(LimitedServers, AServerWithFullMemoryIsNotReportedReady) {
   EXPECT_FALSE(status->ready);
   EXPECT_EQ(status->voting, 0);
   EXPECT_EQ(status->nodes[0].cause, Cause::out_of_memory);
-  EXPECT_TRUE(has(status->nodes[0].text, "it is out of memory and cannot grant locks"))
+  EXPECT_TRUE(has(status->nodes[0].text, "the node is out of memory and cannot grant locks"))
       << status->nodes[0].text;
   const auto marked = admin::init(options);
   ASSERT_TRUE(marked);
@@ -203,7 +203,7 @@ TEST(LimitedServers, AServerWithFullMemoryIsNotReportedReady) {
   const auto found = admin::doctor(options);
   ASSERT_TRUE(found);
   EXPECT_TRUE(std::any_of(found->begin(), found->end(), [](const admin::Finding& each) {
-    return each.severity == admin::Severity::error && has(each.what, "it is out of memory");
+    return each.severity == admin::Severity::error && has(each.what, "the node is out of memory");
   }));
 }
 

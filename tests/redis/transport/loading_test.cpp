@@ -31,7 +31,7 @@ TEST_F(LoadingTest, DoctorReportsWhenTheNodeCanBeUsed) {
     ASSERT_TRUE(found) << found.error().message();
     const admin::Finding& first = found->front();
     EXPECT_EQ(first.id, "refused");
-    EXPECT_EQ(first.what, "it is still loading its data");
+    EXPECT_EQ(first.what, "the node is still loading its data");
     EXPECT_NE(first.remedy.find("wait for the node to load its data"), std::string::npos) << first.remedy;
     EXPECT_EQ(first.remedy.find("settling") != std::string::npos, guarded) << first.remedy;
   }
@@ -42,7 +42,7 @@ TEST_F(LoadingTest, InitReportsWhenToTryAgain) {
   ASSERT_TRUE(made) << made.error().message();
   EXPECT_EQ(made->nodes.front().outcome, admin::InitOutcome::refused);
   EXPECT_EQ(made->nodes.front().text,
-            "it is still loading its data; run redlock init again once the data is loaded");
+            "the node is still loading its data; run redlock init again once the data is loaded");
 }
 
 }  // namespace

@@ -254,7 +254,8 @@ TEST(Sentinel, TheClientLeavesAServerThatBecameAReplica) {
     ASSERT_TRUE(transport.run_until([&] { return transport.ups == 2; }));
     EXPECT_EQ(transport.reply_to(first).reply.kind, ReplyKind::failed) << transport.reply_to(first).text;
     EXPECT_NE(transport.reply_to(second).reply.kind, ReplyKind::granted);  // fails, or is still unanswered
-    EXPECT_TRUE(transport.logged("127.0.0.1:" + std::to_string(demoted.port()) + ": it is now a replica"));
+    EXPECT_TRUE(
+        transport.logged("127.0.0.1:" + std::to_string(demoted.port()) + ": the server is now a replica"));
     const auto third = transport.acquire("k");
     ASSERT_TRUE(transport.run_for_replies(3));
     EXPECT_EQ(transport.reply_to(third).reply.kind, ReplyKind::granted);

@@ -85,7 +85,7 @@ TEST_F(ClientGuardTest, ANodeOfThisDeploymentIsNotReportedAsForeign) {
   ASSERT_TRUE(a.error);
   EXPECT_EQ(a.error->code, ErrorCode::invalid);
   EXPECT_NE(a.error->nodes[0].text.find("deployment shop"), std::string::npos) << a.error->nodes[0].text;
-  EXPECT_NE(a.error->nodes[1].text.find("its settings match this client's"), std::string::npos)
+  EXPECT_NE(a.error->nodes[1].text.find("settings match the client's"), std::string::npos)
       << a.error->nodes[1].text;
 }
 

@@ -365,7 +365,9 @@ TEST(AcquireOptions, MinHoldIsAtMostMaxTtlAndMaxHold) {
   EXPECT_EQ(faults(options), "min_hold is 30s; it must not exceed max_hold, which is 29s");
   options.max_hold.reset();
   options.min_hold = 31s;
-  EXPECT_EQ(faults(options), "min_hold is 31s; max_ttl is 30s; to keep the lock longer, release it later");
+  EXPECT_EQ(faults(options),
+            "min_hold is 31s; max_ttl is 30s; min_hold must not exceed that limit, so release the lock later "
+            "if you need it for longer");
   options.min_hold = -1ms;
   EXPECT_EQ(faults(options), "min_hold is negative; use 0 to free the lock as soon as it is released");
 }

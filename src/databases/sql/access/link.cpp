@@ -17,7 +17,7 @@ using End = Outcome::End;
 namespace {
 
 constexpr std::size_t kLongestText = 300;
-constexpr const char* kStandby = "it is a standby, or read-only";
+constexpr const char* kStandby = "the server is a standby or is read-only";
 // A pooler would let other clients use the server connection that holds the lock.
 constexpr const char* kPooled =
     "lock=session does not work through a connection pooler such as pgbouncer; connect directly to the "
@@ -26,7 +26,8 @@ constexpr const char* kPooled =
 // tables leaves them missing for this long.
 constexpr std::chrono::minutes kRestoreTime{10};
 constexpr const char* kDropped =
-    "its tables were dropped; waiting up to 10 minutes for a restore or a new client to create them";
+    "the lock tables were dropped; waiting up to 10 minutes for them to be restored, or recreated by a new "
+    "client";
 
 // Makes a server's message safe for a log: printable, and in one line.
 std::string one_line(std::string text) {

@@ -102,7 +102,7 @@ Found read(const Outcome& outcome) {
   const auto facts =
       outcome.rows.empty() ? std::nullopt : sql::read_facts(outcome.rows.front(), core::Instant{}, {});
   if (!facts) {
-    found.refusal = {Cause::protocol, "it returned no server information"};
+    found.refusal = {Cause::protocol, "the database returned no server information"};
     return found;
   }
   found.now = std::chrono::floor<Millis>(facts->reading.node_time);

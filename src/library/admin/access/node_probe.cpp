@@ -155,7 +155,7 @@ bool is_healable(const NodeProbe& probe, const std::vector<NodeProbe>& all) {
 std::string mismatch_text(const NodeProbe& probe, const core::DeploymentSettings& ours) {
   const core::Reading& reading = probe.found.reading;
   if (reading.mark_state == core::MarkState::garbled)
-    return "its mark is corrupt: the " + probe.mark_name + " contains an invalid value";
+    return "the node's stored state is corrupt: the " + probe.mark_name + " contains an invalid value";
   return "the node was initialized with " + text_of(reading.mark.settings) + ", but this client uses " +
          text_of(ours) +
          (probe.repairable ? "; the next client will repair the stored settings while the node is quarantined"
@@ -186,7 +186,7 @@ MarkOrder mark_order(const NodeProbe& probe, const ClientOptions& options) {
 
 std::string message_of(Cause cause, std::string_view text) {
   // Do not add the server's own message: it says the same.
-  if (cause == Cause::loading) return "it is still loading its data";
+  if (cause == Cause::loading) return "the node is still loading its data";
   std::string words(to_string(cause));
   std::replace(words.begin(), words.end(), '_', ' ');
   return text.empty() ? words : words.append(": ").append(text);

@@ -126,7 +126,7 @@ void add_slot_facts(uv::Slot& slot, NodeProbe& probe) {
     return named && core::elapsed(*named, uv::read_clocks()) <= core::kNamedFor;
   };
   if (reading.failed != Cause::none)
-    return probe.fail(reading.failed, "its INFO output has no commandstats section");
+    return probe.fail(reading.failed, "the node's INFO output has no commandstats section");
   if (!is_recent(reading.ownership->majority))
     return probe.fail(Cause::no_owner, slot.survey.failure(slot.number).text);
   const bool is_marked = reading.mark.server == probe.found.server && reading.lost == reading.mark.lost &&

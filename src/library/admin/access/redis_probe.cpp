@@ -22,7 +22,7 @@ std::string memory_shortage(std::string_view info) {
   const std::int64_t most = bytes("maxmemory");
   const std::int64_t used = bytes("used_memory") - bytes("mem_not_counted_for_evict");
   if (most == 0 || used <= most || info_field(info, "maxmemory_policy") != "noeviction") return {};
-  return "it is out of memory and cannot grant locks (maxmemory " + std::to_string(most >> 10U) +
+  return "the node is out of memory and cannot grant locks (maxmemory " + std::to_string(most >> 10U) +
          " KiB, used " + std::to_string(used >> 10U) + " KiB)";
 }
 

@@ -121,7 +121,7 @@ void check_version(const NodeFacts& node, Findings& out) {
     out.add(Severity::warning, "version-faulty", node,
             product.label() + " is a release candidate or a development build", "use a stable release");
   check_faults(node, Way::script,
-               "any user who is allowed to acquire locks can take over the server with a script", out);
+               "any user who is allowed to acquire locks can use a script to take over the server", out);
   if (speaks_tls(out, node))
     check_faults(node, Way::tls, "a client can take over the server through its TLS port", out);
   // Before Redis 7.0, a server with I/O threads could grant a lock before storing it on disk. This happened
@@ -142,7 +142,7 @@ void check_versions(const std::vector<NodeFacts>& nodes, Findings& out) {
     if (first.empty()) first = version;
     if (version == first) continue;
     return out.add(Severity::warning, "versions-differ", node,
-                   "it runs " + version + ", but others run " + first,
+                   "this node runs " + version + ", but others run " + first,
                    "run the same version on all nodes, except during an upgrade");
   }
 }

@@ -33,7 +33,7 @@ void check_clocks(const std::vector<NodeFacts>& nodes, Findings& out) {
     const Micros apart = std::chrono::abs(node.clock->offset - *middle) - node.clock->uncertainty;
     const Micros limit = Micros{out.options.max_ttl} / 4;
     if (apart <= std::min(limit, Micros{1000000})) continue;
-    const std::string what = "its clock is " +
+    const std::string what = "the node's clock is " +
                              core::duration_text(std::chrono::duration_cast<Millis>(apart)) + " " +
                              (node.clock->offset < *middle ? "behind" : "ahead of") + " the others";
     if (apart > limit)
@@ -69,7 +69,7 @@ void check_distance(const NodeFacts& node, Findings& out) {
 void check_connections(const NodeFacts& node, Findings& out) {
   if (node.most_connections == 0 || node.connections < node.most_connections * 8LL / 10) return;
   out.add(Severity::warning, "connections", node,
-          "it has " + std::to_string(node.connections) + " connections, and maxclients is " +
+          "the node has " + std::to_string(node.connections) + " connections, and maxclients is " +
               std::to_string(node.most_connections) + "; new clients are rejected at that limit",
           "raise maxclients and the server's open file limit, or share connections through redlock agent");
 }
@@ -80,7 +80,7 @@ void check_access(const NodeFacts& node, Findings& out) {
   if (node.open)
     out.add(Severity::warning, "open", node,
             "the node requires no password: anyone who can reach it can acquire, break and delete locks",
-            "set a password for the default user (requirepass) or disable it (user default off)");
+            "set a password for the default user (requirepass) or disable that user (user default off)");
   if (node.dangerous && !node.dangerous->empty()) {
     std::string commands;
     for (const auto& command : *node.dangerous) (commands += commands.empty() ? "" : ", ") += command;

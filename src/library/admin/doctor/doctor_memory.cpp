@@ -59,14 +59,14 @@ void check_state(const NodeFacts& node, Findings& out) {
             node.missing_grants);
   if (!probe.successor.empty() &&
       (probe.state == GuardState::not_listed || probe.state == GuardState::unreachable))
-    return out.add(Severity::warning, "leaving", node, "it is being replaced by " + probe.successor,
+    return out.add(Severity::warning, "leaving", node, "the node is being replaced by " + probe.successor,
                    "wait for 'redlock replace' to finish; if it was interrupted, run: redlock replace " +
                        probe.node + ' ' + probe.successor);
   if (probe.unlisted) {
     const bool silent = probe.state == GuardState::unreachable;
     return out.add(
         probe.too_few_listed ? Severity::error : Severity::warning, "not-listed", node,
-        (silent ? "the node is unreachable but not needed: " : "it does not vote: ") + probe.list_text,
+        (silent ? "the node is unreachable but not needed: " : "the node does not vote: ") + probe.list_text,
         probe.joins ? "wait for 'redlock replace' to finish"
                     : "update your node list to match the voting nodes");
   }
@@ -131,7 +131,7 @@ void check_state(const NodeFacts& node, Findings& out) {
 void check_eviction(const NodeFacts& node, Findings& out) {
   const core::Verification& found = node.probe.found;
   if (found.evicts || found.eviction == core::Eviction::none) return;
-  std::string what = "its maxmemory-policy evicts locks when memory is full: ";
+  std::string what = "the node's maxmemory-policy evicts locks when memory is full: ";
   if (!out.options.guard.enabled)
     return out.add(Severity::error, "evicting", node,
                    what + "without the guard, two clients can then hold one lock",
@@ -167,7 +167,7 @@ void check_replicas(const NodeFacts& node, Findings& out) {
     else if (std::chrono::seconds{lag + 2} > grace)
       out.add(Severity::warning, "grace-short", node,
               "min-replicas-max-lag is " + std::to_string(lag) + "s, so an old master may grant locks for " +
-                  std::to_string(lag + 2) + "s, but the grace period is only " + format_duration(grace),
+                  std::to_string(lag + 2) + "s, but --guard-grace is only " + format_duration(grace),
               "set --guard-grace to " + std::to_string(lag + 2) +
                   "s on all clients, or lower min-replicas-max-lag on the server");
   }
@@ -185,7 +185,7 @@ void check_replicas(const NodeFacts& node, Findings& out) {
     const auto digits = line.substr(at + 4, line.find_first_not_of("0123456789", at + 4) - at - 4);
     if (std::chrono::seconds{parse_number<int>(digits).value_or(0)} > grace)
       out.add(Severity::warning, "replica-lag", node,
-              "a replica lags by more than the guard's grace period of " + format_duration(grace),
+              "a replica lags by more than the --guard-grace period of " + format_duration(grace),
               "do not promote that replica; find the cause of the lag");
   }
 }

@@ -178,7 +178,7 @@ std::optional<Error> Breaker::doubt_absence() {
   if (static_cast<std::size_t>(settling) < quorum()) return std::nullopt;
   return Error{ErrorCode::settling,
                "no key was found, but the lock may still be held: the nodes may have lost data recently, and "
-               "a holder restores its keys on its next extension",
+               "a holder does not restore its keys until it next extends the lock",
                {},
                {}};
 }

@@ -81,9 +81,10 @@ std::string InitCall::objection(std::size_t i) const {
                                                       ? "; run redlock init again once the data is loaded"
                                                       : "; a node must be reachable to be initialized");
   }
-  if (!probe.same_as.empty()) return "it is the same server as another node; list each server only once";
+  if (!probe.same_as.empty())
+    return "the node is the same server as another node; list each server only once";
   if (meant_[i] && probe.state == GuardState::not_listed && !call_.reconfigure)
-    return "it does not vote: " + probe.text + "; to replace a node, use redlock replace";
+    return "the node does not vote: " + probe.text + "; to replace a node, use redlock replace";
   if (probe.unguarded) return "the node uses session locks (lock=session), which need no initialization";
   if (!meant_[i])
     return probe.state == GuardState::mismatched ? mismatch_text(probe, settings_of(options_))

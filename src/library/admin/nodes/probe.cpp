@@ -61,11 +61,12 @@ class NodeWatch {
       result.why = "the node may silently evict locks; set maxmemory-policy noeviction";
     } else if (result.state == GuardState::unmarked || result.state == GuardState::changed) {
       result.why =
-          "the node's quarantine cannot start because its mark could not be written; check the user's "
-          "permissions";
+          "the node's quarantine cannot start because the client could not write to the node; check the "
+          "user's permissions";
     } else if (verdict.cause == Cause::settling || verdict.cause == Cause::own_clock) {
       result.votes_in = verdict.time_left;
-      result.why = verdict.cause == Cause::settling ? "it is settling" : "this machine's clock was paused";
+      result.why =
+          verdict.cause == Cause::settling ? "the node is settling" : "this machine's clock was paused";
     } else if (verdict.cause != Cause::none) {
       result.why = message_of(verdict.cause, "");
     } else {
@@ -91,10 +92,10 @@ class NodeWatch {
             "max_ttl";
       return found;
     } else if (backlog.has_agent) {
-      found.why = "waiting for an agent to repair " + locks + " on it";
+      found.why = "waiting for an agent to repair " + locks + " on this node";
     } else {
-      found.why =
-          "no agent is running to repair " + locks + " on it; start one before you restart another node";
+      found.why = "no agent is running to repair " + locks +
+                  " on this node; start an agent before you restart another node";
       if (call_.stay) return found;
     }
     found.votes = false;

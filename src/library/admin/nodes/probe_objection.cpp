@@ -19,7 +19,7 @@ std::string objection_to_state(const std::vector<NodeProbe>& probes, std::size_t
   if (!node.known()) return message_of(node.cause, node.text);
   if (node.state == GuardState::mismatched && !node.repairable)
     return mismatch_text(node, settings_of(options));
-  if (node.state == GuardState::not_listed) return "it is not listed: " + node.list_text;
+  if (node.state == GuardState::not_listed) return "the node is not listed: " + node.list_text;
   if (node.state == GuardState::replica) return "the node is a replica";
   if (node.state == GuardState::refused) return node.full;
   if (node.state == GuardState::same_server) return node.same_as + " is the same server as this node";

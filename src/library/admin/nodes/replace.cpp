@@ -45,7 +45,7 @@ class ReplaceCall {
         return Replaced{voters(), begun_};
       mark_new();
       if (!begun_ && !refusals_[new_].empty())
-        return invalid("node " + label(new_) + ": it rejects writes: " + refusals_[new_]);
+        return invalid("node " + label(new_) + ": the server rejects writes: " + refusals_[new_]);
       if (step.kind != Kind::wait || step.list != left_with_) left_at_.reset();
       if (step.kind == Kind::wait && !left_at_) {
         left_at_ = shot_.engine().host().now();
@@ -138,7 +138,7 @@ class ReplaceCall {
              "first";
     for (std::size_t i = 0; i < seen_.size(); ++i)
       if (i != new_ && seen_[i].answers && seen_[new_].answers && seen_[i].server == seen_[new_].server)
-        return who + "it is the same server as " + label(i);
+        return who + "the node is the same server as " + label(i);
     if (joins.known() && !joins.found.reading.master) return who + "the node is a replica; only masters vote";
     if (joins.known() && joins.found.evicts)
       return who + "the node may silently evict locks; set maxmemory-policy noeviction first";
@@ -152,7 +152,7 @@ class ReplaceCall {
                                 options::setting_name("old_is_off");
     const std::string leaves = "node " + label(old_) + ": ";
     if (!refusals_[old_].empty() && !settles_for_ever(old_))
-      return leaves + "it rejects writes (" + refusals_[old_] +
+      return leaves + "the node rejects writes (" + refusals_[old_] +
              "), so it cannot be told to stop voting; shut it down, then " + confirm;
     if (probe.known() || left_at_) return std::nullopt;
     if (probe.state == GuardState::refused)

@@ -20,12 +20,13 @@ std::string why_it_settles(const core::GuardOrder& order) {
     return "the node is being repaired because another client initialized it with different settings (" +
            text_of(order.expected.settings) + ")";
   if (order.why == core::Why::endless)
-    return "the node's remaining quarantine was far too long and has been shortened";
-  if (order.expected == core::Mark{}) return "the node has no guard mark, so it is new or was flushed";
-  if (order.of_slot) return "its slot has a new owner, or its master was restarted or resharded";
+    return "the node had an implausibly long quarantine, which has been shortened";
+  if (order.expected == core::Mark{}) return "the node has no redlock state, so it is new or was flushed";
+  if (order.of_slot) return "the slot has a new owner, or its master was restarted or resharded";
   if (order.why == core::Why::again)
     return "the node evicted keys or had a clock problem (a jump or a wrong rate)";
-  return order.expected.server != order.mark.server ? "it was restarted" : "it was temporarily a replica";
+  return order.expected.server != order.mark.server ? "the node was restarted"
+                                                    : "the node was temporarily a replica";
 }
 
 }  // namespace
@@ -61,11 +62,12 @@ void GuardLog::own_clock(bool is_fast, core::Instant now) {
 void GuardLog::unusable(core::NodeSet aliases, core::NodeSet corrupt) {
   (aliases - unusable_).each([&](core::Node node) {
     write(LogLevel::warning, node,
-          "it is the same server as another node, so it cannot vote; check its address");
+          "the node is the same server as another node, so it cannot vote; check its address");
   });
   (corrupt - unusable_).each([&](core::Node node) {
-    write(LogLevel::warning, node,
-          "the node's guard mark is corrupt, so the node cannot vote; repair it with 'redlock init --heal'");
+    write(
+        LogLevel::warning, node,
+        "the node's stored state is corrupt, so the node cannot vote; repair it with 'redlock init --heal'");
   });
   unusable_ = aliases | corrupt;
 }
@@ -79,7 +81,7 @@ std::string explain_mismatch(const ClientConfig& config, const core::Marks& mark
     (others += others.empty() ? "" : ", ") +=
         config.node_labels[static_cast<std::size_t>(core::index(other))];
   });
-  return "its settings match this client's, but another deployment's settings were found on " +
+  return "this node's settings match the client's, but another deployment's settings were found on " +
          (others.empty() ? "another node" : others);
 }
 

@@ -264,9 +264,10 @@ std::string NodeGuard::why_uncounted(core::Node node, Cause cause) const {
     std::string ours;
     for (const std::string& each : config_.node_labels) (ours += ours.empty() ? "" : ", ") += each;
     return "the voting nodes are " + core::without_host(core::names_of(*voters_.list()), config_.machine) +
-           ", but this client is configured with " + ours + "; update its node list";
+           ", but this client is configured with " + ours + "; update the client's node list";
   }
-  if (marks_.corrupt().has(node)) return "its mark is corrupt: the key redlock:guard has an invalid value";
+  if (marks_.corrupt().has(node))
+    return "the node's stored state is corrupt: the key redlock:guard has an invalid value";
   return cause == Cause::mismatch ? explain_mismatch(config_, marks_, node) : std::string();
 }
 

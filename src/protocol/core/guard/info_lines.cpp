@@ -9,7 +9,8 @@ std::string missing_in_words(InfoLines missing) {
     names += names.empty() ? "" : ", ";
     names += kInfoLines[i];
   }
-  return "its INFO reply has no " + names + ", so the guard cannot tell whether this server lost a lock";
+  return "the node's INFO reply has no " + names +
+         ", so the guard cannot tell whether this server lost a lock";
 }
 
 }  // namespace redlock::core

@@ -110,7 +110,7 @@ Handshake::Step Handshake::on_fact(const redis::Value& value) {
   if (!found) return Step::protocol_error;
   verification_ = *found;
   if (!found->missing.empty())
-    add_shortcoming("its votes do not count: " + core::missing_in_words(found->missing) + "; " +
+    add_shortcoming("votes do not count: " + core::missing_in_words(found->missing) + "; " +
                     std::string(core::kMissingRemedy));
   return Step::ready;
 }

@@ -93,7 +93,7 @@ void MasterLocator::end_iteration() {
   if (slot_ != nullptr && (locating_ || !slot_->watch.is_unrivalled(member_)))
     follow_owner(transport_clock());
   if (std::exchange(is_replica_, false))
-    events_.leave({{ReplyKind::failed, Cause::read_only, core::kNoTimeLeft}, "it is now a replica"});
+    events_.leave({{ReplyKind::failed, Cause::read_only, core::kNoTimeLeft}, "the server is now a replica"});
 }
 
 std::optional<Micros> MasterLocator::deadline() const {
