@@ -60,7 +60,12 @@ NodeSet Marks::recent(Instant now) const {
 bool Marks::may_mark_empty_nodes(Instant now) const {
   // A rejected client that keeps running must not impose its settings when all nodes restart empty. But if a
   // node still votes for it, then the settings that have disappeared were the wrong ones.
-  const bool was_rejected = ours_.nodes - rejecting_.count() < quorum_of(ours_.nodes);
+  const auto proves_us_wrong = [this](Node node) {  // unrelated stray marks do not add up
+    const NodeSet agreeing = rejecting_.where(
+        [&](Node other) { return found(other).reading.mark.settings == found(node).reading.mark.settings; });
+    return ours_.nodes - agreeing.count() < quorum_of(ours_.nodes);
+  };
+  const bool was_rejected = !rejecting_.where(proves_us_wrong).empty();
   if (was_rejected && (voting_ & recent(now)).empty()) return false;
   const NodeSet confirming = conflicts_.empty() ? recent(now) : recent(now) & matching_;
   return confirming.count() >= quorum_of(ours_.nodes);

@@ -133,6 +133,16 @@ TEST_F(MarksTest, ARejectedClientMarksNoNodeUntilItsSettingsAppear) {  // I1
   EXPECT_TRUE(marks.may_mark_empty_nodes(kStart));
 }
 
+TEST_F(MarksTest, UnrelatedStrayMarksAreForgottenWithTheData) {  // I3
+  Verification empty = ours(0);
+  empty.reading.mark_state = MarkState::missing;
+  for (int node = 0; node < 3; ++node) {
+    marks.verified(node_at(node), stray(5, 1h * (node + 1), true), false);
+    marks.verified(node_at(node), empty, false);
+  }
+  EXPECT_TRUE(marks.may_mark_empty_nodes(kStart));
+}
+
 TEST_F(MarksTest, HealingWaitsForTheStrayClientsMaxTtl) {  // I5
   EXPECT_EQ(wait_before_healing(stray(1, 1s, false), kSettings, &list), longest_life(1s));
   EXPECT_EQ(wait_before_healing(stray(5, 1h, true), kSettings, &list), longest_life(1h));
