@@ -178,6 +178,7 @@ struct AcquireOptions {
 // In a co_await expression, g++ 12 destroys the members of a temporary aggregate twice. That frees the state of a
 // std::stop_token while it is in use, but is harmless for this type, which has no destructor.
 struct AcquireOptionsView {
+  // Refers to a stop token without owning it.
   class StopTokenRef {
    public:
     constexpr StopTokenRef() : token_(nullptr) {}

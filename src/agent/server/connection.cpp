@@ -86,7 +86,7 @@ void Connection::execute_all() {
   }
   count();
   if (!over_ && server_.is_short() && (is_full() ? 0 : parser_.held()) + session_->held() > kSureBytes)
-    refuse("ERR the agent has too little free buffer space for this request; try again later");
+    refuse("ERR the agent does not have enough buffer space for this request; try again later");
   executing_ = false;
   write_later();
   pause_or_go_on();
@@ -125,7 +125,7 @@ void Connection::answer(std::uint64_t number, Reply reply, std::optional<core::I
     journal_.statistics().add_latency(
         std::chrono::floor<core::Micros>(Journal::Clock::now() - pending.began));
   if (server_.is_short() && unread_ + size_of(reply) > kSureBytes && size_of(reply) > kSureBytes / 16)
-    reply = Reply::error("ERR the agent has too little free buffer space for this reply");
+    reply = Reply::error("ERR the agent does not have enough buffer space for this reply");
   pending_ -= pending.cost;
   unread_ += pending.cost = size_of(reply);
   if (reply.is_push()) ++pushes_;

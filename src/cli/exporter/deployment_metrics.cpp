@@ -68,7 +68,7 @@ void add_kinds(const std::map<std::string, KindSurvey>& kinds, std::vector<Metri
   Gauge waiting(families, "redlock_deployment_clients_waiting", "Clients waiting for a lock.");
   Gauge oldest(families, "redlock_deployment_oldest_lock_seconds", "Age of the oldest held lock.");
   Gauge faults(families, "redlock_deployment_lock_faults",
-               "Locks with a problem, such as a key that never expires.");
+               "Number of locks that have a problem, such as a key that never expires.");
   for (const auto& [name, kind] : kinds) {
     const Labels labels{{"kind", name}};
     held.set(static_cast<double>(kind.held), labels);

@@ -23,12 +23,11 @@ std::optional<Failure> failure_of(const ClientOptions& client, const admin::Foun
                                   const HeldLocks& seen) {
   if (auto failure = incomplete_search(client, found)) return failure;
   if (seen.unclear.empty() || seen.refusal.empty()) return std::nullopt;
-  return Failure{
-      number(Exit::denied), std::string(to_string(ErrorCode::denied)),
-      fmt::format(
-          "the user is not allowed to read lock holders: {}; grant the missing permission in the user's ACL",
-          seen.refusal),
-      found.nodes};
+  return Failure{number(Exit::denied), std::string(to_string(ErrorCode::denied)),
+                 fmt::format("the user is not allowed to read the details of lock holders: {}; grant the "
+                             "missing permission in the user's ACL",
+                             seen.refusal),
+                 found.nodes};
 }
 
 }  // namespace

@@ -147,7 +147,7 @@ int init(const ClientOptions& client, const InitArguments& arguments, Output& ou
   if (init->done) return number(Exit::ok);
   Failure failure = failure_of(*init);
   failure.message =
-      init->written ? "init: only some of the nodes were marked; see the table for how to fix the others"
+      init->written ? "init: only some of the nodes were initialized; see the table for how to fix the others"
       : std::any_of(init->nodes.begin(), init->nodes.end(),
                     [](const auto& node) { return node.outcome == InitOutcome::failed; })
           ? "init: no node was marked; see the table for details"

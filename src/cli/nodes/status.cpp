@@ -56,7 +56,7 @@ class StatusWatch final : public Watched {
 
   void repaint() override {
     if (screen_ == nullptr || !shown_) return;
-    screen_->paint(fmt::format("redlock status at {}, every {}; ^C to quit\n\n{}", seen_at_,
+    screen_->paint(fmt::format("redlock status at {}, refreshed every {}; ^C to quit\n\n{}", seen_at_,
                                format_duration(interval_),
                                status_table(*shown_, terminal_width(STDOUT_FILENO),
                                             output_.colored(STDOUT_FILENO), VerdictAt::start)));

@@ -43,7 +43,7 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "\n  ./deploy"
             "\n  redlock release deploy \"$token\""},
   {.name = "extend", .task = Task::locks, .arguments = "NAME TOKEN", .summary = "extend the TTL of a lock",
-   .above = "Resets the lock's remaining time to --ttl, unless more time than that is left. Exits with 76 if TOKEN does "
+   .above = "Extends the lock so that it expires after --ttl, counted from now. This command never shortens a lock. Exits with 76 if TOKEN does "
             "not hold the lock."},
   {.name = "release", .task = Task::locks, .arguments = "NAME TOKEN", .summary = "release a lock",
    .above = "Releases the lock. Exits with 1 if TOKEN no longer holds it."},
@@ -92,8 +92,7 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
   {.name = "probe", .task = Task::monitoring, .arguments = "NODE", .summary = "check whether a node can vote",
    .above = "Exits with 0 if NODE can vote, and with 69 otherwise. Probing a new or restarted node starts the "
             "quarantine (settling) that the node must complete before it can vote. NODE is the URL or host:port of "
-            "an entry in --nodes. Use the same settings and full node list as the clients. The other nodes may be "
-            "down, but if one of them responds with different settings, the probe does not start the quarantine."
+            "an entry in --nodes. Use the same settings and full node list as the clients. The probe works even if the other nodes are down. As a safeguard, it does not start the quarantine if another node has settings that differ from the probe's."
             "\n\n  ssh redis1 systemctl restart redis-server && redlock probe redis1 --wait 2m",
    .below = "With --health, the probe keeps running, and /ready reports whether the node can vote."},
   {.name = "health", .task = Task::monitoring, .arguments = "ADDRESS:PORT[/PATH]", .summary = "query a --health endpoint",

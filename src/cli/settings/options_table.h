@@ -56,7 +56,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "how often to rerun the password command if the password's expiry time is unknown"},
   {.name = "user", .kind = Kind::text, .value = "NAME", .default_text = "from the URL",
    .help = "authenticate as this user, ignoring credentials in the URLs",
-   .more = "This option lets an administrator reuse the clients' node list. Supply the password with "
+   .more = "This option lets an administrator connect as a different user without editing the node list. Supply the password with "
            "--password-file, --password-command or REDLOCK_PASSWORD."},
   {.name = "tls-ca", .kind = Kind::path, .value = "FILE",
    .in_file = true, .variable = "REDLOCK_TLS_CA",
@@ -118,7 +118,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .in_file = true, .variable = "REDLOCK_NODE_TIMEOUT", .bad_variable_warns = true,
    .default_value = "50ms", .field = "ClientOptions::min_node_timeout",
    .help = "minimum time to wait for a node's reply",
-   .more = "The timeout grows for slow nodes, up to a quarter of the TTL."},
+   .more = "For slow nodes, the timeout increases automatically, up to a quarter of the TTL."},
   {.name = "color", .other_name = "colour", .kind = Kind::choice, .value = "WHEN", .choices = "auto always never",
    .in_file = true, .variable = "REDLOCK_COLOR", .bad_variable_warns = true, .default_value = "auto",
    .help = "when to use color: always, never or auto. With auto, color is used on a terminal unless NO_COLOR is set"},
@@ -152,8 +152,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .more = "Readers and writers wait in the same queue, in order of arrival."},
   {.name = "permits", .kind = Kind::permits, .value = "N", .commands = "run acquire", .default_text = "exclusive lock",
    .help = "use the lock as a semaphore with up to N holders",
-   .more = "N ranges from 1 to 999 and should be the same on all clients. If the values differ, each client acquires "
-           "the lock only while the number of holders is below that client's N."},
+   .more = "N ranges from 1 to 999 and should be the same on all clients. If the values differ, each client applies its own limit, so the largest N determines the maximum number of holders."},
   {.name = "fence", .commands = "run acquire", .field = "AcquireOptions::fencing",
    .help = "request a fencing token, a number that increases with each holder. 'redlock run' exports it as "
            "REDLOCK_FENCE; 'redlock acquire' prints it after the lock token",
@@ -171,7 +170,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .default_value = "0s", .field = "AcquireOptions::min_hold",
    .help = "hold the lock for at least D, even if CMD exits sooner. This prevents a host whose clock is behind from "
            "running the same scheduled job again",
-   .more = "If the remaining hold time exceeds --max-ttl when CMD exits, redlock keeps running to extend the lock. "
+   .more = "When CMD exits, redlock normally exits too, and the lock expires at the end of D. If that is more than --max-ttl away, redlock keeps running to extend the lock. "
            "If CMD cannot be started, the lock is released immediately so that another host can try."},
   {.name = "grace", .kind = Kind::duration, .value = "D", .commands = "run", .default_text = "a tenth of the TTL",
    .help = "delay between SIGTERM and SIGKILL when the lock is lost"},
@@ -225,12 +224,12 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "run the benchmark even if locks are held. The extra load slows down other clients"},
   {.name = "also", .kind = Kind::nodes, .value = "URL", .commands = "agent", .variable = "REDLOCK_ALSO",
    .help = "also acquire each lock on this Redis server while migrating clients to the agent",
-   .more = "Specify the server that the clients used before the migration. While that server is unreachable, the "
+   .more = "Specify the Redis server that you are migrating from. While that server is unreachable, the "
            "agent grants no locks. Redis Cluster is not supported."},
   {.name = "strict-ttl", .commands = "agent",
    .help = "reject locks that never expire or last longer than --max-ttl",
    .more = "By default, such locks are stored with their full TTL. If a node loses its data, a running agent must "
-           "copy these locks back to that node. If another node fails first, the locks may be lost."},
+           "copy these locks back to that node. The locks may be lost if another node fails before the copy is complete."},
   {.name = "long-locks", .commands = "agent", .hidden = true},  // has no effect
   {.name = "metrics", .kind = Kind::text, .value = "ADDRESS:PORT", .commands = "agent",
    .help = "serve Prometheus metrics at this address"},
@@ -280,7 +279,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "repair a node whose stored settings differ from those of the majority. The node votes again after its "
            "leases have expired and it has completed a quarantine"},
   {.name = "print-sql", .commands = "init",
-   .help = "print the SQL that creates the lock tables, without running it. Use this if the clients' database user "
+   .help = "print the SQL that creates the lock tables, without running it. Use this option if the clients' database user "
            "cannot create tables"},
   {.name = "yes", .letter = "y", .commands = "init break",
    .help = "do not ask for confirmation; required when not running in a terminal",

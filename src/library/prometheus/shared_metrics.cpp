@@ -81,7 +81,7 @@ SharedMetrics::SharedMetrics(std::shared_ptr<Registry> registry, const Options& 
       connected_(gauge(*registry_, "redlock_node_connected", "1 if the client is connected to the node.")),
       votes_(gauge(*registry_, "redlock_node_votes", "1 if the node's votes are counted.")),
       round_trips_(gauge(*registry_, "redlock_node_round_trip_seconds",
-                         "Round-trip time of the latest guard check on the node.")),
+                         "Round-trip time of the latest data-loss check on the node.")),
       connects_(counter(*registry_, "redlock_node_connects_total", "Connections established to the node.")),
       voting_(gauge(*registry_, "redlock_nodes_voting", "Nodes whose votes count.")),
       quorum_(gauge(*registry_, "redlock_quorum", "Number of votes required to grant a lock.")),

@@ -169,7 +169,7 @@ expected<std::string, std::string> url_of_libpq_dsn(std::string_view text) {
   const auto hosts = split_at(host_list, ',');
   const auto ports = split_at(port_list, ',');
   if (ports.size() != 1 && ports.size() != hosts.size())
-    return unexpected<std::string>("specify one port for all hosts, or one for each");
+    return unexpected<std::string>("specify either one port for all hosts or one port per host");
   std::string authority;
   for (std::size_t i = 0; i < hosts.size(); ++i)
     authority += (i == 0 ? "" : ",") + authority_of(hosts[i], std::string(ports[i % ports.size()]));

@@ -324,7 +324,7 @@ std::optional<Error> validate(const AcquireOptions& options, const ClientOptions
     faults.push_back(
         "min_hold is " + format_duration(options.min_hold) + "; " + options::setting_name("max_ttl") +
         " is " + format_duration(client.max_ttl) +
-        "; min_hold must not exceed that limit, so release the lock later if you need it for longer");
+        "; min_hold must not exceed that limit, so to hold the lock for longer, delay the call to release()");
   if (options.max_hold && options.min_hold > std::max(*options.max_hold, milliseconds{0}))
     faults.push_back("min_hold is " + format_duration(options.min_hold) +
                      "; it must not exceed max_hold, which is " + format_duration(*options.max_hold));

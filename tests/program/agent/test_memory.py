@@ -111,7 +111,7 @@ class Memory(AgentTest):
         self.assert_serves()
         for one in sockets:
             with contextlib.suppress(ConnectionResetError):
-                self.assertRegex(one.recv(200), rb"^(\$-1|-ERR the agent has too little free buffer space)")
+                self.assertRegex(one.recv(200), rb"^(\$-1|-ERR the agent does not have enough buffer space)")
 
     def test_huge_transaction(self) -> None:
         client = self.connect(self.port)

@@ -102,7 +102,7 @@ class OneBadNode(IsolationTest):
         holder.send_signal(signal.SIGSTOP)
         node.command("FLUSHALL")
         self.expect(self.try_lock("check", "--nodes", node.url()), 69)
-        self.assertIn("the next client will repair", " ".join(self.expect(self.redlock("status"), 0).stdout.split()))
+        self.assertIn("will correct the node", " ".join(self.expect(self.redlock("status"), 0).stdout.split()))
         holder.send_signal(signal.SIGCONT)
         eventually(lambda: node.command("GET", "redlock:guard") == mark, "the holder repairs the mark")
         self.expect(self.try_lock("free"), 0)

@@ -44,7 +44,7 @@ REWORDED = {
     "has just run for too long": "earlier script ran for too long",
     "cannot change in different ways": "cannot be changed in different ways",
     "could change meanwhile": "could change concurrently",
-    "other clients have sent so much": "the agent has too little free buffer space",
+    "other clients have sent so much": "the agent does not have enough buffer space",
     "is not for locks": "is not supported",
     "votes no more": "no longer votes",
     "} clients wait": "} clients are waiting",

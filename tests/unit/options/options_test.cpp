@@ -366,8 +366,8 @@ TEST(AcquireOptions, MinHoldIsAtMostMaxTtlAndMaxHold) {
   options.max_hold.reset();
   options.min_hold = 31s;
   EXPECT_EQ(faults(options),
-            "min_hold is 31s; max_ttl is 30s; min_hold must not exceed that limit, so release the lock later "
-            "if you need it for longer");
+            "min_hold is 31s; max_ttl is 30s; min_hold must not exceed that limit, so to hold the lock for "
+            "longer, delay the call to release()");
   options.min_hold = -1ms;
   EXPECT_EQ(faults(options), "min_hold is negative; use 0 to free the lock as soon as it is released");
 }

@@ -26,8 +26,8 @@ constexpr const char* kPooled =
 // tables leaves them missing for this long.
 constexpr std::chrono::minutes kRestoreTime{10};
 constexpr const char* kDropped =
-    "the lock tables were dropped; waiting up to 10 minutes for them to be restored, or recreated by a new "
-    "client";
+    "the lock tables were dropped; waiting up to 10 minutes before recreating them, in case a restore is in "
+    "progress";
 
 // Makes a server's message safe for a log: printable, and in one line.
 std::string one_line(std::string text) {

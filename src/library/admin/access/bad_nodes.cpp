@@ -33,7 +33,7 @@ void find_aliases(std::vector<NodeProbe>& probes, const std::vector<std::string>
   (refused ? duplicates : aliases).each([&](core::Node node) {
     NodeProbe& probe = probes[static_cast<std::size_t>(core::index(node))];
     probe.state = GuardState::same_server;
-    probe.text = "the node is the same server as " + probe.same_as;
+    probe.text = "this address points to the same server as " + probe.same_as;
     probe.stops_clients = refused;
   });
 }

@@ -54,7 +54,8 @@ void check_distance(const NodeFacts& node, Findings& out) {
   if (4 * trip > Micros{out.options.max_ttl} / 4)
     out.add(Severity::error, "slow", node,
             "a round trip takes " + text +
-                "; a vote needs up to four round trips and must finish within a quarter of the TTL",
+                "; clients allow four round trips for a reply, but never more than a quarter of the TTL, so "
+                "requests to this node may time out",
             "increase ttl and max_ttl, or use a node with lower latency");
   else if (trip > Micros{out.options.min_node_timeout} && !node.probe.database)  // a database gets more time
     out.add(Severity::warning, "slow", node,
@@ -132,7 +133,7 @@ void check_keys(const NodeFacts& node, Findings& out) {
     out.add(Severity::warning, "lasting-keys", node,
             "some keys under the prefix have a longer TTL than max_ttl allows (" +
                 core::duration_text(longest) + "): " + some(lasting),
-            "look for a client with a different max_ttl, or a backward clock step on the node");
+            "check whether a client uses a different max_ttl, or whether the node's clock was set back");
 }
 
 }  // namespace redlock::admin

@@ -35,8 +35,9 @@ void report_refusal(const NodeFacts& node, Findings& out) {
     return out.add(Severity::error, "refused", node, core::missing_in_words(probe.missing),
                    std::string(core::kMissingRemedy));
   if (probe.blocked)
-    return out.add(Severity::error, "refused", node, probe.text,
-                   "end that session, or keep the locks in a database of their own");
+    return out.add(
+        Severity::error, "refused", node, probe.text,
+        "terminate the session that is blocking the lock table, or move the locks to a separate database");
   if (!probe.full.empty())
     return out.add(Severity::error, "refused", node, probe.full,
                    "raise maxmemory, or delete other data on this node");
@@ -55,8 +56,8 @@ const char* consequence(const NodeProbe& probe) {
 void check_state(const NodeFacts& node, Findings& out) {
   const NodeProbe& probe = node.probe;
   if (!node.missing_grants.empty())
-    out.add(Severity::error, "missing-privileges", node, "the user lacks privileges that locking needs",
-            node.missing_grants);
+    out.add(Severity::error, "missing-privileges", node,
+            "the user lacks privileges that are required to acquire locks", node.missing_grants);
   if (!probe.successor.empty() &&
       (probe.state == GuardState::not_listed || probe.state == GuardState::unreachable))
     return out.add(Severity::warning, "leaving", node, "the node is being replaced by " + probe.successor,

@@ -82,7 +82,7 @@ std::string InitCall::objection(std::size_t i) const {
                                                       : "; a node must be reachable to be initialized");
   }
   if (!probe.same_as.empty())
-    return "the node is the same server as another node; list each server only once";
+    return "this address points to the same server as " + probe.same_as + "; list each server only once";
   if (meant_[i] && probe.state == GuardState::not_listed && !call_.reconfigure)
     return "the node does not vote: " + probe.text + "; to replace a node, use redlock replace";
   if (probe.unguarded) return "the node uses session locks (lock=session), which need no initialization";

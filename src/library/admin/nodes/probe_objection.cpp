@@ -22,12 +22,14 @@ std::string objection_to_state(const std::vector<NodeProbe>& probes, std::size_t
   if (node.state == GuardState::not_listed) return "the node is not listed: " + node.list_text;
   if (node.state == GuardState::replica) return "the node is a replica";
   if (node.state == GuardState::refused) return node.full;
-  if (node.state == GuardState::same_server) return node.same_as + " is the same server as this node";
+  if (node.state == GuardState::same_server)
+    return node.same_as + " points to the same server as the probed node";
   for (const NodeProbe& other : probes) {
     if (&other == &node || !other.stops_clients) continue;
     if (other.state == GuardState::mismatched)
       return other.node + " has different settings: " + mismatch_text(other, settings_of(options));
-    if (other.state == GuardState::same_server) return other.node + " is the same server as another node";
+    if (other.state == GuardState::same_server)
+      return other.node + " points to the same server as another node";
   }
   return {};
 }

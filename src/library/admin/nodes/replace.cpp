@@ -138,7 +138,7 @@ class ReplaceCall {
              "first";
     for (std::size_t i = 0; i < seen_.size(); ++i)
       if (i != new_ && seen_[i].answers && seen_[new_].answers && seen_[i].server == seen_[new_].server)
-        return who + "the node is the same server as " + label(i);
+        return who + "this address points to the same server as " + label(i);
     if (joins.known() && !joins.found.reading.master) return who + "the node is a replica; only masters vote";
     if (joins.known() && joins.found.evicts)
       return who + "the node may silently evict locks; set maxmemory-policy noeviction first";

@@ -20,7 +20,7 @@ std::string why_it_settles(const core::GuardOrder& order) {
     return "the node is being repaired because another client initialized it with different settings (" +
            text_of(order.expected.settings) + ")";
   if (order.why == core::Why::endless)
-    return "the node had an implausibly long quarantine, which has been shortened";
+    return "the node's quarantine was far longer than max_ttl requires, so this client shortened it";
   if (order.expected == core::Mark{}) return "the node has no redlock state, so it is new or was flushed";
   if (order.of_slot) return "the slot has a new owner, or its master was restarted or resharded";
   if (order.why == core::Why::again)
@@ -62,7 +62,7 @@ void GuardLog::own_clock(bool is_fast, core::Instant now) {
 void GuardLog::unusable(core::NodeSet aliases, core::NodeSet corrupt) {
   (aliases - unusable_).each([&](core::Node node) {
     write(LogLevel::warning, node,
-          "the node is the same server as another node, so it cannot vote; check its address");
+          "this address points to the same server as another node, so it gets no vote; check the address");
   });
   (corrupt - unusable_).each([&](core::Node node) {
     write(

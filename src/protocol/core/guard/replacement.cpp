@@ -54,7 +54,8 @@ class Planner {
     }
     if (size < 3)
       return refused(
-          "in a two-node deployment, every lock needs both nodes, so neither can be replaced online");
+          "in a two-node deployment, every lock needs both nodes, so neither can be replaced while clients "
+          "are running");
     VoterNode& self = list_.nodes[*place];
     if (!self.leaving) {
       self.leaving = true;

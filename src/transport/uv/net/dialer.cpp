@@ -73,7 +73,8 @@ void Dialer::try_next() {
     if (stream_) return moved_();
     last_error_ = uv_strerror(status);
   }
-  finish({nullptr, last_error_.empty() ? "the host name has no address" : last_error_, false});
+  finish(
+      {nullptr, last_error_.empty() ? "the host name does not resolve to any address" : last_error_, false});
 }
 
 void Dialer::on_opened(int status) {

@@ -102,7 +102,7 @@ std::optional<core::Verification> Pipeline::read_check() {
 void Pipeline::finish_check() {
   auto found = read_check();
   if (!found) {
-    problem_ = "unexpected reply type in the guard's check";
+    problem_ = "unexpected reply type while checking the node for data loss";
     return;
   }
   core::Reading& reading = found->reading;
