@@ -10,10 +10,15 @@ namespace {
 using namespace std::chrono_literals;
 using namespace asio::experimental::awaitable_operators;
 
+// Must not throw: after an exception, Asio's || keeps waiting for its other operand, and the lock would stay held.
 asio::awaitable<void> work() {
-  asio::steady_timer timer(co_await asio::this_coro::executor, 50ms);
-  co_await timer.async_wait(asio::use_awaitable);
-  std::cout << "sold one\n";
+  try {
+    asio::steady_timer timer(co_await asio::this_coro::executor, 50ms);
+    co_await timer.async_wait(asio::use_awaitable);
+    std::cout << "sold one\n";
+  } catch (const std::exception& error) {
+    std::cerr << "the sale was abandoned: " << error.what() << '\n';
+  }
 }
 
 asio::awaitable<void> sell(redlock::LockManager& manager) {

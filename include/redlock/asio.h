@@ -73,11 +73,11 @@ class OperationService : public net::execution_context::service {
   explicit OperationService(net::execution_context& context) : service(context) {}
 
   // Returns false if the context is shutting down.
-  bool add(std::shared_ptr<PendingOperation> operation) {
+  bool add_operation(std::shared_ptr<PendingOperation> operation) {
     const std::lock_guard lock(mutex_);
     return !closed_ && pending_.insert(std::move(operation)).second;
   }
-  void remove(const std::shared_ptr<PendingOperation>& operation) {
+  void remove_operation(const std::shared_ptr<PendingOperation>& operation) {
     const std::lock_guard lock(mutex_);
     pending_.erase(operation);
   }
@@ -106,11 +106,11 @@ class Operation final : public PendingOperation,
         waiter_(std::make_unique<Waiter>(executor, std::move(handler))) {}
 
   // Returns false if the operation must not start.
-  bool open() {
-    if (!service_.add(this->shared_from_this())) return false;
+  bool try_register() {
+    if (!service_.add_operation(this->shared_from_this())) return false;
     if (auto slot = net::get_associated_cancellation_slot(waiter_->handler); slot.is_connected())
       slot.assign([stop = stop_](net::cancellation_type_t type) {
-        // Uses a copy, because completion destroys this function.
+        // Uses a copy, because the handler may reuse the slot, which destroys this function.
         if (type != net::cancellation_type::none) std::stop_source(stop).request_stop();
       });
     return true;
@@ -161,10 +161,9 @@ class Operation final : public PendingOperation,
   void deliver() {
     const auto waiter = take_waiter();
     if (!waiter) return;
-    service_.remove(this->shared_from_this());
+    service_.remove_operation(this->shared_from_this());
     net::dispatch(waiter->handler_work.get_executor(),
                   [handler = std::move(waiter->handler), result = std::move(*waiter->result)]() mutable {
-                    net::get_associated_cancellation_slot(handler).clear();
                     std::move(handler)(std::move(result));
                   });
   }
@@ -183,7 +182,7 @@ auto initiate(const net::any_io_executor& io, CompletionToken&& token, Start sta
   auto initiation = [](auto handler, net::any_io_executor executor, Start own_start) {
     const auto operation =
         std::make_shared<Operation<Result, decltype(handler)>>(executor, std::move(handler));
-    if (operation->open()) own_start(operation);
+    if (operation->try_register()) own_start(operation);
   };
   return net::async_initiate<CompletionToken, void(Result)>(initiation, token, io, std::move(start));
 }

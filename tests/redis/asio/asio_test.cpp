@@ -144,7 +144,7 @@ TEST_F(AsioTest, AHandlerRunsOnItsOwnExecutorEvenAfterAnImmediateError) {
   EXPECT_EQ(result.value().error().code, ErrorCode::invalid);
 }
 
-TEST_F(AsioTest, AStopTokenCancelsAndTheSlotIsClearedAfterwards) {
+TEST_F(AsioTest, AStopTokenCancelsAndTheSlotCanBeReusedAtOnce) {
   const auto held = manager_->acquire("a").value();
   std::stop_source stop;
   asio::cancellation_signal signal;
@@ -154,9 +154,12 @@ TEST_F(AsioTest, AStopTokenCancelsAndTheSlotIsClearedAfterwards) {
                           result = std::move(given);
                         }));
   stop.request_stop();
+  bool reached_next_operation = false;
+  signal.slot().assign([&](asio::cancellation_type_t) { reached_next_operation = true; });
   io_->run();
   EXPECT_EQ(result.value().error().code, ErrorCode::cancelled);
-  EXPECT_FALSE(signal.slot().has_handler());
+  signal.emit(asio::cancellation_type::terminal);
+  EXPECT_TRUE(reached_next_operation);
 }
 
 TEST_F(AsioTest, AWaitForLossEndsWithTheLeaseOrIsAborted) {
