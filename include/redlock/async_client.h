@@ -246,27 +246,27 @@ class REDLOCK_API AsyncClient {
   AsyncWait<AsyncLease> adopt(const Detached& lease, AcquireOptions options);
 #else
   template <class = void>
-  AsyncWait<AsyncLease> acquire(std::string_view name, const AcquireOptions& options) {
+  AsyncWait<AsyncLease> acquire(std::string_view name, AcquireOptions options) {
     return acquire(name, AcquireOptionsView(options));
   }
   template <class = void>
-  AsyncWait<AsyncLease> acquire_shared(std::string_view name, const AcquireOptions& options) {
+  AsyncWait<AsyncLease> acquire_shared(std::string_view name, AcquireOptions options) {
     return acquire_shared(name, AcquireOptionsView(options));
   }
   template <class = void>
-  AsyncWait<AsyncLease> acquire_permit(std::string_view name, int permits, const AcquireOptions& options) {
+  AsyncWait<AsyncLease> acquire_permit(std::string_view name, int permits, AcquireOptions options) {
     return acquire_permit(name, permits, AcquireOptionsView(options));
   }
   template <class = void>
-  AsyncWait<AsyncMultiLease> acquire_all(std::vector<std::string> names, const AcquireOptions& options) {
+  AsyncWait<AsyncMultiLease> acquire_all(std::vector<std::string> names, AcquireOptions options) {
     return acquire_all(std::move(names), AcquireOptionsView(options));
   }
   template <class = void>
-  AsyncWait<AsyncLease> adopt(std::string_view name, const Token& token, const AcquireOptions& options) {
+  AsyncWait<AsyncLease> adopt(std::string_view name, const Token& token, AcquireOptions options) {
     return adopt(name, token, AcquireOptionsView(options));
   }
   template <class = void>
-  AsyncWait<AsyncLease> adopt(const Detached& lease, const AcquireOptions& options) {
+  AsyncWait<AsyncLease> adopt(const Detached& lease, AcquireOptions options) {
     return adopt(lease, AcquireOptionsView(options));
   }
 #endif
