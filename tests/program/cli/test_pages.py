@@ -21,6 +21,8 @@ MEMBER = re.compile(r"^  [^\s/][^=;{}]*? (\w+)(?:\{\s*([^}]*)\}| = ([^;]*));", r
 def members() -> dict[str, str]:
     """Returns the default of each field of the library's options, by names such as "ClientOptions::tls.verify"."""
     text = "".join((ROOT / "include/redlock" / name).read_text(encoding="utf-8") for name in HEADERS)
+    for constant, number in re.findall(r"\b(k[A-Z]\w+)\{(\d+)\};", text):
+        text = text.replace(f"= {constant};", f"= {number};")
     structs = {name: {member: (braces or value).strip() for member, braces, value in MEMBER.findall(body)}
                for name, body in STRUCT.findall(text)}
     found = {f"{struct}::{name}": value for struct, fields in structs.items() for name, value in fields.items()}
