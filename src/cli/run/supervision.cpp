@@ -79,6 +79,14 @@ Supervision::Actions Supervision::on_exited(const Child::Change& change, const F
   return {};
 }
 
+// Nobody can bring the job to the foreground, so the command would wait for the terminal forever and keep the lock.
+// The kernel sends SIGHUP to such jobs too. SIGKILL is for commands that ignore it.
+Supervision::Actions Supervision::on_orphaned(int signal, const Facts& facts) {
+  if ((signal != SIGTTIN && signal != SIGTTOU) || facts.foreground != Foreground::other) return {};
+  if (forwarded_[SIGHUP]) return {{Action::Kind::signal_group, SIGKILL}};
+  return on_signal(SIGHUP, false, facts);
+}
+
 Supervision::Actions Supervision::on_resumed(const Facts& facts) {
   // The lease may have run out while this process was suspended. on_check() then terminates the command.
   if (command_ == Command::exited || limits_.plan.due(left(facts)) != EndPlan::Due::nothing) return {};
@@ -145,7 +153,8 @@ bool Supervision::work_is_over(const Facts& facts) const {
   if (facts.group == Group::gone)
     return !limits_.background || !facts.has_descendants || terminating() || outcome_.asked_to_end != 0;
   if (facts.group == Group::another_user && forwarded_.any()) return false;
-  // After SIGTERM, a shell exits immediately, while the programs in its group may still be cleaning up.
+  // After SIGTERM or SIGHUP, a shell exits immediately, while the programs in its group may still be cleaning up.
+  if (forwarded_[SIGHUP] && outcome_.change.signal == SIGHUP) return false;
   return !limits_.background && !terminating() && !forwarded_[SIGTERM];
 }
 

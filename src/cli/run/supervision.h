@@ -81,6 +81,8 @@ class Supervision {
   Actions on_signal(int signal, bool typed, const Facts& facts);
   Actions on_stopped(int signal, const Facts& facts);
   Actions on_exited(const Child::Change& change, const Facts& facts);
+  // Call this before on_resumed() if `signal` did not suspend this process, because no shell controls its job.
+  Actions on_orphaned(int signal, const Facts& facts);
   Actions on_resumed(const Facts& facts);
   // Call this after each batch of events, when the lease is lost, and after next_check().
   Actions on_check(const Facts& facts);

@@ -111,7 +111,7 @@ void Supervisor::execute(const Supervision::Actions& actions) {
         break;
       case Kind::suspend_self:
       case Kind::suspend_job:
-        signals_.stop(signal, kind == Kind::suspend_job);
+        if (!signals_.stop(signal, kind == Kind::suspend_job)) execute(state_.on_orphaned(signal, observe()));
         execute(state_.on_resumed(observe()));
         break;
       case Kind::report_stuck:

@@ -69,12 +69,17 @@ void Signals::restore() const {
   ::sigprocmask(SIG_SETMASK, &former_mask_, nullptr);
 }
 
-void Signals::stop(int signal, bool whole_group) const {
+bool Signals::stop(int signal, bool whole_group) const {
   // If no shell controls this process group, nobody could continue this process after SIGSTOP. So send
   // SIGTSTP instead, which the kernel ignores in such a group.
   if (signal == SIGSTOP) signal = SIGTSTP;
   ::kill(whole_group ? 0 : ::getpid(), signal);
   deliver(signal);  // this process stops in this call, and returns from it when it is continued
+  sigset_t pending;
+  ::sigpending(&pending);
+  // Another stop signal replaces a pending SIGCONT.
+  return ::sigismember(&pending, SIGCONT) == 1 || ::sigismember(&pending, SIGTSTP) == 1 ||
+         ::sigismember(&pending, SIGTTIN) == 1 || ::sigismember(&pending, SIGTTOU) == 1;
 }
 
 void Signals::die_of(int signal) const {

@@ -29,8 +29,8 @@ class Signals {
   void restore() const;
   // Stops this process, or its whole process group as ^Z on a terminal does. Returns when the process is
   // continued. If no shell controls the process group, nobody could continue the process. Then the kernel
-  // ignores the signal, and this function returns at once.
-  void stop(int signal, bool whole_group) const;
+  // ignores the signal, and this function returns false at once.
+  bool stop(int signal, bool whole_group) const;
   // Whether next() returned this signal and it was typed on the terminal: ^C or ^\\.
   [[nodiscard]] bool typed(int signal) const { return typed_ == signal; }
   // Remembers that the signal ended this program's own work, such as a wait for the lock. After ^C, main.cpp

@@ -19,12 +19,16 @@ bool is_pipe(int descriptor) {
   return ::fstat(descriptor, &status) == 0 && (S_ISFIFO(status.st_mode) || S_ISSOCK(status.st_mode));
 }
 
-// A shell without job control leaves a background command in the script's process group. POSIX has it ignore SIGINT
-// and read from /dev/null instead.
-bool may_be_background_of_script() {
+bool is_ignored(int signal) {
   struct sigaction action {};
-  ::sigaction(SIGINT, nullptr, &action);
-  return ::getpgrp() != ::getpid() && (action.sa_handler == SIG_IGN || ::isatty(STDIN_FILENO) == 0);
+  return ::sigaction(signal, nullptr, &action) == 0 && action.sa_handler == SIG_IGN;
+}
+
+// A shell without job control leaves a background command in the script's process group, makes it ignore SIGINT and
+// SIGQUIT, and redirects its input. Scripts and wrappers can undo either of the last two, so one is enough.
+bool may_be_background_of_script() {
+  return ::getpgrp() != ::getpid() &&
+         ((is_ignored(SIGINT) && is_ignored(SIGQUIT)) || ::isatty(STDIN_FILENO) == 0);
 }
 
 }  // namespace

@@ -169,6 +169,23 @@ class Terminal(ProgramTest):
         self.end_job()
         self.assertEqual(os.tcgetpgrp(self.shell.fd), self.shell.pid)
 
+    def test_a_job_that_can_never_get_the_terminal_does_not_keep_the_lock(self) -> None:
+        for wrapper in ("", "trap '' HUP;"):
+            with self.subTest(wrapper=wrapper):
+                job, go = self.path("job.sh"), self.path("go")
+                with open(job, "w", encoding="utf-8") as file:
+                    file.write(f"{wrapper} until test -e {go}; do sleep 0.05; done; rm {go}; read x </dev/tty\n")
+                self.shell.line(f"bash -c '$redlock run {self.name} -- sh {job} &'")
+                self.shell.prompt()
+                eventually(lambda: self.cluster.holder(self.name), "the job holds the lock")
+                self.end_job()
+
+    def test_a_script_that_ignores_interrupts_still_hands_over_the_terminal(self) -> None:
+        self.shell.line(f"sh -c 'trap \"\" INT; $redlock run {self.name} -- timeout --foreground 60 sed s/i/go/\\;q; :'")
+        self.shell.type("it\n")
+        self.shell.expect("got\r\n")
+        self.assertEqual(self.shell.code(), 0)
+
     def test_stop_and_foreground(self):
         self.run_line("cat")
         self.shell.type("one\n")

@@ -181,8 +181,8 @@ class World {
   void check_release() {
     const auto& outcome = state_.outcome();
     const bool terminated = told_at_ || killed_ || warden_.term || warden_.kill;
-    const bool needs_group =
-        got_sigterm_ || terminated || limits_.background || (foreign_ && last_signal_ != 0);
+    const bool needs_group = got_sigterm_ || exit_code_ == 128 + SIGHUP || terminated || limits_.background ||
+                             (foreign_ && last_signal_ != 0);
     const bool needs_daemon = limits_.background && !asked_ && !terminated;
     const bool works = command_ || (worker_ && needs_group) || (daemon_ && needs_daemon);
     if (!finished()) return promise(works, "the lock is released once the work is over");
