@@ -173,3 +173,93 @@ groups:
           description: >-
             Locks are not affected, but you will not be told if the nodes fail. Start the exporter. If it runs, check the
             address in the configuration of Prometheus.
+
+      # 15 minutes are enough to reboot a host or move a pod. The average also catches a node that votes briefly between
+      # crashes.
+      - alert: RedlockNodeDown
+        expr: avg_over_time(redlock_deployment_node_state{state="ready"}[10m]) < 0.5
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The node {{ $labels.node }} is not voting.
+          description: >-
+            The deployment tolerates one failure fewer. `redlock status` shows the state of the node. If it does not start,
+            read its log.
+
+      # cert-manager and certbot renew 90-day certificates 30 days ahead. Lower both thresholds for short-lived
+      # certificates. Nodes often share a certificate, so there is one alert for all of them.
+      - alert: RedlockCertificateExpiring
+        expr: min without (node) (redlock_node_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: A node's TLS certificate expires in less than 14 days.
+          description: >-
+            New connections will then fail. Renew the certificate and restart the nodes one at a time, because Redis does
+            not reload it by itself. `redlock doctor` names the nodes.
+
+      # A shared certificate takes all nodes down at once, so its last day is worth waking somebody.
+      - alert: RedlockCertificateExpiryImminent
+        expr: min without (node) (redlock_node_certificate_expiry_timestamp_seconds) - time() < 86400
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: A node's TLS certificate expires within a day, or has expired.
+          description: >-
+            New connections will then fail. Renew the certificate and restart the nodes one at a time, because Redis does
+            not reload it by itself. `redlock doctor` names the nodes.
+
+      # 5% of the lock commands, so that PINGs cannot hide the failures. When all nodes restart, the errors leave the window
+      # before `for` has passed.
+      - alert: RedlockAgentNoQuorum
+        expr: |-
+          sum without (outcome) (rate(redlock_agent_commands_total{outcome="no_quorum"}[3m]))
+            > 0.05 * rate(redlock_agent_command_duration_seconds_count[3m])
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: Clients of the agent {{ $labels.instance }} cannot get locks.
+          description: >-
+            The agent replies with NOQUORUM, and its log says why. If the nodes are healthy, check the agent's password,
+            settings and network.
+
+      # Some errors are routine: libraries try out commands when they connect, and load their scripts after NOSCRIPT.
+      - alert: RedlockAgentErrors
+        expr: |-
+          sum without (outcome) (rate(redlock_agent_commands_total{outcome="refused"}[5m]))
+            / sum without (outcome) (rate(redlock_agent_commands_total[5m])) > 0.4
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The agent {{ $labels.instance }} rejects many commands.
+          description: >-
+            Look for the error in the logs of the agent and its clients. Common causes are a wrong password, an unsupported
+            command, and a key that `--keys` does not allow.
+
+      # As with RedlockLeasesLost, a single loss is worth a look.
+      - alert: RedlockAgentLocksLost
+        expr: increase(redlock_agent_locks_lost_total[15m]) > 0
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: The agent {{ $labels.instance }} lost a lock.
+          description: >-
+            The holder may have kept working without it. The agent's log names the lock and the reason. Check whether the
+            work must be repeated.
+
+      # Agents are recognized by their metrics, so their job can have any name. A deleted pod is no longer a target.
+      - alert: RedlockAgentDown
+        expr: up == 0 and on (job, instance) last_over_time(redlock_agent_clients[7d])
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: Prometheus cannot reach the agent {{ $labels.instance }}.
+          description: >-
+            If the agent is not running, its clients cannot get locks. Its log says why it does not start.

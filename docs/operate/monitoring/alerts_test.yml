@@ -329,3 +329,181 @@ tests:
         values: 1x3 0x2 1x20
     alert_rule_test:
       - {alertname: RedlockExporterDown, eval_time: 10m, exp_alerts: []}
+
+  - name: One node is dead
+    interval: 1m
+    input_series:
+      - series: redlock_deployment_node_state{node="redis5:6379", state="ready"}
+        values: 1x10 0x30
+    alert_rule_test:
+      - alertname: RedlockNodeDown
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: "redis5:6379", state: ready}
+            exp_annotations:
+              summary: The node redis5:6379 is not voting.
+              description: >-
+                The deployment tolerates one failure fewer. `redlock status` shows the state of the node. If it does not
+                start, read its log.
+  - name: A node is away for five minutes
+    interval: 1m
+    input_series:
+      - series: redlock_deployment_node_state{node="redis5:6379", state="ready"}
+        values: 1x20 0x4 1x20
+    alert_rule_test:
+      - {alertname: RedlockNodeDown, eval_time: 30m, exp_alerts: []}
+
+  - name: A certificate has 10 days left
+    interval: 1m
+    input_series:
+      - series: redlock_node_certificate_expiry_timestamp_seconds{node="redis1:6379"}
+        values: 864000x20
+      - series: redlock_node_certificate_expiry_timestamp_seconds{node="redis2:6379"}
+        values: 8640000x20
+    alert_rule_test:
+      - alertname: RedlockCertificateExpiring
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: A node's TLS certificate expires in less than 14 days.
+              description: >-
+                New connections will then fail. Renew the certificate and restart the nodes one at a time, because Redis
+                does not reload it by itself. `redlock doctor` names the nodes.
+  - name: A certificate has 20 days left
+    interval: 1m
+    input_series:
+      - series: redlock_node_certificate_expiry_timestamp_seconds{node="redis1:6379"}
+        values: 1728000x20
+    alert_rule_test:
+      - {alertname: RedlockCertificateExpiring, eval_time: 12m, exp_alerts: []}
+
+  - name: The shared certificate has an hour left
+    interval: 1m
+    input_series:
+      - series: redlock_node_certificate_expiry_timestamp_seconds{node="redis1:6379"}
+        values: 3600x20
+      - series: redlock_node_certificate_expiry_timestamp_seconds{node="redis2:6379"}
+        values: 3600x20
+    alert_rule_test:
+      - alertname: RedlockCertificateExpiryImminent
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: A node's TLS certificate expires within a day, or has expired.
+              description: >-
+                New connections will then fail. Renew the certificate and restart the nodes one at a time, because Redis
+                does not reload it by itself. `redlock doctor` names the nodes.
+  - name: A certificate has two days left
+    interval: 1m
+    input_series:
+      - series: redlock_node_certificate_expiry_timestamp_seconds{node="redis1:6379"}
+        values: 172800x20
+    alert_rule_test:
+      - {alertname: RedlockCertificateExpiryImminent, eval_time: 12m, exp_alerts: []}
+
+  - name: An agent answers PINGs, but its lock commands fail
+    interval: 1m
+    input_series:
+      - series: redlock_agent_commands_total{job="agent", instance="web1", outcome="no_quorum"}
+        values: 0+10x20
+      - series: redlock_agent_commands_total{job="agent", instance="web1", outcome="ok"}
+        values: 0+1000x20
+      - series: redlock_agent_command_duration_seconds_count{job="agent", instance="web1"}
+        values: 0+10x20
+    alert_rule_test:
+      - alertname: RedlockAgentNoQuorum
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: agent, instance: web1}
+            exp_annotations:
+              summary: Clients of the agent web1 cannot get locks.
+              description: >-
+                The agent replies with NOQUORUM, and its log says why. If the nodes are healthy, check the agent's password,
+                settings and network.
+  - name: An agent has no quorum while all nodes restart
+    interval: 1m
+    input_series:
+      - series: redlock_agent_commands_total{job="agent", instance="web1", outcome="no_quorum"}
+        values: 0x3 50x20
+      - series: redlock_agent_command_duration_seconds_count{job="agent", instance="web1"}
+        values: 0+100x20
+    alert_rule_test:
+      - {alertname: RedlockAgentNoQuorum, eval_time: 6m, exp_alerts: []}
+
+  - name: An agent rejects most commands
+    interval: 1m
+    input_series:
+      - series: redlock_agent_commands_total{job="agent", instance="web1", outcome="refused"}
+        values: 0+90x20
+      - series: redlock_agent_commands_total{job="agent", instance="web1", outcome="ok"}
+        values: 0+10x20
+    alert_rule_test:
+      - alertname: RedlockAgentErrors
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: agent, instance: web1}
+            exp_annotations:
+              summary: The agent web1 rejects many commands.
+              description: >-
+                Look for the error in the logs of the agent and its clients. Common causes are a wrong password, an
+                unsupported command, and a key that `--keys` does not allow.
+  - name: An agent rejects a few commands
+    interval: 1m
+    input_series:
+      - series: redlock_agent_commands_total{job="agent", instance="web1", outcome="refused"}
+        values: 0+10x20
+      - series: redlock_agent_commands_total{job="agent", instance="web1", outcome="ok"}
+        values: 0+90x20
+    alert_rule_test:
+      - {alertname: RedlockAgentErrors, eval_time: 16m, exp_alerts: []}
+
+  - name: An agent lost a lock
+    interval: 1m
+    input_series:
+      - series: redlock_agent_locks_lost_total{job="agent", instance="web1"}
+        values: 0x4 1x20
+    alert_rule_test:
+      - alertname: RedlockAgentLocksLost
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: agent, instance: web1}
+            exp_annotations:
+              summary: The agent web1 lost a lock.
+              description: >-
+                The holder may have kept working without it. The agent's log names the lock and the reason. Check whether
+                the work must be repeated.
+  - name: An agent restarted long after a loss
+    interval: 1m
+    input_series:
+      - series: redlock_agent_locks_lost_total{job="agent", instance="web1"}
+        values: 1x4 0x20
+    alert_rule_test:
+      - {alertname: RedlockAgentLocksLost, eval_time: 6m, exp_alerts: []}
+
+  - name: An agent died
+    interval: 1m
+    input_series:
+      - series: up{job="agent", instance="web1"}
+        values: 1x4 0x20
+      - series: redlock_agent_clients{job="agent", instance="web1"}
+        values: 1x4 stale
+    alert_rule_test:
+      - alertname: RedlockAgentDown
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: agent, instance: web1}
+            exp_annotations:
+              summary: Prometheus cannot reach the agent web1.
+              description: >-
+                If the agent is not running, its clients cannot get locks. Its log says why it does not start.
+  - name: Another program died
+    interval: 1m
+    input_series:
+      - series: up{job="shop", instance="web1"}
+        values: 1x4 0x20
+      - series: redlock_agent_clients{job="agent", instance="web1"}
+        values: 1x20
+    alert_rule_test:
+      - {alertname: RedlockAgentDown, eval_time: 16m, exp_alerts: []}

@@ -52,9 +52,9 @@ function looks(panel, name) {
 function drawStat(panel, box) {
   const {unit, thresholds, mappings = []} = panel.fieldConfig.defaults
   const texts = (mappings[0] || {options: {}}).options
-  const first = panel.series[0].points[0][1]
+  const highest = d3.max(panel.series, series => series.points[0][1])
   const part = box.width / panel.series.length
-  return rectangle(box, `fill="${colourOf(first, thresholds)}"`) +
+  return rectangle(box, `fill="${colourOf(highest, thresholds)}"`) +
     panel.series.map(({name, points: [[, value]]}, i) => {
       const x = box.x + part * (i + 0.5), y = box.y + box.height / 2
       return text(x, y + 10, texts[value] ? texts[value].text : show(value, unit), 'class="stat"') +
@@ -146,7 +146,9 @@ const parts = input.panels.map(panel => {
   }
   return rectangle(place, 'class="panel"') +
     text(place.x + pad, place.y + 18, panel.title, 'class="title"') +
-    (panel.series.length || panel.rows ? draw[panel.type](panel, box, time) : text(box.x, box.y + 40, 'no data'))
+    ((panel.rows || panel.series).length
+      ? draw[panel.type](panel, box, time)
+      : text(box.x, box.y + 40, panel.fieldConfig.defaults.noValue || 'no data'))
 })
 const height = d3.max(input.panels, panel => panel.gridPos.y + panel.gridPos.h - above) * cell
 const size = `${width + 16} ${height + 4}`

@@ -1,9 +1,10 @@
-"""Everything that a team would watch, on loopback: five masters, programs that want the same locks, a job, and the
-exporter. A Prometheus reads from all of them."""
+"""Everything that a team would watch, on loopback: five masters, programs that want the same locks, a job, an agent
+and the exporter. A Prometheus reads from all of them."""
 
 from __future__ import annotations
 
 import http.server
+import socket
 import subprocess
 import threading
 from functools import partial
@@ -11,7 +12,7 @@ from pathlib import Path
 
 from dashboard import DOCS
 from prometheus_server import Prometheus
-from support import PROGRAM, Cluster, end_with_us, environment, free_port
+from support import PROGRAM, Cluster, end_with_us, environment, eventually, free_port
 
 PROGRAMS = ("shop", "warehouse")
 
@@ -45,6 +46,7 @@ class RealRun:
             jobs[name] = [f"127.0.0.1:{program.stdout.readline().strip()}/metrics"]
         self.exporter = f"127.0.0.1:{free_port()}"
         self.child(PROGRAM, "--quiet", "exporter", "--listen", self.exporter)
+        jobs["redlock-agent"] = [self.start_agent() + "/metrics"]
         jobs["redlock-exporter"] = [self.exporter + "/metrics"]
         subprocess.run([PROGRAM, "run", "--metrics-file", self.folder / "report.prom", "nightly-report", "--", "true"],
                        env=self.environment(), stdin=subprocess.DEVNULL, check=True)
@@ -52,6 +54,18 @@ class RealRun:
         threading.Thread(target=files.serve_forever, daemon=True).start()
         jobs["node"] = [f"127.0.0.1:{files.server_port}/report.prom"]
         self.prometheus = Prometheus(self.folder, jobs, interval, DOCS / "alerts.yml")
+
+    def start_agent(self) -> str:
+        """Starts an agent with a client that polls for a lock. Returns the address of its metrics."""
+        port, metrics = free_port(), f"127.0.0.1:{free_port()}"
+        self.child(PROGRAM, "--quiet", "agent", "--listen", f"127.0.0.1:{port}", "--metrics", metrics)
+
+        def listens() -> bool:
+            with socket.socket() as connection:
+                return connection.connect_ex(("127.0.0.1", port)) == 0
+        eventually(listens, "the agent listens")
+        self.child(*f"redis-cli -p {port} -r -1 -i 0.1 SET invoice:1 me NX PX 300".split())
+        return metrics
 
     def variables(self, rate_interval: str, range_: str) -> dict[str, str]:
         """Returns the values of the dashboard's variables: this deployment, and all programs and kinds."""

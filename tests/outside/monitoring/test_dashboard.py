@@ -44,9 +44,20 @@ class Dashboard(unittest.TestCase):
         while empty and time.monotonic() < end:  # some values come late, such as those of the first extension
             empty = [query for query in empty if not self.answers(query.expression)]
         self.assertEqual(empty, [])
-        # A query that ends with `or vector(0)` always has an answer.
+        # A query with `or` can have an answer although one of its metrics is misspelled.
         used = set().union(*(dashboard.metrics_in(query.expression) for query in queries))
         self.assertEqual(used - self.run_.prometheus.metric_names(), set())
+
+    def test_no_panel_shows_a_value_without_its_source(self) -> None:
+        absent = {**self.variables, "deployment": "absent", "program": "absent"}
+        queries = [query for panel in dashboard.load()["panels"] for query in dashboard.queries(panel, absent)]
+        self.assertEqual([query.panel for query in queries if self.answers(query.expression)], [])
+
+    def test_without_the_library_each_panel_has_data_or_says_why_not(self) -> None:
+        only_agents = {**self.variables, "program": "redlock-agent"}
+        for panel in dashboard.load()["panels"]:
+            if panel["type"] != "row" and not any(self.answers(q.expression) for q in dashboard.queries(panel, only_agents)):
+                self.assertIn("C++ library", panel["fieldConfig"]["defaults"].get("noValue", ""), panel["title"])
 
     def test_each_variable_has_values(self) -> None:
         variables = [v for v in dashboard.load()["templating"]["list"] if v["type"] == "query"]
@@ -55,8 +66,8 @@ class Dashboard(unittest.TestCase):
             metric, label = variable["query"]["query"].removeprefix("label_values(").removesuffix(")").split(", ")
             found[variable["name"]] = set(self.run_.prometheus.label_values(metric, label))
         self.assertEqual(found["deployment"], {self.run_.exporter})
-        self.assertEqual(found["program"], {"shop", "warehouse"})
-        self.assertEqual(found["kind"], {"stock", "order", "report", "cron"})
+        self.assertEqual(found["program"], {"shop", "warehouse", "redlock-agent"})
+        self.assertEqual(found["kind"] - {"invoice"}, {"stock", "order", "report", "cron"})
 
     def test_each_row_can_be_drawn(self) -> None:
         """scripts/dashboard does this for the README."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import subprocess
 import unittest
 from pathlib import Path
@@ -32,6 +33,14 @@ class Rules(unittest.TestCase):
         self.assertEqual(names("alerts_test.yml", "- alertname:"), alerts)
         silent = {line.partition(",")[0] for line in names("alerts_test.yml", "- {alertname:")}
         self.assertEqual(sorted(silent), alerts)
+        cases = (DOCS / "alerts_test.yml").read_text(encoding="utf-8")
+        firing = re.findall(r"- alertname: (\w+)\s+eval_time: \w+\s+exp_alerts:\s+- exp_labels", cases)
+        self.assertEqual(sorted(firing), alerts)
+
+    def test_each_alert_has_an_entry_in_the_runbook(self) -> None:
+        alerts = re.findall(r"- alert: (\w+)", (DOCS / "alerts.yml").read_text(encoding="utf-8"))
+        entries = re.findall(r"(?m)^\| (`Redlock.*?) \| \S.* \|$", (DOCS.parent / "runbook.md").read_text(encoding="utf-8"))
+        self.assertCountEqual(re.findall(r"\w+", " ".join(entries)), alerts)
 
 
 if __name__ == "__main__":
