@@ -72,7 +72,7 @@ services:
         appendfsync always
         save ""
         maxmemory-policy noeviction
-        user default off
+        user default off ~* +@all
         user locker on #$$(hashed locker) resetkeys ~lock:* ~redlock:* resetchannels &redlock:line:* -@all +set +get +mget +del +psetex +pttl +pexpire +time +eval +evalsha +type +info +client|id +client|setname +client|kill +publish +hello +subscribe
         user doctor on #$$(hashed doctor) resetkeys ~lock:* ~redlock:* resetchannels -@all +get +mget +pttl +type +time +info +scan +config|get +acl|whoami +acl|dryrun
         END

@@ -81,7 +81,8 @@ void check_access(const NodeFacts& node, Findings& out) {
   if (node.open)
     out.add(Severity::warning, "open", node,
             "the node requires no password: anyone who can reach it can acquire, break and delete locks",
-            "set a password for the default user (requirepass) or disable that user (user default off)");
+            "set a password for the default user (requirepass) or disable that user "
+            "(user default off ~* +@all)");
   if (node.dangerous && !node.dangerous->empty()) {
     std::string commands;
     for (const auto& command : *node.dangerous) (commands += commands.empty() ? "" : ", ") += command;

@@ -1,0 +1,191 @@
+"""start-node.sh brings real servers back after a power loss or a change of image, and never frees a long lock."""
+
+import functools
+import os
+import re
+import signal
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+import redis
+from containers import PROGRAM, ROOT, eventually, run, skip
+from shared.ports import free_port
+from shared.processes import Process
+
+SCRIPT = ROOT / "deploy/helm/redlock/files/start-node.sh"
+CONFIG = 'dir /data\nappendonly yes\nappendfsync always\nsave ""\naclfile /run/redis/users.acl\n'
+REDIS, VALKEY, NEWEST_REDIS, NEWEST_VALKEY = "redis-7.4", "valkey-8.0", "redis-next", "valkey-next"
+UNFINISHED = b"*1\r\n$5\r\nMULTI\r\n*2\r\n$3\r\nDEL\r\n$11\r\nlock:in-log\r\n*1\r\n$4\r\nEX"
+
+
+@functools.cache
+def path_with(server: str) -> str:
+    return run(ROOT / "scripts/servers", "--path", server).strip() + os.pathsep + os.environ["PATH"]
+
+
+def succeeds(client: redis.Redis, *command: str) -> bool:
+    try:
+        return bool(client.execute_command(*command))
+    except redis.RedisError:
+        return False
+
+
+class Node(Process):
+    """Runs the script with its absolute paths moved into a directory. The data is on a small volume of its own."""
+
+    end_with = signal.SIGKILL
+
+    def __init__(self, root: Path) -> None:
+        super().__init__([], root / "log")
+        self.port, self.server, self.data, self.etc = free_port(), REDIS, root / "data", root / "etc/redis"
+        for name in ("data", "etc/redis", "etc/redlock", "run/redis"):
+            (root / name).mkdir(parents=True)
+        for name, text in (("start-node.sh", SCRIPT.read_text()), ("redis.conf", CONFIG)):
+            (self.etc / name).write_text(re.sub(r"/(etc/red|run/redis|data\b)", rf"{root}/\1", text))
+        for user in ("locker", "doctor"):
+            (root / "etc/redlock" / user).write_text("secret")
+        run("mount", "-t", "tmpfs", "-o", "size=8m", "data", self.data)
+        self.client = redis.Redis("127.0.0.1", self.port, username="locker", password="secret")
+
+    def server_line(self) -> list[object]:
+        options = ["--bind", "127.0.0.1", "--port", self.port, "--auto-aof-rewrite-min-size", "1mb"]
+        return ["env", f"PATH={path_with(self.server)}", "sh", self.etc / "start-node.sh", *options]
+
+    def starts(self) -> bool:
+        self.log.write_text("")
+        self.start()
+        eventually(lambda: not self.up or succeeds(self.client, "PTTL", "lock:any"), "the node loads its data or exits")
+        return self.up
+
+    def file(self, suffix: str) -> Path:
+        (found,) = self.data.glob(f"appendonlydir/*{suffix}")
+        return found
+
+    def contents(self, directory: str = "appendonlydir") -> list[bytes]:
+        return [file.read_bytes() for file in sorted(self.data.glob(f"{directory}/*"))]
+
+    def write_snapshot(self) -> None:
+        """No user may run BGREWRITEAOF, so this makes the log grow instead."""
+        old = [self.file(".rdb"), self.file(".aof")]
+        self.client.set("redlock:filler", "x" * 2**20, px=1)
+        eventually(lambda: not any(file.exists() for file in old), "the log is rewritten")
+
+    def tear_log(self, tail: bytes) -> bytes:
+        with self.file(".aof").open("ab") as log:
+            log.write(tail)
+        return self.file(".aof").read_bytes()
+
+
+class Recovery(unittest.TestCase):
+    """Each fault hits all five nodes while no agent runs, so only the nodes' own files can preserve a lock."""
+
+    def setUp(self) -> None:
+        top = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.nodes = [Node(top / str(number)) for number in range(5)]
+        for node in self.nodes:
+            self.addCleanup(run, "umount", "--lazy", node.data)
+        urls, port = ",".join(f"redis://locker:secret@127.0.0.1:{node.port}" for node in self.nodes), free_port()
+        settings = {"REDLOCK_NODES": urls, "REDLOCK_MAX_TTL": "2s"}  # each test settles several times
+        self.agent = Process([PROGRAM, "agent", "--listen", f"127.0.0.1:{port}"], top / "agent.log", settings)
+        self.client = redis.Redis("127.0.0.1", port)
+        self.addCleanup(self.power_off)
+        self.held: list[str] = []
+        self.power_on()
+        self.acquire("in-snapshot")
+        for node in self.nodes:
+            node.write_snapshot()
+        self.acquire("in-log")
+        self.power_off()
+
+    def acquire(self, name: str) -> None:
+        self.assertTrue(self.client.set(name, "first", nx=True, ex=3600))
+        eventually(lambda: all(node.client.pttl(f"lock:{name}") > 60_000 for node in self.nodes), "all nodes have the lock")
+        self.held.append(name)
+
+    def power_off(self) -> None:
+        for process in (self.agent, *self.nodes):
+            process.kill()
+
+    def power_on(self) -> None:
+        """Waits until locks are granted again, and checks that the long locks still belong to their first holder."""
+        for node in self.nodes:
+            self.assertTrue(node.starts(), node.log.read_text())
+        self.agent.start()
+        eventually(lambda: succeeds(self.client, "SET", "free", "me", "NX", "PX", "1000"), "the nodes have settled")
+        for name in self.held:
+            self.assertFalse(self.client.set(name, "second", nx=True, ex=1), f"{name} has two holders")
+            self.assertEqual(self.client.get(name), b"first")
+
+    def assert_repaired(self, originals: list[bytes]) -> None:
+        for node, original in zip(self.nodes, originals, strict=True):
+            self.assertIn("WARNING: repaired", node.log.read_text())
+            self.assertTrue(original in node.contents("unreadable"))
+
+    def assert_down_with_all_data(self) -> None:
+        for node in self.nodes:
+            before = node.contents()
+            self.assertFalse(node.starts(), node.log.read_text())
+            self.assertTrue(node.contents() == before, node.log.read_text())
+
+    def test_a_torn_log_is_repaired(self) -> None:
+        tails = (bytes(200), bytes(100_000), UNFINISHED + bytes(4), UNFINISHED + b"EC\r" + bytes(99), b"stale\n\xff\0data\r")
+        originals = [node.tear_log(tail) for node, tail in zip(self.nodes, tails, strict=True)]
+        self.power_on()
+        self.assert_repaired(originals)
+        self.acquire("after-repair")
+        self.power_off()
+        self.power_on()
+
+    def test_locks_move_between_redis_and_valkey(self) -> None:
+        for step, server in enumerate((VALKEY, NEWEST_REDIS, NEWEST_VALKEY, REDIS)):
+            originals = [node.file(".rdb").read_bytes() for node in self.nodes]
+            for node in self.nodes:
+                node.server = server
+            self.power_on()
+            if server != NEWEST_REDIS:  # it reads the format of Valkey 8
+                self.assert_repaired(originals)
+            for node in self.nodes:
+                node.write_snapshot()
+            self.acquire(f"step-{step}")
+            self.power_off()
+
+    def test_damage_that_may_hide_a_lock_keeps_the_nodes_down(self) -> None:
+        hole, overwritten, flipped, zeroed, missing = self.nodes
+        hole.file(".aof").write_bytes(bytes(100) + hole.file(".aof").read_bytes()[100:])
+        overwritten.file(".aof").write_bytes(b"x" * 10_000)
+        flipped.file(".rdb").write_bytes(flipped.file(".rdb").read_bytes().replace(b"lock:in-", b"lock:on-"))
+        zeroed.file(".rdb").write_bytes(bytes(500))
+        missing.file(".aof").unlink()
+        self.assert_down_with_all_data()
+
+    def test_a_typo_in_the_configuration_changes_no_data(self) -> None:
+        configs = {node.etc / "redis.conf": (node.etc / "redis.conf").read_text() for node in self.nodes}
+        for file, text in configs.items():
+            file.write_text(text + "maxclient 100\n")
+        self.assert_down_with_all_data()
+        for file, text in configs.items():
+            file.write_text(text)
+        self.power_on()
+
+    def test_a_full_disk_postpones_the_repair(self) -> None:
+        originals = [node.tear_log(bytes(200)) for node in self.nodes]
+        for node in self.nodes:
+            node.server = VALKEY
+            with self.assertRaisesRegex(OSError, "No space"):
+                (node.data / "filler").write_bytes(bytes(2**23))
+        self.assert_down_with_all_data()
+        for node in self.nodes:
+            self.assertEqual(node.log.read_text().count("WARNING: cannot repair"), 2)
+            (node.data / "filler").unlink()
+        self.power_on()
+        self.assert_repaired(originals)
+
+
+if __name__ == "__main__":
+    if os.geteuid() != 0:
+        skip("mounting volumes takes root")
+    if subprocess.run([ROOT / "scripts/servers", REDIS, "--", "true"], check=False).returncode == 77:
+        skip("it needs micromamba to fetch Redis 7.4")
+    unittest.main(verbosity=2)
