@@ -24,14 +24,14 @@ jobs:
     steps:
       - name: Install what the checkout needs
         run: apt-get update -q && apt-get install -qy --no-install-recommends ca-certificates git
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # the checks compare with earlier commits
           persist-credentials: false
       - name: Test
         run: git config --global --add safe.directory "$PWD" && .ci/run
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: logs
           path: build/logs

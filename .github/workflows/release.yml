@@ -22,17 +22,17 @@ jobs:
     steps:
       - name: Install what the checkout needs
         run: apt-get update -q && apt-get install -qy --no-install-recommends ca-certificates git
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: azure/setup-helm@v4
+      - uses: azure/setup-helm@v5
       - name: Install the tools
         run: git config --global --add safe.directory "$PWD" && scripts/setup release
       - name: Make the files
         run: scripts/release --tag "$GITHUB_REF_NAME" --contact "$CONTACT" --out build/dist/files
       - name: Test the files
         run: python3 tests/release/test_files.py --complete build/dist/files
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: files
           path: build/dist/files
@@ -44,7 +44,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: files
       - name: Attach the files to a draft
