@@ -12,6 +12,7 @@ from pathlib import Path
 
 from dashboard import DOCS
 from prometheus_server import Prometheus
+from shared import certificates
 from support import PROGRAM, Cluster, end_with_us, environment, eventually, free_port
 
 PROGRAMS = ("shop", "warehouse")
@@ -45,7 +46,7 @@ class RealRun:
             assert program.stdout is not None
             jobs[name] = [f"127.0.0.1:{program.stdout.readline().strip()}/metrics"]
         self.exporter = f"127.0.0.1:{free_port()}"
-        self.child(PROGRAM, "--quiet", "exporter", "--listen", self.exporter)
+        self.child(PROGRAM, "--quiet", *self.enable_tls(), "exporter", "--listen", self.exporter)
         jobs["redlock-agent"] = [self.start_agent() + "/metrics"]
         jobs["redlock-exporter"] = [self.exporter + "/metrics"]
         subprocess.run([PROGRAM, "run", "--metrics-file", self.folder / "report.prom", "nightly-report", "--", "true"],
@@ -54,6 +55,15 @@ class RealRun:
         threading.Thread(target=files.serve_forever, daemon=True).start()
         jobs["node"] = [f"127.0.0.1:{files.server_port}/report.prom"]
         self.prometheus = Prometheus(self.folder, jobs, interval, DOCS / "alerts.yml")
+
+    def enable_tls(self) -> list[str]:
+        """Gives the first node a TLS port, so that there is a certificate to watch. Returns the options to use it."""
+        (first, *others), port = self.cluster.nodes, free_port()
+        authority = certificates.make_authority(self.folder, "ca")
+        certificate, key = certificates.issue(self.folder, "ca", "node", "IP:127.0.0.1")
+        for setting in {"tls-cert-file": certificate, "tls-key-file": key, "tls-auth-clients": "no", "tls-port": port}.items():
+            first.call("CONFIG", "SET", *setting)
+        return ["--tls-ca", authority, "--nodes", ",".join([f"rediss://127.0.0.1:{port}", *(node.url() for node in others)])]
 
     def start_agent(self) -> str:
         """Starts an agent with a client that polls for a lock. Returns the address of its metrics."""
