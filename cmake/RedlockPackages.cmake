@@ -49,7 +49,8 @@ list(JOIN suggested ", " CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SUGGESTS)
 if(REDLOCK_BUILD_CLI)
   # An upgrade of the package keeps the administrator's changes to the settings file.
   file(WRITE "${PROJECT_BINARY_DIR}/conffiles" "/etc/redlock/redlock.conf\n")
-  set(CPACK_DEBIAN_TOOLS_PACKAGE_CONTROL_EXTRA "${PROJECT_BINARY_DIR}/conffiles" "${PROJECT_SOURCE_DIR}/deploy/systemd/postinst")
+  set(CPACK_DEBIAN_TOOLS_PACKAGE_CONTROL_EXTRA "${PROJECT_BINARY_DIR}/conffiles" "${PROJECT_SOURCE_DIR}/deploy/systemd/postinst"
+    "${PROJECT_SOURCE_DIR}/deploy/systemd/prerm" "${PROJECT_SOURCE_DIR}/deploy/systemd/postrm")
   # The program loads a database's library only when a URL asks for it. src/databases/on_demand/library.h names the same packages.
   set(package_postgresql "libpq5 (>= 14)")
   set(package_mariadb "libmariadb3")

@@ -3,6 +3,7 @@
 import subprocess
 import tempfile
 import unittest
+from functools import partial
 from pathlib import Path
 
 from containers import PROGRAM, ROOT, eventually, main, run
@@ -30,6 +31,8 @@ printf '%s\n' 'nodes = rediss://localhost:7000' 'password-file = password' 'tls-
   'tls-cert = /etc/ssl/node.pem' 'tls-key = /etc/private keys/key' >redlock.conf"""
 ASK_NODE = "redis-cli -e -p 7000 --tls --cacert /etc/ssl/node.pem --cert /etc/ssl/node.pem --key /etc/private*/key"
 ASK_AGENT = "redis-cli -e -s /run/redlock/agent.sock"
+CONTROL = "Package: redlock\nVersion: 1\nArchitecture: all\nMaintainer: nobody\nDescription: the units and their scripts\n"
+INSTALL = "dpkg --install /package.deb"
 POSTINST = "/var/lib/dpkg/info/redlock.postinst configure"
 
 
@@ -51,21 +54,23 @@ def setUpModule() -> None:
     files = {
         "usr/bin/redlock": PROGRAM,
         "usr/lib/sysusers.d/redlock.conf": ROOT / "deploy/systemd/redlock.sysusers",
-        "var/lib/dpkg/info/redlock.postinst": ROOT / "deploy/systemd/postinst",
+        **{f"DEBIAN/{name}": ROOT / "deploy/systemd" / name for name in ("postinst", "prerm", "postrm")},
         **{f"usr/libexec/redlock/{name}": ROOT / "deploy/systemd" / name for name in ("hand-over", "keep-root")},
         **{
             f"usr/lib/systemd/system/{unit}.service": ROOT / f"src/cli/units/{unit}.service"
-            for unit in (*UNITS, "redlock-probe@")
+            for unit in (*UNITS, "redlock-probe@", "redlock-run@")
         },
     }
     with tempfile.TemporaryDirectory() as tree:
         for target, source in files.items():
             run("install", "-D", "-m", "755" if source.stat().st_mode & 0o100 else "644", source, Path(tree, target))
-        for top in ("usr", "var"):
-            run("docker", "cp", Path(tree, top), "host:/")
+        Path(tree, "DEBIAN/control").write_text(CONTROL)
+        Path(tree).chmod(0o755)
+        run("docker", "cp", tree, "host:/package")
     run("docker", "start", "host")
     eventually(lambda: works("systemctl is-active systemd-journald"), "systemd runs")
-    sh(f"ln -s redis-check-rdb /usr/bin/redis-server\n{POSTINST}\n{NODE}\n{SETTINGS}")
+    sh("dpkg-deb -Znone --build /package")
+    sh(f"ln -s redis-check-rdb /usr/bin/redis-server\n{INSTALL}\n{NODE}\n{SETTINGS}")
     eventually(lambda: works(f"{ASK_NODE} -a first PING"), "the node answers")
     sh("redlock init")
 
@@ -88,8 +93,8 @@ def client(user: int, group: str) -> str:
     return f"setpriv --reuid {user} --regid {group} --clear-groups --bounding-set -all {ASK_AGENT}"
 
 
-def exports() -> bool:
-    return works(r"exec 3<>/dev/tcp/127.0.0.1/19637; printf 'GET /metrics HTTP/1.0\r\n\r\n' >&3; grep '_ready.* 1$' <&3")
+def exports(port: int = 19637, sample: str = "_ready.* 1$") -> bool:
+    return works(rf"exec 3<>/dev/tcp/127.0.0.1/{port}; printf 'GET /metrics HTTP/1.0\r\n\r\n' >&3; grep '{sample}' <&3")
 
 
 class Units(unittest.TestCase):
@@ -125,6 +130,43 @@ class Units(unittest.TestCase):
         sh("cd /etc/redlock; (umask 077; echo second >password.2); ln -sf password.2 password")
         eventually(locks, "the agent has the new password")
         self.assertEqual(sh("systemctl show -P NRestarts redlock-agent"), "0")
+
+    def test_the_agent_serves_metrics(self) -> None:
+        self.start()
+        eventually(locks, "the agent gives a lock")
+        self.assertTrue(exports(19638, '^redlock_agent_commands_total{outcome="ok"} [1-9]'))
+
+    def test_they_recover_when_the_password_file_appears_late(self) -> None:
+        units = (*UNITS, "redlock-run@late", "redlock-probe@localhost:7000")
+        sh("install -D /dev/stdin /etc/redlock/run/late", "#!/bin/sh\ntouch /run/late; exec sleep 1000\n")
+        self.addCleanup(sh, f"systemctl stop {' '.join(units)}")
+        sh(f"rm /etc/redlock/password; systemctl start --no-block {' '.join(units)}")
+        for unit in units[:3]:  # by default, systemd gives up after five starts
+            eventually(partial(works, f"(($(systemctl show -P NRestarts {unit}) > 6))"), f"{unit} keeps restarting")
+        sh(SETTINGS)
+        eventually(lambda: locks() and exports() and works("test -e /run/late"), "the services work")
+        eventually(lambda: sh(f"systemctl show -P ActiveState {units[3]}") == "inactive", "the probe succeeds")
+
+    def test_they_recover_when_the_password_file_of_the_environment_appears_late(self) -> None:
+        for unit in UNITS:
+            drop_in(unit, "[Service]\nEnvironment=REDLOCK_PASSWORD_FILE=/etc/redlock/late\n")
+        sh(f"sed -i /^password-file/d /etc/redlock/redlock.conf; systemctl start {' '.join(UNITS)} || true")
+        self.assertFalse(locks())
+        sh("umask 077; echo first >/etc/redlock/late")
+        eventually(lambda: locks() and exports(), "the services have the password")
+
+    def test_removing_the_package_stops_them_but_upgrading_does_not(self) -> None:
+        self.addCleanup(sh, INSTALL)
+        for action, state in (("remove", "enabled"), ("purge", "disabled")):
+            sh(f"systemctl enable {' '.join(UNITS)}")
+            self.start()
+            running = [f"kill -0 {sh(f'systemctl show -P MainPID {unit}')}" for unit in UNITS]
+            sh(INSTALL)
+            self.assertTrue(all(map(works, running)))
+            sh(f"dpkg --{action} redlock")
+            self.assertFalse(any(map(works, running)), action)
+            sh(INSTALL)
+            self.assertEqual(sh("systemctl is-enabled redlock-agent || true"), state)
 
     def test_a_password_command_of_the_unit_wins_over_the_file_of_the_settings(self) -> None:
         drop_in("redlock-agent", '[Service]\nEnvironment="REDLOCK_PASSWORD_COMMAND=echo first"\n')
