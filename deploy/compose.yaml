@@ -14,9 +14,13 @@ x-confined: &confined
 # A node has no health check: it answers PING long before it votes. `redlock probe` in the agent's container knows.
 x-node: &node
   <<: *confined
-  image: &redis ${REDIS_IMAGE:-redis:7.4-bookworm}
-  user: redis
-  command: [redis-server, /run/node/redis.conf]
+  image: &redis ${REDIS_IMAGE:-redis:7.4.12-bookworm}
+  user: ${NODE_USER:-redis}
+  command: [sh, /start-node.sh]
+  configs: [start-node.sh]
+  tmpfs: [/tmp] # at other paths, Docker resets the mode to 755 when the container restarts
+  environment: {RUN_DIR: /tmp}
+  mem_limit: ${NODE_MEMORY:-0} # the script derives maxmemory from it
   networks: [nodes]
   restart: unless-stopped
   depends_on:
@@ -27,12 +31,17 @@ services:
     <<: *confined
     image: ${AGENT_IMAGE:-redlock}
     build: {context: .., dockerfile: deploy/Dockerfile}
-    command: [agent, --listen, "0.0.0.0:6380", --client-password-file, /run/agent/password, --health, "127.0.0.1:6381"]
+    command: agent --listen 0.0.0.0:6380 --client-password-file /run/agent/password --health 127.0.0.1:6381 --metrics 0.0.0.0:19638
     environment:
       REDLOCK_NODES: redis://locker@node1,redis://locker@node2,redis://locker@node3,redis://locker@node4,redis://locker@node5
       REDLOCK_PASSWORD_FILE: /run/logins/locker
     volumes: ["logins:/run/logins:ro", "agent-password:/run/agent:ro"]
     networks: [default, nodes]
+    # Docker forwards the name of a stopped node to the upstream DNS server, whose answer would decide who receives the
+    # password. Nothing listens at this address, so only the project's names resolve.
+    dns: [127.0.0.1]
+    dns_search: [.]
+    dns_opt: ["timeout:1"] # older engines leave such a lookup unanswered
     ports: ["127.0.0.1:${AGENT_PORT:-6380}:6380"]
     restart: unless-stopped
     depends_on: [node1, node2, node3, node4, node5]
@@ -41,13 +50,14 @@ services:
       interval: 2s
       start_period: 60s # nodes that have just started settle for 30 s
 
-  node1: {<<: *node, volumes: ["node1:/data", "node-settings:/run/node:ro"]}
-  node2: {<<: *node, volumes: ["node2:/data", "node-settings:/run/node:ro"]}
-  node3: {<<: *node, volumes: ["node3:/data", "node-settings:/run/node:ro"]}
-  node4: {<<: *node, volumes: ["node4:/data", "node-settings:/run/node:ro"]}
-  node5: {<<: *node, volumes: ["node5:/data", "node-settings:/run/node:ro"]}
+  # nocopy: the volume must not inherit the owner of the image's /etc/redis, or `setup` could not write to it.
+  node1: {<<: *node, volumes: ["node1:/data", "node-settings:/etc/redis:ro,nocopy", "logins:/etc/redlock:ro"]}
+  node2: {<<: *node, volumes: ["node2:/data", "node-settings:/etc/redis:ro,nocopy", "logins:/etc/redlock:ro"]}
+  node3: {<<: *node, volumes: ["node3:/data", "node-settings:/etc/redis:ro,nocopy", "logins:/etc/redlock:ro"]}
+  node4: {<<: *node, volumes: ["node4:/data", "node-settings:/etc/redis:ro,nocopy", "logins:/etc/redlock:ro"]}
+  node5: {<<: *node, volumes: ["node5:/data", "node-settings:/etc/redis:ro,nocopy", "logins:/etc/redlock:ro"]}
 
-  # Makes the passwords that are missing, and writes the nodes' settings with their hashes. Then it ends.
+  # Makes the passwords that are missing, and writes the nodes' settings. Then it ends.
   setup:
     <<: *confined
     image: *redis
@@ -61,7 +71,6 @@ services:
       - -euc
       - |
         write() { cat >"$$1.new" && sync "$$1.new" && mv "$$1.new" "$$1"; }
-        hashed() { tr -d '\n' <"/run/logins/$$1" | sha256sum | cut -c 1-64; }
         [ -z "$$AGENT_PASSWORD" ] || printf '%s\n' "$$AGENT_PASSWORD" | write /run/agent/password
         for file in /run/logins/locker /run/logins/doctor /run/agent/password; do
           [ -s $$file ] || od -An -N24 -w24 -tx1 /dev/urandom | tr -d ' ' | write $$file
@@ -72,10 +81,11 @@ services:
         appendfsync always
         save ""
         maxmemory-policy noeviction
-        user default off ~* +@all
-        user locker on #$$(hashed locker) resetkeys ~lock:* ~redlock:* resetchannels &redlock:line:* -@all +set +get +mget +del +psetex +pttl +pexpire +time +eval +evalsha +type +info +client|id +client|setname +client|kill +publish +hello +subscribe
-        user doctor on #$$(hashed doctor) resetkeys ~lock:* ~redlock:* resetchannels -@all +get +mget +pttl +type +time +info +scan +config|get +acl|whoami +acl|dryrun
+        aclfile /tmp/users.acl
         END
+
+configs:
+  start-node.sh: {file: helm/redlock/files/start-node.sh}
 
 networks:
   nodes: {internal: true}

@@ -32,12 +32,15 @@ def skip(why: str) -> NoReturn:
     sys.exit(77)
 
 
-def main(prepare: Callable[[], None]) -> None:
-    """`prepare` makes the images. It can still reach the registries of packages."""
+def main(prepare: Callable[[], None], joined: Callable[[int], None] = lambda pid: None) -> None:
+    """`prepare` makes the images. It can still reach the registries of packages.
+
+    `joined` runs in the engine's network, and gets the engine's process ID."""
     try:
         with own_engine() as engine:
             prepare()
             engine.join()
+            joined(engine.inside())
             unittest.main(argv=[sys.argv[0], "-v", *sys.argv[1:]])
     except NoEngine as why:
         skip(str(why))

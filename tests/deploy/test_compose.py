@@ -13,15 +13,19 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 from threading import Event
+from unittest import mock
 
 import redis
 from containers import PROGRAM, ROOT, eventually, main, run, skip
 from shared import images, manual
+from shared.name_server import NameServer
 
 START, LOCK, OVERRIDE, APP, LOOK, ROLL, REMOVE = manual.COMPOSE.blocks()
 TOP = tempfile.TemporaryDirectory()  # a copy, since the page adds a file
 DEPLOY = Path(TOP.name, "deploy")
 MAX_TTL = 30
+NODES = [f"node{number}" for number in range(1, 6)]
+RELEASE = "9174648"  # 0.3.0, the first with compose.yaml
 
 
 def find_compose() -> None:
@@ -40,15 +44,22 @@ def find_compose() -> None:
 
 def prepare() -> None:
     find_compose()
-    DEPLOY.mkdir()
-    for name in ("compose.yaml", "Dockerfile"):
-        shutil.copy(ROOT / "deploy" / name, DEPLOY)
+    shutil.copytree(ROOT / "deploy", DEPLOY, ignore=shutil.ignore_patterns(".env", "compose.override.yaml"))
     defaults = {row[0].strip("`"): row[1].strip("`") for row in manual.table(manual.COMPOSE.page, "variable")}
     for name in defaults:
         os.environ.pop(name, None)
     images.import_tree(images.base_tree(), images.BASE)
     images.build(PROGRAM, defaults["AGENT_IMAGE"])
     images.import_tree(images.redis_tree(), defaults["REDIS_IMAGE"], images.REDIS_SETTINGS)
+
+
+def start_upstream_dns(engine: int) -> None:
+    """Gives the engine's host a DNS server that knows another machine named node1."""
+    server = NameServer("127.0.0.77")
+    for name in ("node1", "node1.office.test"):
+        server.set(name, "127.0.0.78")
+    file = server.settings(Path(TOP.name), search="office.test")["/etc/resolv.conf"]
+    run("nsenter", f"--target={engine}", "--mount", "--pid", "mount", "--bind", file, "/etc/resolv.conf")
 
 
 def compose(*words: str) -> str:
@@ -126,11 +137,12 @@ class Compose(unittest.TestCase):
         self.assertEqual(connect().get("invoice"), b"me")
 
     def test_the_nodes_have_the_settings_and_users_of_the_manual(self) -> None:
-        written = compose("exec", "-T", "node1", "cat", "/run/node/redis.conf")
+        written = compose("exec", "-T", "node1", "cat", "/etc/redis/redis.conf", "/tmp/users.acl")
         settings = manual.blocks("docs/operate/redis.md")[0].code.splitlines()
         locker, _, doctor, *_ = (block.code.strip() for block in manual.blocks("docs/operate/acl.md"))
         wanted = {re.sub(r" >\S+", "", line) for line in (*settings, locker, doctor) if not line.startswith(("bind", "#"))}
-        self.assertEqual(set(re.sub(r" #[0-9a-f]{64}", "", written).splitlines()), wanted | {"dir /data"})
+        wanted |= {"dir /data", "aclfile /tmp/users.acl"}
+        self.assertEqual(set(re.sub(r" #[0-9a-f]{64}", "", written).splitlines()), wanted)
         login = ("--user", "doctor", "--password-file", "/run/logins/doctor")
         compose("exec", "-T", "agent", "redlock", *login, "doctor", "--lock-user", "locker")  # a warning is exit code 1
 
@@ -164,6 +176,72 @@ class Compose(unittest.TestCase):
         compose("up", "--wait")
         self.assertFalse(take(agent, "outlives", "second"))
         self.assertTrue(take(agent, "beside", "second"))
+
+    def test_the_chart_pins_the_same_redis(self) -> None:
+        (tag,) = set(re.findall(r"(?m)^redis:(\d+\.\d+\.\d+-\w+)$", compose("config", "--images")))
+        self.assertRegex((DEPLOY / "helm/redlock/values.yaml").read_text(), rf"tag: {tag}\s")
+
+    def test_containers_can_scrape_the_agent(self) -> None:
+        scrape = r"exec 3<>/dev/tcp/agent/19638; printf 'GET /metrics HTTP/1.0\r\n\r\n' >&3; cat <&3"
+        self.assertIn("redlock_agent_commands_total", compose("exec", "-T", "node1", "bash", "-ec", scrape))
+
+    def test_the_name_of_a_removed_node_does_not_resolve_outside_the_project(self) -> None:
+        self.addCleanup(compose, "up", "--wait")
+        compose("rm", "--stop", "--force", "node1")
+        ordinary = ("docker", "run", "--rm", "--network=redlock_default", images.BASE)
+        self.assertIn("127.0.0.78", run(*ordinary, "getent", "hosts", "node1"))
+        with self.assertRaisesRegex(AssertionError, "ended with 2"):
+            compose("exec", "-T", "agent", "getent", "hosts", "node1")
+
+    def test_a_long_lock_survives_a_power_loss_that_tears_every_log(self) -> None:
+        agent = connect()
+        self.assertTrue(agent.set("torn", "first", nx=True, ex=3600))
+        compose("kill")
+        for node in NODES:
+            compose("run", "--rm", "--no-deps", "-T", node, "sh", "-c", "truncate -s +200 /data/*/*.incr.aof")
+        compose("up", "--wait")
+        self.setUp()
+        self.assertEqual(compose("logs").count("WARNING: repaired"), 5)
+        self.assertEqual(agent.get("torn"), b"first")
+
+    def test_at_the_memory_limit_new_locks_are_refused_and_held_ones_stay(self) -> None:
+        self.addCleanup(compose, "up", "--wait")
+        self.addCleanup(carry_out, REMOVE)
+        self.enterContext(mock.patch.dict(os.environ, NODE_MEMORY="64m"))
+        compose("up", "--detach")  # --wait would fail, since the running agent is unhealthy while all nodes settle
+        self.setUp()
+        agent = connect()
+        held = agent.lock("held", timeout=MAX_TTL)
+        self.assertTrue(held.acquire(blocking=False))
+        with self.assertRaisesRegex(redis.ResponseError, "memory"):
+            for number in range(2000):  # twice the limit
+                agent.set(f"large:{number}", os.urandom(60_000), nx=True, ex=3600)
+                held.reacquire()
+        for _ in range(MAX_TTL + 5):
+            time.sleep(1)
+            held.reacquire()
+        self.assertTrue(agent.exists("large:0"))
+        held.release()
+        states = run("docker", "inspect", "--format={{.RestartCount}} {{.State.OOMKilled}}", *compose("ps", "-q", *NODES).split())
+        self.assertEqual(states.splitlines(), ["0 false"] * 5)
+
+    def test_a_released_installation_upgrades_with_its_passwords_and_locks(self) -> None:
+        released = DEPLOY / "released.yaml"
+        released.write_text(run("git", "show", f"{RELEASE}:deploy/compose.yaml", cwd=ROOT))
+        images.import_tree(images.redis_tree(), "redis:7.4-bookworm", images.REDIS_SETTINGS)
+        carry_out(REMOVE)
+        compose("--file", released.name, "up", "--wait")
+        before, agent = passwords(), connect()
+        self.assertTrue(agent.set("upgraded", "first", nx=True, ex=3600))
+        self.setUp()
+        with locks_in_use():  # the first step of a rolling upgrade
+            compose("run", "--rm", "-T", "setup")
+            compose("up", "--detach", "--no-deps", "node1")
+            self.setUp()
+        compose("up", "--wait")
+        self.setUp()
+        self.assertEqual(passwords(), before)
+        self.assertEqual(agent.get("upgraded"), b"first")
 
     def down_and_up(self, *options: str) -> None:
         """The next holder gets the lock only when the first one's time is over, and has a larger fencing token."""
@@ -205,4 +283,4 @@ class Compose(unittest.TestCase):
 
 if __name__ == "__main__":
     with TOP:
-        main(prepare)
+        main(prepare, start_upstream_dns)

@@ -6,6 +6,7 @@
 # and settling does not outlast long locks, so they would be granted twice.
 set -eu
 export LC_ALL=C
+run_dir=${RUN_DIR:-/run/redis}
 
 warn() { echo "WARNING: $*" >&2; }
 
@@ -54,8 +55,8 @@ repair_torn_log() { # FILE
 
 # Starts the server on a file that has only the header, so it exits either way. The node's configuration plays no part.
 server_rejects() { # HEADER
-  printf %s "$1" >/run/redis/header.rdb
-  timeout 60 redis-server --port 0 --dir /run/redis --unixsocket header.sock --dbfilename header.rdb --save '' 2>&1 |
+  printf %s "$1" >"$run_dir/header.rdb"
+  timeout 60 redis-server --port 0 --dir "$run_dir" --unixsocket header.sock --dbfilename header.rdb --save '' 2>&1 |
     grep -E "Can't handle RDB format|Wrong signature" >/dev/null
 }
 
@@ -85,7 +86,7 @@ locker=$(passwords locker)
 doctor=$(passwords doctor)
 # Nobody can log in as `default`, but the server replays its log with that user's permissions. Without them, it skips
 # the transactions that scripts have written, and so loses long locks.
-cat >/run/redis/users.acl <<END
+cat >"$run_dir/users.acl" <<END
 user default off ~* +@all
 user locker on$locker resetkeys ~lock:* ~redlock:* resetchannels &redlock:line:* -@all +set +get +mget +del +psetex +pttl +pexpire +time +eval +evalsha +type +info +client|id +client|setname +client|kill +publish +hello +subscribe
 user doctor on$doctor resetkeys ~lock:* ~redlock:* resetchannels -@all +get +mget +pttl +type +time +info +scan +config|get +acl|whoami +acl|dryrun
