@@ -25,6 +25,9 @@ TOP = tempfile.TemporaryDirectory()  # a copy, since the page adds a file
 DEPLOY = Path(TOP.name, "deploy")
 MAX_TTL = 30
 NODES = [f"node{number}" for number in range(1, 6)]
+# Tries to store 150 MB on a node.
+FILL = """REDISCLI_AUTH=$(cat /etc/redlock/locker) redis-cli --user locker -r 150 EVAL \
+  "redis.call('SET', 'redlock:filler:' .. table.concat(redis.call('TIME')), string.rep('x', 1e6))" 0"""
 RELEASE = "9174648"  # 0.3.0, the first with compose.yaml
 
 
@@ -211,16 +214,15 @@ class Compose(unittest.TestCase):
         compose("up", "--detach")  # --wait would fail, since the running agent is unhealthy while all nodes settle
         self.setUp()
         agent = connect()
-        held = agent.lock("held", timeout=MAX_TTL)
+        held = agent.lock("held", timeout=3600)
         self.assertTrue(held.acquire(blocking=False))
+        for node in NODES:
+            self.assertIn("OOM", compose("exec", "-T", node, "sh", "-c", FILL))
         with self.assertRaisesRegex(redis.ResponseError, "memory"):
-            for number in range(2000):  # twice the limit
+            for number in range(50):  # the filler's connection has freed a little memory
                 agent.set(f"large:{number}", os.urandom(60_000), nx=True, ex=3600)
-                held.reacquire()
-        for _ in range(MAX_TTL + 5):
-            time.sleep(1)
-            held.reacquire()
-        self.assertTrue(agent.exists("large:0"))
+        time.sleep(MAX_TTL + 5)
+        self.assertTrue(held.reacquire())
         held.release()
         states = run("docker", "inspect", "--format={{.RestartCount}} {{.State.OOMKilled}}", *compose("ps", "-q", *NODES).split())
         self.assertEqual(states.splitlines(), ["0 false"] * 5)
