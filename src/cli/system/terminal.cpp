@@ -25,7 +25,7 @@ bool is_ignored(int signal) {
 }
 
 // A shell without job control leaves a background command in the script's process group, makes it ignore SIGINT and
-// SIGQUIT, and redirects its input. Scripts and wrappers can undo either of the last two, so one is enough.
+// SIGQUIT, and redirects its input. Scripts and wrappers can override either of the last two, so one is enough.
 bool may_be_background_of_script() {
   return ::getpgrp() != ::getpid() &&
          ((is_ignored(SIGINT) && is_ignored(SIGQUIT)) || ::isatty(STDIN_FILENO) == 0);
