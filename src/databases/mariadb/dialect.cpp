@@ -119,7 +119,7 @@ void add_records(sql::Dialect& d) {
   d.renew = {
       text("UPDATE redlock_locks SET version = version + 1, expires = $5, fence = $6, used = {now}"
            " WHERE name = $1 AND owner = $2 AND expires = $3 AND fence = $4 AND {writable}")};
-  sql::add_queue_statements(d, kWords, " AND {writable}");
+  sql::add_queue_statements(d, kWords, [](int /*source*/) { return std::string("{writable}"); });
 }
 
 void add_simple_case(sql::Dialect& d) {

@@ -15,7 +15,7 @@ using End = sql::Outcome::End;
 constexpr int kText = 0;
 constexpr int kBinary = 1;
 constexpr Oid kBytea = 17;  // the type's fixed number, as in the server's pg_type.dat
-constexpr std::size_t kMostParameters = 12;
+constexpr std::size_t kMostParameters = 13;
 
 std::string name_of(unsigned prepared) {
   return "redlock" + std::to_string(prepared);

@@ -18,6 +18,7 @@
 namespace redlock::postgresql {
 namespace {
 
+using sql::same_source;
 using sql::Statement;
 
 constexpr sql::Word kWords[] = {
@@ -30,6 +31,7 @@ constexpr sql::Word kWords[] = {
      "split_part(reverse(split_part(reverse({ahead}), reverse('waits '), 1)), ' ', 2)::bigint"},
     {"{ahead}", "split_part(more, $2::text, 1)"},
     {"{with lock}", "(SELECT) one LEFT JOIN redlock_locks l ON l.name = $1::bytea"},
+    {"{source}", "({tables} || {history})"},
     {"{returned facts}", "{facts}"},
     {"{facts}",
      "{us}, {tables}, {history}, {writable},"
@@ -121,15 +123,16 @@ void add_any_request(sql::Dialect& d) {
   d.bare_facts = session_dialect().facts;
   d.insert = make(
       "INSERT INTO redlock_locks (name, version, owner, expires, fence, more, used) "
-      "VALUES ($1::bytea, {us}, $2::text, coalesce($3::bigint, 0), $4::bigint, $5::text, {ms}) "
-      "ON CONFLICT (name) DO NOTHING RETURNING {notify}",
+      "SELECT $1::bytea, {us}, $2::text, coalesce($3::bigint, 0), $4::bigint, $5::text, {ms} WHERE " +
+          same_source(7) + " ON CONFLICT (name) DO NOTHING RETURNING {notify}",
       "$6");
   d.write = make(
       "UPDATE redlock_locks SET version = version + 1, owner = $3::text, expires = coalesce($4::bigint, 0), "
       "fence = $5::bigint, more = $6::text, used = {ms} "
-      "WHERE name = $1::bytea AND version = $2::bigint RETURNING {notify}",
+      "WHERE name = $1::bytea AND version = $2::bigint AND " +
+          same_source(8) + " RETURNING {notify}",
       "$7");
-  sql::add_queue_statements(d, kWords);
+  sql::add_queue_statements(d, kWords, same_source);
   d.write_front = make(d.write_front.text + " RETURNING {notify}", "$12");
   // now() may be older than the row, if the statement has had to wait. The clock is the first column.
   constexpr std::string_view kNow = "now()";
@@ -156,10 +159,11 @@ void add_values(sql::Dialect& d) {
   d.write_value = make(
       "WITH changed AS (UPDATE redlock_locks SET version = version + 1, owner = $3::text,"
       " expires = coalesce($4::bigint, 0), fence = $5::bigint, more = $6::text, used = {ms}"
-      " WHERE name = $1::bytea AND version = $2::bigint RETURNING 1) "
-      "INSERT INTO redlock_notes (token, note, expires) SELECT $7::text, $8::text, {ms} + $9::bigint FROM "
-      "changed "
-      "ON CONFLICT (token) DO UPDATE SET note = excluded.note, expires = excluded.expires RETURNING {notify}",
+      " WHERE name = $1::bytea AND version = $2::bigint AND " +
+          same_source(11) +
+          " RETURNING 1) INSERT INTO redlock_notes (token, note, expires)"
+          " SELECT $7::text, $8::text, {ms} + $9::bigint FROM changed ON CONFLICT (token)"
+          " DO UPDATE SET note = excluded.note, expires = excluded.expires RETURNING {notify}",
       "$10");
 }
 

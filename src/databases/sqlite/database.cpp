@@ -256,8 +256,9 @@ sql::Outcome Database::execute(const sql::Statement& statement, const sql::Param
     patient_ = true;
     const bool may_send = &statement == &dialect().write || &statement == &dialect().insert ||
                           &statement == &dialect().write_value;
+    // The messages precede the last parameter, which is the row's source.
     if (may_send && outcome.changed != 0)
-      if (const auto* messages = std::get_if<std::string>(&parameters.back()))
+      if (const auto* messages = std::get_if<std::string>(&parameters.at(parameters.size() - 2)))
         send_messages(identity(), *messages);
     return outcome;
   }

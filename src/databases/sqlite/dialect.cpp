@@ -19,6 +19,10 @@ constexpr sql::Word kWords[] = {
     {"{returned facts}",
      "now_us(), (SELECT server || file_id() FROM redlock_node WHERE id = 1), '', 1,"
      " (SELECT mark FROM redlock_node WHERE id = 1), (SELECT settles FROM redlock_node WHERE id = 1)"},
+    {"{source}", "(SELECT server || file_id() FROM redlock_node WHERE id = 1)"},
+    {"{write}",
+     "UPDATE redlock_locks SET version = version + 1, owner = $3, expires = $4, fence = $5, more = $6,"
+     " used = {ms}"},
     // The fencing token that a client proposes, within its limits.
     {"{proposal}", "max(min($4, now_us() + $5), now_us() - $5)"},
     {"{ms}", "(now_us() / 1000)"},  // the unit of `expires`, `used` and `settles`
@@ -54,13 +58,9 @@ void add_tables(sql::Dialect& d) {
 void add_records(sql::Dialect& d) {
   d.facts = text("SELECT {facts} FROM redlock_node n WHERE n.id = 1");
   d.bare_facts = text("SELECT now_us(), file_id(), '', 1, NULL, NULL");
-  d.insert = text(
-      "INSERT INTO redlock_locks {columns} VALUES ($1, now_us(), $2, $3, $4, $5, {ms}) ON CONFLICT (name) "
-      "DO "
-      "NOTHING");
-  d.write = text(
-      "UPDATE redlock_locks SET version = version + 1, owner = $3, expires = $4, fence = $5, more = $6,"
-      " used = {ms} WHERE name = $1 AND version = $2");
+  d.insert = text("INSERT INTO redlock_locks {columns} SELECT $1, now_us(), $2, $3, $4, $5, {ms} WHERE " +
+                  sql::same_source(7) + " ON CONFLICT (name) DO NOTHING");
+  d.write = text("{write} WHERE name = $1 AND version = $2 AND " + sql::same_source(8));
 }
 
 void add_simple_case(sql::Dialect& d) {
@@ -84,11 +84,13 @@ void add_guard(sql::Dialect& d) {
 }
 
 void add_values(sql::Dialect& d) {
+  const std::string if_unchanged = " WHERE name = $1 AND version = $2 AND " + sql::same_source(11);
   d.write_value = text(
       "INSERT INTO redlock_notes (token, text, expires)"
-      " SELECT $7, $8, {ms} + $9 FROM redlock_locks WHERE name = $1 AND version = $2"
-      " ON CONFLICT (token) DO UPDATE SET text = excluded.text, expires = excluded.expires; " +
-      d.write.text);
+      " SELECT $7, $8, {ms} + $9 FROM redlock_locks" +
+      if_unchanged +
+      " ON CONFLICT (token) DO UPDATE SET text = excluded.text, expires = excluded.expires; {write}" +
+      if_unchanged);
 }
 
 void add_administration(sql::Dialect& d) {

@@ -77,7 +77,7 @@ DialectContract::Record DialectContract::read(const Bytes& key) {
 
 void DialectContract::store(const Bytes& key, const sql::Parameter& owner, std::int64_t expires,
                             std::int64_t fence, const sql::Parameter& more) {
-  EXPECT_EQ(run(dialect_.insert, {key, owner, now() + expires, fence, more, "[]"}).changed, 1);
+  EXPECT_EQ(run(dialect_.insert, {key, owner, now() + expires, fence, more, "[]", nullptr}).changed, 1);
 }
 
 std::optional<std::int64_t> DialectContract::acquire(const Bytes& key, const std::string& token,
@@ -135,14 +135,14 @@ TEST_P(DialectContract, ReadWithoutARowHasOnlyFacts) {
 
 TEST_P(DialectContract, RowIsReadAsItWasWritten) {
   const auto expires = now() + kMinute;
-  EXPECT_EQ(run(dialect_.insert, {key(), kAda, expires, std::int64_t{7}, kMore, "[]"}).changed, 1);
+  EXPECT_EQ(run(dialect_.insert, {key(), kAda, expires, std::int64_t{7}, kMore, "[]", nullptr}).changed, 1);
   const auto record = read(key());
   EXPECT_EQ(record.owner, kAda);
   EXPECT_EQ(record.expires, std::to_string(expires));
   EXPECT_EQ(record.fence, "7");
   EXPECT_EQ(record.more, kMore);
 
-  EXPECT_EQ(run(dialect_.insert, {key(), kBob, expires, std::int64_t{8}, nullptr, "[]"}).changed, 0);
+  EXPECT_EQ(run(dialect_.insert, {key(), kBob, expires, std::int64_t{8}, nullptr, "[]", nullptr}).changed, 0);
   EXPECT_EQ(read(key()), record) << "insert changes nothing if there is a row";
 }
 
@@ -150,7 +150,8 @@ TEST_P(DialectContract, OnlyTheLatestVersionIsWritten) {
   store(key(), kAda, kMinute, 7, nullptr);
   const auto version = number(read(key()).version);
   const auto write = [&](std::int64_t of, const sql::Parameter& owner) {
-    return run(dialect_.write, {key(), of, owner, std::int64_t{5}, std::int64_t{8}, kMore, "[]"}).changed;
+    return run(dialect_.write, {key(), of, owner, std::int64_t{5}, std::int64_t{8}, kMore, "[]", nullptr})
+        .changed;
   };
   EXPECT_EQ(write(version, nullptr), 1);
   const auto written = read(key());
@@ -164,9 +165,10 @@ TEST_P(DialectContract, RenewalNeedsTheSameLockButNotTheSameQueue) {
   store(key(), kAda, kMinute, 7, nullptr);
   const auto version = number(read(key()).version), expires = number(read(key()).expires);
   const auto renew = [&](const std::string& owner, std::int64_t until, std::int64_t fence) {
-    return run(dialect_.renew, {key(), owner, until, fence, expires + 5, std::int64_t{9}}).changed;
+    return run(dialect_.renew, {key(), owner, until, fence, expires + 5, std::int64_t{9}, nullptr}).changed;
   };
-  ASSERT_EQ(run(dialect_.write, {key(), version, kAda, expires, std::int64_t{7}, kMore, "[]"}).changed, 1);
+  ASSERT_EQ(
+      run(dialect_.write, {key(), version, kAda, expires, std::int64_t{7}, kMore, "[]", nullptr}).changed, 1);
   EXPECT_EQ(renew(kBob, expires, 7), 0);
   EXPECT_EQ(renew(kAda, expires - 1, 7), 0);
   EXPECT_EQ(renew(kAda, expires, 6), 0);
@@ -202,7 +204,7 @@ TEST_P(DialectContract, OfRacingWritesWithANoteOneCounts) {
       threads.emplace_back([&] {
         const auto outcome =
             client->run(dialect_.write_value, {key(), version, kAda, std::int64_t{5}, std::int64_t{0},
-                                               nullptr, "value1:race", "text", kMinute, "[]"});
+                                               nullptr, "value1:race", "text", kMinute, "[]", nullptr});
         EXPECT_NE(outcome.end, End::refused) << outcome.text;
         written += outcome.changed > 0 ? 1 : 0;
       });

@@ -29,6 +29,8 @@ struct Backend {
   Connect connect;
   const sql::Dialect& dialect;
   bool has_simple_case = true;  // `acquire` and `extend` do something
+  // Statements that give the same rows a new source, as a restore does. Empty if the dialect ignores the source.
+  std::vector<sql::Statement> restore{};
 };
 
 class DialectContract : public testing::TestWithParam<const Backend& (*)()> {

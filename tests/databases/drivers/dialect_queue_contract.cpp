@@ -115,5 +115,31 @@ TEST_P(DialectContract, QueueGetsNoLockThatWasExtendedMeanwhile) {
   }
 }
 
+TEST_P(DialectContract, RowsReadBeforeARestoreAreNotWrittenAfterIt) {
+  if (backend_.restore.empty()) GTEST_SKIP() << "this dialect ignores the source";
+  RacedRow row{*client_, dialect_, key()};
+  const auto restore = [&] {
+    for (const auto& statement : backend_.restore) run(statement);
+  };
+  const core::ExtendRequest extends{.token = {1, 1}, .ttl = core::Millis{kMinute}};
+  // Each of these requests needs a different statement.
+  for (const core::Request& request :
+       std::vector<core::Request>{enters(1), extends, enters(2), enters(2, 2), leaves(1), leaves(2)}) {
+    const auto stale = row.plan(request);
+    restore();
+    EXPECT_FALSE(row.wins(stale)) << stale.statement->text;
+    row.serve({request});
+  }
+  const auto write_value = [&](const sql::LockRow& before) {
+    return run(dialect_.write_value, {key(), before.version.value(), kAda, kDay, std::int64_t{0}, nullptr,
+                                      "value1:restored", "text", kMinute, "[]", before.source})
+        .changed;
+  };
+  const sql::LockRow stale = row.read();
+  restore();
+  EXPECT_EQ(write_value(stale), 0);
+  EXPECT_GT(write_value(row.read()), 0);
+}
+
 }  // namespace
 }  // namespace redlock::test

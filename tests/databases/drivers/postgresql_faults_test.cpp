@@ -17,7 +17,7 @@ namespace redlock::test {
 namespace {
 
 sql::Parameters row(const std::string& name) {
-  return {sql::Bytes{name}, "t", std::int64_t{0}, std::int64_t{0}, nullptr, nullptr};
+  return {sql::Bytes{name}, "t", std::int64_t{0}, std::int64_t{0}, nullptr, nullptr, nullptr};
 }
 
 class PostgresqlFaults : public testing::Test {

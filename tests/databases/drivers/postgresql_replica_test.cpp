@@ -7,6 +7,7 @@
 #include <string>
 
 #include "databases/drivers/postgresql_client.h"
+#include "sql/table/row.h"
 
 namespace redlock::test {
 namespace {
@@ -24,7 +25,7 @@ TEST(PostgresqlReplica, PromotionChangesTheHistory) {
   const auto primary_before = old.rows(d.facts).at(0);
   EXPECT_EQ(before.at(3), "0");
   EXPECT_EQ(before.at(2), primary_before.at(2));
-  const sql::Parameters row = {sql::Bytes{"a"}, "t", std::int64_t{0}, std::int64_t{0}, nullptr, nullptr};
+  sql::Parameters row = {sql::Bytes{"a"}, "t", std::int64_t{0}, std::int64_t{0}, nullptr, nullptr, nullptr};
   EXPECT_EQ(client.run(d.insert, row).cause, Cause::read_only);
 
   ASSERT_EQ(replica.run("SELECT pg_promote()"), "t\n");
@@ -34,6 +35,9 @@ TEST(PostgresqlReplica, PromotionChangesTheHistory) {
   const auto after = next.rows(d.facts).at(0);
   EXPECT_EQ(after.at(3), "1");
   EXPECT_NE(after.at(2), before.at(2));
+  row.back() = sql::source_of(primary_before);
+  EXPECT_EQ(next.changed(d.insert, row), 0) << "a pooler may switch servers between a read and its write";
+  row.back() = sql::source_of(after);
   EXPECT_EQ(next.changed(d.insert, row), 1);
   EXPECT_EQ(old.rows(d.facts).at(0).at(2), primary_before.at(2)) << "the old primary lives on";
 }
@@ -46,9 +50,9 @@ TEST(PostgresqlReplica, CancelledWaitForTheReplicaIsUnknown) {
   (void)server.run(
       "ALTER SYSTEM SET synchronous_standby_names = 'nobody'; SELECT pg_reload_conf(), pg_sleep(0.5)");
   std::optional<sql::Outcome> result;
-  client.connection().execute(d.insert,
-                              {sql::Bytes{"a"}, "t", std::int64_t{0}, std::int64_t{0}, nullptr, nullptr},
-                              [&](sql::Outcome outcome) { result = std::move(outcome); });
+  client.connection().execute(
+      d.insert, {sql::Bytes{"a"}, "t", std::int64_t{0}, std::int64_t{0}, nullptr, nullptr, nullptr},
+      [&](sql::Outcome outcome) { result = std::move(outcome); });
   while (server.run("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'") !=
          "t\n")
     uv_run(client.loop(), UV_RUN_NOWAIT);

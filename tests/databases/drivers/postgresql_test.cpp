@@ -32,7 +32,12 @@ const Backend& server_for_contract() {
   static const Backend backend{[](uv_loop_t* loop, sql::Connection::Events events) {
                                  return postgresql::connect(loop, url_of(server()), {}, std::move(events));
                                },
-                               postgresql::dialect()};
+                               postgresql::dialect(),
+                               true,
+                               {{"CREATE TABLE restored (LIKE redlock_locks INCLUDING ALL)"},
+                                {"INSERT INTO restored TABLE redlock_locks"},
+                                {"DROP TABLE redlock_locks"},
+                                {"ALTER TABLE restored RENAME TO redlock_locks"}}};
   return backend;
 }
 INSTANTIATE_TEST_SUITE_P(Postgresql, DialectContract, testing::Values(&server_for_contract));
@@ -91,7 +96,8 @@ TEST_F(PostgresqlDialect, KeysMayBeAnyBytesAndTextsAnyUtf8) {
     random += static_cast<char>((x = x * 1664525U + 1013904223U) >> 24U);
   const std::string text = "\x01'\"\\$1 \n\t \xC3\xA4 \xE2\x82\xAC \xF0\x9F\x94\x92";
   for (const auto& name : {all, random, std::string("'; --\\"), std::string("\0", 1), std::string()}) {
-    EXPECT_EQ(client_.changed(d.insert, {key(name), text, std::int64_t{1}, std::int64_t{2}, text, nullptr}),
+    EXPECT_EQ(client_.changed(d.insert,
+                              {key(name), text, std::int64_t{1}, std::int64_t{2}, text, nullptr, nullptr}),
               1);
     const auto row = read(name);
     EXPECT_EQ(row[1], text);
@@ -113,12 +119,12 @@ TEST_F(PostgresqlDialect, MessagesAreSentOnlyWithAChange) {
            R"(", "lost"]])";
   };
   const auto insert = [&](const std::string& payload) {
-    return client_.changed(d.insert,
-                           {key("a"), "t", std::int64_t{0}, std::int64_t{0}, nullptr, messages(payload)});
+    return client_.changed(
+        d.insert, {key("a"), "t", std::int64_t{0}, std::int64_t{0}, nullptr, messages(payload), nullptr});
   };
   const auto write = [&](std::int64_t version, const std::string& payload) {
-    return client_.changed(
-        d.write, {key("a"), version, "t", std::int64_t{0}, std::int64_t{0}, nullptr, messages(payload)});
+    return client_.changed(d.write, {key("a"), version, "t", std::int64_t{0}, std::int64_t{0}, nullptr,
+                                     messages(payload), nullptr});
   };
   EXPECT_EQ(insert("one"), 1);
   EXPECT_EQ(insert("never"), 0);

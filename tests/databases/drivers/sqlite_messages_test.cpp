@@ -37,8 +37,9 @@ std::string json(const std::string& channel, const std::string& payload) {
 }
 // Makes the lock's row, and returns how many rows that changed. There is no change if the row exists.
 std::int64_t insert(Client& client, const std::string& key, const std::string& messages) {
-  const auto outcome = client.run(sqlite::dialect().insert, {Bytes{key}, "token", std::int64_t{0},
-                                                             std::int64_t{0}, nullptr, "[" + messages + "]"});
+  const auto outcome = client.run(
+      sqlite::dialect().insert,
+      {Bytes{key}, "token", std::int64_t{0}, std::int64_t{0}, nullptr, "[" + messages + "]", nullptr});
   EXPECT_EQ(outcome.end, End::done) << outcome.text;
   return outcome.changed;
 }
@@ -55,7 +56,7 @@ TEST(SqliteMessages, AreSentOnlyWithAChange) {
   const auto write = [&](std::int64_t version, const std::string& payload) {
     return holder
         .run(sqlite::dialect().write, {Bytes{"a"}, version, "token", std::int64_t{0}, std::int64_t{0},
-                                       nullptr, "[" + json("w", payload) + "]"})
+                                       nullptr, "[" + json("w", payload) + "]", nullptr})
         .changed;
   };
   EXPECT_EQ(write(7, "not sent"), 0);

@@ -30,6 +30,10 @@ class TableInVirtualTime final : public sql::Connection {
     };
     sqlite3_create_function(database_, "now_us", 0, SQLITE_UTF8 | SQLITE_DETERMINISTIC, &microseconds, now,
                             nullptr, nullptr);
+    const auto file_id = [](sqlite3_context* context, int, sqlite3_value**) {
+      sqlite3_result_int(context, 1);
+    };
+    sqlite3_create_function(database_, "file_id", 0, SQLITE_UTF8, nullptr, file_id, nullptr, nullptr);
     for (const auto& statement : sqlite::dialect().create) run(statement, {});
   }
   ~TableInVirtualTime() override {
@@ -67,8 +71,8 @@ double largest_table(const std::function<std::string(std::int64_t order, std::ui
   std::int64_t largest = 0;
   for (std::int64_t order = 1; order <= 3 * in_a_day; ++order) {
     table.microseconds += 86'400'000'000 / in_a_day;
-    table.run(sqlite::dialect().insert,
-              {sql::Bytes{name_of(order, random())}, nullptr, std::int64_t{0}, std::int64_t{0}, nullptr});
+    table.run(sqlite::dialect().insert, {sql::Bytes{name_of(order, random())}, nullptr, std::int64_t{0},
+                                         std::int64_t{0}, nullptr, nullptr, nullptr});
     sql::SweepDebt debt(random());  // each order has a process of its own
     debt.add_row();
     if (debt.is_due()) sql::sweep(table, sqlite::dialect(), debt.take_page(), [](sql::Swept) {});

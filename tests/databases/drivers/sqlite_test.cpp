@@ -33,7 +33,10 @@ constexpr std::int64_t kMinute = 60'000;
 
 const Backend& file_for_contract() {
   static const Folder folder;
-  static const Backend backend{to(folder.file()), sqlite::dialect()};
+  static const Backend backend{to(folder.file()),
+                               sqlite::dialect(),
+                               true,
+                               {{"UPDATE redlock_node SET server = lower(hex(randomblob(16)))"}}};
   return backend;
 }
 INSTANTIATE_TEST_SUITE_P(Sqlite, DialectContract, testing::Values(&file_for_contract));

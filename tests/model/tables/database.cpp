@@ -16,6 +16,7 @@ struct Wire {
   std::size_t number = 0;
   std::deque<sql::Connection::Done> pending{};
   std::string channel{};
+  std::string server{};      // the identity of the first tables that the connection used
   core::Micros executed{0};  // when the latest statement is executed
   core::Micros answered{0};  // when its reply arrives
   bool client_hears = true;
@@ -71,11 +72,12 @@ sql::Outcome during_restore(const Wire& wire, const sql::Statement& statement) {
 }
 
 // `began` is the server's clock when it received the statement.
-sql::Outcome commit(const Wire& wire, const sql::Statement& statement, const sql::Parameters& parameters,
+sql::Outcome commit(Wire& wire, const sql::Statement& statement, const sql::Parameters& parameters,
                     core::Micros began) {
   ++database->statements;
   if (database->is_restoring) return during_restore(wire, statement);
   if (database->dice.chance(database->faults.conflict)) return {End::conflict};
+  if (wire.server.empty() && statement.text == "facts") wire.server = database->tables.server;
   const bool is_current =
       statement.text == "read" && database->sends_messages && !database->reads_clock_early;
   sql::Outcome outcome =
@@ -92,7 +94,10 @@ sql::Outcome commit(const Wire& wire, const sql::Statement& statement, const sql
   const auto more = record::read_more(row.more.value_or(""));
   if (!more || (row.owner && !more->holders.empty()))
     database->fail("format", statement.text + " left an invalid row:\n" + *row.more);
-  if (const auto* messages = std::get_if<std::string>(&parameters.back());
+  if (!takes_source(statement)) return outcome;
+  if (wire.server != database->tables.server)
+    database->fail("source", statement.text + " stored a row that was read before a restore");
+  if (const auto* messages = std::get_if<std::string>(&parameters.at(parameters.size() - 2));
       messages != nullptr && messages->starts_with("[["))
     publish(*messages);
   return outcome;

@@ -1,6 +1,7 @@
 #include "model/tables/tables.h"
 
 #include <algorithm>
+#include <array>
 #include <string_view>
 #include <unordered_map>
 #include <variant>
@@ -214,8 +215,16 @@ Dialect simulated_dialect(bool with_queue_statements) {
   return dialect;
 }
 
+bool takes_source(const sql::Statement& statement) {
+  constexpr std::array<std::string_view, 6> kWrites{"insert",         "write",      "renew",
+                                                    "replace_waiter", "add_waiter", "write_front"};
+  return std::ranges::find(kWrites, statement.text) != kWrites.end();
+}
+
 sql::Outcome Tables::execute(const sql::Statement& statement, const sql::Parameters& parameters,
                              core::Micros clock) {
+  const auto* source = takes_source(statement) ? std::get_if<std::string>(&parameters.back()) : nullptr;
+  if (source != nullptr && *source != server) return {sql::Outcome::End::done};
   Transaction transaction(*this, parameters, clock);
   if (const auto found = kMeanings.find(statement.text); found != kMeanings.end())
     (transaction.*found->second.execute)();

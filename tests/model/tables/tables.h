@@ -14,6 +14,9 @@ namespace redlock::sim {
 // The text of each statement is its name.
 sql::Dialect simulated_dialect(bool with_queue_statements);
 
+// Whether the statement stores a row that was read before. Its last parameter is then the row's source.
+bool takes_source(const sql::Statement& statement);
+
 struct Tables {
   struct Row {
     std::int64_t version = 0;

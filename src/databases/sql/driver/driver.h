@@ -112,6 +112,11 @@ class Connection {
 //   fence      the fencing counter; 0 if nobody has asked for a fencing token
 //   more       who waits, and who shares the lock; NULL in the simple case
 //   used       when the row was changed, in milliseconds since 1970; each statement sets it
+//
+// A restore or a failover between a read and its write can bring back a version that was overwritten. So since driver
+// version 3, `insert`, `write`, `write_value`, `renew` and the queue statements take one more parameter after those
+// listed: the row's *source*, which is the facts `server` and `history` concatenated. Unless it is NULL, they change
+// nothing if these facts are different now. MariaDB ignores it, since only its `facts` statement detects a restore.
 struct Dialect {
   // The statements that delete those rows of one table that nobody has used for a day. Neither needs an index besides
   // the primary key.

@@ -25,6 +25,11 @@ inline std::string expanded(std::string text, Words words) {
   return text;
 }
 
+// The condition that the tables are those that the parameter with this number names as the row's source (driver.h).
+inline std::string same_source(int parameter) {
+  return "({source} <> $" + std::to_string(parameter) + "{text}) IS NOT TRUE";
+}
+
 // The statements for a database that has a separate table for notes (PostgreSQL, SQLite). `words` must define:
 //
 //   {bytes} {text} {bigint} {integer}   a cast of the preceding value, if the database needs one
@@ -33,6 +38,7 @@ inline std::string expanded(std::string text, Words words) {
 //   {note}                              the column with the text of a note
 //   {indexed key}                       the key that the note `n` of the index names (Dialect::index)
 //   {facts}                             the columns with the facts (driver.h)
+//   {source}                            the facts `server` and `history`, concatenated
 //   {with lock}                         the FROM clause for {facts}, with the row of the key $1, or NULLs, as `l`
 //   {returned facts}                    the facts in a RETURNING clause
 //   {old row} {old note}                the condition that nobody has used this row or note for a day
@@ -46,7 +52,8 @@ inline Dialect common_statements(Words words) {
   d.read = make(row + " FROM {with lock}");
   d.renew = make(
       "UPDATE redlock_locks SET version = version + 1, expires = $5{bigint}, fence = $6{bigint}, used = {ms}"
-      " WHERE name = $1{bytes} AND owner = $2{text} AND expires = $3{bigint} AND fence = $4{bigint}");
+      " WHERE name = $1{bytes} AND owner = $2{text} AND expires = $3{bigint} AND fence = $4{bigint} AND " +
+      same_source(7));
   d.extend = make(
       "UPDATE redlock_locks SET version = version + 1, used = {ms},"
       " expires = {greatest}(expires, {ms} + $3{bigint}),"
@@ -92,30 +99,32 @@ inline Dialect common_statements(Words words) {
 //   {ahead}          the part of `more` before $2, or all of it
 //   {last arrival}   the arrival of the last waiter in {ahead}, as a number
 //
-// `guard` is appended to each WHERE clause.
-inline void add_queue_statements(Dialect& d, Words words, const std::string& guard = {}) {
-  const auto update = [&](const std::string& changes, const std::string& conditions) {
+// `guard` returns a further condition for each statement, given the number of its source parameter.
+inline void add_queue_statements(Dialect& d, Words words, std::string (*guard)(int)) {
+  const auto update = [&](const std::string& changes, const std::string& conditions, int source) {
     return Statement{expanded("UPDATE redlock_locks SET used = {ms}, " + changes +
-                                  " WHERE name = $1{bytes} AND " + conditions + guard,
+                                  " WHERE name = $1{bytes} AND " + conditions + " AND " + guard(source),
                               words)};
   };
   const std::string prolonged =
       "replace(more, concat('queue ', {queue expiry}), concat('queue ', greatest({queue expiry}, $4{text})))";
   d.replace_waiter =
       update("version = version + $5{bigint}, more = replace(" + prolonged + ", $2{text}, $3{text})",
-             "position($2{text} IN more) > 0");
+             "position($2{text} IN more) > 0", 6);
   d.add_waiter = update(
       "version = version + 1, more = replace(replace(concat(coalesce(" + prolonged +
           ", $8{text}), '.'), $2{text}, concat($3{text}, $2{text})), '.', '')",
       "(more IS NULL AND $2{text} = '.' OR more LIKE '%queue %'"
       " AND position($2{text} IN concat(more, '.')) > 0 AND position($6{text} IN more) = 0"
       " AND length(more) - length(replace(more, 'waits', 'wait')) < $7{bigint})"
-      " AND CASE WHEN {ahead} LIKE '%waits %' THEN {last arrival} < $5{bigint} ELSE owner IS NOT NULL END");
+      " AND CASE WHEN {ahead} LIKE '%waits %' THEN {last arrival} < $5{bigint} ELSE owner IS NOT NULL END",
+      9);
   d.write_front = update(
       "version = version + 1, owner = $6{text}, expires = $7{bigint}, fence = $8{bigint},"
       " more = concat($9{text}, {queue expiry}, $10{text}, substr(more, $11{integer}))",
       "coalesce(owner, '') = $2{text} AND (owner IS NULL OR expires = $3{bigint}) AND fence = $4{bigint}"
-      " AND more LIKE $5{text}");
+      " AND more LIKE $5{text}",
+      13);
 }
 
 // Adds the privileges that locking needs on a table, which has the integer column `column`. EXPLAIN checks privileges and

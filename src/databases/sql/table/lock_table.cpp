@@ -240,7 +240,7 @@ void LockTable::execute(Connection& connection, const core::Request& request, co
     return connection.execute(dialect_.facts, {}, [done = std::move(done)](const Outcome& /*outcome*/) {
       done({{ReplyKind::failed, Cause::other}, "this database driver is too old to list long locks"});
     });
-  if (value != nullptr) return execute_value(connection, dialect_, *value, key, std::move(done));
+  if (value != nullptr) return execute_value(connection, driver_, *value, key, std::move(done));
   const auto call = std::make_shared<Call>(*this, connection, request, key, std::move(done));
   snapshot ? call->begin(snapshot.mapped()) : call->begin();
 }
@@ -281,11 +281,9 @@ void LockTable::trim(Connection& connection, const std::string& key, const core:
         const record::LockRecord before = row->record;
         record::trim(row->record, clock, core::longest_life(ours.max_ttl));
         if (row->record == before) return;
-        Parameters parameters{Bytes{key}, *row->version};
-        append_columns(row->record, parameters);
-        parameters.emplace_back(std::string("[]"));
+        RowUpdate update = plan_rewrite(driver_, key, *row, row->record);
         // If somebody has changed the row meanwhile, this does nothing. The client trims again after its next refusal.
-        connection.execute(dialect_.write, std::move(parameters), [](const Outcome&) {});
+        connection.execute(*update.statement, std::move(update.parameters), [](const Outcome&) {});
       });
 }
 

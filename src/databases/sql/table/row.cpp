@@ -9,9 +9,14 @@
 
 namespace redlock::sql {
 
+std::string source_of(const Row& row) {
+  return row.at(1).value_or("") + row.at(2).value_or("");
+}
+
 std::optional<LockRow> read_row(const Row& row, core::Millis now) {
   if (row.size() != kFacts + 5) return std::nullopt;
   LockRow found;
+  found.source = source_of(row);
   found.version = number(row[kFacts]);
   if (!found.version) return found;
   const Cell& owner = row[kFacts + 1];
@@ -47,6 +52,10 @@ void append_columns(const record::LockRecord& record, Parameters& parameters) {
   append_lock_columns(record, parameters);
   std::string more = record::more_text(record);
   parameters.emplace_back(more.empty() ? Parameter(nullptr) : Parameter(std::move(more)));
+}
+
+void append_source(const Driver& driver, const LockRow& row, Parameters& parameters) {
+  if (driver.version >= 3) parameters.emplace_back(row.source);
 }
 
 }  // namespace redlock::sql

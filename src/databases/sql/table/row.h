@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
 #include "core/base/time.h"
 #include "record/lock_record.h"
@@ -13,7 +14,11 @@ namespace redlock::sql {
 struct LockRow {
   std::optional<std::int64_t> version;  // empty: there is no row yet
   record::LockRecord record;
+  std::string source{};  // identifies the tables from which the row was read
 };
+
+// Returns the source (driver.h) of a row that begins with the facts.
+std::string source_of(const Row& row);
 
 // Reads what the dialect's statement `read` returned. `now` is the database's clock. Returns nothing if the row
 // holds something that no version of this library wrote.
@@ -23,5 +28,7 @@ std::optional<LockRow> read_row(const Row& row, core::Millis now);
 void append_lock_columns(const record::LockRecord& record, Parameters& parameters);
 // Appends these and the column more.
 void append_columns(const record::LockRecord& record, Parameters& parameters);
+// Appends the row's source, unless the driver is too old to take it.
+void append_source(const Driver& driver, const LockRow& row, Parameters& parameters);
 
 }  // namespace redlock::sql

@@ -178,26 +178,39 @@ class QueueChange {
   const std::vector<core::Waiter> added_;
 };
 
+// Returns nothing if the change needs the row's version.
+std::optional<RowUpdate> plan_partial(const Driver& driver, const std::string& key, const LockRecord& old,
+                                      const LockRecord& after, const std::string& messages) {
+  if (only_extends(old, after))
+    return RowUpdate{&driver.dialect->renew,
+                     {Bytes{key}, old.key->owner.to_string(), old.key->expires.count(), old.counter.value,
+                      after.key->expires.count(), after.counter.value}};
+  // Even the first waiter must not need the version, or a client that takes the lock in a loop would keep it out.
+  if (driver.has(&Dialect::write_front) && after.queue && (old.queue || has_owner(old))) {
+    const LockRecord base = old.queue ? old : with_empty_queue(old, after.queue->expires);
+    return QueueChange(*driver.dialect, key, base, after).plan(messages);
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 RowUpdate plan_update(const Driver& driver, const std::string& key, const LockRow& before,
                       const LockRecord& after, const std::string& messages) {
-  const Dialect& dialect = *driver.dialect;
-  const LockRecord& old = before.record;
-  if (only_extends(old, after))
-    return {&dialect.renew,
-            {Bytes{key}, old.key->owner.to_string(), old.key->expires.count(), old.counter.value,
-             after.key->expires.count(), after.counter.value}};
-  // Even the first waiter must not need the version, or a client that takes the lock in a loop would keep it out.
-  if (driver.has(&Dialect::write_front) && after.queue && (old.queue || has_owner(old))) {
-    const LockRecord base = old.queue ? old : with_empty_queue(old, after.queue->expires);
-    if (auto update = QueueChange(dialect, key, base, after).plan(messages)) return std::move(*update);
-  }
+  auto update = plan_partial(driver, key, before.record, after, messages);
+  if (!update) return plan_rewrite(driver, key, before, after, messages);
+  append_source(driver, before, update->parameters);
+  return std::move(*update);
+}
+
+RowUpdate plan_rewrite(const Driver& driver, const std::string& key, const LockRow& before,
+                       const LockRecord& after, const std::string& messages) {
   Parameters parameters{Bytes{key}};
   if (before.version) parameters.emplace_back(*before.version);
   append_columns(after, parameters);
   parameters.emplace_back(messages);
-  return {before.version ? &dialect.write : &dialect.insert, std::move(parameters)};
+  append_source(driver, before, parameters);
+  return {before.version ? &driver.dialect->write : &driver.dialect->insert, std::move(parameters)};
 }
 
 }  // namespace redlock::sql

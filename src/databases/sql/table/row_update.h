@@ -25,5 +25,8 @@ struct RowUpdate {
 // `messages` are the hand-over messages, as JSON. The statement changes no row if it has lost a race.
 RowUpdate plan_update(const Driver& driver, const std::string& key, const LockRow& before,
                       const record::LockRecord& after, const std::string& messages);
+// Always chooses `write` or `insert`, and so uses only the version and source of `before`.
+RowUpdate plan_rewrite(const Driver& driver, const std::string& key, const LockRow& before,
+                       const record::LockRecord& after, const std::string& messages = "[]");
 
 }  // namespace redlock::sql

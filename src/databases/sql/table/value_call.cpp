@@ -12,6 +12,7 @@
 #include "sql/access/facts.h"
 #include "sql/table/hand_over_text.h"
 #include "sql/table/row.h"
+#include "sql/table/row_update.h"
 #include "uv/loop/clocks.h"
 
 namespace redlock::sql {
@@ -39,10 +40,11 @@ std::optional<core::IndexEntry> read_index_row(const Row& row) {
 
 class ValueCall : public std::enable_shared_from_this<ValueCall> {
  public:
-  ValueCall(Connection& connection, const Dialect& dialect, const core::ValueRequest& request,
-            std::string key, Answered done)
+  ValueCall(Connection& connection, const Driver& driver, const core::ValueRequest& request, std::string key,
+            Answered done)
       : connection_(connection),
-        dialect_(dialect),
+        driver_(driver),
+        dialect_(*driver.dialect),
         request_(request),
         texts_(request.texts != nullptr ? *request.texts : core::ValueTexts{}),
         token_(request.token.to_string()),
@@ -145,10 +147,8 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
     answer_.text = std::move(result.text);
     if (!result.stores && !result.applied) return done_(answer_);
     if (row->version) return write(*row, beside, result.applied, messages.json());
-    Parameters parameters{Bytes{key_}};
-    append_columns({}, parameters);
-    parameters.emplace_back(HandOverList().json());
-    execute(dialect_.insert, std::move(parameters), &ValueCall::on_inserted);
+    RowUpdate empty_row = plan_rewrite(driver_, key_, *row, {});
+    execute(*empty_row.statement, std::move(empty_row.parameters), &ValueCall::on_inserted);
   }
 
   void on_inserted(const Outcome& /*outcome*/) { again(); }
@@ -162,6 +162,7 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
     parameters.emplace_back(beside.record ? core::hex(core::record_text(*beside.record)) : "");
     parameters.emplace_back(beside.record ? record_ttl_.count() : -stay().count());
     parameters.emplace_back(std::move(messages));
+    append_source(driver_, row, parameters);
     execute(dialect_.write_value, std::move(parameters), &ValueCall::on_written);
   }
 
@@ -203,6 +204,7 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
   }
 
   Connection& connection_;
+  const Driver driver_;
   const Dialect& dialect_;
   core::ValueRequest request_;
   const core::ValueTexts texts_;
@@ -220,9 +222,9 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
 
 }  // namespace
 
-void execute_value(Connection& connection, const Dialect& dialect, const core::ValueRequest& request,
+void execute_value(Connection& connection, const Driver& driver, const core::ValueRequest& request,
                    const std::string& key, Answered done) {
-  std::make_shared<ValueCall>(connection, dialect, request, key, std::move(done))->read();
+  std::make_shared<ValueCall>(connection, driver, request, key, std::move(done))->read();
 }
 
 }  // namespace redlock::sql

@@ -15,7 +15,7 @@ namespace redlock::sql {
 inline constexpr std::size_t kColumnsBeside = 3;
 
 // Calls `done` exactly once, never from inside the call. The connection must last until then.
-void execute_value(Connection& connection, const Dialect& dialect, const core::ValueRequest& request,
+void execute_value(Connection& connection, const Driver& driver, const core::ValueRequest& request,
                    const std::string& key, Answered done);
 
 }  // namespace redlock::sql

@@ -20,6 +20,7 @@
 #include "sql/access/facts.h"
 #include "sql/table/lock_table.h"
 #include "sql/table/row.h"
+#include "sql/table/row_update.h"
 
 namespace redlock::admin {
 namespace {
@@ -289,29 +290,26 @@ void DatabaseAdmin::take_over(const std::string& key, const TakeOver& request, D
     if (found.row) {
       row = *found.row;
     } else {  // the row cannot be parsed; keep its version and its fencing counter
+      row.source = sql::source_of(outcome.rows.front());
       row.version = sql::number(outcome.rows.front()[sql::kFacts]);
       row.record.counter.value = sql::number(outcome.rows.front()[sql::kFacts + 3]).value_or(0);
     }
     auto& entry = row.record.key;
     entry = record::Entry{request.token,
                           std::max(found.now + request.ttl, entry && !of_agent ? entry->expires : Millis{0})};
-    sql::Parameters parameters{sql::Bytes{key}};
-    if (row.version) parameters.emplace_back(*row.version);
-    sql::append_columns(row.record, parameters);
-    parameters.emplace_back(std::string("[]"));  // no hand-over messages
-    queries_.execute(row.version ? dialect().write : dialect().insert, std::move(parameters),
-                     [=, this](const Outcome& written) {
-                       if (written.end == Outcome::End::done && written.changed == 0 && tries > 1)
-                         return take_over(key, request, done, begin, tries - 1);
-                       Found end;
-                       end.refusal = refusal_of(written);
-                       if (end.refusal.cause == Cause::none && written.changed == 0)
-                         end.refusal = {Cause::other, "too many concurrent updates to this lock"};
-                       const bool failed = end.refusal.cause != Cause::none;
-                       TakenOver result{!failed, failed ? key_of(end) : taken.before, of_agent};
-                       result.before.elapsed = since(begin);
-                       done(std::move(result));
-                     });
+    sql::RowUpdate update = sql::plan_rewrite(node_.driver(), key, row, row.record);
+    queries_.execute(*update.statement, std::move(update.parameters), [=, this](const Outcome& written) {
+      if (written.end == Outcome::End::done && written.changed == 0 && tries > 1)
+        return take_over(key, request, done, begin, tries - 1);
+      Found end;
+      end.refusal = refusal_of(written);
+      if (end.refusal.cause == Cause::none && written.changed == 0)
+        end.refusal = {Cause::other, "too many concurrent updates to this lock"};
+      const bool failed = end.refusal.cause != Cause::none;
+      TakenOver result{!failed, failed ? key_of(end) : taken.before, of_agent};
+      result.before.elapsed = since(begin);
+      done(std::move(result));
+    });
   });
 }
 
