@@ -71,7 +71,7 @@ TEST(Inquiries, ManyWaitersAskLittleMoreThanAFew) {
     }
     return sum;
   };
-  EXPECT_LT(requests(50), 6 * requests(1));
+  EXPECT_LT(requests(50), 4 * requests(1));
 }
 
 TEST(Inquiries, AMoveOfTheQueueMakesThemFrequentAgain) {

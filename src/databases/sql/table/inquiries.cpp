@@ -55,7 +55,7 @@ void Inquiries::on_refusal(const std::string& key, const core::EnterRequest& hea
   const Micros pause = std::clamp((now - *waiting.moved) / kParts, kShortest, kLongest);
   // The queue may speed up at any time, but no hand-over is faster than a round trip.
   const Micros max_step = std::max(kLongest / 2, now - waiting.asked);
-  const Micros step = std::clamp(std::max(pause, waiting.pace) / 2, kShortest, max_step);
+  const Micros step = std::max(pause, std::min(waiting.pace / 2, max_step));
   waiting.next = now + (pause + step * reply.rank) * crowd;
 }
 
