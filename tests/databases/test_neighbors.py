@@ -104,6 +104,15 @@ class InPostgreSQL(WithServer):
         self.drop_tables()
         self.expect(69, "add ?search_path=", pooled)
 
+    def test_changed_default_search_path_leads_to_no_second_set_of_tables(self) -> None:
+        self.server.query(f"CREATE SCHEMA app; ALTER ROLE {USER} SET search_path = app")
+        self.addCleanup(self.server.query, f"DROP SCHEMA app CASCADE; ALTER ROLE {USER} RESET search_path")
+        self.expect(69, "its tables are in the schema public", self.url)
+        self.expect(0, "", self.url + "&search_path=public")
+        for explicit in ("&search_path=app", "&options=-csearch_path%3Dapp"):
+            self.expect(0, "", self.url + explicit, "init")
+            self.drop_tables()
+
     def test_connected_client_waits_for_the_restore_of_its_tables(self) -> None:
         dump = self.folder / "dump"
         processes.output([self.server.programs / "pg_dump", "-Fc", "-t", "redlock_*", "-f", dump, self.url])

@@ -181,17 +181,19 @@ void add_administration(sql::Dialect& d) {
 
 void add_diagnosis(sql::Dialect& d) {
   // A dump in plain format is restored with psql. The queries of other users are hidden, but their locks are not.
-  // Behind a pooler, older clients may use tables that only the pooler's own search_path leads to.
+  // Other clients with the same URL may use tables in another schema: older ones through a pooler's own search_path, and
+  // any that connected before the default search_path was changed.
   d.creation_veto = {
       "SELECT 'its tables are missing, and are not created while ' || application_name ||"
       " ' may be restoring the database' FROM pg_stat_activity a WHERE datname = current_database()"
       " AND (application_name = 'pg_restore' OR application_name = 'psql'"
       " AND (query ~ '^(DROP|CREATE|ALTER|COMMENT) ' AND query_start > now() - interval '1 s'"
       " OR pid IN (SELECT pid FROM pg_locks WHERE mode = 'AccessExclusiveLock')))"
-      " UNION ALL SELECT 'its tables are in the schema ' || schemaname ||"
-      " ', which is not on the default search_path; add ?search_path=SCHEMA to the URL' FROM pg_tables"
-      " WHERE tablename = 'redlock_locks' AND to_regclass('redlock_locks') IS NULL"
-      " AND current_setting('redlock.default_path', true) = 'true'"};
+      " UNION ALL SELECT 'its tables are in the schema ' || relnamespace::regnamespace ||"
+      " ', which is not on the default search_path; add ?search_path=SCHEMA to the URL' FROM pg_class c"
+      " WHERE relname = 'redlock_locks' AND to_regclass('redlock_locks') IS NULL"
+      " AND (current_setting('redlock.default_path', true) = 'true' OR has_table_privilege(c.oid, 'UPDATE')"
+      " AND (SELECT source FROM pg_settings WHERE name = 'search_path') NOT IN ('client', 'session'))"};
   sql::add_privileges(d, "redlock_locks", "expires");
   sql::add_privileges(d, "redlock_guard", "settles");
   d.privileges.pop_back();  // no client deletes the guard's row
