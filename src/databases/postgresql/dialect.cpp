@@ -134,6 +134,10 @@ void add_any_request(sql::Dialect& d) {
       "$7");
   sql::add_queue_statements(d, kWords, same_source);
   d.write_front = make(d.write_front.text + " RETURNING {notify}", "$12");
+  // A heartbeat, which keeps the version, may safely be lost in a crash. If it waited for the disk or a replica, it would
+  // keep the row locked meanwhile, and many waiters would delay the holder.
+  d.replace_waiter.text +=
+      " RETURNING CASE $5::bigint WHEN 0 THEN set_config('synchronous_commit', 'off', true) END";
   // now() may be older than the row, if the statement has had to wait. The clock is the first column.
   constexpr std::string_view kNow = "now()";
   for (Statement* read : {&d.read, &d.read_value})

@@ -61,5 +61,28 @@ TEST(PostgresqlReplica, CancelledWaitForTheReplicaIsUnknown) {
   EXPECT_FALSE(client.ended());
 }
 
+TEST(PostgresqlReplica, OnlyHeartbeatsCommitWithoutTheReplica) {
+  const Postgres server;
+  SqlClient client(url_of(server));
+  ASSERT_TRUE(client.connect());
+  for (const auto& statement : d.create) client.rows(statement);
+  (void)server.run("INSERT INTO redlock_locks VALUES ('a', 1, NULL, 0, 0, 'queue 5\nwaits 1\n', 0)");
+  (void)server.run(
+      "ALTER SYSTEM SET synchronous_standby_names = 'nobody'; SELECT pg_reload_conf(), pg_sleep(0.5)");
+  const auto waits_for_replica = [&](const char* line, const char* new_line, std::int64_t versions) {
+    std::optional<sql::Outcome> result;
+    client.connection().execute(d.replace_waiter, {sql::Bytes{"a"}, line, new_line, "5", versions, nullptr},
+                                [&](sql::Outcome outcome) { result = std::move(outcome); });
+    while (!result) {
+      (void)server.run("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
+      uv_run(client.loop(), UV_RUN_NOWAIT);
+    }
+    EXPECT_EQ(result->changed, 1) << result->text;
+    return result->end == End::unknown;
+  };
+  EXPECT_FALSE(waits_for_replica("waits 1\n", "waits 2\n", 0));
+  EXPECT_TRUE(waits_for_replica("waits 2\n", "", 1)) << "a new version must be durable";
+}
+
 }  // namespace
 }  // namespace redlock::test
