@@ -9,7 +9,8 @@ spec:
     matchLabels: {app: shop}
   template:
     metadata:
-      labels: {app: shop}
+      # The second label names the release whose Service lists this agent for Prometheus.
+      labels: {app: shop, redlock/agent: redlock}
     spec:
       securityContext:
         runAsNonRoot: true
@@ -22,7 +23,9 @@ spec:
           image: redlock
           imagePullPolicy: IfNotPresent
           restartPolicy: Always
-          args: [agent, --health, "0.0.0.0:8081"]
+          args: [agent, --health, "0.0.0.0:8081", --metrics, "0.0.0.0:19638"]
+          ports:
+            - {name: redlock-metrics, containerPort: 19638}
           # The application starts when a majority votes. Without this probe, it would start at once and get errors till then.
           startupProbe:
             httpGet: {path: /ready, port: 8081}

@@ -29,7 +29,7 @@ ME = f"{socket.gethostname()}-{random.getrandbits(24):06x}"
 sections = itertools.count(1)
 ending = threading.Event()
 writing = threading.Lock()
-test = socket.create_connection((os.environ["TEST_HOST"], int(os.environ["TEST_PORT"])))
+test = socket.create_connection((os.environ["TEST_HOST"], int(os.environ["RECORDER_SERVICE_PORT"])))
 
 
 def now() -> int:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 import tempfile
 from pathlib import Path
@@ -14,7 +13,7 @@ from commands import CHART, PAGE, refused, run
 from shared import manual
 
 TEMPLATE = ["helm", "template", "redlock", str(CHART)]
-EVERYTHING = "--set=tls.secret=tls,exporter.enabled=true,exporter.prometheusOperator=true,onePerHost=true,podLabels.a=b"
+EVERYTHING = "--set=tls.secret=tls,exporter.enabled=true,exporter.prometheusOperator=true,onePerHost=true,podLabels.a=b,networkPolicy.enabled=true"
 # Each with a part of the answer.
 BAD_VALUES = {
     "nodes=2": "nodes",
@@ -26,6 +25,10 @@ BAD_VALUES = {
     "maxTtl=0s": "maxTtl",
     "deployment=a b": "deployment",
     "image.pullPolicy=Sometimes": "pullPolicy",
+    "image.digest=abc": "digest",
+    "fullnameOverride=Not_a_name": "cannot name the nodes",
+    "networkPolicy.clients=all": "clients",
+    "serviceAccount.name=Not_a_name": "serviceAccount",
     "tls.enabled=true": "enabled",
     "persistence.size=1": "size",
     "existingSecret=Not_a_name": "existingSecret",
@@ -55,22 +58,53 @@ def refuses_bad_values() -> None:
     refused("cannot name the nodes", "helm", "template", "x" * 50, CHART)
 
 
-def keeps_passwords_in_the_secret() -> None:
+def pod_templates(objects: dict[str, Any]) -> list[Any]:
+    return [each["spec"]["template"] for each in objects.values() if "template" in each.get("spec", {})]
+
+
+def renders_reproducibly() -> None:
     objects = render(EVERYTHING)
-    passwords = objects.pop("Secret/redlock-passwords")["data"].values()
-    assert len(set(passwords)) == 2 and render()["Secret/redlock-passwords"]["data"]["locker"] not in passwords
-    for password in passwords:
-        assert password not in json.dumps(objects) and run("base64", "-d", given=password) not in json.dumps(objects)
+    assert objects == render(EVERYTHING)
+    assert set(objects["Secret/redlock-passwords"]) == {"apiVersion", "kind", "metadata"}
+
+
+def names_images() -> None:
+    digest = "sha256:" + "a" * 64
+    for values, expected in {
+        "global.imageRegistry=mirror.example/": {"mirror.example/redlock:latest", "mirror.example/redis:8"},
+        "global.imageRegistry=mirror.example,image.repository=own:5000/lock": {"own:5000/lock:latest", "mirror.example/redis:8"},
+        f"image.digest={digest},redis.image.digest={digest}": {f"redlock@{digest}", f"redis@{digest}"},
+    }.items():
+        templates = pod_templates(render(EVERYTHING, "--set=redis.image.tag=8", "--set", values))
+        assert {container["image"] for pod in templates for container in pod["spec"]["containers"]} == expected
+
+
+def applies_names_and_labels() -> None:
+    objects = render(EVERYTHING, r"--set=fullnameOverride=locks,commonLabels.team=shop,commonLabels.app\.kubernetes\.io/name=x")
+    assert all("/locks" in name for name in objects)
+    for each in [*objects.values(), *pod_templates(objects)]:
+        assert each["metadata"]["labels"].items() >= {"team": "shop", "app.kubernetes.io/name": "redlock"}.items()
+    for create, name, expected in (
+        ("true", "", "redlock"),
+        ("true", "mine", "mine"),
+        ("false", "mine", "mine"),
+        ("false", "", "default"),
+    ):
+        objects = render(
+            f"--set=existingSecret=mine,exporter.enabled=true,serviceAccount.create={create},serviceAccount.name={name}"
+        )
+        assert {pod["spec"]["serviceAccountName"] for pod in pod_templates(objects)} == {expected}
+        assert (f"ServiceAccount/{expected}" in objects) == (create == "true")
 
 
 def agrees_with_the_manual() -> None:
-    files = render()["ConfigMap/redlock-redis"]["data"]
-    users = [re.sub(r"\$\w+", "", line) for line in files["start-node.sh"].splitlines() if line.startswith("user ")]
+    files = render()["StatefulSet/redlock"]["spec"]["template"]["metadata"]["annotations"]
+    users = [re.sub(r"\$\w+", "", line) for line in files["redlock/start-node.sh"].splitlines() if line.startswith("user ")]
     wanted = [line for line in manual.blocks("docs/operate/redis.md")[0].code.splitlines() if not line.startswith(("bind", "#"))]
     for user in ("locker", "doctor"):  # the first block of each is for current servers
         line = next(block.code for block in manual.blocks("docs/operate/acl.md") if block.code.startswith(f"user {user}"))
         wanted.append(re.sub(r" >\S+", "", line.strip()))
-    missing = set(wanted) - {*users, *files["redis.conf"].splitlines()}
+    missing = set(wanted) - {*users, *files["redlock/redis.conf"].splitlines()}
     assert not missing, f"the chart lacks {missing}"
 
 
@@ -99,7 +133,9 @@ def a_test_follows_each_block() -> None:
 def check() -> None:
     renders()
     refuses_bad_values()
-    keeps_passwords_in_the_secret()
+    renders_reproducibly()
+    names_images()
+    applies_names_and_labels()
     agrees_with_the_manual()
     packages_version_and_alerts()
     a_test_follows_each_block()

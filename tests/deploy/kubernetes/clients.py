@@ -15,7 +15,6 @@ from typing import Any
 from cluster import HOST
 from commands import EXAMPLES, attempt, pods, run, say, wait_until
 
-PORT = 17000  # in the cluster's own network
 SHOPS = 20
 CLIENTS = "app in (shop, scheduler)"
 
@@ -121,10 +120,12 @@ def recording(folder: Path) -> Iterator[Record]:
             record.receive(self.rfile)
 
     class Server(socketserver.ThreadingTCPServer):
-        allow_reuse_address = daemon_threads = True
+        daemon_threads = True
         request_queue_size = 100
 
-    with Server((HOST, PORT), Receiver) as server:
+    with Server((HOST, 0), Receiver) as server:
+        # Pods find the ports of their namespace's Services in their environment.
+        run("kubectl", "create", "service", "clusterip", "recorder", f"--tcp={server.server_address[1]}")
         threading.Thread(target=server.serve_forever, daemon=True).start()
         try:
             yield record

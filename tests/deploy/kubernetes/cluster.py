@@ -30,7 +30,7 @@ API = f"https://{HOST}:16443"
 ROOT_ID = 1_700_000  # the cluster's root, as the machine sees it
 PLUGINS = Path("/usr/lib/cni")
 SANDBOX = "localhost/sandbox:test"
-VOLUMES = 40
+VOLUMES = 60
 CLONE_NEWNET = 0x40000000
 REMOVE_GROUPS = 'for group; do [ ! -d "$group" ] || find "$group" -depth -type d -delete || exit; done'
 
@@ -41,6 +41,9 @@ mount -t tmpfs tmpfs /sys/fs/cgroup
 for controllers in $(cut -d : -f 2 /proc/self/cgroup); do
   mkdir "/sys/fs/cgroup/${{controllers#name=}}"
   mount -t cgroup -o "${{controllers/name=/none,name=}}" cgroup "/sys/fs/cgroup/${{controllers#name=}}"
+done
+for cpu in /sys/fs/cgroup/*/cpu.shares; do
+  mkdir "${{cpu%/*}}/k8s.io" && echo 4096 >"${{cpu%/*}}/k8s.io/cpu.shares"
 done
 for folder in run var/lib var/log; do mkdir -p "root/$folder" && mount --bind "root/$folder" "/$folder"; done
 mount --make-rshared /
@@ -191,7 +194,7 @@ class Cluster:
             time.sleep(0.1)
 
     def serve(self, program: str, options: str, nice: int = 10) -> None:
-        """On a real host, the pods outweigh the servers. Here all pods together have the weight of one thread without `nice`."""
+        """On a real host, the pods outweigh the servers. Here all pods share the weight of four threads without `nice`."""
         self.tell(f"nice -n {nice} {program} {' '.join(options.split())} </dev/null >logs/{program} 2>&1 &")
 
     def start(self) -> None:
@@ -202,6 +205,7 @@ class Cluster:
             "kube-apiserver",
             f"""--etcd-servers http://127.0.0.1:2379 --advertise-address {HOST} --secure-port 16443
             --service-cluster-ip-range {SERVICES} --tls-cert-file crt --tls-private-key-file key --token-auth-file tokens --authorization-mode RBAC
+            --feature-gates MutatingAdmissionPolicy=true --runtime-config admissionregistration.k8s.io/v1beta1=true
             --kubelet-client-certificate crt --kubelet-client-key key --kubelet-preferred-address-types InternalIP
             --service-account-issuer {API} --service-account-key-file crt --service-account-signing-key-file key""",
         )
@@ -220,17 +224,26 @@ class Cluster:
             --conntrack-tcp-timeout-established 0 --conntrack-tcp-timeout-close-wait 0""",
         )
         self.offer_volumes()
+        run("kubectl", "apply", "--filename", Path(__file__).with_name("overcommit.yaml"))
         wait_until("the host is ready", lambda: succeeds("kubectl", "wait", "--for=condition=Ready", "node/host"))
 
     def offer_volumes(self) -> None:
         """Each is used once, so a new claim gets an empty one."""
         here = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": ["host"]}]}
         spec: dict[str, Any] = {
-            "capacity": {"storage": "1Gi"},
+            "capacity": {"storage": "2Gi"},
+            "storageClassName": "local",
             "accessModes": ["ReadWriteOnce"],
             "nodeAffinity": {"required": {"nodeSelectorTerms": [here]}},
         }
         apply(
+            {
+                "apiVersion": "storage.k8s.io/v1",
+                "kind": "StorageClass",
+                "metadata": {"name": "local", "annotations": {"storageclass.kubernetes.io/is-default-class": "true"}},
+                "provisioner": "kubernetes.io/no-provisioner",
+                "allowVolumeExpansion": True,
+            },
             *(
                 {
                     "apiVersion": "v1",
@@ -239,7 +252,7 @@ class Cluster:
                     "spec": {**spec, "local": {"path": str(folder)}},
                 }
                 for folder in (self.place / "volumes").iterdir()
-            )
+            ),
         )
 
 
@@ -251,7 +264,18 @@ def prepare_folder(place: Path, images: Path) -> None:
         file.write_text(content if isinstance(content, str) else json.dumps(content))
     shutil.copy(images, place / "images.tar")
     key = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=test".split()
-    run("openssl", "req", "-x509", *key, "-addext", f"subjectAltName=IP:{HOST}", "-keyout", place / "key", "-out", place / "crt")
+    run(
+        "openssl",
+        "req",
+        "-x509",
+        *key,
+        "-addext",
+        f"subjectAltName=IP:{HOST},DNS:kubernetes.default.svc",
+        "-keyout",
+        place / "key",
+        "-out",
+        place / "crt",
+    )
     run("chown", "-R", f"{ROOT_ID}:{ROOT_ID}", place)
 
 

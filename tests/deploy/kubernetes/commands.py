@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import base64
 import contextlib
 import json
+import multiprocessing
 import os
+import shutil
 import subprocess
 import tempfile
 import time
@@ -19,6 +22,9 @@ CHART = manual.ROOT / "deploy/helm/redlock"
 EXAMPLES = manual.ROOT / "deploy/helm/examples"
 PAGE = "docs/operate/kubernetes.md"
 NODES = "app.kubernetes.io/component=node"
+RELEASED = "9174648"  # the commit whose chart must upgrade without losing a lock
+HELM_UPGRADE = ["helm", "upgrade", "redlock", str(CHART), "--reset-then-reuse-values"]
+IN_A_NODE = ["kubectl", "exec", "--stdin", "redlock-0", "-c", "probe", "--"]
 
 # Each block of the page, by words that only it has.
 INSTALL = manual.Claim(PAGE, "-- redlock status")
@@ -27,6 +33,8 @@ START_CLIENTS = manual.Claim(PAGE, "kubectl apply")
 RESTART = manual.Claim(PAGE, "rollout restart")
 UPGRADE = manual.Claim(PAGE, "maxclients")
 REPLACE_VOLUME = manual.Claim(PAGE, "delete pvc")
+GROW_VOLUMES = manual.Claim(PAGE, "persistence.size")
+SCRAPE = manual.Claim(PAGE, "job_name", ("yaml",))
 INSTALL_WITH_TLS = manual.Claim(PAGE, "tls.secret")
 SOURCES_WITH_TLS = manual.Claim(PAGE, "ca.crt", ("yaml",))
 ADD_EXPORTER = manual.Claim(PAGE, "exporter.enabled")
@@ -39,19 +47,19 @@ class CannotRun(Exception):
 
 
 def say(text: str) -> None:
-    print(time.strftime("%H:%M:%S"), text, flush=True)
+    print(time.strftime("%H:%M:%S"), f"[{multiprocessing.current_process().name}]", text, flush=True)
 
 
-def attempt(*words: str | Path, given: str = "") -> subprocess.CompletedProcess[str]:
-    return subprocess.run(words, input=given, capture_output=True, text=True, timeout=600, check=False)
+def attempt(*words: str | Path, given: str = "", seconds: float = 600) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(words, input=given, capture_output=True, text=True, timeout=seconds, check=False)
 
 
 def succeeds(*words: str | Path) -> bool:
     return attempt(*words).returncode == 0
 
 
-def run(*words: str | Path, given: str = "") -> str:
-    done = attempt(*words, given=given)
+def run(*words: str | Path, given: str = "", seconds: float = 600) -> str:
+    done = attempt(*words, given=given, seconds=seconds)
     assert done.returncode == 0, f"{words} ended with {done.returncode}:\n{done.stdout}{done.stderr}"
     return done.stdout
 
@@ -82,6 +90,28 @@ def apply(*objects: Any) -> None:
     run("kubectl", "apply", "--filename=-", given=json.dumps({"apiVersion": "v1", "kind": "List", "items": objects}))
 
 
+def store_passwords(secret: str, *lockers: str) -> None:
+    data = {"locker": "\n".join(lockers), "doctor": "unused"}
+    apply({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": secret}, "stringData": data})
+
+
+def selector(labels: Any) -> str:
+    return ",".join(f"{key}={value}" for key, value in labels.get("matchLabels", {}).items())
+
+
+def assert_passwords_are_private(secret: str) -> None:
+    passwords = set(get("secret", secret)["data"].values())
+    assert len(passwords) == 2 and get("secret", secret)["immutable"]
+    shown = run("sh", "-ec", "kubectl get all,configmaps -o json; kubectl logs -l '!none' --all-containers --tail -1")
+    for encoded in passwords:
+        password = base64.b64decode(encoded).decode()
+        assert len(password) == 32 and password not in shown and encoded not in shown
+
+
+def wait_for_nodes() -> None:
+    run("kubectl", "rollout", "status", "statefulset/redlock", "--timeout=5m")
+
+
 def script(claim: manual.Claim) -> list[str]:
     return ["bash", "-c", manual.strict(claim.block().code.replace("\\\n", "").splitlines())]
 
@@ -95,9 +125,10 @@ def namespace(name: str, logs: Path) -> Iterator[None]:
     """Works in a new namespace that admits only restricted pods, and in a folder like the root of a checkout."""
     labels = {"pod-security.kubernetes.io/enforce": "restricted"}
     apply({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name, "labels": labels}})
-    run("kubectl", "config", "set-context", "--current", "--namespace", name)
     os.environ["IMAGE"] = "redlock"
     with tempfile.TemporaryDirectory() as folder, contextlib.chdir(folder):
+        os.environ["KUBECONFIG"] = shutil.copy(os.environ["KUBECONFIG"], folder)  # other parts run concurrently
+        run("kubectl", "config", "set-context", "--current", "--namespace", name)
         Path("deploy").symlink_to(manual.ROOT / "deploy")
         try:
             yield

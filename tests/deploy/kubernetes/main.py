@@ -1,19 +1,24 @@
 """Tests the Helm chart, and carries out docs/operate/kubernetes.md on a real Kubernetes.
 
   chart      needs no cluster: the chart renders, agrees with the manual, and refuses bad values
-  updates    20 pods and a leader lose no lock through restarts, an upgrade and a lost volume
+  updates    20 pods and a leader lose no lock through an upgrade from the released chart, restarts and a lost volume
   ping       the control: with PING as the probe, they do
-  tls        TLS, own passwords, the exporter and its alerts
+  tls        TLS, own passwords, the exporter, its alerts and the dashboard
   fixed      changes that are refused, and the right way to make them
+  mistakes   an invalid extraConfig and a rollback to another Secret do no harm
+  memory     full nodes refuse new locks and keep the held ones
+  gitops     rendered manifests can be applied repeatedly
   spreading  the nodes spread over hosts
 
-Without a PART, all run, in about 20 minutes. The cluster needs root, cgroup v1, micromamba and 'scripts/setup deploy'.
+Without a PART, all run, three at a time, in about 15 minutes.
+The cluster needs root, cgroup v1, micromamba and 'scripts/setup deploy'.
 A part that this machine cannot run is reported in a line that begins with SKIPPED, and is no failure.
 """
 
 from __future__ import annotations
 
 import argparse
+import multiprocessing
 import os
 import shutil
 import signal
@@ -26,8 +31,10 @@ from pathlib import Path
 
 import chart
 import cluster
+import gitops
 import options
 import provide
+import recovery
 import updates
 from clients import recording
 from commands import CannotRun, namespace, say
@@ -35,15 +42,20 @@ from shared.manual import ROOT
 
 ON_A_CLUSTER = {
     "updates": updates.keeps_locks,
-    "ping": updates.loses_locks_with_ping,
+    "mistakes": recovery.survives_mistakes,
+    "memory": recovery.survives_full_memory,
     "tls": options.tls_and_exporter,
     "fixed": options.fixed_values,
+    "gitops": gitops.applies_repeatedly,
     "spreading": options.spreading,
+    "ping": updates.loses_locks_with_ping,
 }
+CONCURRENT_PARTS = 3  # they spend most of their time waiting for nodes to settle
 
 
 def passes(name: str, test: Callable[[], None]) -> bool:
     began = time.monotonic()
+    multiprocessing.current_process().name = name
     say(f"== {name}")
     try:
         test()
@@ -53,6 +65,17 @@ def passes(name: str, test: Callable[[], None]) -> bool:
         return False
     say(f"== {name}: passed in {time.monotonic() - began:.0f} s")
     return True
+
+
+def passes_on_the_cluster(name: str, logs: Path, judge: Path) -> bool:
+    """Needs its own process, because it changes the environment and the working directory."""
+
+    def test() -> None:
+        shutil.rmtree(logs / name, ignore_errors=True)
+        with namespace(name, logs), recording(logs / name) as record:
+            ON_A_CLUSTER[name](record, judge)
+
+    return passes(name, test)
 
 
 def arguments() -> argparse.Namespace:
@@ -66,6 +89,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("parts", metavar="PART", nargs="*", default=["chart", *ON_A_CLUSTER])
     parser.add_argument("--program", type=path, default=build / "src/cli/redlock", help="default: that of build/dev")
     parser.add_argument("--judge", type=path, default=build / "chaos/judge/chaos_judge", help="default: that of build/dev")
+    parser.add_argument("--released", type=path, help="the released CLI; default: built by scripts/old-and-new")
     parser.add_argument("--logs", type=path, default=ROOT / "build/kubernetes", help="default: build/kubernetes")
     given = parser.parse_args()
     for part in set(given.parts) - {"chart", *ON_A_CLUSTER}:
@@ -82,11 +106,6 @@ def main() -> int:
     left = list(dict.fromkeys(given.parts))
     results = []
 
-    def on_the_cluster(name: str) -> None:
-        shutil.rmtree(given.logs / name, ignore_errors=True)
-        with recording(given.logs / name) as record, namespace(name, given.logs):
-            ON_A_CLUSTER[name](record, given.judge)
-
     for name in [name for name in os.environ if name.startswith(("HELM_", "KUBE"))]:
         del os.environ[name]  # they may name a cluster of the caller
     try:
@@ -98,9 +117,14 @@ def main() -> int:
         if left:
             cluster.check_machine()
             with tempfile.TemporaryDirectory() as folder:
-                provide.build_images(given.program, Path(folder, "images.tar"))
+                provide.build_images(given.program, given.released or provide.released_program(), Path(folder, "images.tar"))
                 with cluster.running(tools, Path(folder, "images.tar"), given.logs / "servers"):
-                    results += [passes(name, lambda: on_the_cluster(name)) for name in left]
+                    with multiprocessing.Pool(
+                        CONCURRENT_PARTS, signal.signal, (signal.SIGTERM, signal.SIG_DFL), maxtasksperchild=1
+                    ) as pool:
+                        results += pool.starmap(
+                            passes_on_the_cluster, [(name, given.logs, given.judge) for name in left], chunksize=1
+                        )
     except CannotRun as reason:
         print(f"SKIPPED: Kubernetes ({', '.join(left)}): {reason}")
     except KeyboardInterrupt:

@@ -9,13 +9,28 @@ from pathlib import Path
 
 import commands as page
 from clients import CLIENTS, SHOPS, Record, now
-from commands import NODES, attempt, follow, get, refused, run, say, succeeds, uids, wait_until
-from shared.manual import Claim
+from commands import NODES, RELEASED, attempt, follow, get, refused, run, say, succeeds, uids, wait_until
+from shared.manual import ROOT, Claim
 
 
-def install(record: Record) -> None:
+def install_released_chart() -> list[str]:
+    """Returns a command that installs it, with the released CLI and some values that the upgrade must preserve."""
+    run("git", "-C", ROOT, "archive", "--prefix=released/", "--output", Path.cwd() / "released.tar", RELEASED, "deploy", "docs")
+    run("tar", "--extract", "--file=released.tar")
+    run("helm", "package", "released/deploy/helm/redlock", f"--app-version={RELEASED}")
+    return [
+        "helm",
+        "install",
+        "redlock",
+        "redlock-0.0.0.tgz",
+        "--wait",
+        "--set=exporter.enabled=true,podLabels.team=shop,persistence.size=1024Mi",
+    ]
+
+
+def install(record: Record, command: list[str]) -> None:
     """The clients start together with the nodes, so they have to wait for them."""
-    with record.step("first install"), subprocess.Popen(page.script(page.INSTALL), stdout=subprocess.PIPE, text=True) as nodes:
+    with record.step("first install"), subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as nodes:
         try:
             wait_until("the chart is installed", lambda: succeeds("kubectl", "get", "statefulset/redlock"))
             run("kubectl", "apply", "--filename", page.EXAMPLES)
@@ -83,13 +98,21 @@ def start_job_twice(record: Record) -> None:
         assert len(record.of("grant", "report-by-hand")) == 1
 
 
+def upgrade_released_chart(record: Record) -> None:
+    preserved = {name: get(name)["data"] for name in ("secret/redlock-passwords", "configmap/redlock", "configmap/redlock-redis")}
+    run("helm", "upgrade", "redlock", page.CHART, "--reuse-values", "--dry-run=server")
+    roll(record, "helm upgrade from the released chart", page.UPGRADE)
+    assert {name: get(name)["data"] for name in preserved} == preserved
+    follow(Claim("deploy/helm/redlock/README.md", "updateStrategy"))
+    assert get("statefulset/redlock")["spec"]["updateStrategy"] == {"type": "RollingUpdate"}
+    assert [pod["spec"]["containers"][0]["image"] for pod in page.pods("team=shop")] == ["redlock:latest"] * 6
+
+
 def keeps_locks(record: Record, judge: Path) -> None:
-    install(record)
+    install(record, install_released_chart())
+    upgrade_released_chart(record)
     start_job_twice(record)
     roll(record, "kubectl rollout restart", page.RESTART)
-    passwords = get("secret/redlock-passwords")["data"]
-    roll(record, "helm upgrade", page.UPGRADE)
-    assert get("secret/redlock-passwords")["data"] == passwords
     replace_volume(record)
     assert len(record.of("grant", "scheduler")) == 1, "the leader has changed"
     restart_clients(record)
@@ -99,7 +122,7 @@ def keeps_locks(record: Record, judge: Path) -> None:
 
 def loses_locks_with_ping(record: Record, judge: Path) -> None:
     """The chart differs only in its probe. The page's restart follows at once, and takes the change to the pods."""
-    install(record)
+    install(record, page.script(page.INSTALL))
     assert not record.faults(), record.faults()
     ping = {"exec": {"command": ["sh", "-c", "redis-cli ping | grep -E 'PONG|NOAUTH'"]}, "periodSeconds": 2, "timeoutSeconds": 5}
     containers = [{"name": "probe", "readinessProbe": None}, {"name": "redis", "readinessProbe": ping}]

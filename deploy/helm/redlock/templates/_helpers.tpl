@@ -1,6 +1,8 @@
+{{/* After `helm upgrade --reuse-values`, values that an older chart lacked are missing. `(.Values.a).b` allows for that. */}}
+
 {{/* The name of the StatefulSet, its Service and the clients' ConfigMap. Other names begin with it. */}}
 {{- define "redlock.name" -}}
-{{ contains "redlock" .Release.Name | ternary .Release.Name (print .Release.Name "-redlock") }}
+{{ .Values.fullnameOverride | default (contains "redlock" .Release.Name | ternary .Release.Name (print .Release.Name "-redlock")) }}
 {{- end }}
 
 {{/* The domain of the nodes. It is complete, so that a name means the same server in every namespace. */}}
@@ -10,6 +12,15 @@
 
 {{- define "redlock.secret" -}}
 {{ .Values.existingSecret | default (print (include "redlock.name" .) "-passwords") }}
+{{- end }}
+
+{{- define "redlock.serviceAccount" -}}
+{{ (.Values.serviceAccount).name | default (empty (.Values.serviceAccount).create | ternary "default" (include "redlock.name" .)) }}
+{{- end }}
+
+{{/* Empty if the chart is only rendered, as by `helm template` or Argo CD. A cluster returns a list object even for no items. */}}
+{{- define "redlock.connected" -}}
+{{ if lookup "v1" "ConfigMap" .Release.Namespace "" }}true{{ end }}
 {{- end }}
 
 {{/* What all clients must agree on, in the words of the values. */}}
@@ -36,18 +47,43 @@ app.kubernetes.io/component: node
 app.kubernetes.io/component: exporter
 {{- end }}
 
-{{/* Takes the root and the end of the name. Labels come last, so that the caller can add some. */}}
+{{/* Takes the root, the end of the name and, optionally, more labels. */}}
 {{- define "redlock.metadata" -}}
 {{- $root := first . -}}
-name: {{ include "redlock.name" $root }}{{ last . }}
+{{- $labels := include "redlock.selector" $root | fromYaml -}}
+{{- $release := dict "app.kubernetes.io/version" $root.Chart.AppVersion "app.kubernetes.io/managed-by" $root.Release.Service -}}
+name: {{ include "redlock.name" $root }}{{ index . 1 }}
 namespace: {{ $root.Release.Namespace | quote }}
 labels:
-  {{- include "redlock.selector" $root | nindent 2 }}
-  app.kubernetes.io/version: {{ $root.Chart.AppVersion | quote }}
-  app.kubernetes.io/managed-by: {{ $root.Release.Service }}
+  {{- merge $labels $release (rest . | rest | first | default dict) ($root.Values.commonLabels | default dict) | toYaml | nindent 2 }}
 {{- end }}
 
-{{/* What the pods of the nodes and of the exporter have in common. */}}
+{{/* Takes the root and the pod's component. */}}
+{{- define "redlock.podLabels" -}}
+{{- $root := first . -}}
+{{- $labels := set (include "redlock.selector" $root | fromYaml) "app.kubernetes.io/component" (last .) -}}
+{{ merge $labels ($root.Values.podLabels | default dict) ($root.Values.commonLabels | default dict) | toJson }}
+{{- end }}
+
+{{/* Takes the root and the values of an image. */}}
+{{- define "redlock.image" -}}
+{{- $root := first . -}}
+{{- $image := last . -}}
+{{- $repository := $image.repository -}}
+{{- if and ($root.Values.global).imageRegistry (not (regexMatch "^(localhost|[^/]*[.:][^/]*)/" $repository)) -}}
+{{- $repository = print (trimSuffix "/" $root.Values.global.imageRegistry) "/" $repository -}}
+{{- end -}}
+image: "{{ $repository }}{{ with $image.digest }}@{{ . }}{{ else }}:{{ $image.tag | default $root.Chart.AppVersion }}{{ end }}"
+imagePullPolicy: {{ $image.pullPolicy }}
+{{- end }}
+
+{{/* Converts a quantity such as 1Gi to bytes. */}}
+{{- define "redlock.bytes" -}}
+{{- $units := dict "M" 1e6 "G" 1e9 "T" 1e12 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
+{{ regexFind "[A-Za-z]+" . | get $units | mul (regexFind "[0-9]+" .) }}
+{{- end }}
+
+{{/* What all pods have in common. */}}
 {{- define "redlock.pod" -}}
 automountServiceAccountToken: false
 enableServiceLinks: false
@@ -70,8 +106,7 @@ securityContext:
 
 {{/* A container of the program that serves its health on the port 8081. */}}
 {{- define "redlock.container" -}}
-image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
-imagePullPolicy: {{ .Values.image.pullPolicy }}
+{{ include "redlock.image" (list . .Values.image) }}
 {{ include "redlock.restricted" . }}
 livenessProbe:
   httpGet: {path: /alive, port: 8081}

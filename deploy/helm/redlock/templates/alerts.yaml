@@ -4,33 +4,34 @@
 {{- if not (contains "groups:" $alerts) }}
 {{- fail "files/alerts.yml has no alerts: copy the chart with its symbolic link resolved, or use the packaged chart" }}
 {{- end }}
-{{- $labels := "" }}
-{{- with .Values.exporter.labels }}{{ $labels = toYaml . | nindent 4 }}{{ end }}
 {{- if .Values.exporter.prometheusOperator }}
+{{- range list "exporter" "agent" }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  {{- include "redlock.metadata" (list . "-exporter") | nindent 2 }}{{ $labels }}
+  {{- include "redlock.metadata" (list $ (print "-" .) $.Values.exporter.labels) | nindent 2 }}
 spec:
   selector:
     matchLabels:
-      {{- include "redlock.exporterSelector" . | nindent 6 }}
+      {{- include "redlock.selector" $ | nindent 6 }}
+      app.kubernetes.io/component: {{ . }}
   endpoints:
     - port: metrics
       # The alerts look for this name.
-      relabelings: [{action: replace, targetLabel: job, replacement: redlock-exporter}]
+      relabelings: [{action: replace, targetLabel: job, replacement: redlock-{{ . }}}]
 ---
+{{- end }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  {{- include "redlock.metadata" (list . "-alerts") | nindent 2 }}{{ $labels }}
+  {{- include "redlock.metadata" (list . "-alerts" .Values.exporter.labels) | nindent 2 }}
 spec:
   {{- $alerts | nindent 2 }}
 {{- else }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- include "redlock.metadata" (list . "-alerts") | nindent 2 }}{{ $labels }}
+  {{- include "redlock.metadata" (list . "-alerts" .Values.exporter.labels) | nindent 2 }}
 data:
   alerts.yml: |
     {{- $alerts | nindent 4 }}

@@ -9,10 +9,11 @@ spec:
     matchLabels: {{ toJson $selector }}
   template:
     metadata:
-      labels: {{ merge dict $selector (.Values.podLabels | default dict) | toJson }}
+      labels: {{ include "redlock.podLabels" (list . "exporter") }}
       annotations: {{ .Values.podAnnotations | default dict | toJson }}
     spec:
       {{- include "redlock.pod" . | nindent 6 }}
+      serviceAccountName: {{ include "redlock.serviceAccount" . | quote }}
       containers:
         - name: exporter
           {{- include "redlock.container" . | nindent 10 }}
@@ -30,10 +31,21 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "redlock.metadata" (list . "-exporter") | nindent 2 }}
-    app.kubernetes.io/component: exporter
+  {{- include "redlock.metadata" (list . "-exporter" $selector) | nindent 2 }}
 spec:
   selector: {{ toJson $selector }}
   ports:
     - {name: metrics, port: 19637}
+---
+# Lets Prometheus discover the agents, including those that cannot become ready.
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "redlock.metadata" (list . "-agents" (dict "app.kubernetes.io/component" "agent")) | nindent 2 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {redlock/agent: {{ include "redlock.name" . | quote }}}
+  ports:
+    - {name: metrics, port: 19638}
 {{- end }}

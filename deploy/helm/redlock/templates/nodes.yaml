@@ -12,6 +12,8 @@ spec:
   podManagementPolicy: Parallel
   # After a node votes again, clients get time to reconnect, and holders to set their keys there.
   minReadySeconds: 5
+  # With the default partition of 0, every pod that is deleted during a stalled rollout would return with the broken revision.
+  updateStrategy: {type: RollingUpdate, rollingUpdate: null}
   selector:
     # A selector cannot change. So the API server refuses other fixed values, whatever tool applies them.
     matchLabels:
@@ -19,12 +21,17 @@ spec:
   template:
     metadata:
       labels:
-        {{- merge dict $selector $fixed (.Values.podLabels | default dict) | toYaml | nindent 8 }}
+        {{- include "redlock.podLabels" (list . "node") | fromJson | merge dict $fixed | toYaml | nindent 8 }}
+      # Unlike a shared ConfigMap, annotations let each pod keep the configuration of its revision.
       annotations:
-        {{- $files := dict "redlock/redis-files" (include "redlock.redisFiles" . | sha256sum) }}
+        {{- $files := dict "redlock/redis.conf" (include "redlock.redisConfig" .) "redlock/start-node.sh" (.Files.Get "files/start-node.sh") }}
         {{- merge $files (.Values.podAnnotations | default dict) | toYaml | nindent 8 }}
     spec:
       {{- include "redlock.pod" . | nindent 6 }}
+      serviceAccountName: {{ include "redlock.serviceAccount" . | quote }}
+      {{- with .Values.affinity }}
+      affinity: {{ toJson . }}
+      {{- end }}
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
@@ -43,7 +50,7 @@ spec:
           {{- include "redlock.container" . | nindent 10 }}
           args: [probe, "$(POD).{{ include "redlock.domain" . }}:6379", --local, --health, "0.0.0.0:8081"]
           env:
-            - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: POD, valueFrom: {fieldRef: {apiVersion: v1, fieldPath: metadata.name}}}
           # The pod is ready while its node votes. Updates and drains wait for that.
           readinessProbe:
             httpGet: {path: /ready, port: 8081}
@@ -53,8 +60,7 @@ spec:
           resources: {{ .Values.probe.resources | default dict | toJson }}
         # Redis has no liveness probe: restarts of several slow nodes would stop all locks for maxTtl.
         - name: redis
-          image: "{{ .Values.redis.image.repository }}:{{ .Values.redis.image.tag }}"
-          imagePullPolicy: {{ .Values.redis.image.pullPolicy }}
+          {{- include "redlock.image" (list . .Values.redis.image) | nindent 10 }}
           command: [sh, /etc/redis/start-node.sh]
           {{- if .Values.tls.secret }}
           args: [--port, "0", --tls-port, "6379", --tls-cert-file, /etc/tls/tls.crt, --tls-key-file, /etc/tls/tls.key, --tls-auth-clients, "no"]
@@ -73,7 +79,11 @@ spec:
             {{- end }}
       volumes:
         - {{ include "redlock.volume" (list . "locker" "doctor") | indent 10 | trim }}
-        - {name: redis, configMap: {name: {{ $name }}-redis}}
+        - name: redis
+          downwardAPI:
+            items:
+              - {path: redis.conf, fieldRef: {apiVersion: v1, fieldPath: "metadata.annotations['redlock/redis.conf']"}}
+              - {path: start-node.sh, fieldRef: {apiVersion: v1, fieldPath: "metadata.annotations['redlock/start-node.sh']"}}
         - {name: run, emptyDir: {medium: Memory, sizeLimit: 1Mi}}
         {{- with .Values.tls.secret }}
         - {name: tls, secret: {secretName: {{ quote . }}, defaultMode: 0440}}

@@ -15,12 +15,37 @@
 {{- fail "exporter.prometheusOperator needs exporter.enabled" }}
 {{- end }}
 
+{{- /* Another name would start a second set of nodes, which grants the same locks. */}}
+{{- range (lookup "v1" "ConfigMap" .Release.Namespace "").items }}
+{{- $ours := dig "labels" "app.kubernetes.io/instance" "" .metadata | eq $.Release.Name }}
+{{- if and $ours (dig "annotations" "redlock/nodes" "" .metadata) (ne .metadata.name $name) }}
+{{- fail (printf "fullnameOverride cannot rename %s to %s: two clients could hold the same lock. Keep the name, or follow 'Change immutable values' in %s" .metadata.name $name $page) }}
+{{- end }}
+{{- end }}
+
+{{- /* The API server refuses these changes too, but does not say what to do. */}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- $claim := (.spec.volumeClaimTemplates | default list | first | default dict).spec }}
+{{- $wanted := $.Values.persistence }}
+{{- $changed := "" }}
+{{- if eq (empty $claim) $wanted.enabled }}
+{{- $changed = "enabled" }}
+{{- else if and $claim (ne ($claim.storageClassName | default "") ($wanted.storageClass | default "")) }}
+{{- $changed = "storageClass" }}
+{{- else if and $claim (ne (include "redlock.bytes" $claim.resources.requests.storage) (include "redlock.bytes" $wanted.size)) }}
+{{- $changed = "size" }}
+{{- end }}
+{{- with $changed }}
+{{- fail (printf "persistence.%s cannot change in an upgrade, because a StatefulSet's volume template is immutable. Follow 'Volumes' in %s, which needs no downtime" . $page) }}
+{{- end }}
+{{- end }}
+
 {{- with lookup "v1" "ConfigMap" .Release.Namespace $name }}
 {{- $before := dig "metadata" "annotations" dict . }}
 {{- range $key, $now := include "redlock.fixed" $ | fromYaml }}
 {{- $was := get $before (print "redlock/" $key) }}
 {{- if and $was (ne $was $now) }}
-{{- fail (printf "%s cannot change from %s to %s: clients could lose their locks, or two could hold one. Keep the value, or follow 'Change the fixed values' in %s" $key $was $now $page) }}
+{{- fail (printf "%s cannot change from %s to %s: clients could lose their locks, or two could hold one. Keep the value, or follow 'Change immutable values' in %s" $key $was $now $page) }}
 {{- end }}
 {{- end }}
 
@@ -34,7 +59,10 @@
 {{- end }}
 {{- $used := get $lines $old | first }}
 {{- if and $used (not (has $used (get $lines $new))) }}
-{{- fail (printf "the Secret '%s' lacks the password that clients read from '%s', so they would lose their locks. Keep existingSecret, or follow 'Passwords' in %s" $new $old $page) }}
+{{- fail (printf "the Secret '%s' lacks the password that clients read from '%s', so they would lose their locks. Keep existingSecret, or follow 'Passwords and TLS' in %s" $new $old $page) }}
+{{- end }}
+{{- if and $used (not (has (get $lines $new | first) (get $lines $old))) }}
+{{- fail (printf "the running nodes do not accept the first password in the Secret '%s', so the rollout would stall. Put the current password first, and follow 'Passwords and TLS' in %s" $new $page) }}
 {{- end }}
 {{- end }}
 {{- end }}
