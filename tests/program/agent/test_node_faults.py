@@ -16,6 +16,16 @@ class Nodes(support.OwnNodesTest, AgentTest):
             self.assertEqual(self.cluster.held_everywhere(self.name), token)
         self.assertEqual(other.ask("GET", self.name), "me")
 
+    def test_any_agent_extends_and_releases_a_lock_on_full_nodes(self) -> None:
+        first, second = self.connect(self.agent()[1]), self.connect(self.agent()[1])
+        self.assertEqual(take(first, self.name), "OK")
+        self.cluster.held_everywhere(self.name)
+        for node in self.cluster.nodes:
+            node.command("CONFIG", "SET", "maxmemory", "1")
+        self.assertIn("out of memory", str(take(first, "new")))
+        self.assertEqual(second.ask("EVAL", EXTEND, "1", self.name, "me", "25000"), 1)
+        self.assertEqual(first.ask("EVAL", RELEASE, "1", self.name, "me"), 1)
+
     def test_without_the_guard_a_node_that_settles_extends_locks(self) -> None:
         holder = self.connect(self.agent("--no-guard")[1])
         self.assertEqual(take(holder, self.name), "OK")
