@@ -44,7 +44,7 @@ enum class GuardState : std::uint8_t {
   replica,      // not a master; its votes do not count
   same_server,  // a second address of another node; it has no vote. With the guard off, no vote counts
   off,          // GuardOptions::enabled is false; its votes count even if it has forgotten locks
-  refused,      // the node answered with an error, or has no memory left for new locks
+  refused,      // the node answered with an error, or does not accept the writes that a lock needs
   unreachable,  // the node did not answer
   // The nodes keep a list of those that vote, and this one is not on it, perhaps because it was replaced. Its votes
   // do not count.

@@ -1,7 +1,9 @@
 // Proposes hash slots of a Redis Cluster as nodes, and finds their current masters. See docs/operate/cluster.md.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -32,6 +34,8 @@ struct StatusWithMasters {
   Status status;
   // For each node, "host:port" of the master that owns the slot now. Empty if that is unknown, or the node is not a slot.
   std::vector<std::string> masters{};
+  // For each node, the earliest expiry in its certificate chain. Only set for a Redis node that responds over TLS.
+  std::vector<std::optional<std::chrono::sys_seconds>> certificate_expiries{};
 };
 
 // Like status(). The label of a slot only names a host of its URL, which need not be its master. Error: invalid.

@@ -96,14 +96,14 @@ expected<std::unique_ptr<OldServer>, Error> connect_old(uv_loop_t* loop, const C
 // Returns a hook for the guard that logs when no lock can be given because nodes settle. The level is `error`, as for
 // all that the agent logs without -v.
 auto settling_logger(const ClientOptions& client) {
-  return [log = client.log, watch = SettlingWatch(client.nodes.size())](
-             core::Node node, const core::Verification&, core::NodeVerdict verdict) mutable {
+  return [log = client.log, watch = SettlingWatch(client.nodes.size())](core::Node node,
+                                                                        core::NodeVerdict verdict) mutable {
     const auto left = watch.on_node(static_cast<std::size_t>(core::index(node)),
                                     verdict.cause == Cause::settling ? verdict.time_left : core::Millis{0},
                                     SettlingWatch::Clock::now());
-    if (left)
+    if (left && log)
       log(LogLevel::error,
-          "the nodes are settling (quarantined) because they are new or were restarted; locks will be "
+          "the nodes are settling (quarantined) because they are new or may have lost data; locks will be "
           "available in " +
               format_duration(std::chrono::ceil<std::chrono::seconds>(*left)));
   };
@@ -165,7 +165,14 @@ Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOption
     client_.host().link(node).listen("redlock:line:agents:" + core::hex(client.prefix),
                                      [this](std::string_view notice) { channels_.on_notice(notice); });
   });
-  if (client.log) client_.client().set_guard_hooks({.on_verdict = settling_logger(client)});
+  if (options.on_readiness) readiness_.emplace(loop, client_.host(), client, options.on_readiness);
+  const auto on_verdict = [this, log_settling = settling_logger(client)](core::Node node,
+                                                                         const core::Verification& found,
+                                                                         core::NodeVerdict verdict) mutable {
+    log_settling(node, verdict);
+    if (readiness_) readiness_->on_verdict(node, found, verdict.cause);
+  };
+  client_.client().set_guard_hooks({.on_verdict = on_verdict});
   shared_.password = options.password;
   uv_prepare_init(loop, &iteration_end_);
   uv_idle_init(loop, &no_sleep_);
@@ -275,6 +282,7 @@ void Server::close() {
   uv_close(reinterpret_cast<uv_handle_t*>(&iteration_end_), nullptr);
   uv_close(reinterpret_cast<uv_handle_t*>(&no_sleep_), nullptr);
   writing_.clear();
+  if (readiness_) readiness_->close();
   if (moving_) moving_->close();
   keeper_.nodes.close();
   client_.drain({});

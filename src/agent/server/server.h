@@ -16,6 +16,7 @@
 #include "redlock/result.h"
 #include "server/base/statistics.h"
 #include "server/moving_locks.h"
+#include "server/readiness.h"
 #include "server/session.h"
 #include "uv/hosted_client.h"
 
@@ -40,6 +41,7 @@ struct ServerOptions {
   bool strict_ttl = false;  // refuse locks that last longer than max_ttl
   std::string also{};       // the URL of a server where other clients still lock; empty: there is none
   std::size_t most_clients = 20'000;
+  Readiness::Report on_readiness{};  // empty: readiness is not checked
 };
 
 // Asks the server of ServerOptions::also whether it belongs to a Redis Cluster. Blocks for up to the connect timeout.
@@ -96,6 +98,7 @@ class Server {
   SignalWaits signals_;
   Channels channels_;
   Shared shared_;
+  std::optional<Readiness> readiness_;
   std::vector<Address> addresses_;
   std::vector<std::unique_ptr<Listener>> listeners_;
   std::unordered_map<const Connection*, std::shared_ptr<Connection>> connections_;

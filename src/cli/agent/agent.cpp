@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 #include <uv.h>
 
-#include <atomic>
 #include <chrono>
 #include <functional>
 #include <memory>
@@ -12,6 +11,7 @@
 
 #include "cli/agent/metrics.h"
 #include "cli/agent/own_node.h"
+#include "cli/health/latest.h"
 #include "cli/health/majority.h"
 #include "cli/output/commands.h"
 #include "cli/system/service_manager.h"
@@ -22,16 +22,11 @@ namespace redlock::cli {
 
 namespace {
 
-// When the loop has last run.
-using LastIteration = std::atomic<std::chrono::steady_clock::time_point>;
+// /alive fails if the event loop has not reported its readiness for this long.
+constexpr std::chrono::seconds kMaxLoopStall{10};
 
-Health loop_health(const LastIteration& last) {
-  const bool runs = std::chrono::steady_clock::now() - last.load() < std::chrono::seconds{10};
-  return {runs, runs ? "alive" : "the agent's event loop is unresponsive"};
-}
-
-// Runs the loop until a signal asks the program to end. Updates `last` every second, unless it is null.
-int run_until_signal(uv_loop_t& loop, Signals& signals, LastIteration* last) {
+// Runs the loop until a signal asks the program to end.
+int run_until_signal(uv_loop_t& loop, Signals& signals) {
   struct Wait {
     Signals& signals;
     std::optional<int> signal{};
@@ -43,15 +38,7 @@ int run_until_signal(uv_loop_t& loop, Signals& signals, LastIteration* last) {
     auto& one = *static_cast<Wait*>(handle->data);
     one.signal = end_requested(one.signals);
   });
-  uv_timer_t tick{};
-  uv_timer_init(&loop, &tick);
-  tick.data = last;
-  const auto on_tick = [](uv_timer_t* timer) {
-    *static_cast<LastIteration*>(timer->data) = std::chrono::steady_clock::now();
-  };
-  if (last != nullptr) uv_timer_start(&tick, on_tick, 0, 1000);
   while (!wait.signal) uv_run(&loop, UV_RUN_ONCE);
-  uv_close(reinterpret_cast<uv_handle_t*>(&tick), nullptr);
   uv_close(reinterpret_cast<uv_handle_t*>(&poll), nullptr);
   while (uv_run(&loop, UV_RUN_NOWAIT), uv_is_closing(reinterpret_cast<uv_handle_t*>(&poll)) == 0) {
   }
@@ -70,17 +57,20 @@ int agent(const ClientOptions& given, const AgentArguments& arguments, Signals& 
     if (!made) return output.fail(internal(made.error()));
     own.emplace(std::move(*made));
   }
-  LastIteration last_iteration(std::chrono::steady_clock::now());
+  agent::ServerOptions options;
+  LatestHealth latest(kMaxLoopStall, "the agent's event loop");
   std::unique_ptr<HttpServer> health;
   if (arguments.health) {
-    auto started = serve_health(*arguments.health,
-                                {[majority = Majority::observe(client)] { return majority->health(); },
-                                 [&last_iteration] { return loop_health(last_iteration); }},
-                                output);
+    auto started = serve_health(*arguments.health, latest.checks(), output);
     if (!started) return output.fail(started.error());
     health = std::move(*started);
+    if (!client.observer) client.observer = std::make_shared<Observer>();  // see agent::Readiness
+    options.on_readiness = [&latest, nodes = client.nodes.size()](int voting, const std::string& reasons) {
+      Health found = majority_health(voting, nodes);
+      if (!found.good) found.line += "; " + reasons;
+      latest.set(std::move(found));
+    };
   }
-  agent::ServerOptions options;
   options.strict_ttl = arguments.strict_ttl;
   options.keys = arguments.keys;
   options.also = arguments.also;
@@ -107,7 +97,7 @@ int agent(const ClientOptions& given, const AgentArguments& arguments, Signals& 
     output.note("clients of Redis can connect to " + address.text());
   if (metrics) output.note(fmt::format("metrics are at http://{}/metrics", metrics_address.text()));
   tell_service_manager("READY=1");
-  const int signal = run_until_signal(loop, signals, health ? &last_iteration : nullptr);
+  const int signal = run_until_signal(loop, signals);
   health.reset();
   tell_service_manager("STOPPING=1");
   (*server)->close();

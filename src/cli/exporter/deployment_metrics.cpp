@@ -63,6 +63,14 @@ void add_nodes(const admin::Status& status, std::vector<MetricFamily>& families)
   }
 }
 
+void add_certificates(const admin::StatusWithMasters& found, std::vector<MetricFamily>& families) {
+  Gauge expiries(families, "redlock_node_certificate_expiry_timestamp_seconds",
+                 "Earliest expiry in the node's TLS certificate chain, as Unix time.");
+  for (std::size_t i = 0; i < found.certificate_expiries.size(); ++i)
+    if (const auto expiry = found.certificate_expiries[i])
+      expiries.set(expiry->time_since_epoch(), {{"node", found.status.nodes[i].node}});
+}
+
 void add_kinds(const std::map<std::string, KindSurvey>& kinds, std::vector<MetricFamily>& families) {
   Gauge held(families, "redlock_deployment_locks_held", "Locks currently held.");
   Gauge waiting(families, "redlock_deployment_clients_waiting", "Clients waiting for a lock.");
@@ -82,7 +90,10 @@ void add_kinds(const std::map<std::string, KindSurvey>& kinds, std::vector<Metri
 
 std::vector<MetricFamily> deployment_metrics(const Survey& survey) {
   std::vector<MetricFamily> families;
-  if (survey.status) add_nodes(*survey.status, families);
+  if (survey.status) {
+    add_nodes(survey.status->status, families);
+    add_certificates(*survey.status, families);
+  }
   add_kinds(survey.kinds, families);
   Gauge(families, "redlock_deployment_scan_complete", "1 if the last scan found every lock.")
       .set(survey.complete ? 1 : 0);

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <mutex>
+#include <string>
 #include <utility>
 
 #include "cli/health/server.h"
@@ -13,7 +14,8 @@ namespace redlock::cli {
 class LatestHealth {
  public:
   // The working thread hangs if it does not call set() for `patience`. Then neither check is good.
-  explicit LatestHealth(std::chrono::milliseconds patience) : patience_(patience) {}
+  explicit LatestHealth(std::chrono::milliseconds patience, std::string thread = "the node monitoring thread")
+      : patience_(patience), thread_(std::move(thread)) {}
 
   void set(Health health) {
     const std::lock_guard lock(mutex_);
@@ -29,11 +31,12 @@ class LatestHealth {
 
   [[nodiscard]] Health get(bool only_alive) const {
     const std::lock_guard lock(mutex_);
-    if (Clock::now() - set_at_ > patience_) return {false, "the node monitoring thread is unresponsive"};
+    if (Clock::now() - set_at_ > patience_) return {false, thread_ + " is unresponsive"};
     return only_alive ? Health{true, "alive"} : health_;
   }
 
   const std::chrono::milliseconds patience_;
+  const std::string thread_;
   mutable std::mutex mutex_;
   Health health_{false, "the nodes have not responded yet"};
   Clock::time_point set_at_ = Clock::now();

@@ -90,6 +90,7 @@ std::string_view remedy_without_quorum(const std::vector<NodeUrl>& urls,
                                        const std::vector<NodeReport>& nodes) {
   static constexpr std::pair<Cause, std::string_view> kRemedies[] = {
       {Cause::loading, "wait for the nodes to finish loading their data"},
+      {Cause::misconfigured, "the nodes refuse writes; see 'redlock doctor'"},
       {Cause::out_of_memory,
        "nodes that are out of memory cannot grant locks: raise maxmemory, or delete other data"},
       {Cause::max_clients,

@@ -17,6 +17,7 @@
 #include "cli/parse/environment.h"
 #include "cli/parse/grammar.h"
 #include "cli/parse/help.h"
+#include "cli/password/late_password_file.h"
 #include "cli/password/password_command.h"
 #include "cli/settings/config_file.h"
 #include "cli/settings/databases.h"
@@ -109,14 +110,14 @@ void take_password(const Settings& settings, ClientOptions& client, Values& valu
   }
 }
 
-// Returns the options for the library's client. `needed` says whether a missing list of nodes is an error.
-ClientOptions client_options(const Settings& settings, const std::optional<std::string>& user, bool needed,
-                             Values& values) {
+// Returns the options for the library's client.
+ClientOptions client_options(const Settings& settings, const Raw& raw, Values& values) {
+  const auto user = raw.options.text("user");
   ClientOptions client;
   const auto nodes = settings.find("nodes");
   if (nodes)
     client.nodes = values.take(parse_nodes(nodes->where, nodes->text)).value_or(Words{});
-  else if (needed)
+  else if (raw.command != "config" && !raw.options.has("dev"))
     values.reject(
         environment("REDLOCK_TOKEN") != nullptr
             ? "no nodes configured: the parent 'redlock run' does not export node URLs that contain "
@@ -136,6 +137,9 @@ ClientOptions client_options(const Settings& settings, const std::optional<std::
   client.connect_timeout = values.duration(settings.find("connect-timeout")).value_or(client.connect_timeout);
   client.min_node_timeout = values.duration(settings.find("node-timeout")).value_or(client.min_node_timeout);
   take_password(settings, client, values);
+  if (raw.command == "agent" || raw.command == "exporter" ||
+      (raw.command == "probe" && raw.options.text("health")))
+    watch_late_password_file(client);
   if (values.fault() || client.nodes.empty()) return client;
   const auto checked =
       options::check(client, [&](std::string_view field) { return origin_of(settings, field); });
@@ -188,13 +192,12 @@ expected<Arguments, Stop> interpret(const Grammar& grammar, const Words& command
     if (auto wrong = value_fault(*OptionName("log-format"), log_format->where, log_format->text))
       return mistake(std::move(*wrong));
   Values values;
-  Arguments result{
-      client_options(settings, raw.options.text("user"), name != "config" && !raw.options.has("dev"), values),
-      raw.options.count("verbose"),
-      log_format && log_format->text == "json",
-      {},
-      {},
-      InspectArguments{}};
+  Arguments result{client_options(settings, raw, values),
+                   raw.options.count("verbose"),
+                   log_format && log_format->text == "json",
+                   {},
+                   {},
+                   InspectArguments{}};
   if (auto read = command_arguments(name, raw, command, settings, result.client, values))
     result.command = std::move(*read);
   const auto ttl = name == "config" ? lock_ttl(settings, result.client, values) : milliseconds{0};

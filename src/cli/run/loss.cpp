@@ -5,10 +5,37 @@
 #include <vector>
 
 #include "core/api/lock_names.h"
+#include "redlock/slots.h"
 
 namespace redlock::cli {
+namespace {
 
-Loss explain_loss(const std::optional<Error>& error, const std::vector<LockName>& names) {
+// A node does not record why it is settling, but its uptime tells a restart from the other causes.
+std::string why_settling(const std::vector<NodeReport>& nodes, ClientOptions client,
+                         std::chrono::milliseconds held) {
+  constexpr std::chrono::seconds kUptimeResolution{1};
+  // After an earlier restart, the node would have finished settling before the lease's last extension.
+  const auto recent = std::min(held, 2 * client.max_ttl + client.guard.grace) + kUptimeResolution;
+  client.log = nullptr;
+  client.observer = nullptr;
+  const auto found = admin::status_with_masters(client, {.count_locks = false});
+  bool restarted = false, stayed_up = false, is_cluster = false;
+  for (std::size_t i = 0; found && i < nodes.size(); ++i) {
+    const auto uptime = found->status.nodes.at(i).uptime;
+    if (nodes[i].cause != Cause::settling || !uptime) continue;
+    (*uptime <= recent ? restarted : stayed_up) = true;
+    is_cluster = is_cluster || !found->masters[i].empty();
+  }
+  if (restarted == stayed_up) return "a failover, a restart or another event that can lose data";
+  if (restarted) return "a restart";
+  return is_cluster ? "a failover, resharding or data loss in the cluster"
+                    : "a failover, data loss, a clock jump or 'redlock init --reconfigure'";
+}
+
+}  // namespace
+
+Loss explain_loss(const std::optional<Error>& error, const std::vector<LockName>& names,
+                  const ClientOptions& client, std::chrono::milliseconds held) {
   const std::vector<NodeReport> nodes = error ? error->nodes : std::vector<NodeReport>();
   const auto count = [&](std::initializer_list<Cause> causes) {
     return static_cast<std::size_t>(std::count_if(nodes.begin(), nodes.end(), [&](const NodeReport& node) {
@@ -34,8 +61,11 @@ Loss explain_loss(const std::optional<Error>& error, const std::vector<LockName>
     return lost("this machine's clock stopped (as in a paused VM) or runs at the wrong rate",
                 "check the clock source, and avoid pausing the machine");
   if (count({Cause::settling}) > 0 && decide({Cause::settling, Cause::held}))
-    return lost("most nodes are settling (quarantined) after a restart or 'redlock init --reconfigure'",
-                kStatus);
+    return lost("most nodes are settling (quarantined) after " + why_settling(nodes, client, held), kStatus);
+  if (count({Cause::no_owner}) > 0 && decide({Cause::no_owner, Cause::settling, Cause::held}))
+    return lost("its cluster slots had no confirmed owner, as during a failover or resharding", kStatus);
+  if (count({Cause::read_only}) > 0 && decide({Cause::read_only, Cause::settling, Cause::held}))
+    return lost("nodes became read-only replicas, as in a failover", kStatus);
   if (decide({Cause::authentication, Cause::permission}))
     return lost("the nodes no longer accept this user", "check the password and the user's permissions");
   if (decide({Cause::timed_out, Cause::connecting, Cause::backlog}))

@@ -43,8 +43,8 @@ Failure lost(std::string message) {
 }
 
 // Call this before the lease is released.
-Loss why_lost(const RunArguments& arguments, const Supervisor::Outcome& outcome, MultiLease& lease,
-              milliseconds held) {
+Loss why_lost(const ClientOptions& client, const RunArguments& arguments, const Supervisor::Outcome& outcome,
+              MultiLease& lease, milliseconds held) {
   const auto& max_hold = arguments.max_hold;
   // Find out whether the command was ended because of --max-hold. Then it got SIGTERM `term_at()` before that
   // time was over. The times are not exact, so allow for a difference of 5 %.
@@ -55,7 +55,8 @@ Loss why_lost(const RunArguments& arguments, const Supervisor::Outcome& outcome,
     return {fmt::format("the lock expired while this machine was suspended for {}", time_text(outcome.slept)),
             "to keep the machine awake, use: systemd-inhibit redlock run ..."};
   const auto extended = lease.extend();
-  return explain_loss(extended ? std::nullopt : std::optional(extended.error()), arguments.lock.names);
+  return explain_loss(extended ? std::nullopt : std::optional(extended.error()), arguments.lock.names, client,
+                      held);
 }
 
 Failure lost_while_running(const RunArguments& arguments, const Supervisor::Outcome& outcome,
@@ -124,7 +125,7 @@ int finish(const ClientOptions& client, const RunArguments& arguments, const Sup
            MultiLease& lease, milliseconds held, Output& output) {
   if (!arguments.release && outcome.change.exec_error == 0 && !outcome.lost)
     return leave_locked(arguments, outcome, lease, output);
-  const Loss loss = outcome.lost ? why_lost(arguments, outcome, lease, held) : Loss{};
+  const Loss loss = outcome.lost ? why_lost(client, arguments, outcome, lease, held) : Loss{};
   // If the command could not be started, free the lock at once, so that another host can do the work.
   const AcquireOptions& options = arguments.lock.options;
   const Released released =

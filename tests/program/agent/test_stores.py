@@ -71,6 +71,11 @@ class Common:
             self.assertEqual(other.ask("PEXPIRE", name, "50"), 1)
             support.eventually(lambda: one.ask("EXISTS", name) == 0, "the lock expires")
 
+        def test_it_becomes_ready(self) -> None:
+            address = f"127.0.0.1:{support.free_port()}"
+            self.start("agent", "--listen", "127.0.0.1:0", "--health", address)
+            support.eventually(lambda: self.redlock("health", address).returncode == 0, "the agent is ready")
+
         def test_lease(self) -> None:
             one, other = self.two_agents()
             token, fence = one.ask("REDLOCK.ACQUIRE", self.name, "8000", "FENCE", "NOTE", "why")

@@ -5,7 +5,7 @@ import subprocess
 import urllib.error
 import urllib.request
 
-from support import LIMIT, Node, OwnNodesTest, eventually
+from support import LIMIT, Node, OwnNodesTest, eventually, free_port
 
 from shared import manual
 
@@ -51,6 +51,13 @@ class NewNodesTest(OwnNodesTest):
 
     def env(self, **changes: str) -> dict[str, str]:
         return super().env(**{"REDLOCK_MAX_TTL": self.max_ttl, **changes})
+
+    def needs(self, command: str) -> None:
+        """Asks for a port that is taken. Only a build that has the command gets as far as to notice that."""
+        result = self.redlock("--nodes", f"127.0.0.1:{free_port()}", command, "--listen", label(self.nodes[0]))
+        if "already in use" not in result.stderr:
+            self.assertIn("not included in this build", result.stderr)
+            self.skipTest(f"the program was built without '{command}'")
 
     def init(self) -> None:
         self.expect(self.redlock("init"), 0)

@@ -131,6 +131,30 @@ class AbortedMigration(ClusterTest):
         self.assertIn("settl", result.stderr)
 
 
+class LostLease(ClusterTest):
+    replicas = 1
+
+    def test_run_names_resharding_and_failover(self) -> None:
+        def uptime() -> int:
+            return min(int(server.facts("INFO", "server")["uptime_in_seconds"]) for server in self.redis.servers)
+
+        support.eventually(lambda: uptime() > 3, "no server looks restarted")
+        job = ("run", "--ttl", "6s", self.name, "--", "sh", "-c", "echo; sleep 300")
+        holders = [self.start(*job, env=self.new_deployment(tag)) for tag in self.tags[:2]]
+        for holder in holders:
+            holder.stdout.readline()
+        migration = self.redis.migration(self.tags[0], self.redis.owner(self.tags[2]))
+        migration.move(migration.keys())  # and never finishes
+        master = self.redis.owner(self.tags[1])
+        replica = self.redis.replica_of(master)
+        master.kill()
+        replica.call("CLUSTER", "FAILOVER", "TAKEOVER")
+        for holder, cause in zip(holders, ("resharding", "failover"), strict=True):
+            reason = holder.communicate(timeout=support.LIMIT)[1].splitlines()[-1].partition("was lost")[2]
+            self.assertIn(cause, reason)
+            self.assertNotRegex(reason, "restart|reconfigure")
+
+
 class DeadMaster(ClusterTest):
     def test_slot_that_cannot_begin_to_settle_names_it(self) -> None:
         env = self.env(REDLOCK_NODES=self.urls(self.tags[0]))

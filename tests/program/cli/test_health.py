@@ -26,16 +26,7 @@ def sockets_of(pid: int | str) -> set[str]:
     return {os.readlink(path) for path in Path(f"/proc/{pid}/fd").iterdir() if int(path.name) > 2 and path.is_socket()}
 
 
-class HealthTest(NewNodesTest):
-    def needs(self, command: str) -> None:
-        """Asks for a port that is taken. Only a build that has the command gets as far as to notice that."""
-        result = self.redlock("--nodes", f"127.0.0.1:{free_port()}", command, "--listen", label(self.nodes[0]))
-        if "already in use" not in result.stderr:
-            self.assertIn("not included in this build", result.stderr)
-            self.skipTest(f"the program was built without '{command}'")
-
-
-class Run(HealthTest):
+class Run(NewNodesTest):
     max_ttl = "30s"
 
     def leader(self) -> tuple[subprocess.Popen[str], str]:
@@ -126,7 +117,7 @@ class Run(HealthTest):
         self.assertEqual(self.expect(result, 0).stderr.count('"event":"acquired"'), 1, result.stderr)
 
 
-class Services(HealthTest):
+class Services(NewNodesTest):
     max_ttl = "30s"  # the default. The agent also reads 15 times in this time, to find overdue locks
 
     def follows_the_majority(self, *words: str) -> None:
@@ -154,7 +145,7 @@ class Services(HealthTest):
         self.follows_the_majority("exporter", "--nodes", self.cluster.urls("doctor:choose-another@"))
 
 
-class FirstStart(HealthTest):
+class FirstStart(NewNodesTest):
     def test_run_waits_and_says_so_once(self) -> None:
         result = self.redlock("--max-ttl", "4s", "run", "job", "--", "echo", "in")
         self.assertEqual(self.expect(result, 0, "cannot vote for another").stdout, "in\n")
@@ -167,10 +158,10 @@ class FirstStart(HealthTest):
         agent.terminate()
         lines = agent.stderr.read().splitlines()
         self.assertEqual(len(lines), 2, lines)
-        self.assertRegex(lines[1], r"\(quarantined\) because they are new or were restarted; locks will be available in [12]s")
+        self.assertRegex(lines[1], r"because they are new or may have lost data; locks will be available in [12]s")
 
 
-class Asking(HealthTest):
+class Asking(NewNodesTest):
     count = 1
 
     def ask(self, *words: str) -> subprocess.CompletedProcess[str]:

@@ -85,11 +85,13 @@ class OwnNodes(OperatingTest):
         self.told(holder, "redlock init --reconfigure")
 
     def test_the_holder_hears_of_nodes_that_settle(self) -> None:
+        newest = self.cluster.nodes[-1]
+        eventually(lambda: int(newest.facts("INFO", "server")["uptime_in_seconds"]) > 3, "no node looks restarted")
         holder = self.hold()
         for node in self.cluster.nodes:  # as after a failover, whose grace outlasts the lease
             node.command("REPLICAOF", "127.0.0.1", free_port())
             node.command("REPLICAOF", "NO", "ONE")
-        self.told(holder, "most nodes are settling")
+        self.told(holder, "most nodes are settling (quarantined) after a failover, data loss")
 
     def test_a_node_that_a_health_check_has_marked_is_healed_alone(self) -> None:
         token = self.take(self.name, "6s")

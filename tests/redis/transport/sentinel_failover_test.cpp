@@ -115,8 +115,9 @@ TEST(SentinelFailover, APromotedReplicaVotesAfterSettling) {
   ASSERT_TRUE(eventually([&] { return log.has(label + ": connected to " + promoted); })) << log.text();
   // The promoted replica has the former master's mark and keys, but may have missed its last writes. So it
   // must settle.
-  ASSERT_TRUE(eventually([&] { return log.has(label + ": the node was restarted; it will not vote for "); }))
-      << log.text();
+  ASSERT_TRUE(eventually([&] {
+    return log.has(label + ": the node failed over or was restarted; it will not vote for ");
+  })) << log.text();
   EXPECT_FALSE(held->lost().stop_requested()) << "two of three kept it";
   EXPECT_EQ(held->release(), Released::released);
 

@@ -33,7 +33,7 @@ BARE = ("node_url_test.cpp", '{"host:6379", ', '{"host:port", ')
 REWORDED = {
     "write lock=table": "use lock=table",
     "; it does not vote for ": "; it will not vote for ",
-    ": it was restarted;": ": the node was restarted;",
+    ": it was restarted;": ": the node failed over or was restarted;",
     "new TLS keys without an end": "too many TLS key updates",
     "a connection string begins with its host": "a connection string must start with a host",
     "SQLite and other nodes cannot share a lock": "SQLite cannot be combined with other nodes",

@@ -2,6 +2,8 @@
 // through a copy.
 #include "sql/access/provided_login.h"
 
+#include "options/password_file.h"
+
 namespace redlock::sql {
 
 ProvidedLogin::ProvidedLogin(uv::HostContext& shared, Connections& connections, Events events,
@@ -23,8 +25,8 @@ uv::NodeCredentials::Done ProvidedLogin::connect_with_credentials() {
 void ProvidedLogin::connect() {
   const uv::Login login = credentials_->latest();
   url_.user = login->user;
-  url_.password = login->password;
-  url_.has_password = true;
+  url_.has_password = login->password != options::kNoPassword;
+  url_.password = url_.has_password ? login->password : std::string();
   Events events = events_;
   events.ready = [this, login, ready = events_.ready] {
     ready_ = true;

@@ -7,6 +7,17 @@
 #include "redlock/name.h"
 
 namespace redlock::admin {
+namespace {
+
+bool is_blocked(const sql::Outcome& outcome) {
+  return outcome.end == sql::Outcome::End::conflict || outcome.cause == Cause::timed_out;
+}
+
+std::string blocked_text(const sql::DatabaseNode& node) {
+  return "writes are blocked: " + node.dialect().blocked_hint;
+}
+
+}  // namespace
 
 void check_writes(sql::DatabaseNode& node, NodeProbe probe, std::function<void(NodeProbe)> done) {
   if (!node.has_tables() || node.lacks_tables() || !probe.found.reading.master ||
@@ -14,11 +25,19 @@ void check_writes(sql::DatabaseNode& node, NodeProbe probe, std::function<void(N
     return done(std::move(probe));
   node.query(node.dialect().write_probe, {},
              [&node, probe = std::move(probe), done = std::move(done)](const sql::Outcome& outcome) mutable {
-               probe.blocked =
-                   outcome.end == sql::Outcome::End::conflict || outcome.cause == Cause::timed_out;
-               if (probe.blocked)
-                 probe.fail(Cause::other, "writes are blocked: " + node.dialect().blocked_hint);
+               probe.blocked = is_blocked(outcome);
+               if (probe.blocked) probe.fail(Cause::other, blocked_text(node));
                done(std::move(probe));
+             });
+}
+
+void check_table_writes(sql::DatabaseNode& node, std::function<void(WriteError)> done) {
+  const bool can_probe = node.driver().has(&sql::Dialect::write_probe);
+  node.query(can_probe ? node.dialect().write_probe : node.dialect().about, {},
+             [&node, can_probe, done = std::move(done)](const sql::Outcome& outcome) {
+               if (outcome.end == sql::Outcome::End::done) return done({});
+               if (can_probe && is_blocked(outcome)) return done({Cause::other, blocked_text(node)});
+               done({outcome.cause == Cause::none ? Cause::other : outcome.cause, printable(outcome.text)});
              });
 }
 

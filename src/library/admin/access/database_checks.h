@@ -12,6 +12,9 @@ namespace redlock::admin {
 // Passes the probe on, as failed if another session blocks writes to the lock table.
 void check_writes(sql::DatabaseNode& node, NodeProbe probe, std::function<void(NodeProbe)> done);
 
+// The same check for a lock client, to which any error matters.
+void check_table_writes(sql::DatabaseNode& node, std::function<void(WriteError)> done);
+
 // `done` gets the GRANT statements for the privileges that the user lacks, or an empty text.
 void find_missing_grants(sql::DatabaseNode& node, std::function<void(std::string)> done);
 

@@ -75,7 +75,7 @@ GuardState state_of(const NodeProbe& probe, const ClientOptions& options) {
   const core::Verification& found = probe.found;
   const core::Reading& reading = found.reading;
   if (probe.role == "replica") return GuardState::replica;
-  if (!probe.full.empty()) return GuardState::refused;
+  if (probe.write_error.cause != Cause::none) return GuardState::refused;
   if (!options.guard.enabled || probe.unguarded) return GuardState::off;
   if (reading.mark_state == core::MarkState::garbled) return GuardState::mismatched;
   const bool present = reading.mark_state == core::MarkState::present;

@@ -16,6 +16,12 @@
 
 namespace redlock::admin {
 
+// Why a node cannot store a new lock.
+struct WriteError {
+  Cause cause = Cause::none;
+  std::string text{};
+};
+
 struct NodeProbe {
   // Records that the node could not be read. `said` is the error text.
   void fail(Cause why, std::string said);
@@ -37,7 +43,8 @@ struct NodeProbe {
   std::string master;  // for a slot of a cluster: the address of its owner, if known
   // The full text of these INFO sections of a Redis server.
   std::string server, replication;
-  std::string full;  // why the node lacks memory for a new lock; empty if it has enough
+  WriteError write_error;  // lack of memory, or what check_writes() has found
+  std::optional<std::chrono::sys_seconds> certificate_expiry;  // only for Redis with TLS
   GuardState state = GuardState::unreachable;  // how a client with the same options treats the node
   bool database = false;                       // the node is a database, not a Redis server
   bool lacks_tables = false;

@@ -142,7 +142,8 @@ class RedisAdmin final : public NodeAdmin {
   RedisAdmin(uv::UvHost& host, core::Node node, std::uint32_t database, Millis timeout)
       : host_(host),
         node_(node),
-        slot_(dynamic_cast<uv::RedisNode&>(host.link(node)).slot()),
+        link_(dynamic_cast<uv::RedisNode&>(host.link(node))),
+        slot_(link_.slot()),
         database_(database),
         timeout_(timeout) {}
 
@@ -225,14 +226,15 @@ class RedisAdmin final : public NodeAdmin {
 
   void probe(bool guarded, Done<NodeProbe> done) override {
     const Question question{std::string(redis::verification_commands()), redis::kVerificationReplies};
-    send(question,
-         [guarded, slot = slot_, database = database_, done = std::move(done)](const uv::RawAnswer& answer) {
-           NodeProbe found = read_probe(answer, guarded);
-           found.found.receipt.space = database;
-           if (slot != nullptr) found.master = master_of(*slot);
-           if (slot != nullptr && found.known()) add_slot_facts(*slot, found);
-           done(std::move(found));
-         });
+    send(question, [guarded, &link = link_, slot = slot_, database = database_,
+                    done = std::move(done)](const uv::RawAnswer& answer) {
+      NodeProbe found = read_probe(answer, guarded);
+      found.found.receipt.space = database;
+      found.certificate_expiry = link.certificate_expiry();
+      if (slot != nullptr) found.master = master_of(*slot);
+      if (slot != nullptr && found.known()) add_slot_facts(*slot, found);
+      done(std::move(found));
+    });
   }
 
   void read_clock(Done<ClockAnswer> done) override {
@@ -306,6 +308,7 @@ class RedisAdmin final : public NodeAdmin {
 
   uv::UvHost& host_;
   const core::Node node_;
+  uv::RedisNode& link_;
   uv::Slot* const slot_;  // null unless the node is a slot of a cluster
   const std::uint32_t database_;
   const Millis timeout_;

@@ -15,15 +15,16 @@ using redis::info_field;
 
 // Returns why the node has no memory for a new lock; empty if it has enough. Counts memory as the server does
 // when it refuses a write: without the buffers for replicas and for the append-only file.
-std::string memory_shortage(std::string_view info) {
+WriteError memory_shortage(std::string_view info) {
   const auto bytes = [&](std::string_view name) {
     return redis::parse_number<std::int64_t>(info_field(info, name)).value_or(0);
   };
   const std::int64_t most = bytes("maxmemory");
   const std::int64_t used = bytes("used_memory") - bytes("mem_not_counted_for_evict");
   if (most == 0 || used <= most || info_field(info, "maxmemory_policy") != "noeviction") return {};
-  return "the node is out of memory and cannot grant locks (maxmemory " + std::to_string(most >> 10U) +
-         " KiB, used " + std::to_string(used >> 10U) + " KiB)";
+  return {Cause::out_of_memory, "the node is out of memory and cannot grant locks (maxmemory " +
+                                    std::to_string(most >> 10U) + " KiB, used " +
+                                    std::to_string(used >> 10U) + " KiB)"};
 }
 
 void read(const uv::RawAnswer& answer, bool guarded, NodeProbe& probe) {
@@ -51,7 +52,7 @@ void read(const uv::RawAnswer& answer, bool guarded, NodeProbe& probe) {
   if (const auto seconds = redis::parse_number<std::int64_t>(info_field(probe.server, "uptime_in_seconds")))
     probe.uptime = std::chrono::seconds{*seconds};
   probe.product = read_product(probe.server);
-  probe.full = memory_shortage(values[redis::kCheckReplies + 1].text);
+  probe.write_error = memory_shortage(values[redis::kCheckReplies + 1].text);
   if (!probe.missing.has(core::InfoLine::role))
     probe.role = probe.found.reading.master ? "master" : "replica";
 }

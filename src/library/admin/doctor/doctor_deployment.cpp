@@ -153,7 +153,7 @@ std::vector<Finding> run_checks(const ClientOptions& options, const std::vector<
   for (const NodeFacts& node : nodes)
     for (const auto check : {check_state, check_eviction, check_hidden_replication, check_replicas,
                              check_backlog, check_persistence, check_distance, check_connections,
-                             check_access, check_keys, check_version, check_unknown})
+                             check_certificate, check_access, check_keys, check_version, check_unknown})
       check(node, out);
   check_clocks(nodes, out);
   check_hosts(nodes, out);

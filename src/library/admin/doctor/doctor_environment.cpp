@@ -75,6 +75,23 @@ void check_connections(const NodeFacts& node, Findings& out) {
           "raise maxclients and the server's open file limit, or share connections through redlock agent");
 }
 
+void check_certificate(const NodeFacts& node, Findings& out) {
+  // Tools such as cert-manager and certbot renew a 90-day certificate 30 days before it expires.
+  constexpr std::chrono::days kWarningPeriod{14};
+  if (!node.probe.certificate_expiry) return;
+  const auto left = *node.probe.certificate_expiry -
+                    std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
+  if (left > kWarningPeriod) return;
+  const auto days = std::chrono::ceil<std::chrono::days>(left).count();
+  const std::string when = days <= 0   ? "has expired"
+                           : days == 1 ? "expires within a day"
+                                       : "expires within " + std::to_string(days) + " days";
+  out.add(Severity::warning, "certificate-expiring", node,
+          "the node's TLS certificate, or that of its CA, " + when,
+          "renew the certificate and reload it on the node; clients reject an expired certificate when they "
+          "connect");
+}
+
 // ---- access rights ---------------------------------------------------------------------------------------
 
 void check_access(const NodeFacts& node, Findings& out) {

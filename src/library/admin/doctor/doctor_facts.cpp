@@ -5,6 +5,7 @@
 
 #include "admin/access/database_checks.h"
 #include "admin/access/node_admin.h"
+#include "admin/access/write_check.h"
 #include "admin/doctor/redis_facts.h"
 
 namespace redlock::admin {
@@ -15,7 +16,7 @@ std::vector<NodeFacts> gather_facts(const ClientOptions& options, OneShot& shot,
   std::vector<bool> known;
   for (std::size_t i = 0; i < probes.size(); ++i) {
     known.push_back(probes[i].known());
-    nodes[i].probe = std::move(probes[i]);
+    nodes[i].probe = probes[i];
   }
   const auto clocks = read_clocks_of_nodes(shot, known);
   auto scans = scan_locks(shot, options, known);
@@ -32,6 +33,8 @@ std::vector<NodeFacts> gather_facts(const ClientOptions& options, OneShot& shot,
     nodes[i].scan = std::move(scans[i]);
   }
   add_redis_facts(options, shot, call, nodes);
+  check_writes(shot, options, core::NodeSet::first(static_cast<int>(probes.size())), probes);
+  for (std::size_t i = 0; i < nodes.size(); ++i) nodes[i].probe = std::move(probes[i]);
   return nodes;
 }
 

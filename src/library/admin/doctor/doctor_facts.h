@@ -38,7 +38,7 @@ struct NodeFacts {
   // `user` are unknown; `rights_refusal` then says why.
   std::optional<std::vector<std::string>> dangerous;
   std::string rights_refusal;
-  std::string missing_grants;  // the GRANT statements that the user of a database needs
+  std::string missing_grants;  // how to grant the privileges that the lock user lacks
   bool open = false;           // the node serves clients without a password
   int connections = 0;
   int most_connections = 0;                    // 0: not known

@@ -29,6 +29,21 @@ std::string remedy_of_refusal(const NodeProbe& probe, bool guarded) {
   }
 }
 
+const char* remedy_of_write_error(Cause cause) {
+  switch (cause) {
+    case Cause::out_of_memory:
+      return "raise maxmemory, or delete other data on this node";
+    case Cause::misconfigured:
+      return "for MISCONF, check the node's disk and log; for NOREPLICAS, restore its replicas";
+    case Cause::permission:
+      return "check the prefix and the user's permissions (ACL)";
+    case Cause::timed_out:
+      return "wait for any failover to finish, or run CLIENT UNPAUSE";
+    default:
+      return "check the node's configuration and log";
+  }
+}
+
 void report_refusal(const NodeFacts& node, Findings& out) {
   const NodeProbe& probe = node.probe;
   if (!probe.missing.empty())
@@ -38,9 +53,9 @@ void report_refusal(const NodeFacts& node, Findings& out) {
     return out.add(
         Severity::error, "refused", node, probe.text,
         "terminate the session that is blocking the lock table, or move the locks to a separate database");
-  if (!probe.full.empty())
-    return out.add(Severity::error, "refused", node, probe.full,
-                   "raise maxmemory, or delete other data on this node");
+  if (probe.write_error.cause != Cause::none)
+    return out.add(Severity::error, "refused", node, probe.write_error.text,
+                   remedy_of_write_error(probe.write_error.cause));
   out.add(Severity::error, "refused", node, message_of(probe.cause, probe.text),
           remedy_of_refusal(probe, out.options.guard.enabled));
 }

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "admin/access/ask.h"
+#include "admin/access/write_check.h"
 #include "admin/doctor/acl_rules.h"
 #include "admin/doctor/lock_space.h"
 #include "core/messages/holder_note.h"
@@ -103,6 +104,7 @@ class Gathering {
     ask_config();
     ask_connections();
     ask_rights(lock_user);
+    if (!lock_user.empty()) ask_lock_permissions();
     check_open();
   }
 
@@ -219,6 +221,32 @@ class Gathering {
           if (!node.user.empty() && !node.dangerous) question.add({"ACL", "GETUSER", node.user});
         },
         [](NodeFacts& node, const Answer& answer) { read_user(answer, node); });
+  }
+
+  // check_writes() only covers the user that doctor connects as.
+  void ask_lock_permissions() {
+    const auto prefix_of = [this](const NodeFacts& node) {
+      const std::string& tag = shot_.engine().urls()[static_cast<std::size_t>(&node - nodes_.data())].tag;
+      return (tag.empty() ? "" : '{' + tag + '}') + options_.prefix;
+    };
+    each(
+        [&](NodeFacts& node, Question& question) {
+          const std::string key = prefix_of(node) + "name";
+          for (auto& words : lock_commands(key)) {
+            words.insert(words.begin(), {"ACL", "DRYRUN", node.user});
+            question.add(words);
+          }
+        },
+        [&](NodeFacts& node, const Answer& answer) {
+          const auto commands = lock_commands({});
+          std::string denied;
+          for (std::size_t i = 0; answer.whole() && i < commands.size(); ++i)
+            if (answer.raw.values[i].type == Type::bulk)  // the reason for the denial
+              denied.append(denied.empty() ? "" : ", ").append(commands[i].front());
+          if (!denied.empty())
+            node.missing_grants = printable("allow the user " + node.user + " to run " + denied +
+                                            " on the keys " + prefix_of(node) + "*");
+        });
   }
 
   // Checks which nodes serve a client that has neither a password nor a TLS certificate. Unix sockets are not

@@ -93,7 +93,8 @@ std::string InitCall::objection(std::size_t i) const {
     return probe.database
                ? "the node is a replica or read-only, so it cannot vote; use the primary server"
                : "the node is a replica; only masters vote (to promote this node, run REPLICAOF NO ONE)";
-  if (!probe.full.empty()) return probe.full + "; raise maxmemory first";
+  if (probe.write_error.cause == Cause::out_of_memory)
+    return probe.write_error.text + "; raise maxmemory first";
   if (probe.found.evicts) return "the node may silently evict locks; set maxmemory-policy noeviction first";
   return call_.reconfigure ? std::string() : objection_to_mark(probe);
 }

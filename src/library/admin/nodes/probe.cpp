@@ -9,6 +9,7 @@
 
 #include "admin/access/node_admin.h"
 #include "admin/access/one_shot.h"
+#include "admin/access/write_check.h"
 #include "admin/nodes/probe_objection.h"
 #include "admin/nodes/repair_watch.h"
 #include "core/guard/voter_list.h"
@@ -107,6 +108,12 @@ class NodeWatch {
   // see that the name has got another address.
   [[nodiscard]] bool doubts_addresses() const { return doubts_addresses_; }
 
+  // A connection outlives its certificate. Only a new one shows whether the node has a renewed certificate.
+  [[nodiscard]] bool has_expired_certificate() const {
+    return options_.tls.verify && certificate_expiry_ &&
+           *certificate_expiry_ < std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
+  }
+
   void pause(milliseconds time) {
     const auto end = steady_clock::now() + time;
     while (!call_.stop.stop_requested() && steady_clock::now() < end)
@@ -155,7 +162,11 @@ class NodeWatch {
   // Allows the client to write to the node unless the result has a reason in `why`.
   Probed survey() {
     approved_.reset();
-    const auto probes = read_nodes();
+    auto probes = read_nodes();
+    core::NodeSet probed;
+    probed.add(node());
+    check_writes(shot_, options_, probed, probes);
+    certificate_expiry_ = probes[ours_].certificate_expiry;
     for (std::size_t i = 0; i < probes.size(); ++i)
       if (probes[i].cause != Cause::not_connected) repairs_.note_present(core::node_at(static_cast<int>(i)));
     const NodeProbe& own = probes[ours_];
@@ -203,6 +214,7 @@ class NodeWatch {
   core::NodeSet addresses_;  // of the node, with its aliases: the guard uses whichever connected first
   std::optional<core::ServerId> approved_;  // the only server to which the client may write
   std::optional<Verified> latest_;
+  std::optional<std::chrono::sys_seconds> certificate_expiry_;
   bool wrote_ = false;
   bool doubts_addresses_ = false;
   RepairWatch repairs_;
@@ -243,7 +255,7 @@ expected<Probed, Error> probe(const ClientOptions& options, const ProbeOptions& 
       pause = std::min(pause, std::max(*found.votes_in, milliseconds{0}) + milliseconds{5});
     watch->pause(call.stay ? pause : std::min(pause, left));
     if (call.stop.stop_requested()) return found;
-    if (watch->doubts_addresses()) watch.reset();
+    if (watch->doubts_addresses() || watch->has_expired_certificate()) watch.reset();
   }
 }
 

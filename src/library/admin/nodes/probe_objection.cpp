@@ -21,7 +21,7 @@ std::string objection_to_state(const std::vector<NodeProbe>& probes, std::size_t
     return mismatch_text(node, settings_of(options));
   if (node.state == GuardState::not_listed) return "the node is not listed: " + node.list_text;
   if (node.state == GuardState::replica) return "the node is a replica";
-  if (node.state == GuardState::refused) return node.full;
+  if (node.state == GuardState::refused) return node.write_error.text;
   if (node.state == GuardState::same_server)
     return node.same_as + " points to the same server as the probed node";
   for (const NodeProbe& other : probes) {

@@ -6,6 +6,7 @@
 #include "admin/access/node_clock.h"
 #include "admin/access/node_probe.h"
 #include "admin/access/scan.h"
+#include "admin/access/write_check.h"
 #include "redlock/guard_admin.h"
 #include "redlock/slots.h"
 
@@ -34,8 +35,8 @@ NodeStatus status_of(const NodeProbe& probe, const ClientOptions& options) {
   if (probe.state == GuardState::mismatched) node.text = mismatch_text(probe, settings_of(options));
   if (probe.state == GuardState::mismatched && probe.stranger) node.cause = Cause::not_listed;
   if (probe.state == GuardState::refused) {
-    node.cause = Cause::out_of_memory;
-    node.text = probe.full;
+    node.cause = probe.write_error.cause;
+    node.text = probe.write_error.text;
   }
   return node;
 }
@@ -73,17 +74,19 @@ expected<StatusWithMasters, Error> status_with_masters(const ClientOptions& opti
                                                        const StatusOptions& call) {
   auto shot = OneShot::open_to_look(options);
   if (!shot) return unexpected<Error>(std::move(shot.error()));
-  const auto probes = probe_nodes(*shot, options);
+  auto probes = probe_nodes(*shot, options);
   std::vector<bool> known;
   for (const NodeProbe& probe : probes) known.push_back(probe.known());
   const auto clocks = read_clocks_of_nodes(*shot, known);
   const auto scans =
       scan_locks(*shot, options, call.count_locks ? known : std::vector<bool>(known.size(), false));
-  Status result;
-  std::vector<std::string> masters;
+  check_writes(*shot, options, core::NodeSet::first(static_cast<int>(probes.size())), probes);
+  StatusWithMasters found;
+  Status& result = found.status;
   for (std::size_t i = 0; i < probes.size(); ++i) {
     NodeStatus& node = result.nodes.emplace_back(status_of(probes[i], options));
-    masters.push_back(probes[i].master);
+    found.masters.push_back(probes[i].master);
+    found.certificate_expiries.push_back(probes[i].certificate_expiry);
     if (clocks[i]) {
       node.clock_offset = clocks[i]->offset;
       node.clock_uncertainty = clocks[i]->uncertainty;
@@ -98,7 +101,7 @@ expected<StatusWithMasters, Error> status_with_masters(const ClientOptions& opti
   }
   sum_up(result, std::any_of(probes.begin(), probes.end(),
                              [](const NodeProbe& probe) { return probe.stops_clients; }));
-  return StatusWithMasters{std::move(result), std::move(masters)};
+  return found;
 }
 
 }  // namespace redlock::admin

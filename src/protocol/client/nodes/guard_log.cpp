@@ -25,8 +25,8 @@ std::string why_it_settles(const core::GuardOrder& order) {
   if (order.of_slot) return "the slot has a new owner, or its master was restarted or resharded";
   if (order.why == core::Why::again)
     return "the node evicted keys or had a clock problem (a jump or a wrong rate)";
-  return order.expected.server != order.mark.server ? "the node was restarted"
-                                                    : "the node was temporarily a replica";
+  if (order.expected.server == order.mark.server) return "the node was temporarily a replica";
+  return order.grace > core::Millis{0} ? "the node failed over or was restarted" : "the node was restarted";
 }
 
 }  // namespace

@@ -47,6 +47,9 @@ class Stream {
   [[nodiscard]] std::string tls_problem() const;
   // The cause that belongs to tls_problem(): `tls`, or `max_clients` if the server has too many clients.
   [[nodiscard]] Cause tls_cause() const { return tls_ ? tls_->cause() : Cause::tls; }
+  [[nodiscard]] std::optional<std::chrono::sys_seconds> certificate_expiry() const {
+    return tls_ ? tls_->certificate_expiry() : std::nullopt;
+  }
 
   // Starts to read. Call it after `opened` was called. `bytes` gets what arrives. `ended` is called once,
   // after all bytes, with UV_EOF or an error.

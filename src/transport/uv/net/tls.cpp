@@ -9,6 +9,7 @@
 
 #include <array>
 #include <climits>
+#include <ctime>
 #include <new>
 
 #include "core/base/assert.h"
@@ -90,6 +91,18 @@ std::string Tls::silence() const {
   if (speaks_tls_) return "the server closed the connection during the TLS handshake";
   return "the server closed the connection before the TLS handshake: it has too many clients (maxclients), "
          "or does not use TLS on this port";
+}
+
+std::optional<std::chrono::sys_seconds> Tls::certificate_expiry() const {
+  std::optional<std::chrono::sys_seconds> earliest;
+  const auto* const chain = SSL_get0_verified_chain(ssl_);
+  for (int i = 0; i < sk_X509_num(chain); ++i) {
+    std::tm time{};
+    if (ASN1_TIME_to_tm(X509_get0_notAfter(sk_X509_value(chain, i)), &time) != 1) continue;
+    const std::chrono::sys_seconds expiry{std::chrono::seconds{::timegm(&time)}};
+    if (!earliest || expiry < *earliest) earliest = expiry;
+  }
+  return earliest;
 }
 
 // Handles a reply that is not TLS. A server with too many clients may send an error message before any

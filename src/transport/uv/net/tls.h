@@ -4,8 +4,10 @@
 
 #include <openssl/types.h>
 
+#include <chrono>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -32,6 +34,8 @@ class Tls {
   [[nodiscard]] Cause cause() const { return cause_; }
   // The likely reason if the server closed the connection during the handshake, without a TLS error.
   [[nodiscard]] std::string silence() const;
+  // The earliest expiry in the server's certificate chain, including the CA. Call it after the handshake.
+  [[nodiscard]] std::optional<std::chrono::sys_seconds> certificate_expiry() const;
 
   // Adds encrypted bytes from the server. The next call of shake_hands() or read() processes them.
   void feed(std::string_view wire);

@@ -93,6 +93,9 @@ class Connection {
   [[nodiscard]] const NodeUrl& url() const { return url_; }
   [[nodiscard]] bool is_up() const { return state_ == State::up; }
   [[nodiscard]] bool is_local() const { return is_up() && stream_->is_local(); }
+  [[nodiscard]] std::optional<std::chrono::sys_seconds> certificate_expiry() const {
+    return is_up() ? stream_->certificate_expiry() : std::nullopt;
+  }
   [[nodiscard]] std::size_t unanswered() const { return pipeline_.size(); }
   [[nodiscard]] std::uint64_t writes() const { return writes_; }
   [[nodiscard]] std::string delay() const;  // see NodeLink::delay()

@@ -8,7 +8,7 @@ namespace redlock::uv {
 
 expected<std::string, std::string> begin_login(const HostContext& shared, const NodeUrl& url,
                                                const Credentials* provided, Handshake& handshake) {
-  if (provided != nullptr) {
+  if (provided != nullptr && provided->password != options::kNoPassword) {
     handshake.use_user(provided->user);
     handshake.use_password(provided->password);
   } else if (!shared.password_file.empty() && !url.has_password) {
@@ -58,6 +58,7 @@ void Authenticator::on_accepted() {
 void Authenticator::renew(Pipeline& pipeline, core::Micros timeout) {
   if (!provider_ || sent_ == provider_->latest()) return;
   sent_ = provider_->latest();
+  if (sent_->password == options::kNoPassword) return;
   std::string resp;
   if (sent_->user.empty())
     redis::append_command(resp, {"AUTH", sent_->password});

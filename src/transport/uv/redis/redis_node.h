@@ -44,6 +44,9 @@ class RedisNode final : public NodeLink {
   [[nodiscard]] std::string delay() const override { return connection_.delay(); }
   [[nodiscard]] bool idle() const override { return connection_.unanswered() == 0; }
   [[nodiscard]] bool is_local() const override { return connection_.is_local(); }
+  [[nodiscard]] std::optional<std::chrono::sys_seconds> certificate_expiry() const {
+    return connection_.certificate_expiry();
+  }
   void close() override;
 
   void check_timers() override { connection_.check_timers(); }

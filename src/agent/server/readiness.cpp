@@ -1,0 +1,127 @@
+#include "server/readiness.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "admin/access/write_check.h"
+#include "core/vote/quorum.h"
+#include "redlock/node_url.h"
+
+namespace redlock::agent {
+namespace {
+
+constexpr std::chrono::milliseconds kCheckInterval{1000};
+constexpr std::chrono::seconds kMaxVerdictAge{5};
+// Shorter outages, such as connecting at startup, are not logged.
+constexpr std::chrono::seconds kMinLoggedOutage{3};
+constexpr std::chrono::seconds kMinLogInterval{30};
+
+std::string explain_verdict(Cause verdict, const core::Verification& found, const ClientOptions& client) {
+  if (verdict == Cause::none) return {};
+  if (!found.missing.empty()) return core::missing_in_words(found.missing);
+  if (found.reading.mark_state == core::MarkState::garbled)
+    return "its mark is corrupt; see 'redlock doctor'";
+  const core::DeploymentSettings ours = admin::settings_of(client);
+  if (found.reading.mark_state == core::MarkState::present && found.reading.mark.settings != ours)
+    return "initialized with " + text_of(found.reading.mark.settings) + ", but this agent uses " +
+           text_of(ours);
+  switch (verdict) {
+    case Cause::mismatch:
+      return "another node has different settings";
+    case Cause::evicting:
+      return "it may evict locks (set maxmemory-policy noeviction)";
+    case Cause::own_clock:
+      return "this machine's clock stopped or runs at the wrong rate";
+    case Cause::permission:
+      return "the user needs MGET, TIME, INFO and the keys redlock:*";
+    case Cause::not_listed:
+      return "not a voting node (update the agent's node list)";
+    default:
+      return admin::message_of(verdict, "");
+  }
+}
+
+}  // namespace
+
+Readiness::Readiness(uv_loop_t* loop, uv::UvHost& host, ClientOptions client, Report report)
+    : host_(host), client_(std::move(client)), report_(std::move(report)) {
+  for (const std::string& url : client_.nodes) nodes_.push_back({parse_node_url(url)->label()});
+  uv_timer_init(loop, &timer_);
+  timer_.data = this;
+  uv_timer_start(
+      &timer_, [](uv_timer_t* timer) { static_cast<Readiness*>(timer->data)->check_nodes(); }, 0,
+      kCheckInterval.count());
+}
+
+void Readiness::close() {
+  report_ = nullptr;
+  uv_close(reinterpret_cast<uv_handle_t*>(&timer_), nullptr);
+}
+
+void Readiness::on_verdict(core::Node node, const core::Verification& found, Cause verdict) {
+  NodeState& state = nodes_[static_cast<std::size_t>(core::index(node))];
+  state.verified_at = Clock::now();
+  state.verdict_text = explain_verdict(verdict, found, client_);
+  if (std::exchange(state.verdict, verdict) != verdict) publish();
+}
+
+void Readiness::check_nodes() {
+  for (std::size_t i = 0; i < nodes_.size(); ++i) {
+    NodeState& state = nodes_[i];
+    if (std::exchange(state.is_checking, true)) continue;
+    const auto done = [this, &state](const admin::WriteError& error) {
+      state.is_checking = false;
+      const bool lacks_text = error.cause != Cause::none && error.text.empty();
+      const std::string text = lacks_text ? admin::message_of(error.cause, "") : error.text;
+      if (std::exchange(state.write_error, text) != text) publish();
+    };
+    admin::check_writes(host_, core::node_at(static_cast<int>(i)), client_, admin::CheckAs::lock_client,
+                        done);
+  }
+  publish();
+}
+
+std::string Readiness::problem_of(const NodeState& node) const {
+  if (!node.write_error.empty() || !client_.guard.enabled) return node.write_error;
+  return Clock::now() - node.verified_at > kMaxVerdictAge ? "not verified" : node.verdict_text;
+}
+
+void Readiness::publish() {
+  if (!report_) return;
+  int voting = 0;
+  std::map<std::string, std::string> labels_by_problem;
+  for (const NodeState& node : nodes_) {
+    if (const std::string problem = problem_of(node); problem.empty()) {
+      ++voting;
+    } else {
+      std::string& labels = labels_by_problem[problem];
+      labels.append(labels.empty() ? "" : ", ").append(node.label);
+    }
+  }
+  std::string reasons;
+  for (const auto& [problem, labels] : labels_by_problem)
+    reasons.append(reasons.empty() ? "" : "; ").append(labels).append(": ").append(problem);
+  report_(voting, reasons);
+  if (!client_.log) return;
+  if (voting < core::quorum_of(static_cast<int>(nodes_.size()))) return log_outage(reasons);
+  failing_since_.reset();
+  if (!std::exchange(logged_, {}).empty()) client_.log(LogLevel::error, "the agent is ready");
+}
+
+// The level is `error`, as for everything that the agent logs without -v.
+void Readiness::log_outage(const std::string& reasons) {
+  // The server logs that case itself, along with the remaining time.
+  const bool only_settling = std::ranges::all_of(nodes_, [](const NodeState& node) {
+    return node.write_error.empty() && (node.verdict == Cause::none || node.verdict == Cause::settling);
+  });
+  if (only_settling) return failing_since_.reset();
+  const auto now = Clock::now();
+  if (!failing_since_) failing_since_ = now;
+  if (now - *failing_since_ < kMinLoggedOutage || now < next_log_ || reasons == logged_) return;
+  logged_ = reasons;
+  next_log_ = now + kMinLogInterval;
+  client_.log(LogLevel::error, "the agent is not ready: " + reasons);
+}
+
+}  // namespace redlock::agent
