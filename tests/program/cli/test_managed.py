@@ -40,6 +40,20 @@ class ServiceTest(OwnNodesTest):
         self.assertEqual(json.loads(refused.stdout)["error"]["code"], "settling")
 
 
+class DisabledDefaultUser(ServiceTest):
+    def test_doctor_warns_unless_the_user_can_replay_the_log(self) -> None:
+        for rules in (["-@all"], ["~*", "+@all"]):
+            with self.subTest(rules=rules):
+                node = Node(self.folder, "--appendonly", "yes")
+                self.cluster.nodes.append(node)
+                if "redis_version:6." in str(node.command("INFO", "server")):
+                    self.skipTest("Redis 6 has no ACL DRYRUN")
+                node.command("ACL", "SETUSER", "admin", "on", ">secret", "~*", "+@all")
+                node.command("ACL", "SETUSER", "default", "off", *rules)
+                self.url = f"redis://admin:secret@127.0.0.1:{node.port}"
+                self.assertEqual("aof-replay" in self.findings("warning"), rules == ["-@all"])
+
+
 class Supported(ServiceTest):
     def assert_works(self, *warnings: str) -> None:
         token = self.init_and_take()

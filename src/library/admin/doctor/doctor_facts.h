@@ -32,8 +32,9 @@ struct NodeFacts {
   Scan scan;
   std::vector<KeyLife> lives;
   std::map<std::string, std::string, std::less<>> config;
-  std::string config_refusal;  // why CONFIG GET was refused
-  std::string user;            // the Redis user whose rights were checked
+  bool skips_transactions = false;  // when it loads its append-only file
+  std::string config_refusal;       // why CONFIG GET was refused
+  std::string user;                 // the Redis user whose rights were checked
   // The harmful commands that `user` may run, although locks do not need them. Not set if the rights of
   // `user` are unknown; `rights_refusal` then says why.
   std::optional<std::vector<std::string>> dangerous;

@@ -217,6 +217,12 @@ void check_backlog(const NodeFacts& node, Findings& out) {
 }
 
 void check_persistence(const NodeFacts& node, Findings& out) {
+  if (node.skips_transactions)
+    out.add(
+        Severity::warning, "aof-replay", node,
+        "the default user cannot write, so Redis skips transactions when it loads the append-only file; a "
+        "restart can then lose locks that last longer than max_ttl",
+        "disable the default user but keep its permissions: user default off ~* +@all");
   const std::string append = node.setting("appendonly"), sync = node.setting("appendfsync");
   if (append.empty() || (append == "yes" && sync == "always")) return;
   const std::string what =

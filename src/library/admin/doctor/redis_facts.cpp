@@ -102,6 +102,7 @@ class Gathering {
     ask_owners();
     ask_notes();
     ask_config();
+    ask_default_user();
     ask_connections();
     ask_rights(lock_user);
     if (!lock_user.empty()) ask_lock_permissions();
@@ -175,6 +176,18 @@ class Gathering {
           for (const auto name : kConfig) question.add({"CONFIG", "GET", name});
         },
         [](NodeFacts& node, const Answer& answer) { read_config(answer, node); });
+  }
+
+  // The server replays transactions with the permissions of the default user, even if that user is disabled.
+  void ask_default_user() {
+    each(
+        [this](NodeFacts& node, Question& question) {
+          if (node.setting("appendonly") == "yes")
+            question.add({"ACL", "DRYRUN", "default", "SET", options_.prefix + "name", "value"});
+        },
+        [](NodeFacts& node, const Answer& answer) {  // a bulk string is the reason for a denial
+          node.skips_transactions = answer.whole() && answer.raw.values.front().type == Type::bulk;
+        });
   }
 
   void ask_connections() {
