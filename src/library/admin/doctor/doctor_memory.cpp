@@ -60,6 +60,19 @@ void report_refusal(const NodeFacts& node, Findings& out) {
           remedy_of_refusal(probe, out.options.guard.enabled));
 }
 
+void report_unmarked(const NodeFacts& node, Findings& out) {
+  if (node.probe.lacks_tables)
+    return out.add(
+        Severity::warning, "guard-unmarked", node,
+        "the redlock tables do not exist: the first client will create them, and the node will then be "
+        "quarantined",
+        "check the URL; for a new deployment, run 'redlock init', or apply the SQL from 'redlock init "
+        "--print-sql'");
+  out.add(Severity::warning, "guard-unmarked", node,
+          "the node is new or has lost its data, and will be quarantined on first use",
+          "for a new deployment, run redlock init; otherwise wait for the quarantine to end");
+}
+
 const char* consequence(const NodeProbe& probe) {
   return probe.stops_clients ? "; no client can acquire locks" : "; its vote does not count";
 }
@@ -116,16 +129,7 @@ void check_state(const NodeFacts& node, Findings& out) {
                      "version 7), so its vote does not count",
                      "set maxmemory-policy noeviction and wait for the node's quarantine to end");
     case GuardState::unmarked:
-      if (probe.lacks_tables)
-        return out.add(
-            Severity::warning, "guard-unmarked", node,
-            "the redlock tables do not exist: the first client will create them, and the node will then be "
-            "quarantined",
-            "check the URL; for a new deployment, run 'redlock init', or apply the SQL from 'redlock init "
-            "--print-sql'");
-      return out.add(Severity::warning, "guard-unmarked", node,
-                     "the node is new or has lost its data, and will be quarantined on first use",
-                     "for a new deployment, run redlock init; otherwise wait for the quarantine to end");
+      return report_unmarked(node, out);
     case GuardState::changed:
       return out.add(
           Severity::warning, "guard-changed", node,
