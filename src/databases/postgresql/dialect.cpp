@@ -197,7 +197,9 @@ void add_diagnosis(sql::Dialect& d) {
       " ', which is not on the default search_path; add ?search_path=SCHEMA to the URL' FROM pg_class c"
       " WHERE relname = 'redlock_locks' AND to_regclass('redlock_locks') IS NULL"
       " AND (current_setting('redlock.default_path', true) = 'true' OR has_table_privilege(c.oid, 'UPDATE')"
-      " AND (SELECT source FROM pg_settings WHERE name = 'search_path') NOT IN ('client', 'session'))"};
+      " AND (SELECT source FROM pg_settings WHERE name = 'search_path') NOT IN ('client', 'session'))"
+      " UNION ALL SELECT NULL WHERE num_nulls(to_regclass('redlock_locks'), to_regclass('redlock_guard'),"
+      " to_regclass('redlock_notes')) = 0"};
   sql::add_privileges(d, "redlock_locks", "expires");
   sql::add_privileges(d, "redlock_guard", "settles");
   d.privileges.pop_back();  // no client deletes the guard's row

@@ -77,6 +77,11 @@ sql::Outcome commit(Wire& wire, const sql::Statement& statement, const sql::Para
   ++database->statements;
   if (database->is_restoring) return during_restore(wire, statement);
   if (database->dice.chance(database->faults.conflict)) return {End::conflict};
+  if (statement.text == "creation_veto") {  // outside a restore, the tables exist
+    sql::Outcome exist{End::done};
+    exist.rows.emplace_back(1);
+    return exist;
+  }
   if (wire.server.empty() && statement.text == "facts") wire.server = database->tables.server;
   const bool is_current =
       statement.text == "read" && database->sends_messages && !database->reads_clock_early;

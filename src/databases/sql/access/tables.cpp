@@ -37,6 +37,8 @@ void create_tables(Connection& connection, const Driver& driver, std::function<v
                        if (veto.end != Outcome::End::done && veto.cause != Cause::permission)
                          return done(veto);
                        if (veto.rows.empty()) return create(connection, dialect, 0, done);
+                       // The tables have reappeared. A needless CREATE could arrive during the next restore.
+                       if (!veto.rows.front().at(0)) return done(veto);
                        done({Outcome::End::refused, Cause::other, veto.rows.front().at(0).value_or("")});
                      });
 }

@@ -219,7 +219,7 @@ struct Dialect {
   // `more`, from 1, of the rest that stays, $12 messages.
   Statement write_front;
 
-  // Returns a row with the reason if missing tables must not be created now. May be empty.
+  // Returns a row with the reason if missing tables must not be created now, or with NULL if all exist. May be empty.
   Statement creation_veto;
   // A privilege that locking needs. `check` changes nothing, but is refused without the privilege.
   struct Privilege {
