@@ -10,7 +10,7 @@
   gitops     rendered manifests can be applied repeatedly
   spreading  the nodes spread over hosts
 
-Without a PART, all run, three at a time, in about 15 minutes.
+Without a PART, all run, three at a time, in about 13 minutes.
 The cluster needs root, cgroup v1, micromamba and 'scripts/setup deploy'.
 A part that this machine cannot run is reported in a line that begins with SKIPPED, and is no failure.
 """

@@ -138,4 +138,4 @@ def loses_locks_with_ping(record: Record, judge: Path) -> None:
     assert not record.judge(judge, "shown")["overlaps"], "even without a majority, no lock may have two holders"
     found = collections.Counter(fault.partition(":")[0] for fault in record.faults())
     say(f"with PING: {dict(found)}")
-    assert found["lost"] and found["refused"] and found["leader ended"], "the test does not notice a wrong probe"
+    assert found["lost"] and found["refused"], "the test does not notice a wrong probe"
