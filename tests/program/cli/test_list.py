@@ -83,7 +83,7 @@ class List(Listed):
     def test_without_the_right_to_inspect_the_names_are_unclear(self) -> None:
         self.take(self.name)
         self.without_right("type")
-        result = self.expect(self.redlock("list", self.name), 77, "not allowed to read lock holders")
+        result = self.expect(self.redlock("list", self.name), 77, "not allowed to read the details of lock holders")
         self.assertIn(self.name, result.stdout)
 
     def test_too_few_nodes(self) -> None:

@@ -93,7 +93,7 @@ TEST(DatabaseParameters, WhatIsNotUnderstoodIsAnErrorOfTheOptions) {
       {"host=h dbname=d password=my secret", "single quotes"},
       {"host=h dbname= password=secret", "has no value"},
       {"host=a dbname=d host=b dbname=d", "duplicate keyword"},
-      {"host=a,b,c port=1,2 dbname=d", "one for each"},
+      {"host=a,b,c port=1,2 dbname=d", "one port per host"},
       {"u:secret@tcp(h)", "a Go DSN must end"},
       {"u:secret@tcp(a)/d,u:secret@tcp(b)/d", "several nodes"},
       {"sqlite+aiosqlite:///app.db", "must be absolute"}};
