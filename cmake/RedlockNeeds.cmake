@@ -40,6 +40,8 @@ if(REDLOCK_ASIO_INCLUDE)
   # Asio 1.22 does not detect the coroutines of clang 14, and g++ warns that ThreadSanitizer ignores its fences.
   target_compile_definitions(redlock_asio_flags INTERFACE ASIO_HAS_CO_AWAIT ASIO_HAS_STD_COROUTINE)
   target_compile_options(redlock_asio_flags INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-tsan>)
+  # clang 14 cannot assemble coroutine templates with this check of UndefinedBehaviorSanitizer.
+  target_compile_options(redlock_asio_flags INTERFACE $<$<CXX_COMPILER_ID:Clang>:-fno-sanitize=function>)
 elseif(REDLOCK_BUILD_TESTS)
   redlock_needs(libasio-dev REDLOCK_ASIO_INCLUDE)
 endif()
