@@ -128,16 +128,16 @@ class ClusterStore(Store):
 
     def __init__(self, folder: Path) -> None:
         super().__init__(folder)
-        self._cluster, self._running = redis_cluster.Cluster(place=folder), ExitStack()
+        self.cluster, self._running = redis_cluster.Cluster(place=folder), ExitStack()
 
     def start(self) -> None:
-        self._running.enter_context(self._cluster)
+        self._running.enter_context(self.cluster)
 
     def nodes(self) -> str:
-        return ",".join(map(self._cluster.url, self._cluster.tags()))
+        return ",".join(map(self.cluster.url, self.cluster.tags()))
 
     def empty(self) -> None:
-        for master in self._cluster.masters():
+        for master in self.cluster.masters():
             master.call("FLUSHALL")
 
     def end(self) -> None:

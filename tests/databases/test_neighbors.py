@@ -196,6 +196,7 @@ class InMariaDB(WithServer):
         self.server.query(f"CREATE USER {clerk} IDENTIFIED BY '{PASSWORD}'; GRANT SELECT ON redlock_locks TO {clerk}")
         grants = self.missing_grants("clerk")
         self.assertEqual(grants, f"GRANT INSERT, UPDATE, DELETE ON `shop`.redlock_locks TO {clerk};")
+        self.expect(0, "ready: 1 of 1", self.url.replace(f"//{USER}:", "//clerk:"), "status")  # as a read-only user
         self.server.query(grants)
         self.assertEqual(self.missing_grants("clerk"), "")
 

@@ -12,6 +12,8 @@ namespace redlock::agent {
 namespace {
 
 constexpr std::chrono::milliseconds kCheckInterval{1000};
+// Privileges rarely change, and checking them delays the lock requests on the same connection.
+constexpr std::chrono::seconds kPrivilegeCheckInterval{10};
 constexpr std::chrono::seconds kMaxVerdictAge{5};
 // Shorter outages, such as connecting at startup, are not logged.
 constexpr std::chrono::seconds kMinLoggedOutage{3};
@@ -76,8 +78,15 @@ void Readiness::check_nodes() {
       const std::string text = lacks_text ? admin::message_of(error.cause, "") : error.text;
       if (std::exchange(state.write_error, text) != text) publish();
     };
-    admin::check_writes(host_, core::node_at(static_cast<int>(i)), client_, admin::CheckAs::lock_client,
-                        done);
+    const core::Node node = core::node_at(static_cast<int>(i));
+    const auto then_privileges = [this, &state, node, done](const admin::WriteError& error) {
+      if (error.cause != Cause::none || !report_ || Clock::now() < state.privileges_valid_until) return done(error);
+      admin::check_privileges(host_, node, admin::CheckAs::lock_client, [&state, done](const admin::WriteError& denied) {
+        if (denied.cause == Cause::none) state.privileges_valid_until = Clock::now() + kPrivilegeCheckInterval;
+        done(denied);
+      });
+    };
+    admin::check_writes(host_, node, client_, admin::CheckAs::lock_client, then_privileges);
   }
   publish();
 }

@@ -39,6 +39,7 @@ class Readiness {
     std::string verdict_text{};
     Clock::time_point verified_at{};
     std::string write_error = "no response yet";
+    Clock::time_point privileges_valid_until{};
     bool is_checking = false;
   };
 

@@ -2,6 +2,7 @@
 
 import json
 import resource
+import secrets
 import socket
 import tempfile
 from collections.abc import Callable
@@ -31,6 +32,13 @@ def restart(node: Node) -> None:
     users = [line.split() for line in node.command("ACL", "LIST") if not line.startswith("user default")]
     node.options += tuple(word for user in users for word in ("--user", *user[1:]))
     restart_empty(node)
+
+
+def load_slowly(node: Node) -> None:
+    node.command("MSET", *(word for i in range(20000) for word in (f"{i}", secrets.token_hex(256))))
+    node.command("SAVE")
+    node.options += ("--key-load-delay", "5000", "--loading-process-events-interval-bytes", "1024")
+    restart(node)
 
 
 def fill_disk(node: Node, *write: str) -> None:
@@ -86,6 +94,7 @@ FAULTS = [
     Fault("killed", Node.kill, "127.0.0.1", finding="unreachable"),
     Fault("frozen", Node.pause, "127.0.0.1", finding="unreachable"),
     Fault("restarted", restart, "settling", finding="settling"),
+    Fault("loading", load_slowly, "LOADING"),
     Fault("flushed", commands("FLUSHALL"), "settling", finding="settling"),
     Fault("replica", lambda node: node.command("REPLICAOF", "127.0.0.1", free_port()), "READONLY", finding="replica"),
     Fault(
@@ -132,19 +141,28 @@ class ReadinessTest(NewNodesTest):
         self.init()
 
     def env(self, **changes: str) -> dict[str, str]:
-        return super().env(**{"REDLOCK_NODES": self.cluster.urls(LOCKER), **changes})
+        return super().env(**{"REDLOCK_NODES": self.urls(LOCKER), **changes})
+
+    def urls(self, user: str) -> str:
+        return self.cluster.urls(user)
 
     def succeeds(self, *words: str, user: str = LOCKER) -> bool:
-        return self.redlock("--nodes", self.cluster.urls(user), *words).returncode == 0
+        return self.redlock("--nodes", self.urls(user), *words).returncode == 0
 
     def findings(self, *words: str, user: str = LOCKER) -> dict[str, dict[str, str]]:
-        result = self.redlock("--nodes", self.cluster.urls(user), "--json", "doctor", *words)
+        result = self.redlock("--nodes", self.urls(user), "--json", "doctor", *words)
         return {finding["id"]: finding for finding in json.loads(result.stdout)["findings"]}
 
     def exporter_is_ready(self) -> bool:
         address = self.start("exporter", "--listen", "127.0.0.1:0").stderr.readline().split("/")[2]
         metrics = eventually(lambda: get(address, "/metrics")[1].partition("\nredlock_deployment_ready ")[2], "the first survey")
         return metrics.startswith("1")
+
+    def can_lock(self) -> bool:
+        patience = ("--node-timeout", "2s")
+        token = self.redlock(*patience, "acquire", "--try", "--ttl", "20s", "job").stdout.strip()
+        steps = (("extend", "--ttl", "30s"), ("release",))
+        return bool(token) and all(self.succeeds(*patience, *step, "job", token) for step in steps)
 
     def ready_agent(self) -> str:
         _, address = self.serving("agent", "--listen", "127.0.0.1:0")
@@ -154,12 +172,6 @@ class ReadinessTest(NewNodesTest):
 
 class Faults(ReadinessTest):
     """Has one test for each entry of FAULTS, which hits two of the three nodes."""
-
-    def can_lock(self) -> bool:
-        patience = ("--node-timeout", "2s")
-        token = self.redlock(*patience, "acquire", "--try", "--ttl", "20s", "job").stdout.strip()
-        steps = (("extend", "--ttl", "30s"), ("release",))
-        return bool(token) and all(self.succeeds(*patience, *step, "job", token) for step in steps)
 
     def check(self, fault: Fault) -> None:
         self.needs("exporter")

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "admin/access/node_probe.h"
+#include "admin/access/write_check.h"
 #include "sql/database_node.h"
 
 namespace redlock::admin {
@@ -14,6 +15,9 @@ void check_writes(sql::DatabaseNode& node, NodeProbe probe, std::function<void(N
 
 // The same check for a lock client, to which any error matters.
 void check_table_writes(sql::DatabaseNode& node, std::function<void(WriteError)> done);
+
+// Reports an error if the user cannot insert or update lock rows. An operator without any write privilege passes.
+void check_table_privileges(sql::DatabaseNode& node, CheckAs user, std::function<void(WriteError)> done);
 
 // `done` gets the GRANT statements for the privileges that the user lacks, or an empty text.
 void find_missing_grants(sql::DatabaseNode& node, std::function<void(std::string)> done);

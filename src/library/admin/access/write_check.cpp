@@ -104,12 +104,19 @@ void check_writes(uv::UvHost& host, core::Node node, const ClientOptions& option
   });
 }
 
+void check_privileges(uv::UvHost& host, core::Node node, CheckAs user, std::function<void(WriteError)> done) {
+  auto* database = dynamic_cast<sql::DatabaseNode*>(&host.link(node));
+  if (database == nullptr) return done({});
+  check_table_privileges(*database, user, std::move(done));
+}
+
 void check_writes(OneShot& shot, const ClientOptions& options, core::NodeSet nodes,
                   std::vector<NodeProbe>& probes) {
   auto errors = shot.ask_all<WriteError>([&](std::size_t i, auto done) {
     const core::Node node = core::node_at(static_cast<int>(i));
-    // The probe of a database includes this check.
-    if (!nodes.has(node) || probes[i].database || !will_vote(probes[i].state)) return done({});
+    if (!nodes.has(node) || !will_vote(probes[i].state)) return done({});
+    // The probe of a database has already checked for blocked writes.
+    if (probes[i].database) return check_privileges(shot.engine().host(), node, CheckAs::operator_user, std::move(done));
     check_writes(shot.engine().host(), node, options, CheckAs::operator_user, std::move(done));
   });
   for (std::size_t i = 0; i < probes.size(); ++i) {

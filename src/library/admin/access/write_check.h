@@ -23,6 +23,9 @@ std::vector<std::vector<std::string_view>> lock_commands(std::string_view key);
 void check_writes(uv::UvHost& host, core::Node node, const ClientOptions& options, CheckAs user,
                   std::function<void(WriteError)> done);
 
+// Checks a database user's privileges, which takes three statements. On Redis, check_writes() covers the ACL.
+void check_privileges(uv::UvHost& host, core::Node node, CheckAs user, std::function<void(WriteError)> done);
+
 // Checks those of `nodes` that vote or will vote after settling, and sets the state of each one that fails.
 void check_writes(OneShot& shot, const ClientOptions& options, core::NodeSet nodes,
                   std::vector<NodeProbe>& probes);
