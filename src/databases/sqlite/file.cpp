@@ -151,8 +151,8 @@ std::optional<Fault> check_file(const std::string& path) {
   // processes would use different WALs, and miss each other's locks.
   if (is_mount_point(path))
     return Fault{Cause::other,
-                 "the file is mounted without its directory, so other clients cannot see the locks in its "
-                 "-wal and -shm files; mount the directory instead"};
+                 "the file is mounted without its directory, so other clients cannot see the locks stored in "
+                 "the accompanying -wal and -shm files; mount the directory instead"};
   // make_file() in another process gives a new file two names for a moment, so wait for that to end.
   for (int tries = 0; tries < 20 && file.st_nlink > 1 && file.st_size == 0; ++tries) {
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
@@ -161,7 +161,8 @@ std::optional<Fault> check_file(const std::string& path) {
   if (file.st_nlink <= 1) return {};
   return Fault{Cause::other,
                "the file has several hard links, so clients that use different paths would not see each "
-               "other's locks; replace the extra links with symbolic links, or mount the directory"};
+               "other's locks; replace the extra links with symbolic links (to share the file with a "
+               "container, mount the directory)"};
 }
 
 std::optional<Fault> make_file(const std::string& path) {

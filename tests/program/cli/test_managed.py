@@ -85,7 +85,7 @@ class Supported(ServiceTest):
     def test_elasticache_6_needs_noeviction(self) -> None:
         self.use(services.ELASTICACHE_6)
         self.assertIn("noeviction", self.expect(self.redlock("init"), 65).stdout)
-        self.assertIn("before version 7", self.findings("error")["evicting"])
+        self.assertIn("older than Redis 7", self.findings("error")["evicting"])
         self.node.command("provider-config", "SET", "maxmemory-policy", "noeviction")
         self.assert_works()
 
@@ -105,7 +105,7 @@ class Supported(ServiceTest):
         self.use(services.AZURE_CACHE)
         self.url = f"{self.endpoint.address},abortConnect=False,name=Order Service"
         self.assert_works("may-evict", "replication-hidden")
-        self.assertIn("undetected if the statistics are reset", self.findings("warning")["may-evict"])
+        self.assertIn("undetected if the server's statistics are reset", self.findings("warning")["may-evict"])
 
     def test_azure_cache_settles_after_a_failover_to_a_replica_without_the_lock(self) -> None:
         self.use(services.AZURE_CACHE)

@@ -68,8 +68,9 @@ void name_faults_of_nodes(Inspection& inspection) {
                                   ": the key never expires (PTTL -1), so it was not set by a lock client; "
                                   "this node cannot grant the lock until the key is deleted");
     if (key.state == KeyState::wrong_type)
-      inspection.faults.push_back(key.node + ": the key is of type " + key.type +
-                                  ", not a lock; this node cannot grant the lock until the key is deleted");
+      inspection.faults.push_back(
+          key.node + ": the key is of type " + key.type +
+          ", so it is not a lock; this node cannot grant the lock until the key is deleted");
   }
 }
 

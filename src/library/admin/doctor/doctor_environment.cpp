@@ -54,8 +54,8 @@ void check_distance(const NodeFacts& node, Findings& out) {
   if (4 * trip > Micros{out.options.max_ttl} / 4)
     out.add(Severity::error, "slow", node,
             "a round trip takes " + text +
-                "; clients allow four round trips for a reply, but never more than a quarter of the TTL, so "
-                "requests to this node may time out",
+                "; requests to this node may time out, because the timeout (normally four times the "
+                "round-trip time) is capped at a quarter of the TTL",
             "increase ttl and max_ttl, or use a node with lower latency");
   else if (trip > Micros{out.options.min_node_timeout} && !node.probe.database)  // a database gets more time
     out.add(Severity::warning, "slow", node,
@@ -115,8 +115,8 @@ void check_unknown(const NodeFacts& node, Findings& out) {
   if (!node.dangerous)
     out.add(Severity::note, "rights-unknown", node,
             "could not read the lock user's ACL (" + node.rights_refusal + ")",
-            "grant +acl|whoami and +acl|dryrun (Redis 6: +acl|getuser), or connect as another user and pass "
-            "--lock-user NAME");
+            "grant +acl|whoami and +acl|dryrun (Redis 6: +acl|getuser), or connect as an administrator and "
+            "name the lock user with --lock-user NAME");
   if (!node.config_refusal.empty())
     out.add(Severity::note, "config-unknown", node,
             "could not read the replication, persistence and backlog settings (" + node.config_refusal + ")",
@@ -142,7 +142,8 @@ void check_keys(const NodeFacts& node, Findings& out) {
     out.add(Severity::error, "endless-keys", node,
             "some keys under the prefix never expire, so this node cannot grant the corresponding locks: " +
                 some(endless),
-            "check each key with redlock inspect NAME; delete it if unused, or use a dedicated prefix");
+            "check each key with redlock inspect NAME; delete the key if it is unused, or give redlock a "
+            "dedicated prefix if another application needs the key");
   if (!forgotten.empty())
     out.add(Severity::warning, "old-locks", node,
             "locks without expiry have been held for more than an hour: " + some(forgotten),

@@ -36,7 +36,7 @@ const char* remedy_of_write_error(Cause cause) {
     case Cause::misconfigured:
       return "for MISCONF, check the node's disk and log; for NOREPLICAS, restore its replicas";
     case Cause::permission:
-      return "check the prefix and the user's permissions (ACL)";
+      return "check that the user's permissions (ACL) allow writes to keys under the lock prefix";
     case Cause::timed_out:
       return "wait for any failover to finish, or run CLIENT UNPAUSE";
     default:
@@ -67,11 +67,12 @@ void report_unmarked(const NodeFacts& node, Findings& out) {
         Severity::warning, "guard-unmarked", node,
         "the redlock tables do not exist: the first client will create them, and the node will then be "
         "quarantined",
-        "check the URL; for a new deployment, run 'redlock init', or apply the SQL from 'redlock init "
+        "check the URL; for a new deployment, either run 'redlock init' or apply the SQL from 'redlock init "
         "--print-sql'");
   out.add(Severity::warning, "guard-unmarked", node,
           "the node is new or has lost its data, and will be quarantined on first use",
-          "for a new deployment, run redlock init; otherwise wait for the quarantine to end");
+          "for a new deployment, run redlock init; otherwise, let a client connect and wait for the "
+          "quarantine to end");
 }
 
 const char* consequence(const NodeProbe& probe) {
@@ -126,8 +127,8 @@ void check_state(const NodeFacts& node, Findings& out) {
           "the settings on all nodes, run redlock init --reconfigure");
     case GuardState::evicting:
       return out.add(Severity::error, "evicting", node,
-                     "the node may silently evict locks (maxmemory-policy is allkeys-*, or volatile-* before "
-                     "version 7), so its vote does not count",
+                     "the node may silently evict locks (maxmemory-policy is allkeys-*, or volatile-* on a "
+                     "server older than Redis 7), so its vote does not count",
                      "set maxmemory-policy noeviction and wait for the node's quarantine to end");
     case GuardState::unmarked:
       return report_unmarked(node, out);
@@ -159,7 +160,7 @@ void check_eviction(const NodeFacts& node, Findings& out) {
                    "set maxmemory-policy noeviction");
   what += "any eviction puts the node in quarantine, so a full server grants no locks";
   if (found.eviction == core::Eviction::counted)
-    what += "; an eviction goes undetected if the statistics are reset before a client sees it";
+    what += "; an eviction goes undetected if the server's statistics are reset before a client reads them";
   out.add(Severity::warning, "may-evict", node, what, "set maxmemory-policy noeviction");
 }
 
@@ -187,7 +188,8 @@ void check_replicas(const NodeFacts& node, Findings& out) {
               "set min-replicas-to-write 1 and min-replicas-max-lag 10, or remove the replicas");
     else if (std::chrono::seconds{lag + 2} > grace)
       out.add(Severity::warning, "grace-short", node,
-              "min-replicas-max-lag is " + std::to_string(lag) + "s, so an old master may grant locks for " +
+              "min-replicas-max-lag is " + std::to_string(lag) +
+                  "s, so a master that is cut off from its replicas may grant locks for " +
                   std::to_string(lag + 2) + "s, but --guard-grace is only " + format_duration(grace),
               "set --guard-grace to " + std::to_string(lag + 2) +
                   "s on all clients, or lower min-replicas-max-lag on the server");
@@ -234,10 +236,11 @@ void check_persistence(const NodeFacts& node, Findings& out) {
       append == "yes" ? "a restart may lose recently granted locks (appendfsync " + sync + ")"
                       : "a restart loses every lock that the node granted (appendonly " + append + ")";
   if (out.options.guard.enabled)
-    out.add(Severity::note, "persistence", node,
-            what + "; this is safe because a restarted node is quarantined and grants no new locks for " +
-                out.settle_text(),
-            "no action needed; holders keep their leases if the node is back within about half their TTL");
+    out.add(
+        Severity::note, "persistence", node,
+        what + "; this is safe because a restarted node is quarantined and grants no new locks for " +
+            out.settle_text(),
+        "no action needed; holders keep their leases if the node is back within about half the lease TTL");
   else
     out.add(Severity::error, "persistence", node, what + "; without the guard, a lock can be granted twice",
             "enable the guard, or set appendonly yes and appendfsync always");

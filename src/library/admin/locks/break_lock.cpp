@@ -310,7 +310,7 @@ expected<Break, Error> Breaker::run() {
   }
   return unexpected<Error>(
       Error{ErrorCode::no_quorum,
-            "the nodes lost data during every attempt to break the lock, so it may still be held",
+            "the lock may still be held, because the nodes lost data during every attempt to break it",
             {},
             {}});
 }

@@ -47,8 +47,8 @@ class HealCall {
       return "this server is not one of the voting nodes and may belong to another deployment";
     if (is_healable(probe, probes_)) return {};
     return mismatch_text(probe, ours_) +
-           "; cannot confirm that most nodes have this client's settings, so check the client's "
-           "configuration or reconfigure all nodes (--reconfigure)";
+           "; the node can be healed only if most nodes are known to have this client's settings; check the "
+           "client's configuration or reconfigure all nodes (--reconfigure)";
   }
 
   bool wait_out_leases() {

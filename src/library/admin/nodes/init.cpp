@@ -137,8 +137,8 @@ bool InitCall::may_drop_nodes(const uv::Engine& engine) {
   const auto is_empty = [](const NodeProbe& probe) { return probe.state == GuardState::unmarked; };
   if (!old_is_off_ && std::all_of(probes_.begin(), probes_.end(), is_empty))
     result_.notes.emplace_back(
-        "none of these nodes has a record of the old settings; if any old nodes are not in the new list, "
-        "shut them down now, or they will keep granting locks");
+        "none of these nodes has a record of the old settings; if you removed any nodes from the list, shut "
+        "them down now so that they stop granting locks");
   if (dropped.count == 0 || old_is_off_) return true;
   std::string names;
   for (const std::string& name : dropped.names) (names += names.empty() ? "" : ", ") += name;
@@ -282,7 +282,7 @@ expected<Init, Error> run_init(const ClientOptions& options, const InitOptions& 
         "quarantine");
   if (options.guard.deployment == core::kBeingReconfigured)
     return invalid("'" + options.guard.deployment +
-                   "' is reserved for nodes that are being reconfigured; choose another name");
+                   "' is reserved for nodes that are being reconfigured; choose another deployment name");
   auto shot = OneShot::open(without_guard(options));
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   const bool all = call.force || call.force_nodes.empty();

@@ -188,7 +188,8 @@ class NodeWatch {
     if (result.why.empty() && unmarked && probes.size() == 1 && !call_.single) {
       result.needs_single = true;
       result.why =
-          "the node is new or empty and would be initialized as a single-node deployment; list all nodes";
+          "the node is new or empty and would be initialized as a single-node deployment because no other "
+          "nodes are configured; list all nodes";
     }
     if (result.why.empty()) approved_ = own.found.server;
     result.votes = result.why.empty() && own.state == GuardState::off;

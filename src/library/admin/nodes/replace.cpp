@@ -260,7 +260,8 @@ class ReplaceCall {
 }  // namespace
 
 expected<Replaced, Error> replace(const ClientOptions& options, const ReplaceOptions& call) {
-  if (!options.guard.enabled) return invalid("cannot replace a node while the guard is disabled");
+  if (!options.guard.enabled)
+    return invalid("cannot replace a node while data-loss detection (the guard) is disabled");
   if (options.nodes.size() < 2) return invalid("the only node in a deployment cannot be replaced online");
   const std::string new_url = url_like(options.nodes, call.new_node);
   if (const auto parsed = parse_node_url(new_url); !parsed) return invalid("NEW: " + parsed.error());
