@@ -41,7 +41,7 @@ std::optional<std::string> KeyPolicy::refusal(const Words& words) const {
     if (std::ranges::none_of(patterns_,
                              [&](const std::string& pattern) { return admin::matches(pattern, key); }))
       return "NOPERM the key " + abbreviated(key) +
-             " does not match --keys. redlock agent stores only locks; send other data to a Redis server";
+             " does not match --keys. The redlock agent stores only locks; send other data to a Redis server";
   return std::nullopt;
 }
 

@@ -27,9 +27,9 @@ void MovingLocks::look(const std::string& name, keeper::Looked done) {
 void MovingLocks::make(const Change& change, Made done) {
   if (keeper::read_contents(change.value).type != keeper::Contents::Type::string)
     return keeper_.nodes.later([done] {
-      done(
-          unexpected<std::string>("ERR --also supports only locks stored as strings; for other data types, "
-                                  "switch all clients to the agent at the same time"));
+      done(unexpected<std::string>(
+          "ERR --also supports only locks stored as strings; if your locks use another data type, omit "
+          "--also and switch all clients to the agent at the same time"));
     });
   if (change.kind == Change::Kind::take) return take(change, done);
   if (change.token == Token{}) return take_over(change, done);

@@ -23,7 +23,7 @@ std::string explain_verdict(Cause verdict, const core::Verification& found, cons
   if (verdict == Cause::none) return {};
   if (!found.missing.empty()) return core::missing_in_words(found.missing);
   if (found.reading.mark_state == core::MarkState::garbled)
-    return "its mark is corrupt; see 'redlock doctor'";
+    return "its data-loss detection mark is corrupt; see 'redlock doctor'";
   const core::DeploymentSettings ours = admin::settings_of(client);
   if (found.reading.mark_state == core::MarkState::present && found.reading.mark.settings != ours)
     return "initialized with " + text_of(found.reading.mark.settings) + ", but this agent uses " +
@@ -36,7 +36,7 @@ std::string explain_verdict(Cause verdict, const core::Verification& found, cons
     case Cause::own_clock:
       return "this machine's clock stopped or runs at the wrong rate";
     case Cause::permission:
-      return "the user needs MGET, TIME, INFO and the keys redlock:*";
+      return "the user needs permission to run MGET, TIME and INFO and to access the redlock:* keys";
     case Cause::not_listed:
       return "not a voting node (update the agent's node list)";
     default:

@@ -272,7 +272,7 @@ void Server::forget(const Connection& connection) {
 }
 
 void Server::close() {
-  keeper_.leases.lose_all("the agent is shutting down; the lock remains until it expires");
+  keeper_.leases.lose_all("the agent is shutting down; the lock remains held until it expires");
   end_iteration();
   for (const auto& listener : listeners_) {
     if (!listener->path.empty()) unlink(listener->path.c_str());

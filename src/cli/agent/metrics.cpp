@@ -37,7 +37,7 @@ std::vector<::prometheus::MetricFamily> agent_metrics(const agent::Statistics& s
     add(name, help, Type::Gauge).emplace_back().gauge.value = static_cast<double>(count);
   };
   gauge("clients", "Open client connections.", statistics.clients);
-  gauge("long_locks", "Number of locks with a TTL above max_ttl that this agent maintains.",
+  gauge("long_locks", "Number of long locks (TTL above max_ttl) that this agent maintains.",
         statistics.long_locks);
   gauge("leases", "REDLOCK.ACQUIRE leases that this agent extends.", statistics.leases);
   gauge("buffered_bytes", "Memory used to buffer client commands and replies.", statistics.buffered);

@@ -112,7 +112,7 @@ std::string summary(const admin::Status& status, bool colored) {
   const char* hint =
       any(GuardState::same_server) ? "; list each server only once"
       : refused && any(GuardState::mismatched)
-          ? "; settings mismatch: use the nodes' settings, or run redlock init --reconfigure"
+          ? "; settings mismatch: use the nodes' settings, or change them with redlock init --reconfigure"
       : any(GuardState::not_listed) ? "; update your node list to match the current members of the deployment"
       : loading                     ? "; wait for the nodes to finish loading their data"
       : any(GuardState::unmarked) ? "; quarantine starts on first use (run redlock init if the nodes are new)"

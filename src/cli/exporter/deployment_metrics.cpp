@@ -49,7 +49,7 @@ void add_nodes(const admin::Status& status, std::vector<MetricFamily>& families)
   Gauge(families, "redlock_deployment_quorum", "Number of votes required to grant a lock.")
       .set(status.quorum);
   Gauge states(families, "redlock_deployment_node_state",
-               "1 if the node is in the state given by the label.");
+               "1 if the node is in the state named by the 'state' label.");
   Gauge round_trips(families, "redlock_deployment_node_round_trip_seconds", "Round-trip time to the node.");
   Gauge offsets(families, "redlock_deployment_node_clock_offset_seconds",
                 "Offset of the node's clock from the exporter's clock.");

@@ -60,8 +60,8 @@ std::string question(const admin::Inspection& seen, bool now, milliseconds max_t
   if (now)
     return "Delete it immediately? A running holder would continue as if it still held the lock. [y/N] ";
   if (left > max_ttl)
-    return "Break it? This lock's TTL exceeds max_ttl. If an agent granted the lock, its holder will not be "
-           "notified and may keep working. [y/N] ";
+    return "Break it? This lock's TTL exceeds max_ttl, so a holder that acquired it through an agent will "
+           "not be notified and may keep working. [y/N] ";
   return fmt::format("Break it? It becomes available when the holder's lease expires, in about {}. [y/N] ",
                      time_text(left));
 }

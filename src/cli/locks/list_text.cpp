@@ -91,7 +91,7 @@ std::string doubts_text(const HeldLocks& seen, std::size_t width) {
   if (!seen.faulty.empty())
     add(fmt::format("locks with problems (see 'redlock inspect NAME'): {}", some_of(seen.faulty)));
   if (!seen.unclear.empty())
-    add(fmt::format("too few nodes responded to determine the holder of: {}", some_of(seen.unclear)));
+    add(fmt::format("locks with unknown holders (too few nodes responded): {}", some_of(seen.unclear)));
   return text;
 }
 

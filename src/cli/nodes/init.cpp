@@ -41,8 +41,8 @@ std::string assertion(const ClientOptions& client, const admin::InitOptions& opt
   }
   return fmt::format(
       "Confirm that in the last {} (max_ttl) no client acquired or extended a lock\non {}. Holders can "
-      "extend locks even on quarantined nodes.\nA lock that is still in use could be granted twice. Mark "
-      "ready now? [y/N] ",
+      "extend locks even on quarantined nodes.\nIf a lock is still in use, skipping the quarantine could "
+      "grant it twice.\nMark ready now? [y/N] ",
       format_duration(client.max_ttl), where);
 }
 
@@ -150,7 +150,7 @@ int init(const ClientOptions& client, const InitArguments& arguments, Output& ou
       init->written ? "init: only some of the nodes were initialized; see the table for how to fix the others"
       : std::any_of(init->nodes.begin(), init->nodes.end(),
                     [](const auto& node) { return node.outcome == InitOutcome::failed; })
-          ? "init: no node was marked; see the table for details"
+          ? "init: no node was initialized; see the table for details"
       : std::all_of(init->nodes.begin(), init->nodes.end(), was_ready)
           ? "init: nothing was written; all nodes are already initialized"
           : "init: nothing was written; see the table for the nodes that could not be initialized";

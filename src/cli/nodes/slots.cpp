@@ -20,7 +20,8 @@ std::string slots_text(const std::vector<admin::ProposedSlot>& slots) {
     list += (list.empty() ? "" : ",") + one.url;
   }
   return format_table({{"TAG"}, {"SLOT", 0, true}, {"MASTER"}}, std::move(rows), 0, false) +
-         "\nUse this list on all clients, and keep it even if the cluster changes:\n\nnodes = " + list + "\n";
+         "\nUse this list on all clients, and keep using it even if the cluster changes:\n\nnodes = " + list +
+         "\n";
 }
 
 }  // namespace

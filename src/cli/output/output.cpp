@@ -95,7 +95,8 @@ std::string_view remedy_without_quorum(const std::vector<NodeUrl>& urls,
        "nodes that are out of memory cannot grant locks: raise maxmemory, or delete other data"},
       {Cause::max_clients,
        "disconnect some clients, then raise maxclients or look for a connection leak (CLIENT LIST)"},
-      {Cause::read_only, "replicas cannot vote: use their masters, or promote them (REPLICAOF NO ONE)"}};
+      {Cause::read_only,
+       "replicas cannot vote: use their masters, or promote the replicas (REPLICAOF NO ONE)"}};
   static constexpr std::pair<Cause, std::string_view> kForDatabases[] = {
       {Cause::out_of_memory, "check the database's memory usage"},
       {Cause::max_clients, "disconnect some clients, or raise the database's max_connections"},
@@ -126,7 +127,8 @@ std::string_view remedy(const std::vector<NodeUrl>& urls, const Error& error) {
     case ErrorCode::wrong_thread:
       return "";
     case ErrorCode::contended:
-      return error.detail.empty() ? "wait for it (--wait), or find the holder with 'redlock inspect'" : "";
+      return error.detail.empty() ? "wait for the lock (--wait), or find the holder with 'redlock inspect'"
+                                  : "";
     case ErrorCode::settling:
       if (std::any_of(error.nodes.begin(), error.nodes.end(),
                       [](const NodeReport& node) { return node.cause == Cause::own_clock; }))

@@ -299,7 +299,8 @@ class ArgumentChecker {
     if (!init.heal.empty() && (forced || init.options.reconfigure))
       values_.reject("--heal cannot be used with --force, --force-node or --reconfigure");
     if (init.print_sql && (asks || options.has("json")))
-      values_.reject("--print-sql cannot be used with --json or other init options");
+      values_.reject(
+          "--print-sql cannot be used with --json, --force, --force-node, --reconfigure or --heal");
     if (!client_.guard.enabled)
       values_.reject(fmt::format(
           "init requires data-loss detection (the guard), but {} disables it; remove that setting",
@@ -326,9 +327,9 @@ milliseconds lock_ttl(const Settings& settings, const ClientOptions& client, Val
   if (ttl > client.max_ttl) {
     const auto limit = settings.find("max-ttl");
     values.reject(fmt::format(
-        "{}: {} is longer than {} {}; use a shorter TTL ('redlock run' keeps extending the lock while its "
-        "command runs)",
-        where, format_duration(ttl), limit ? limit->where : "--max-ttl", format_duration(client.max_ttl)));
+        "{}: {} is longer than the maximum of {} (set by {}); use a shorter TTL ('redlock run' keeps "
+        "extending the lock while its command runs)",
+        where, format_duration(ttl), format_duration(client.max_ttl), limit ? limit->where : "--max-ttl"));
   }
   AcquireOptions options;
   options.ttl = ttl;

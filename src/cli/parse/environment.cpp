@@ -62,9 +62,10 @@ std::string variable_of(std::string_view setting) {
 // the value would not switch the option on, as in REDLOCK_NO_GUARD=0.
 std::optional<std::string> instead_of_variable(const Option& setting, std::string_view value) {
   if (setting.kind != Kind::flag)
-    return fmt::format("--{0} '{1}', or {0} = {1} in the configuration file", setting.name, printable(value));
+    return fmt::format("--{0} '{1}', or '{0} = {1}' in the configuration file", setting.name,
+                       printable(value));
   if (value != "true" && value != "1") return std::nullopt;
-  return fmt::format("--{0}, or {0} = true in the configuration file", setting.name);
+  return fmt::format("--{0}, or '{0} = true' in the configuration file", setting.name);
 }
 
 std::string without_underscores(std::string_view name) {

@@ -26,7 +26,7 @@ std::string why_settling(const std::vector<NodeReport>& nodes, ClientOptions cli
     (*uptime <= recent ? restarted : stayed_up) = true;
     is_cluster = is_cluster || !found->masters[i].empty();
   }
-  if (restarted == stayed_up) return "a failover, a restart or another event that can lose data";
+  if (restarted == stayed_up) return "a failover, a restart or another event that can cause data loss";
   if (restarted) return "a restart";
   return is_cluster ? "a failover, resharding or data loss in the cluster"
                     : "a failover, data loss, a clock jump or 'redlock init --reconfigure'";
@@ -63,9 +63,10 @@ Loss explain_loss(const std::optional<Error>& error, const std::vector<LockName>
   if (count({Cause::settling}) > 0 && decide({Cause::settling, Cause::held}))
     return lost("most nodes are settling (quarantined) after " + why_settling(nodes, client, held), kStatus);
   if (count({Cause::no_owner}) > 0 && decide({Cause::no_owner, Cause::settling, Cause::held}))
-    return lost("its cluster slots had no confirmed owner, as during a failover or resharding", kStatus);
+    return lost("its cluster slots had no confirmed owner, which can happen during a failover or resharding",
+                kStatus);
   if (count({Cause::read_only}) > 0 && decide({Cause::read_only, Cause::settling, Cause::held}))
-    return lost("nodes became read-only replicas, as in a failover", kStatus);
+    return lost("nodes became read-only replicas, possibly because of a failover", kStatus);
   if (decide({Cause::authentication, Cause::permission}))
     return lost("the nodes no longer accept this user", "check the password and the user's permissions");
   if (decide({Cause::timed_out, Cause::connecting, Cause::backlog}))

@@ -59,7 +59,7 @@ std::string first_line(const std::string& path) {
 
 std::string windows_lines(const std::string& path) {
   return fmt::format(
-      "'{}': interpreter not found because of Windows line endings; to convert them: sed -i "
+      "'{}': interpreter not found because the script has Windows line endings; to convert them, run: sed -i "
       "'s/\\r$//' {}",
       printable(path), shell_word(path));
 }

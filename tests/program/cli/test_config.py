@@ -111,8 +111,8 @@ class Config(ProgramTest):
             ("\n\nmax-ttl = x\n", ":3: max-ttl: "),
             ("connect-timeout = -1s\n", ":1: connect-timeout: "),
             ("node-timeout = 0s\n", "{path}:1: node-timeout is 0s; the minimum is 1ms"),
-            ("ttl = 40s\n", ":1: ttl: 40s is longer than --max-ttl 30s"),
-            ("max-ttl = 5s\nttl = 6s\n", ":2: ttl: 6s is longer than {path}:1: max-ttl 5s"),
+            ("ttl = 40s\n", ":1: ttl: 40s is longer than the maximum of 30s (set by --max-ttl)"),
+            ("max-ttl = 5s\nttl = 6s\n", ":2: ttl: 6s is longer than the maximum of 5s (set by {path}:1: max-ttl)"),
             ("guard-grace = 3\n", ":1: guard-grace: \"3\" has no unit"),
             ("no-guard = yes\n", ":1: no-guard: invalid value 'yes'; expected true or false"),
             ("no-line = 1\n", ":1: no-line: invalid value '1'; expected true or false"),
@@ -290,19 +290,19 @@ class Variables(ProgramTest):
         for variable, word in (("REDLOCK_TTTL", "unknown environment variable REDLOCK_TTTL; did you mean REDLOCK_TTL?"),
                                ("REDLOCK_NODE", "did you mean REDLOCK_NODES?"), ("REDLOCK_COLOUR", "did you mean REDLOCK_COLOR?"),
                                ("REDLOCK_WHATEVER", "see 'man redlock' for the supported variables"),
-                               ("REDLOCK_PREFIX", "use --prefix '5', or prefix = 5 in the configuration file")):
+                               ("REDLOCK_PREFIX", "use --prefix '5', or 'prefix = 5' in the configuration file")):
             with self.subTest(variable=variable):
                 (line,) = self.warnings(**{variable: "5"})
                 self.assertIn(word, line)
         (line,) = self.warnings(REDLOCK_NO_GUARD="true")
         self.assertIn("REDLOCK_NO_GUARD is ignored", line)
-        self.assertIn("no-guard = true in the configuration file", line)
+        self.assertIn("'no-guard = true' in the configuration file", line)
 
     def test_names_without_their_underscores(self):
-        for variable, word in (("REDLOCK_NOGUARD", "unknown environment variable REDLOCK_NOGUARD; did you mean --no-guard, or no-guard = true in"),
+        for variable, word in (("REDLOCK_NOGUARD", "unknown environment variable REDLOCK_NOGUARD; did you mean --no-guard, or 'no-guard = true' in"),
                                ("REDLOCKNO_GUARD", "did you mean --no-guard, or"),
                                ("REDLOCK_TLSNOVERIFY", "did you mean --tls-no-verify, or"),
-                               ("REDLOCK_PREFX", "did you mean --prefix '1', or prefix = 1 in"),
+                               ("REDLOCK_PREFX", "did you mean --prefix '1', or 'prefix = 1' in"),
                                ("REDLOCKNODES", "did you mean REDLOCK_NODES?"),
                                ("REDLOCK_T_T_L", "did you mean REDLOCK_TTL?")):
             with self.subTest(variable=variable):

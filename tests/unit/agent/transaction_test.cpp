@@ -161,9 +161,9 @@ TEST_F(AgentTransaction, OtherDataAreRefusedByName) {
   for (const std::string command : {"DECR", "SADD", "EVAL", "FLUSHALL"}) {
     auto one = begin();
     EXPECT_TRUE(one.execute({command, "k"}).is_error());
-    EXPECT_NE(
-        one.fault().value_or("").find("'" + command + "' is not supported. redlock agent stores only locks"),
-        std::string::npos);
+    EXPECT_NE(one.fault().value_or("").find("'" + command +
+                                            "' is not supported. The redlock agent stores only locks"),
+              std::string::npos);
   }
 }
 

@@ -185,7 +185,9 @@ std::optional<std::string> Operations::refusal(const std::vector<Change>& change
   for (const Change& change : changes) {
     if (auto why = refusal(change.name)) return why;
     if (!strict_ttl_ || change.keeps_life) continue;
-    if (change.life == kEndless) return "ERR --strict-ttl requires an expiry; add PX <milliseconds> to SET";
+    if (change.life == kEndless)
+      return "ERR the agent runs with --strict-ttl, so every lock requires an expiry; add PX <milliseconds> "
+             "to SET";
     Value value;
     value.plan(change.life, kStrictMargin, max_ttl);
     if (value.is_long())

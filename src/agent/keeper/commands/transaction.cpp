@@ -92,9 +92,10 @@ Reply Transaction::execute(const Words& words) {
   const std::string name = upper(words.front());
   const Command* const command = find(name);
   if (command == nullptr) {
-    const std::string why = "ERR " + quoted(words.front().substr(0, 40)) +
-                            " is not supported. redlock agent stores only locks; send other data to a Redis "
-                            "server. For semaphores and shared locks, use REDLOCK.ACQUIRE";
+    const std::string why =
+        "ERR " + quoted(words.front().substr(0, 40)) +
+        " is not supported. The redlock agent stores only locks; send other data to a Redis "
+        "server. For semaphores and shared locks, use REDLOCK.ACQUIRE";
     return std::ranges::find(kProbes, name) != std::end(kProbes) ? Reply::error(why) : fail(why);
   }
   if (words.size() < command->least || (command->most != 0 && words.size() > command->most))
@@ -159,7 +160,7 @@ bool Transaction::sees_life(const std::string& key) {
 
 // Ends the program early. It runs again when the states are known.
 Reply Transaction::wait() {
-  return Reply::error("ERR the holder is not known yet");
+  return Reply::error("ERR the lock's holder is not known yet");
 }
 
 std::optional<Reply> Transaction::refusal(const std::string& key, Contents::Type type) {
@@ -268,7 +269,8 @@ void Transaction::check(const std::vector<Change>& changes) {
            "(acquire, extend or release) to all of the locks");
     if ((is_new_value || takes) && !others.empty())
       fail("ERR a script or transaction cannot set " + quoted(change.name) + " based on the state of " +
-           quoted(others.front()) + ", which could change concurrently; acquire both locks, or use only one");
+           quoted(others.front()) +
+           ", which could change concurrently; acquire both locks, or access only one of the two keys");
     // A change is allowed if the program has compared that lock's own value. So a script that compares each of its
     // locks may skip those that it has lost.
     if (!key.compared && owned != others.end())

@@ -69,7 +69,7 @@ void Locks::make(const Change& change, Made done) {
     return nodes_.later([done = std::move(done)] {
       done(unexpected<std::string>(
           "ERR the nodes have reached the limit of " + std::to_string(kMaxLongLocks) +
-          " locks that last longer than max_ttl; release some, or use a shorter TTL"));
+          " locks that last longer than max_ttl; release some of these locks, or use a shorter TTL"));
     });
   losses_.before(change);
   const auto sent = losses_.is_wanted() ? std::optional(nodes_.now()) : std::nullopt;

@@ -39,7 +39,7 @@ void Journal::on_misuse(Misuse misuse, const std::string& command, Clock::time_p
   // Lower levels are shown only with -v.
   log_(LogLevel::error,
        command + problem +
-           " Send other data to a Redis server, and restrict the agent to lock keys with --keys");
+           " Send non-lock data to a Redis server, and restrict the agent to lock keys with --keys");
 }
 
 void Journal::write(Kind kind, Clock::time_point now, const std::function<std::string()>& line) {
