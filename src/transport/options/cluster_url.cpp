@@ -19,7 +19,8 @@ Fault parse_members(std::string_view hosts, NodeUrl& url) {
     if (auto fault = parse_endpoint(hosts.substr(0, comma), member))
       return "member " + std::to_string(url.members.size() + 1) + " of the cluster: " + *fault;
     if (url.members.size() == kMostMembers)
-      return "more than 100 hosts are listed; a few cluster members are enough";
+      return "more than 100 hosts are listed; list only a few cluster members, and the client will discover "
+             "the rest";
     url.members.push_back(std::move(member));
     if (more) hosts.remove_prefix(comma + 1);
   }

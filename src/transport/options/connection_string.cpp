@@ -161,7 +161,9 @@ expected<std::string, std::string> url_of_libpq_dsn(std::string_view text) {
   const std::string database = take_any(keys, {"dbname"});
   if (database.empty()) return unexpected<std::string>("missing database name; use host=db dbname=shop");
   if (database.find_first_of(",;\"") != std::string::npos)
-    return unexpected<std::string>("unexpected separator or double quote in dbname; use a postgresql:// URL");
+    return unexpected<std::string>(
+        "dbname contains a comma, semicolon or double quote; if that character is part of the name, use a "
+        "postgresql:// URL");
   const std::string host_list = take_any(keys, {"host", "hostaddr"});
   if (keys.contains("hostaddr")) return unexpected<std::string>("specify either host or hostaddr, not both");
   if (host_list.empty()) return url_of_keys("postgresql", "", database, std::move(keys));

@@ -38,8 +38,8 @@ Fault take_socket(std::string path, NodeUrl& url) {
 }
 
 constexpr const char* kComma =
-    "unexpected comma in the host; specify only the primary, or append ?target_session_attrs=read-write to "
-    "list several PostgreSQL hosts. If the comma is part of the credentials, encode it as %2C";
+    "unexpected comma in the host; specify only the primary. To list several PostgreSQL hosts, append "
+    "?target_session_attrs=read-write. If the comma is part of the credentials, encode it as %2C";
 
 // Reads the hosts behind the first comma, and removes them from `text`.
 Fault take_further_hosts(std::string_view& text, NodeUrl& url) {

@@ -65,7 +65,8 @@ Fault read_libpq_dsn(std::string_view text, std::map<std::string, std::string>& 
   while (!trimmed(text).empty()) {
     const std::string keyword = take_keyword(text);
     if (keyword.empty())
-      return "expected keyword=value pairs separated by spaces (put values with spaces in single quotes)";
+      return "expected keyword=value pairs separated by spaces (if a value contains a space, enclose it in "
+             "single quotes)";
     const auto [place, is_new] = values.try_emplace(keyword);
     if (!is_new) return "duplicate keyword in the connection string";
     if (auto fault = take_libpq_value(text, place->second)) return fault;

@@ -89,7 +89,7 @@ void check_files(std::size_t files, std::size_t nodes, std::vector<std::string>&
   if (files > 0 && files < nodes)
     faults.emplace_back(
         "SQLite cannot be combined with other nodes, because each machine would use its own file; use SQLite "
-        "alone or remove it");
+        "alone or remove it from the node list");
 }
 
 // A server forgets the locks of its sessions when it restarts. With several nodes, a majority of them could each have
@@ -139,9 +139,10 @@ Urls check_nodes(const ClientOptions& options, const SettingNames& name, std::ve
     // A database may know its user by other means, such as the name of the system's user.
     if (!url->is_database() && !url->user.empty() && !url->has_password && !options.password &&
         !options.password_file && !options.credentials)
-      faults.push_back(place + url->label() +
-                       " has a user but no password; if the user needs none, put a colon after the name, as "
-                       "in user:@host");
+      faults.push_back(
+          place + url->label() +
+          " has a user but no password; to log in without a password, put a colon after the user name, as "
+          "in user:@host");
     auto names = endpoints(*url);
     const auto shared = [&names](const std::vector<std::string>& other) {
       return std::find_first_of(other.begin(), other.end(), names.begin(), names.end()) != other.end();
@@ -239,8 +240,8 @@ void check_slots(const ClientOptions& options, const Urls& urls, const SettingNa
   if (std::ranges::count(urls, NodeUrl::Transport::cluster, &NodeUrl::transport) == 0) return;
   if (!options.guard.enabled)
     faults.emplace_back(
-        "the guard cannot be disabled for a cluster, because any failover or slot migration could lose a "
-        "lock");
+        "the guard cannot be disabled for a cluster, because a lock lost in a failover or slot migration "
+        "could then be granted twice");
   if (options.guard.grace < core::kLeastSlotGrace)
     faults.push_back(name("guard.grace") + " is " + format_duration(options.guard.grace) +
                      "; a cluster requires at least " + format_duration(core::kLeastSlotGrace) +
@@ -321,10 +322,9 @@ std::optional<Error> validate(const AcquireOptions& options, const ClientOptions
   // If a lock is released before min_hold is over, the nodes keep its key until then. A node that restarted
   // and forgot the key votes again after max_ttl. So min_hold must not be longer than max_ttl.
   if (options.min_hold > client.max_ttl)
-    faults.push_back(
-        "min_hold is " + format_duration(options.min_hold) + "; " + options::setting_name("max_ttl") +
-        " is " + format_duration(client.max_ttl) +
-        "; min_hold must not exceed that limit, so to hold the lock for longer, delay the call to release()");
+    faults.push_back("min_hold is " + format_duration(options.min_hold) + "; it must not exceed " +
+                     options::setting_name("max_ttl") + ", which is " + format_duration(client.max_ttl) +
+                     ". To hold the lock for longer, delay the call to release()");
   if (options.max_hold && options.min_hold > std::max(*options.max_hold, milliseconds{0}))
     faults.push_back("min_hold is " + format_duration(options.min_hold) +
                      "; it must not exceed max_hold, which is " + format_duration(*options.max_hold));
@@ -342,8 +342,8 @@ std::vector<std::string> warnings(const ClientOptions& options) {
   // A single database is usual: the work under the lock needs it anyway, and it keeps what it has confirmed.
   if (n == 1 && std::ranges::none_of(urls, &NodeUrl::is_database))
     lines.emplace_back(
-        "a single node has no redundancy: locks are unavailable while it is down, and can be lost if it "
-        "loses data");
+        "a single node has no redundancy: locks are unavailable while the node is down, and may disappear if "
+        "the node loses data");
   if (n == 2)
     lines.emplace_back(
         "2 nodes are less available than a single node, because both must be up to grant a lock; use 3 "

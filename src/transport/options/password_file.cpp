@@ -102,7 +102,7 @@ std::string doubt_about_password(std::string_view password) {
   if (!is_utf8(password)) return "; the password is not valid UTF-8, so check the encoding of its file";
   const bool quoted = password.size() > 1 && password.front() == password.back() &&
                       (password.front() == '"' || password.front() == '\'');
-  return quoted ? "; note that the surrounding quotes are part of the password" : "";
+  return quoted ? "; note that the quotes around the password are treated as part of it" : "";
 }
 
 }  // namespace redlock::options

@@ -87,13 +87,15 @@ inline constexpr KnownParameter kKnownParameters[] = {
     {Meaning::refused_if_on, "readonly routebylatency routerandomly replicaonly",
      "routes requests to replicas, which cannot grant locks; remove it"},
     {Meaning::refused, "prefix keyprefix",
-     "cannot be set per node; prepend its value to the prefix setting on all clients"},
+     "cannot be set per node; remove it, and prepend its value to the 'prefix' setting on all clients"},
     {Meaning::refused, "servicename mastername sentinelmasterid sentinels",
      "is for Sentinel; use redis+sentinel://host1,host2/mymaster"},
     {Meaning::refused, "addr cluster",
      "is not supported; for multiple hosts, use redis+cluster://host1,host2/TAG or "
      "redis+sentinel://host1,host2/mymaster"},
-    {Meaning::refused, "host port path", "is not supported; put the address before the parameters"},
+    {Meaning::refused, "host port path",
+     "is not supported; specify the address before the parameters, as in redis://host:6379 or "
+     "unix:///run/redis.sock"},
     {Meaning::refused, "sslcapath sslcadata ssl[capath] ssl[allowselfsigned]",
      "is not supported; specify a CA certificate file with ", "tls.ca_file"},
     {Meaning::refused, "sslpassword ssl[passphrase]", "is not supported; specify an unencrypted key with ",

@@ -200,8 +200,8 @@ class RedisReader {
   Fault take_connect_timeout(std::string_view name, const std::string& value) {
     const auto time = milliseconds_of(name, value);
     if (!time)
-      return "must be a duration of up to an hour; connectTimeout is in milliseconds, and other timeouts are "
-             "in seconds";
+      return "must be a duration of at most one hour; connectTimeout is in milliseconds, and other timeouts "
+             "are in seconds";
     url_.parameters.emplace_back(kConnectTimeout, std::to_string(*time));
     return std::nullopt;
   }
@@ -254,11 +254,11 @@ Fault swallows_more(const KnownParameter& known, const Parameter& parameter) {
 Fault unknown_parameter(const Parameter& parameter, std::size_t number, bool follows_password) {
   if (follows_password)
     return "unknown parameter after the password; if the password contains ',' or '&', use a URL and encode "
-           "them as %2C and %26";
+           "',' as %2C and '&' as %26";
   const std::string start = is_safe_to_show(parameter) ? "the parameter '" + std::string(parameter.name) + "'"
                                                        : "parameter " + std::to_string(number);
   if (parameter.name.starts_with('$'))
-    return start + " renames or disables a command, which is not supported; remove it";
+    return start + " is not supported, because it renames or disables a command; remove the parameter";
   return start + " is not recognized; check its spelling or remove it";
 }
 

@@ -67,16 +67,17 @@ Fault read_parts(std::string_view text, StringParts& parts) {
       continue;
     }
     if (equals == std::string_view::npos)
-      return "a connection string must be a host followed by key=value pairs. If the password contains a "
-             "comma, use a URL and encode the comma as %2C. Note that " +
+      return "a connection string must be a host followed by key=value pairs (if the password contains a "
+             "comma, use a URL and encode the comma as %2C); " +
              std::string(kSeveralStrings);
     const Parameter parameter{trimmed(part.substr(0, equals)), trimmed(part.substr(equals + 1))};
     if (names_password(parameter.name) && parts.find(plain_name(parameter.name)) != parts.parameters.end())
-      return "another node or password seems to follow the password; " + std::string(kSeveralStrings);
+      return "the connection string has more than one password, so it may describe more than one node; " +
+             std::string(kSeveralStrings);
     const auto earlier = parts.find(plain_name(parameter.name));
     if (earlier != parts.parameters.end() && earlier->value.find(' ') != std::string_view::npos)
-      return "a key is repeated after a space, so the connection string seems to contain more than one "
-             "node; " +
+      return "a key is repeated and its first value contains a space, so the connection string may describe "
+             "more than one node; " +
              std::string(kSeveralStrings);
     parts.parameters.push_back(parameter);
   }

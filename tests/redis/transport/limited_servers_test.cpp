@@ -59,8 +59,9 @@ TEST(LimitedServers, WithoutInfoAndClientTheyAreUsed) {
                       .settings = {"rename-command INFO \"\"", "rename-command CLIENT \"\""}});
   const auto outcome = try_node(server.url());
   EXPECT_TRUE(outcome.works) << outcome.message;
-  EXPECT_TRUE(
-      has(outcome.log, "CLIENT ID is unavailable, so requests from a broken connection may be executed late"))
+  EXPECT_TRUE(has(outcome.log,
+                  "CLIENT ID is unavailable, so the client cannot close a broken connection on the server, "
+                  "and requests sent on it may be executed late"))
       << outcome.log;
   EXPECT_TRUE(has(outcome.log, "INFO is unavailable")) << outcome.log;
 }
@@ -112,7 +113,8 @@ TEST(LimitedServers, WithoutInfoTheGuardNamesWhatItNeeds) {
   ASSERT_TRUE(locks);
   const auto lease = locks->try_acquire("a", {.ttl = 20s});
   ASSERT_FALSE(lease);
-  EXPECT_TRUE(has(lease.error().message(), "the guard requires MGET, TIME and INFO, but this server"))
+  EXPECT_TRUE(has(lease.error().message(),
+                  "the guard requires MGET, TIME and INFO to detect data loss, but this server"))
       << lease.error().message();
 }
 

@@ -240,7 +240,7 @@ TEST_F(TlsTest, ReportsTlsOnAPlainPortAndPlainOnATlsPort) {
                    [](int, const Words&) { return Act{}; });
   EXPECT_SAYS(why_not(url(plain.port()), trusting()), "does not use TLS on this port; use redis://");
   EXPECT_SAYS(why_not(tcp_url(tls_port_), {}, Cause::not_connected),
-              "if it uses TLS on this port, use rediss://");
+              "if the server uses TLS on this port, use rediss://");
 }
 
 // If the server has too many clients, neither the certificate nor the port is wrong. The error must not

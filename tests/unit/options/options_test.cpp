@@ -101,8 +101,8 @@ TEST(ClientOptions, AUserNeedsAPassword) {
   auto options = good();
   options.nodes[1] = "redis://joe@b";
   EXPECT_EQ(faults(options),
-            "node 2: b:6379 has a user but no password; if the user needs none, put a colon after the name, "
-            "as in user:@host");
+            "node 2: b:6379 has a user but no password; to log in without a password, put a colon after the "
+            "user name, as in user:@host");
   options.password = "pw";
   EXPECT_EQ(faults(options), "");
   options = good();
@@ -366,8 +366,8 @@ TEST(AcquireOptions, MinHoldIsAtMostMaxTtlAndMaxHold) {
   options.max_hold.reset();
   options.min_hold = 31s;
   EXPECT_EQ(faults(options),
-            "min_hold is 31s; max_ttl is 30s; min_hold must not exceed that limit, so to hold the lock for "
-            "longer, delay the call to release()");
+            "min_hold is 31s; it must not exceed max_ttl, which is 30s. To hold the lock for longer, delay "
+            "the call to release()");
   options.min_hold = -1ms;
   EXPECT_EQ(faults(options), "min_hold is negative; use 0 to free the lock as soon as it is released");
 }

@@ -253,7 +253,8 @@ std::string NodeGuard::why_uncounted(core::Node node, Cause cause) const {
   if (cause == Cause::no_owner)
     return "too few cluster masters confirm the owner of the slot; see 'redlock status'";
   if (cause == Cause::other)
-    return "the guard requires MGET, TIME and INFO, but this server does not support all of them";
+    return "the guard requires MGET, TIME and INFO to detect data loss, but this server does not support all "
+           "three commands";
   if (cause == Cause::unverified && !guard_.missing(node).empty())
     return core::missing_in_words(guard_.missing(node)) + "; " + std::string(core::kMissingRemedy);
   if (cause == Cause::not_listed) {

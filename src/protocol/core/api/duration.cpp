@@ -27,8 +27,12 @@ constexpr std::int64_t kMaxHours = 10000;
 unexpected<std::string> fault(std::string_view text, std::string_view what) {
   constexpr std::size_t kShown = 40;
   return unexpected<std::string>("\"" + printable(text.substr(0, kShown)) +
-                                 (text.size() > kShown ? "...\" " : "\" ") + std::string(what) +
-                                 "; use a number followed by ms, s, m or h, such as 250ms, 10s or 1h30m");
+                                 (text.size() > kShown ? "...\" " : "\" ") + std::string(what));
+}
+
+unexpected<std::string> syntax_fault(std::string_view text, std::string_view what) {
+  return fault(text,
+               std::string(what) + "; use a number followed by ms, s, m or h, such as 250ms, 10s or 1h30m");
 }
 
 constexpr std::string_view kDecimals = "0123456789";
@@ -66,27 +70,27 @@ std::optional<std::int64_t> fraction(std::string_view digits, std::int64_t unit)
 expected<std::chrono::milliseconds, std::string> parse_duration(std::string_view text) {
   std::string_view rest = text;
   skip_blanks(rest);
-  if (rest.empty()) return fault(text, "is not a duration");
+  if (rest.empty()) return syntax_fault(text, "is not a duration");
   std::int64_t sum = 0;
   const Unit* last = nullptr;  // the previous unit: units must go from large to small, as in 1h30m
   while (!rest.empty()) {
     const auto digits = take_digits(rest);
     if (digits.empty())
-      return fault(text, last == nullptr ? "does not begin with a number" : "has an unknown unit");
+      return syntax_fault(text, last == nullptr ? "does not begin with a number" : "has an unknown unit");
     std::string_view behind_point;
     if (rest.starts_with('.')) {
       rest.remove_prefix(1);
       behind_point = take_digits(rest);
-      if (behind_point.empty()) return fault(text, "has no digits after the decimal point");
+      if (behind_point.empty()) return syntax_fault(text, "has no digits after the decimal point");
     }
-    if (rest.starts_with(',')) return fault(text, "has a comma instead of a decimal point");
+    if (rest.starts_with(',')) return syntax_fault(text, "has a comma instead of a decimal point");
     skip_blanks(rest);
-    if (rest.empty()) return fault(text, "has no unit");
+    if (rest.empty()) return syntax_fault(text, "has no unit");
     const auto name = rest.substr(0, std::min(rest.find_first_of("0123456789 \t"), rest.size()));
     const auto unit =
         std::find_if(kUnits.begin(), kUnits.end(), [&](const Unit& each) { return each.name == name; });
-    if (unit == kUnits.end()) return fault(text, "has an unknown unit");
-    if (last != nullptr && &*unit <= last) return fault(text, "has repeated or out-of-order units");
+    if (unit == kUnits.end()) return syntax_fault(text, "has an unknown unit");
+    if (last != nullptr && &*unit <= last) return syntax_fault(text, "has repeated or out-of-order units");
     std::int64_t count = 0;
     const auto read = std::from_chars(digits.data(), digits.data() + digits.size(), count);
     const std::int64_t most = kMaxHours * kUnits[0].milliseconds;

@@ -38,7 +38,7 @@ std::string what_happened(const LockEvent& event) {
       if (event.released == Released::already_gone)
         return "release skipped after " + text_of(event.held) + ": this client no longer holds the lock";
       if (event.released == Released::unknown)
-        return "released after " + text_of(event.held) + ", but too few nodes confirmed it";
+        return "released after " + text_of(event.held) + ", but too few nodes confirmed the release";
       return "released after " + text_of(event.held);
     case LockEventKind::detached:
       return "detached after " + text_of(event.held) + ", valid for " + validity_of(event);

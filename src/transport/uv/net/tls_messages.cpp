@@ -117,7 +117,7 @@ std::string failure_message(unsigned long code, bool wants_certificate) {
     case SSL_R_SSLV3_ALERT_CERTIFICATE_REVOKED:
     case SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN:
     case SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE:
-      return "the server rejected the client certificate (" + openssl + "); " +
+      return "the server rejected the client certificate (" + openssl + "); the certificate in " +
              options::setting_name("tls.certificate_file") + " must be signed by a CA that the server trusts";
     case SSL_R_UNSUPPORTED_PROTOCOL:
     case SSL_R_WRONG_VERSION_NUMBER:

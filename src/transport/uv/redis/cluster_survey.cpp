@@ -185,9 +185,10 @@ Failure ClusterSurvey::failure(std::uint16_t slot) const {
   }
   if (view == nullptr) return {unknown(cause), silent.empty() ? "no cluster member is responding" : silent};
   if (view->masters.size() == 1)
-    return {unknown(Cause::other),
-            "the cluster has only one master, so a failover cannot be detected; at least two masters are "
-            "required"};
+    return {
+        unknown(Cause::other),
+        "the cluster has only one master, so no other master can report a failover; at least two masters are "
+        "required"};
   const std::string what = view->owner_of(slot) == nullptr ? "no master owns slot "
                                                            : "too few masters agree on the owner of slot ";
   return {unknown(Cause::no_owner),

@@ -249,7 +249,7 @@ void Connection::on_ended(int status) {
   // TLS.
   if (state_ == State::handshaking && handshake_.heard_nothing() && !url_.tls &&
       !locator_.address().host.empty())
-    why += " before it replied; if it uses TLS on this port, use rediss://";
+    why += " before any reply arrived; if the server uses TLS on this port, use rediss://";
   if (state_ == State::handshaking)
     return go_down({unknown(Cause::not_connected), why, "connection lost during the handshake: " + why});
   go_down({unknown(Cause::not_connected), why, "connection lost: " + why});

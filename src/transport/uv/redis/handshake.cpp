@@ -126,7 +126,7 @@ Handshake::Step Handshake::on_info(std::string_view info) {
                   "/locks, or see 'redlock slots'");
   if (mode == "sentinel")
     return refuse(
-        "the server is a Sentinel, which stores no keys; specify the masters directly, or use "
+        "the server is a Sentinel, which stores no keys; specify the address of the master instead, or use "
         "redis+sentinel://host:26379/mymaster");
   return Step::more;
 }
@@ -188,10 +188,11 @@ void Handshake::add_shortcoming(const std::string& what) {
 std::string Handshake::shortcoming(Command command) {
   switch (command) {
     case Command::client_id:
-      return "CLIENT ID is unavailable, so requests from a broken connection may be executed late";
+      return "CLIENT ID is unavailable, so the client cannot close a broken connection on the server, and "
+             "requests sent on it may be executed late";
     case Command::info:
-      return "INFO is unavailable, so requests from a broken connection may be executed late, and cluster "
-             "mode cannot be detected";
+      return "INFO is unavailable, so the client can neither detect cluster mode nor close a broken "
+             "connection on the server; requests sent on that connection may be executed late";
     case Command::replication:
       return "INFO is unavailable, so the client may be slow to notice if the server becomes a replica";
     case Command::script:

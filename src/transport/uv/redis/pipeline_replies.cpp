@@ -71,7 +71,7 @@ void Pipeline::finish_batch(Micros now) {
   const std::size_t size = pending_.front().batch;
   const auto results = redis::read_release_batch(values_.front(), size);
   if (!results) {
-    problem_ = "unexpected reply to a batch of releases";
+    problem_ = "unexpected reply to a batch of release requests";
     return;
   }
   if (values_.front().text.starts_with("NOSCRIPT")) known_.clear();

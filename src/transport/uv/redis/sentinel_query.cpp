@@ -138,7 +138,7 @@ void SentinelQuery::on_ended(Call& call, int status) {
   }
   std::string why = status == UV_EOF ? "closed the connection" : uv_strerror(status);
   if (!tls_ && call.dialogue.heard_nothing())
-    why += " before it replied; if it uses TLS on this port, use rediss+sentinel://";
+    why += " before any reply arrived; if the Sentinel uses TLS on this port, use rediss+sentinel://";
   fail(call, Cause::not_connected, std::move(why));
 }
 

@@ -92,7 +92,11 @@ TEST(Duration, RefusesEverythingElseAndSaysWhy) {
     const auto read = parse_duration(text);
     ASSERT_FALSE(read) << text;
     EXPECT_NE(read.error().find(why), std::string::npos) << text << ": " << read.error();
-    EXPECT_NE(read.error().find("use a number followed by ms, s, m or h"), std::string::npos) << read.error();
+    const bool is_well_formed =
+        std::string(why).starts_with("is longer") || std::string(why).starts_with("is not a whole");
+    const bool has_syntax_hint =
+        read.error().find("use a number followed by ms, s, m or h") != std::string::npos;
+    EXPECT_EQ(has_syntax_hint, !is_well_formed) << read.error();
     EXPECT_EQ(read.error().find('\0'), std::string::npos);
   }
 }
