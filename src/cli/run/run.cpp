@@ -61,12 +61,13 @@ Loss why_lost(const ClientOptions& client, const RunArguments& arguments, const 
 
 Failure lost_while_running(const RunArguments& arguments, const Supervisor::Outcome& outcome,
                            const Loss& loss, milliseconds held) {
-  const char* end = outcome.survived ? "the command is still running after SIGKILL"
-                    : outcome.outlasted
-                        ? "the command could not be terminated and kept the lock until it exited"
-                    : outcome.killed ? "the command was killed"
-                    : outcome.told   ? "the command was terminated"
-                                     : "the command did not exit in time";
+  const char* end =
+      outcome.survived ? "the command is still running after SIGKILL"
+      : outcome.outlasted
+          ? "the command could not be terminated, so redlock kept the lock until the command exited"
+      : outcome.killed ? "the command was killed"
+      : outcome.told   ? "the command was terminated"
+                       : "the command did not exit in time";
   return lost(fmt::format("'{}' after {}: {}; {}; {}", arguments.lock.title(), time_text(held), loss.reason,
                           end, loss.remedy));
 }
@@ -74,7 +75,7 @@ Failure lost_while_running(const RunArguments& arguments, const Supervisor::Outc
 Failure gone(const std::string& name) {
   return lost(
       fmt::format("'{}' was missing from the nodes when the command exited, so another client may have held "
-                  "the lock at the same time; find out what deleted its keys",
+                  "the lock at the same time; find out what deleted the lock's keys",
                   name));
 }
 
@@ -85,8 +86,9 @@ int leave_locked(const RunArguments& arguments, const Supervisor::Outcome& outco
   output.leave_stdout();
   if (!longer && longer.error().code == ErrorCode::lost) return output.fail(gone(arguments.lock.title()));
   if (!longer)
-    output.note(fmt::format("'{}' may expire in less than {}: {}", arguments.lock.title(),
-                            format_duration(arguments.lock.options.ttl), longer.error().message()));
+    output.note(fmt::format("'{}' may expire in less than {} because it could not be extended: {}",
+                            arguments.lock.title(), format_duration(arguments.lock.options.ttl),
+                            longer.error().message()));
   if (lease.detach().front().validity == milliseconds{0}) return output.fail(gone(arguments.lock.title()));
   return outcome.change.exit_code;
 }
@@ -214,9 +216,10 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
         obstacle == Supervisor::Obstacle::stuck
             ? fmt::format("'{}': the command is still running after SIGKILL; holding the lock until it exits",
                           name)
-            : fmt::format("'{}': cannot terminate the command because it runs as another user; holding the "
-                          "lock until it exits; to avoid this, use: sudo redlock run ...",
-                          name));
+            : fmt::format(
+                  "'{}': cannot terminate the command because it runs as another user; holding the lock "
+                  "until it exits; to let redlock terminate such commands, use: sudo redlock run ...",
+                  name));
   };
   Supervisor supervisor(
       lease, {arguments.plan, arguments.max_hold, arguments.background, Terminal::wanted_at_once()}, *child,

@@ -49,8 +49,8 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
    .above = "Releases the lock. Exits with 1 if TOKEN no longer holds it."},
   {.name = "inspect", .task = Task::inspection, .arguments = "NAME ...", .summary = "show the state of a lock on each node",
    .above = "Shows the state, owner and remaining TTL of each lock on every node, and whether a majority agrees on a "
-            "holder. Exits with 65 if a key never expires, a key is not a lock, or the lock is stuck because several "
-            "owners have keys but no owner has a majority."},
+            "holder. Exits with 65 if a lock's key never expires or contains other data. Also exits with 65 if a lock "
+            "is stuck because no owner holds it on a majority of the nodes and too few nodes are free to grant it."},
   {.name = "list", .task = Task::inspection, .arguments = "[PATTERN]", .summary = "list held locks",
    .above = "Lists held locks with their holder, age, remaining TTL and number of waiters. PATTERN filters by name: * "
             "matches any text, ? any single character, and [abc] one of the listed characters."
@@ -92,7 +92,9 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
   {.name = "probe", .task = Task::monitoring, .arguments = "NODE", .summary = "check whether a node can vote",
    .above = "Exits with 0 if NODE can vote, and with 69 otherwise. Probing a new or restarted node starts the "
             "quarantine (settling) that the node must complete before it can vote. NODE is the URL or host:port of "
-            "an entry in --nodes. Use the same settings and full node list as the clients. The probe works even if the other nodes are down. As a safeguard, it does not start the quarantine if another node has settings that differ from the probe's."
+            "an entry in --nodes. Run the probe with the same settings as the clients, including the full node list. "
+            "The probe works even if the other nodes are down. As a safeguard, it does not start the quarantine if "
+            "another node has settings that differ from the probe's."
             "\n\n  ssh redis1 systemctl restart redis-server && redlock probe redis1 --wait 2m",
    .below = "With --health, the probe keeps running, and /ready reports whether the node can vote."},
   {.name = "health", .task = Task::monitoring, .arguments = "ADDRESS:PORT[/PATH]", .summary = "query a --health endpoint",
@@ -108,10 +110,11 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
    .above = "Checks for safety and availability problems in node states, replication, eviction, persistence, clocks, "
             "access, permissions, keys and versions. Each finding comes with an explanation and a fix. This command "
             "is read-only. Exits with 2 for errors, 1 for warnings and 0 otherwise.",
-   .below = "If the user lacks the permissions for a check, doctor skips that check and prints a note."},
+   .below = "If the authenticated user lacks the permissions for a check, 'redlock doctor' skips that check and says so in its report."},
   {.name = "exporter", .task = Task::monitoring, .arguments = "", .summary = "serve Prometheus metrics",
-   .above = "Serves Prometheus metrics at /metrics until stopped. The metrics cover lock availability, node states, "
-            "and the number of held locks and waiters, grouped by lock name pattern. One exporter per deployment is "
+   .above = "Serves Prometheus metrics at /metrics until stopped. The metrics cover lock availability and node "
+            "states. They also count the held locks and waiters for each lock name pattern. One exporter per "
+            "deployment is "
             "enough. It queries the "
             "nodes when scraped, at most once every few seconds."},
   {.name = "agent", .task = Task::locks, .arguments = "", .summary = "expose locks over the Redis protocol",
@@ -121,9 +124,9 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "\n\n  redlock agent --listen unix:/run/redlock/agent.sock --listen 127.0.0.1:6380",
    .below = "Point the application's lock client at the agent, and keep all other data in Redis."},
   {.name = "bench", .task = Task::monitoring, .arguments = "", .summary = "benchmark lock throughput and latency",
-   .above = "Measures lock throughput and latency with 1, 8 and 64 concurrent callers, using its own lock names, and "
-            "suggests a minimum TTL. The benchmark puts load on the nodes, so it refuses to run while other clients "
-            "hold locks."
+   .above = "Measures lock throughput and latency with 1, 8 and 64 concurrent callers, and suggests a minimum TTL. "
+            "The benchmark uses its own lock names, but it puts load on the nodes, so by default it refuses to run "
+            "while other clients hold locks."
             "\n\nRun it on a client machine, since network latency dominates the results."},
   {.name = "slots", .task = Task::setup, .arguments = "", .summary = "suggest a node list for a Redis Cluster",
    .above = "Prints a node list for a Redis Cluster. Each node in the list is a hash slot on a different master. The "
@@ -131,7 +134,7 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "\n\nredlock connects to the cluster through the first URL in --nodes. The suggested hash tags are named "
             "after the tag in that URL: a URL that ends in /locks yields tags such as locks-1 and locks-2."
             "\n\n  redlock --nodes redis+cluster://cache1,cache2/locks slots",
-   .below = "Save the list in your configuration. Never regenerate it in a script: clients that use different slots "
+   .below = "Save the list in your configuration. Never regenerate it in a script: the result can change, and clients that use different slots "
             "do not see each other's locks."},
   {.name = "init", .task = Task::setup, .arguments = "", .summary = "initialize the nodes of a new deployment",
    .above = "Initializes a new deployment that has never granted a lock, so that its nodes can vote immediately. "
@@ -143,12 +146,12 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "tables, have an administrator run the output of --print-sql."
             "\n\nNever run init at boot: a node that lost its locks in a crash would vote immediately, and two "
             "clients could hold the same lock.",
-   .below = "--force, --force-node, --heal and --reconfigure ask for confirmation."},
+   .below = "With --force, --force-node, --heal or --reconfigure, redlock asks for confirmation first."},
   {.name = "config", .task = Task::setup, .arguments = "", .summary = "show the effective configuration",
    .above = "Shows each setting and its source: the command line, the environment, a line of the configuration file, "
             "or the default. Passwords are shown as ***."},
   {.name = "completion", .task = Task::setup, .arguments = "SHELL", .summary = "print a completion script for bash, zsh or fish",
-   .above = "Prints a script that completes commands and options in SHELL, which is bash, zsh or fish."
+   .above = "Prints a shell completion script for redlock's commands and options. SHELL must be bash, zsh or fish."
             "\n\n  source <(redlock completion bash)     # in ~/.bashrc"
             "\n  source <(redlock completion zsh)      # in ~/.zshrc, after compinit"
             "\n  redlock completion fish > ~/.config/fish/completions/redlock.fish"},

@@ -106,7 +106,7 @@ std::optional<std::string> prefix_fault(std::string_view value) {
       "with 0.1.0 clients, put double quotes around everything after the '=' on this line ({}), or switch "
       "all clients to {}",
       visible(today) == today ? "the value is not shown because it may contain a password"
-                              : "do not copy this escaped form: " + visible(today),
+                              : "shown here with escapes, so do not copy it: " + visible(today),
       other);
 }
 

@@ -41,9 +41,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "password-command", .kind = Kind::text, .value = "COMMAND",
    .in_file = true, .variable = "REDLOCK_PASSWORD_COMMAND",
    .example = "/usr/local/bin/redis-token", .field = "ClientOptions::credentials",
-   .help = "shell command that prints a short-lived password. The output may also be JSON with the keys user, "
-           "password and "
-           "expires",
+   .help = "shell command that prints a short-lived password. The output may also be JSON with the keys 'user', 'password' and 'expires'",
    .more = "The command is run for each node whose URL has no password, and is rerun before the password it returned "
            "expires."},
   {.name = "password-timeout", .kind = Kind::duration, .value = "D",
@@ -92,15 +90,15 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "max-ttl", .kind = Kind::duration, .value = "D",
    .in_file = true, .variable = "REDLOCK_MAX_TTL", .default_value = "30s", .field = "ClientOptions::max_ttl",
    .help = "longest TTL that a client may request; must be the same on all clients",
-   .more = "A longer --ttl is rejected."},
+   .more = "redlock rejects a --ttl that exceeds this limit."},
   {.name = "deployment", .kind = Kind::text, .value = "NAME",
    .in_file = true, .variable = "REDLOCK_DEPLOYMENT", .default_value = "default",
    .field = "ClientOptions::guard.deployment",
    .help = "name of the group of clients and nodes that share the same locks; must be the same on all clients"},
   {.name = "guard-grace", .kind = Kind::duration, .value = "D",
    .in_file = true, .variable = "REDLOCK_GUARD_GRACE", .default_value = "12s", .field = "ClientOptions::guard.grace",
-   .help = "extra quarantine time after a restart or failover, for nodes that have or once had replicas. Set it to "
-           "at least min-replicas-max-lag plus 2s",
+   .help = "extra quarantine time after a restart or failover, for nodes that have or once had replicas. Set it at "
+           "least 2s higher than the Redis setting min-replicas-max-lag",
    .more = "This extra time covers the period during which a former master may still accept writes after a failover."},
   {.name = "no-guard",
    .in_file = true, .default_value = "false", .field = "ClientOptions::guard.enabled = false",
@@ -152,7 +150,8 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .more = "Readers and writers wait in the same queue, in order of arrival."},
   {.name = "permits", .kind = Kind::permits, .value = "N", .commands = "run acquire", .default_text = "exclusive lock",
    .help = "use the lock as a semaphore with up to N holders",
-   .more = "N ranges from 1 to 999 and should be the same on all clients. If the values differ, each client applies its own limit, so the largest N determines the maximum number of holders."},
+   .more = "N ranges from 1 to 999 and should be the same on all clients. If the values differ, each client applies "
+           "its own limit, so the largest N determines the maximum number of holders."},
   {.name = "fence", .commands = "run acquire", .field = "AcquireOptions::fencing",
    .help = "request a fencing token, a number that increases with each holder. 'redlock run' exports it as "
            "REDLOCK_FENCE; 'redlock acquire' prints it after the lock token",
@@ -165,12 +164,13 @@ inline constexpr auto kOptions = std::to_array<Option>({
            "CMD. Notes are stored on the nodes, so do not include secrets."},
   {.name = "max-hold", .kind = Kind::duration, .value = "D", .commands = "run",
    .default_text = "no limit", .field = "AcquireOptions::max_hold",
-   .help = "terminate CMD so that the lock is held for at most D"},
+   .help = "maximum time to hold the lock; CMD is terminated if it does not finish in time"},
   {.name = "at-least", .kind = Kind::duration, .value = "D", .commands = "run",
    .default_value = "0s", .field = "AcquireOptions::min_hold",
    .help = "hold the lock for at least D, even if CMD exits sooner. This prevents a host whose clock is behind from "
            "running the same scheduled job again",
-   .more = "When CMD exits, redlock normally exits too, and the lock expires at the end of D. If that is more than --max-ttl away, redlock keeps running to extend the lock. "
+   .more = "When CMD exits, redlock normally exits too, and the lock expires once it has been held for D. If the "
+           "remaining time exceeds --max-ttl, redlock keeps running to extend the lock. "
            "If CMD cannot be started, the lock is released immediately so that another host can try."},
   {.name = "grace", .kind = Kind::duration, .value = "D", .commands = "run", .default_text = "a tenth of the TTL",
    .help = "delay between SIGTERM and SIGKILL when the lock is lost"},
@@ -195,7 +195,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
            "free, use 'redlock run' with --try."},
   {.name = "now", .commands = "break",
    .help = "free the lock without waiting for the holder to notice. Use this only if the holder is dead: a live "
-           "holder would keep working and restore its keys"},
+           "holder would keep working and recreate the lock on the nodes"},
   {.name = "old-is-off", .commands = "replace",
    .help = "confirm that the unreachable node OLD is permanently shut down. If OLD were still running, two clients "
            "could hold the same lock"},
@@ -244,14 +244,14 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "single", .commands = "probe", .field = "admin::ProbeOptions::single",
    .help = "confirm that NODE is the only node in the deployment. Required if --nodes lists just one node and that "
            "node is new or empty",
-   .more = "Probing a new node stores the deployment size on it. If --nodes were incomplete, the stored size would "
+   .more = "Probing a new node stores the deployment's node count on that node. If --nodes were incomplete, the stored count would "
            "be wrong and would prevent correctly configured clients from acquiring locks."},
   {.name = "dev", .commands = "agent",
    .help = "store locks in a temporary file, for development",
    .more = "No Redis server is needed. The file and its locks are deleted on exit."},
   {.name = "sort", .kind = Kind::choice, .value = "BY", .choices = "age left waiting name", .commands = "list top",
    .default_value = "age",
-   .help = "sort by age, left (remaining TTL), waiting (number of waiters) or name"},
+   .help = "sort key: 'age', 'left' (remaining TTL), 'waiting' (number of waiters) or 'name'"},
   {.name = "older-than", .kind = Kind::duration, .value = "D", .commands = "list top",
    .help = "show only locks held for at least D",
    .more = "Locks of unknown age are omitted."},
@@ -267,17 +267,17 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .more = "Stop all lock holders first, because they keep extending their leases even on quarantined nodes."},
   {.name = "force-node", .kind = Kind::text, .value = "NODE", .commands = "init", .repeatable = true,
    .field = "admin::InitOptions::force_nodes",
-   .help = "like --force, but for one node; may be repeated. Give its URL or the name shown by 'redlock status'"},
+   .help = "like --force, but for one node; may be repeated. NODE is a URL or a node name shown by 'redlock status'"},
   {.name = "reconfigure", .commands = "init", .field = "admin::InitOptions::reconfigure",
    .help = "change the node count, --max-ttl or --deployment stored on the nodes. This invalidates all locks",
-   .more = "The nodes are then quarantined for the old or new --max-ttl, whichever is longer, so clients with the "
+   .more = "After the change, the nodes are quarantined for the old or new --max-ttl, whichever is longer, so clients with the "
            "old settings lose their locks before any new lock is granted."},
   {.name = "old-is-off", .commands = "init",
    .help = "with --reconfigure, confirm that the removed nodes are permanently shut down",
    .more = "This option is required if you remove a majority of the old nodes."},
   {.name = "heal", .kind = Kind::text, .value = "NODE", .commands = "init", .repeatable = true,
-   .help = "repair a node whose stored settings differ from those of the majority. The node votes again after its "
-           "leases have expired and it has completed a quarantine"},
+   .help = "repair a node whose stored settings differ from those of the majority. redlock waits for the leases that "
+           "the node granted to expire, and then quarantines the node before letting it vote again"},
   {.name = "print-sql", .commands = "init",
    .help = "print the SQL that creates the lock tables, without running it. Use this option if the clients' database user "
            "cannot create tables"},

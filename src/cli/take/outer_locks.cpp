@@ -96,7 +96,7 @@ std::optional<Failure> refuse_outer(const ClientOptions& client, const LockName&
   if (lock.verdict != admin::Verdict::held || !ours) return std::nullopt;
   return usage(
       fmt::format("'{}' is held by the enclosing 'redlock run', so waiting for it could deadlock; remove the "
-                  "inner 'redlock', or use a different name",
+                  "nested redlock command, or use a different lock name",
                   name.str()));
 }
 

@@ -68,7 +68,9 @@ Failure with_other_settings(const ClientOptions& client, const std::string& titl
   for (const admin::NodeStatus& node : status->nodes)
     if (node.state == admin::GuardState::mismatched)
       failed.message += fmt::format("; {}: {}", node.node, node.text);
-  failed.message += "; most nodes have this client's settings; to repair the others, run: " + *command;
+  failed.message +=
+      "; a majority of the nodes have the same settings as this client; to repair the others, run: " +
+      *command;
   return failed;
 }
 

@@ -49,7 +49,8 @@ class SharedText {
 std::string holder_of(const admin::Inspection& lock, bool alone) {
   const std::string name = alone ? "it" : "'" + lock.name + "'";
   if (lock.info)
-    return fmt::format("{} is held by {}, for {}", name, holder_text(*lock.info), time_text(age(*lock.info)));
+    return fmt::format("{} is held by {}, which acquired it {} ago", name, holder_text(*lock.info),
+                       time_text(age(*lock.info)));
   return fmt::format("{} is held for another {}, or longer if its holder extends it", name,
                      format_duration(std::chrono::ceil<std::chrono::seconds>(*lock.time_left)));
 }
@@ -72,7 +73,7 @@ std::string reason_to_wait(ClientOptions client, const std::vector<LockName>& lo
       std::find_if(seen->begin(), seen->end(), [](const admin::Inspection& lock) { return lock.time_left; });
   if (held == seen->end()) return who + " holds it, and for how long";
   const std::string reason = holder_of(*held, locks.size() == 1);
-  return advice && !held->info ? reason + "; " + who : reason;
+  return advice && !held->info ? reason + "; " + who + " holds it" : reason;
 }
 
 }  // namespace

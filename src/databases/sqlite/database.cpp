@@ -155,7 +155,7 @@ std::optional<Fault> Database::identify() {
   int moved = 0;
   sqlite3_file_control(database_, "main", SQLITE_FCNTL_HAS_MOVED, &moved);
   if (!found || moved != 0)
-    return Fault{Cause::disconnected, "the file was replaced while it was being opened"};
+    return Fault{Cause::disconnected, "the database file was replaced while it was being opened"};
   // A device may get another number when the machine restarts. So that number is used only if the file has
   // no creation time.
   const auto& id = found->id;

@@ -138,9 +138,9 @@ class ExitCodes(ProgramTest):
         self.take("other", "30s")
         named = self.start(*PATIENT, "run", "other", "--", "true")
         self.assertRegex(named.stderr.readline(), "^redlock: waiting for 'other' [(][0-9]+ s so far[)]; it is held by python3 on .*, "
-                         f"pid {os.getpid()}, for [0-9.]+s\n$")
+                         f"pid {os.getpid()}, which acquired it [0-9.]+s ago\n$")
         self.assertRegex(unnamed.stderr.readline(), f"^redlock: waiting for '{self.name}' [(][0-9]+ s so far[)]; it is held for another "
-                         f"[0-9]+s, or longer if its holder extends it; 'redlock inspect {self.name}' shows who\\n$")
+                         f"[0-9]+s, or longer if its holder extends it; 'redlock inspect {self.name}' shows who holds it\\n$")
 
     def test_says_why_it_waits(self):
         dead = [f"127.0.0.1:{free_port()}" for _ in range(3)]
@@ -470,7 +470,7 @@ class Nested(ProgramTest):
         for words in (again, ["run", "--try", "--conflict-exit-code", "0", *again[1:]], ["acquire", self.name],
                       ["run", "other one", "--", PROGRAM, *again]):
             with self.subTest(words=words):
-                self.expect(self.nested(*words), 64, "remove the inner 'redlock'")
+                self.expect(self.nested(*words), 64, "remove the nested redlock command")
         self.expect(self.nested("run", "another", "--", "true"), 0)
 
     def test_work_in_the_background_may_take_it_again(self):

@@ -125,7 +125,7 @@ std::optional<std::string> SessionLocks::connect(Lock& lock) {
       std::count_if(locks_.begin(), locks_.end(), [&](const auto& other) { return other.get() != &lock; });
   if (static_cast<std::size_t>(others) >= most_)
     return "all " + std::to_string(most_) +
-           " lock connections are in use; raise the URL parameter 'connections'";
+           " lock connections are in use; increase the 'connections' parameter in the node URL";
   lock.connection = std::make_unique<LockConnection>(connections_, dialect_);
   return lock.connection->open();
 }
