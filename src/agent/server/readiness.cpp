@@ -80,11 +80,14 @@ void Readiness::check_nodes() {
     };
     const core::Node node = core::node_at(static_cast<int>(i));
     const auto then_privileges = [this, &state, node, done](const admin::WriteError& error) {
-      if (error.cause != Cause::none || !report_ || Clock::now() < state.privileges_valid_until) return done(error);
-      admin::check_privileges(host_, node, admin::CheckAs::lock_client, [&state, done](const admin::WriteError& denied) {
-        if (denied.cause == Cause::none) state.privileges_valid_until = Clock::now() + kPrivilegeCheckInterval;
-        done(denied);
-      });
+      if (error.cause != Cause::none || !report_ || Clock::now() < state.privileges_valid_until)
+        return done(error);
+      admin::check_privileges(host_, node, admin::CheckAs::lock_client,
+                              [&state, done](const admin::WriteError& denied) {
+                                if (denied.cause == Cause::none)
+                                  state.privileges_valid_until = Clock::now() + kPrivilegeCheckInterval;
+                                done(denied);
+                              });
     };
     admin::check_writes(host_, node, client_, admin::CheckAs::lock_client, then_privileges);
   }

@@ -92,7 +92,7 @@ std::string summary(const admin::Status& status, bool colored) {
   const std::string leaving =
       status.leaving.empty() ? ""
                              : fmt::format("; {} is being replaced by {}", status.leaving, status.joining);
-  const auto counts = fmt::format("{} of {} nodes vote, {} are needed{}", status.voting, status.nodes.size(),
+  const auto counts = fmt::format("{} of {} nodes vote, {} needed{}", status.voting, status.nodes.size(),
                                   status.quorum, leaving);
   if (status.ready) return fmt::format("{}: {}", painted("ready", Paint::green, colored), counts);
   const std::string not_ready = painted("not ready", Paint::red, colored);

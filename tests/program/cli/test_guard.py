@@ -148,7 +148,7 @@ class Status(Guard):
         self.assertEqual(len(shown), 3, result.stdout)
         for node, version in zip(self.cluster.nodes, shown, strict=True):
             self.assertIn(version, node.versions())
-        self.assertIn("ready: 3 of 3 nodes vote, 2 are needed", result.stdout)
+        self.assertIn("ready: 3 of 3 nodes vote, 2 needed", result.stdout)
         self.assertEqual(result.stderr, "")
         self.assertNotIn("\033", result.stdout)
         self.assertIn("\033[32mready", self.redlock("--color", "always", "status").stdout)
@@ -164,7 +164,7 @@ class Status(Guard):
         self.settle()
         result = self.expect(self.redlock("status"), 69)
         self.assertRegex(result.stdout, r"settling (30|2\d)\.\ds")
-        self.assertRegex(result.stdout, r"not ready: 0 of 3 nodes vote, 2 are needed; ready in (30|2\d)\.\ds")
+        self.assertRegex(result.stdout, r"not ready: 0 of 3 nodes vote, 2 needed; ready in (30|2\d)\.\ds")
         seen = json.loads(self.redlock("--json", "status").stdout)
         self.assertTrue(0 < seen["ready_in_ms"] <= 30302, seen)
 

@@ -52,14 +52,30 @@ STORE_FAULTS: dict[str, tuple[type[Store], Callable[[Any], object], bool]] = {
     "postgresql_update_revoked": (PostgreSQLStore, sql("REVOKE UPDATE ON redlock_locks FROM clerk"), False),
     "postgresql_insert_revoked": (PostgreSQLStore, sql("REVOKE INSERT ON redlock_locks FROM clerk"), False),
     "postgresql_delete_revoked": (PostgreSQLStore, sql("REVOKE DELETE ON redlock_locks FROM clerk"), True),
-    "postgresql_read_only": (PostgreSQLStore, sql("ALTER SYSTEM SET default_transaction_read_only = on", "SELECT pg_reload_conf()"), False),
-    "postgresql_table_locked": (PostgreSQLStore, lambda store: lock_table(store, "LOCK redlock_locks IN SHARE MODE", "pg_sleep", "pg_stat_activity WHERE wait_event = 'PgSleep'"), False),
+    "postgresql_read_only": (
+        PostgreSQLStore,
+        sql("ALTER SYSTEM SET default_transaction_read_only = on", "SELECT pg_reload_conf()"),
+        False,
+    ),
+    "postgresql_table_locked": (
+        PostgreSQLStore,
+        lambda store: lock_table(
+            store, "LOCK redlock_locks IN SHARE MODE", "pg_sleep", "pg_stat_activity WHERE wait_event = 'PgSleep'"
+        ),
+        False,
+    ),
     "mariadb_healthy": (MariaDBStore, sql(), True),
     "mariadb_stopped": (MariaDBStore, Server.end, False),
     "mariadb_tables_dropped": (MariaDBStore, Server.empty, False),
     "mariadb_update_revoked": (MariaDBStore, sql("REVOKE UPDATE ON redlock_locks FROM clerk@'127.0.0.1'"), False),
     "mariadb_read_only": (MariaDBStore, sql("SET GLOBAL read_only = ON"), False),
-    "mariadb_table_locked": (MariaDBStore, lambda store: lock_table(store, "LOCK TABLES redlock_locks READ", "sleep", "information_schema.processlist WHERE state = 'User sleep'"), False),
+    "mariadb_table_locked": (
+        MariaDBStore,
+        lambda store: lock_table(
+            store, "LOCK TABLES redlock_locks READ", "sleep", "information_schema.processlist WHERE state = 'User sleep'"
+        ),
+        False,
+    ),
     "sqlite_healthy": (SQLiteStore, lambda _: None, True),
     "sqlite_deleted": (SQLiteStore, SQLiteStore.empty, False),
 }

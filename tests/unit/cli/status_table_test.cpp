@@ -20,7 +20,7 @@ TEST(StatusTable, SaysThatNodesLoadTheirData) {
   EXPECT_EQ(status_table({status}, 0, false, VerdictAt::end).find("wait"), std::string::npos);
   node.cause = Cause::loading;
   const std::string text = status_table({status}, 0, false, VerdictAt::end);
-  EXPECT_NE(text.find("1 are needed; wait for the nodes to finish loading their data"), std::string::npos)
+  EXPECT_NE(text.find("1 needed; wait for the nodes to finish loading their data"), std::string::npos)
       << text;
 }
 

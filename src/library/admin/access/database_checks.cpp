@@ -42,7 +42,8 @@ void check_table_writes(sql::DatabaseNode& node, std::function<void(WriteError)>
 }
 
 void check_table_privileges(sql::DatabaseNode& node, CheckAs user, std::function<void(WriteError)> done) {
-  if (!node.has_tables() || node.lacks_tables() || !node.driver().has(&sql::Dialect::grantee)) return done({});
+  if (!node.has_tables() || node.lacks_tables() || !node.driver().has(&sql::Dialect::grantee))
+    return done({});
   struct Tally {
     int pending = 0;
     bool read_only = true;
@@ -56,8 +57,10 @@ void check_table_privileges(sql::DatabaseNode& node, CheckAs user, std::function
       if (outcome.cause != Cause::permission)
         tally->read_only = false;
       else if (privilege.name != "DELETE")  // only the cleanup of old rows needs it
-        tally->error = {Cause::permission, "the user lacks the " + privilege.name + " privilege on redlock_locks"};
-      if (--tally->pending == 0) done(user == CheckAs::operator_user && tally->read_only ? WriteError{} : tally->error);
+        tally->error = {Cause::permission,
+                        "the user lacks the " + privilege.name + " privilege on redlock_locks"};
+      if (--tally->pending == 0)
+        done(user == CheckAs::operator_user && tally->read_only ? WriteError{} : tally->error);
     });
   }
 }

@@ -116,7 +116,8 @@ void check_writes(OneShot& shot, const ClientOptions& options, core::NodeSet nod
     const core::Node node = core::node_at(static_cast<int>(i));
     if (!nodes.has(node) || !will_vote(probes[i].state)) return done({});
     // The probe of a database has already checked for blocked writes.
-    if (probes[i].database) return check_privileges(shot.engine().host(), node, CheckAs::operator_user, std::move(done));
+    if (probes[i].database)
+      return check_privileges(shot.engine().host(), node, CheckAs::operator_user, std::move(done));
     check_writes(shot.engine().host(), node, options, CheckAs::operator_user, std::move(done));
   });
   for (std::size_t i = 0; i < probes.size(); ++i) {

@@ -53,7 +53,8 @@ void report_refusal(const NodeFacts& node, Findings& out) {
     return out.add(
         Severity::error, "refused", node, probe.text,
         "terminate the session that is blocking the lock table, or move the locks to a separate database");
-  if (probe.database && probe.write_error.cause == Cause::permission) return;  // reported as missing-privileges
+  if (probe.database && probe.write_error.cause == Cause::permission)
+    return;  // reported as missing-privileges
   if (probe.write_error.cause != Cause::none)
     return out.add(Severity::error, "refused", node, probe.write_error.text,
                    remedy_of_write_error(probe.write_error.cause));
