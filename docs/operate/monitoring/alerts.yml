@@ -14,11 +14,10 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Nobody can get a lock, since too few Redis nodes vote.
+          summary: Locks cannot be acquired because too few nodes are ready.
           description: >-
-            Programs that need a lock wait, and holders lose their locks. Run `redlock status`: it shows which nodes do
-            not vote, and whether that ends by itself. Start the nodes that are down. `redlock doctor` explains the other
-            states.
+            Current holders may also lose their locks. Run `redlock status` to see which nodes are affected and whether they
+            will recover automatically. Start any nodes that are down, and diagnose other problems with `redlock doctor`.
 
       # Does not fire if so few nodes are configured that none was ever spare. A restarted node votes again after 30.3 s,
       # so a rolling restart does not fire it either.
@@ -31,10 +30,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: If one more Redis node fails, nobody can get a lock.
+          summary: One more node failure will make locks unavailable.
           description: >-
-            Only {{ $value }} nodes vote, and all of them are needed. Locks work as usual. Run `redlock status`, and start
-            the nodes that do not vote. Do not restart any other node before that.
+            Locking still works, but only {{ $value }} nodes are ready, the minimum for a quorum. Find the unavailable nodes
+            with `redlock status`, and restore them before restarting any other node.
 
       # A client extends its leases several times before they end. So no lease is lost by accident, and a single loss is
       # worth a look. There is no `for`, since a loss is an event and not a state.
@@ -46,11 +45,11 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.job }} lost a lock while it worked: {{ $labels.kind }}."
+          summary: "{{ $labels.job }} lost a lock of kind '{{ $labels.kind }}'."
           description: >-
-            The work was stopped before its end, or went on without the lock. Find the reason in the log of the program:
-            too few nodes answered, its machine stood still for longer than the ttl, the lease reached its longest time
-            (max_hold), or somebody ran `redlock break`. Check whether the work must be repeated.
+            The protected work was interrupted or continued without the lock, and may need to be repeated. Check the
+            application's log for the cause: too few nodes responded, the process paused for longer than the TTL, the lease
+            reached `max_hold`, or someone ran `redlock break`.
 
       # More than 5 callers are ahead of each caller. Waits of less than 1 s are ignored: for a lock that is held for a
       # millisecond, the way to the nodes already takes longer than that.
@@ -63,10 +62,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Programs wait {{ printf "%.0f" $value }} times as long for locks of the kind {{ $labels.kind }} as they hold them.
+          summary: The wait time for '{{ $labels.kind }}' locks is {{ printf "%.0f" $value }} times the hold time.
           description: >-
-            Too many callers want the same lock. Hold it for a shorter time, or divide it: instead of one lock for the
-            whole stock, use one for each article. The dashboard shows which programs wait.
+            Too many callers are competing for the same lock. Release it sooner, or use finer-grained locks, such as one per
+            product instead of one for the whole inventory. The dashboard shows which applications are waiting.
 
       # A client extends its lock for as long as it runs, even if its work hangs. So only a person can end this. Most work
       # takes less than 10 minutes. Some takes longer each time, such as a nightly job or a leader. So the age must also be
@@ -83,11 +82,11 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: A lock of the kind {{ $labels.kind }} has been held for {{ humanizeDuration $value }}, and others wait for it.
+          summary: A lock of kind '{{ $labels.kind }}' has been held for {{ humanizeDuration $value }}, and other clients are waiting.
           description: >-
-            That is unusually long. Its holder probably hangs. `redlock list '{{ $labels.kind }}*'` shows who holds it and
-            since when. End that program: its lock is free after the ttl. If you cannot reach it, run `redlock break NAME`.
-            If the lock belongs to a new leader, silence this alert for two days.
+            The holder is probably stuck. Identify it with `redlock list '{{ $labels.kind }}*'` and stop it; the lock then
+            expires within one TTL. If you cannot reach the holder, run `redlock break NAME`. If this is a newly introduced
+            leader election lock, silence the alert for two days.
 
       # As in `redlock doctor`: 1 s, compared with the median of all nodes. NTP keeps clocks within a few milliseconds.
       # Fencing tokens need them within a quarter of max_ttl, which is 7.5 s by default.
@@ -99,11 +98,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The clock of {{ $labels.node }} differs from the other nodes by {{ humanizeDuration $value }}.
+          summary: The clock on {{ $labels.node }} differs from the median node clock by {{ humanizeDuration $value }}.
           description: >-
-            Waiting clients may be served in the wrong order. If the difference grows, fencing tokens may run backwards.
-            Repair NTP (chrony) on that machine. Let it slew the clock, since the node stops voting for 30 s if its clock
-            jumps.
+            Waiting clients may be served out of order. If the skew grows, fencing tokens may decrease. Fix NTP (chrony) on
+            that host. Let it adjust the clock gradually, because a clock jump quarantines the node for 30 s.
 
       # One restart of a node costs each client one connection. More than 5 in half an hour are no restart.
       - alert: RedlockNodeReconnects
@@ -112,10 +110,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.job }} loses its connection to {{ $labels.node }} again and again."
+          summary: "{{ $labels.job }} keeps losing its connection to {{ $labels.node }}."
           description: >-
-            The node does not count while it is not connected. Look for a proxy or firewall that closes idle connections,
-            for a node that restarts all the time, and for `maxclients` and `timeout` in its configuration.
+            A disconnected node does not count toward the quorum. Check whether the node keeps restarting, and whether a
+            proxy or firewall closes idle connections. Also check the node's `maxclients` and `timeout` settings.
 
       # A day, and two hours for a job that starts late or takes longer than usual. `lock` selects the nightly jobs among
       # those that run with `redlock run --metrics-file`: change it to your names. A success on any machine counts. The
@@ -128,10 +126,11 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The nightly job {{ $labels.lock }} has not succeeded for {{ humanizeDuration $value }}.
+          summary: The job '{{ $labels.lock }}' last succeeded {{ humanizeDuration $value }} ago.
           description: >-
-            Look at the log of the job. If redlock_run_exit_code is 75, another machine had the lock: find out who with
-            `redlock inspect {{ $labels.lock }}`. If redlock_run_last_start_timestamp_seconds is old, cron did not start it.
+            Check the job's log. If `redlock_run_exit_code` is 75, another client held the lock; identify it with
+            `redlock inspect {{ $labels.lock }}`. If `redlock_run_last_start_timestamp_seconds` is old, check that cron is
+            starting the job.
 
       # 5 % of the calls: a node that restarts may cost a few. Calls that found the lock taken or were cancelled do not
       # count, since that is normal.
@@ -144,11 +143,11 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.job }} does not get its locks: {{ humanizePercentage $value }} of the calls end with {{ $labels.outcome }}."
+          summary: "{{ humanizePercentage $value }} of lock requests from {{ $labels.job }} are failing with `{{ $labels.outcome }}`."
           description: >-
-            Nobody else holds these locks. The log of the program says what each node answered, and docs/reference/errors.md what to
-            do. The usual reasons are a changed password (denied), too few nodes that this program can reach (no_quorum),
-            and slow nodes (too_slow).
+            These failures are not caused by contention. Common causes are a changed password (`denied`), unreachable nodes
+            (`no_quorum`) and slow nodes (`too_slow`). Check the application's log for each node's reply, and see
+            docs/reference/errors.md for solutions.
 
       # RedlockLockHeldLong needs the count of locks. 30 minutes leave time for nodes that are away to come back.
       - alert: RedlockLocksNotCounted
@@ -157,10 +156,11 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The exporter cannot count the locks.
+          summary: The exporter cannot count locks.
           description: >-
-            You will not be told of a lock that is held too long. Usually the user of the exporter may not search for locks:
-            start it with `--user doctor` (docs/operate/acl.md). `redlock list` says what is missing.
+            Locks that are held too long may go undetected. Usually, the exporter's Redis user lacks permission to scan
+            keys. Run `redlock list` as that user to confirm, then restart the exporter with `--user doctor` (see
+            docs/operate/acl.md).
 
       # The other alerts need the exporter. 5 minutes are enough to restart it.
       - alert: RedlockExporterDown
@@ -169,10 +169,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Prometheus cannot read from `redlock exporter`.
+          summary: Prometheus cannot scrape `redlock exporter`.
           description: >-
-            Locks are not affected, but you will not be told if the nodes fail. Start the exporter. If it runs, check the
-            address in the configuration of Prometheus.
+            Locking is unaffected, but node failures will go unreported. Start the exporter. If it is already running, check
+            its address in the Prometheus configuration.
 
       # 15 minutes are enough to reboot a host or move a pod. The average also catches a node that votes briefly between
       # crashes.
@@ -182,10 +182,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The node {{ $labels.node }} is not voting.
+          summary: Node {{ $labels.node }} is not ready to grant locks.
           description: >-
-            The deployment tolerates one failure fewer. `redlock status` shows the state of the node. If it does not start,
-            read its log.
+            The deployment's fault tolerance is reduced. Run `redlock status` to see the node's state. If the node fails to
+            start, check its log.
 
       # cert-manager and certbot renew 90-day certificates 30 days ahead. Lower both thresholds for short-lived
       # certificates. Nodes often share a certificate, so there is one alert for all of them.
@@ -197,8 +197,8 @@ groups:
         annotations:
           summary: A node's TLS certificate expires in less than 14 days.
           description: >-
-            New connections will then fail. Renew the certificate and restart the nodes one at a time, because Redis does
-            not reload it by itself. `redlock doctor` names the nodes.
+            New connections fail once the certificate has expired. Run `redlock doctor` to find the affected nodes. Renew
+            the certificate and restart the nodes one at a time, because Redis does not reload certificates automatically.
 
       # A shared certificate takes all nodes down at once, so its last day is worth waking somebody.
       - alert: RedlockCertificateExpiryImminent
@@ -209,8 +209,8 @@ groups:
         annotations:
           summary: A node's TLS certificate expires within a day, or has expired.
           description: >-
-            New connections will then fail. Renew the certificate and restart the nodes one at a time, because Redis does
-            not reload it by itself. `redlock doctor` names the nodes.
+            New connections fail once the certificate has expired. Run `redlock doctor` to find the affected nodes. Renew
+            the certificate and restart the nodes one at a time, because Redis does not reload certificates automatically.
 
       # 5% of the lock commands, so that PINGs cannot hide the failures. When all nodes restart, the errors leave the window
       # before `for` has passed.
@@ -222,10 +222,10 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Clients of the agent {{ $labels.instance }} cannot get locks.
+          summary: Clients of agent {{ $labels.instance }} cannot acquire locks.
           description: >-
-            The agent replies with NOQUORUM, and its log says why. If the nodes are healthy, check the agent's password,
-            settings and network.
+            The agent is returning NOQUORUM errors; see its log for the cause. If the nodes are healthy, check the agent's
+            node credentials, settings and network connectivity.
 
       # Some errors are routine: libraries try out commands when they connect, and load their scripts after NOSCRIPT.
       - alert: RedlockAgentErrors
@@ -236,10 +236,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The agent {{ $labels.instance }} rejects many commands.
+          summary: Agent {{ $labels.instance }} is rejecting many commands.
           description: >-
-            Look for the error in the logs of the agent and its clients. Common causes are a wrong password, an unsupported
-            command, and a key that `--keys` does not allow.
+            Check the agent and client logs for the error. Common causes are a wrong password, an unsupported command, and a
+            key that `--keys` does not allow.
 
       # As with RedlockLeasesLost, a single loss is worth a look.
       - alert: RedlockAgentLocksLost
@@ -248,10 +248,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The agent {{ $labels.instance }} lost a lock.
+          summary: Agent {{ $labels.instance }} lost a lock.
           description: >-
-            The holder may have kept working without it. The agent's log names the lock and the reason. Check whether the
-            work must be repeated.
+            The holder may have kept working without the lock. Find the lock name and the cause in the agent's log, and
+            check whether the work must be repeated.
 
       # Agents are recognized by their metrics, so their job can have any name. A deleted pod is no longer a target.
       - alert: RedlockAgentDown
@@ -260,6 +260,6 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Prometheus cannot reach the agent {{ $labels.instance }}.
+          summary: Prometheus cannot reach agent {{ $labels.instance }}.
           description: >-
-            If the agent is not running, its clients cannot get locks. Its log says why it does not start.
+            If the agent is down, its clients cannot acquire locks. Check the agent's log for the cause.

@@ -16,11 +16,11 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical}
             exp_annotations:
-              summary: Nobody can get a lock, since too few Redis nodes vote.
+              summary: Locks cannot be acquired because too few nodes are ready.
               description: >-
-                Programs that need a lock wait, and holders lose their locks. Run `redlock status`: it
-                shows which nodes do not vote, and whether that ends by itself. Start the nodes that are
-                down. `redlock doctor` explains the other states.
+                Current holders may also lose their locks. Run `redlock status` to see which nodes are affected and whether
+                they will recover automatically. Start any nodes that are down, and diagnose other problems with
+                `redlock doctor`.
   - name: All nodes restarted, and vote again after 40 s
     interval: 10s
     input_series:
@@ -53,11 +53,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning}
             exp_annotations:
-              summary: If one more Redis node fails, nobody can get a lock.
+              summary: One more node failure will make locks unavailable.
               description: >-
-                Only 3 nodes vote, and all of them are needed. Locks work as usual. Run `redlock
-                status`, and start the nodes that do not vote. Do not restart any other node before
-                that.
+                Locking still works, but only 3 nodes are ready, the minimum for a quorum. Find the unavailable nodes with
+                `redlock status`, and restore them before restarting any other node.
   - name: A single node was configured, and it votes
     interval: 1m
     input_series:
@@ -83,20 +82,18 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: shop, kind: order}
             exp_annotations:
-              summary: "shop lost a lock while it worked: order."
+              summary: shop lost a lock of kind 'order'.
               description: >-
-                The work was stopped before its end, or went on without the lock. Find the reason in the
-                log of the program: too few nodes answered, its machine stood still for longer than the
-                ttl, the lease reached its longest time (max_hold), or somebody ran `redlock break`.
-                Check whether the work must be repeated.
+                The protected work was interrupted or continued without the lock, and may need to be repeated. Check the
+                application's log for the cause: too few nodes responded, the process paused for longer than the TTL, the
+                lease reached `max_hold`, or someone ran `redlock break`.
           - exp_labels: {severity: warning, job: node, kind: nightly-report, lock: nightly-report}
             exp_annotations:
-              summary: "node lost a lock while it worked: nightly-report."
+              summary: node lost a lock of kind 'nightly-report'.
               description: >-
-                The work was stopped before its end, or went on without the lock. Find the reason in the
-                log of the program: too few nodes answered, its machine stood still for longer than the
-                ttl, the lease reached its longest time (max_hold), or somebody ran `redlock break`.
-                Check whether the work must be repeated.
+                The protected work was interrupted or continued without the lock, and may need to be repeated. Check the
+                application's log for the cause: too few nodes responded, the process paused for longer than the TTL, the
+                lease reached `max_hold`, or someone ran `redlock break`.
   - name: Locks were lost an hour ago
     interval: 1m
     input_series:
@@ -120,11 +117,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, kind: stock}
             exp_annotations:
-              summary: Programs wait 19 times as long for locks of the kind stock as they hold them.
+              summary: The wait time for 'stock' locks is 19 times the hold time.
               description: >-
-                Too many callers want the same lock. Hold it for a shorter time, or divide it: instead
-                of one lock for the whole stock, use one for each article. The dashboard shows which
-                programs wait.
+                Too many callers are competing for the same lock. Release it sooner, or use finer-grained locks, such as one
+                per product instead of one for the whole inventory. The dashboard shows which applications are waiting.
   - name: Nobody waits, but locks are held for less time than a round trip takes
     interval: 1m
     input_series:
@@ -157,12 +153,11 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, kind: order}
             exp_annotations:
-              summary: A lock of the kind order has been held for 14m 0s, and others wait for it.
+              summary: A lock of kind 'order' has been held for 14m 0s, and other clients are waiting.
               description: >-
-                That is unusually long. Its holder probably hangs. `redlock list 'order*'` shows who
-                holds it and since when. End that program: its lock is free after the ttl. If you cannot
-                reach it, run `redlock break NAME`. If the lock belongs to a new leader, silence this
-                alert for two days.
+                The holder is probably stuck. Identify it with `redlock list 'order*'` and stop it; the lock then expires
+                within one TTL. If you cannot reach the holder, run `redlock break NAME`. If this is a newly introduced
+                leader election lock, silence the alert for two days.
   - name: A leader leads for an hour on the first day of the exporter
     interval: 1m
     input_series:
@@ -190,11 +185,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, node: "redis3:6379"}
             exp_annotations:
-              summary: The clock of redis3:6379 differs from the other nodes by 1m 30s.
+              summary: The clock on redis3:6379 differs from the median node clock by 1m 30s.
               description: >-
-                Waiting clients may be served in the wrong order. If the difference grows, fencing
-                tokens may run backwards. Repair NTP (chrony) on that machine. Let it slew the clock,
-                since the node stops voting for 30 s if its clock jumps.
+                Waiting clients may be served out of order. If the skew grows, fencing tokens may decrease. Fix NTP (chrony)
+                on that host. Let it adjust the clock gradually, because a clock jump quarantines the node for 30 s.
   - name: Only the clock of the exporter is wrong
     interval: 1m
     input_series:
@@ -220,11 +214,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: shop, node: "redis1:6379"}
             exp_annotations:
-              summary: shop loses its connection to redis1:6379 again and again.
+              summary: shop keeps losing its connection to redis1:6379.
               description: >-
-                The node does not count while it is not connected. Look for a proxy or firewall that
-                closes idle connections, for a node that restarts all the time, and for `maxclients` and
-                `timeout` in its configuration.
+                A disconnected node does not count toward the quorum. Check whether the node keeps restarting, and whether a
+                proxy or firewall closes idle connections. Also check the node's `maxclients` and `timeout` settings.
   - name: A node was restarted twice
     interval: 1m
     input_series:
@@ -245,11 +238,11 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, lock: nightly-report}
             exp_annotations:
-              summary: The nightly job nightly-report has not succeeded for 1d 2h 40m 0s.
+              summary: The job 'nightly-report' last succeeded 1d 2h 40m 0s ago.
               description: >-
-                Look at the log of the job. If redlock_run_exit_code is 75, another machine had the
-                lock: find out who with `redlock inspect nightly-report`. If
-                redlock_run_last_start_timestamp_seconds is old, cron did not start it.
+                Check the job's log. If `redlock_run_exit_code` is 75, another client held the lock; identify it with
+                `redlock inspect nightly-report`. If `redlock_run_last_start_timestamp_seconds` is old, check that cron is
+                starting the job.
   - name: Another machine did the job in the second night, and a weekly job is not due
     interval: 1m
     input_series:
@@ -275,11 +268,11 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: shop, outcome: denied}
             exp_annotations:
-              summary: "shop does not get its locks: 10% of the calls end with denied."
+              summary: 10% of lock requests from shop are failing with `denied`.
               description: >-
-                Nobody else holds these locks. The log of the program says what each node answered, and
-                docs/reference/errors.md what to do. The usual reasons are a changed password (denied), too few
-                nodes that this program can reach (no_quorum), and slow nodes (too_slow).
+                These failures are not caused by contention. Common causes are a changed password (`denied`), unreachable
+                nodes (`no_quorum`) and slow nodes (`too_slow`). Check the application's log for each node's reply, and see
+                docs/reference/errors.md for solutions.
   - name: Most calls find the lock taken
     interval: 1m
     input_series:
@@ -302,10 +295,11 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: redlock-exporter}
             exp_annotations:
-              summary: The exporter cannot count the locks.
+              summary: The exporter cannot count locks.
               description: >-
-                You will not be told of a lock that is held too long. Usually the user of the exporter may not search for locks:
-                start it with `--user doctor` (docs/operate/acl.md). `redlock list` says what is missing.
+                Locks that are held too long may go undetected. Usually, the exporter's Redis user lacks permission to scan
+                keys. Run `redlock list` as that user to confirm, then restart the exporter with `--user doctor` (see
+                docs/operate/acl.md).
 
   - name: The exporter does not answer
     interval: 1m
@@ -318,10 +312,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: redlock-exporter, instance: shop}
             exp_annotations:
-              summary: Prometheus cannot read from `redlock exporter`.
+              summary: Prometheus cannot scrape `redlock exporter`.
               description: >-
-                Locks are not affected, but you will not be told if the nodes fail. Start the exporter.
-                If it runs, check the address in the configuration of Prometheus.
+                Locking is unaffected, but node failures will go unreported. Start the exporter. If it is already running,
+                check its address in the Prometheus configuration.
   - name: The exporter was restarted
     interval: 1m
     input_series:
@@ -341,10 +335,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, node: "redis5:6379", state: ready}
             exp_annotations:
-              summary: The node redis5:6379 is not voting.
+              summary: Node redis5:6379 is not ready to grant locks.
               description: >-
-                The deployment tolerates one failure fewer. `redlock status` shows the state of the node. If it does not
-                start, read its log.
+                The deployment's fault tolerance is reduced. Run `redlock status` to see the node's state. If the node fails
+                to start, check its log.
   - name: A node is away for five minutes
     interval: 1m
     input_series:
@@ -368,8 +362,9 @@ tests:
             exp_annotations:
               summary: A node's TLS certificate expires in less than 14 days.
               description: >-
-                New connections will then fail. Renew the certificate and restart the nodes one at a time, because Redis
-                does not reload it by itself. `redlock doctor` names the nodes.
+                New connections fail once the certificate has expired. Run `redlock doctor` to find the affected nodes.
+                Renew the certificate and restart the nodes one at a time, because Redis does not reload certificates
+                automatically.
   - name: A certificate has 20 days left
     interval: 1m
     input_series:
@@ -393,8 +388,9 @@ tests:
             exp_annotations:
               summary: A node's TLS certificate expires within a day, or has expired.
               description: >-
-                New connections will then fail. Renew the certificate and restart the nodes one at a time, because Redis
-                does not reload it by itself. `redlock doctor` names the nodes.
+                New connections fail once the certificate has expired. Run `redlock doctor` to find the affected nodes.
+                Renew the certificate and restart the nodes one at a time, because Redis does not reload certificates
+                automatically.
   - name: A certificate has two days left
     interval: 1m
     input_series:
@@ -418,10 +414,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: agent, instance: web1}
             exp_annotations:
-              summary: Clients of the agent web1 cannot get locks.
+              summary: Clients of agent web1 cannot acquire locks.
               description: >-
-                The agent replies with NOQUORUM, and its log says why. If the nodes are healthy, check the agent's password,
-                settings and network.
+                The agent is returning NOQUORUM errors; see its log for the cause. If the nodes are healthy, check the
+                agent's node credentials, settings and network connectivity.
   - name: An agent has no quorum while all nodes restart
     interval: 1m
     input_series:
@@ -445,10 +441,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: agent, instance: web1}
             exp_annotations:
-              summary: The agent web1 rejects many commands.
+              summary: Agent web1 is rejecting many commands.
               description: >-
-                Look for the error in the logs of the agent and its clients. Common causes are a wrong password, an
-                unsupported command, and a key that `--keys` does not allow.
+                Check the agent and client logs for the error. Common causes are a wrong password, an unsupported command,
+                and a key that `--keys` does not allow.
   - name: An agent rejects a few commands
     interval: 1m
     input_series:
@@ -470,10 +466,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: agent, instance: web1}
             exp_annotations:
-              summary: The agent web1 lost a lock.
+              summary: Agent web1 lost a lock.
               description: >-
-                The holder may have kept working without it. The agent's log names the lock and the reason. Check whether
-                the work must be repeated.
+                The holder may have kept working without the lock. Find the lock name and the cause in the agent's log, and
+                check whether the work must be repeated.
   - name: An agent restarted long after a loss
     interval: 1m
     input_series:
@@ -495,9 +491,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: agent, instance: web1}
             exp_annotations:
-              summary: Prometheus cannot reach the agent web1.
+              summary: Prometheus cannot reach agent web1.
               description: >-
-                If the agent is not running, its clients cannot get locks. Its log says why it does not start.
+                If the agent is down, its clients cannot acquire locks. Check the agent's log for the cause.
   - name: Another program died
     interval: 1m
     input_series:
