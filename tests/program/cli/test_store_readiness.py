@@ -91,6 +91,8 @@ class StoreFaults(ReadinessTest):
 
     def check(self, kind: type[Store], inject: Callable[[Any], object], works: bool) -> None:
         self.needs("exporter")
+        if kind is ClusterStore and self.nodes[0].versions()[0].startswith("6."):
+            self.skipTest("the test cluster needs Redis 7")
         store = kind(Path(self.folder))
         self.addCleanup(store.end)
         store.start()
