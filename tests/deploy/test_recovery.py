@@ -160,6 +160,16 @@ class Recovery(unittest.TestCase):
         missing.file(".aof").unlink()
         self.assert_down_with_all_data()
 
+    def test_a_zeroed_log_or_a_lost_manifest_keeps_the_nodes_down(self) -> None:
+        self.nodes[0].file(".aof").write_bytes(bytes(10_000))
+        self.nodes[1].tear_log(bytes(2**21))
+        self.nodes[2].file(".aof").write_bytes(b"")
+        for node in self.nodes[2:4]:
+            node.file(".manifest").unlink()
+        with (self.nodes[4].etc / "redis.conf").open("a") as config:
+            config.write("appenddirname other\n")
+        self.assert_down_with_all_data()
+
     def test_a_typo_in_the_configuration_changes_no_data(self) -> None:
         configs = {node.etc / "redis.conf": (node.etc / "redis.conf").read_text() for node in self.nodes}
         for file, text in configs.items():

@@ -49,8 +49,29 @@ repair_torn_log() { # FILE
   intact=$({ cat "$1" && echo x; } | tr -c '\r\n' x |
     awk -v size="$size" '{ at += length + 1 } /\r$/ { intact = at } END { printf "%.0f", intact; exit at != size + 2 }')
   torn=$((size - intact))
-  [ "${ending##* }" = 00 ] || [ "$torn" -le 4096 ] || return 0
+  # More damage than one write explains, or a file of nothing but zeros, points to a failed disk.
+  max_torn=4096
+  [ "${ending##* }" != 00 ] || [ "$intact" = 0 ] || max_torn=1048576
+  [ "$torn" -le "$max_torn" ] || return 0
   repair "$1" "ends with $torn bytes of an unfinished write" head -c "$intact" "$1"
+  warn "if this disk ignores fsync, those bytes may have held long locks."
+}
+
+setting() { # NAME DEFAULT
+  tr -d "\r\"'" </etc/redis/redis.conf | awk -v name="$1" -v value="$2" 'tolower($1) == name { value = $2 } END { print value }'
+}
+
+# If the manifest is lost, or the configuration names another one, the server would ignore its data and start empty.
+# An interrupted first start leaves only snapshot 1 and an empty log.
+require_manifest() {
+  manifest=/data/$(setting appenddirname appendonlydir)/$(setting appendfilename appendonly.aof).manifest
+  [ ! -e "$manifest" ] || return 0
+  for file in /data/*/*.incr.aof /data/*/*.base.*; do
+    case $file in *.1.base.* | /data/unreadable/*) continue ;; esac
+    [ -s "$file" ] || continue
+    warn "refusing to start empty: $file has data, but $manifest is missing. See 'A node does not start' in the runbook."
+    exit 65
+  done
 }
 
 # Starts the server on a file that has only the header, so it exits either way. The node's configuration plays no part.
@@ -92,6 +113,7 @@ user locker on$locker resetkeys ~lock:* ~redlock:* resetchannels &redlock:line:*
 user doctor on$doctor resetkeys ~lock:* ~redlock:* resetchannels -@all +get +mget +pttl +type +time +info +scan +config|get +acl|whoami +acl|dryrun
 END
 
+require_manifest
 for manifest in /data/*/*.manifest; do
   [ -f "$manifest" ] || continue
   log=$(awk '/ type i/ { last = $2 } END { print last }' "$manifest")
