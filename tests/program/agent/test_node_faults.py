@@ -26,6 +26,33 @@ class Nodes(support.OwnNodesTest, AgentTest):
         self.assertEqual(second.ask("EVAL", EXTEND, "1", self.name, "me", "25000"), 1)
         self.assertEqual(first.ask("EVAL", RELEASE, "1", self.name, "me"), 1)
 
+    def test_a_long_lock_can_be_broken_on_full_nodes(self) -> None:
+        client = self.connect(self.agent()[1])
+        self.assertEqual(client.ask("SET", self.name, "me", "NX"), "OK")
+        token = self.cluster.held_everywhere(self.name)
+        for node in self.cluster.nodes:
+            node.command("CONFIG", "SET", "maxmemory", "1")
+        self.expect(self.redlock("break", "--yes", "--now", self.name), 0)
+        self.assertNotEqual(self.cluster.holder(self.name), token)
+
+    def test_holders_outlast_nodes_that_restart_with_full_memory(self) -> None:
+        client = self.connect(self.agent()[1])
+        self.assertEqual(client.ask("SET", self.name, "me", "NX"), "OK")
+        job = self.start("run", "job", "--", "sleep", "600")
+        for name in (self.name, "job"):
+            self.cluster.held_everywhere(name)
+        for node in self.cluster.nodes:
+            node.command("SAVE")
+            node.kill()
+            node.options += ("--maxmemory", "1")
+            node.start()
+        support.eventually(lambda: self.cluster.nodes[-1].command("EXISTS", "redlock:settling"), "settling begins")
+        support.eventually(
+            lambda: not self.cluster.nodes[-1].command("EXISTS", "redlock:settling"), "settling ends", interval=0.5
+        )
+        support.eventually(lambda: client.ask("DEL", self.name) == 1, "the long lock is released", interval=0.5)
+        self.assertIsNone(job.poll())
+
     def test_without_the_guard_a_node_that_settles_extends_locks(self) -> None:
         holder = self.connect(self.agent("--no-guard")[1])
         self.assertEqual(take(holder, self.name), "OK")

@@ -67,6 +67,9 @@ local left = redis.call('PTTL', KEYS[2])
 if what == 'endless' and left <= life then return 0 end
 if what == 'endless' or left < life then
   local ends = tonumber(time[1]) * 1000 + math.floor(tonumber(time[2]) / 1000) + life
+  -- A node that restarts with full memory must settle too, or its locks could never be extended or released. Redis
+  -- lets a script exceed maxmemory once it has run any write command, even on a missing key.
+  if old and not receipt then redis.pcall('PEXPIRE', KEYS[2], string.format('%.0f', life)) end
   redis.call('SET', KEYS[2], string.format('%.0f', ends), 'PX', string.format('%.0f', life))
 end
 redis.call('SET', KEYS[1], mark)

@@ -37,5 +37,10 @@ end
 local life = ARGV[2]
 local of_agent = #owner == 32 and (tonumber(redis.pcall('PTTL', 'redlock:value1:' .. owner)) or -2) > -2
 if left > tonumber(life) and not of_agent then life = string.format('%.0f', left) end
-redis.call('SET', KEYS[1], ARGV[1], 'PX', life)
+local refusal = redis.pcall('SET', KEYS[1], ARGV[1], 'PX', life).err
+if refusal then
+  -- Breaking abandoned locks is how to free a full node. After one write command, a script may exceed maxmemory.
+  if string.find(refusal, 'OOM command not allowed') then redis.call('PEXPIRE', KEYS[1], life) end
+  redis.call('SET', KEYS[1], ARGV[1], 'PX', life)
+end
 return {of_agent and 2 or 1, kind, owner, left}
