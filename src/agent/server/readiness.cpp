@@ -34,7 +34,7 @@ std::string explain_verdict(Cause verdict, const core::Verification& found, cons
     case Cause::evicting:
       return "it may evict locks (set maxmemory-policy noeviction)";
     case Cause::own_clock:
-      return "this machine's clock stopped or runs at the wrong rate";
+      return "this machine's clock stopped or is running at the wrong rate";
     case Cause::permission:
       return "the user needs permission to run MGET, TIME and INFO and to access the redlock:* keys";
     case Cause::not_listed:

@@ -95,7 +95,7 @@ void Session::execute_queue(Answer answer) {
   if (is_broken)
     return answer(Reply::error("EXECABORT Transaction discarded because of previous errors."), {});
   if (!watched->empty() && watched_database_ != database_)
-    return answer(Reply::error("ERR the watched keys are in another database"), {});
+    return answer(Reply::error("ERR the watched keys are not in the currently selected database"), {});
   // A pipelined WATCH may not have filled in `watched` yet. It does so before this program runs, since programs on
   // the same key run in order.
   std::set<std::string> keys;

@@ -109,15 +109,17 @@ std::string summary(const admin::Status& status, bool colored) {
   };
   const bool loading = std::any_of(status.nodes.begin(), status.nodes.end(),
                                    [](const NodeStatus& node) { return node.cause == Cause::loading; });
-  const char* hint =
-      any(GuardState::same_server) ? "; list each server only once"
-      : refused && any(GuardState::mismatched)
-          ? "; settings mismatch: use the nodes' settings, or change them with redlock init --reconfigure"
-      : any(GuardState::not_listed) ? "; update your node list to match the current members of the deployment"
-      : loading                     ? "; wait for the nodes to finish loading their data"
-      : any(GuardState::unmarked) ? "; quarantine starts on first use (run redlock init if the nodes are new)"
-      : any(GuardState::changed)  ? "; quarantine starts on next use"
-                                  : "";
+  const char* hint = any(GuardState::same_server) ? "; list each server only once"
+                     : refused && any(GuardState::mismatched)
+                         ? "; settings mismatch: configure this client to match the settings stored on the "
+                           "nodes, or change those with redlock init --reconfigure"
+                     : any(GuardState::not_listed)
+                         ? "; update your node list to match the current members of the deployment"
+                     : loading ? "; wait for the nodes to finish loading their data"
+                     : any(GuardState::unmarked)
+                         ? "; quarantine starts on first use (run 'redlock init' if the nodes are new)"
+                     : any(GuardState::changed) ? "; quarantine starts on next use"
+                                                : "";
   return fmt::format("{}: {}{}", not_ready, counts, hint);
 }
 

@@ -65,7 +65,7 @@ void add_nodes(const admin::Status& status, std::vector<MetricFamily>& families)
 
 void add_certificates(const admin::StatusWithMasters& found, std::vector<MetricFamily>& families) {
   Gauge expiries(families, "redlock_node_certificate_expiry_timestamp_seconds",
-                 "Earliest expiry in the node's TLS certificate chain, as Unix time.");
+                 "Earliest expiry time in the node's TLS certificate chain, as a Unix timestamp.");
   for (std::size_t i = 0; i < found.certificate_expiries.size(); ++i)
     if (const auto expiry = found.certificate_expiries[i])
       expiries.set(expiry->time_since_epoch(), {{"node", found.status.nodes[i].node}});

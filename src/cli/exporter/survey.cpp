@@ -99,7 +99,7 @@ void Surveyor::count_locks(const std::stop_token& stop) {
   const bool denied = failure && failure->exit == number(Exit::denied);
   if (!std::exchange(denied_, denied) && denied)
     warn_("lock metrics are unavailable: " + failure->message +
-          "; use --user to connect as a user with the required permissions");
+          ". To connect with an account that has the required permissions, pass --user");
   std::size_t unclear = 0;
   const auto take = [&](const HeldLocks& some, int) {
     unclear += some.unclear.size();

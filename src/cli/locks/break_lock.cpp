@@ -62,8 +62,9 @@ std::string question(const admin::Inspection& seen, bool now, milliseconds max_t
   if (left > max_ttl)
     return "Break it? This lock's TTL exceeds max_ttl, so a holder that acquired it through an agent will "
            "not be notified and may keep working. [y/N] ";
-  return fmt::format("Break it? It becomes available when the holder's lease expires, in about {}. [y/N] ",
-                     time_text(left));
+  return fmt::format(
+      "Break it? The lock will become available when the holder's lease expires, in about {}. [y/N] ",
+      time_text(left));
 }
 
 struct Attempt {
@@ -141,10 +142,11 @@ int report(const BreakArguments& arguments, const admin::Break& broken, Output& 
   const bool missed = std::any_of(broken.nodes.begin(), broken.nodes.end(),
                                   [](const admin::BrokenKey& key) { return !key.broken; });
   if (missed)
-    output.note(fmt::format(
-        "'{}' was not broken on every node; let the remaining keys expire, or run 'redlock break' again "
-        "when all nodes are available",
-        name));
+    output.note(
+        fmt::format("'{}' was broken on only some of the nodes; let the remaining keys expire, or run "
+                    "'redlock break' again "
+                    "when all nodes are available",
+                    name));
   if (broken.expires_in > milliseconds{0})
     output.note(fmt::format("'{}': cleanup failed on some nodes; the remaining keys expire within {}", name,
                             time_text(broken.expires_in)));

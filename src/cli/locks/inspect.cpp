@@ -41,7 +41,7 @@ int answer_held(const std::vector<admin::Inspection>& inspections, Output& outpu
   }
   if (unknown == nullptr) return number(Exit::ok);
   output.note("'" + unknown->name +
-              "': cannot tell whether it is held, because too few nodes responded; run without --held to see "
+              "': too few nodes responded to determine whether the lock is held; run without --held to see "
               "the details");
   return number(std::any_of(unknown->nodes.begin(), unknown->nodes.end(), not_permitted) ? Exit::denied
                                                                                          : Exit::no_quorum);

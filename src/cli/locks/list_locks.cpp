@@ -170,7 +170,7 @@ std::optional<Failure> incomplete_search(const ClientOptions& client, const admi
   }
   return Failure{
       number(Exit::denied), std::string(to_string(ErrorCode::denied)),
-      fmt::format("the user is not allowed to search for locks: add +scan to its ACL on {}", nodes),
+      fmt::format("the user is not allowed to search for locks; add +scan to its ACL on {}", nodes),
       found.nodes};
 }
 

@@ -97,11 +97,11 @@ std::string doubts_text(const HeldLocks& seen, std::size_t width) {
 
 std::string search_text(std::size_t read, std::size_t keys) {
   if (keys == 0) return fmt::format("searching for locks ({} keys read)", read);
-  return fmt::format("searching for locks ({} % of {} keys read)", read * 100 / keys, keys);
+  return fmt::format("searching for locks ({}% of {} keys read)", read * 100 / keys, keys);
 }
 
 std::string asking_text(std::size_t locks, int percent) {
-  return fmt::format("reading the holders of {} {} ({} %)", locks, locks == 1 ? "lock" : "locks", percent);
+  return fmt::format("reading the holders of {} {} ({}%)", locks, locks == 1 ? "lock" : "locks", percent);
 }
 
 std::string_view to_string(ListOrder order) {

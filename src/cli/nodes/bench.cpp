@@ -85,7 +85,7 @@ std::string table_of(const std::vector<Load>& loads, const Answering& answers, b
                                    {"99 %", 1, true}},
                                   rows, terminal_width(STDOUT_FILENO), colored);
   text += "\n  Each caller repeatedly acquires and releases its own lock.\n";
-  if (failed > 0) text += fmt::format("  {} acquisitions failed because nodes responded too late.\n", failed);
+  if (failed > 0) text += fmt::format("  Failed acquisitions: {} (nodes did not respond in time).\n", failed);
   text += fmt::format("  Recommended minimum TTL: {} (30 times the highest p99 latency).\n",
                       format_duration(shortest_ttl(loads)));
   if (answers.nodes < answers.all)
@@ -100,14 +100,14 @@ std::optional<Failure> refusal(const ClientOptions& client, const std::stop_toke
   if (found->names.empty()) {
     auto failed = incomplete_search(client, *found);
     if (failed)
-      failed->message += "; other clients may be using the nodes; add --in-use to run the benchmark anyway";
+      failed->message += ". Other clients may be using the nodes; add --in-use to run the benchmark anyway";
     return failed;
   }
   return Failure{
       number(Exit::held),
       std::string(to_string(ErrorCode::contended)),
       fmt::format(
-          "{} on these nodes, and the benchmark would slow down other clients; add --in-use to run it anyway",
+          "{} on these nodes, so the benchmark would slow down other clients; add --in-use to run it anyway",
           found->names.size() == 1 ? "a lock is held"
                                    : fmt::format("{} locks are held", found->names.size())),
       {}};

@@ -42,7 +42,7 @@ std::string assertion(const ClientOptions& client, const admin::InitOptions& opt
   return fmt::format(
       "Confirm that in the last {} (max_ttl) no client acquired or extended a lock\non {}. Holders can "
       "extend locks even on quarantined nodes.\nIf a lock is still in use, skipping the quarantine could "
-      "grant it twice.\nMark ready now? [y/N] ",
+      "grant it twice.\nSkip the quarantine? [y/N] ",
       format_duration(client.max_ttl), where);
 }
 
@@ -147,10 +147,10 @@ int init(const ClientOptions& client, const InitArguments& arguments, Output& ou
   if (init->done) return number(Exit::ok);
   Failure failure = failure_of(*init);
   failure.message =
-      init->written ? "init: only some of the nodes were initialized; see the table for how to fix the others"
+      init->written ? "init: only some of the nodes were initialized; the table shows how to fix the rest"
       : std::any_of(init->nodes.begin(), init->nodes.end(),
                     [](const auto& node) { return node.outcome == InitOutcome::failed; })
-          ? "init: no node was initialized; see the table for details"
+          ? "init: no nodes were initialized; see the table for details"
       : std::all_of(init->nodes.begin(), init->nodes.end(), was_ready)
           ? "init: nothing was written; all nodes are already initialized"
           : "init: nothing was written; see the table for the nodes that could not be initialized";

@@ -30,7 +30,7 @@ std::string line_of(const ReplaceArguments& arguments, const admin::ReplaceProgr
     case Stage::leaving:
       return fmt::format("removing {} from the voting nodes", label_of(arguments.old_node));
     case Stage::waiting:
-      return fmt::format("{} no longer votes; its remaining locks expire within {}",
+      return fmt::format("{} no longer votes; its remaining locks will expire within {}",
                          label_of(arguments.old_node), time_text(progress.left));
     case Stage::joining:
       return fmt::format("adding {} to the voting nodes", label_of(arguments.new_node));

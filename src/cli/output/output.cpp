@@ -90,7 +90,7 @@ std::string_view remedy_without_quorum(const std::vector<NodeUrl>& urls,
                                        const std::vector<NodeReport>& nodes) {
   static constexpr std::pair<Cause, std::string_view> kRemedies[] = {
       {Cause::loading, "wait for the nodes to finish loading their data"},
-      {Cause::misconfigured, "the nodes refuse writes; see 'redlock doctor'"},
+      {Cause::misconfigured, "the nodes are refusing writes; see 'redlock doctor'"},
       {Cause::out_of_memory,
        "nodes that are out of memory cannot grant locks: raise maxmemory, or delete other data"},
       {Cause::max_clients,
@@ -113,15 +113,17 @@ std::string_view remedy_without_quorum(const std::vector<NodeUrl>& urls,
 // text says it.
 std::string_view remedy(const std::vector<NodeUrl>& urls, const Error& error) {
   if (blames_password_command(error))
-    return "run the password command manually to see its output, which redlock never prints";
+    return "run the password command manually to see what went wrong; redlock never prints the command's "
+           "output";
   const bool foreign = std::any_of(error.nodes.begin(), error.nodes.end(),
                                    [](const NodeReport& node) { return node.cause == Cause::mismatch; });
   switch (error.code) {
     case ErrorCode::invalid:
-      return foreign ? "use the same --nodes, --max-ttl and --deployment as the other clients, or see "
-                       "'redlock status' for a fix. To change these settings for the whole deployment, run "
-                       "'redlock init --reconfigure', which revokes all locks"
-                     : "";
+      return foreign
+                 ? "use the same --nodes, --max-ttl and --deployment as the other clients, or run 'redlock "
+                   "status' for a suggested fix. To change these settings for the whole deployment, run "
+                   "'redlock init --reconfigure', which revokes all locks"
+                 : "";
     case ErrorCode::cancelled:
     case ErrorCode::closed:
     case ErrorCode::wrong_thread:
@@ -132,14 +134,14 @@ std::string_view remedy(const std::vector<NodeUrl>& urls, const Error& error) {
     case ErrorCode::settling:
       if (std::any_of(error.nodes.begin(), error.nodes.end(),
                       [](const NodeReport& node) { return node.cause == Cause::own_clock; }))
-        return "check the clock source of this machine";
+        return "check this machine's clock source";
       return "wait until the quarantine ends (see 'redlock status'); new nodes are not quarantined if you "
              "run 'redlock init' before first use";
     case ErrorCode::denied:
       if (is_of_databases(urls, error.nodes, Cause::permission))
         return "grant the user the privileges listed by 'redlock init --print-sql'";
       if (is_of_databases(urls, error.nodes, Cause::authentication))
-        return "check the user and the password (--password-file, REDLOCK_PASSWORD)";
+        return "check the user name and password (--password-file, REDLOCK_PASSWORD)";
       return "check the password (--password-file, REDLOCK_PASSWORD) and the user's permissions (ACL)";
     case ErrorCode::too_slow:
       return "increase --ttl or --wait; 'redlock status' shows which nodes are slow or unresponsive";

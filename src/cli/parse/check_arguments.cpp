@@ -94,7 +94,7 @@ class ArgumentChecker {
         lock.names.push_back(std::move(*name));
     }
     if (lock.names.size() > 1 && (lock.shared || lock.permits))
-      values_.reject("--shared and --permits accept only one NAME");
+      values_.reject("only one NAME is allowed with --shared or --permits");
     if (values_.fault()) return std::nullopt;
     AcquireOptions checked = lock.options;
     checked.max_hold.reset();  // max_hold is only for `run`, where make_end_plan() checks it more strictly
@@ -120,12 +120,13 @@ class ArgumentChecker {
     const auto at_least =
         values_.duration("--at-least", raw_.options.text("at-least")).value_or(milliseconds{0});
     if (run.max_hold && at_least > *run.max_hold)
-      values_.reject(fmt::format("--at-least {} must not exceed --max-hold {}", format_duration(at_least),
+      values_.reject(fmt::format("--at-least ({}) must not exceed --max-hold ({})", format_duration(at_least),
                                  format_duration(*run.max_hold)));
     const bool ends_with_us = has_session_locks(client_.nodes);
     if (ends_with_us && !run.release)
       values_.reject(
-          "--no-release does not support lock=session, which releases the lock when the process exits; use "
+          "--no-release cannot be used with lock=session, which releases the lock when the process exits; "
+          "use "
           "--at-least instead, or switch to lock=table");
     const bool nodes_keep_it = at_least <= client_.max_ttl && !ends_with_us;
     (nodes_keep_it ? run.lock.options.min_hold : run.stay) = at_least;

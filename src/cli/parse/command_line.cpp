@@ -122,7 +122,8 @@ ClientOptions client_options(const Settings& settings, const Raw& raw, Values& v
         environment("REDLOCK_TOKEN") != nullptr
             ? "no nodes configured: the parent 'redlock run' does not export node URLs that contain "
               "passwords; add 'nodes = ...' to the configuration file, or use --nodes with --password-file"
-            : "no nodes configured: pass --nodes redis://host:port,redis://host:port,..., set REDLOCK_NODES, "
+            : "no nodes configured: pass --nodes with a comma-separated list of redis://host:port URLs, set "
+              "REDLOCK_NODES, "
               "or add 'nodes = ...' to the configuration file");
   if (user)
     for (std::string& node : client.nodes)

@@ -100,9 +100,7 @@ std::optional<std::string> warning_about(std::string_view name, std::string_view
     const auto instead = instead_of_variable(option, value);
     if (!instead) return std::nullopt;
     return name == *meant
-               ? fmt::format(
-                     "{} is ignored for compatibility with version 0.1.0, which did not read it; use {}",
-                     name, *instead)
+               ? fmt::format("{} is ignored (for compatibility with version 0.1.0); use {}", name, *instead)
                : fmt::format("unknown environment variable {}; did you mean {}?", printable(name), *instead);
   }
   return fmt::format("unknown environment variable {}; did you mean {}?", printable(name), *meant);

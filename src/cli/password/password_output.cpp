@@ -52,7 +52,8 @@ expected<std::optional<WallTime>, std::string> expiry_in(const Printed& object, 
                                         : std::nullopt;
     if (time) return time;
     return bad_output(
-        "the expiry must be a Unix timestamp in seconds or a time such as 2030-01-31T12:00:00Z");
+        "the expiry in its output must be a Unix timestamp in seconds, or a date and time such as "
+        "2030-01-31T12:00:00Z");
   }
   const Printed* life = first_member(object, {"expires_in", "lease_duration"});
   if (life == nullptr) return std::nullopt;
@@ -103,7 +104,7 @@ expected<Credentials, std::string> read_password_output(std::string_view bytes, 
   if (read->password.empty()) return bad_output("it printed an empty password");
   // The libraries of databases would cut the text there.
   if ((read->password + read->user).find('\0') != std::string::npos)
-    return bad_output("its output contains a NUL byte; the output must be UTF-8 text");
+    return bad_output("its output contains a NUL byte; expected UTF-8 text");
   return read;
 }
 

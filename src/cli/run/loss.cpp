@@ -58,28 +58,29 @@ Loss explain_loss(const std::optional<Error>& error, const std::vector<LockName>
     return lost("its keys were removed, possibly by 'redlock break'",
                 "'redlock inspect' shows the current holder");
   if (count({Cause::own_clock}) > 0)
-    return lost("this machine's clock stopped (as in a paused VM) or runs at the wrong rate",
-                "check the clock source, and avoid pausing the machine");
+    return lost(
+        "this machine's clock stopped (as happens when a VM is paused) or is running at the wrong rate",
+        "check the clock source, and avoid pausing the machine");
   if (count({Cause::settling}) > 0 && decide({Cause::settling, Cause::held}))
     return lost("most nodes are settling (quarantined) after " + why_settling(nodes, client, held), kStatus);
   if (count({Cause::no_owner}) > 0 && decide({Cause::no_owner, Cause::settling, Cause::held}))
     return lost("its cluster slots had no confirmed owner, which can happen during a failover or resharding",
                 kStatus);
   if (count({Cause::read_only}) > 0 && decide({Cause::read_only, Cause::settling, Cause::held}))
-    return lost("nodes became read-only replicas, possibly because of a failover", kStatus);
+    return lost("one or more nodes became read-only replicas, possibly because of a failover", kStatus);
   if (decide({Cause::authentication, Cause::permission}))
-    return lost("the nodes no longer accept this user", "check the password and the user's permissions");
+    return lost("the nodes denied access", "check the password and the user's permissions");
   if (decide({Cause::timed_out, Cause::connecting, Cause::backlog}))
-    return lost("the nodes did not respond in time", "if they are up but slow, increase --ttl");
+    return lost("the nodes did not respond in time", "if the nodes are up but slow, increase --ttl");
   const std::size_t fine = count({Cause::none});
   if (!nodes.empty() && fine <= nodes.size() / 2)
-    return lost("too few nodes were available to extend the lock", kStatus);
+    return lost("too few nodes were available to extend it", kStatus);
   // With several locks, `detail` may only name the lock that failed, which explains nothing.
   const bool only_names_lock = error && std::ranges::any_of(names, [&](const LockName& name) {
                                  return error->detail == core::detail_for_lock(name.str());
                                });
   if (error && !error->detail.empty() && !only_names_lock) return lost(error->detail, kStatus);
-  return lost("the lock was not extended in time because this process was paused or the nodes were slow",
+  return lost("it was not extended in time because this process was paused or the nodes were slow",
               "increase --ttl to tolerate longer delays");
 }
 

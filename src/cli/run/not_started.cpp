@@ -66,7 +66,7 @@ std::string windows_lines(const std::string& path) {
 
 std::string why_missing(const std::string& command) {
   const std::string shown = printable(command);
-  if (command.empty()) return "'': the command is empty; check for an unset variable";
+  if (command.empty()) return "the command is empty; check for an unset variable";
   const std::string path = file_of(command, X_OK);
   if (path.empty() && command.find_first_of(" \t\n|&;<>$`*?") != std::string::npos)
     return fmt::format("'{}': command not found; to run a shell command, use: -- sh -c {}", shown,
@@ -95,11 +95,12 @@ Failure not_started(const std::string& command, int error) {
   const bool nowhere = command.find('/') == std::string::npos && file_of(command, F_OK).empty();
   if (error == ENOENT || (error == EACCES && nowhere))
     return {kNotFound, "not_found", why_missing(command), {}};
-  std::string line = fmt::format("'{}': cannot be started: {}; check that the file is a valid executable",
-                                 printable(command), std::strerror(error));
+  std::string line =
+      fmt::format("'{}': cannot start the command: {}; check that the file is a valid executable",
+                  printable(command), std::strerror(error));
   const std::string path = file_of(command, F_OK);
   if (error == EACCES && std::filesystem::is_regular_file(path, ignored) && ::access(path.c_str(), X_OK) != 0)
-    line += fmt::format(" To make it executable: chmod +x {}", shell_word(path));
+    line += fmt::format(". To make it executable: chmod +x {}", shell_word(path));
   return {number(Exit::not_executable), "not_executable", std::move(line), {}};
 }
 

@@ -68,8 +68,9 @@ Failure lost_while_running(const RunArguments& arguments, const Supervisor::Outc
       : outcome.killed ? "the command was killed"
       : outcome.told   ? "the command was terminated"
                        : "the command did not exit in time";
-  return lost(fmt::format("'{}' after {}: {}; {}; {}", arguments.lock.title(), time_text(held), loss.reason,
-                          end, loss.remedy));
+  return lost(fmt::format("{} '{}' after {}: {}; {}; {}",
+                          outcome.outlasted ? "released the lock" : "lost the lock", arguments.lock.title(),
+                          time_text(held), loss.reason, end, loss.remedy));
 }
 
 Failure gone(const std::string& name) {
@@ -139,7 +140,7 @@ int finish(const ClientOptions& client, const RunArguments& arguments, const Sup
   const std::string name = arguments.lock.title();
   if (released == Released::already_gone) return output.fail(gone(name));
   if (released == Released::unknown)
-    output.note(fmt::format("'{}' could not be released on a majority of the nodes; it expires within {}",
+    output.note(fmt::format("'{}' could not be released on a majority of the nodes; it will expire within {}",
                             name, format_duration(std::max(options.ttl, options.min_hold))));
   return outcome.change.exit_code;
 }
@@ -214,11 +215,13 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
   const auto keeps_lock = [&](Supervisor::Obstacle obstacle) {
     output.note(
         obstacle == Supervisor::Obstacle::stuck
-            ? fmt::format("'{}': the command is still running after SIGKILL; holding the lock until it exits",
+            ? fmt::format("'{}': the command is still running after SIGKILL; holding the lock until the "
+                          "command exits",
                           name)
             : fmt::format(
                   "'{}': cannot terminate the command because it runs as another user; holding the lock "
-                  "until it exits; to let redlock terminate such commands, use: sudo redlock run ...",
+                  "until the command exits. To let redlock terminate such commands, use: sudo redlock run "
+                  "...",
                   name));
   };
   Supervisor supervisor(

@@ -46,7 +46,8 @@ expected<int, std::string> parse_permits(std::string_view option, std::string_vi
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), permits);
   if (error != std::errc() || end != text.data() + text.size() || permits < 1 || permits > kMost)
     return unexpected<std::string>(
-        fmt::format("{}: invalid number of permits '{}'; expected 1 to {}", option, printable(text), kMost));
+        fmt::format("{}: invalid number of permits '{}'; expected an integer from 1 to {}", option,
+                    printable(text), kMost));
   return permits;
 }
 

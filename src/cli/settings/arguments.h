@@ -129,8 +129,9 @@ struct AgentAddress {
 
 struct AgentArguments {
   static constexpr const char* kAlsoIsCluster =
-      "a Redis Cluster is not supported as the old server, because the agent does not route keys to their "
-      "shards. To migrate, stop all clients, let their locks expire, and restart the clients with the "
+      "migrating gradually from Redis Cluster is not supported, because the agent does not route keys to "
+      "their "
+      "shards. Instead, stop all clients, let their locks expire, and restart the clients with the "
       "agent's "
       "address";
 

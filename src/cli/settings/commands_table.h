@@ -43,13 +43,13 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "\n  ./deploy"
             "\n  redlock release deploy \"$token\""},
   {.name = "extend", .task = Task::locks, .arguments = "NAME TOKEN", .summary = "extend the TTL of a lock",
-   .above = "Extends the lock so that it expires after --ttl, counted from now. This command never shortens a lock. Exits with 76 if TOKEN does "
+   .above = "Resets the lock's remaining TTL to --ttl, but never shortens it. Exits with 76 if TOKEN does "
             "not hold the lock."},
   {.name = "release", .task = Task::locks, .arguments = "NAME TOKEN", .summary = "release a lock",
    .above = "Releases the lock. Exits with 1 if TOKEN no longer holds it."},
   {.name = "inspect", .task = Task::inspection, .arguments = "NAME ...", .summary = "show the state of a lock on each node",
    .above = "Shows the state, owner and remaining TTL of each lock on every node, and whether a majority agrees on a "
-            "holder. Exits with 65 if a lock's key never expires or contains other data. Also exits with 65 if a lock "
+            "holder. Exits with 65 if a lock's key never expires or contains something other than a lock. Also exits with 65 if a lock "
             "is stuck because no owner holds it on a majority of the nodes and too few nodes are free to grant it."},
   {.name = "list", .task = Task::inspection, .arguments = "[PATTERN]", .summary = "list held locks",
    .above = "Lists held locks with their holder, age, remaining TTL and number of waiters. PATTERN filters by name: * "
@@ -71,8 +71,7 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "client's node list either before or after you run this command. If the command is interrupted, run it "
             "again to resume."
             "\n\n  redlock replace 10.0.0.5:6379 10.0.0.6:6379",
-   .below = "Specify OLD and NEW as URLs, as in --nodes, or as host:port. With host:port, redlock uses the same "
-            "credentials as for the other nodes. Shut down OLD when the command has finished."},
+   .below = "OLD and NEW can each be a URL (see --nodes) or a plain host:port. With host:port, redlock reuses the credentials of the other nodes. Shut down OLD when the command has finished."},
   {.name = "status", .task = Task::monitoring, .arguments = "", .summary = "show node states and quorum",
    .above = "Shows each node's version, state, latency, clock offset and number of locks. Exits with 0 if a quorum "
             "can vote, and with 69 otherwise."
@@ -81,7 +80,7 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "\n  unmarked       new (run 'redlock init') or emptied; will be quarantined"
             "\n  changed        restart, promotion or eviction detected; will be quarantined"
             "\n  evicting       may evict keys undetected: set maxmemory-policy noeviction"
-            "\n  mismatched     its stored deployment settings are different or corrupt"
+            "\n  mismatched     deployment settings differ from this client's or are corrupt"
             "\n  replica        not a master, so it cannot vote"
             "\n  same server    two URLs point to the same server"
             "\n  joining        will vote when 'redlock replace' finishes"
@@ -93,8 +92,7 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
    .above = "Exits with 0 if NODE can vote, and with 69 otherwise. Probing a new or restarted node starts the "
             "quarantine (settling) that the node must complete before it can vote. NODE is the URL or host:port of "
             "an entry in --nodes. Run the probe with the same settings as the clients, including the full node list. "
-            "The probe works even if the other nodes are down. As a safeguard, it does not start the quarantine if "
-            "another node has settings that differ from the probe's."
+            "The probe works even if the other nodes are down. As a safeguard, it does not start the quarantine if its settings differ from those stored on another node."
             "\n\n  ssh redis1 systemctl restart redis-server && redlock probe redis1 --wait 2m",
    .below = "With --health, the probe keeps running, and /ready reports whether the node can vote."},
   {.name = "health", .task = Task::monitoring, .arguments = "ADDRESS:PORT[/PATH]", .summary = "query a --health endpoint",
@@ -107,13 +105,12 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "\n  /leader   run: CMD is running and the lock is held",
    .below = "The default PATH is /ready."},
   {.name = "doctor", .task = Task::monitoring, .arguments = "", .summary = "diagnose problems and suggest fixes",
-   .above = "Checks for safety and availability problems in node states, replication, eviction, persistence, clocks, "
+   .above = "Looks for safety and availability problems by checking node states, replication, eviction, persistence, clocks, "
             "access, permissions, keys and versions. Each finding comes with an explanation and a fix. This command "
             "is read-only. Exits with 2 for errors, 1 for warnings and 0 otherwise.",
    .below = "If the authenticated user lacks the permissions for a check, 'redlock doctor' skips that check and says so in its report."},
   {.name = "exporter", .task = Task::monitoring, .arguments = "", .summary = "serve Prometheus metrics",
-   .above = "Serves Prometheus metrics at /metrics until stopped. The metrics cover lock availability and node "
-            "states. They also count the held locks and waiters for each lock name pattern. One exporter per "
+   .above = "Serves Prometheus metrics at /metrics until stopped. The metrics cover lock availability, node states, and the number of held locks and waiters for each lock name pattern. One exporter per "
             "deployment is "
             "enough. It queries the "
             "nodes when scraped, at most once every few seconds."},

@@ -92,8 +92,9 @@ std::optional<std::string> prefix_fault(std::string_view value) {
   const std::string_view today = without_double_quotes(value);
   const std::string_view wanted = meant(value);
   if (today == wanted) return std::nullopt;
-  const std::string other =
-      survives_copying(wanted) ? prefix_line(wanted) : "the value without quotes and comments";
+  const std::string other = survives_copying(wanted)
+                                ? prefix_line(wanted)
+                                : "the same value without any surrounding quotes or trailing comment";
   if (survives_copying(today))
     return fmt::format(
         "the prefix is ambiguous: version 0.1.0 treats quotes and comments as part of the prefix; use prefix "
@@ -106,7 +107,7 @@ std::optional<std::string> prefix_fault(std::string_view value) {
       "with 0.1.0 clients, put double quotes around everything after the '=' on this line ({}), or switch "
       "all clients to {}",
       visible(today) == today ? "the value is not shown because it may contain a password"
-                              : "shown here with escapes, so do not copy it: " + visible(today),
+                              : "do not copy this escaped form: " + visible(today),
       other);
 }
 
@@ -138,7 +139,8 @@ std::optional<std::string> wrong(std::string_view line) {
   std::string text(line);
   std::replace(text.begin(), text.end(), '\t', ' ');
   if (const auto bad = first_unprintable(text))
-    return fmt::format("byte {} is not printable UTF-8; remove it, or save the file as UTF-8", *bad + 1);
+    return fmt::format("byte {} of this line is not printable UTF-8; remove it, or save the file as UTF-8",
+                       *bad + 1);
   return std::nullopt;
 }
 
@@ -218,8 +220,10 @@ expected<std::optional<ConfigFile>, std::string> load(const std::string& path, s
     return mask_passwords(entry.second.value) != entry.second.value;
   });
   if (secret && (status.st_mode & S_IROTH) != 0)
-    file->warnings.push_back(fmt::format(
-        "'{0}' contains a password but is world-readable; run chmod o-r '{0}', or use password-file", path));
+    file->warnings.push_back(
+        fmt::format("'{0}' contains a password but is world-readable; run chmod o-r '{0}', or use the "
+                    "password-file setting",
+                    path));
   return std::optional(std::move(*file));
 }
 

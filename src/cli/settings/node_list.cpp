@@ -58,8 +58,8 @@ expected<std::string, std::string> url_of_host(const options::ListEntry& entry, 
         "expected a node but found key=value. URL parameters go after a '?'; {}", options::kSeveralStrings));
   if (word.find('@') != std::string::npos)
     return unexpected<std::string>(
-        "expected redis:// or rediss://; if a password contains ',' or ';', which separate nodes, encode "
-        "these characters as %2C and %3B");
+        "expected redis:// or rediss://; if a password contains a node separator, encode "
+        "it (',' as %2C and ';' as %3B)");
   const bool is_clear = is_alone ? word == "localhost" || word.find_first_of(".[:") != std::string::npos
                                  : has_port(word) || entry.between_commas;
   if (is_host(word) && is_clear) return "redis://" + word;

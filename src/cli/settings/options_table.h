@@ -30,8 +30,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .more = "You can omit redis:// if every node is a plain host and port. A redis+sentinel:// URL counts as one "
            "node. It accepts credentials, ports and /db like other URLs. If the Sentinels require a password, "
            "append ?sentinel_password=PASSWORD. With rediss+sentinel://, connections to both the master and the "
-           "Sentinels use TLS. A redis+cluster:// URL also counts as one node, which stores its locks in the hash slot that "
-           "the tag maps to. If a node is a SQL database, the locks are stored in a table."},
+           "Sentinels use TLS. A redis+cluster:// URL also counts as one node; the tag in the URL determines which hash slot stores the locks. If a node is a SQL database, the locks are stored in a table."},
   {.name = "password-file", .kind = Kind::path, .value = "FILE",
    .in_file = true, .variable = "REDLOCK_PASSWORD_FILE", .bad_variable_warns = true,
    .example = "/etc/redlock/password", .field = "ClientOptions::password_file",
@@ -42,8 +41,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .in_file = true, .variable = "REDLOCK_PASSWORD_COMMAND",
    .example = "/usr/local/bin/redis-token", .field = "ClientOptions::credentials",
    .help = "shell command that prints a short-lived password. The output may also be JSON with the keys 'user', 'password' and 'expires'",
-   .more = "The command is run for each node whose URL has no password, and is rerun before the password it returned "
-           "expires."},
+   .more = "The command is run for each node whose URL has no password, and again before each password expires."},
   {.name = "password-timeout", .kind = Kind::duration, .value = "D",
    .in_file = true, .variable = "REDLOCK_PASSWORD_TIMEOUT",
    .default_value = "8s", .field = "ClientOptions::credentials.timeout",
@@ -123,7 +121,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "log-format", .kind = Kind::choice, .value = "FORMAT", .choices = "text json",
    .in_file = true, .variable = "REDLOCK_LOG_FORMAT", .bad_variable_warns = true, .default_value = "text",
    .help = "log format: text or json (one object per line)",
-   .more = "With -vv, the log has a line for each lock that is acquired, refused, released or lost."},
+   .more = "With -vv, redlock logs a line each time a lock is acquired, refused, released or lost."},
   {.name = "config", .kind = Kind::path, .value = "FILE", .variable = "REDLOCK_CONFIG",
    .default_text = "~/.config/redlock/redlock.conf, otherwise /etc/redlock/redlock.conf",
    .help = "configuration file to read"},
@@ -155,13 +153,11 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "fence", .commands = "run acquire", .field = "AcquireOptions::fencing",
    .help = "request a fencing token, a number that increases with each holder. 'redlock run' exports it as "
            "REDLOCK_FENCE; 'redlock acquire' prints it after the lock token",
-   .more = "The protected resource should reject fencing tokens lower than the highest it has seen. With --json, "
-           "the number is in the fencing_token field."},
+   .more = "The protected resource should reject fencing tokens lower than the highest it has seen. With --json, the token is in the fencing_token field."},
   {.name = "note", .kind = Kind::text, .value = "TEXT", .commands = "run acquire",
    .default_text = "none", .field = "AcquireOptions::note",
    .help = "description of the holder, shown by 'redlock inspect' and 'redlock list'",
-   .more = "Both commands also show the holder's host, its process ID and the name of CMD, but not the arguments of "
-           "CMD. Notes are stored on the nodes, so do not include secrets."},
+   .more = "Both commands also show the holder's host, process ID and command name, but not the command's arguments. Notes are stored on the nodes, so do not include secrets."},
   {.name = "max-hold", .kind = Kind::duration, .value = "D", .commands = "run",
    .default_text = "no limit", .field = "AcquireOptions::max_hold",
    .help = "maximum time to hold the lock; CMD is terminated if it does not finish in time"},
@@ -175,12 +171,12 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "grace", .kind = Kind::duration, .value = "D", .commands = "run", .default_text = "a tenth of the TTL",
    .help = "delay between SIGTERM and SIGKILL when the lock is lost"},
   {.name = "conflict-exit-code", .kind = Kind::exit_code, .value = "N", .commands = "run", .default_value = "75",
-   .help = "exit code if another client holds the lock; with 0, no error message is printed",
+   .help = "exit code if another client holds the lock; 0 also suppresses the error message",
    .more = "N ranges from 0 to 255. With --json, the result is always printed."},
   {.name = "no-release", .commands = "run",
-   .help = "let the lock expire after CMD exits instead of releasing it"},
+   .help = "do not release the lock when CMD exits; let it expire instead"},
   {.name = "background", .commands = "run",
-   .help = "hold the lock until all background processes of CMD have exited",
+   .help = "hold the lock until all background processes started by CMD have exited",
    .more = "By default, redlock releases the lock when CMD itself exits, and reports any processes that are still "
            "running."},
   {.name = "metrics-file", .kind = Kind::path, .value = "FILE", .commands = "run",
@@ -209,13 +205,13 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "IP address and port to listen on",
    .more = "Use 0.0.0.0 for all interfaces, and put IPv6 addresses in brackets. The agent also accepts unix:PATH "
            "and multiple addresses. For phpredis clients, append ?errors=unavailable to the agent's address, so "
-           "that error replies start with UNAVAILABLE and are not mistaken for a held lock. Anyone who can reach "
+           "that error replies start with UNAVAILABLE and phpredis does not treat them as if the lock were held. Anyone who can reach "
            "the metrics port can read the node names and lock name patterns."},
   {.name = "client-password-file", .kind = Kind::path, .value = "FILE", .commands = "agent",
    .help = "require clients to authenticate with the password on the first line of FILE",
    .more = "This option is required if the agent listens on an address that other hosts can reach."},
   {.name = "keys", .kind = Kind::text, .value = "PATTERN", .commands = "agent", .repeatable = true, .default_text = "all keys",
-   .help = "refuse keys that do not match this glob pattern, such as 'lock:*'; may be repeated",
+   .help = "accept only keys that match a glob pattern such as 'lock:*'; may be repeated",
    .more = "With this option, an application that sends cache entries or counters to the agent by mistake gets "
            "errors instead of wrong results."},
   {.name = "for", .kind = Kind::duration, .value = "D", .commands = "bench", .default_value = "2s",
@@ -227,7 +223,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .more = "Specify the Redis server that you are migrating from. While that server is unreachable, the "
            "agent grants no locks. Redis Cluster is not supported."},
   {.name = "strict-ttl", .commands = "agent",
-   .help = "reject locks that never expire or last longer than --max-ttl",
+   .help = "reject locks that last longer than --max-ttl or never expire",
    .more = "By default, such locks are stored with their full TTL. If a node loses its data, a running agent must "
            "copy these locks back to that node. The locks may be lost if another node fails before the copy is complete."},
   {.name = "long-locks", .commands = "agent", .hidden = true},  // has no effect
@@ -235,11 +231,11 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "serve Prometheus metrics at this address"},
   {.name = "health", .kind = Kind::text, .value = "ADDRESS:PORT", .commands = "run probe exporter agent",
    .help = "serve HTTP health checks at this address. The paths are /alive, /ready and, for 'redlock run', /leader",
-   .more = "The response has status 200 or 503 and one line of text, which can reveal lock and node names to anyone "
+   .more = "Each check returns status 200 or 503 with one line of text, which can reveal lock and node names to anyone "
            "who can reach the port. With this option, 'redlock probe' keeps running until you stop it."},
   {.name = "local", .commands = "probe", .field = "admin::ProbeOptions::local",
    .help = "fail unless NODE is a Redis server on this host or in this pod",
-   .more = "This check prevents probing the wrong server: after a pod restarts, DNS may still return the pod's old "
+   .more = "This check guards against probing the wrong server: after a pod restarts, DNS may still return the pod's old "
            "address, which another server may now be using."},
   {.name = "single", .commands = "probe", .field = "admin::ProbeOptions::single",
    .help = "confirm that NODE is the only node in the deployment. Required if --nodes lists just one node and that "
@@ -270,14 +266,12 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .help = "like --force, but for one node; may be repeated. NODE is a URL or a node name shown by 'redlock status'"},
   {.name = "reconfigure", .commands = "init", .field = "admin::InitOptions::reconfigure",
    .help = "change the node count, --max-ttl or --deployment stored on the nodes. This invalidates all locks",
-   .more = "After the change, the nodes are quarantined for the old or new --max-ttl, whichever is longer, so clients with the "
-           "old settings lose their locks before any new lock is granted."},
+   .more = "After the change, the nodes are quarantined for the old or new --max-ttl, whichever is longer. This ensures that clients with the old settings lose their locks before any new lock is granted."},
   {.name = "old-is-off", .commands = "init",
    .help = "with --reconfigure, confirm that the removed nodes are permanently shut down",
    .more = "This option is required if you remove a majority of the old nodes."},
   {.name = "heal", .kind = Kind::text, .value = "NODE", .commands = "init", .repeatable = true,
-   .help = "repair a node whose stored settings differ from those of the majority. redlock waits for the leases that "
-           "the node granted to expire, and then quarantines the node before letting it vote again"},
+   .help = "repair a node whose stored settings differ from those of the majority. redlock waits until all leases granted by the node have expired, and then quarantines the node before letting it vote again"},
   {.name = "print-sql", .commands = "init",
    .help = "print the SQL that creates the lock tables, without running it. Use this option if the clients' database user "
            "cannot create tables"},

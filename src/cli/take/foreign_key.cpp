@@ -31,7 +31,7 @@ std::optional<Failure> foreign_key(const ClientOptions& client, const admin::Ins
     found += fmt::format("{}{} on {}", found.empty() ? "" : ", ", what, where);
   return Failure{number(Exit::fault),
                  std::string(to_string(ErrorCode::invalid)),
-                 fmt::format("'{}': the key '{}' holds another application's data, not a lock: {}; {}",
+                 fmt::format("'{}': the key '{}' holds another application's data, not a lock (found {}); {}",
                              seen.name, printable(client.prefix + seen.name), found, remedy),
                  {}};
 }

@@ -69,7 +69,7 @@ Failure with_other_settings(const ClientOptions& client, const std::string& titl
     if (node.state == admin::GuardState::mismatched)
       failed.message += fmt::format("; {}: {}", node.node, node.text);
   failed.message +=
-      "; a majority of the nodes have the same settings as this client; to repair the others, run: " +
+      ". A majority of the nodes have the same settings as this client; to repair the others, run: " +
       *command;
   return failed;
 }

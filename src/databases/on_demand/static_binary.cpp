@@ -8,8 +8,7 @@ const std::optional<std::string>& Library::load() {
     if (this == &libsqlite3()) return;
     fault_ = std::string("this database needs ") + file_ +
              ", which the static binary cannot load; download redlock-VERSION-linux-ARCH.tar.gz (without "
-             "-static) or the "
-             "Debian package, and install " +
+             "-static) or redlock's Debian package instead, and install " +
              package_;
   });
   return fault_;

@@ -212,10 +212,10 @@ Fault explain(const std::string& path, std::string_view message) {
     return {Cause::misconfigured, "the file system is read-only"};
   for (const auto& name : {path, path + "-wal", path + "-shm"})
     if (may(name, F_OK) && !may(name, R_OK | W_OK))
-      return {Cause::permission, "this user cannot write to " + name};
+      return {Cause::permission, "the current user cannot write to " + name};
   if (!may(folder, W_OK | X_OK))
-    return {Cause::permission, "this user cannot create files in " + folder +
-                                   ", but SQLite needs to create its -wal and -shm files there"};
+    return {Cause::permission, "the current user cannot create files in " + folder +
+                                   ", where SQLite keeps its -wal and -shm files"};
   return {Cause::other, std::string(message)};
 }
 

@@ -15,7 +15,7 @@ namespace redlock {
 namespace {
 
 Error moved_from() {
-  return Error{ErrorCode::closed, "the lock manager was moved from", {}, {}};
+  return Error{ErrorCode::closed, "this LockManager was used after being moved", {}, {}};
 }
 
 // Ends the manager. In a child after fork, its state is never freed: the std::thread in it belongs to a

@@ -105,10 +105,7 @@ bool ManagerCore::in_own_process() const {
 std::optional<Error> ManagerCore::ask(Call& call, const std::stop_token& stop) {
   if (!in_own_process()) return closed_error();
   if (on_loop_thread())
-    return Error{ErrorCode::wrong_thread,
-                 "the call would deadlock on the event loop thread; make it from another thread",
-                 {},
-                 {}};
+    return Error{ErrorCode::wrong_thread, "this would deadlock; use a different thread", {}, {}};
   const NotCancelled here;
   // An extension is always left to the loop thread. If it finds that the lease is lost, the holder's callbacks must run
   // before the lock is freed. This thread could not wait for them, since it may have locked what they need.

@@ -78,8 +78,9 @@ SharedMetrics::SharedMetrics(std::shared_ptr<Registry> registry, const Options& 
       losses_(
           counter(*registry_, "redlock_leases_lost_total", "Leases lost before their holder released them.")),
       extensions_(counter(*registry_, "redlock_extensions_total", "Lease extensions, by outcome.")),
-      connected_(gauge(*registry_, "redlock_node_connected", "1 if the client is connected to the node.")),
-      votes_(gauge(*registry_, "redlock_node_votes", "1 if the node's votes are counted.")),
+      connected_(gauge(*registry_, "redlock_node_connected",
+                       "1 if the client is connected to the node, 0 otherwise.")),
+      votes_(gauge(*registry_, "redlock_node_votes", "1 if the node's votes are counted, 0 otherwise.")),
       round_trips_(gauge(*registry_, "redlock_node_round_trip_seconds",
                          "Round-trip time of the latest data-loss check on the node.")),
       connects_(counter(*registry_, "redlock_node_connects_total", "Connections established to the node.")),

@@ -42,10 +42,11 @@ expected<CallId, Error> Client::adopt(LockName name, Token token, core::Fencing 
                                       LeaseEvents events) {
   REDLOCK_ASSERT(impl_->allows(options.ttl));
   if (impl_->config.session_locks)
-    return unexpected<Error>(Error{ErrorCode::invalid,
-                                   "lock=session cannot transfer a lock to another process; use lock=table",
-                                   {},
-                                   {}});
+    return unexpected<Error>(
+        Error{ErrorCode::invalid,
+              "with lock=session, a lock cannot be transferred to another process; use lock=table",
+              {},
+              {}});
   return impl_->begin({&name, 1}, options, done, events, [&] {
     return impl_->sessions.adopt(name, token, fencing, options, std::move(done), std::move(events));
   });

@@ -66,7 +66,7 @@ struct Client::Impl {
     if (!config.session_locks) return std::nullopt;
     const char* const lacks = sharing != core::Sharing::exclusive ? "does not support shared locks or permits"
                               : options.min_hold > core::Millis{0}
-                                  ? "frees a lock when this process exits, so it cannot honor min_hold"
+                                  ? "releases locks when this process exits, so it cannot honor min_hold"
                                   : nullptr;
     if (lacks == nullptr) return std::nullopt;
     return Error{ErrorCode::invalid, std::string("lock=session ") + lacks + "; use lock=table", {}, {}};

@@ -43,7 +43,8 @@ Fault parse_cluster_url(std::string_view text, NodeUrl& url) {
     url.tag = rest.substr(1, rest.size() - 1 - behind.size());
     rest = behind;
   }
-  if (url.tag.empty()) return "missing hash tag after the cluster hosts; use redis+cluster://host:6379/locks";
+  if (url.tag.empty())
+    return "missing hash tag after the cluster hosts; add one, as in redis+cluster://host:6379/locks";
   if (!core::Deployment::fits(url.tag))
     return "the hash tag must be 1 to 32 letters, digits, dots, dashes or underscores, without braces";
   if (auto fault = parse_redis_query(rest, url)) return fault;

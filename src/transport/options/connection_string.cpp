@@ -201,7 +201,7 @@ expected<std::string, std::string> url_of_connection_string(std::string_view tex
     return unexpected<std::string>(kSqlServer);
   if (scheme.empty())
     return unexpected<std::string>(
-        "cannot determine the database type of the connection string; prefix it with postgresql: or mysql:");
+        "cannot determine the database type; prefix the connection string with postgresql: or mysql:");
   const std::string hosts = take_any(keys, {"host", "server", "datasource", "address"});
   const std::string port = take_any(keys, {"port"});
   const std::string database = take_any(keys, {"database", "initialcatalog", "db"});

@@ -231,8 +231,7 @@ expected<DatabaseParameters, std::string> read_parameters(const NodeUrl& url) {
   for (const auto& [name, value] : url.parameters)
     if (auto fault = reader.take(name, value))
       return unexpected<std::string>(
-          (name == kFurtherHosts ? "the list of hosts " : "the parameter '" + printable(name) + "' ") +
-          *fault);
+          (name == kFurtherHosts ? "multiple hosts " : "the parameter '" + printable(name) + "' ") + *fault);
   return reader.finish();
 }
 

@@ -157,7 +157,7 @@ Fault parse_server_url(std::string_view text, NodeUrl& url) {
            "%23";
   if (auto fault = take_login(authority, url)) return fault;
   if (url.user.find('\0') != std::string::npos || url.password.find('\0') != std::string::npos)
-    return "the user or password contains a NUL byte";
+    return "the user name or password contains a NUL byte";
   if (auto fault = parse_server(authority, url)) return fault;
   const bool has_several_hosts = !url.parameters.empty();
   const auto query = std::min(rest.find('?'), rest.size());
@@ -200,7 +200,7 @@ Fault relative(std::string_view path) {
   }
   const auto whole = (std::filesystem::path(folder) / path).lexically_normal().string();
   const bool sure = folder.starts_with('/') && !path.empty() && plain(whole) && whole.size() < 150;
-  return "the file path must be absolute so that all clients open the same file; use " +
+  return "the file path must be absolute so that all clients open the same file; for example, use " +
          (sure ? "sqlite:" + whole : std::string(kFileForm));
 }
 
@@ -281,7 +281,7 @@ Fault ambiguous_file(std::string_view text, const NodeUrl& url) {
   const bool is_implausible = absolute.parent_path() == "/" || (!fs::exists(absolute.parent_path(), error) &&
                                                                 fs::exists(local.parent_path(), error));
   if (!is_implausible && !fs::exists(local, error)) return std::nullopt;
-  return "sqlite:/// is ambiguous, because SQLAlchemy reads the path as relative and most other libraries "
+  return "sqlite:/// is ambiguous, because SQLAlchemy reads the path as relative while most other libraries "
          "read it as absolute; use sqlite:" +
          printable(local.string()) + " or sqlite:" + printable(absolute.string());
 }

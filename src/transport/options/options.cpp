@@ -318,7 +318,7 @@ std::optional<Error> validate(const AcquireOptions& options, const ClientOptions
                        ")");
   }
   if (options.min_hold < milliseconds{0})
-    faults.emplace_back("min_hold is negative; use 0 to free the lock as soon as it is released");
+    faults.emplace_back("min_hold is negative; use 0 for no minimum hold time");
   // If a lock is released before min_hold is over, the nodes keep its key until then. A node that restarted
   // and forgot the key votes again after max_ttl. So min_hold must not be longer than max_ttl.
   if (options.min_hold > client.max_ttl)
@@ -349,12 +349,12 @@ std::vector<std::string> warnings(const ClientOptions& options) {
         "2 nodes are less available than a single node, because both must be up to grant a lock; use 3 "
         "nodes");
   if (n > 2 && n % 2 == 0)
-    lines.push_back(std::to_string(n) + " nodes tolerate the loss of only " + std::to_string((n - 1) / 2) +
-                    ", the same as " + std::to_string(n - 1) + " nodes; use an odd number");
+    lines.push_back(std::to_string(n) + " nodes tolerate no more failures than " + std::to_string(n - 1) +
+                    " nodes; use an odd number");
   const auto with_tls = nodes_with_tls(urls, options.tls);
   if (with_tls > 0 && with_tls < n)
     lines.push_back(std::to_string(n - with_tls) + " of " + std::to_string(n) +
-                    " nodes do not use TLS; an eavesdropper could read every lock token");
+                    " nodes will be accessed without TLS; an eavesdropper could read every lock token");
   if (with_tls > 0 && !options.tls.verify)
     lines.emplace_back(options::no_verify_text(options::setting_name, " is off") +
                        ": an attacker on the network could impersonate a node and read the password");

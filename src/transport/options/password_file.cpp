@@ -99,7 +99,7 @@ std::string doubt_about_password(std::string_view password) {
   if (kBlanks.find(password.front()) != std::string_view::npos ||
       kBlanks.find(password.back()) != std::string_view::npos)
     return "; note that the password includes leading or trailing whitespace";
-  if (!is_utf8(password)) return "; the password is not valid UTF-8, so check the encoding of its file";
+  if (!is_utf8(password)) return "; the password is not valid UTF-8, so check the password file's encoding";
   const bool quoted = password.size() > 1 && password.front() == password.back() &&
                       (password.front() == '"' || password.front() == '\'');
   return quoted ? "; note that the quotes around the password are treated as part of it" : "";

@@ -141,7 +141,7 @@ class RedisReader {
     if (value.empty()) return std::nullopt;
     const bool is_user = meaning == Meaning::user;
     if (is_user ? !url_.user.empty() : std::exchange(url_.has_password, true))
-      return "duplicates the credentials before the @; remove one of them";
+      return "duplicates the credentials before the @; specify them only once";
     (is_user ? url_.user : url_.password) = value;
     return std::nullopt;
   }
@@ -200,8 +200,8 @@ class RedisReader {
   Fault take_connect_timeout(std::string_view name, const std::string& value) {
     const auto time = milliseconds_of(name, value);
     if (!time)
-      return "must be a duration of at most one hour; connectTimeout is in milliseconds, and other timeouts "
-             "are in seconds";
+      return "must be a duration of at most one hour; use milliseconds for connectTimeout and seconds for "
+             "other timeouts";
     url_.parameters.emplace_back(kConnectTimeout, std::to_string(*time));
     return std::nullopt;
   }
@@ -258,7 +258,7 @@ Fault unknown_parameter(const Parameter& parameter, std::size_t number, bool fol
   const std::string start = is_safe_to_show(parameter) ? "the parameter '" + std::string(parameter.name) + "'"
                                                        : "parameter " + std::to_string(number);
   if (parameter.name.starts_with('$'))
-    return start + " is not supported, because it renames or disables a command; remove the parameter";
+    return start + " is not supported because it renames or disables a command; remove the parameter";
   return start + " is not recognized; check its spelling or remove it";
 }
 
@@ -339,12 +339,12 @@ Fault tls_mismatch(const NodeUrl& url, const TlsOptions& tls, const SettingNames
   };
   for (const auto& [name, value] : url.parameters) {
     if (name == kCheckCertificate && value == "none" && tls.verify)
-      return "a parameter such as ssl_cert_reqs=none or skip_verify disables certificate verification, which "
-             "is allowed only if " +
+      return "one of the node's parameters (such as ssl_cert_reqs=none or skip_verify) disables certificate "
+             "verification, but this is allowed only if " +
              no_verify_text(setting) + ". It is safer to remove the parameter and specify the CA with " +
              setting("tls.ca_file");
     if (name == kCheckCertificate && value != "none" && !tls.verify)
-      return "a parameter such as ssl_cert_reqs requires certificate verification, but " +
+      return "one of the node's parameters (such as ssl_cert_reqs) requires certificate verification, but " +
              no_verify_text(setting);
     if (name == kServerName && lower(value) != lower(tls.server_name.empty() ? url.host : tls.server_name))
       return differs(name, setting("tls.server_name"));

@@ -76,7 +76,8 @@ Fault read_parts(std::string_view text, StringParts& parts) {
              std::string(kSeveralStrings);
     const auto earlier = parts.find(plain_name(parameter.name));
     if (earlier != parts.parameters.end() && earlier->value.find(' ') != std::string_view::npos)
-      return "a key is repeated and its first value contains a space, so the connection string may describe "
+      return "a parameter is repeated and its first value contains a space, so the connection string may "
+             "describe "
              "more than one node; " +
              std::string(kSeveralStrings);
     parts.parameters.push_back(parameter);
@@ -87,7 +88,7 @@ Fault read_parts(std::string_view text, StringParts& parts) {
 // Reads host and port with the rules of URLs. A port that is left out stays as it is in `out`.
 Fault read_host(std::string_view host, NodeUrl::Endpoint& out) {
   if (host.find_first_of("; \t\r\n\"'%@") != std::string_view::npos)
-    return "invalid character in the host of the connection string; " + std::string(kSeveralStrings);
+    return "invalid character in the host part of the connection string; " + std::string(kSeveralStrings);
   return parse_endpoint(host, out);
 }
 

@@ -27,7 +27,8 @@ std::vector<std::uint32_t> read_keyspace(std::string_view info);
 
 std::string other_database_problem(std::uint32_t own, std::uint32_t other, std::string_view deployment);
 inline constexpr std::string_view kOtherDatabaseRemedy =
-    "use one database number everywhere and delete the key redlock:guard from the unused database. If the "
+    "use the same database number on all clients, and delete the key redlock:guard from the unused database. "
+    "If the "
     "databases are meant to hold separate locks, give each database its own deployment name";
 
 }  // namespace redlock::redis

@@ -104,13 +104,14 @@ TEST(SqliteFile, MissingRightsAreNamed) {
   server_of(folder.file());
   fs::permissions(folder.file(), static_cast<fs::perms>(0444));
   fs::permissions(folder.path(), static_cast<fs::perms>(0555));
-  EXPECT_EQ(refusal_for_others(folder.file()), "permission: this user cannot write to " + folder.file());
+  EXPECT_EQ(refusal_for_others(folder.file()),
+            "permission: the current user cannot write to " + folder.file());
   EXPECT_EQ(refusal_for_others(folder.file("new.db")),
             "permission: cannot create the file: Permission denied");
   fs::permissions(folder.file(), static_cast<fs::perms>(0666));
-  EXPECT_EQ(refusal_for_others(folder.file()),
-            "permission: this user cannot create files in " + folder.path().string() +
-                ", but SQLite needs to create its -wal and -shm files there");
+  EXPECT_EQ(refusal_for_others(folder.file()), "permission: the current user cannot create files in " +
+                                                   folder.path().string() +
+                                                   ", where SQLite keeps its -wal and -shm files");
   fs::permissions(folder.path(), static_cast<fs::perms>(0700));
 }
 

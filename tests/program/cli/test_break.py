@@ -199,7 +199,7 @@ class Break(ProgramTest):
         env = self.env(REDLOCK_NODES=",".join(urls[:3] + dead[:2]))
         result = self.expect(self.redlock("break", "--yes", "--now", self.name + "2", env=env), 0)
         self.assertIn("broken on 3 of 5 nodes", result.stdout)
-        self.assertIn("was not broken on every node", result.stderr)
+        self.assertIn("was broken on only some of the nodes", result.stderr)
         self.assertRegex(result.stdout, r"unreachable .* not broken\n")
 
     def test_quiet(self):

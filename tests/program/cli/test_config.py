@@ -126,7 +126,7 @@ class Config(ProgramTest):
             ("node = redis://a\n", ":1: unknown setting 'node'; did you mean 'nodes'?"),
             ("ttl = 1s\nttl = 1s\n", ":2: 'ttl' is already set on line 1"),
             ("password-file = nowhere\n", ":1: password-file: cannot read '{folder}/nowhere'"),
-            (b"\x7fELF\x02\x01\x01\0\0", ":1: byte 1 is not printable UTF-8"),
+            (b"\x7fELF\x02\x01\x01\0\0", ":1: byte 1 of this line is not printable UTF-8"),
             (big, "cannot read '{path}': the file is larger than 64 KiB"),
         ):
             path = self.write(text)

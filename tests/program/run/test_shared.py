@@ -77,7 +77,7 @@ class Shared(ProgramTest):
             self.expect(self.redlock("run", "--shared", self.name, "--", *inner), 64, "held by the enclosing 'redlock run'")
 
     def test_wrong_options(self) -> None:
-        for options, what in ((("--permits", "0"), "expected 1 to 999"), (("--permits", "many"), "expected 1 to 999"),
+        for options, what in ((("--permits", "0"), "expected an integer from 1 to 999"), (("--permits", "many"), "expected an integer from 1 to 999"),
                               (("--permits", "2", "--shared"), "cannot be used together")):
             with self.subTest(options=options):
                 self.expect(self.redlock("run", *options, self.name, "--", "true"), 64, what)

@@ -209,7 +209,7 @@ TEST_F(InitTest, AReconfigurationThatFailsHalfWayLeavesNodesThatServeNobody) {
   EXPECT_FALSE(half.done);
   EXPECT_TRUE(half.written);
   for (const auto& node : half.nodes) EXPECT_EQ(node.outcome, InitOutcome::failed) << node.text;
-  EXPECT_NE(half.nodes[0].text.find("rejects all clients until the other nodes"), std::string::npos)
+  EXPECT_NE(half.nodes[0].text.find("will reject all clients until the other nodes"), std::string::npos)
       << half.nodes[0].text;
   for (const auto& who : {options(), changed}) {
     auto manager = LockManager::create(who);

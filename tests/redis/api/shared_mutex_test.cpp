@@ -231,7 +231,7 @@ TEST_F(SharedLocks, AWrongNumberOfPermitsIsReported) {
     const auto lease = locks.acquire_permit("a", permits);
     ASSERT_FALSE(lease);
     EXPECT_EQ(lease.error().code, ErrorCode::invalid);
-    EXPECT_NE(lease.error().message().find("it must be from 1 to 999"), std::string::npos)
+    EXPECT_NE(lease.error().message().find("it must be between 1 and 999"), std::string::npos)
         << lease.error().message();
   }
 }

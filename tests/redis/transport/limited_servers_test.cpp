@@ -59,9 +59,10 @@ TEST(LimitedServers, WithoutInfoAndClientTheyAreUsed) {
                       .settings = {"rename-command INFO \"\"", "rename-command CLIENT \"\""}});
   const auto outcome = try_node(server.url());
   EXPECT_TRUE(outcome.works) << outcome.message;
-  EXPECT_TRUE(has(outcome.log,
-                  "CLIENT ID is unavailable, so the client cannot close a broken connection on the server, "
-                  "and requests sent on it may be executed late"))
+  EXPECT_TRUE(
+      has(outcome.log,
+          "CLIENT ID is unavailable, so the client cannot ask the server to close a broken connection, "
+          "and requests sent on it may be executed late"))
       << outcome.log;
   EXPECT_TRUE(has(outcome.log, "INFO is unavailable")) << outcome.log;
 }

@@ -42,7 +42,7 @@ TEST_F(LoadingTest, InitReportsWhenToTryAgain) {
   ASSERT_TRUE(made) << made.error().message();
   EXPECT_EQ(made->nodes.front().outcome, admin::InitOutcome::refused);
   EXPECT_EQ(made->nodes.front().text,
-            "the node is still loading its data; run redlock init again once the data is loaded");
+            "the node is still loading its data; wait until it finishes, then run 'redlock init' again");
 }
 
 }  // namespace

@@ -80,7 +80,7 @@ class Applications(unittest.TestCase):
         openssl = conda.prefix_of("openssl=1.1.1") / "lib"
         code, output = self.use("g++", STATIC, openssl / "libssl.so", openssl / "libcrypto.so")
         self.assertEqual(code, 64, output)
-        self.assertRegex(output, "contains OpenSSL 1.1.1.*rebuild redlock")
+        self.assertRegex(output, "uses OpenSSL 1.1.1.*rebuild redlock")
 
     def test_debug_containers_link_only_with_a_library_that_has_them(self) -> None:
         compiler = "g++ -D_GLIBCXX_DEBUG"

@@ -208,12 +208,12 @@ TEST(ConfigFile, EveryMistakeIsOneLineWithItsPlace) {
       {"something-else = 1", "unknown setting 'something-else'; valid settings are nodes, "},
       {"--ttl = 1s", "did you mean 'ttl'?"},
       {"password = geheim", "f:1: the password must be in a separate file; use password-file = FILE"},
-      {"ttl = 1\x01s", "f:1: byte 8 is not printable UTF-8"},
-      {"ttl = \xff", "f:1: byte 7 is not printable UTF-8; remove it, or save the file as UTF-8"},
-      {"ttl = 1s\0"s, "f:1: byte 9 is not printable UTF-8"},
+      {"ttl = 1\x01s", "f:1: byte 8 of this line is not printable UTF-8"},
+      {"ttl = \xff", "f:1: byte 7 of this line is not printable UTF-8; remove it, or save the file as UTF-8"},
+      {"ttl = 1s\0"s, "f:1: byte 9 of this line is not printable UTF-8"},
       {"\x7f"
        "ELF\x02",
-       "f:1: byte 1 is not printable UTF-8"},
+       "f:1: byte 1 of this line is not printable UTF-8"},
       {std::string(60000, 'x') + " = 1", "unknown setting '" + std::string(40, 'x') + "...'"},
   };
   for (const auto& [text, part] : mistakes) {

@@ -89,9 +89,9 @@ TEST(ParseNodes, TheRestIsRefusedWithoutAPassword) {
       {"h1:1/0,h2:1/0", "X: URL 1: the scheme must be redis://"},
       // The part behind the comma may belong to a password, or be a second node. So the list is refused.
       {"redis://u:1234,secret@h",
-       "X: URL 2: expected redis:// or rediss://; if a password contains ',' or ';', which separate nodes, "
+       "X: URL 2: expected redis:// or rediss://; if a password contains a node separator, "
        "encode "
-       "these characters as %2C and %3B"},
+       "it (',' as %2C and ';' as %3B)"},
       {"u:secret@h", "X: expected redis:// or rediss://"},
       // A bare host behind a full URL may need that URL's TLS, password or database, too. So the list is
       // refused.

@@ -33,7 +33,7 @@ TEST(StatusTable, OffersInitOnlyForNewNodes) {
   node.node = "a:1";
   node.state = admin::GuardState::unmarked;
   const std::string text = status_table({status}, 0, false, VerdictAt::end);
-  EXPECT_NE(text.find("quarantine starts on first use (run redlock init if the nodes are new)"),
+  EXPECT_NE(text.find("quarantine starts on first use (run 'redlock init' if the nodes are new)"),
             std::string::npos)
       << text;
 }

@@ -272,7 +272,8 @@ TEST_F(ClientOptionsFiles, TlsOptionsMustFitEachOther) {
   options.nodes[0] = "redis://a";
   EXPECT_EQ(faults(options), "");
   ASSERT_EQ(warnings(options).size(), 2U);
-  EXPECT_EQ(warnings(options)[0].find("1 of 3 nodes do not use TLS"), 0U) << warnings(options)[0];
+  EXPECT_EQ(warnings(options)[0].find("1 of 3 nodes will be accessed without TLS"), 0U)
+      << warnings(options)[0];
   EXPECT_EQ(warnings(options)[1].find("tls.verify is off"), 0U) << warnings(options)[1];
 }
 
@@ -288,7 +289,7 @@ TEST(ClientOptions, WarnsAboutUnwiseNumbersOfNodes) {
   EXPECT_TRUE(warnings(options).empty());
   options.nodes.resize(4, "redis://x");
   ASSERT_EQ(warnings(options).size(), 1U);
-  EXPECT_EQ(warnings(options)[0].find("4 nodes tolerate the loss of only 1, the same as 3 nodes"), 0U)
+  EXPECT_EQ(warnings(options)[0].find("4 nodes tolerate no more failures than 3 nodes"), 0U)
       << warnings(options)[0];
   options.nodes.resize(2);
   EXPECT_EQ(warnings(options)[0].find("2 nodes are less available than a single node"), 0U)
@@ -369,7 +370,7 @@ TEST(AcquireOptions, MinHoldIsAtMostMaxTtlAndMaxHold) {
             "min_hold is 31s; it must not exceed max_ttl, which is 30s. To hold the lock for longer, delay "
             "the call to release()");
   options.min_hold = -1ms;
-  EXPECT_EQ(faults(options), "min_hold is negative; use 0 to free the lock as soon as it is released");
+  EXPECT_EQ(faults(options), "min_hold is negative; use 0 for no minimum hold time");
 }
 
 TEST(AcquireOptions, ReportsAllFaultsAtOnce) {

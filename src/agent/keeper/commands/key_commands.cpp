@@ -115,7 +115,7 @@ Reply publish(Transaction& keys, const Words& words) {
 // Outside of programs, the agent answers INCR with a fencing token (keeper/locks/leases.h).
 Reply count(Transaction& keys, const Words& /*words*/) {
   return keys.fail(
-      "ERR 'INCR' is not supported in scripts or transactions; use REDLOCK.FENCE for a fencing token");
+      "ERR 'INCR' is not supported in scripts or transactions; use REDLOCK.FENCE to get a fencing token");
 }
 
 }  // namespace

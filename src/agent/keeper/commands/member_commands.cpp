@@ -197,8 +197,8 @@ Reply remove_range(Transaction& keys, Key& key, const Words& words) {
   if (!found->empty() && keys.has_read_clock()) {
     if (key.life != kEndless) return count_of(0);
     return keys.fail("ERR '" + printable(words[1]) +
-                     "' has no TTL, and a script cannot use TIME to expire a lock because the agents' clocks "
-                     "may differ; set a TTL on the key");
+                     "' has no TTL; set one on the key. Scripts cannot use TIME to expire locks, because the "
+                     "agents' clocks may differ");
   }
   for (const std::string& member : *found) erase(key, member);
   return count_of(found->size());

@@ -136,7 +136,7 @@ void Operations::advance(const Shared& one) {
         made.kind == Change::Kind::extend && made.value == made.before && made.life >= states[name].left;
     if (!is_harmless && std::none_of(changes.begin(), changes.end(), is_made))
       one->error =
-          "ERR the update was only partly applied, because one of its locks expired or was modified by "
+          "ERR the update was only partially applied because one of the locks expired or was modified by "
           "another client; the change to '" +
           printable(name) + "' did take effect";
   }
@@ -186,14 +186,15 @@ std::optional<std::string> Operations::refusal(const std::vector<Change>& change
     if (auto why = refusal(change.name)) return why;
     if (!strict_ttl_ || change.keeps_life) continue;
     if (change.life == kEndless)
-      return "ERR the agent runs with --strict-ttl, so every lock requires an expiry; add PX <milliseconds> "
+      return "ERR the agent is running with --strict-ttl, so every lock must have a TTL; add PX "
+             "<milliseconds> "
              "to SET";
     Value value;
     value.plan(change.life, kStrictMargin, max_ttl);
     if (value.is_long())
       return "ERR '" + printable(change.name) + "' has a TTL of " + format_duration(change.life) + ", but " +
              format_duration(without_drift(max_ttl - kStrictMargin - drift_allowance({}))) +
-             " is the maximum with --strict-ttl; use a shorter TTL, or raise max_ttl for the whole "
+             " is the maximum that --strict-ttl allows; use a shorter TTL, or raise max_ttl for the whole "
              "deployment";
   }
   return std::nullopt;

@@ -190,7 +190,7 @@ Micros Transaction::read_clock() {
 
 Reply Transaction::publish(Message message) {
   if (message.channel.size() + message.text.size() > Message::kMostBytes)
-    return fail("ERR a message and its channel name are limited to a total of " +
+    return fail("ERR the combined size of a message and its channel name cannot exceed " +
                 std::to_string(Message::kMostBytes) + " bytes");
   if (messages_.size() == kMostMessages)
     return fail("ERR a script can publish at most " + std::to_string(kMostMessages) + " messages");

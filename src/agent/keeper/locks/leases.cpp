@@ -117,7 +117,7 @@ void Leases::count(const LockName& name, const FenceJob::Done& done) {
   const auto granted = [this, name, done](const expected<client::Granted, Error>& lease) {
     if (!lease && lease.error().code == ErrorCode::contended)
       return done(unexpected<std::string>("ERR '" + printable(name.str()) +
-                                          "' is held as a lock; use a separate key for the counter"));
+                                          "' is in use as a lock; use a separate key for the counter"));
     if (!lease) return done(unexpected<std::string>(error_text(lease.error())));
     nodes_.client().release(lease->call, nullptr);
     done(lease->fencing);

@@ -68,7 +68,7 @@ void Locks::make(const Change& change, Made done) {
   if (adds_long_lock && context_.stored_long_locks >= kMaxLongLocks)
     return nodes_.later([done = std::move(done)] {
       done(unexpected<std::string>(
-          "ERR the nodes have reached the limit of " + std::to_string(kMaxLongLocks) +
+          "ERR the nodes can store at most " + std::to_string(kMaxLongLocks) +
           " locks that last longer than max_ttl; release some of these locks, or use a shorter TTL"));
     });
   losses_.before(change);

@@ -53,7 +53,7 @@ std::optional<std::string> Channels::refusal(std::uint64_t client, By by, const 
       return "ERR redlock agent supports only channel patterns with a single trailing wildcard, such as "
              "'locks:*'";
     if (by == By::pattern && !by_pattern_.contains(name) && ++patterns > kMostPatterns)
-      return "ERR an agent is limited to " + std::to_string(kMostPatterns) + " distinct patterns";
+      return "ERR an agent is limited to " + std::to_string(kMostPatterns) + " distinct channel patterns";
   }
   return std::nullopt;
 }

@@ -124,8 +124,8 @@ std::optional<std::string> SessionLocks::connect(Lock& lock) {
   const auto others =
       std::count_if(locks_.begin(), locks_.end(), [&](const auto& other) { return other.get() != &lock; });
   if (static_cast<std::size_t>(others) >= most_)
-    return "all " + std::to_string(most_) +
-           " lock connections are in use; increase the 'connections' parameter in the node URL";
+    return "the limit on lock connections (" + std::to_string(most_) +
+           ") has been reached; increase the 'connections' parameter in the node URL";
   lock.connection = std::make_unique<LockConnection>(connections_, dialect_);
   return lock.connection->open();
 }
@@ -257,7 +257,8 @@ void SessionLocks::raise(Lock& lock, const core::RaiseRequest& request, Answered
     reply.fencing = lock.fencing;
     if (const Answered answered = std::exchange(lock.done, nullptr))
       answered(is_raised ? Answer{reply}
-                         : refused("could not increment the fencing counter: " + answer.text));
+                         : refused("could not increment the fencing counter" +
+                                   (answer.text.empty() ? "" : ": " + answer.text)));
   });
 }
 

@@ -35,7 +35,8 @@ using Clock = std::chrono::steady_clock;
 constexpr int kMostTries = 100;
 
 constexpr const char* kNoTables =
-    "the redlock tables do not exist; check the URL, or create them with 'redlock init' or the SQL from "
+    "the redlock tables do not exist; check the URL, or create the tables by running 'redlock init' or "
+    "applying the SQL from "
     "'redlock init --print-sql'";
 
 Micros since(Clock::time_point begin) {

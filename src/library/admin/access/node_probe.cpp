@@ -158,8 +158,8 @@ std::string mismatch_text(const NodeProbe& probe, const core::DeploymentSettings
     return "the node's stored state is corrupt: the " + probe.mark_name + " contains an invalid value";
   return "the node was initialized with " + text_of(reading.mark.settings) + ", but this client uses " +
          text_of(ours) +
-         (probe.repairable ? "; while the node is still quarantined, any client configured like this one "
-                             "will correct the node's settings when it connects"
+         (probe.repairable ? "; any client configured like this one will correct the node's settings if it "
+                             "connects before the node's quarantine ends"
                            : "") +
          (probe.stranger ? "; this node is missing from the deployment's stored node list" : "");
 }
@@ -188,6 +188,7 @@ MarkOrder mark_order(const NodeProbe& probe, const ClientOptions& options) {
 std::string message_of(Cause cause, std::string_view text) {
   // Do not add the server's own message: it says the same.
   if (cause == Cause::loading) return "the node is still loading its data";
+  if (cause == Cause::other && !text.empty()) return std::string(text);
   std::string words(to_string(cause));
   std::replace(words.begin(), words.end(), '_', ' ');
   return text.empty() ? words : words.append(": ").append(text);

@@ -20,7 +20,7 @@ bool is_denied(const redis::Value& reply) {
 WriteError first_write_error(const uv::RawAnswer& answer) {
   if (answer.cause == Cause::timed_out)
     return {answer.cause,
-            "the node does not respond to writes; it may be paused (CLIENT PAUSE) or overloaded"};
+            "the node is not responding to writes; it may be paused (CLIENT PAUSE) or overloaded"};
   if (answer.cause != Cause::none) return {answer.cause, redis::clean_text(answer.text)};
   for (const redis::Value& reply : answer.values)
     if (reply.type == redis::Value::Type::error && !reply.text.starts_with("NOSCRIPT"))

@@ -62,8 +62,7 @@ void check_options(Findings& out) {
             "use three or five nodes");
   else if (n > 2 && n % 2 == 0)
     out.add(Severity::warning, "even-number",
-            std::to_string(n) + " nodes tolerate the loss of only " + std::to_string((n - 1) / 2) +
-                ", the same as " + std::to_string(n - 1) + " nodes",
+            std::to_string(n) + " nodes tolerate no more failures than " + std::to_string(n - 1) + " nodes",
             "use an odd number of nodes");
   if (!out.options.tls.verify)
     out.add(Severity::warning, "tls-unverified",
@@ -130,8 +129,8 @@ void check_version(const NodeFacts& node, Findings& out) {
   if (is_redis && threaded && version < Version{{7, 0, 0}} && node.setting("appendfsync") == "always")
     out.add(Severity::warning, "version-faulty", node,
             "version " + product.version +
-                ": when I/O threads are enabled, a lock may be granted before it is on disk, despite "
-                "appendfsync always",
+                ": when I/O threads are enabled, a lock may be granted before it is written to disk, even "
+                "with 'appendfsync always'",
             "set io-threads 1, or upgrade to 7.0 or later");
 }
 

@@ -38,12 +38,13 @@ void check_clocks(const std::vector<NodeFacts>& nodes, Findings& out) {
                              (node.clock->offset < *middle ? "behind" : "ahead of") + " the others";
     if (apart > limit)
       out.add(Severity::error, "clocks-apart", node,
-              what + ", more than a quarter of max_ttl: fencing tokens may decrease after data loss",
-              "run NTP (chrony) on that host with maxslewrate 400 to correct the clock gradually, because a "
+              what + "; this exceeds a quarter of max_ttl, so fencing tokens may decrease after data loss",
+              "run chrony (NTP) with 'maxslewrate 400' on the node's host to correct the clock gradually, "
+              "because a "
               "sudden change puts the node in quarantine");
     else
       out.add(Severity::warning, "clocks-apart", node, what,
-              "run NTP (chrony) on that host with maxslewrate 400");
+              "run chrony (NTP) with 'maxslewrate 400' on the node's host");
   }
 }
 
@@ -71,8 +72,8 @@ void check_connections(const NodeFacts& node, Findings& out) {
   if (node.most_connections == 0 || node.connections < node.most_connections * 8LL / 10) return;
   out.add(Severity::warning, "connections", node,
           "the node has " + std::to_string(node.connections) + " connections, and maxclients is " +
-              std::to_string(node.most_connections) + "; new clients are rejected at that limit",
-          "raise maxclients and the server's open file limit, or share connections through redlock agent");
+              std::to_string(node.most_connections) + "; new clients are rejected once that limit is reached",
+          "raise maxclients and the server's open file limit, or share connections through 'redlock agent'");
 }
 
 void check_certificate(const NodeFacts& node, Findings& out) {
@@ -87,7 +88,7 @@ void check_certificate(const NodeFacts& node, Findings& out) {
                            : days == 1 ? "expires within a day"
                                        : "expires within " + std::to_string(days) + " days";
   out.add(Severity::warning, "certificate-expiring", node,
-          "the node's TLS certificate, or that of its CA, " + when,
+          "the node's TLS certificate or its CA certificate " + when,
           "renew the certificate and reload it on the node; clients reject an expired certificate when they "
           "connect");
 }
@@ -116,7 +117,7 @@ void check_unknown(const NodeFacts& node, Findings& out) {
     out.add(Severity::note, "rights-unknown", node,
             "could not read the lock user's ACL (" + node.rights_refusal + ")",
             "grant +acl|whoami and +acl|dryrun (Redis 6: +acl|getuser), or connect as an administrator and "
-            "name the lock user with --lock-user NAME");
+            "specify the user to check with --lock-user NAME");
   if (!node.config_refusal.empty())
     out.add(Severity::note, "config-unknown", node,
             "could not read the replication, persistence and backlog settings (" + node.config_refusal + ")",
@@ -139,18 +140,19 @@ void check_keys(const NodeFacts& node, Findings& out) {
       lasting.push_back(key);
   }
   if (!endless.empty())
-    out.add(Severity::error, "endless-keys", node,
-            "some keys under the prefix never expire, so this node cannot grant the corresponding locks: " +
-                some(endless),
-            "check each key with redlock inspect NAME; delete the key if it is unused, or give redlock a "
-            "dedicated prefix if another application needs the key");
+    out.add(
+        Severity::error, "endless-keys", node,
+        "some keys with the lock prefix never expire, so this node cannot grant the corresponding locks: " +
+            some(endless),
+        "check each key with 'redlock inspect NAME'; delete the key if it is unused, or give redlock a "
+        "dedicated prefix if another application needs the key");
   if (!forgotten.empty())
     out.add(Severity::warning, "old-locks", node,
-            "locks without expiry have been held for more than an hour: " + some(forgotten),
-            "if the holder has died, free the lock with redlock break NAME");
+            "some locks with no expiry have been held for more than an hour: " + some(forgotten),
+            "if the holder has died, free the lock with 'redlock break NAME'");
   if (!lasting.empty())
     out.add(Severity::warning, "lasting-keys", node,
-            "some keys under the prefix have a longer TTL than max_ttl allows (" +
+            "some keys with the lock prefix have a longer TTL than max_ttl allows (" +
                 core::duration_text(longest) + "): " + some(lasting),
             "check whether a client uses a different max_ttl, or whether the node's clock was set back");
 }

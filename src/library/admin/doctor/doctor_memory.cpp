@@ -72,7 +72,7 @@ void report_unmarked(const NodeFacts& node, Findings& out) {
         "--print-sql'");
   out.add(Severity::warning, "guard-unmarked", node,
           "the node is new or has lost its data, and will be quarantined on first use",
-          "for a new deployment, run redlock init; otherwise, let a client connect and wait for the "
+          "for a new deployment, run 'redlock init'; otherwise, connect a client, then wait for the "
           "quarantine to end");
 }
 
@@ -88,7 +88,7 @@ void check_state(const NodeFacts& node, Findings& out) {
   const NodeProbe& probe = node.probe;
   if (!node.missing_grants.empty())
     out.add(Severity::error, "missing-privileges", node,
-            "the user lacks privileges that are required to acquire locks", node.missing_grants);
+            "the user lacks the privileges required to acquire locks", node.missing_grants);
   if (!probe.successor.empty() &&
       (probe.state == GuardState::not_listed || probe.state == GuardState::unreachable))
     return out.add(Severity::warning, "leaving", node, "the node is being replaced by " + probe.successor,
@@ -114,7 +114,7 @@ void check_state(const NodeFacts& node, Findings& out) {
     case GuardState::replica:
       if (probe.database)
         return out.add(Severity::error, "replica", node,
-                       "the node is a replica or read-only, so it cannot vote",
+                       "the node is a replica or is read-only, so it cannot vote",
                        "use the primary server, or promote this one and wait for its quarantine to end");
       return out.add(
           Severity::error, "replica", node, "the node is a replica, so it cannot vote",
@@ -130,7 +130,7 @@ void check_state(const NodeFacts& node, Findings& out) {
       return out.add(Severity::error, "evicting", node,
                      "the node may silently evict locks (maxmemory-policy is allkeys-*, or volatile-* on a "
                      "server older than Redis 7), so its vote does not count",
-                     "set maxmemory-policy noeviction and wait for the node's quarantine to end");
+                     "set maxmemory-policy to noeviction and wait for the node's quarantine to end");
     case GuardState::unmarked:
       return report_unmarked(node, out);
     case GuardState::changed:
@@ -141,7 +141,7 @@ void check_state(const NodeFacts& node, Findings& out) {
     case GuardState::settling:
       return out.add(Severity::note, "settling", node,
                      "the node is settling (quarantined) and cannot vote yet",
-                     "no action needed; redlock status shows the remaining time");
+                     "no action needed; 'redlock status' shows the remaining time");
     case GuardState::not_listed:  // reported above
     case GuardState::ready:
     case GuardState::off:
@@ -157,9 +157,9 @@ void check_eviction(const NodeFacts& node, Findings& out) {
   std::string what = "the node's maxmemory-policy evicts locks when memory is full: ";
   if (!out.options.guard.enabled)
     return out.add(Severity::error, "evicting", node,
-                   what + "without the guard, two clients can then hold one lock",
+                   what + "without the guard, two clients can then hold the same lock",
                    "set maxmemory-policy noeviction");
-  what += "any eviction puts the node in quarantine, so a full server grants no locks";
+  what += "any eviction puts the node in quarantine, so it grants no locks while memory stays full";
   if (found.eviction == core::Eviction::counted)
     what += "; an eviction goes undetected if the server's statistics are reset before a client reads them";
   out.add(Severity::warning, "may-evict", node, what, "set maxmemory-policy noeviction");
@@ -184,24 +184,26 @@ void check_replicas(const NodeFacts& node, Findings& out) {
     const auto lag = parse_number<int>(node.setting("min-replicas-max-lag")).value_or(0);
     if (least == 0 || lag == 0)
       out.add(Severity::warning, "replicas-unbound", node,
-              "the master accepts writes without its replicas: during a partition, both this master and a "
+              "the master accepts writes even when cut off from its replicas: during a partition, both this "
+              "master and a "
               "promoted replica can grant locks (split brain)",
               "set min-replicas-to-write 1 and min-replicas-max-lag 10, or remove the replicas");
     else if (std::chrono::seconds{lag + 2} > grace)
       out.add(Severity::warning, "grace-short", node,
               "min-replicas-max-lag is " + std::to_string(lag) +
-                  "s, so a master that is cut off from its replicas may grant locks for " +
+                  "s, so a master that is cut off from its replicas may keep granting locks for " +
                   std::to_string(lag + 2) + "s, but --guard-grace is only " + format_duration(grace),
               "set --guard-grace to " + std::to_string(lag + 2) +
                   "s on all clients, or lower min-replicas-max-lag on the server");
   }
   const Product& product = node.probe.product;
   if (product.name == "redis" && read_version(product.version) < Version{{6, 2, 7}})
-    out.add(Severity::warning, "replicas-unbound", node,
-            product.label() +
-                " lets scripts write despite min-replicas-to-write: during a partition, the old master keeps "
-                "extending locks after a replica is promoted (split brain)",
-            "upgrade to 6.2.7 or later, or remove the replicas");
+    out.add(
+        Severity::warning, "replicas-unbound", node,
+        product.label() +
+            " does not enforce min-replicas-to-write for scripts: during a partition, the old master keeps "
+            "extending locks after a replica is promoted (split brain)",
+        "upgrade to 6.2.7 or later, or remove the replicas");
   for (int i = 0; i < replicas; ++i) {
     const auto line = info_field(info, "slave" + std::to_string(i));
     const auto at = line.find("lag=");
@@ -230,12 +232,12 @@ void check_persistence(const NodeFacts& node, Findings& out) {
         Severity::warning, "aof-replay", node,
         "the default user cannot write, so Redis skips transactions when it loads the append-only file; a "
         "restart can then lose locks that last longer than max_ttl",
-        "disable the default user but keep its permissions: user default off ~* +@all");
+        "give the default user full permissions, but disable its login: user default off ~* +@all");
   const std::string append = node.setting("appendonly"), sync = node.setting("appendfsync");
   if (append.empty() || (append == "yes" && sync == "always")) return;
   const std::string what =
-      append == "yes" ? "a restart may lose recently granted locks (appendfsync " + sync + ")"
-                      : "a restart loses every lock that the node granted (appendonly " + append + ")";
+      append == "yes" ? "the node may lose recently granted locks if it restarts (appendfsync " + sync + ")"
+                      : "the node loses all its locks if it restarts (appendonly " + append + ")";
   if (out.options.guard.enabled)
     out.add(
         Severity::note, "persistence", node,

@@ -177,8 +177,8 @@ std::optional<Error> Breaker::doubt_absence() {
   const auto settling = std::ranges::count(probes, GuardState::settling, &NodeProbe::state);
   if (static_cast<std::size_t>(settling) < quorum()) return std::nullopt;
   return Error{ErrorCode::settling,
-               "no key was found, but the lock may still be held: the nodes may have lost data recently, and "
-               "a holder does not restore its keys until it next extends the lock",
+               "no key was found, but the lock may still be held, because a holder does not restore lost "
+               "keys until it next extends its lease",
                {},
                {}};
 }

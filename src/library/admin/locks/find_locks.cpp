@@ -168,7 +168,7 @@ FoundLocks Search::run() {
 expected<FoundLocks, Error> find_locks(const ClientOptions& options, const FindOptions& call) {
   if (call.pattern.empty())
     return unexpected<Error>(
-        Error{ErrorCode::invalid, "the pattern is empty; use `*` to match all locks", {}, {}});
+        Error{ErrorCode::invalid, "the pattern is empty; use '*' to match all locks", {}, {}});
   auto shot = OneShot::open_to_look(options);
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   return Search(*shot, options, call).run();

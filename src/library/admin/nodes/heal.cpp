@@ -47,7 +47,7 @@ class HealCall {
       return "this server is not one of the voting nodes and may belong to another deployment";
     if (is_healable(probe, probes_)) return {};
     return mismatch_text(probe, ours_) +
-           "; the node can be healed only if most nodes are known to have this client's settings; check the "
+           ". Healing requires a majority of the nodes to report the same settings as this client; check the "
            "client's configuration or reconfigure all nodes (--reconfigure)";
   }
 

@@ -77,9 +77,9 @@ std::string InitCall::objection(std::size_t i) const {
   if (!probe.known()) {
     if (!meant_[i]) return {};
     if (!probe.missing.empty()) return probe.text;
-    return message_of(probe.cause, probe.text) + (probe.cause == Cause::loading
-                                                      ? "; run redlock init again once the data is loaded"
-                                                      : "; a node must be reachable to be initialized");
+    return message_of(probe.cause, probe.text) +
+           (probe.cause == Cause::loading ? "; wait until it finishes, then run 'redlock init' again"
+                                          : "; a node must be reachable to be initialized");
   }
   if (!probe.same_as.empty())
     return "this address points to the same server as " + probe.same_as + "; list each server only once";
@@ -91,11 +91,12 @@ std::string InitCall::objection(std::size_t i) const {
                                                  : std::string();
   if (probe.state == GuardState::replica)
     return probe.database
-               ? "the node is a replica or read-only, so it cannot vote; use the primary server"
+               ? "the node is a replica or is read-only, so it cannot vote; use the primary server"
                : "the node is a replica; only masters vote (to promote this node, run REPLICAOF NO ONE)";
   if (probe.write_error.cause == Cause::out_of_memory)
     return probe.write_error.text + "; raise maxmemory first";
-  if (probe.found.evicts) return "the node may silently evict locks; set maxmemory-policy noeviction first";
+  if (probe.found.evicts)
+    return "the node may silently evict locks; set maxmemory-policy to noeviction first";
   return call_.reconfigure ? std::string() : objection_to_mark(probe);
 }
 
@@ -112,11 +113,11 @@ std::string InitCall::objection_to_mark(const NodeProbe& probe) const {
     case GuardState::settling:
       return forced()
                  ? ""
-                 : "the node is already initialized and is settling for another " +
+                 : "the node is already initialized and will be settling for another " +
                        core::duration_text(probe.found.reading.settling_left) + "; wait until it is ready";
     case GuardState::changed:
       return forced() ? ""
-                      : "the node is already initialized, but was restarted or promoted and must be "
+                      : "the node is already initialized, but it was restarted or promoted, so it must be "
                         "quarantined before it can vote";
     default:
       return {};
@@ -214,10 +215,11 @@ bool InitCall::close(OneShot& shot) {
   }
   for (NodeInit& node : result_.nodes) {
     if (node.outcome == InitOutcome::failed) continue;
-    node.text = node.outcome == InitOutcome::marked
-                    ? "this node rejects all clients until the other nodes have been reconfigured; run the "
-                      "same command again"
-                    : "the node was modified concurrently; check 'redlock status'";
+    node.text =
+        node.outcome == InitOutcome::marked
+            ? "this node will reject all clients until the other nodes have been reconfigured; run the "
+              "same command again"
+            : "the node was modified concurrently; check 'redlock status'";
     node.outcome = InitOutcome::failed;
   }
   result_.done = false;
@@ -265,12 +267,13 @@ void InitCall::read(std::size_t i, const MarkAnswer& answer) {
   node.outcome = InitOutcome::failed;
   result_.done = false;
   node.cause = answer.cause;
-  node.text = message_of(node.cause, answer.text) +
-              (answer.answered ? "" : ", so the node may or may not have been initialized") +
-              (call_.reconfigure ? "; fix that, then reconfigure all nodes again"
-                                 : "; fix that, then check 'redlock status': if the node is uninitialized, "
-                                   "wait for its quarantine to end or initialize it with --force-node " +
-                                       node.node);
+  node.text =
+      message_of(node.cause, answer.text) +
+      (answer.answered ? "" : ", so the node may or may not have been initialized") +
+      (call_.reconfigure ? "; fix the problem, then reconfigure all nodes again"
+                         : "; fix the problem, then check 'redlock status'. If the node is uninitialized, "
+                           "wait for its quarantine to end or initialize it with --force-node " +
+                               node.node);
 }
 
 expected<Init, Error> run_init(const ClientOptions& options, const InitOptions& call, bool old_is_off) {

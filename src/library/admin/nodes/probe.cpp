@@ -62,7 +62,7 @@ class NodeWatch {
       result.why = "the node may silently evict locks; set maxmemory-policy noeviction";
     } else if (result.state == GuardState::unmarked || result.state == GuardState::changed) {
       result.why =
-          "the node's quarantine cannot start because the client could not write to the node; check the "
+          "the client could not write to the node to start the quarantine; check the "
           "user's permissions";
     } else if (verdict.cause == Cause::settling || verdict.cause == Cause::own_clock) {
       result.votes_in = verdict.time_left;
@@ -188,8 +188,8 @@ class NodeWatch {
     if (result.why.empty() && unmarked && probes.size() == 1 && !call_.single) {
       result.needs_single = true;
       result.why =
-          "the node is new or empty and would be initialized as a single-node deployment because no other "
-          "nodes are configured; list all nodes";
+          "the node is new or empty and no other nodes are configured, so probing it would create a "
+          "single-node deployment; list all nodes";
     }
     if (result.why.empty()) approved_ = own.found.server;
     result.votes = result.why.empty() && own.state == GuardState::off;

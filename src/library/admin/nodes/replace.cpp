@@ -58,8 +58,8 @@ class ReplaceCall {
       if (step.kind != Kind::write || refused) shot_.run_for(kPause);
     }
     return unexpected<Error>(Error{ErrorCode::cancelled,
-                                   "the replacement was interrupted, but the nodes keep serving clients; run "
-                                   "the same command again to complete it",
+                                   "the replacement was interrupted (the nodes are still serving clients); "
+                                   "run the same command again to complete it",
                                    {},
                                    {}});
   }
@@ -141,7 +141,7 @@ class ReplaceCall {
         return who + "this address points to the same server as " + label(i);
     if (joins.known() && !joins.found.reading.master) return who + "the node is a replica; only masters vote";
     if (joins.known() && joins.found.evicts)
-      return who + "the node may silently evict locks; set maxmemory-policy noeviction first";
+      return who + "the node may silently evict locks; set maxmemory-policy to noeviction first";
     return std::nullopt;
   }
 
@@ -156,7 +156,7 @@ class ReplaceCall {
              "), so it cannot be told to stop voting; shut it down, then " + confirm;
     if (probe.known() || left_at_) return std::nullopt;
     if (probe.state == GuardState::refused)
-      return leaves + message_of(probe.cause, probe.text) + "; fix that, or shut the node down";
+      return leaves + message_of(probe.cause, probe.text) + "; fix this problem or shut the node down";
     if (call_.old_is_off) return std::nullopt;
     return leaves + "the node is unreachable; if it has been shut down permanently, " + confirm;
   }
@@ -262,7 +262,8 @@ class ReplaceCall {
 expected<Replaced, Error> replace(const ClientOptions& options, const ReplaceOptions& call) {
   if (!options.guard.enabled)
     return invalid("cannot replace a node while data-loss detection (the guard) is disabled");
-  if (options.nodes.size() < 2) return invalid("the only node in a deployment cannot be replaced online");
+  if (options.nodes.size() < 2)
+    return invalid("a node cannot be replaced online if it is the only one in the deployment");
   const std::string new_url = url_like(options.nodes, call.new_node);
   if (const auto parsed = parse_node_url(new_url); !parsed) return invalid("NEW: " + parsed.error());
   auto nodes = nodes_that_vote(options);

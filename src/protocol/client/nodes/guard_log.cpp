@@ -20,11 +20,13 @@ std::string why_it_settles(const core::GuardOrder& order) {
     return "the node is being repaired because another client initialized it with different settings (" +
            text_of(order.expected.settings) + ")";
   if (order.why == core::Why::endless)
-    return "the node's quarantine was far longer than max_ttl requires, so this client shortened it";
-  if (order.expected == core::Mark{}) return "the node has no redlock state, so it is new or was flushed";
-  if (order.of_slot) return "the slot has a new owner, or its master was restarted or resharded";
+    return "the node had its quarantine shortened by this client because the remaining time was far longer "
+           "than max_ttl requires";
+  if (order.expected == core::Mark{})
+    return "the node has no redlock state, so it is new or has lost its data";
+  if (order.of_slot) return "the slot has a new owner, or its master restarted or took part in resharding";
   if (order.why == core::Why::again)
-    return "the node evicted keys or had a clock problem (a jump or a wrong rate)";
+    return "the node evicted keys, or its clock jumped or ran at the wrong rate";
   if (order.expected.server == order.mark.server) return "the node was temporarily a replica";
   return order.grace > core::Millis{0} ? "the node failed over or was restarted" : "the node was restarted";
 }
@@ -53,9 +55,9 @@ void GuardLog::own_clock(bool is_fast, core::Instant now) {
   config_.log(
       LogLevel::warning,
       std::string("this machine's clock ") +
-          (is_fast ? "is running more than 1% faster" : "has stopped, or is running more than 1% slower") +
-          " than the nodes' clocks; this client will lose its leases and cannot acquire locks until "
-          "the clocks have agreed for " +
+          (is_fast ? "is running more than 1% faster" : "has stopped or is running more than 1% slower") +
+          " than the nodes' clocks; this client will lose its leases and will be unable to acquire locks "
+          "until the clocks have run at the same rate for " +
           core::duration_text(core::longest_life(config_.max_ttl)));
 }
 

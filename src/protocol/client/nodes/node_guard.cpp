@@ -250,18 +250,17 @@ std::optional<core::NodeVerdict> NodeGuard::second_vote(core::Node node) const {
 
 std::string NodeGuard::why_uncounted(core::Node node, Cause cause) const {
   if (cause == Cause::permission) return "the guard requires MGET, TIME and INFO";
-  if (cause == Cause::no_owner)
-    return "too few cluster masters confirm the owner of the slot; see 'redlock status'";
+  if (cause == Cause::no_owner) return "too few cluster masters confirm the owner; see 'redlock status'";
   if (cause == Cause::other)
-    return "the guard requires MGET, TIME and INFO to detect data loss, but this server does not support all "
-           "three commands";
+    return "the guard requires MGET, TIME and INFO to detect data loss, but this server lacks at least one "
+           "of these commands";
   if (cause == Cause::unverified && !guard_.missing(node).empty())
     return core::missing_in_words(guard_.missing(node)) + "; " + std::string(core::kMissingRemedy);
   if (cause == Cause::not_listed) {
     const std::string& label = config_.node_labels[static_cast<std::size_t>(core::index(node))];
     for (const core::VoterNode& listed : voters_.list()->nodes)
       if (listed.leaving && core::without_host(listed.successor, config_.machine) == label)
-        return "the node will vote once 'redlock replace' has finished";
+        return "it will vote once 'redlock replace' has finished";
     std::string ours;
     for (const std::string& each : config_.node_labels) (ours += ours.empty() ? "" : ", ") += each;
     return "the voting nodes are " + core::without_host(core::names_of(*voters_.list()), config_.machine) +

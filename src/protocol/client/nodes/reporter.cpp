@@ -36,7 +36,7 @@ Error Reporter::loss(const core::Session& session, const Messages& messages, cor
   if (slept == core::Micros{0}) return error(ErrorCode::lost, session.extension().votes(), messages);
   return {ErrorCode::lost,
           "this machine was suspended for " + core::duration_text(std::chrono::floor<core::Millis>(slept)) +
-              ", during which the lock expired",
+              ", and the lock expired during that time",
           {},
           {}};
 }

@@ -139,7 +139,7 @@ std::string_view meaning(ErrorCode code) {
     case ErrorCode::overloaded:
       return "a client limit was reached";
     case ErrorCode::closed:
-      return "the client is shutting down";
+      return "the client is closed";
     case ErrorCode::wrong_thread:
       return "blocking call on the client's event loop thread";
   }
@@ -195,13 +195,13 @@ std::string_view meaning(Cause cause) {
     case Cause::evicting:
       return "may evict locks (set maxmemory-policy noeviction)";
     case Cause::own_clock:
-      return "vote ignored because this machine's clock stopped or runs at the wrong rate";
+      return "this machine's clock stopped or ran at the wrong rate and cannot be trusted";
     case Cause::mismatch:
-      return "vote ignored because the deployment settings differ";
+      return "the deployment settings differ";
     case Cause::no_owner:
       return "the slot has no confirmed owner";
     case Cause::same_server:
-      return "the same server as another node";
+      return "points to the same server as another node";
     case Cause::no_fencing:
       return "could not increment the fencing counter";
     case Cause::not_listed:

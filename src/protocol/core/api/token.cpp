@@ -35,7 +35,7 @@ std::string Token::to_string() const {
 // The error messages do not quote the text. With a token, anyone can release the lock, so no token may get
 // into logs, not even a mistyped one.
 expected<Token, std::string> Token::parse(std::string_view text) {
-  constexpr auto kRight = "a token is 32 hexadecimal digits; this one ";
+  constexpr auto kRight = "a token must be 32 hexadecimal digits; this one ";
   if (text.size() != kDigits)
     return unexpected<std::string>(std::string(kRight) + "has " + std::to_string(text.size()) +
                                    " characters");

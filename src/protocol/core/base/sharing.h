@@ -18,7 +18,7 @@ inline expected<Sharing, Error> sharing_of(bool shared, std::optional<int> permi
   if (*permits >= 1 && *permits <= kMostPermits) return core::permits(*permits);
   return unexpected<Error>(Error{ErrorCode::invalid,
                                  "the number of permits is " + std::to_string(*permits) +
-                                     "; it must be from 1 to " + std::to_string(kMostPermits),
+                                     ", but it must be between 1 and " + std::to_string(kMostPermits),
                                  {},
                                  {}});
 }

@@ -22,7 +22,7 @@ std::optional<std::string> prefix_problem(std::string_view prefix) {
   if (!has_quotes && shown == prefix) return std::nullopt;
   return "the prefix '" + shown + "' contains " +
          (has_quotes ? "typographic quotes" : "invisible characters") +
-         ", so this client does not share locks with clients whose prefix lacks these characters";
+         ", so this client does not share locks with clients whose prefix does not contain them";
 }
 
 std::optional<std::string> prefix_warning(std::string_view prefix) {

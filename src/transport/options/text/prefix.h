@@ -11,7 +11,7 @@ namespace redlock::options {
 // Says what is suspicious about the prefix, if anything.
 std::optional<std::string> prefix_problem(std::string_view prefix);
 inline constexpr std::string_view kPrefixRemedy =
-    "retype the prefix without these characters, unless all clients already use them";
+    "retype the prefix without these characters, unless all clients already use this exact prefix";
 
 // The problem and its remedy in one line.
 std::optional<std::string> prefix_warning(std::string_view prefix);

@@ -30,7 +30,7 @@ bool is_ipv6(const std::string& host) {
 Fault parse_host(std::string_view text, bool bracketed, std::string& host) {
   if (auto fault = decode(text, "the host", host)) return fault;
   if (host.empty()) return "missing host";
-  if (host.size() > kMaxHostBytes) return "the host is longer than 253 bytes";
+  if (host.size() > kMaxHostBytes) return "the host name is longer than 253 bytes";
   const auto bad = [](char c) {
     return c <= ' ' || c > '~' || std::string_view("/@[]?#&=\\\"").find(c) != std::string_view::npos;
   };

@@ -75,9 +75,9 @@ std::vector<long long> TlsContext::signature() const {
 
 expected<TlsContext::Context, std::string> TlsContext::make() const {
   if (!has_compatible_openssl())
-    return unexpected<std::string>(std::string("this program contains ") + OpenSSL_version(OPENSSL_VERSION) +
-                                   ", but redlock was built for " OPENSSL_VERSION_TEXT
-                                   "; rebuild redlock with the program's version");
+    return unexpected<std::string>(std::string("this program uses ") + OpenSSL_version(OPENSSL_VERSION) +
+                                   ", but redlock was built against " OPENSSL_VERSION_TEXT
+                                   "; rebuild redlock against the program's version of OpenSSL");
   ERR_clear_error();
   const auto failed = [](const std::string& what) { return unexpected<std::string>(what + openssl_says()); };
   Context context(SSL_CTX_new(TLS_client_method()));

@@ -168,7 +168,7 @@ Failure ClusterSurvey::failure(std::uint16_t slot) const {
                 ? conflict->seed.label() +
                       " now belongs to another cluster; if that is intended, restart this client"
                 : conflict->member.label() + " and " + conflict->seed.label() +
-                      " belong to different clusters; list members of only one cluster"};
+                      " belong to different clusters; all hosts in the URL must be in the same cluster"};
   const std::string silent = failed_witnesses();
   const redis::ClusterView* view = nullptr;
   Cause cause = Cause::connecting;
@@ -185,10 +185,8 @@ Failure ClusterSurvey::failure(std::uint16_t slot) const {
   }
   if (view == nullptr) return {unknown(cause), silent.empty() ? "no cluster member is responding" : silent};
   if (view->masters.size() == 1)
-    return {
-        unknown(Cause::other),
-        "the cluster has only one master, so no other master can report a failover; at least two masters are "
-        "required"};
+    return {unknown(Cause::other),
+            "the cluster has only one master, but redlock needs at least two masters to detect a failover"};
   const std::string what = view->owner_of(slot) == nullptr ? "no master owns slot "
                                                            : "too few masters agree on the owner of slot ";
   return {unknown(Cause::no_owner),

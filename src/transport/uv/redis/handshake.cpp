@@ -188,11 +188,12 @@ void Handshake::add_shortcoming(const std::string& what) {
 std::string Handshake::shortcoming(Command command) {
   switch (command) {
     case Command::client_id:
-      return "CLIENT ID is unavailable, so the client cannot close a broken connection on the server, and "
+      return "CLIENT ID is unavailable, so the client cannot ask the server to close a broken connection, "
+             "and "
              "requests sent on it may be executed late";
     case Command::info:
-      return "INFO is unavailable, so the client can neither detect cluster mode nor close a broken "
-             "connection on the server; requests sent on that connection may be executed late";
+      return "INFO is unavailable, so the client can neither detect cluster mode nor ask the server to close "
+             "a broken connection; requests sent on such a connection may be executed late";
     case Command::replication:
       return "INFO is unavailable, so the client may be slow to notice if the server becomes a replica";
     case Command::script:

@@ -136,7 +136,8 @@ void SentinelQuery::on_ended(Call& call, int status) {
     const Cause cause = call.stream->tls_cause();
     return fail(call, cause, (cause == Cause::tls ? "TLS: " : "refused the connection: ") + problem);
   }
-  std::string why = status == UV_EOF ? "closed the connection" : uv_strerror(status);
+  std::string why =
+      status == UV_EOF ? "closed the connection" : std::string("failed: ") + uv_strerror(status);
   if (!tls_ && call.dialogue.heard_nothing())
     why += " before any reply arrived; if the Sentinel uses TLS on this port, use rediss+sentinel://";
   fail(call, Cause::not_connected, std::move(why));

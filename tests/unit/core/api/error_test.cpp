@@ -40,7 +40,7 @@ TEST(Words, AreDistinctAndFitForPrograms) {
 TEST(Message, IsMeaningAndDetail) {
   EXPECT_EQ((Error{ErrorCode::invalid, "ttl is 1ms; the least is 3ms", {}, {}}.message()),
             "invalid arguments: ttl is 1ms; the least is 3ms");
-  EXPECT_EQ((Error{ErrorCode::closed, "", {}, {}}.message()), "the client is shutting down");
+  EXPECT_EQ((Error{ErrorCode::closed, "", {}, {}}.message()), "the client is closed");
 }
 
 TEST(Message, EveryCodeHasAMeaningOfItsOwn) {

@@ -42,7 +42,7 @@ TEST(Token, RefusesOtherLengths) {
     const auto read = Token::parse(std::string(size, 'a'));
     ASSERT_FALSE(read) << size;
     EXPECT_EQ(read.error(),
-              "a token is 32 hexadecimal digits; this one has " + std::to_string(size) + " characters");
+              "a token must be 32 hexadecimal digits; this one has " + std::to_string(size) + " characters");
   }
 }
 
