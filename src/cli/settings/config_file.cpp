@@ -204,10 +204,12 @@ expected<std::string, std::string> read_all(const std::string& path, struct stat
   return text;
 }
 
-expected<std::optional<ConfigFile>, std::string> load(const std::string& path, std::string_view where) {
+expected<std::optional<ConfigFile>, std::string> load(const std::string& path, std::string_view where,
+                                                      std::string_view advice = {}) {
   struct stat status {};
   const auto text = read_all(path, status);
-  if (!text) return fault(fmt::format("{}: cannot read '{}': {}", where, printable(path), text.error()));
+  if (!text)
+    return fault(fmt::format("{}: cannot read '{}': {}{}", where, printable(path), text.error(), advice));
   auto file = parse_config(path, *text);
   if (!file) return fault(file.error());
   if (file->entries.contains("password-command") && S_ISREG(status.st_mode) &&
@@ -263,7 +265,7 @@ expected<std::optional<ConfigFile>, std::string> load_config(const std::optional
   if (said) return load(*said, "--config");
   if (const char* inherited = environment("REDLOCK_CONFIG")) return load(inherited, "REDLOCK_CONFIG");
   if (const auto path = usual_place())
-    return load(*path, "configuration file (skip it with --config /dev/null)");
+    return load(*path, "configuration file", "; skip it with --config /dev/null");
   return std::optional<ConfigFile>();
 }
 

@@ -265,7 +265,7 @@ TEST_P(SessionLocks, NumberOfConnectionsIsLimited) {
   ASSERT_TRUE(one && two);
   const auto refused = locks.try_acquire("three");
   ASSERT_FALSE(refused);
-  EXPECT_NE(refused.error().message().find("all 2 lock connections"), std::string::npos)
+  EXPECT_NE(refused.error().message().find("lock connections (2)"), std::string::npos)
       << refused.error().message();
   one->release();
   EXPECT_TRUE(locks.try_acquire("three")) << "with the connection of the first lock";
