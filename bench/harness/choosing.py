@@ -121,7 +121,7 @@ def rounded(value):
 
 def markdown(rows):
     """Returns the lines of the table in docs/reference/performance.md. The bare statements are in its last columns."""
-    lines = ["| lock | latency | locks/s | with 16 clients | overhead | remote overhead |",
+    lines = ["| lock | latency | locks/s | locks/s (16 clients) | overhead | remote overhead |",
              "|---|---|---|---|---|---|"]
     compared = {"bare-" + row["name"] for row in rows}
     for row in (row for row in rows if row["name"] not in compared):
