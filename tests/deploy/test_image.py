@@ -10,12 +10,19 @@ from shared import images
 
 CONFINED = ("--read-only", "--cap-drop=ALL", "--security-opt=no-new-privileges", "--network=none")
 SHARED = "--volume=sockets:/run/redlock"
+FETCH, CONFIGURE = re.findall(r"((?:bash -ec|cmake --preset) .*) &&", images.DOCKERFILE.read_text())
+SCRATCH = tempfile.TemporaryDirectory()
+SOURCE = Path(SCRATCH.name, "source")  # the files that a build gets
 
 
 def prepare() -> None:
     images.import_tree(images.base_tree(), images.BASE)
     images.import_tree(images.redis_tree(), images.REDIS, images.REDIS_SETTINGS)
     images.build(PROGRAM)
+    # The tests have no route out, so the build's download runs here.
+    run("docker", "build", "--tag=sources", "--file=-", ROOT, given="FROM scratch\nCOPY . /source\n")
+    run("docker", "cp", run("docker", "create", "sources", "none").strip() + ":/source", SCRATCH.name)
+    run("sh", "-c", FETCH, cwd=SOURCE)
 
 
 def start(name: str, *words: str) -> None:
@@ -56,19 +63,15 @@ class Image(unittest.TestCase):
 
     def test_the_files_that_a_build_gets_can_be_configured(self) -> None:
         """Compiling them takes minutes. So this runs the commands before that, on this machine."""
-        run("docker", "build", "--tag=sources", "--file=-", ROOT, given="FROM scratch\nCOPY . /source\n")
-        fetch, configure = re.findall(r"((?:bash -ec|cmake --preset) .*) &&", images.DOCKERFILE.read_text())
-        with tempfile.TemporaryDirectory() as folder:
-            run("docker", "cp", run("docker", "create", "sources", "none").strip() + ":/source", folder)
-            source = Path(folder, "source")
-            self.assertFalse((source / ".git").exists())
-            run("bash", "-n", "scripts/setup", "scripts/lib/common.sh", cwd=source)
-            run("sh", "-c", f"{fetch} && {configure}", cwd=source)
-            run("ninja", "-C", "build/install", "-t", "query", "standalone/redlock", cwd=source)
-            (program,) = re.findall(r"--strip (\S+)", images.DOCKERFILE.read_text())
-            targets = run("ninja", "-C", "build/install", "-t", "query", "redlock_program", cwd=source)
-            self.assertIn(program.removeprefix("build/install/"), targets.split())
+        self.assertFalse((SOURCE / ".git").exists())
+        run("bash", "-n", "scripts/setup", "scripts/lib/common.sh", cwd=SOURCE)
+        run("sh", "-c", CONFIGURE, cwd=SOURCE)
+        run("ninja", "-C", "build/install", "-t", "query", "standalone/redlock", cwd=SOURCE)
+        (program,) = re.findall(r"--strip (\S+)", images.DOCKERFILE.read_text())
+        targets = run("ninja", "-C", "build/install", "-t", "query", "redlock_program", cwd=SOURCE)
+        self.assertIn(program.removeprefix("build/install/"), targets.split())
 
 
 if __name__ == "__main__":
-    main(prepare)
+    with SCRATCH:
+        main(prepare)
