@@ -52,7 +52,7 @@ Loss why_lost(const ClientOptions& client, const RunArguments& arguments, const 
     return {fmt::format("the --max-hold limit of {} was reached", format_duration(*max_hold)),
             "increase --max-hold to allow more time"};
   if (outcome.slept.count() > 0)
-    return {fmt::format("the lock expired while this machine was suspended for {}", time_text(outcome.slept)),
+    return {fmt::format("it expired because this machine was suspended for {}", time_text(outcome.slept)),
             "to keep the machine awake, use: systemd-inhibit redlock run ..."};
   const auto extended = lease.extend();
   return explain_loss(extended ? std::nullopt : std::optional(extended.error()), arguments.lock.names, client,

@@ -13,7 +13,10 @@ namespace redlock::detail {
 namespace {
 
 Error closed_error() {
-  return Error{ErrorCode::closed, "the client was destroyed or belongs to another process", {}, {}};
+  return Error{ErrorCode::closed,
+               "it was destroyed, or was inherited through fork() and cannot be used in the child process",
+               {},
+               {}};
 }
 
 }  // namespace

@@ -200,8 +200,9 @@ class RedisReader {
   Fault take_connect_timeout(std::string_view name, const std::string& value) {
     const auto time = milliseconds_of(name, value);
     if (!time)
-      return "must be a duration of at most one hour; use milliseconds for connectTimeout and seconds for "
-             "other timeouts";
+      return lower(name) == "connecttimeout"
+                 ? "must be a whole number of milliseconds, up to one hour"
+                 : "must be a duration such as 500ms or a number of seconds, up to one hour";
     url_.parameters.emplace_back(kConnectTimeout, std::to_string(*time));
     return std::nullopt;
   }

@@ -15,8 +15,8 @@ class Errors(ProgramTest):
         with open(self.path("plain"), "w", encoding="utf-8") as file:
             file.write("no program\n")
         for words, code, fault, remedy in (
-            ([*PATIENT, "acquire", "--try", self.name], 75, f"'{self.name}': held by another client", "wait for the lock (--wait)"),
-            (["run", "--wait", "3s", self.name, "--", "true"], 75, ", pid ", "wait for the lock (--wait)"),
+            ([*PATIENT, "acquire", "--try", self.name], 75, f"'{self.name}': held by another client", "wait for it (--wait)"),
+            (["run", "--wait", "3s", self.name, "--", "true"], 75, ", pid ", "wait for it (--wait)"),
             (["extend", self.name, STRANGER], 76, "the lease is no longer held", "acquire the lock again"),
             (["--deployment", "other", *PATIENT, "acquire", "--try", "n"], 64, "settings differ (the node has", "'redlock init --reconfigure'"),
             (["init", "--force"], 64, "without a terminal", "pass --yes"),

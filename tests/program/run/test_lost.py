@@ -111,7 +111,7 @@ class Lost(LostTest):
             file.write(struct.pack("qq", 0, 12 * 60 * 10**6))
         _, err = process.communicate(timeout=LIMIT)
         self.assertEqual(process.returncode, 76, err)
-        self.assertRegex(err, r"the lock expired while this machine was suspended for 1[12]m \d+s; the command was")
+        self.assertRegex(err, r"it expired because this machine was suspended for 1[12]m \d+s; the command was")
         self.assertNotIn("nodes were slow", err)
 
     def test_stopped_itself_until_the_lease_was_over(self):

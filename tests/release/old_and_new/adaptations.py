@@ -10,7 +10,7 @@ EXPIRED = (
 )
 # Messages are not promised. A caller is told who has the lock, and a holder why it has lost it.
 TOLD = [
-    ("tests/cli/test_errors.py", "wait for it (--wait), or see whose it is with 'redlock inspect'", "(--wait)"),
+    ("tests/cli/test_errors.py", "wait for it (--wait), or see whose it is with 'redlock inspect'", "wait for it (--wait)"),
     ("tests/cli/test_errors.py", '"refused, held by another token", "redlock inspect"', '"held by somebody else", "(--wait)"'),
     ("tests/cli/test_errors.py", "or somebody broke it; the command was killed; if it was slow nodes, a longer --ttl helps", "break"),
 ]

@@ -123,7 +123,7 @@ void check_unknown(const NodeFacts& node, Findings& out) {
             "could not read the replication, persistence and backlog settings (" + node.config_refusal + ")",
             "grant +config|get to the user that doctor connects as");
   if (!node.scan.permitted)
-    out.add(Severity::note, "keys-unknown", node, "could not scan the keys under the prefix",
+    out.add(Severity::note, "keys-unknown", node, "could not scan the node for lock keys",
             "grant +scan to the user that doctor connects as");
 }
 
