@@ -66,7 +66,7 @@ std::string windows_lines(const std::string& path) {
 
 std::string why_missing(const std::string& command) {
   const std::string shown = printable(command);
-  if (command.empty()) return "the command is empty; check for an unset variable";
+  if (command.empty()) return "cannot run '': the command is empty; check for an unset variable";
   const std::string path = file_of(command, X_OK);
   if (path.empty() && command.find_first_of(" \t\n|&;<>$`*?") != std::string::npos)
     return fmt::format("'{}': command not found; to run a shell command, use: -- sh -c {}", shown,

@@ -26,7 +26,7 @@ const std::array<RunMetrics::Description, RunMetrics::count> RunMetrics::kDescri
     {"redlock_run_last_start_timestamp_seconds", "gauge", "When the latest run started."},
     {"redlock_run_last_success_timestamp_seconds", "gauge", "When the command last exited with code 0."},
     {"redlock_run_refused_total", "counter", "Runs that failed to acquire the lock."},
-    {"redlock_run_lost_total", "counter", "Runs that lost the lock while the command was running."},
+    {"redlock_run_lost_total", "counter", "Runs that lost the lock while the command ran."},
 }};
 
 namespace {

@@ -82,7 +82,7 @@ class ExitCodes(ProgramTest):
             os.chmod(os.path.join(folder, name), mode)
         in_path = self.env(PATH=folder + ":" + os.environ["PATH"])
         for command, code, before, shown in (
-            (line, 127, "use: -- ", "a b\nit's found\n"), ("./windows", 127, "convert them: ", ""),
+            (line, 127, "use: -- ", "a b\nit's found\n"), ("./windows", 127, "convert them, run: ", ""),
             ("./job.sh", 126, "To make it executable: ", ""), (os.path.join(folder, "job.sh"), 126, "To make it executable: ", ""),
         ):
             with self.subTest(command=command):

@@ -64,7 +64,7 @@ REWORDED = {
     r"list of \d": r"scanned at \d",
     "rows on the screen are read again": "visible rows are refreshed",
     "write: -- ": "use: -- ",
-    "convert it: ": "convert them: ",
+    "convert it: ": "convert them, run: ",
     "To make it so: ": "To make it executable: ",
     "no lock can be had": "no lock can be acquired",
     "waits for 'job'": "waiting for 'job'",

@@ -85,7 +85,7 @@ TEST(RedisString, IsRefusedWithTheReasonAndWithoutThePassword) {
        "'checkCertificateRevocation' requests certificate revocation"},
       {"h,proxy=Twemproxy", "'proxy' is not supported"},
       {"h,tunnel=http://u:secret@i", "'tunnel' is not supported"},
-      {"h,$EVAL=", "'$EVAL' renames or disables"},
+      {"h,$EVAL=", "'$EVAL' is not supported because it renames or disables"},
       {"h,serviceName=m;password=secret", "separate parameters with commas"},
       {"h,sentinelPassword=secret", "is for Sentinel"},
       {"h,abortConnect=false&defaultDatabase=3", "appears to include another parameter"},
