@@ -109,7 +109,7 @@ async def hold_through_empty_restarts(c: Any) -> None:
 @asynccontextmanager
 async def restore_backup(c: Any, nodes: list[Any]) -> AsyncIterator[None]:
     async with database_restored(c, nodes):
-        await asyncio.sleep(4)  # the changes of this time are lost
+        await asyncio.sleep(12)  # each holder extends its lease once, and the restore loses that
         yield
 
 
