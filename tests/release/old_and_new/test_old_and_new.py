@@ -195,9 +195,9 @@ class Programs(Place):
         shutil.copytree(ROOT / "include", self.place / "include")
         options = self.place / "include/redlock/options.h"
         text = options.read_text(encoding="utf-8")
-        options.write_text(text.replace("struct AcquireOptions {", "struct AcquireOptions {\n  long more = 0;"), encoding="utf-8")
+        options.write_text(text.replace("struct ClientOptions {", "struct ClientOptions {\n  long more = 0;"), encoding="utf-8")
         found = {each.what for each in abi.layout_differences(*(abi.layouts(place / "include") for place in (ROOT, self.place)))}
-        self.assertIn("another layout: redlock::AcquireOptions", found)
+        self.assertIn("another layout: redlock::ClientOptions", found)
         self.assertNotIn("another layout: redlock::Token", found)
 
     def test_missing_function_is_found(self) -> None:
