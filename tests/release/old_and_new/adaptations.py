@@ -32,6 +32,7 @@ BARE = ("node_url_test.cpp", '{"host:6379", ', '{"host:port", ')
 # waits for a message, counts it or branches on it, so these are translated in all versions.
 REWORDED = {
     "write lock=table": "use lock=table",
+    "the client is shutting down": "the client is closed",
     "; it does not vote for ": "; it will not vote for ",
     ": it was restarted;": ": the node failed over or was restarted;",
     "new TLS keys without an end": "too many TLS key updates",
