@@ -21,7 +21,7 @@ class Surveyed {
   static Roster roster(std::string_view masters, std::string_view replicas = "") {
     Roster made{id(masters.front()), {}, {}};
     for (const char name : masters) made.masters.push_back({id(name), host(name)});
-    for (const char name : std::string(masters).append(replicas)) made.members.push_back(id(name));
+    for (const char name : std::string(masters) + std::string(replicas)) made.members.push_back(id(name));
     std::ranges::sort(made.members);
     return made;
   }
