@@ -1,6 +1,6 @@
 // The data that a node keeps for one lock, and how each request of a client changes them. Redis does this in
 // its scripts (src/transport/redis/scripts/). Here it is plain C++, for nodes that only store data, such as a database.
-// The simulated nodes of the tests use the same code, and redis_model_test compares its replies with those of
+// The simulated nodes of the tests use the same code, and scripts_test compares its replies with those of
 // a real Redis server.
 //
 // All times are those of the node's clock: a record is only meaningful on the node that stores it.
