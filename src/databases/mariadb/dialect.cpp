@@ -50,9 +50,7 @@ constexpr sql::Word kWords[] = {
     // Whether the row may be changed. The assignments behind ON DUPLICATE KEY UPDATE are executed in their order,
     // and see the new values of the earlier ones. So the columns that these conditions read come last.
     {"{free}", "(redlock_locks.more IS NULL AND redlock_locks.expires < VALUES(used))"},
-    {"{ours}",
-     "(redlock_locks.more IS NULL AND redlock_locks.owner = VALUES(owner)"
-     " AND redlock_locks.expires >= VALUES(used))"},
+    {"{ours}", "(redlock_locks.owner = VALUES(owner) AND redlock_locks.expires >= VALUES(used))"},
     {"{as expected}", "(redlock_locks.more <=> $1)"},
     // The fencing token that a client proposes, within its limits.
     {"{proposal}", "IF($4 = 0, 0, GREATEST(1, LEAST(GREATEST($4, {us} - $5), {us} + $5)))"},
@@ -132,15 +130,15 @@ void add_simple_case(sql::Dialect& d) {
            " RETURNING more IS NULL AND owner = $2 AND expires = {now} + $3 AS applied, {returned facts}, "
            "fence*/")};
   // The inner SELECT finds our lock without locking its row, so the conditions are checked again.
-  d.extend = {text(
-      "/*M! {insert} l.name, 1, l.owner, {now} + $3, IF($4 <= {us} + $5, $4, 0), NULL, {now} FROM "
-      "redlock_locks l"
-      " WHERE l.name = $1 AND l.owner = $2 AND l.more IS NULL AND l.expires >= {now} AND {writable}"
-      " ON DUPLICATE KEY UPDATE version = redlock_locks.version + {ours},"
-      " fence = IF({ours}, GREATEST(redlock_locks.fence, VALUES(fence)), redlock_locks.fence),"
-      " used = IF({ours}, VALUES(used), redlock_locks.used),"
-      " expires = IF({ours}, GREATEST(redlock_locks.expires, VALUES(expires)), redlock_locks.expires)"
-      " RETURNING more IS NULL AND owner = $2 AND expires >= {now} + $3 AS applied, {returned facts}*/")};
+  d.extend = {
+      text("/*M! {insert} l.name, 1, l.owner, {now} + $3, IF($4 <= {us} + $5, $4, 0), NULL, {now} FROM "
+           "redlock_locks l"
+           " WHERE l.name = $1 AND l.owner = $2 AND l.expires >= {now} AND {writable}"
+           " ON DUPLICATE KEY UPDATE version = redlock_locks.version + {ours},"
+           " fence = IF({ours}, GREATEST(redlock_locks.fence, VALUES(fence)), redlock_locks.fence),"
+           " used = IF({ours}, VALUES(used), redlock_locks.used),"
+           " expires = IF({ours}, GREATEST(redlock_locks.expires, VALUES(expires)), redlock_locks.expires)"
+           " RETURNING owner = $2 AND expires >= {now} + $3 AS applied, {returned facts}*/")};
   d.release = {
       text("UPDATE redlock_locks SET version = version + 1, owner = NULL, expires = 0, used = {now}"
            " WHERE name = $1 AND owner = $2 AND more IS NULL AND expires >= {now} AND {writable}")};

@@ -138,6 +138,9 @@ void add_any_request(sql::Dialect& d) {
   // keep the row locked meanwhile, and many waiters would delay the holder.
   d.replace_waiter.text +=
       " RETURNING CASE $5::bigint WHEN 0 THEN set_config('synchronous_commit', 'off', true) END";
+  // Likewise the removal of a holder's note, which precedes each release. The agent's records have longer keys.
+  d.forget.text +=
+      " RETURNING CASE length(token) WHEN 32 THEN set_config('synchronous_commit', 'off', true) END";
   // now() may be older than the row, if the statement has had to wait. The clock is the first column.
   constexpr std::string_view kNow = "now()";
   for (Statement* read : {&d.read, &d.read_value})

@@ -268,7 +268,6 @@ TEST_P(DialectContract, LockWithAQueueIsNotSimple) {
   store(key("held"), kAda, kMinute, 3, kMore);
   const auto free = read(key()), held = read(key("held"));
   EXPECT_FALSE(acquire(key(), kAda, kMinute));
-  EXPECT_FALSE(extend(key("held"), kAda, 2 * kMinute));
   EXPECT_FALSE(release(key("held"), kAda)) << "somebody waits for it";
   EXPECT_EQ(read(key()), free);
   EXPECT_EQ(read(key("held")), held);
@@ -314,6 +313,18 @@ TEST_P(DialectContract, ExtensionNeverShortens) {
   EXPECT_EQ(read(key()), extended);
   store(key("expired"), kAda, -5, 0, nullptr);
   EXPECT_FALSE(extend(key("expired"), kAda, kMinute)) << "the token had it";
+}
+
+// The client predicts the version and the expiry, so that it can release the lock without reading the row again.
+TEST_P(DialectContract, ExtensionKeepsTheQueue) {
+  store(key(), kAda, kMinute, 3, kMore);
+  auto expected = read(key());
+  EXPECT_FALSE(extend(key(), kBob, 2 * kMinute)) << "another token has it";
+  Facts facts;
+  facts_and(dialect_.extend, {key(), kAda, 2 * kMinute, std::int64_t{3}, kMinute}, facts);
+  expected.version = std::to_string(number(expected.version) + 1);
+  expected.expires = std::to_string(facts.clock / 1000 + 2 * kMinute);
+  EXPECT_EQ(read(key()), expected);
 }
 
 TEST_P(DialectContract, ExtensionRaisesTheFencingCounter) {

@@ -78,6 +78,21 @@ TEST_F(PostgresqlSessions, FactsNeedNoTable) {
   EXPECT_EQ(facts[3], "1");
 }
 
+TEST_F(PostgresqlSessions, OnlyAHoldersNoteIsRemovedWithoutWaitingForTheDisk) {
+  SqlClient client(url_of(*server_));
+  ASSERT_TRUE(client.connect());
+  for (const auto& statement : d.create) client.rows(statement);
+  const auto commit_mode_of_removal = [&](const std::string& key) {
+    client.rows(d.note, {key, "text", std::int64_t{60000}});
+    return first(client, d.forget, {key});
+  };
+  const std::string token(32, 'a');
+  EXPECT_EQ(commit_mode_of_removal("value1:" + token), "null");
+  EXPECT_EQ(commit_mode_of_removal("index10000" + token), "null");
+  EXPECT_EQ(commit_mode_of_removal(token), "off");
+  EXPECT_NE(first(client, kCommitMode), "off") << "the next grant must be durable";
+}
+
 TEST_F(PostgresqlSessions, PoolerIsNoticedAndStatementsWork) {
   SqlClient direct(url_of(*server_));
   ASSERT_TRUE(direct.connect());

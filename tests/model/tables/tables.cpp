@@ -66,7 +66,7 @@ class Transaction {
     facts();
   }
   void release() {
-    if (!is_ours()) return;
+    if (!is_ours() || row_->more) return;
     row_->owner.reset();
     row_->expires = 0;
     touch();
@@ -144,7 +144,7 @@ class Transaction {
   }
 
   [[nodiscard]] bool is_ours() const {
-    return row_ != nullptr && row_->owner == text(2) && !row_->more && row_->expires >= ms_;
+    return row_ != nullptr && row_->owner == text(2) && row_->expires >= ms_;
   }
   [[nodiscard]] bool is_old(const Tables::Row& row) const {
     return std::max(row.used, row.expires) < ms_ - tables_.retention.count();

@@ -1,4 +1,4 @@
-// Tests who gives way when many clients change one row of a slow database.
+// Tests the statements that a contended row needs, and who gives way if the database is slow.
 #include "sql/table/lock_table.h"
 
 #include <gtest/gtest.h>
@@ -13,8 +13,10 @@
 #include <string>
 #include <thread>
 #include <utility>
+#include <vector>
 
 #include "record/record_text.h"
+#include "sql/access/facts.h"
 
 namespace redlock::sql {
 namespace {
@@ -98,6 +100,63 @@ TEST(LockTable, WaitersCannotKeepTheHolderFromExtending) {
 TEST(LockTable, ShorteningNeedsTheLatestVersion) {
   ContestedRow row;
   EXPECT_EQ(row.writes_of(core::KeepRequest{.token = kRowOwner, .life = core::Millis{100}}), 4);
+}
+
+// A lock that was handed to kRowOwner, with fencing token 5. Another client waits, and nobody else writes.
+class HandedOverRow final : public Connection {
+ public:
+  HandedOverRow() {
+    dialect_.read = {"read"};
+    dialect_.write = {"write"};
+    dialect_.extend = {"extend"};
+    dialect_.release = {"release"};
+    dialect_.renew = {"renew"};
+  }
+
+  // Returns the statements with which the new holder checks the hand-over, extends the lock and releases it.
+  std::vector<std::string> statements_of_a_turn(core::Fencing fencing) {
+    const auto expect_granted = [](const Answer& answer) {
+      EXPECT_EQ(answer.reply.kind, core::ReplyKind::granted);
+    };
+    LockTable table(Driver{.dialect = &dialect_});
+    table.expect_server(read_facts(facts_, {}, {})->server);
+    table.read_hand_over(*this, "lock:a", {.token = kRowOwner}, expect_granted);
+    table.execute(*this,
+                  core::ExtendRequest{.token = kRowOwner, .ttl = core::Millis{3000}, .fencing = fencing},
+                  "lock:a", expect_granted);
+    table.execute(*this, core::RemoveRequest{.token = kRowOwner}, "lock:a", expect_granted);
+    return executed_;
+  }
+
+  void execute(const Statement& statement, Parameters parameters, Done done) override {
+    executed_.push_back(statement.text);
+    Outcome outcome{Outcome::End::done};
+    Row& row = outcome.rows.emplace_back(facts_);
+    if (&statement == &dialect_.read)
+      row.insert(row.end(), {std::to_string(version_), kRowOwner.to_string(), "2000", "5", queue_of_one()});
+    const bool writes = &statement == &dialect_.write && std::get<std::int64_t>(parameters.at(1)) == version_;
+    outcome.changed = writes || &statement == &dialect_.extend || &statement == &dialect_.renew ? 1 : 0;
+    version_ += outcome.changed;
+    done(std::move(outcome));
+  }
+  bool listen(std::string_view /*channel*/, Done /*done*/) override { return false; }
+  void close(std::function<void()> /*closed*/) override {}
+
+ private:
+  Dialect dialect_;
+  const Row facts_{"1000000", "server", "", "1", {}, {}};
+  std::int64_t version_ = 7;
+  std::vector<std::string> executed_;
+};
+
+TEST(LockTable, HandOverReadsTheRowOnlyOnce) {
+  EXPECT_EQ(HandedOverRow().statements_of_a_turn(5), (std::vector<std::string>{"read", "extend", "write"}));
+}
+
+// Otherwise the release would write the old counter back.
+TEST(LockTable, RaisedFencingCounterIsReadBeforeTheRelease) {
+  EXPECT_EQ(HandedOverRow().statements_of_a_turn(6),
+            (std::vector<std::string>{"read", "extend", "release", "read", "write"}));
 }
 
 // Otherwise such a driver would, for instance, release a lock that it is asked to extend.

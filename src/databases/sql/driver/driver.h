@@ -149,7 +149,7 @@ struct Dialect {
   Statement acquire;
   // $1 key, $2 token, $3 ttl in ms, $4 wanted fencing counter or 0, $5 how far it may be ahead of the clock, in
   // us. If the token has the lock: extends it, never shortens it; raises the counter, never lowers it, and leaves
-  // it as it is if the wanted value is too far ahead. Returns facts.
+  // it as it is if the wanted value is too far ahead. Returns facts. Also works if the lock has a queue.
   Statement extend;
   // $1 key, $2 token. Changes one row, and frees the lock, if the token has it. Otherwise changes none.
   Statement release;

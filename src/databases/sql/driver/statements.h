@@ -44,8 +44,7 @@ inline std::string same_source(int parameter) {
 //   {old row} {old note}                the condition that nobody has used this row or note for a day
 inline Dialect common_statements(Words words) {
   const auto make = [words](const std::string& text) { return Statement{expanded(text, words)}; };
-  const std::string if_ours =
-      " WHERE name = $1{bytes} AND owner = $2{text} AND more IS NULL AND expires >= {ms}";
+  const std::string if_ours = " WHERE name = $1{bytes} AND owner = $2{text} AND expires >= {ms}";
   const std::string row = "SELECT {facts}, l.version, l.owner, l.expires, l.fence, l.more";
   const std::string live_note = " FROM redlock_notes WHERE expires >= {ms} AND token = ";
   Dialect d;
@@ -61,7 +60,7 @@ inline Dialect common_statements(Words words) {
       "END" +
       if_ours + " RETURNING {returned facts}");
   d.release = make("UPDATE redlock_locks SET version = version + 1, owner = NULL, expires = 0, used = {ms}" +
-                   if_ours);
+                   if_ours + " AND more IS NULL");
   d.note = make(
       "INSERT INTO redlock_notes (token, {note}, expires) VALUES ($1{text}, $2{text}, {ms} + $3{bigint})"
       " ON CONFLICT (token) DO UPDATE SET {note} = excluded.{note}, expires = excluded.expires");

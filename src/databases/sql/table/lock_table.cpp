@@ -1,5 +1,6 @@
 #include "sql/table/lock_table.h"
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <memory>
@@ -78,9 +79,13 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
         key_(std::move(key)),
         done_(std::move(done)) {}
 
-  // Begins a request for a lock that has a queue. Only a release may use the snapshot: a lease must count from a time
-  // after its request was made.
+  // Begins a request for a lock that has a queue. Only a release may be computed from the snapshot: a lease must count
+  // from a time after its request was made.
   void begin(const Snapshot& snapshot) {
+    if (std::holds_alternative<core::ExtendRequest>(request_)) {
+      result_ = snapshot;
+      return begin();
+    }
     const bool is_release = std::holds_alternative<core::RemoveRequest>(request_);
     if (!is_release || core::elapsed(snapshot.reading.received, began_) > kMaxSnapshotAge) return read();
     const auto update = apply(snapshot);
@@ -112,8 +117,7 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
     });
   }
 
-  // Tries to execute the request with one statement, which does nothing if others wait for the lock or share
-  // it.
+  // Tries to execute the request with one statement, which does nothing if the lock is shared or its queue is affected.
   void quick(const Statement& statement, Parameters further) {
     Parameters parameters{Bytes{key_}, core::token_of(request_).to_string()};
     for (auto& parameter : further) parameters.push_back(std::move(parameter));
@@ -131,7 +135,20 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
     const auto* acquire = std::get_if<core::AcquireRequest>(&request_);
     if (acquire != nullptr && acquire->proposal != core::kNoFencing)
       answer.reply.fencing = (row.size() > kFacts ? number(row[kFacts]) : std::nullopt).value_or(0);
+    if (const auto* extend = std::get_if<core::ExtendRequest>(&request_))
+      update_snapshot(*extend, answer.facts->reading.node_time);
     done_(std::move(answer));
+  }
+
+  // Applies an extension to the snapshot, if there is one, so that the release can still skip its read. The snapshot
+  // keeps its age, because the queue was not read again. It is dropped if the fencing counter may have changed.
+  void update_snapshot(const core::ExtendRequest& extend, core::Micros clock) {
+    LockRow& row = result_.row;
+    if (!row.version || !row.record.key || extend.fencing > row.record.counter.value) return;
+    core::Millis& expires = row.record.key->expires;
+    expires = std::max(expires, std::chrono::floor<core::Millis>(clock) + extend.ttl);
+    ++*row.version;
+    table_.remember(key_, std::move(result_));
   }
 
   void read() { execute(dialect_.read, {Bytes{key_}}, &Call::on_read); }
