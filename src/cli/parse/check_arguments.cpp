@@ -307,7 +307,7 @@ class ArgumentChecker {
           "init requires data-loss detection (the guard), but {} disables it; remove that setting",
           settings_.find("no-guard")->where));
     if (forced && init.options.reconfigure)
-      values_.reject("--reconfigure and --force cannot be used together");
+      values_.reject("--reconfigure cannot be used together with --force or --force-node");
     if (asks && !init.yes && (::isatty(STDIN_FILENO) == 0 || ::isatty(STDERR_FILENO) == 0))
       values_.reject("init: cannot ask for confirmation without a terminal; pass --yes");
     return init;
