@@ -69,7 +69,7 @@ redlock_finder_test(search settling-a-tick-short --space loss FAULT --settle-tic
 redlock_finder_test(search settling-begun-again-shorter --space alarm FAULT --restart-shorter)
 redlock_finder_test(search a-reader-that-ends-all-shares --calls 1,1,1 --readers 3 --nodes 1 --ticks 6 FAULT --first-share-ends-all)
 redlock_finder_test(search clocks-unread-while-idle --space silent-clock FAULT --unread)
-redlock_finder_test(search check-before-vote --space loss --apart FAULT --check-first)
+redlock_finder_test(search check-before-vote --space apart FAULT --check-first)
 redlock_finder_test(sim half-a-settling --count 2000 --expect-two-holders FAULT --settle-percent 50)
 redlock_finder_test(sim no-guard --count 500 --expect-two-holders FAULT --unguarded)
 redlock_finder_test(sim_tables clock-older-than-row --count 5000 --expect S2 FAULT --early-clock)
