@@ -252,7 +252,7 @@ class Files(unittest.TestCase):
             run("tar", "-xf", archive(architecture), "-C", top, "--strip-components=1")
             needed = re.findall(r"NEEDED.*\[(?:ld-linux|(\w+)\.so)", run("readelf", "-d", top / "bin/redlock"))
             self.assertLessEqual(set(needed), {"libc", "libm", ""})
-            (promised,) = re.findall(r"glibc 2\.(\d+)", manual.text("docs/reference/compatibility.md"))
+            (promised,) = set(re.findall(r"glibc 2\.(\d+)", manual.text("docs/reference/compatibility.md")))
             versions = re.findall(r"GLIBC_2\.(\d+)", run("readelf", "--version-info", top / "bin/redlock"))
             self.assertLessEqual(max(map(int, versions)), int(promised))
             licences = top / "share/doc/redlock/licenses"
