@@ -7,7 +7,7 @@
 #   LABELS label...       `redis`, `postgresql`, `mariadb`: scripts/servers also runs it with other servers of that kind;
 #                         `threads`: ThreadSanitizer runs it
 #   ENVIRONMENT x=y...
-#   SECONDS n             about how long it takes, if that is long: ctest starts the longest tests first
+#   SECONDS n             about how long it takes, if that is long: such tests start first and get a longer timeout
 find_package(GTest REQUIRED)
 find_package(Python3 3.11 COMPONENTS Interpreter REQUIRED)
 # Debian's packages for Python, such as Selenium, are for Debian's own Python, which may not be the first one in PATH.
