@@ -128,9 +128,8 @@ Fault read_address(const StringParts& parts, std::string_view master, NodeUrl& u
 
 // The Sentinels get the master's login, unless they have their own. With the user "default", a Sentinel without a
 // password accepts any.
-void set_sentinel_login(std::optional<std::string_view> user, std::optional<std::string_view> password,
-                        NodeUrl& url) {
-  url.sentinel_password = password.value_or(url.password);
+void set_sentinel_login(std::optional<std::string_view> user, std::string_view password, NodeUrl& url) {
+  url.sentinel_password = password;
   url.has_sentinel_password = !url.sentinel_password.empty();
   if (!url.has_sentinel_password) return;
   url.sentinel_user = user.value_or(url.user);
@@ -191,12 +190,13 @@ Fault parse_redis_string(std::string_view text, NodeUrl& url) {
   const auto sentinel_user = master.empty() ? std::nullopt : parts.take("sentineluser");
   // It stays among the parameters, so that no error names what follows it.
   const auto own = parts.find("sentinelpassword");
-  const auto sentinel_password = own == parts.parameters.end() ? std::nullopt : std::optional(own->value);
+  const bool has_own = own != parts.parameters.end();
+  const std::string_view own_password = has_own ? own->value : "";
   const auto defaults = parts.find("defaults");
   const std::string provider = defaults == parts.parameters.end() ? "" : lower(defaults->value);
   url.tls = parts.find("ssl") == parts.parameters.end() && has_tls_by_default(url, provider);
   if (auto fault = take_redis_parameters(parts.parameters, Values::plain, false, url)) return fault;
-  if (!master.empty()) set_sentinel_login(sentinel_user, sentinel_password, url);
+  if (!master.empty()) set_sentinel_login(sentinel_user, has_own ? own_password : url.password, url);
   if (url.port == 0) url.port = url.tls ? kPortWithTls : NodeUrl().port;
   return std::nullopt;
 }
