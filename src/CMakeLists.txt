@@ -10,7 +10,6 @@ redlock_layer(uv transport/uv LINK redlock_process redlock_client redlock_option
 redlock_layer(sql databases/sql LINK redlock_uv redlock_record)
 redlock_layer(blocking library/blocking LINK redlock_uv)
 redlock_layer(async library/async LINK redlock_uv)
-target_compile_definitions(redlock_async PRIVATE REDLOCK_BUILDING_ASYNC)
 redlock_layer(admin library/admin LINK redlock_sql)
 redlock_layer(testing library/testing LINK redlock_options Threads::Threads)
 if(redlock_with_prometheus)

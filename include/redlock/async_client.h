@@ -235,16 +235,8 @@ class REDLOCK_API AsyncClient {
 
   [[nodiscard]] std::size_t nodes() const;
 
-  // The awaitable calls for anything that converts to AcquireOptions. Existing binaries need them as exported functions.
-  // Applications see templates, so that options in braces select the overloads above.
-#ifdef REDLOCK_BUILDING_ASYNC
-  AsyncWait<AsyncLease> acquire(std::string_view name, AcquireOptions options);
-  AsyncWait<AsyncLease> acquire_shared(std::string_view name, AcquireOptions options);
-  AsyncWait<AsyncLease> acquire_permit(std::string_view name, int permits, AcquireOptions options);
-  AsyncWait<AsyncMultiLease> acquire_all(std::vector<std::string> names, AcquireOptions options);
-  AsyncWait<AsyncLease> adopt(std::string_view name, const Token& token, AcquireOptions options);
-  AsyncWait<AsyncLease> adopt(const Detached& lease, AcquireOptions options);
-#else
+  // The awaitable calls for anything that converts to AcquireOptions. They are templates, so that options in braces select
+  // the overloads above.
   template <class = void>
   AsyncWait<AsyncLease> acquire(std::string_view name, AcquireOptions options) {
     return acquire(name, AcquireOptionsView(options));
@@ -269,7 +261,6 @@ class REDLOCK_API AsyncClient {
   AsyncWait<AsyncLease> adopt(const Detached& lease, AcquireOptions options) {
     return adopt(lease, AcquireOptionsView(options));
   }
-#endif
 
  private:
   explicit AsyncClient(std::shared_ptr<detail::AsyncCore> core) : core_(std::move(core)) {}

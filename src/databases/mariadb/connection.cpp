@@ -21,7 +21,8 @@ constexpr std::uint64_t kPing = 3000;
 
 class MariadbConnection final : public sql::Connection {
  public:
-  MariadbConnection(uv_loop_t* loop, const NodeUrl& url, const TlsOptions& tls, Events events);
+  MariadbConnection(uv_loop_t* loop, const NodeUrl& url, const TlsOptions& tls, Events events,
+                    sql::Access access);
   ~MariadbConnection() override { cut(); }
 
   void execute(const sql::Statement& statement, sql::Parameters parameters, Done done) override;
@@ -77,7 +78,7 @@ class MariadbConnection final : public sql::Connection {
 };
 
 MariadbConnection::MariadbConnection(uv_loop_t* loop, const NodeUrl& url, const TlsOptions& tls,
-                                     Events events)
+                                     Events events, sql::Access access)
     : loop_(loop), events_(std::move(events)), has_session_locks_(url.session_locks) {
   uv_check_init(loop, &soon_);
   own(soon_);
@@ -85,7 +86,7 @@ MariadbConnection::MariadbConnection(uv_loop_t* loop, const NodeUrl& url, const 
   own(no_sleep_);
   uv_timer_init(loop, &ping_);
   own(ping_);
-  connector_ = std::make_unique<Connector>(url, tls);
+  connector_ = std::make_unique<Connector>(url, tls, access);
   ++live_;
   connector_->start(loop, [this](Connected connected) { on_connected(std::move(connected)); });
 }
@@ -254,8 +255,8 @@ void MariadbConnection::drop() {
 }  // namespace
 
 std::unique_ptr<sql::Connection> connect(uv_loop_t* loop, const NodeUrl& url, const TlsOptions& tls,
-                                         sql::Connection::Events events) {
-  return std::make_unique<MariadbConnection>(loop, url, tls, std::move(events));
+                                         sql::Connection::Events events, sql::Access access) {
+  return std::make_unique<MariadbConnection>(loop, url, tls, std::move(events), access);
 }
 
 }  // namespace redlock::mariadb

@@ -48,8 +48,11 @@ bool denies_tls(std::string_view greeting) {
 
 }  // namespace
 
-Connector::Connector(const NodeUrl& url, const TlsOptions& tls)
-    : url_(url), to_(parameters_of(url, tls)), cancelled_(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {}
+Connector::Connector(const NodeUrl& url, const TlsOptions& tls, sql::Access access)
+    : url_(url),
+      to_(parameters_of(url, tls)),
+      access_(access),
+      cancelled_(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {}
 
 Connector::~Connector() {
   if (cancelled_ >= 0) close(cancelled_);
@@ -210,7 +213,7 @@ bool Connector::set_up(MYSQL* session) {
   if (!row[2]) return true;
   if (*row[2] != "InnoDB")
     return fail(Cause::other, "the table redlock_locks must use the InnoDB engine, not " + *row[2]);
-  if (to_.only_looks) return true;
+  if (access_ == sql::Access::read_only) return true;
   if (ask(session, count_copies(), row) && (row == sql::Row{"0"} || ask(session, rename_copy(), row)))
     return true;
   // A user who may not write can still inspect locks.

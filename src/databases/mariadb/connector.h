@@ -33,7 +33,7 @@ class Connector {
  public:
   using Done = std::function<void(Connected)>;
 
-  Connector(const NodeUrl& url, const TlsOptions& tls);
+  Connector(const NodeUrl& url, const TlsOptions& tls, sql::Access access);
   ~Connector();
   Connector(const Connector&) = delete;
   Connector& operator=(const Connector&) = delete;
@@ -63,6 +63,7 @@ class Connector {
 
   NodeUrl url_;
   Parameters to_;
+  sql::Access access_;
   std::unique_ptr<process::Lookup> lookup_;
   process::Found found_;
   std::shared_ptr<process::Bell> bell_;  // rings when the thread has done its work

@@ -43,7 +43,7 @@ constexpr sql::Word kWords[] = {
     {"{guard}", "redlock_locks g WHERE g.name = 'redlock:guard'"},
     // A replica has the same rows, but must have another server_id. In MySQL it also has another server_uuid.
     {"{server}",
-     "IF({weakened}, '!it no longer commits durably', CONCAT(IFNULL(g.owner, 'new'), '.', "
+     "IF({weakened}, 'weakened', CONCAT(IFNULL(g.owner, 'new'), '.', "
      "@@server_id/*!80000 , '.', @@server_uuid*/))"},
     {"{insert}", "INSERT INTO redlock_locks (name, version, owner, expires, fence, more, used) SELECT"},
     {"{else}", "FROM DUAL WHERE {writable} ON DUPLICATE KEY UPDATE"},
@@ -101,7 +101,7 @@ void add_records(sql::Dialect& d) {
   d.facts = {
       text("SELECT {us}, CONCAT({server}, IF(g.fence <> {made} OR g.used <> {started}, '.copy', '')), '', "
            "{primary}, g.more,"
-           " NULLIF(g.expires, 0) FROM {one guard}")};
+           " NULLIF(g.expires, 0), IF({weakened}, 'it no longer commits durably', NULL) FROM {one guard}")};
   d.bare_facts = session_dialect().facts;
   d.read = {
       text("SELECT {facts}, l.version, l.owner, l.expires, l.fence, l.more FROM {one guard}"

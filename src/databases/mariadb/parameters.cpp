@@ -1,8 +1,6 @@
 // src/transport/options has checked the parameters of the URL, and has translated their names to those of the client `mariadb`.
 #include "mariadb/parameters.h"
 
-#include "sql/driver/driver.h"
-
 namespace redlock::mariadb {
 
 Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls) {
@@ -16,7 +14,6 @@ Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls) {
     if (name == "ssl-ca") parameters.tls.ca_file = value;
     if (name == "ssl-cert") parameters.tls.certificate_file = value;
     if (name == "ssl-key") parameters.tls.key_file = value;
-    if (name == sql::kOnlyLooks) parameters.only_looks = true;
   }
   // If the client would also accept a connection without TLS, checking the certificate gains nothing.
   if (!parameters.needs_tls) parameters.tls.verify = false;

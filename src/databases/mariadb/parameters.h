@@ -14,7 +14,6 @@ struct Parameters {
   bool with_tls = false;  // use TLS if the server offers it
   bool needs_tls = false;
   TlsOptions tls;
-  bool only_looks = false;
 };
 
 Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls);

@@ -252,7 +252,7 @@ class PgConnection final : public sql::Connection {
 }  // namespace
 
 std::unique_ptr<sql::Connection> connect(uv_loop_t* loop, const NodeUrl& url, const TlsOptions& tls,
-                                         sql::Connection::Events events) {
+                                         sql::Connection::Events events, sql::Access /*access*/) {
   return std::make_unique<PgConnection>(loop, url, tls, std::move(events));
 }
 

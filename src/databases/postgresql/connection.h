@@ -10,6 +10,7 @@
 namespace redlock::postgresql {
 
 std::unique_ptr<sql::Connection> connect(uv_loop_t* loop, const NodeUrl& url, const TlsOptions& tls,
-                                         sql::Connection::Events events);
+                                         sql::Connection::Events events,
+                                         sql::Access access = sql::Access::read_write);
 
 }  // namespace redlock::postgresql

@@ -38,14 +38,14 @@ constexpr sql::Word kWords[] = {
      " (SELECT mark FROM redlock_guard), (SELECT settles FROM redlock_guard)"},
     // Also 0 if the administrator has made the database read-only, and not only on a standby.
     {"{writable}", "CASE current_setting('transaction_read_only') WHEN 'on' THEN 0 ELSE 1 END"},
-    // The fact `server`, or an objection (sql::kObjection). A session reads the history only once, so it must end if
-    // its server is promoted. An unlogged table is refused, since a crash empties it.
-    {"{tables}",
+    {"{tables}", "COALESCE({refusal}, {server} || '.' || 'redlock_locks'::regclass::oid)"},
+    // Why this connection must not be used. A session reads the history only once, so it must end if its server is
+    // promoted. An unlogged table is refused, since a crash empties it.
+    {"{refusal}",
      "CASE WHEN current_setting('redlock.standby')::boolean AND NOT pg_is_in_recovery()"
-     " THEN '!it was promoted'"
+     " THEN 'it was promoted'"
      " WHEN (SELECT relpersistence FROM pg_class WHERE oid = 'redlock_locks'::regclass) <> 'p'"
-     " THEN '!a crash would empty its table of locks; run ALTER TABLE redlock_locks SET LOGGED'"
-     " ELSE {server} || '.' || 'redlock_locks'::regclass::oid END"},
+     " THEN 'a crash would empty its table of locks; run ALTER TABLE redlock_locks SET LOGGED' END"},
     // The connection reads identity and history once, and stores them in settings of the session or, behind a pooler,
     // of the transaction. With fsync=off, a crash of the machine loses commits, so each start counts as another server.
     {"{server}",
@@ -119,7 +119,7 @@ void add_simple_case(sql::Dialect& d) {
 }
 
 void add_any_request(sql::Dialect& d) {
-  d.facts = make("SELECT {facts}");
+  d.facts = make("SELECT {facts}, {refusal}");
   d.bare_facts = session_dialect().facts;
   d.insert = make(
       "INSERT INTO redlock_locks (name, version, owner, expires, fence, more, used) "

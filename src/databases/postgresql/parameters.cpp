@@ -10,8 +10,6 @@
 #include <memory>
 #include <string_view>
 
-#include "sql/driver/driver.h"
-
 namespace redlock::postgresql {
 namespace {
 
@@ -86,8 +84,7 @@ Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls) {
     if (!value.empty() && !has(name)) made.others.emplace_back(name, value);
   };
   for (const auto& parameter : url.parameters)
-    if (parameter.first != kSearchPath && parameter.first != sql::kOnlyLooks)
-      made.others.push_back(parameter);
+    if (parameter.first != kSearchPath) made.others.push_back(parameter);
   if (made.host.empty()) made.host = default_of("host");  // if empty, the local server's socket
   made.is_directory = made.host.empty() || made.host.front() == '/' || made.host.front() == '@';
   made.certified_name = made.is_directory || tls.server_name.empty() ? made.host : tls.server_name;

@@ -47,8 +47,8 @@ constinit Drivers& drivers = lasting.drivers;
 }  // namespace
 
 void add_driver(const Driver& driver) {
-  // Read no other member of a driver of an unknown version: its layout may differ.
-  if (driver.version < Driver::kMinVersion || driver.version > Driver::kVersion) return;
+  // Read no other member of a driver of another version: its layout may differ.
+  if (driver.version != Driver::kVersion) return;
   const std::lock_guard lock(drivers.mutex);
   // Never replace a registered driver, since clients may be using it.
   if (drivers.find(driver.transport) != nullptr || drivers.count == drivers.list.size()) return;

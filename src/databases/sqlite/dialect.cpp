@@ -56,7 +56,7 @@ void add_tables(sql::Dialect& d) {
 }
 
 void add_records(sql::Dialect& d) {
-  d.facts = text("SELECT {facts} FROM redlock_node n WHERE n.id = 1");
+  d.facts = text("SELECT {facts}, NULL FROM redlock_node n WHERE n.id = 1");
   d.bare_facts = text("SELECT now_us(), file_id(), '', 1, NULL, NULL");
   d.insert = text("INSERT INTO redlock_locks {columns} SELECT $1, now_us(), $2, $3, $4, $5, {ms} WHERE " +
                   sql::same_source(7) + " ON CONFLICT (name) DO NOTHING");

@@ -11,9 +11,8 @@ namespace redlock::sqlite {
 namespace {
 
 std::unique_ptr<sql::Connection> connect(uv_loop_t* loop, const NodeUrl& url, const TlsOptions& /*tls*/,
-                                         sql::Connection::Events events) {
-  const bool only_looks = !url.parameters.empty() && url.parameters.back().first == sql::kOnlyLooks;
-  return std::make_unique<Connection>(loop, url.path, std::move(events), only_looks);
+                                         sql::Connection::Events events, sql::Access access) {
+  return std::make_unique<Connection>(loop, url.path, std::move(events), access == sql::Access::read_only);
 }
 
 const bool kAdded = [] {

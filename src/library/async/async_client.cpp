@@ -173,8 +173,8 @@ expected<AsyncCall, Error> AsyncClient::acquire(std::string_view name, AcquireOp
   return core_->acquire(name, {}, std::move(options), std::move(done));
 }
 
-AsyncWait<AsyncLease> AsyncClient::acquire(std::string_view name, AcquireOptions options) {
-  return wait_for_lease(core_, name, {}, std::move(options));
+AsyncWait<AsyncLease> AsyncClient::acquire(std::string_view name, AcquireOptionsView options) {
+  return wait_for_lease(core_, name, {}, options.copy());
 }
 
 expected<AsyncCall, Error> AsyncClient::acquire_shared(std::string_view name, AcquireOptions options,
@@ -183,8 +183,8 @@ expected<AsyncCall, Error> AsyncClient::acquire_shared(std::string_view name, Ac
   return core_->acquire(name, {.shared = true}, std::move(options), std::move(done));
 }
 
-AsyncWait<AsyncLease> AsyncClient::acquire_shared(std::string_view name, AcquireOptions options) {
-  return wait_for_lease(core_, name, {.shared = true}, std::move(options));
+AsyncWait<AsyncLease> AsyncClient::acquire_shared(std::string_view name, AcquireOptionsView options) {
+  return wait_for_lease(core_, name, {.shared = true}, options.copy());
 }
 
 expected<AsyncCall, Error> AsyncClient::acquire_permit(std::string_view name, int permits,
@@ -194,8 +194,8 @@ expected<AsyncCall, Error> AsyncClient::acquire_permit(std::string_view name, in
 }
 
 AsyncWait<AsyncLease> AsyncClient::acquire_permit(std::string_view name, int permits,
-                                                  AcquireOptions options) {
-  return wait_for_lease(core_, name, {.permits = permits}, std::move(options));
+                                                  AcquireOptionsView options) {
+  return wait_for_lease(core_, name, {.permits = permits}, options.copy());
 }
 
 expected<AsyncCall, Error> AsyncClient::acquire_all(std::vector<std::string> names, AcquireOptions options,
@@ -204,14 +204,15 @@ expected<AsyncCall, Error> AsyncClient::acquire_all(std::vector<std::string> nam
   return core_->acquire_all(names, std::move(options), std::move(done));
 }
 
-AsyncWait<AsyncMultiLease> AsyncClient::acquire_all(std::vector<std::string> names, AcquireOptions options) {
-  return AsyncWait<AsyncMultiLease>([core = core_, names = std::move(names),
-                                     options = std::move(options)](AcquireAllCallback done) -> Ended {
-    if (!core) return unexpected<Error>(moved_from());
-    const auto call = core->acquire_all(names, options, std::move(done));
-    if (!call) return unexpected<Error>(call.error());
-    return std::function<void()>([core, call = *call] { core->cancel(call); });
-  });
+AsyncWait<AsyncMultiLease> AsyncClient::acquire_all(std::vector<std::string> names,
+                                                    AcquireOptionsView options) {
+  return AsyncWait<AsyncMultiLease>(
+      [core = core_, names = std::move(names), options = options.copy()](AcquireAllCallback done) -> Ended {
+        if (!core) return unexpected<Error>(moved_from());
+        const auto call = core->acquire_all(names, options, std::move(done));
+        if (!call) return unexpected<Error>(call.error());
+        return std::function<void()>([core, call = *call] { core->cancel(call); });
+      });
 }
 
 expected<AsyncCall, Error> AsyncClient::adopt(std::string_view name, const Token& token,
@@ -225,39 +226,13 @@ expected<AsyncCall, Error> AsyncClient::adopt(const Detached& lease, AcquireOpti
   return core_->acquire(lease.name, {.adopted = lease}, std::move(options), std::move(done));
 }
 
-AsyncWait<AsyncLease> AsyncClient::adopt(std::string_view name, const Token& token, AcquireOptions options) {
-  return adopt(Detached{std::string(name), token}, std::move(options));
-}
-
-AsyncWait<AsyncLease> AsyncClient::adopt(const Detached& lease, AcquireOptions options) {
-  return wait_for_lease(core_, lease.name, {.adopted = lease}, std::move(options));
-}
-
-AsyncWait<AsyncLease> AsyncClient::acquire(std::string_view name, AcquireOptionsView options) {
-  return acquire(name, options.copy());
-}
-
-AsyncWait<AsyncLease> AsyncClient::acquire_shared(std::string_view name, AcquireOptionsView options) {
-  return acquire_shared(name, options.copy());
-}
-
-AsyncWait<AsyncLease> AsyncClient::acquire_permit(std::string_view name, int permits,
-                                                  AcquireOptionsView options) {
-  return acquire_permit(name, permits, options.copy());
-}
-
-AsyncWait<AsyncMultiLease> AsyncClient::acquire_all(std::vector<std::string> names,
-                                                    AcquireOptionsView options) {
-  return acquire_all(std::move(names), options.copy());
-}
-
 AsyncWait<AsyncLease> AsyncClient::adopt(std::string_view name, const Token& token,
                                          AcquireOptionsView options) {
-  return adopt(name, token, options.copy());
+  return adopt(Detached{std::string(name), token}, options);
 }
 
 AsyncWait<AsyncLease> AsyncClient::adopt(const Detached& lease, AcquireOptionsView options) {
-  return adopt(lease, options.copy());
+  return wait_for_lease(core_, lease.name, {.adopted = lease}, options.copy());
 }
 
 expected<void, Error> AsyncClient::release(std::string_view name, const Token& token,

@@ -62,7 +62,7 @@ std::vector<sql::Cell> DialectContract::facts_and(const sql::Statement& statemen
 
 DialectContract::Facts DialectContract::facts() {
   Facts facts;
-  EXPECT_TRUE(facts_and(dialect_.facts, {}, facts).empty());
+  EXPECT_EQ(facts_and(dialect_.facts, {}, facts), sql::Row{std::nullopt}) << "no refusal";
   return facts;
 }
 

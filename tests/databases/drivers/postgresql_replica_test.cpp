@@ -29,7 +29,9 @@ TEST(PostgresqlReplica, PromotionChangesTheHistory) {
   EXPECT_EQ(client.run(d.insert, row).cause, Cause::read_only);
 
   ASSERT_EQ(replica.run("SELECT pg_promote()"), "t\n");
-  EXPECT_EQ(client.rows(d.facts).at(0).at(1), "!it was promoted") << "on the connection from before";
+  const auto promoted = client.rows(d.facts).at(0);
+  EXPECT_NE(promoted.at(1), before.at(1)) << "on the connection from before";
+  EXPECT_TRUE(promoted.back().has_value()) << "that connection is refused";
   SqlClient next(url_of(replica));
   ASSERT_TRUE(next.connect());
   const auto after = next.rows(d.facts).at(0);

@@ -63,7 +63,7 @@ class PostgresqlDialect : public testing::Test {
 
 TEST_F(PostgresqlDialect, FactsDescribeTheServer) {
   const auto facts = client_.rows(d.facts).at(0);
-  ASSERT_EQ(facts.size(), kFacts);
+  ASSERT_EQ(facts.size(), kFacts + 1);
   const auto clock =
       std::stoll(server().run("SELECT (extract(epoch FROM clock_timestamp()) * 1000000)::bigint"));
   EXPECT_LE(number(facts[0]), clock);

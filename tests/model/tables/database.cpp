@@ -163,7 +163,7 @@ class SimulatedConnection final : public sql::Connection {
 };
 
 std::unique_ptr<sql::Connection> open_wire(uv_loop_t* loop, const NodeUrl& /*url*/, const TlsOptions& /*tls*/,
-                                           sql::Connection::Events events) {
+                                           sql::Connection::Events events, sql::Access /*access*/) {
   auto& wires = database->wires;
   wires.push_back(std::make_shared<Wire>(Wire{VirtualLoop::of(loop), std::move(events), wires.size()}));
   return std::make_unique<SimulatedConnection>(*wires.back());

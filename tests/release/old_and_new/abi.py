@@ -1,5 +1,6 @@
 """A program that was compiled for a released version loads every shared library with the same SONAME. So while today's
-library has that SONAME, it must export all that the released one did, and the public types must have the same layout.
+library has that SONAME, it must export exactly what the released one did, and the public types must have the same layout.
+An added symbol would carry the released symbol version, so the loader would accept a library that lacks it.
 
 Prints the differences. With another SONAME, everything may differ.
 """
@@ -61,10 +62,13 @@ def layout_differences(old: dict[str, str], new: dict[str, str]) -> list[Differe
             for name, layout in old.items() if new.get(name) != layout]
 
 
-def missing_symbols(old: Path, new: Path) -> list[Difference]:
-    missing = sorted(exported(old) - exported(new))
-    names = output("c++filt", *(symbol.partition("@")[0] for symbol in missing)).splitlines()
-    return [Difference(f"no longer exported: {name}") for name in names]
+def symbol_differences(old: Path, new: Path) -> list[Difference]:
+    def named(what: str, symbols: set[str]) -> list[Difference]:
+        names = output("c++filt", *(symbol.partition("@")[0] for symbol in sorted(symbols))).splitlines()
+        return [Difference(f"{what}: {name}") for name in names]
+
+    then, now = exported(old), exported(new)
+    return named("no longer exported", then - now) + named("added to a released version", now - then)
 
 
 def main() -> int:
@@ -82,7 +86,7 @@ def main() -> int:
     if not types or not symbols:
         sys.exit("the released version seems to have no public types, or no symbols")
     print(f"{len(types)} types and {len(symbols)} symbols of {name}")
-    found = layout_differences(types, layouts(options.headers)) + missing_symbols(options.old, options.new)
+    found = layout_differences(types, layouts(options.headers)) + symbol_differences(options.old, options.new)
     if report("abi", found, intended_list(options.version)):
         print(f"The ABI differs from the released one and the SONAME is still {name}:\n"
               "restore it, or raise REDLOCK_VERSION_MINOR in include/redlock/version.h")

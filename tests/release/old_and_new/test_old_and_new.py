@@ -200,12 +200,13 @@ class Programs(Place):
         self.assertIn("another layout: redlock::ClientOptions", found)
         self.assertNotIn("another layout: redlock::Token", found)
 
-    def test_missing_function_is_found(self) -> None:
+    def test_missing_and_added_functions_are_found(self) -> None:
         self.write({"old.cpp": "void kept() {}\nvoid changed(int) {}\n", "new.cpp": "void kept() {}\nvoid changed(long) {}\n"})
         for name in ("old", "new"):
             subprocess.run(["clang++", "-shared", "-fPIC", f"{name}.cpp", "-o", f"{name}.so"], cwd=self.place, check=True)
-        found = abi.missing_symbols(self.place / "old.so", self.place / "new.so")
-        self.assertEqual([each.what for each in found], ["no longer exported: changed(int)"])
+        found = abi.symbol_differences(self.place / "old.so", self.place / "new.so")
+        self.assertEqual([each.what for each in found],
+                         ["no longer exported: changed(int)", "added to a released version: changed(long)"])
 
     def test_new_json_keys_are_ignored(self) -> None:
         known = list(known_objects(self.schema))

@@ -3,8 +3,6 @@
 
 #include <gtest/gtest.h>
 
-#include <array>
-#include <bit>
 #include <chrono>
 #include <cstdint>
 #include <deque>
@@ -157,19 +155,6 @@ TEST(LockTable, HandOverReadsTheRowOnlyOnce) {
 TEST(LockTable, RaisedFencingCounterIsReadBeforeTheRelease) {
   EXPECT_EQ(HandedOverRow().statements_of_a_turn(6),
             (std::vector<std::string>{"read", "extend", "release", "read", "write"}));
-}
-
-// Otherwise such a driver would, for instance, release a lock that it is asked to extend.
-TEST(Dialect, HasTheStatementsWhereAReleasedDriverHasThem) {
-  const Dialect d;
-  const std::array in_order{&d.facts,   &d.read,   &d.insert, &d.write,  &d.acquire, &d.extend,
-                            &d.release, &d.remark, &d.settle, &d.ready,  &d.settled, &d.note,
-                            &d.prolong, &d.forget, &d.notes,  &d.unused, &d.list,    &d.about};
-  std::uintptr_t place = std::bit_cast<std::uintptr_t>(&d) + sizeof(decltype(d.create));
-  for (const Statement* statement : in_order) {
-    EXPECT_EQ(std::bit_cast<std::uintptr_t>(statement), place);
-    place += sizeof(Statement);
-  }
 }
 
 }  // namespace

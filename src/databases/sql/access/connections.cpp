@@ -19,7 +19,6 @@ Connections::Connections(uv::HostContext& shared, const NodeUrl& url, const Driv
   // configure() has checked the parameters.
   auto read = options::read_parameters(url).value_or(options::DatabaseParameters{});
   url_.parameters = std::move(read.for_driver);
-  if (only_looks()) url_.parameters.emplace_back(kOnlyLooks, "1");
   hosts_.insert(hosts_.end(), read.further_hosts.begin(), read.further_hosts.end());
   timeout_ = std::max(timeout_, read.connect_timeout);
 }
@@ -51,7 +50,8 @@ expected<std::unique_ptr<Connection>, std::string> Connections::open(Connection:
 
 std::unique_ptr<Connection> Connections::connect(const NodeUrl& url, Connection::Events events) {
   process::occupy_standard_descriptors();
-  auto connection = driver_.connect(shared_.loop, url, shared_.tls.options(), std::move(events));
+  const Access access = shared_.only_looks ? Access::read_only : Access::read_write;
+  auto connection = driver_.connect(shared_.loop, url, shared_.tls.options(), std::move(events), access);
   shared_.lifetime->add();
   return connection;
 }

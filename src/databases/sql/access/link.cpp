@@ -89,8 +89,8 @@ void Link::read_facts() {
     const auto facts =
         outcome.rows.empty() ? std::nullopt : sql::read_facts(outcome.rows.front(), sent, uv::read_clocks());
     if (!facts) return fail(Cause::protocol, "the server status query returned no valid result");
-    if (const std::string& server = *outcome.rows.front()[1]; server.starts_with(kObjection))
-      return fail(Cause::other, server.substr(1));
+    if (const Row& row = outcome.rows.front(); row.size() > kFacts && row[kFacts])
+      return fail(Cause::other, *row[kFacts]);
     if (!facts->reading.master && connections_.hosts() > 1) return fail(Cause::read_only, kStandby);
     failed_hosts_ = 0;
     failures_.clear();

@@ -2,8 +2,8 @@
 // kind of database, in an optional component of its own (docs/operate/databases.md). src/databases/sql has everything that the
 // drivers share. Neither src/databases/sql nor a driver may block the loop's thread.
 //
-// A driver may be linked with a later version of the library. So this interface has a version, and uses nothing but the
-// standard library, libuv and public types. The functions that src/transport/process exports are also part of it.
+// A driver is linked statically, and may meet a later shared library. So this interface has a version, and uses nothing
+// but the standard library, libuv and public types. The functions that src/transport/process exports are also part of it.
 #pragma once
 
 #include <uv.h>
@@ -96,7 +96,7 @@ class Connection {
 //
 //   clock      the server's wall clock, in microseconds since 1970
 //   server     a text that identifies the server's data; another server, or another copy, has another one.
-//              If this connection must not be used, the text is kObjection followed by the reason
+//              It also changes if this connection must no longer be used
 //   history    a text that changes when a replica is promoted, since it may lack the latest rows
 //   writable   1, or 0 for a replica
 //   mark       the guard's mark, or NULL
@@ -113,10 +113,10 @@ class Connection {
 //   more       who waits, and who shares the lock; NULL in the simple case
 //   used       when the row was changed, in milliseconds since 1970; each statement sets it
 //
-// A restore or a failover between a read and its write can bring back a version that was overwritten. So since driver
-// version 3, `insert`, `write`, `write_value`, `renew` and the queue statements take one more parameter after those
-// listed: the row's *source*, which is the facts `server` and `history` concatenated. Unless it is NULL, they change
-// nothing if these facts are different now. MariaDB ignores it, since only its `facts` statement detects a restore.
+// A restore or a failover between a read and its write can bring back a version that was overwritten. So `insert`,
+// `write`, `write_value`, `renew` and the queue statements take one more parameter after those listed: the row's
+// *source*, which is the facts `server` and `history` concatenated. Unless it is NULL, they change nothing if these
+// facts are different now. MariaDB ignores it, since only its `facts` statement detects a restore.
 struct Dialect {
   // The statements that delete those rows of one table that nobody has used for a day. Neither needs an index besides
   // the primary key.
@@ -127,7 +127,7 @@ struct Dialect {
   };
 
   std::vector<Statement> create;  // make the tables unless they exist
-  Statement facts;                // returns the facts alone
+  Statement facts;                // returns the facts, and then why this connection must not be used, or NULL
 
   // ---- any request: read the row, then write it if nobody else did in between
   // $1 key. Returns facts, version, owner, expires, fence, more. Without a row, the last five are NULL. If the database
@@ -171,13 +171,11 @@ struct Dialect {
   Statement prolong;  // $1 token, $2 life in ms
   Statement forget;   // $1 token
   Statement notes;    // $1 token; returns the text of the note unless it has expired
-  Statement unused;   // keeps the layout of released drivers
   // $1 key, $2 how many. Returns the next keys after $1, in order, of locks that somebody holds or waits for.
   Statement list;
   Statement about;  // returns the product, such as PostgreSQL, and its version
 
-  // ---- for the agent, which stores its records (core/messages/value.h) as notes. The Dialect of an older driver
-  // lacks these members. That is safe: only the program `redlock` uses them, and it comes with its own drivers.
+  // ---- for the agent, which stores its records (core/messages/value.h) as notes
   // $1 key, $2 token, or NULL for the token of the lock's owner. Returns the columns of `read`, and three more: the
   // text of the note value1:TOKEN, any value if the note value1:OWNER exists, and the text of the note OWNER. Each is
   // NULL if its note is missing or has expired.
@@ -188,6 +186,10 @@ struct Dialect {
   // $1 time in ms. Returns the texts of up to 1000 notes long1:TOKEN that expire within this time. These notes list
   // the long locks that agents renew.
   Statement overdue;
+  // $1, $2 names of notes, $3 how many. Reads the index of long locks: the live notes between these names, whose texts
+  // are a token, a version of 40 digits, and a key in hexadecimal digits. Returns each note's text and TTL, and the
+  // owner and TTL of its lock.
+  Statement index;
 
   // ---- maintenance and renewal
   Statement bare_facts;  // returns facts without needing the tables; mark and settles are NULL
@@ -197,12 +199,7 @@ struct Dialect {
   // still has the first four, and gives it the next version. Leaves `more` as it is, so waiters cannot make it fail.
   Statement renew;
 
-  // ---- since version 3. New members come last, to keep the layout of released drivers.
-  // $1, $2 names of notes, $3 how many. Reads the index of long locks: the live notes between these names, whose texts
-  // are a token, a version of 40 digits, and a key in hexadecimal digits. Returns each note's text and TTL, and the
-  // owner and TTL of its lock.
-  Statement index;
-
+  // ---- the queue
   // The next three statements change some lines of `more` (record/record_text.h), whatever other clients have done to
   // the rest. They are empty for a database without network latency, where `write` seldom loses a race.
   //
@@ -219,6 +216,7 @@ struct Dialect {
   // `more`, from 1, of the rest that stays, $12 messages.
   Statement write_front;
 
+  // ---- diagnosis
   // Returns a row with the reason if missing tables must not be created now, or with NULL if all exist. May be empty.
   Statement creation_veto;
   // A privilege that locking needs. `check` changes nothing, but is refused without the privilege.
@@ -236,10 +234,8 @@ struct Dialect {
 
 inline constexpr std::string_view kQueueEnd = ".";  // does not occur in `more`
 
-// Released drivers, which are linked statically into programs, rely on the next two conventions.
-inline constexpr char kObjection = '!';
-// If this is the URL's last parameter, the connection only reads. It creates no file, and changes none.
-inline constexpr std::string_view kOnlyLooks = "redlock_only_looks";
+// A read-only connection creates no file, and changes nothing while it connects.
+enum class Access : std::uint8_t { read_write, read_only };
 
 // The statements for locks that belong to a connection (`?lock=session`). The server frees them when the
 // connection ends.
@@ -253,23 +249,20 @@ struct SessionDialect {
 };
 
 struct Driver {
-  static constexpr int kMinVersion = 2;  // programs built with 0.3.0 contain drivers of this version
-  static constexpr int kVersion = 3;
+  static constexpr int kVersion = 4;  // a new version also needs a new SONAME
   int version = kVersion;
   NodeUrl::Transport transport{};
   const Dialect* dialect = nullptr;
   const SessionDialect* sessions = nullptr;  // null if the database has no such locks
   std::unique_ptr<Connection> (*connect)(uv_loop_t* loop, const NodeUrl& url, const TlsOptions& tls,
-                                         Connection::Events events) = nullptr;
+                                         Connection::Events events, Access access) = nullptr;
 
-  // Whether the dialect has this optional statement of version 3.
-  [[nodiscard]] bool has(Statement Dialect::*statement) const {
-    return version >= 3 && !(dialect->*statement).text.empty();
-  }
+  // Whether the dialect has this optional statement.
+  [[nodiscard]] bool has(Statement Dialect::*statement) const { return !(dialect->*statement).text.empty(); }
 };
 
 // Makes the driver known to the library. A component calls this when the program starts. Ignores a driver of
-// an unsupported version: a URL of its kind is then refused.
+// another version: a URL of its kind is then refused.
 REDLOCK_API void add_driver(const Driver& driver);
 // Returns null if the program was not linked with this driver.
 const Driver* find_driver(NodeUrl::Transport transport);

@@ -253,10 +253,6 @@ void LockTable::execute(Connection& connection, const core::Request& request, co
                         Done done) {
   const auto snapshot = snapshots_.extract(key);
   const auto* value = std::get_if<core::ValueRequest>(&request);
-  if (value != nullptr && value->step == core::ValueRequest::Step::index && driver_.version < 3)
-    return connection.execute(dialect_.facts, {}, [done = std::move(done)](const Outcome& /*outcome*/) {
-      done({{ReplyKind::failed, Cause::other}, "this database driver is too old to list long locks"});
-    });
   if (value != nullptr) return execute_value(connection, driver_, *value, key, std::move(done));
   const auto call = std::make_shared<Call>(*this, connection, request, key, std::move(done));
   snapshot ? call->begin(snapshot.mapped()) : call->begin();

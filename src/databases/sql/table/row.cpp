@@ -54,8 +54,4 @@ void append_columns(const record::LockRecord& record, Parameters& parameters) {
   parameters.emplace_back(more.empty() ? Parameter(nullptr) : Parameter(std::move(more)));
 }
 
-void append_source(const Driver& driver, const LockRow& row, Parameters& parameters) {
-  if (driver.version >= 3) parameters.emplace_back(row.source);
-}
-
 }  // namespace redlock::sql

@@ -28,7 +28,5 @@ std::optional<LockRow> read_row(const Row& row, core::Millis now);
 void append_lock_columns(const record::LockRecord& record, Parameters& parameters);
 // Appends these and the column more.
 void append_columns(const record::LockRecord& record, Parameters& parameters);
-// Appends the row's source, unless the driver is too old to take it.
-void append_source(const Driver& driver, const LockRow& row, Parameters& parameters);
 
 }  // namespace redlock::sql

@@ -199,7 +199,7 @@ RowUpdate plan_update(const Driver& driver, const std::string& key, const LockRo
                       const LockRecord& after, const std::string& messages) {
   auto update = plan_partial(driver, key, before.record, after, messages);
   if (!update) return plan_rewrite(driver, key, before, after, messages);
-  append_source(driver, before, update->parameters);
+  update->parameters.emplace_back(before.source);
   return std::move(*update);
 }
 
@@ -209,7 +209,7 @@ RowUpdate plan_rewrite(const Driver& driver, const std::string& key, const LockR
   if (before.version) parameters.emplace_back(*before.version);
   append_columns(after, parameters);
   parameters.emplace_back(messages);
-  append_source(driver, before, parameters);
+  parameters.emplace_back(before.source);
   return {before.version ? &driver.dialect->write : &driver.dialect->insert, std::move(parameters)};
 }
 

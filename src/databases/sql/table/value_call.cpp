@@ -162,7 +162,7 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
     parameters.emplace_back(beside.record ? core::hex(core::record_text(*beside.record)) : "");
     parameters.emplace_back(beside.record ? record_ttl_.count() : -stay().count());
     parameters.emplace_back(std::move(messages));
-    append_source(driver_, row, parameters);
+    parameters.emplace_back(row.source);
     execute(dialect_.write_value, std::move(parameters), &ValueCall::on_written);
   }
 
