@@ -11,9 +11,13 @@
 
 #include "redlock/node_url.h"
 #include "redlock/options.h"
+#include "support/mentions.h"
 
 namespace redlock {
 namespace {
+
+using redlock::test::Facts;
+using redlock::test::mentions;
 
 // What the driver gets, or the error.
 std::string for_driver(const std::string& text) {
@@ -57,53 +61,52 @@ TEST(DatabaseParameters, ThoseOfFrameworksAreUnderstood) {
 }
 
 TEST(DatabaseParameters, WhatIsNotUnderstoodIsAnErrorOfTheOptions) {
-  const std::pair<const char*, const char*> cases[] = {
-      {"mysql://h/d?ssl-mode=REQIRED", "the parameter 'ssl-mode' must be DISABLED,"},
-      {"mysql://h/d?ssl=%7B%22secret%22%7D", "the parameter 'ssl' must be DISABLED,"},
-      {"mysql://h/d?ssl-mode=", "the parameter 'ssl-mode' must be DISABLED,"},
-      {"mysql://h/d?ssl-cipher=secret", "the parameter 'ssl-cipher' is not recognized"},
-      {"mysql://h/d?ssl-ca=a&ssl_ca=b", "is specified twice"},
-      {"mysql://h/d?allowPublicKeyRetrieval=false", "public key"},
-      {"mysql://h/d?redlock_only_looks=1", "not recognized"},
-      {"postgresql://h/d?sslmode=verify", "the parameter 'sslmode' must be disable,"},
-      {"postgresql://h/d?channel_binding=yes", "disable, prefer or require"},
-      {"postgresql://h/d?sslrootcert=/nowhere/ca.pem", "sslrootcert: "},
-      {"postgresql://h/d?sslfactory=secret", "not recognized"},
-      {"postgresql://h/d?connect_timeout=soon", "a number of seconds"},
-      {"postgresql://h/d?target_session_attrs=standby", "a standby cannot grant locks"},
-      {"postgresql://a,b/d?target_session_attrs=primary&lock=session", "cannot be used with lock=session"},
-      {"postgresql://a,b/d?target_session_attrs=primary&port=1", "each port as host:port"},
-      {"mysql://a,b/d?target_session_attrs=primary", "specify only the primary"},
-      {"Host=h;Database=d;User ID=u;Password=secret",
-       "prefix the connection string with postgresql: or mysql:"},
-      {"Host=h;Port=5432;Password=secret", "needs a server and a database"},
-      {"Host=h;Database=d;Password=sec;ret", "quote values that contain ';'"},
-      {"Host=h;Database=d;Password='secret", "missing closing quote"},
-      {"Host=h;Database=d;Password=secret;Pwd=secret", "the parameter 'pwd' is not recognized"},
-      {"mysql:Server=h;Database=d;Integrated Security=true", "not recognized"},
-      {"Server=h;Database=d;Integrated Security=true", "SQL Server"},
-      {"Server=h;Database=d;User Id=u;Password=secret;TrustServerCertificate=True", "SQL Server"},
-      {"Server=h;Database=d;User Id=sa;Password=secret", "SQL Server"},
-      {"Server=h,1433;Database=d", "SQL Server"},
-      {"Server=.\\SQLEXPRESS;Database=d", "SQL Server"},
-      {"Data Source=h;Initial Catalog=d", "SQL Server"},
-      {"jdbc:sqlserver://h:1433;databaseName=d;password=secret", "SQL Server"},
-      {"mssql+pyodbc://u:secret@h/d", "SQL Server"},
-      {"host=h password=secret", "missing database name"},
-      {"host=h dbname=d password='secret", "missing closing quote"},
-      {"host=h dbname=d password=my secret", "single quotes"},
-      {"host=h dbname= password=secret", "has no value"},
-      {"host=a dbname=d host=b dbname=d", "duplicate keyword"},
-      {"host=a,b,c port=1,2 dbname=d", "one port per host"},
-      {"u:secret@tcp(h)", "a Go DSN must end"},
-      {"u:secret@tcp(a)/d,u:secret@tcp(b)/d", "several nodes"},
-      {"sqlite+aiosqlite:///app.db", "must be absolute"}};
+  const std::pair<const char*, Facts> cases[] = {
+      {"mysql://h/d?ssl-mode=REQIRED", {"'ssl-mode'", "DISABLED", "VERIFY_IDENTITY"}},
+      {"mysql://h/d?ssl=%7B%22secret%22%7D", {"'ssl'", "DISABLED", "VERIFY_IDENTITY"}},
+      {"mysql://h/d?ssl-mode=", {"'ssl-mode'", "DISABLED", "VERIFY_IDENTITY"}},
+      {"mysql://h/d?ssl-cipher=secret", {"'ssl-cipher'", "not recognized"}},
+      {"mysql://h/d?ssl-ca=a&ssl_ca=b", {"'ssl_ca'", "twice"}},
+      {"mysql://h/d?allowPublicKeyRetrieval=false", {"public key"}},
+      {"mysql://h/d?redlock_only_looks=1", {"not recognized"}},
+      {"postgresql://h/d?sslmode=verify", {"'sslmode'", "disable", "verify-full"}},
+      {"postgresql://h/d?channel_binding=yes", {"'channel_binding'", "disable", "prefer", "require"}},
+      {"postgresql://h/d?sslrootcert=/nowhere/ca.pem", {"sslrootcert", "/nowhere/ca.pem"}},
+      {"postgresql://h/d?sslfactory=secret", {"not recognized"}},
+      {"postgresql://h/d?connect_timeout=soon", {"'connect_timeout'", "seconds", "3600"}},
+      {"postgresql://h/d?target_session_attrs=standby", {"'target_session_attrs'", "read-write", "standby"}},
+      {"postgresql://a,b/d?target_session_attrs=primary&lock=session", {"hosts", "lock=session"}},
+      {"postgresql://a,b/d?target_session_attrs=primary&port=1", {"hosts", "host:port"}},
+      {"mysql://a,b/d?target_session_attrs=primary", {"comma", "host", "primary"}},
+      {"Host=h;Database=d;User ID=u;Password=secret", {"postgresql:", "mysql:"}},
+      {"Host=h;Port=5432;Password=secret", {"Host=db;Database=shop"}},
+      {"Host=h;Database=d;Password=sec;ret", {"Key=value", "quote", "';'"}},
+      {"Host=h;Database=d;Password='secret", {"closing quote"}},
+      {"Host=h;Database=d;Password=secret;Pwd=secret", {"'pwd'", "not recognized"}},
+      {"mysql:Server=h;Database=d;Integrated Security=true", {"not recognized"}},
+      {"Server=h;Database=d;Integrated Security=true", {"SQL Server"}},
+      {"Server=h;Database=d;User Id=u;Password=secret;TrustServerCertificate=True", {"SQL Server"}},
+      {"Server=h;Database=d;User Id=sa;Password=secret", {"SQL Server"}},
+      {"Server=h,1433;Database=d", {"SQL Server"}},
+      {"Server=.\\SQLEXPRESS;Database=d", {"SQL Server"}},
+      {"Data Source=h;Initial Catalog=d", {"SQL Server"}},
+      {"jdbc:sqlserver://h:1433;databaseName=d;password=secret", {"SQL Server"}},
+      {"mssql+pyodbc://u:secret@h/d", {"SQL Server"}},
+      {"host=h password=secret", {"missing", "database name"}},
+      {"host=h dbname=d password='secret", {"closing quote"}},
+      {"host=h dbname=d password=my secret", {"single quotes"}},
+      {"host=h dbname= password=secret", {"no value", "''"}},
+      {"host=a dbname=d host=b dbname=d", {"duplicate keyword"}},
+      {"host=a,b,c port=1,2 dbname=d", {"port", "per host"}},
+      {"u:secret@tcp(h)", {"Go DSN", "tcp(db:3306)/shop"}},
+      {"u:secret@tcp(a)/d,u:secret@tcp(b)/d", {"Go DSN", "mysql://"}},
+      {"sqlite+aiosqlite:///app.db", {"absolute"}}};
   for (const auto& [text, why] : cases) {
     ClientOptions options;
     options.nodes = {text};
     const auto error = validate(options);
     ASSERT_TRUE(error) << text;
-    EXPECT_NE(error->detail.find(why), std::string::npos) << text << ": " << error->detail;
+    EXPECT_TRUE(mentions(error->detail, why)) << text;
     EXPECT_EQ(error->detail.find("secret"), std::string::npos) << error->detail;
   }
 }

@@ -11,11 +11,14 @@
 
 #include "redlock/node_url.h"
 #include "redlock/options.h"
+#include "support/mentions.h"
 
 namespace redlock {
 namespace {
 
 using Transport = NodeUrl::Transport;
+using redlock::test::Facts;
+using redlock::test::mentions;
 
 NodeUrl server(Transport transport, std::string host, std::uint16_t port, std::string database) {
   NodeUrl url;
@@ -101,63 +104,63 @@ TEST(DatabaseUrl, ReadsEveryPart) {
 }
 
 TEST(DatabaseUrl, RefusesBadUrlsWithTheReasonAndWithoutThePassword) {
-  const std::pair<std::string, const char*> cases[] = {
-      {"postgresql:/h/d", "the scheme must be"},
-      {"postgresql+ssh://u:secret@h/d", "the scheme must be"},
-      {"postgresql://u:secret@h", "missing database name"},
-      {"postgresql://u:secret@h/", "missing database name"},
-      {"postgresql://u:secret@h?lock=table", "missing database name"},
-      {"mariadb://", "missing database name"},
-      {"mariadb://u:secret@h/d/e", "after the database name"},
-      {"mariadb://h/d#secret", "after the database name"},
-      {"mariadb://h/d?a=secret#x", "unexpected # in a parameter"},
-      {"mariadb://h/d%00", "NUL byte"},
-      {"mariadb://h/" + std::string(257, 'd'), "longer than 256 bytes"},
-      {"postgresql://u:secret%00@h/d", "NUL byte"},
-      {"postgresql://u:secret@a,b/d", "comma in the host; specify only the primary"},
-      {"postgresql://::1/d", "brackets"},
-      {"postgresql://h:0/d", "the port"},
-      {"postgresql://u:sec/ret@h/d", "unexpected @ after the host"},
-      {"postgresql://u:sec@ret@h/d", "more than one @"},
-      {"postgresql://h/d?password=sec@ret", "unexpected @ after the host"},
-      {"postgresql://u:secret@h/d?password=secret", "the password is specified twice"},
-      {"postgresql://h/d?password=secret&password=x", "a parameter is specified twice"},
-      {"postgresql://u@h/d?user=secret", "the user is specified twice"},
-      {"postgresql://h/d?password=sec&ret", "expected parameters such as"},
-      {"postgresql://h/d?", "expected parameters such as"},
-      {"postgresql://h/d?=secret", "expected parameters such as"},
-      {"postgresql://h/d?p%61ssword=secret", "expected parameters such as"},
-      {"postgresql://h/d?password=secret%", "a parameter value: %"},
-      {"postgresql://h/d?lock=row", "'table' or 'session'"},
-      {"postgresql://h/d?connections=5", "requires lock=session"},
-      {"postgresql://h/d?lock=session&connections=0", "from 1 to 1000"},
-      {"postgresql://h/d?lock=session&connections=1001", "from 1 to 1000"},
-      {"postgresql://h/d?lock=session&connections=5x", "from 1 to 1000"},
-      {"postgresql://h/d?host=/run", "the host is specified twice"},
-      {"postgresql:///d?host=other", "must be absolute"},
-      {"postgresql:///d?host=/" + std::string(107, 's'), "longer than 107"},
-      {"postgresql:///d?port=x", "the port"},
-      {"mariadb://h/d?host=i", "before the '?'"},
-      {"postgresql://h/d?dbname=e", "before the '?'"},
-      {"mariadb://u:secret@/d", "missing host; for a Unix socket, append ?socket="},
-      {"sqlite:", "missing file path"},
-      {"sqlite://", "cannot have a host"},
-      {"sqlite://host/a.db", "cannot have a host"},
-      {"sqlite://a.db", "cannot have a host"},
-      {"sqlite::memory:", "must be absolute"},
-      {"sqlite:/", "a directory"},
-      {"sqlite:/var/", "a directory"},
-      {"sqlite:/a%00", "NUL byte"},
-      {"sqlite:/a#b", "%23"},
-      {"sqlite:/a%", "the path: %"},
-      {"sqlite:/a?lock=session", "only ?lock=table"},
-      {"sqlite:/a?nolock=1", "only ?lock=table"},
-      {"sqlite:/" + std::string(500, 'p'), "limit of 500 bytes"},
+  const std::pair<std::string, Facts> cases[] = {
+      {"postgresql:/h/d", {"scheme", "postgresql://"}},
+      {"postgresql+ssh://u:secret@h/d", {"scheme", "postgresql://"}},
+      {"postgresql://u:secret@h", {"missing", "database name"}},
+      {"postgresql://u:secret@h/", {"missing", "database name"}},
+      {"postgresql://u:secret@h?lock=table", {"missing", "database name"}},
+      {"mariadb://", {"missing", "database name"}},
+      {"mariadb://u:secret@h/d/e", {"database name", "%2F", "%23"}},
+      {"mariadb://h/d#secret", {"database name", "%2F", "%23"}},
+      {"mariadb://h/d?a=secret#x", {"#", "parameter", "%23"}},
+      {"mariadb://h/d%00", {"NUL byte"}},
+      {"mariadb://h/" + std::string(257, 'd'), {"database name", "256 bytes"}},
+      {"postgresql://u:secret%00@h/d", {"NUL byte"}},
+      {"postgresql://u:secret@a,b/d", {"comma", "host", "primary"}},
+      {"postgresql://::1/d", {"brackets"}},
+      {"postgresql://h:0/d", {"port", "65535"}},
+      {"postgresql://u:sec/ret@h/d", {"@", "%40", "%2F", "%3F", "%23"}},
+      {"postgresql://u:sec@ret@h/d", {"one @", "%40"}},
+      {"postgresql://h/d?password=sec@ret", {"@", "%40", "%2F", "%3F", "%23"}},
+      {"postgresql://u:secret@h/d?password=secret", {"password", "twice"}},
+      {"postgresql://h/d?password=secret&password=x", {"parameter", "twice"}},
+      {"postgresql://u@h/d?user=secret", {"user", "twice"}},
+      {"postgresql://h/d?password=sec&ret", {"lock=table", "%26"}},
+      {"postgresql://h/d?", {"lock=table", "%26"}},
+      {"postgresql://h/d?=secret", {"lock=table", "%26"}},
+      {"postgresql://h/d?p%61ssword=secret", {"lock=table", "%26"}},
+      {"postgresql://h/d?password=secret%", {"parameter value", "%25"}},
+      {"postgresql://h/d?lock=row", {"'lock'", "'table'", "'session'"}},
+      {"postgresql://h/d?connections=5", {"'connections'", "lock=session"}},
+      {"postgresql://h/d?lock=session&connections=0", {"'connections'", "1", "1000"}},
+      {"postgresql://h/d?lock=session&connections=1001", {"'connections'", "1", "1000"}},
+      {"postgresql://h/d?lock=session&connections=5x", {"'connections'", "1", "1000"}},
+      {"postgresql://h/d?host=/run", {"host", "twice"}},
+      {"postgresql:///d?host=other", {"absolute"}},
+      {"postgresql:///d?host=/" + std::string(107, 's'), {"socket", "107 bytes"}},
+      {"postgresql:///d?port=x", {"port", "65535"}},
+      {"mariadb://h/d?host=i", {"host", "database", "'?'"}},
+      {"postgresql://h/d?dbname=e", {"host", "database", "'?'"}},
+      {"mariadb://u:secret@/d", {"missing host", "?socket="}},
+      {"sqlite:", {"missing", "path", "sqlite:/"}},
+      {"sqlite://", {"host", "sqlite:/var/lib/app/locks.db"}},
+      {"sqlite://host/a.db", {"host", "sqlite:/var/lib/app/locks.db"}},
+      {"sqlite://a.db", {"host", "sqlite:/var/lib/app/locks.db"}},
+      {"sqlite::memory:", {"absolute"}},
+      {"sqlite:/", {"directory"}},
+      {"sqlite:/var/", {"directory"}},
+      {"sqlite:/a%00", {"NUL byte"}},
+      {"sqlite:/a#b", {"%23"}},
+      {"sqlite:/a%", {"path", "%25"}},
+      {"sqlite:/a?lock=session", {"?lock=table", "%3F"}},
+      {"sqlite:/a?nolock=1", {"?lock=table", "%3F"}},
+      {"sqlite:/" + std::string(500, 'p'), {"path", "500 bytes"}},
   };
   for (const auto& [text, why] : cases) {
     const auto url = parse_node_url(text);
     ASSERT_FALSE(url) << text;
-    EXPECT_NE(url.error().find(why), std::string::npos) << text << ": " << url.error();
+    EXPECT_TRUE(mentions(url.error(), why)) << text;
     for (const char* word : {"secret", "ret@", "sec@", "sec/"})
       EXPECT_EQ(url.error().find(word), std::string::npos) << text << ": " << url.error();
     EXPECT_EQ(url.error().find('\n'), std::string::npos);
@@ -210,8 +213,8 @@ TEST(DatabaseNodes, OneFileIsOneNodeHoweverItIsNamed) {
   std::filesystem::create_symlink(folder, folder / "link");
   const auto first = "sqlite:" + (folder / "a.db").string();
   for (const char* other : {"a.db", "./a.db", "link/a.db", "link/link/a.db"})
-    EXPECT_NE(faults_of_list({first, "sqlite:" + (folder / other).string()}).find("same server as node 1"),
-              std::string::npos)
+    EXPECT_TRUE(
+        mentions(faults_of_list({first, "sqlite:" + (folder / other).string()}), {"same server", "node 1"}))
         << other;
   EXPECT_EQ(faults_of_list({first, "sqlite:" + (folder / "b.db").string()}), "");
   std::filesystem::remove_all(folder);
@@ -220,7 +223,7 @@ TEST(DatabaseNodes, OneFileIsOneNodeHoweverItIsNamed) {
 // Two machines with a file each and a common server would have two votes of three each.
 TEST(DatabaseNodes, AFileOfOneMachineIsNoNodeBesideServers) {
   const auto text = faults_of_list({"sqlite:/a.db", "redis://b", "postgresql://c/d"});
-  EXPECT_EQ(text.find("SQLite cannot be combined with other nodes"), 0U) << text;
+  EXPECT_TRUE(mentions(text, {"SQLite", "other nodes"}));
   EXPECT_EQ(faults_of_list({"redis://b", "mariadb://d/e", "postgresql://c/d"}), "");
 }
 

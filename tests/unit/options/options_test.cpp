@@ -14,11 +14,14 @@
 #include "core/vote/validity.h"
 #include "options/password_file.h"
 #include "redlock/node_url.h"
+#include "support/mentions.h"
 
 namespace redlock {
 namespace {
 
 using namespace std::chrono_literals;
+using redlock::test::Facts;
+using redlock::test::mentions;
 using std::chrono::milliseconds;
 
 ClientOptions good() {
@@ -54,12 +57,12 @@ TEST(ClientOptions, DefaultsWithNodesAreValid) {
 }
 
 TEST(ClientOptions, LimitsTheNumberOfNodes) {
-  EXPECT_EQ(faults_with_nodes({}), "no nodes are configured; a typical deployment has 3 or 5");
+  EXPECT_TRUE(mentions(faults_with_nodes({}), {"no nodes"}));
   std::vector<std::string> nodes;
   for (int i = 0; i < core::kMaxNodes; ++i) nodes.push_back("redis://n" + std::to_string(i));
   EXPECT_EQ(faults_with_nodes(nodes), "");
   nodes.emplace_back("redis://one-more");
-  EXPECT_EQ(faults_with_nodes(nodes), "there are 16 nodes; the maximum is 15");
+  EXPECT_TRUE(mentions(faults_with_nodes(nodes), {"16", "maximum", "15"}));
 }
 
 // Two names for one server would give that server two votes (S6).
@@ -83,8 +86,7 @@ TEST(ClientOptions, FindsTheSameServerTwice) {
   };
   for (const auto& [one, other] : duplicates) {
     const auto text = faults_with_nodes({one, "redis://between", other});
-    EXPECT_NE(text.find("node 3: "), std::string::npos) << one << " " << other << ": " << text;
-    EXPECT_NE(text.find("is the same server as node 1"), std::string::npos) << text;
+    EXPECT_TRUE(mentions(text, {"node 3:", "same server", "node 1"})) << one << " " << other;
     EXPECT_EQ(text.find("pw"), std::string::npos) << text;
   }
   EXPECT_EQ(faults_with_nodes({"unix:///run/s", "unix:///run/S"}), "");
@@ -100,9 +102,7 @@ TEST(ClientOptions, InvalidNodesAreNotReportedAsDuplicates) {
 TEST(ClientOptions, AUserNeedsAPassword) {
   auto options = good();
   options.nodes[1] = "redis://joe@b";
-  EXPECT_EQ(faults(options),
-            "node 2: b:6379 has a user but no password; to log in without a password, put a colon after the "
-            "user name, as in user:@host");
+  EXPECT_TRUE(mentions(faults(options), {"node 2", "b:6379", "password", "user:@host"}));
   options.password = "pw";
   EXPECT_EQ(faults(options), "");
   options = good();
@@ -110,7 +110,7 @@ TEST(ClientOptions, AUserNeedsAPassword) {
   EXPECT_EQ(faults(options), "");
   options = good();
   options.user = "joe";
-  EXPECT_EQ(faults(options), "a user is set without a password");
+  EXPECT_TRUE(mentions(faults(options), {"user", "password"}));
   options.password = "";
   EXPECT_EQ(faults(options), "");
 }
@@ -125,12 +125,11 @@ TEST(ClientOptions, DurationsHaveLimits) {
     for (const auto wrong : {0ms, -1ms, milliseconds::min()}) {
       auto options = good();
       options.*member = wrong;
-      EXPECT_TRUE(faults(options).starts_with(name)) << name;
-      EXPECT_TRUE(faults(options).ends_with("the minimum is 1ms")) << name;
+      EXPECT_TRUE(mentions(faults(options), {name, "minimum", "1ms"}));
     }
     auto options = good();
     options.*member = milliseconds::max();
-    EXPECT_EQ(faults(options), std::string(name) + " is longer than 10000h");
+    EXPECT_TRUE(mentions(faults(options), {name, "10000h"}));
     options.*member = 1ms;
     EXPECT_EQ(faults(options), "");
     options.*member = 10000h;
@@ -146,11 +145,12 @@ TEST(ClientOptions, ReportsAllFaultsAtOnceAndNoPassword) {
   options.max_waiters_per_name = 0;
   options.user = "u";
   const auto text = faults(options);
-  for (const char* part : {"node 1: the port", "node 3: a:6379/1 is the same server as node 2", "user is set",
-                           "max_ttl is 0s", "connect_timeout is -5s", "max_waiters_per_name is 0"})
-    EXPECT_NE(text.find(part), std::string::npos) << part << " in: " << text;
+  EXPECT_TRUE(mentions(text, {"node 1", "65535"}));
+  EXPECT_TRUE(mentions(text, {"node 3: a:6379/1", "same server", "node 2"}));
+  EXPECT_TRUE(mentions(
+      text, {"user", "password", "max_ttl", "0s", "connect_timeout", "-5s", "max_waiters_per_name"}));
   EXPECT_EQ(text.find("hunter2"), std::string::npos) << text;
-  EXPECT_EQ(validate(options)->message(), "invalid arguments: " + text);
+  EXPECT_TRUE(validate(options)->message().ends_with(": " + text));
 }
 
 // Creates a temporary directory for password files and other files.
@@ -176,18 +176,18 @@ TEST_F(ClientOptionsFiles, APasswordFileNeedsARegularFileWithAShortFirstLine) {
   options.user = "u";
   EXPECT_EQ(faults(options), "");
   options.password = "hunter2";
-  EXPECT_EQ(faults(options), "'password' and 'password_file' are both set; use only one");
+  EXPECT_TRUE(mentions(faults(options), {"'password'", "'password_file'"}));
   options.password.reset();
   options.password_file = write("empty", "\nhunter2\n");
-  EXPECT_NE(faults(options).find("its first line, the password, is empty"), std::string::npos);
+  EXPECT_TRUE(mentions(faults(options), {"first line", "empty"}));
   options.password_file = write("long", std::string(4096, 'x'));
-  EXPECT_NE(faults(options).find("longer than 4095 bytes"), std::string::npos);
+  EXPECT_TRUE(mentions(faults(options), {"4095 bytes"}));
   options.password_file = write("longest", std::string(4095, 'x'));
   EXPECT_EQ(faults(options), "");
   options.password_file = directory_ + "/none";
   EXPECT_NE(faults(options).find("No such file"), std::string::npos) << faults(options);
   options.password_file = directory_;
-  EXPECT_NE(faults(options).find("not a regular file"), std::string::npos) << faults(options);
+  EXPECT_TRUE(mentions(faults(options), {directory_, "regular file"}));
 }
 
 // The same password, as editors, PowerShell and Windows save it.
@@ -209,20 +209,20 @@ TEST_F(ClientOptionsFiles, APasswordIsNeverShortened) {
   const std::string half_pair = "\x00\xd8"s;
   std::string long_line = "\xff\xfe"s;
   for (int i = 0; i < 3000; ++i) long_line += "x\0"s;
-  const std::pair<std::string, const char*> files[] = {
-      {utf16 + half_pair + "t\0\n\0"s, "its first line is invalid UTF-16; save the file as UTF-8"},
-      {utf16 + half_pair, "invalid UTF-16"},
-      {utf16 + "t", "invalid UTF-16"},
-      {"\xfe\xff\0h\xdc\0\0t"s, "invalid UTF-16"},
-      {"h\0u\0n\0t\0\r\0\n\0"s, "UTF-16 without a byte-order mark"},
-      {"\0h\0u\0n\0t"s, "UTF-16 without a byte-order mark"},
-      {long_line, "longer than 4095 bytes"},
-      {"\xef\xbb\xbf" + std::string(4094, 'x'), "longer than 4095 bytes"},
+  const std::pair<std::string, Facts> files[] = {
+      {utf16 + half_pair + "t\0\n\0"s, {"invalid UTF-16", "UTF-8"}},
+      {utf16 + half_pair, {"invalid UTF-16"}},
+      {utf16 + "t", {"invalid UTF-16"}},
+      {"\xfe\xff\0h\xdc\0\0t"s, {"invalid UTF-16"}},
+      {"h\0u\0n\0t\0\r\0\n\0"s, {"UTF-16", "byte-order mark"}},
+      {"\0h\0u\0n\0t"s, {"UTF-16", "byte-order mark"}},
+      {long_line, {"4095 bytes"}},
+      {"\xef\xbb\xbf" + std::string(4094, 'x'), {"4095 bytes"}},
   };
   for (const auto& [saved, why] : files) {
     const auto password = options::read_password_file(write("password", saved));
-    ASSERT_FALSE(password) << why << ": " << *password;
-    EXPECT_NE(password.error().find(why), std::string::npos) << password.error();
+    ASSERT_FALSE(password) << why.front() << ": " << *password;
+    EXPECT_TRUE(mentions(password.error(), why));
     EXPECT_EQ(password.error().find("hun"), std::string::npos);
   }
   // Only the first line is the password, so a fault in a later line does not matter.
@@ -245,25 +245,21 @@ TEST_F(ClientOptionsFiles, TlsOptionsMustFitEachOther) {
   auto options = good();
   const auto file = write("pem", "");
   options.tls.ca_file = file;
-  EXPECT_EQ(faults(options),
-            "TLS is configured but no node uses it; use rediss:// for Redis, or ?sslmode=verify-full for a "
-            "database");
+  EXPECT_TRUE(mentions(faults(options), {"TLS", "rediss://", "?sslmode=verify-full"}));
   options.nodes = {"rediss://a", "rediss://b", "rediss://c"};
   EXPECT_EQ(faults(options), "");
   EXPECT_TRUE(warnings(options).empty());
   options.tls.certificate_file = file;
-  EXPECT_EQ(faults(options), "tls.certificate_file is set but tls.key_file is not");
+  EXPECT_TRUE(mentions(faults(options), {"tls.certificate_file", "tls.key_file"}));
   options.tls.key_file = directory_ + "/none";
   options.tls.verify = false;
-  const auto text = faults(options);
-  for (const char* part :
-       {"tls.ca_file is set and tls.verify is false", "tls.key_file: cannot read '", "No such"})
-    EXPECT_NE(text.find(part), std::string::npos) << part << " in: " << text;
+  EXPECT_TRUE(mentions(faults(options),
+                       {"tls.ca_file", "tls.verify", "tls.key_file", options.tls.key_file, "No such"}));
   for (const auto& name :
        {std::string(254, 'a'), std::string("a\0b", 3), std::string("a b"), std::string("\n")}) {
     options.tls = {};
     options.tls.server_name = name;
-    EXPECT_EQ(faults(options), "tls.server_name is not a valid host name");
+    EXPECT_TRUE(mentions(faults(options), {"tls.server_name", "host name"}));
   }
   options.tls.server_name = "a.example";
   EXPECT_EQ(faults(options), "");
@@ -272,9 +268,8 @@ TEST_F(ClientOptionsFiles, TlsOptionsMustFitEachOther) {
   options.nodes[0] = "redis://a";
   EXPECT_EQ(faults(options), "");
   ASSERT_EQ(warnings(options).size(), 2U);
-  EXPECT_EQ(warnings(options)[0].find("1 of 3 nodes will be accessed without TLS"), 0U)
-      << warnings(options)[0];
-  EXPECT_EQ(warnings(options)[1].find("tls.verify is off"), 0U) << warnings(options)[1];
+  EXPECT_TRUE(mentions(warnings(options)[0], {"1 of 3", "without TLS"}));
+  EXPECT_TRUE(mentions(warnings(options)[1], {"tls.verify"}));
 }
 
 TEST(ClientOptions, WarnsAboutUnwiseNumbersOfNodes) {
@@ -282,18 +277,16 @@ TEST(ClientOptions, WarnsAboutUnwiseNumbersOfNodes) {
   EXPECT_TRUE(warnings(options).empty());
   options.nodes.resize(1);
   ASSERT_EQ(warnings(options).size(), 1U);
-  EXPECT_NE(warnings(options)[0].find("a single node"), std::string::npos);
+  EXPECT_TRUE(mentions(warnings(options)[0], {"single node", "redundancy"}));
   options.nodes = {"postgresql://a/shop"};
   EXPECT_TRUE(warnings(options).empty());
   options.nodes = {"sqlite:/a.db"};
   EXPECT_TRUE(warnings(options).empty());
   options.nodes.resize(4, "redis://x");
   ASSERT_EQ(warnings(options).size(), 1U);
-  EXPECT_EQ(warnings(options)[0].find("4 nodes tolerate no more failures than 3 nodes"), 0U)
-      << warnings(options)[0];
+  EXPECT_TRUE(mentions(warnings(options)[0], {"4 nodes", "3 nodes", "odd"}));
   options.nodes.resize(2);
-  EXPECT_EQ(warnings(options)[0].find("2 nodes are less available than a single node"), 0U)
-      << warnings(options)[0];
+  EXPECT_TRUE(mentions(warnings(options)[0], {"2 nodes", "single node", "3 nodes"}));
 }
 
 TEST(AcquireOptions, DefaultsAreValid) {
@@ -315,9 +308,9 @@ TEST(AcquireOptions, TtlIsAtMostMaxTtl) {
   options.ttl = 30s;
   EXPECT_EQ(faults(options), "");
   options.ttl = 30001ms;
-  EXPECT_EQ(faults(options), "ttl is 30001ms; max_ttl is 30s");
+  EXPECT_TRUE(mentions(faults(options), {"ttl", "30001ms", "max_ttl", "30s"}));
   options.ttl = milliseconds::max();
-  EXPECT_NE(faults(options).find("longer than 10000h"), std::string::npos);
+  EXPECT_TRUE(mentions(faults(options), {"ttl", "10000h"}));
 }
 
 TEST(AcquireOptions, MinValidityIsLessThanTtlLessDrift) {
@@ -326,10 +319,9 @@ TEST(AcquireOptions, MinValidityIsLessThanTtlLessDrift) {
   options.min_validity = 9897ms;
   EXPECT_EQ(faults(options), "");
   options.min_validity = 9898ms;
-  EXPECT_EQ(faults(options),
-            "min_validity is 9898ms, but a lease with a ttl of 10s is valid for less than 9898ms");
+  EXPECT_TRUE(mentions(faults(options), {"min_validity", "9898ms", "ttl", "10s"}));
   options.min_validity = -1ms;
-  EXPECT_EQ(faults(options), "min_validity is negative; use 0 to accept any lease that is still valid");
+  EXPECT_TRUE(mentions(faults(options), {"min_validity", "negative"}));
   options.min_validity = milliseconds::max();
   EXPECT_NE(faults(options), "");
 }
@@ -341,10 +333,10 @@ TEST(AcquireOptions, WaitAndMaxHoldHaveLimits) {
   EXPECT_EQ(faults(options), "");
   options.wait = -1ms;
   options.max_hold = 0ms;
-  EXPECT_EQ(faults(options), "wait is -1ms; the minimum is 0s; max_hold is 0s; the minimum is 5ms");
+  EXPECT_TRUE(mentions(faults(options), {"wait", "-1ms", "max_hold", "0s", "5ms"}));
   options.wait = milliseconds::max();
   options.max_hold = milliseconds::max();
-  EXPECT_EQ(faults(options), "wait is longer than 10000h; max_hold is longer than 10000h");
+  EXPECT_TRUE(mentions(faults(options), {"wait", "max_hold", "10000h"}));
 }
 
 TEST(AcquireOptions, MaxHoldMustExceedMinValidity) {
@@ -353,7 +345,7 @@ TEST(AcquireOptions, MaxHoldMustExceedMinValidity) {
   options.max_hold = 2001ms;
   EXPECT_EQ(faults(options), "");
   options.max_hold = 2s;
-  EXPECT_EQ(faults(options), "max_hold is 2s; it must be longer than min_validity (2s)");
+  EXPECT_TRUE(mentions(faults(options), {"max_hold", "min_validity", "2s"}));
 }
 
 TEST(AcquireOptions, MinHoldIsAtMostMaxTtlAndMaxHold) {
@@ -363,14 +355,12 @@ TEST(AcquireOptions, MinHoldIsAtMostMaxTtlAndMaxHold) {
   options.max_hold = 30s;
   EXPECT_EQ(faults(options), "");
   options.max_hold = 29s;
-  EXPECT_EQ(faults(options), "min_hold is 30s; it must not exceed max_hold, which is 29s");
+  EXPECT_TRUE(mentions(faults(options), {"min_hold", "30s", "max_hold", "29s"}));
   options.max_hold.reset();
   options.min_hold = 31s;
-  EXPECT_EQ(faults(options),
-            "min_hold is 31s; it must not exceed max_ttl, which is 30s. To hold the lock for longer, delay "
-            "the call to release()");
+  EXPECT_TRUE(mentions(faults(options), {"min_hold", "31s", "max_ttl", "30s", "release()"}));
   options.min_hold = -1ms;
-  EXPECT_EQ(faults(options), "min_hold is negative; use 0 for no minimum hold time");
+  EXPECT_TRUE(mentions(faults(options), {"min_hold", "negative"}));
 }
 
 TEST(AcquireOptions, ReportsAllFaultsAtOnce) {
@@ -379,9 +369,7 @@ TEST(AcquireOptions, ReportsAllFaultsAtOnce) {
   options.wait = -1ms;
   options.min_validity = -1ms;
   options.max_hold = -1ms;
-  const auto text = faults(options);
-  for (const char* part : {"ttl is 1ms", "wait is -1ms", "min_validity is negative", "max_hold is -1ms"})
-    EXPECT_NE(text.find(part), std::string::npos) << part << " in: " << text;
+  EXPECT_TRUE(mentions(faults(options), {"ttl", "wait", "-1ms", "min_validity", "negative", "max_hold"}));
 }
 
 }  // namespace

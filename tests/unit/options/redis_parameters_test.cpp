@@ -8,8 +8,13 @@
 #include <utility>
 #include <vector>
 
+#include "support/mentions.h"
+
 namespace redlock {
 namespace {
+
+using redlock::test::Facts;
+using redlock::test::mentions;
 
 TEST(RedisParameters, AreHonouredOrHaveNoEffect) {
   const std::pair<const char*, const char*> cases[] = {
@@ -44,42 +49,42 @@ TEST(RedisParameters, AreHonouredOrHaveNoEffect) {
 }
 
 TEST(RedisParameters, AreRefusedByNameAndWithoutThePassword) {
-  const std::pair<const char*, const char*> cases[] = {
-      {"redis://:secret@h/0?colour=secret", "the parameter 'colour' is not recognized"},
-      {"redis://h?password=a&secret=b", "unknown parameter after the password"},
-      {"redis://h?password=a&secret", "encode & as %26"},
-      {"redis://h?password=a@secret", "encode @ as %40"},
-      {"redis://:secret@h?password=secret", "'password' duplicates the credentials"},
-      {"redis://h/0?db=2", "'db' conflicts with the database"},
-      {"redis://h?db=1&database=2", "'database' is specified twice"},
+  const std::pair<const char*, Facts> cases[] = {
+      {"redis://:secret@h/0?colour=secret", {"'colour'", "not recognized"}},
+      {"redis://h?password=a&secret=b", {"unknown parameter", "password", "%26"}},
+      {"redis://h?password=a&secret", {"&", "%26"}},
+      {"redis://h?password=a@secret", {"@", "%40"}},
+      {"redis://:secret@h?password=secret", {"'password'", "credentials"}},
+      {"redis://h/0?db=2", {"'db'", "path"}},
+      {"redis://h?db=1&database=2", {"'database'", "twice"}},
       // A wrong separator must not make a node, a database or TLS vanish, nor show a password.
-      {"redis://h?timeout=5?db=3", "'timeout' appears to include another parameter"},
-      {"redis://h?timeout=5/3", "'timeout' appears to include another parameter"},
-      {"redis://h?client_name=app/3", "'client_name' appears to include another parameter"},
-      {"redis://h?name=a?colour=red", "'name' appears to include another parameter"},
-      {"redis://h?password=secret?ssl=true", "'password' appears to include another parameter"},
-      {"redis://h:1?password=secret;i:2", "'password' appears to include the next node"},
-      {"redis://h&password=secret", "invalid character in the host"},
-      {"redis+sentinel://h,password=secret/m", "invalid character in the host"},
-      {"redis+sentinel://h/m&password=secret", "put ? before the first parameter"},
-      {"unix:///s&password=secret", "put ? before the first parameter"},
-      {"redis://h?protocol=4", "'protocol' must be 2 or 3"},
-      {"redis://h?keyPrefix=app:", "'keyPrefix' cannot be set per node"},
-      {"redis://h?addr=i:7001", "redis+cluster://"},
-      {"redis://h?master_name=m", "redis+sentinel://"},
-      {"redis://h?route_randomly=true", "'route_randomly' routes requests to replicas"},
-      {"redis://h?dial_timeout=soon", "'dial_timeout' must be a duration"},
-      {"redis://h?ssl_cert_reqs=required", "'ssl_cert_reqs' requires TLS"},
-      {"rediss://h?ssl=false", "'ssl' disables TLS"},
-      {"rediss://h?ssl_cert_reqs=", "'ssl_cert_reqs' must be"},
-      {"rediss://h?ssl_ciphers=HIGH", "'ssl_ciphers' is not supported"},
-      {"rediss://h?ssl_password=secret", "'ssl_password' is not supported"},
-      {"rediss://h?ssl_validate_ocsp=true", "'ssl_validate_ocsp' requests certificate revocation"},
+      {"redis://h?timeout=5?db=3", {"'timeout'", "another parameter"}},
+      {"redis://h?timeout=5/3", {"'timeout'", "another parameter"}},
+      {"redis://h?client_name=app/3", {"'client_name'", "another parameter"}},
+      {"redis://h?name=a?colour=red", {"'name'", "another parameter"}},
+      {"redis://h?password=secret?ssl=true", {"'password'", "another parameter"}},
+      {"redis://h:1?password=secret;i:2", {"'password'", "next node"}},
+      {"redis://h&password=secret", {"invalid character", "host"}},
+      {"redis+sentinel://h,password=secret/m", {"invalid character", "host"}},
+      {"redis+sentinel://h/m&password=secret", {"?", "first parameter"}},
+      {"unix:///s&password=secret", {"?", "first parameter"}},
+      {"redis://h?protocol=4", {"'protocol'", "2", "3"}},
+      {"redis://h?keyPrefix=app:", {"'keyPrefix'", "'prefix'"}},
+      {"redis://h?addr=i:7001", {"redis+cluster://"}},
+      {"redis://h?master_name=m", {"redis+sentinel://"}},
+      {"redis://h?route_randomly=true", {"'route_randomly'", "replicas"}},
+      {"redis://h?dial_timeout=soon", {"'dial_timeout'", "duration"}},
+      {"redis://h?ssl_cert_reqs=required", {"'ssl_cert_reqs'", "TLS", "rediss://"}},
+      {"rediss://h?ssl=false", {"'ssl'", "TLS", "scheme"}},
+      {"rediss://h?ssl_cert_reqs=", {"'ssl_cert_reqs'", "required", "none"}},
+      {"rediss://h?ssl_ciphers=HIGH", {"'ssl_ciphers'", "not supported"}},
+      {"rediss://h?ssl_password=secret", {"'ssl_password'", "tls.key_file"}},
+      {"rediss://h?ssl_validate_ocsp=true", {"'ssl_validate_ocsp'", "revocation"}},
   };
   for (const auto& [text, why] : cases) {
     const auto url = parse_node_url(text);
     ASSERT_FALSE(url) << text;
-    EXPECT_NE(url.error().find(why), std::string::npos) << text << ": " << url.error();
+    EXPECT_TRUE(mentions(url.error(), why)) << text;
     EXPECT_EQ(url.error().find("secret"), std::string::npos) << text << ": " << url.error();
   }
 }

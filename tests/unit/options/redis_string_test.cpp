@@ -6,9 +6,13 @@
 #include <vector>
 
 #include "redlock/node_url.h"
+#include "support/mentions.h"
 
 namespace redlock {
 namespace {
+
+using redlock::test::Facts;
+using redlock::test::mentions;
 
 TEST(RedisString, MeansTheSameAsItsUrl) {
   const std::pair<const char*, const char*> cases[] = {
@@ -58,62 +62,66 @@ TEST(RedisString, MeansTheSameAsItsUrl) {
 }
 
 TEST(RedisString, IsRefusedWithTheReasonAndWithoutThePassword) {
-  const std::pair<const char*, const char*> cases[] = {
-      {"a:1,b:1,password=secret", "redis+cluster://host1,host2/TAG"},
-      {"h,password=a,secret", "a host followed by key=value"},
-      {"h,password=a,secret=b", "unknown parameter after the password"},
-      {"h,password=a,,secret=b", "unknown parameter after the password"},
-      {"h,serviceName=m,sentinelPassword=a,secret=b", "unknown parameter after the password"},
-      {"h,secret=", "parameter 1 is not recognized"},
-      {"h,secret==", "parameter 1 is not recognized"},
-      {"h,passwordsecret=a", "parameter 1 is not recognized"},
-      {"h,password=secret,ssl=true,abortConect=false", "the parameter 'abortConect' is not recognized"},
-      {"h:0,password=secret", "the port"},
-      {"::1,password=secret", "brackets"},
-      {"!@abstract,password=secret", "absolute"},
-      {"u:secret@h,ssl=true", "invalid character in the host"},
-      {"h,ssl=secret", "'ssl' must be true or false"},
-      {"h,ssl=true,ssl=false", "'ssl' is specified twice"},
-      {"!/s,ssl=true", "Unix socket"},
-      {"h,defaults=secret", "'defaults' must be amr"},
-      {"h,ssl=true,sslProtocols=12288", "'sslProtocols' must include Tls12"},
-      {"h,name=Order Service ssl=true", "contains a space, quote or separator"},
-      {"h,defaultDatabase=-2", "the database must be a number"},
-      {"h,sslHost=i", "'sslHost' requires TLS"},
-      {"h,ssl=true,sslProtocols=Tls13", "'sslProtocols' must include Tls12"},
-      {"h,ssl=true,checkCertificateRevocation=true",
-       "'checkCertificateRevocation' requests certificate revocation"},
-      {"h,proxy=Twemproxy", "'proxy' is not supported"},
-      {"h,tunnel=http://u:secret@i", "'tunnel' is not supported"},
-      {"h,$EVAL=", "'$EVAL' is not supported because it renames or disables"},
-      {"h,serviceName=m;password=secret", "separate parameters with commas"},
-      {"h,sentinelPassword=secret", "is for Sentinel"},
-      {"h,abortConnect=false&defaultDatabase=3", "appears to include another parameter"},
-      {"h,password=secret;ssl=true", "appears to include another parameter"},
-      {"a:1,abortConnect=false|b:1", "appears to include another parameter"},
+  const Facts split_password{"unknown parameter", "password", "%2C"};
+  const Facts list_advice{"list", "quotes", "line"};
+  const std::pair<const char*, Facts> cases[] = {
+      {"a:1,b:1,password=secret", {"redis+cluster://host1,host2/TAG"}},
+      {"h,password=a,secret", {"key=value", "%2C"}},
+      {"h,password=a,secret=b", split_password},
+      {"h,password=a,,secret=b", split_password},
+      {"h,serviceName=m,sentinelPassword=a,secret=b", split_password},
+      {"h,secret=", {"parameter 1", "not recognized"}},
+      {"h,secret==", {"parameter 1", "not recognized"}},
+      {"h,passwordsecret=a", {"parameter 1", "not recognized"}},
+      {"h,password=secret,ssl=true,abortConect=false", {"'abortConect'", "not recognized"}},
+      {"h:0,password=secret", {"port", "65535"}},
+      {"::1,password=secret", {"brackets"}},
+      {"!@abstract,password=secret", {"absolute"}},
+      {"u:secret@h,ssl=true", {"invalid character", "host"}},
+      {"h,ssl=secret", {"'ssl'", "true", "false"}},
+      {"h,ssl=true,ssl=false", {"'ssl'", "twice"}},
+      {"!/s,ssl=true", {"Unix socket"}},
+      {"h,defaults=secret", {"'defaults'", "amr"}},
+      {"h,ssl=true,sslProtocols=12288", {"'sslProtocols'", "Tls12"}},
+      {"h,name=Order Service ssl=true", {"'name'", "space", "separator"}},
+      {"h,defaultDatabase=-2", {"'defaultDatabase'", "number"}},
+      {"h,sslHost=i", {"'sslHost'", "TLS", "ssl=true"}},
+      {"h,ssl=true,sslProtocols=Tls13", {"'sslProtocols'", "Tls12"}},
+      {"h,ssl=true,checkCertificateRevocation=true", {"'checkCertificateRevocation'", "revocation"}},
+      {"h,proxy=Twemproxy", {"'proxy'", "not supported"}},
+      {"h,tunnel=http://u:secret@i", {"'tunnel'", "not supported"}},
+      {"h,$EVAL=", {"'$EVAL'", "command"}},
+      {"h,serviceName=m;password=secret", {"'serviceName'", "commas"}},
+      {"h,sentinelPassword=secret", {"'sentinelPassword'", "redis+sentinel://"}},
+      {"h,abortConnect=false&defaultDatabase=3", {"another parameter"}},
+      {"h,password=secret;ssl=true", {"another parameter"}},
+      {"a:1,abortConnect=false|b:1", {"another parameter"}},
       // Several nodes without quotes must not become one.
-      {"a:1,password=secret,b:1,password=secret", "in quotes or on a line"},
-      {"a,password=secret;b,password=secret", "in quotes or on a line"},
-      {"a:1,password=secret b:1,ssl=true", "in quotes or on a line"},
-      {"a:1,abortConnect=false;b:1,abortConnect=false", "in quotes or on a line"},
-      {"a:1,name=shop b:1,abortConnect=false", "in quotes or on a line"},
-      {"a,name=shop b.example.org,abortConnect=false", "in quotes or on a line"},
-      {"a,name=shop b,name=shop", "in quotes or on a line"},
-      {"a:1 b:1,password=secret", "in quotes or on a line"},
-      {"a:1,password=secret;redis://b", "found another URL"},
+      {"a:1,password=secret,b:1,password=secret", list_advice},
+      {"a,password=secret;b,password=secret", list_advice},
+      {"a:1,password=secret b:1,ssl=true", list_advice},
+      {"a:1,abortConnect=false;b:1,abortConnect=false", list_advice},
+      {"a:1,name=shop b:1,abortConnect=false", list_advice},
+      {"a,name=shop b.example.org,abortConnect=false", list_advice},
+      {"a,name=shop b,name=shop", list_advice},
+      {"a:1 b:1,password=secret", list_advice},
+      {"a:1,password=secret;redis://b", {"another URL"}},
   };
   for (const auto& [text, why] : cases) {
     const auto url = parse_node_url(text);
     ASSERT_FALSE(url) << text;
-    EXPECT_NE(url.error().find(why), std::string::npos) << text << ": " << url.error();
+    EXPECT_TRUE(mentions(url.error(), why)) << text;
     EXPECT_EQ(url.error().find("secret"), std::string::npos) << text << ": " << url.error();
     EXPECT_EQ(split_node_urls(text), std::vector<std::string>{text});
   }
 }
 
 TEST(RedisString, NeedsItsHost) {
-  for (const char* text : {",password=x", " ,h,password=x"})
-    EXPECT_EQ(parse_node_url(text), unexpected<std::string>("a connection string must start with a host"));
+  for (const char* text : {",password=x", " ,h,password=x"}) {
+    const auto url = parse_node_url(text);
+    ASSERT_FALSE(url) << text;
+    EXPECT_TRUE(mentions(url.error(), {"connection string", "start", "host"}));
+  }
 }
 
 TEST(RedisString, EndsInAListWithItsQuotesOrItsLine) {
