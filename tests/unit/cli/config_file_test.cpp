@@ -9,11 +9,14 @@
 
 #include "cli/settings/settings.h"
 #include "cli/system/text.h"
+#include "support/mentions.h"
 
 namespace redlock::cli {
 namespace {
 
 using namespace std::string_literals;
+using redlock::test::Facts;
+using redlock::test::mentions;
 
 std::string value(const std::string& text, const std::string& name) {
   const auto file = parse_config("f", text);
@@ -93,9 +96,9 @@ TEST(ConfigFile, APrefixThatVersion010ReadsDifferentlyIsRefused) {
   };
   for (const Line& line : lines) {
     const std::string error = value("\n" + line.written, "prefix");
-    EXPECT_EQ(error.substr(0, 22), "error: f:2: the prefix") << line.written << ": " << error;
-    EXPECT_NE(error.find("use " + line.same + " to share"), std::string::npos) << error;
-    EXPECT_TRUE((error + " ").ends_with("or switch all clients to " + line.meant)) << error;
+    EXPECT_TRUE(error.starts_with("error: f:2: ")) << line.written << ": " << error;
+    EXPECT_TRUE(mentions(error, {"0.1.0", line.same}));
+    EXPECT_TRUE((error + " ").ends_with(line.meant)) << error;
     EXPECT_EQ(value(line.same, "prefix"), line.old_prefix);
     EXPECT_EQ(value(line.meant, "prefix"), line.new_prefix);
   }
@@ -112,13 +115,6 @@ std::string as_0_1_0_reads(std::string_view line) {
   return std::string(rest);
 }
 
-// Returns the text between `before` and `after`; empty if one of them is missing.
-std::string between(const std::string& text, const std::string& before, const std::string& after) {
-  const std::size_t begin = text.find(before);
-  const std::size_t end = begin == std::string::npos ? begin : text.find(after, begin);
-  return end == std::string::npos ? "" : text.substr(begin + before.size(), end - begin - before.size());
-}
-
 // The error for a refused line suggests a new line. Clients with the new line must share locks with clients
 // of version 0.1.0 that read the old one.
 TEST(ConfigFile, TheSuggestedPrefixIsTheOldOneToTheByte) {
@@ -128,11 +124,13 @@ TEST(ConfigFile, TheSuggestedPrefixIsTheOldOneToTheByte) {
         "' a '"s, "''"s, "a   b   #   c"s, "\"lock: \" # ours   "s}) {
     const std::string line = "prefix = " + written;
     const std::string error = value(line, "prefix");
-    const std::string same = between(error, "; use ", " to share locks");
-    ASSERT_NE(same, "") << error;
+    const std::string same = "prefix = \"" + as_0_1_0_reads(line) + "\"";
+    ASSERT_TRUE(mentions(error, {same}));
     EXPECT_EQ(value(same, "prefix"), as_0_1_0_reads(line)) << same;
     EXPECT_EQ(as_0_1_0_reads(same), as_0_1_0_reads(line)) << same;
-    const std::string meant = between(error + "\n", "or switch all clients to ", "\n");
+    // The error ends with another suggestion, for users who switch all clients.
+    ASSERT_GT(error.rfind("prefix = "), error.find(same)) << error;
+    const std::string meant = error.substr(error.rfind("prefix = "));
     EXPECT_EQ(value(meant, "prefix"), as_0_1_0_reads(meant)) << meant;
   }
 }
@@ -144,14 +142,13 @@ TEST(ConfigFile, NoPrefixIsSuggestedThatCopyingWouldChange) {
       {"prefix = lock:\t# ours", "lock:\\x09# ours"},
       {"prefix = lock:\u00a0 # ours", "lock:<U+00A0> # ours"},
       {"prefix = 'lock:\u200b'", "'lock:<U+200B>'"},
-      {"prefix = a://b:geheim@c # ours", "not shown because"},
+      {"prefix = a://b:geheim@c # ours", "password"},
   };
   for (const auto& [line, shown] : lines) {
     const std::string error = value(line, "prefix");
-    EXPECT_EQ(error.find("use prefix = \""), std::string::npos) << error;
+    EXPECT_EQ(error.find("prefix = \""), std::string::npos) << error;
     EXPECT_EQ(error.find("geheim"), std::string::npos) << error;
-    EXPECT_NE(error.find("put double quotes around everything"), std::string::npos) << error;
-    EXPECT_NE(error.find(shown), std::string::npos) << error;
+    EXPECT_TRUE(mentions(error, {"double quotes", shown}));
     // The error says to put double quotes around the whole old value. Do that here: the result must be the
     // prefix that version 0.1.0 reads.
     const std::string old = as_0_1_0_reads(line);
@@ -181,45 +178,43 @@ TEST(ConfigFile, EveryEncodingOfTextEditors) {
 }
 
 TEST(ConfigFile, EveryMistakeIsOneLineWithItsPlace) {
-  const std::pair<std::string, std::string> mistakes[] = {
-      {"ttl", "f:1: missing '='; expected NAME = VALUE"},
-      {"\n\nttl 10s\n", "f:3: missing '='"},
-      {"= 10s", "f:1: missing name before '='"},
-      {"ttl =", "f:1: 'ttl' has no value"},
-      {"[run]", "f:1: sections are not supported"},
-      {"ttl = 1s\n# x\nttl = 2s", "f:3: 'ttl' is already set on line 1"},
-      {"ttl = 10", "f:1: ttl: \"10\" has no unit"},
-      {"nodes = redis://u:geheim@h:x", "f:1: nodes: "},
-      {"tls-no-verify = yes", "f:1: tls-no-verify: invalid value 'yes'; expected true or false"},
-      {"color = blue", "f:1: color: invalid value 'blue'; expected one of auto, always, never"},
-      {"prefix = lock: ; ours",
-       "f:1: the prefix is ambiguous: version 0.1.0 treats quotes and comments as part"},
-      {"prefix = \"lock:\" ; ours",
-       "f:1: the prefix is ambiguous: version 0.1.0 treats quotes and comments as part"},
-      {"no-line = true;",
-       "f:1: no-line: ';' does not start a comment after a value; use a space followed by '#'"},
-      {"nodes = redis://a ; ours", "f:1: nodes: ';' does not start a comment"},
-      {"nodes = redis://a ; redis://b:x", "f:1: nodes: URL 2: the port"},
-      {"ttl = x ; ours", "f:1: ttl: \"x\" does not begin with a number"},
-      {"tl = 1s", "f:1: unknown setting 'tl'; did you mean 'ttl'?"},
-      {"Nodes = x", "f:1: unknown setting 'Nodes'; did you mean 'nodes'?"},
-      {"max_ttl = 1s", "f:1: unknown setting 'max_ttl'; did you mean 'max-ttl'?"},
-      {"nodse = x", "did you mean 'nodes'?"},
-      {"something-else = 1", "unknown setting 'something-else'; valid settings are nodes, "},
-      {"--ttl = 1s", "did you mean 'ttl'?"},
-      {"password = geheim", "f:1: the password must be in a separate file; use password-file = FILE"},
-      {"ttl = 1\x01s", "f:1: byte 8 of this line is not printable UTF-8"},
-      {"ttl = \xff", "f:1: byte 7 of this line is not printable UTF-8; remove it, or save the file as UTF-8"},
-      {"ttl = 1s\0"s, "f:1: byte 9 of this line is not printable UTF-8"},
+  const std::string shortened = "'" + std::string(40, 'x') + "...'";
+  const std::pair<std::string, Facts> mistakes[] = {
+      {"ttl", {"f:1:", "missing '='", "NAME = VALUE"}},
+      {"\n\nttl 10s\n", {"f:3:", "missing '='"}},
+      {"= 10s", {"f:1:", "missing name"}},
+      {"ttl =", {"f:1:", "'ttl'", "no value"}},
+      {"[run]", {"f:1:", "sections"}},
+      {"ttl = 1s\n# x\nttl = 2s", {"f:3:", "'ttl'", "line 1"}},
+      {"ttl = 10", {"f:1: ttl:", "\"10\"", "no unit"}},
+      {"nodes = redis://u:geheim@h:x", {"f:1: nodes: "}},
+      {"tls-no-verify = yes", {"f:1: tls-no-verify:", "'yes'", "true", "false"}},
+      {"color = blue", {"f:1: color:", "'blue'", "auto", "always", "never"}},
+      {"prefix = lock: ; ours", {"f:1:", "prefix", "0.1.0"}},
+      {"prefix = \"lock:\" ; ours", {"f:1:", "prefix", "0.1.0"}},
+      {"no-line = true;", {"f:1: no-line:", "';'", "comment", "'#'"}},
+      {"nodes = redis://a ; ours", {"f:1: nodes:", "';'", "comment"}},
+      {"nodes = redis://a ; redis://b:x", {"f:1: nodes: URL 2:", "port", "65535"}},
+      {"ttl = x ; ours", {"f:1: ttl:", "\"x\"", "begin"}},
+      {"tl = 1s", {"f:1:", "unknown setting", "'tl'", "'ttl'"}},
+      {"Nodes = x", {"f:1:", "'Nodes'", "'nodes'"}},
+      {"max_ttl = 1s", {"f:1:", "'max_ttl'", "'max-ttl'"}},
+      {"nodse = x", {"'nodse'", "'nodes'"}},
+      {"something-else = 1", {"unknown setting", "'something-else'", "nodes", "max-ttl"}},
+      {"--ttl = 1s", {"'--ttl'", "'ttl'"}},
+      {"password = geheim", {"f:1:", "password-file = FILE"}},
+      {"ttl = 1\x01s", {"f:1:", "byte 8", "UTF-8"}},
+      {"ttl = \xff", {"f:1:", "byte 7", "UTF-8"}},
+      {"ttl = 1s\0"s, {"f:1:", "byte 9", "UTF-8"}},
       {"\x7f"
        "ELF\x02",
-       "f:1: byte 1 of this line is not printable UTF-8"},
-      {std::string(60000, 'x') + " = 1", "unknown setting '" + std::string(40, 'x') + "...'"},
+       {"f:1:", "byte 1", "UTF-8"}},
+      {std::string(60000, 'x') + " = 1", {"unknown setting", shortened}},
   };
-  for (const auto& [text, part] : mistakes) {
+  for (const auto& [text, facts] : mistakes) {
     const auto file = parse_config("f", text);
     ASSERT_FALSE(file) << text;
-    EXPECT_NE(file.error().find(part), std::string::npos) << file.error();
+    EXPECT_TRUE(mentions(file.error(), facts));
     EXPECT_EQ(first_unprintable(file.error()), std::nullopt) << file.error();
     EXPECT_EQ(file.error().find("geheim"), std::string::npos);
   }

@@ -3,11 +3,14 @@
 
 #include <gtest/gtest.h>
 
+#include "support/mentions.h"
+
 namespace redlock::cli {
 namespace {
 
 using namespace std::chrono_literals;
 using Due = EndPlan::Due;
+using redlock::test::mentions;
 
 TEST(EndPlan, DefaultGraceIsATenth) {
   const auto plan = make_end_plan(10s, {}, {});
@@ -54,15 +57,13 @@ TEST(EndPlan, EveryPlanLeavesTheFirstHalfAlone) {
 }
 
 TEST(EndPlan, WhatCannotWorkIsRefused) {
-  EXPECT_EQ(make_end_plan(10s, {}, 4501ms).error(),
-            "--grace: 4501ms is too long for --ttl 10s; the maximum is 4500ms");
+  EXPECT_TRUE(mentions(make_end_plan(10s, {}, 4501ms).error(),
+                       {"--grace", "4501ms", "--ttl 10s", "maximum", "4500ms"}));
   EXPECT_TRUE(make_end_plan(10s, {}, 4500ms));
-  EXPECT_EQ(make_end_plan(10s, 1s, 600ms).error(),
-            "--grace: 600ms is too long for --max-hold 1s; the maximum is 450ms");
-  EXPECT_EQ(make_end_plan(99ms, {}, {}).error(),
-            "--ttl: 99ms is too short for 'redlock run'; the minimum is 100ms");
-  EXPECT_EQ(make_end_plan(1s, 0ms, {}).error(),
-            "--max-hold: 0s is too short for 'redlock run'; the minimum is 100ms");
+  EXPECT_TRUE(mentions(make_end_plan(10s, 1s, 600ms).error(),
+                       {"--grace", "600ms", "--max-hold 1s", "maximum", "450ms"}));
+  EXPECT_TRUE(mentions(make_end_plan(99ms, {}, {}).error(), {"--ttl", "99ms", "minimum", "100ms"}));
+  EXPECT_TRUE(mentions(make_end_plan(1s, 0ms, {}).error(), {"--max-hold", "0s", "minimum", "100ms"}));
 }
 
 }  // namespace

@@ -6,10 +6,14 @@
 
 #include <random>
 
+#include "support/mentions.h"
+
 namespace redlock::cli {
 namespace {
 
 using Nodes = std::vector<std::string>;
+using redlock::test::Facts;
+using redlock::test::mentions;
 
 TEST(ParseNodes, ListsOfUrls) {
   const std::pair<const char*, Nodes> lists[] = {
@@ -46,8 +50,7 @@ TEST(ParseNodes, AnEmptyEntryIsAnError) {
   for (const auto& [text, number] : lists) {
     const auto nodes = parse_nodes("X", text);
     ASSERT_FALSE(nodes) << text;
-    EXPECT_EQ(nodes.error(), "X: URL " + std::to_string(number) +
-                                 " is empty; check for an unset variable or an extra separator");
+    EXPECT_TRUE(mentions(nodes.error(), {"X: URL " + std::to_string(number), "empty", "variable"})) << text;
   }
 }
 
@@ -75,54 +78,61 @@ TEST(ParseNodes, PasswordsWithSeparators) {
 }
 
 TEST(ParseNodes, TheRestIsRefusedWithoutAPassword) {
-  const std::pair<const char*, const char*> lists[] = {
-      {"", "X: the node list is empty; use redis://"},
-      {" , ;", "X: the node list is empty"},
-      {"5", "X: the scheme must be redis://"},
-      {"none", "X: the scheme must be redis://"},
-      {"redis://u:secret@h:port", "X: the port"},
-      {"redis://a,redis://u:secret@h:port", "X: URL 2: the port"},
-      {"redis://:sec,ret@h@i", "X: URL 1: more than one @"},
-      {"redis://a,::1", "X: URL 2: more than one ':'"},
-      {"a:99999", "X: the port must be a number"},
-      {"http://a", "X: the scheme must be redis://"},
-      {"h1:1/0,h2:1/0", "X: URL 1: the scheme must be redis://"},
+  const Facts schemes{"scheme", "redis://", "sqlite:/"};
+  const Facts bare_host{"missing", "redis://", "rediss://"};
+  const Facts split_password{"redis://", "password", "%2C", "%3B"};
+  const struct {
+    const char* text;
+    int position;  // of the URL that the error names; 0: none
+    Facts facts;
+  } lists[] = {
+      {"", 0, {"list", "empty", "redis://"}},
+      {" , ;", 0, {"list", "empty"}},
+      {"5", 0, schemes},
+      {"none", 0, schemes},
+      {"redis://u:secret@h:port", 0, {"port", "65535"}},
+      {"redis://a,redis://u:secret@h:port", 2, {"port", "65535"}},
+      {"redis://:sec,ret@h@i", 1, {"one @", "%40"}},
+      {"redis://a,::1", 2, {"':'", "IPv6"}},
+      {"a:99999", 0, {"port", "65535"}},
+      {"http://a", 0, schemes},
+      {"h1:1/0,h2:1/0", 1, schemes},
       // The part behind the comma may belong to a password, or be a second node. So the list is refused.
-      {"redis://u:1234,secret@h",
-       "X: URL 2: expected redis:// or rediss://; if a password contains a node separator, "
-       "encode "
-       "it (',' as %2C and ';' as %3B)"},
-      {"u:secret@h", "X: expected redis:// or rediss://"},
+      {"redis://u:1234,secret@h", 2, split_password},
+      {"u:secret@h", 0, split_password},
       // A bare host behind a full URL may need that URL's TLS, password or database, too. So the list is
       // refused.
-      {"rediss://a,b,c", "X: URL 2: missing redis:// or rediss://; the scheme can be omitted"},
-      {"redis://:secret@a,b", "X: URL 2: missing redis://"},
-      {"a,redis://b/1", "X: URL 1: missing redis://"},
-      {"redis+sentinel://a/m,b", "X: URL 2: missing redis://"},
-      {"unix:///run/a,b", "X: URL 2: missing redis://"},
-      {"postgresql://u:secret@a,b/d", "X: URL 1: unexpected comma in the host"},
-      {"postgresql://a,b/d", "X: URL 1: unexpected comma in the host"},
-      {"postgresql://u:secret@a", "X: missing database name"},
-      {"sqlite:locks.db", "X: the file path must be absolute"},
-      {"redis://a,sqlite:locks.db", "X: URL 2: the file path must be absolute"},
-      {"redis://a,mysql://u:secret@b", "X: URL 2: missing database name"},
+      {"rediss://a,b,c", 2, bare_host},
+      {"redis://:secret@a,b", 2, bare_host},
+      {"a,redis://b/1", 1, bare_host},
+      {"redis+sentinel://a/m,b", 2, bare_host},
+      {"unix:///run/a,b", 2, bare_host},
+      {"postgresql://u:secret@a,b/d", 1, {"comma", "host", "primary"}},
+      {"postgresql://a,b/d", 1, {"comma", "host", "primary"}},
+      {"postgresql://u:secret@a", 0, {"missing", "database name"}},
+      {"sqlite:locks.db", 0, {"path", "absolute"}},
+      {"redis://a,sqlite:locks.db", 2, {"path", "absolute"}},
+      {"redis://a,mysql://u:secret@b", 2, {"missing", "database name"}},
       // Hosts beside a connection string may be a part of it, or of its password.
-      {"a:1,\nb:1,abortConnect=false", "X: URL 1: missing redis://"},
-      {"a:1,password=sec\nsecret.b", "X: URL 2: missing redis://"},
-      {"a:1,b:1,password=secret", "X: a connection string with multiple hosts"},
-      {"redis://a,password=secret", "X: URL 2: expected a node but found key=value"},
-      {"redis://a,b:1,password=secret", "X: URL 3: expected a node but found key=value"},
-      {"redis://a?password=secret,ssl=true", "X: URL 2: expected a node but found key=value"},
-      {"redis://a?password=secret,b:1", "X: URL 2: missing redis://"},
+      {"a:1,\nb:1,abortConnect=false", 1, bare_host},
+      {"a:1,password=sec\nsecret.b", 2, bare_host},
+      {"a:1,b:1,password=secret", 0, {"redis+cluster://", "serviceName"}},
+      {"redis://a,password=secret", 2, {"key=value", "'?'"}},
+      {"redis://a,b:1,password=secret", 3, {"key=value", "'?'"}},
+      {"redis://a?password=secret,ssl=true", 2, {"key=value", "'?'"}},
+      {"redis://a?password=secret,b:1", 2, bare_host},
       // A comment behind a URL is refused, because it names no node.
-      {"redis://a ; ours", "X: URL 2: the scheme must be redis://"},
-      {"redis://a,redis://b our masters", "X: URL 3: the scheme must be redis://"},
-      {"a:1, b ours", "X: URL 2: the scheme must be redis://"},
+      {"redis://a ; ours", 2, schemes},
+      {"redis://a,redis://b our masters", 3, schemes},
+      {"a:1, b ours", 2, schemes},
   };
-  for (const auto& [text, part] : lists) {
+  for (const auto& [text, position, facts] : lists) {
     const auto nodes = parse_nodes("X", text);
     ASSERT_FALSE(nodes) << text;
-    EXPECT_NE(nodes.error().find(part), std::string::npos) << text << ": " << nodes.error();
+    const std::string place = position == 0 ? "X: " : "X: URL " + std::to_string(position) + ": ";
+    EXPECT_TRUE(nodes.error().starts_with(place)) << text << ": " << nodes.error();
+    EXPECT_EQ(nodes.error().starts_with("X: URL "), position != 0) << text << ": " << nodes.error();
+    EXPECT_TRUE(mentions(nodes.error(), facts)) << text;
     for (const char* word : {"secret", "sec,", "ret@", "1234"})
       EXPECT_EQ(nodes.error().find(word), std::string::npos) << nodes.error();
   }

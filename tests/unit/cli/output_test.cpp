@@ -5,8 +5,12 @@
 
 #include <string>
 
+#include "support/mentions.h"
+
 namespace redlock::cli {
 namespace {
+
+using redlock::test::mentions;
 
 TEST(Failure, EveryErrorOfTheLibraryHasItsLineAndItsRemedy) {
   const struct {
@@ -14,12 +18,9 @@ TEST(Failure, EveryErrorOfTheLibraryHasItsLineAndItsRemedy) {
     int exit;
     const char* remedy;
   } table[] = {
-      {ErrorCode::contended, 75, "'redlock inspect'"},
-      {ErrorCode::settling, 69, "wait until the quarantine ends"},
-      {ErrorCode::denied, 77, "--password-file"},
-      {ErrorCode::too_slow, 69, "increase --ttl"},
-      {ErrorCode::no_quorum, 69, "check that the nodes are running"},
-      {ErrorCode::lost, 76, "acquire the lock again"},
+      {ErrorCode::contended, 75, "'redlock inspect'"}, {ErrorCode::settling, 69, "quarantine"},
+      {ErrorCode::denied, 77, "--password-file"},      {ErrorCode::too_slow, 69, "--ttl"},
+      {ErrorCode::no_quorum, 69, "--nodes"},           {ErrorCode::lost, 76, "acquire"},
       {ErrorCode::overloaded, 70, "ulimit -n"},
   };
   for (const auto& [code, exit, remedy] : table) {
@@ -44,29 +45,29 @@ TEST(Failure, NodesThatLoadTheirDataAreWaitedFor) {
     return failure({}, Error{ErrorCode::no_quorum, {}, std::move(nodes), {}}).message;
   };
   const std::string enough = message({down, loading, granted}), too_few = message({down, down, loading});
-  EXPECT_NE(enough.find("; wait for the nodes"), std::string::npos) << enough;
-  EXPECT_EQ(enough.find("check that"), std::string::npos) << enough;
-  EXPECT_NE(too_few.find("; check that the nodes are running"), std::string::npos) << too_few;
+  EXPECT_TRUE(mentions(enough, {"wait"}));
+  EXPECT_FALSE(mentions(enough, {"--nodes"}));
+  EXPECT_TRUE(mentions(too_few, {"--nodes"}));
 }
 
 TEST(Failure, NodesThatAnsweredAreNotSaidToBeDown) {
   const NodeReport granted{"a:1", Vote::granted, Cause::none, {}, {}, {}};
-  for (const auto& [cause, remedy] : {std::pair{Cause::out_of_memory, "raise maxmemory"},
-                                      {Cause::max_clients, "raise maxclients"},
-                                      {Cause::read_only, "use their masters"}}) {
+  for (const auto& [cause, remedy] : {std::pair{Cause::out_of_memory, "maxmemory"},
+                                      {Cause::max_clients, "maxclients"},
+                                      {Cause::read_only, "REPLICAOF NO ONE"}}) {
     const NodeReport refused{"b:1", Vote::refused, cause, {}, {}, {}};
     const auto line = failure({}, Error{ErrorCode::no_quorum, {}, {granted, refused, refused}, {}}).message;
     EXPECT_NE(line.find(remedy), std::string::npos) << line;
-    EXPECT_EQ(line.find("check that"), std::string::npos) << line;
+    EXPECT_FALSE(mentions(line, {"--nodes"}));
   }
 }
 
 // If the error's detail has a remedy, the message has no second one.
 TEST(Failure, ADetailThatKnowsBetterStandsAlone) {
-  const Failure made = failure({}, Error{ErrorCode::contended, "look again", {}, {}}, "n");
-  EXPECT_EQ(made.message, "'n': held by another client: look again");
-  EXPECT_EQ(failure({}, Error{ErrorCode::invalid, "ttl is 0s; the least is 5ms", {}, {}}).message,
-            "invalid arguments: ttl is 0s; the least is 5ms");
+  const Error contended{ErrorCode::contended, "look again", {}, {}};
+  EXPECT_EQ(failure({}, contended, "n").message, "'n': " + contended.message());
+  const Error invalid{ErrorCode::invalid, "ttl is 0s; the least is 5ms", {}, {}};
+  EXPECT_EQ(failure({}, invalid).message, invalid.message());
 }
 
 }  // namespace

@@ -25,6 +25,7 @@ RunRecord success(int start) {
 TEST(RunMetrics, HasAllThatIsKnown) {
   RunMetrics metrics;
   metrics.add("a b", success(0));
+  // Exact text: the whole file is compared, as the format that node_exporter reads.
   EXPECT_EQ(metrics.text(),
             "# HELP redlock_run_duration_seconds Duration of the command's latest run.\n"
             "# TYPE redlock_run_duration_seconds gauge\n"

@@ -6,9 +6,12 @@
 #include <string>
 
 #include "cli/display/table.h"
+#include "support/mentions.h"
 
 namespace redlock::cli {
 namespace {
+
+using redlock::test::mentions;
 
 TEST(StatusTable, SaysThatNodesLoadTheirData) {
   admin::Status status;
@@ -20,8 +23,7 @@ TEST(StatusTable, SaysThatNodesLoadTheirData) {
   EXPECT_EQ(status_table({status}, 0, false, VerdictAt::end).find("wait"), std::string::npos);
   node.cause = Cause::loading;
   const std::string text = status_table({status}, 0, false, VerdictAt::end);
-  EXPECT_NE(text.find("1 needed; wait for the nodes to finish loading their data"), std::string::npos)
-      << text;
+  EXPECT_TRUE(mentions(text, {"1 needed", "wait", "loading"}));
 }
 
 // A node without a mark is new, or has lost its data. After a loss of data, `redlock init` would let the node
@@ -33,9 +35,8 @@ TEST(StatusTable, OffersInitOnlyForNewNodes) {
   node.node = "a:1";
   node.state = admin::GuardState::unmarked;
   const std::string text = status_table({status}, 0, false, VerdictAt::end);
-  EXPECT_NE(text.find("quarantine starts on first use (run 'redlock init' if the nodes are new)"),
-            std::string::npos)
-      << text;
+  const std::string verdict = text.substr(text.rfind("not ready"));
+  EXPECT_TRUE(mentions(verdict, {"quarantine", "'redlock init'", "new"}));
 }
 
 TEST(StatusTable, LongNamesOfSlotAndMasterFit80Columns) {

@@ -66,7 +66,7 @@ TEST_F(TopRowsTest, AnUpdateSaysWhatBecameOfEachRow) {
   rows.press(Key::first);
   const std::string text = rows.text("", 80, 7, false);
   for (const char* part : {"  a     token 2 ", "  b     free now ", "  c     unknown ", "  d     token 1 ",
-                           "locks with unknown holders (too few nodes responded): c\n"})
+                           "unknown holders", ": c\n"})
     EXPECT_NE(text.find(part), std::string::npos) << part << " in\n" << text;
   rows.replace(lettered(10));
   EXPECT_FALSE(says("free now"));

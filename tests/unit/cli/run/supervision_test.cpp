@@ -185,10 +185,10 @@ class World {
                              (foreign_ && last_signal_ != 0);
     const bool needs_daemon = limits_.background && !asked_ && !terminated;
     const bool works = command_ || (worker_ && needs_group) || (daemon_ && needs_daemon);
-    if (!finished()) return promise(works, "the lock is released once the work is over");
+    if (!finished()) return promise(works, "run releases its lock once the work is over");
     promise(!works || (foreign_ && now_ >= expiry_ && outcome.survived),
-            "the lock is held until the work is over");
-    promise(outcome.lost == (terminated || now_ >= deadline()), "exit code 76 means that the lock was lost");
+            "run keeps its lock until the work is over");
+    promise(outcome.lost == (terminated || now_ >= deadline()), "exit code 76 means that run lost its lock");
     promise(outcome.lost || (limits_.background && daemon_) || outcome.change.exit_code == exit_code_,
             "run returns the command's exit code");
     promise((outcome.asked_to_end != 0) == asked_, "only a request to terminate cancels --at-least");
