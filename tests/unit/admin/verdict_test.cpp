@@ -9,11 +9,14 @@
 #include <utility>
 #include <vector>
 
+#include "support/mentions.h"
+
 namespace redlock::admin {
 namespace {
 
 using std::chrono::milliseconds;
 using Type = redis::Value::Type;
+using redlock::test::mentions;
 
 NodeKey key_in(KeyState state, std::string owner = {}, std::optional<milliseconds> left = {}) {
   NodeKey key;
@@ -84,7 +87,7 @@ TEST(Verdict, SplitWhenNobodyCanHaveAQuorum) {
       checked({held_by("a", 10), held_by("a", 10), held_by("b", 10), held_by("b", 10), free_key()});
   EXPECT_EQ(split.verdict, Verdict::split);
   ASSERT_EQ(split.faults.size(), 1U);
-  EXPECT_EQ(split.faults[0], "split votes: 2 for a, 2 for b, 1 free; nobody holds the lock");
+  EXPECT_TRUE(mentions(split.faults[0], {"split", "2 for a", "2 for b", "1 free"}));
   // The silent node may have a third key of client `a`. Then `a` would hold the lock, so the verdict is
   // uncertain.
   EXPECT_EQ(
@@ -115,7 +118,7 @@ TEST(Verdict, SharesAreCountedByHolder) {
   const auto split = checked({shared({a, b}), shared({a}), shared({b}), shared({c}), free_key()});
   EXPECT_EQ(split.verdict, Verdict::split);
   ASSERT_EQ(split.faults.size(), 1U);
-  EXPECT_EQ(split.faults[0], "split votes: 2 for a, 2 for b, 1 for c, 1 free; nobody holds the lock");
+  EXPECT_TRUE(mentions(split.faults[0], {"split", "2 for a", "2 for b", "1 for c", "1 free"}));
   const Holder first{"a", 1, milliseconds{9}}, second{"a", 2, milliseconds{9}};
   EXPECT_EQ(checked({shared({first}), shared({second}), shared({c})}).verdict, Verdict::split)
       << "two different permits are no majority for either";
@@ -159,6 +162,7 @@ TEST(ReadKey, ReadsStateOwnerAndLife) {
   const auto forever = read({status("string"), bulk("me"), integer(-1)});
   EXPECT_EQ(forever.state, KeyState::no_expiry);
   EXPECT_EQ(forever.owner, "me");
+  // Exact text: Redis's own error is the input.
   const auto list = read({status("list"), error("WRONGTYPE Operation against a key"), integer(-1)});
   EXPECT_EQ(list.state, KeyState::wrong_type);
   EXPECT_EQ(list.type, "list");

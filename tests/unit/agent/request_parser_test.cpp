@@ -50,6 +50,7 @@ TEST(AgentRequests, PeopleMayTypeLines) {
 }
 
 TEST(AgentRequests, SizesAreRefusedBeforeTheirBytesCome) {
+  // Exact text: the agent reproduces Redis's protocol errors.
   EXPECT_EQ(read("*2\r\n$3\r\nSET\r\n$1073741824\r\n", 100).error, "ERR Protocol error: invalid bulk length");
   EXPECT_EQ(read("*1000000000\r\n", 100).error, "ERR Protocol error: invalid multibulk length");
   EXPECT_EQ(read("*1\r\n$-5\r\n", 100).error, "ERR Protocol error: invalid bulk length");

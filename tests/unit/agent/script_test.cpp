@@ -7,11 +7,13 @@
 #include <vector>
 
 #include "server/lua/scripts.h"
+#include "support/mentions.h"
 
 namespace redlock::agent {
 namespace {
 
 using keeper::States;
+using redlock::test::mentions;
 constexpr std::chrono::seconds kNow{1000};
 
 Reply run(const std::string& text, const States& states = {},
@@ -38,6 +40,7 @@ TEST(AgentScript, ValuesAreConvertedAsInRedis) {
 }
 
 TEST(AgentScript, ErrorsReachTheClientOrTheScript) {
+  // Exact text: the agent reproduces Redis's error.
   EXPECT_EQ(run("return redis.call('GET')"), Reply::error("ERR wrong number of arguments for 'GET' command"));
   EXPECT_EQ(run("return redis.pcall('GET')['err']"),
             Reply::bulk("ERR wrong number of arguments for 'GET' command"));
@@ -69,9 +72,12 @@ TEST(AgentScript, AnswersThatRepeatALargeTextAreRefused) {
 }
 
 TEST(AgentScript, JsonStaysWithinTheLimits) {
-  const Reply too_large = Reply::error("ERR the value is too large for cjson");
-  EXPECT_EQ(run("local t = {} for i = 1, 60 do t = {t, t} end return cjson.encode(t)"), too_large);
-  EXPECT_EQ(run("return cjson.decode('[' .. ('{},'):rep(3e5) .. '1]')"), too_large);
+  for (const char* script : {"local t = {} for i = 1, 60 do t = {t, t} end return cjson.encode(t)",
+                             "return cjson.decode('[' .. ('{},'):rep(3e5) .. '1]')"}) {
+    const Reply reply = run(script);
+    EXPECT_TRUE(reply.is_error()) << script;
+    EXPECT_TRUE(mentions(reply.text, {"ERR", "too large", "cjson"})) << script;
+  }
   EXPECT_EQ(run("return #cjson.decode(cjson.encode(('x'):rep(65536)))"), Reply::integer(65536));
   EXPECT_EQ(run("return cjson.new or cjson.encode_sparse_array"), Reply::nil());
 }

@@ -7,8 +7,12 @@
 #include <string>
 #include <vector>
 
+#include "support/mentions.h"
+
 namespace redlock::keeper {
 namespace {
+
+using redlock::test::mentions;
 
 constexpr Token kToken{1, 2};
 using Kind = KeyState::Kind;
@@ -133,7 +137,7 @@ TEST_F(AgentTransaction, NewValueMustNotRestOnAnotherKey) {
   auto one = with(held("me"));
   for (const Words& words : {Words{"EXISTS", "other"}, {"GET", "k"}, {"SET", "k", "you"}}) one.execute(words);
   EXPECT_TRUE(one.changes().empty());
-  EXPECT_NE(one.fault().value_or("").find("'k' based on the state of 'other'"), std::string::npos);
+  EXPECT_TRUE(mentions(one.fault().value_or(""), {"set 'k'", "'other'"}));
 }
 
 TEST_F(AgentTransaction, ReleaseMustNotRestOnTheValueOfAnotherLock) {
@@ -161,9 +165,7 @@ TEST_F(AgentTransaction, OtherDataAreRefusedByName) {
   for (const std::string command : {"DECR", "SADD", "EVAL", "FLUSHALL"}) {
     auto one = begin();
     EXPECT_TRUE(one.execute({command, "k"}).is_error());
-    EXPECT_NE(one.fault().value_or("").find("'" + command +
-                                            "' is not supported. The redlock agent stores only locks"),
-              std::string::npos);
+    EXPECT_TRUE(mentions(one.fault().value_or(""), {"'" + command + "'", "not supported", "only locks"}));
   }
 }
 

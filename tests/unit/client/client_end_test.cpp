@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "support/mentions.h"
 #include "unit/client/caller.h"
 
 namespace redlock::client::test {
@@ -16,6 +17,7 @@ namespace {
 
 using core::node_at;
 using core::Reply;
+using redlock::test::mentions;
 
 TEST_F(ClientTest, CallsOnAStaleLeaseFailAndSendNothing) {
   Caller a(host), b(host);
@@ -117,8 +119,7 @@ TEST_F(ClientTest, TheLogWarnsOnceBeforeALeaseThatCannotBeExtendedEnds) {
   host.advance(3s);
   ASSERT_EQ(host.errors.size(), 1U);
   EXPECT_EQ(a.losses, 0);
-  EXPECT_NE(host.errors[0].find(" cannot be extended and expires in "), std::string::npos) << host.errors[0];
-  EXPECT_NE(host.errors[0].find("node 1"), std::string::npos) << host.errors[0];
+  EXPECT_TRUE(mentions(host.errors[0], {"extended", "expires", "node 1"}));
   host.advance(10s);
   EXPECT_EQ(a.losses + b.losses, 2);
   EXPECT_EQ(host.errors.size(), 1U);

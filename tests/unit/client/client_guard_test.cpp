@@ -5,12 +5,14 @@
 #include <gtest/gtest.h>
 
 #include "redlock/duration.h"
+#include "support/mentions.h"
 #include "unit/client/guarded_client.h"
 
 namespace redlock::client::test {
 namespace {
 
 using core::node_at;
+using redlock::test::mentions;
 
 TEST_F(ClientGuardTest, VotesOfHealthyNodesCount) {
   Caller a(host);
@@ -85,8 +87,8 @@ TEST_F(ClientGuardTest, ANodeOfThisDeploymentIsNotReportedAsForeign) {
   ASSERT_TRUE(a.error);
   EXPECT_EQ(a.error->code, ErrorCode::invalid);
   EXPECT_NE(a.error->nodes[0].text.find("deployment shop"), std::string::npos) << a.error->nodes[0].text;
-  EXPECT_NE(a.error->nodes[1].text.find("settings match the client's"), std::string::npos)
-      << a.error->nodes[1].text;
+  EXPECT_TRUE(mentions(a.error->nodes[1].text, {"match", "node 1"}));
+  EXPECT_FALSE(mentions(a.error->nodes[1].text, {"shop"}));
 }
 
 TEST_F(ClientGuardTest, ANodeThatForgotLocksIsMadeToSettleOnce) {

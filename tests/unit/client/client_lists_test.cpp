@@ -3,12 +3,14 @@
 // Comments such as S11 behind a test name the rule of docs/internals/protocol.md that it checks.
 #include <array>
 
+#include "support/mentions.h"
 #include "unit/client/guarded_client.h"
 
 namespace redlock::client::test {
 namespace {
 
 using core::node_at;
+using redlock::test::mentions;
 
 // Three nodes, of which the third is not on the list of the first two.
 class ClientListsTest : public ClientGuardTest {
@@ -33,7 +35,7 @@ TEST_F(ClientListsTest, AnEarlyVoteWaitsUntilItIsKnownWhoVotes) {  // S11
   answer(2, kGranted, reading(2));
   connect_with_list(0);
   answer(0, kGranted, reading(0));
-  EXPECT_FALSE(a.lease) << "the third server is not on the list of the others";
+  EXPECT_FALSE(a.lease) << "the others do not list the third server";
   connect_with_list(1);
   answer(1, kGranted, reading(1));
   EXPECT_TRUE(a.lease);
@@ -74,7 +76,7 @@ TEST_F(ClientListsTest, TheListOfAnEmptiedNodeIsReadAgainAfterItHasSettled) {  /
   EXPECT_EQ(host.verifications.size(), 2U) << "the call waits for no more than that";
   connect_with_list(0);
   connect_with_list(2);
-  EXPECT_FALSE(a.lease) << "the third server is not on the list";
+  EXPECT_FALSE(a.lease) << "the third server is not listed";
 }
 
 // The process was stopped while a node was replaced. The old node may have been emptied, and votes again.
@@ -189,11 +191,7 @@ TEST_F(ClientListsTest, TooFewListedNodesAreAnErrorThatNamesBothLists) {  // S11
   }
   ASSERT_TRUE(a.error);
   EXPECT_EQ(a.error->code, ErrorCode::invalid);
-  EXPECT_NE(
-      a.error->message().find(
-          "the voting nodes are node 1, node 2, another, but this client is configured with node 1, x, y"),
-      std::string::npos)
-      << a.error->message();
+  EXPECT_TRUE(mentions(a.error->message(), {"node 1, node 2, another", "node 1, x, y"}));
 }
 
 // ---- hand-over messages

@@ -133,6 +133,7 @@ TEST(Interpret, ProtocolErrorsNameTheUnexpectedReply) {
 }
 
 TEST(CauseOfError, MapsErrorTextsToCauses) {
+  // Exact text: the servers' own errors are the input.
   const std::pair<const char*, Cause> cases[] = {
       {"NOAUTH Authentication required.", Cause::authentication},
       {"WRONGPASS invalid username-password pair or user is disabled.", Cause::authentication},

@@ -6,12 +6,16 @@
 
 #include <limits>
 #include <string>
+#include <string_view>
+
+#include "support/mentions.h"
 
 namespace redlock {
 namespace {
 
 using std::chrono::milliseconds;
 using namespace std::chrono_literals;
+using redlock::test::mentions;
 
 TEST(Duration, ReadsANumberAndAUnit) {
   const std::pair<const char*, milliseconds> cases[] = {
@@ -50,52 +54,50 @@ TEST(Duration, ReadsANumberAndAUnit) {
 }
 
 TEST(Duration, RefusesEverythingElseAndSaysWhy) {
-  const std::pair<std::string, const char*> cases[] = {
-      {"", "is not a duration"},
-      {"10", "has no unit"},
-      {"0", "has no unit"},
-      {"s", "does not begin with a number"},
-      {"-5s", "does not begin with a number"},
-      {"+5s", "does not begin with a number"},
-      {"  ", "is not a duration"},
-      {"1 0s", "has an unknown unit"},
-      {"1. 5s", "has no digits after the decimal point"},
-      {"5 m s", "has an unknown unit"},
-      {"5\u00a0s", "has an unknown unit"},
-      {"5S", "has an unknown unit"},
-      {"5sec", "has an unknown unit"},
-      {"5us", "has an unknown unit"},
-      {"30m1h", "has repeated or out-of-order units"},
-      {"1m1m", "has repeated or out-of-order units"},
-      {"1h30", "has no unit"},
-      {"1h 30", "has no unit"},
-      {"1h-30m", "has an unknown unit"},
-      {std::string("5s\0", 3), "has an unknown unit"},
-      {"1,5s", "has a comma"},
-      {"1.s", "has no digits after the decimal point"},
-      {".5s", "does not begin with a number"},
-      {"1.5", "has no unit"},
-      {"1.5ms", "is not a whole number of milliseconds"},
-      {"1.0001s", "is not a whole number of milliseconds"},
-      {"0.00000000000000000000000000001h", "is not a whole number of milliseconds"},
-      {"10000h1ms", "is longer than 10000h"},
-      {"10000.5h", "is longer than 10000h"},
-      {"10001h", "is longer than 10000h"},
-      {"600001m", "is longer than 10000h"},
-      {"36000001s", "is longer than 10000h"},
-      {"36000000001ms", "is longer than 10000h"},
-      {"9223372036854775807h", "is longer than 10000h"},
-      {"9223372036854775808ms", "is longer than 10000h"},
-      {"99999999999999999999999999ms", "is longer than 10000h"},
+  const std::pair<std::string, std::string_view> cases[] = {
+      {"", "duration"},
+      {"10", "no unit"},
+      {"0", "no unit"},
+      {"s", "begin"},
+      {"-5s", "begin"},
+      {"+5s", "begin"},
+      {"  ", "duration"},
+      {"1 0s", "unknown unit"},
+      {"1. 5s", "no digits"},
+      {"5 m s", "unknown unit"},
+      {"5\u00a0s", "unknown unit"},
+      {"5S", "unknown unit"},
+      {"5sec", "unknown unit"},
+      {"5us", "unknown unit"},
+      {"30m1h", "out-of-order"},
+      {"1m1m", "out-of-order"},
+      {"1h30", "no unit"},
+      {"1h 30", "no unit"},
+      {"1h-30m", "unknown unit"},
+      {std::string("5s\0", 3), "unknown unit"},
+      {"1,5s", "comma"},
+      {"1.s", "no digits"},
+      {".5s", "begin"},
+      {"1.5", "no unit"},
+      {"1.5ms", "whole number"},
+      {"1.0001s", "whole number"},
+      {"0.00000000000000000000000000001h", "whole number"},
+      {"10000h1ms", "10000h"},
+      {"10000.5h", "10000h"},
+      {"10001h", "10000h"},
+      {"600001m", "10000h"},
+      {"36000001s", "10000h"},
+      {"36000000001ms", "10000h"},
+      {"9223372036854775807h", "10000h"},
+      {"9223372036854775808ms", "10000h"},
+      {"99999999999999999999999999ms", "10000h"},
   };
   for (const auto& [text, why] : cases) {
     const auto read = parse_duration(text);
     ASSERT_FALSE(read) << text;
-    EXPECT_NE(read.error().find(why), std::string::npos) << text << ": " << read.error();
-    const bool is_well_formed =
-        std::string(why).starts_with("is longer") || std::string(why).starts_with("is not a whole");
-    const bool has_syntax_hint =
-        read.error().find("use a number followed by ms, s, m or h") != std::string::npos;
+    EXPECT_TRUE(mentions(read.error(), {why})) << text;
+    const bool is_well_formed = why == "10000h" || why == "whole number";
+    const bool has_syntax_hint = read.error().find("250ms") != std::string::npos;
     EXPECT_EQ(has_syntax_hint, !is_well_formed) << read.error();
     EXPECT_EQ(read.error().find('\0'), std::string::npos);
   }

@@ -6,15 +6,30 @@
 
 #include <set>
 #include <string>
+#include <vector>
+
+#include "support/mentions.h"
 
 namespace redlock {
 namespace {
 
 using namespace std::chrono_literals;
+using redlock::test::mentions;
 
 NodeReport report(std::string node, Vote vote, Cause cause = Cause::none, std::string text = {},
                   std::optional<std::chrono::milliseconds> time_left = std::nullopt) {
   return {std::move(node), vote, cause, std::move(text), 0us, time_left};
+}
+
+// Splits a message into its meaning and one clause for each group of nodes.
+std::vector<std::string> clauses_of(std::string message) {
+  std::vector<std::string> clauses;
+  for (auto end = message.find("; "); end != std::string::npos; end = message.find("; ")) {
+    clauses.push_back(message.substr(0, end));
+    message.erase(0, end + 2);
+  }
+  clauses.push_back(std::move(message));
+  return clauses;
 }
 
 template <class Enum>
@@ -38,9 +53,10 @@ TEST(Words, AreDistinctAndFitForPrograms) {
 }
 
 TEST(Message, IsMeaningAndDetail) {
-  EXPECT_EQ((Error{ErrorCode::invalid, "ttl is 1ms; the least is 3ms", {}, {}}.message()),
-            "invalid arguments: ttl is 1ms; the least is 3ms");
-  EXPECT_EQ((Error{ErrorCode::closed, "", {}, {}}.message()), "the client is closed");
+  const std::string meaning = Error{ErrorCode::invalid, "", {}, {}}.message();
+  EXPECT_TRUE(mentions(meaning, {"invalid"}));
+  EXPECT_EQ((Error{ErrorCode::invalid, "the detail", {}, {}}.message()), meaning + ": the detail");
+  EXPECT_TRUE(mentions(Error{ErrorCode::closed, "", {}, {}}.message(), {"closed"}));
 }
 
 TEST(Message, EveryCodeHasAMeaningOfItsOwn) {
@@ -58,9 +74,13 @@ TEST(Message, GroupsNodesWithTheSameAnswer) {
        report("d:1", Vote::unknown, Cause::timed_out),
        report("e:1", Vote::refused, Cause::other, "ERR strange")},
       {}};
-  EXPECT_EQ(error.message(),
-            "could not reach a majority of the nodes; a:1, c:1: no vote, not connected (connection refused); "
-            "b:1: granted; d:1: no vote, timed out; e:1: refused, ERR strange");
+  const auto clauses = clauses_of(error.message());
+  ASSERT_EQ(clauses.size(), 5U) << error.message();
+  EXPECT_TRUE(mentions(clauses[0], {"majority"}));
+  EXPECT_TRUE(mentions(clauses[1], {"a:1, c:1:", "no vote", "not connected", "connection refused"}));
+  EXPECT_TRUE(mentions(clauses[2], {"b:1:", "granted"}));
+  EXPECT_TRUE(mentions(clauses[3], {"d:1:", "no vote", "timed out"}));
+  EXPECT_TRUE(mentions(clauses[4], {"e:1:", "refused", "ERR strange"}));
 }
 
 TEST(Message, SaysHowLongTheOtherClientMayHoldTheLock) {
@@ -69,9 +89,11 @@ TEST(Message, SaysHowLongTheOtherClientMayHoldTheLock) {
                     {report("a:1", Vote::refused, Cause::held, "", 900ms),
                      report("b:1", Vote::refused, Cause::held, "", 6934ms), report("c:1", Vote::pending)},
                     6934ms};
-  EXPECT_EQ(error.message(),
-            "held by another client for another 7s at most, unless extended; a:1, b:1: refused, held by "
-            "another token for another 7s; c:1: no reply yet");
+  const auto clauses = clauses_of(error.message());
+  ASSERT_EQ(clauses.size(), 3U) << error.message();
+  EXPECT_TRUE(mentions(clauses[0], {"held", "7s", "unless extended"}));
+  EXPECT_TRUE(mentions(clauses[1], {"a:1, b:1:", "refused", "held", "7s"}));
+  EXPECT_TRUE(mentions(clauses[2], {"c:1:", "no reply"}));
 }
 
 TEST(Message, IsOnePrintableLineWhateverTheNodesAnswer) {

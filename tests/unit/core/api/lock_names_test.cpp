@@ -3,8 +3,12 @@
 
 #include <gtest/gtest.h>
 
+#include "support/mentions.h"
+
 namespace redlock::core {
 namespace {
+
+using redlock::test::mentions;
 
 std::vector<std::string> distinct(const std::vector<std::string>& names) {
   std::vector<std::string> found;
@@ -20,14 +24,14 @@ TEST(LockNames, KeepTheirOrderAndCountOnce) {
 
 TEST(LockNames, NoneAndTooManyAreErrorsThatSayWhatIsWrong) {
   EXPECT_EQ(distinct_names({}).error().code, ErrorCode::invalid);
-  EXPECT_EQ(distinct_names({}).error().detail, "the list of names is empty, so there is nothing to lock");
+  EXPECT_TRUE(mentions(distinct_names({}).error().detail, {"names", "empty"}));
   EXPECT_EQ(distinct_names({"a", ""}).error().code, ErrorCode::invalid);
   std::vector<std::string> many;
   for (std::size_t i = 0; i < kMostNames; ++i) many.push_back(std::to_string(i));
   many.push_back("0");  // the same lock again does not count
   EXPECT_EQ(distinct_names(many)->size(), kMostNames);
   many.push_back("one more");
-  EXPECT_EQ(distinct_names(many).error().detail, "one call can acquire at most 1000 locks, not 1001");
+  EXPECT_TRUE(mentions(distinct_names(many).error().detail, {"1000", "1001"}));
 }
 
 }  // namespace

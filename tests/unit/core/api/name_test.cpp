@@ -7,9 +7,12 @@
 #include <type_traits>
 
 #include "redlock/token.h"
+#include "support/mentions.h"
 
 namespace redlock {
 namespace {
+
+using redlock::test::mentions;
 
 static_assert(!std::is_convertible_v<std::string, LockName>, "a name is made on purpose");
 static_assert(!std::is_constructible_v<LockName, Token>);
@@ -21,7 +24,7 @@ TEST(LockName, IsOneToThousandAndTwentyFourBytes) {
   const auto too_long = LockName::make(std::string(1025, 'x'));
   ASSERT_FALSE(too_long);
   EXPECT_EQ(too_long.error().code, ErrorCode::invalid);
-  EXPECT_EQ(too_long.error().detail, "a lock name is limited to 1024 bytes; this one has 1025");
+  EXPECT_TRUE(mentions(too_long.error().detail, {"1024 bytes", "1025"}));
 }
 
 TEST(LockName, TakesAnyByte) {

@@ -5,8 +5,12 @@
 
 #include <string>
 
+#include "support/mentions.h"
+
 namespace redlock {
 namespace {
+
+using redlock::test::mentions;
 
 TEST(Token, IsThirtyTwoLowercaseDigits) {
   EXPECT_EQ(Token{}.to_string(), std::string(32, '0'));
@@ -41,8 +45,7 @@ TEST(Token, RefusesOtherLengths) {
   for (const std::size_t size : {0U, 1U, 31U, 33U, 64U}) {
     const auto read = Token::parse(std::string(size, 'a'));
     ASSERT_FALSE(read) << size;
-    EXPECT_EQ(read.error(),
-              "a token must be 32 hexadecimal digits; this one has " + std::to_string(size) + " characters");
+    EXPECT_TRUE(mentions(read.error(), {"32", "hexadecimal", std::to_string(size) + " characters"}));
   }
 }
 

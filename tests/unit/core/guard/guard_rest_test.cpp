@@ -62,7 +62,7 @@ TEST_F(GuardRest, NoRestWhileANodeMustSettle) {  // S7
   verify(2);
   verifications = 0;
   pass(10s);
-  EXPECT_GE(verifications, 5 * 9) << "of all nodes, since the client may be used again meanwhile";
+  EXPECT_GE(verifications, 5 * 9) << "of all nodes, since a call may come meanwhile";
   nodes[2].evicts = false;
   pass(2s);
   EXPECT_TRUE(nodes[2].settling);

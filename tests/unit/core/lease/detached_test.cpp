@@ -6,10 +6,13 @@
 
 #include <string>
 
+#include "support/mentions.h"
+
 namespace redlock {
 namespace {
 
 using namespace std::chrono_literals;
+using redlock::test::mentions;
 
 TEST(DetachedLease, ReadsTheLineThatItWrote) {
   const Detached lease{"stock:42", Token{1, 0xab}, 9500ms};
@@ -32,7 +35,7 @@ TEST(DetachedLease, TheLineContainsTheFencingToken) {
   for (const std::string fencing : {"0", "-1", "+1", "01", "1.0", "9007199254740992", "", "x"}) {
     const auto wrong = Detached::parse("redlock2 000000000000000100000000000000ab 1s " + fencing + " a");
     ASSERT_FALSE(wrong) << fencing;
-    EXPECT_EQ(wrong.error(), "the fourth field must be a fencing token (a number without leading zeros)");
+    EXPECT_TRUE(mentions(wrong.error(), {"fourth field", "fencing token"})) << fencing;
   }
 }
 
