@@ -13,6 +13,7 @@
 #include "mariadb/dialect.h"
 #include "support/certificates.h"
 #include "support/five_masters.h"
+#include "support/mentions.h"
 
 namespace redlock::test {
 namespace {
@@ -38,7 +39,7 @@ class MariadbFaults : public testing::Test {
     Client client(to(url_of(*server_)));
     const auto facts = client.run(dialect().facts);
     EXPECT_EQ(facts.end, End::refused);
-    EXPECT_NE(facts.text.find("run 'redlock init' to create the table"), std::string::npos) << facts.text;
+    EXPECT_TRUE(mentions(facts.text, {"'redlock init'"}));
     for (const auto& statement : dialect().create) EXPECT_EQ(client.run(statement).end, End::done);
   }
   static void TearDownTestSuite() {

@@ -21,6 +21,7 @@
 #include "sqlite/dialect.h"
 #include "sqlite/file.h"
 #include "support/folder.h"
+#include "support/mentions.h"
 
 namespace redlock::test {
 namespace {
@@ -69,9 +70,8 @@ TEST(SqliteFile, HasTheRightsOfItsFolder) {
 
 TEST(SqliteFile, RefusalNamesTheCause) {
   const Folder folder;
-  EXPECT_EQ(refusal(folder.file("missing/locks.db")).text,
-            "the directory " + folder.file("missing") + " does not exist; create it");
-  EXPECT_EQ(refusal(folder.path()).text, "it is not a regular file");
+  EXPECT_TRUE(mentions(refusal(folder.file("missing/locks.db")).text, {folder.file("missing"), "not exist"}));
+  EXPECT_TRUE(mentions(refusal(folder.path()).text, {"regular file"}));
   std::ofstream(folder.file("text")) << std::string(5000, 'x');
   EXPECT_NE(refusal(folder.file("text")).text.find("not a database"), std::string::npos);
   EXPECT_NE(refusal(folder.file("text") + "/locks.db").text.find("not a directory"), std::string::npos);
@@ -104,14 +104,12 @@ TEST(SqliteFile, MissingRightsAreNamed) {
   server_of(folder.file());
   fs::permissions(folder.file(), static_cast<fs::perms>(0444));
   fs::permissions(folder.path(), static_cast<fs::perms>(0555));
-  EXPECT_EQ(refusal_for_others(folder.file()),
-            "permission: the current user cannot write to " + folder.file());
-  EXPECT_EQ(refusal_for_others(folder.file("new.db")),
-            "permission: cannot create the file: Permission denied");
+  EXPECT_TRUE(mentions(refusal_for_others(folder.file()), {"permission:", "write", folder.file()}));
+  EXPECT_TRUE(
+      mentions(refusal_for_others(folder.file("new.db")), {"permission:", "create", "Permission denied"}));
   fs::permissions(folder.file(), static_cast<fs::perms>(0666));
-  EXPECT_EQ(refusal_for_others(folder.file()), "permission: the current user cannot create files in " +
-                                                   folder.path().string() +
-                                                   ", where SQLite keeps its -wal and -shm files");
+  EXPECT_TRUE(
+      mentions(refusal_for_others(folder.file()), {"permission:", folder.path().string(), "-wal", "-shm"}));
   fs::permissions(folder.path(), static_cast<fs::perms>(0700));
 }
 

@@ -17,6 +17,7 @@
 #include "support/five_masters.h"
 #include "support/folder.h"
 #include "support/mariadb.h"
+#include "support/mentions.h"
 #include "support/postgres.h"
 
 namespace redlock::test {
@@ -150,8 +151,7 @@ TEST_P(DatabaseAdmin, LookingMakesNoTables) {
   EXPECT_EQ(admin::doctor(options())->at(0).id, "guard-unmarked");
   const auto seen = inspect("a");
   EXPECT_NE(seen.verdict, Verdict::free);
-  EXPECT_NE(seen.nodes.at(0).text.find("the redlock tables do not exist"), std::string::npos)
-      << seen.nodes.at(0).text;
+  EXPECT_TRUE(mentions(seen.nodes.at(0).text, {"redlock tables", "'redlock init'"}));
   const auto found = admin::find_locks(options(), {});
   EXPECT_FALSE(found && found->complete);
   EXPECT_FALSE(admin::break_lock(options(), name("a"), {}));

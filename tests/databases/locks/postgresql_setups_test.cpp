@@ -10,6 +10,7 @@
 #include "redlock/guard_admin.h"
 #include "support/certificates.h"
 #include "support/five_masters.h"
+#include "support/mentions.h"
 #include "support/pgbouncer.h"
 #include "support/postgres.h"
 #include "support/program.h"
@@ -57,7 +58,7 @@ TEST(PostgresqlStandby, GrantsNoSessionLockAndTheAdviceFits) {
                client_at(replica.port(), "?lock=session&connect_timeout=20").nodes.front(), "run", "--try",
                "job", "--", "true"});
   EXPECT_EQ(run.wait(), 69);
-  EXPECT_NE(run.output().find("use the primary server"), std::string::npos) << run.output();
+  EXPECT_TRUE(mentions(run.output(), {"primary server"}));
 }
 
 TEST(PostgresqlStandby, OfSeveralHostsThePrimaryIsUsedAlsoAfterASwitchover) {

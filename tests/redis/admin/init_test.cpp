@@ -11,6 +11,7 @@
 #include "redlock/guard_admin.h"
 #include "redlock/lock_manager.h"
 #include "support/five_masters.h"
+#include "support/mentions.h"
 #include "support/relay.h"
 
 namespace redlock::test {
@@ -100,7 +101,7 @@ TEST_F(InitTest, RefusesMarkedNodes) {
   ASSERT_TRUE(init().done);
   servers()[0].command({"DEL", "redlock:guard"});
   const auto result = init();
-  expect_refused(result, 1, GuardState::ready, 2, "already initialized and ready");
+  expect_refused(result, 1, GuardState::ready, 2, "already initialized");
   EXPECT_EQ(result.nodes[0].outcome, InitOutcome::untouched);
 }
 
@@ -133,13 +134,15 @@ TEST_F(InitTest, RefusesNodesOfAnotherDeploymentEvenByForce) {
   auto theirs = options();
   theirs.guard.deployment = "theirs";
   ASSERT_TRUE(init({}, theirs).done);
-  expect_refused(init(), 0, GuardState::mismatched, 3, "deployment theirs, but this client uses");
+  const auto refused = init();
+  expect_refused(refused, 0, GuardState::mismatched, 3, "deployment theirs");
+  EXPECT_TRUE(mentions(refused.nodes[0].text, {"deployment default"}));
   expect_refused(init({.force = true}), 0, GuardState::mismatched, 3, "reconfigure");
   auto fewer = options();
   fewer.nodes.pop_back();
   expect_refused(init({}, fewer), 0, GuardState::mismatched, 3, "3 nodes");
   servers()[1].command({"SET", "redlock:guard", "rubbish"});
-  expect_refused(init(), 1, GuardState::mismatched, 3, "an invalid value");
+  expect_refused(init(), 1, GuardState::mismatched, 3, "invalid value");
 }
 
 TEST_F(InitTest, ForceEndsSettling) {
@@ -171,7 +174,8 @@ TEST_F(InitTest, ForceNodeLeavesTheOtherNodesAlone) {
 
   const auto stranger = admin::init(options(), {.force_nodes = {"10.0.0.9:1"}});
   ASSERT_FALSE(stranger);
-  EXPECT_NE(stranger.error().detail.find("not a configured node"), std::string::npos);
+  EXPECT_EQ(stranger.error().code, ErrorCode::invalid);
+  EXPECT_TRUE(mentions(stranger.error().detail, {"'10.0.0.9:1'", "configured node"}));
 }
 
 TEST_F(InitTest, ReconfigureSettlesForTheLongerMaxTtlAndRefusesOldClients) {
@@ -209,8 +213,7 @@ TEST_F(InitTest, AReconfigurationThatFailsHalfWayLeavesNodesThatServeNobody) {
   EXPECT_FALSE(half.done);
   EXPECT_TRUE(half.written);
   for (const auto& node : half.nodes) EXPECT_EQ(node.outcome, InitOutcome::failed) << node.text;
-  EXPECT_NE(half.nodes[0].text.find("will reject all clients until the other nodes"), std::string::npos)
-      << half.nodes[0].text;
+  EXPECT_TRUE(mentions(half.nodes[0].text, {"reject", "clients", "reconfigured"}));
   for (const auto& who : {options(), changed}) {
     auto manager = LockManager::create(who);
     ASSERT_TRUE(manager);
@@ -285,7 +288,7 @@ TEST_F(InitTest, ABrokenConnectionIsReportedTruly) {
       EXPECT_EQ(marked(), 0) << bytes;
     } else if (node.outcome == InitOutcome::failed) {
       EXPECT_EQ(result.nodes[0].outcome, InitOutcome::marked) << bytes;
-      EXPECT_NE(node.text.find("may or may not have been initialized"), std::string::npos) << node.text;
+      EXPECT_TRUE(mentions(node.text, {"may", "initialized"}));
       ++broke_after_the_check;
     } else {
       EXPECT_EQ(marked(), 3) << bytes;

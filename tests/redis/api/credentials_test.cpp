@@ -14,6 +14,7 @@
 #include "redlock/admin.h"
 #include "support/fake_server.h"
 #include "support/five_masters.h"
+#include "support/mentions.h"
 
 namespace redlock::test {
 namespace {
@@ -79,8 +80,6 @@ class ProvidedCredentials : public ::testing::Test {
   std::shared_ptr<Shared> shared_ = std::make_shared<Shared>();
 };
 
-#define EXPECT_SAYS(text, part) EXPECT_PRED_FORMAT2(::testing::IsSubstring, part, text)
-
 TEST_F(ProvidedCredentials, AreSharedByAllClientsWithTheseOptions) {
   const auto made = options([port = server_.port()](int, const CredentialsRequest& request, Provided&) {
     EXPECT_EQ(std::tie(request.host, request.port, request.user), std::tuple("127.0.0.1", port, "locker"));
@@ -114,7 +113,8 @@ TEST_F(ProvidedCredentials, AreRenewedOnTheOpenConnectionEvenAfterARefusal) {
            server_.command({"CLIENT", "LIST"}).find("user=locker") == std::string::npos;
   }));
   EXPECT_TRUE(manager->try_acquire("another"));
-  EXPECT_TRUE(logged("rejected the new credentials from the credentials provider: WRONGPASS"));
+  for (const char* fact : {"new credentials", "credentials provider", "WRONGPASS"})
+    EXPECT_TRUE(logged(fact)) << fact;
   EXPECT_FALSE(logged("connection lost"));
   EXPECT_FALSE(logged("secret"));
 }
@@ -143,17 +143,18 @@ TEST_F(ProvidedCredentials, AProviderThatFailsOrThrowsIsNamed) {
   const auto fail = [](int, const CredentialsRequest&, Provided& provided) {
     provided = unexpected<std::string>("it is sealed");
   };
-  EXPECT_SAYS(failure(options(fail, {.name = "our vault"})), "our vault failed: it is sealed");
+  EXPECT_TRUE(mentions(failure(options(fail, {.name = "our vault"})), {"our vault", "it is sealed"}));
   const auto thrown = failure(options([](auto&&...) { throw std::runtime_error("secret-1"); }));
-  EXPECT_SAYS(thrown, "the credentials provider threw an exception");
+  EXPECT_TRUE(mentions(thrown, {"credentials provider", "exception"}));
   EXPECT_EQ(thrown.find("secret"), std::string::npos);
   EXPECT_FALSE(logged("secret"));
 }
 
 TEST_F(ProvidedCredentials, AProviderThatHangsIsNamedAndDelaysNoDestructor) {
-  EXPECT_SAYS(failure(options(hanging_in_calls_up_to(99)), {.ttl = 200ms}),
-              "the credentials provider has not responded yet");
-  EXPECT_SAYS(failure(options(hanging_in_calls_up_to(99), {.timeout = 50ms})), "did not respond within 50ms");
+  EXPECT_TRUE(mentions(failure(options(hanging_in_calls_up_to(99)), {.ttl = 200ms}),
+                       {"credentials provider", "not responded"}));
+  EXPECT_TRUE(mentions(failure(options(hanging_in_calls_up_to(99), {.timeout = 50ms})),
+                       {"credentials provider", "50ms"}));
 }
 
 TEST_F(ProvidedCredentials, AProviderThatHangsOnceIsCalledAgain) {
@@ -170,7 +171,7 @@ TEST_F(ProvidedCredentials, AProviderThatIsAlwaysTooSlowStillLetsTheClientIn) {
 
 TEST_F(ProvidedCredentials, AProviderThatAlwaysHangsCostsFourThreads) {
   const auto manager = LockManager::create(options(hanging_in_calls_up_to(99), {.timeout = 1ms}));
-  EXPECT_TRUE(eventually([&] { return logged("has not returned from its last 4 calls"); }));
+  EXPECT_TRUE(eventually([&] { return logged(" 4 calls"); }));
   EXPECT_EQ(shared_->calls, 4);
 }
 
@@ -191,7 +192,7 @@ TEST_F(ProvidedCredentials, AForkedChildDoesNotWaitForItsParentsCall) {
 TEST_F(ProvidedCredentials, ExcludeAPassword) {
   auto made = options(as_it_is);
   made.password = "x";
-  EXPECT_EQ(validate(made)->detail, "a credentials provider and a password are both set; use only one");
+  EXPECT_TRUE(mentions(validate(made)->detail, {"credentials provider", "password"}));
 }
 
 }  // namespace

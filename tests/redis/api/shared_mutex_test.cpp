@@ -12,6 +12,7 @@
 
 #include "redlock/semaphore.h"
 #include "support/five_masters.h"
+#include "support/mentions.h"
 
 namespace redlock::test {
 namespace {
@@ -231,8 +232,7 @@ TEST_F(SharedLocks, AWrongNumberOfPermitsIsReported) {
     const auto lease = locks.acquire_permit("a", permits);
     ASSERT_FALSE(lease);
     EXPECT_EQ(lease.error().code, ErrorCode::invalid);
-    EXPECT_NE(lease.error().message().find("it must be between 1 and 999"), std::string::npos)
-        << lease.error().message();
+    EXPECT_TRUE(mentions(lease.error().message(), {"permits", std::to_string(permits), "1", "999"}));
   }
 }
 

@@ -1,5 +1,7 @@
 // The guard on real servers (rules S1 and S7 of docs/internals/protocol.md). Whatever makes nodes forget a held lock,
 // nobody else gets it before the holder's validity ends. A node that forgets nothing keeps its vote.
+#include <algorithm>
+
 #include "redlock/admin.h"
 #include "support/guarded.h"
 
@@ -199,7 +201,7 @@ TEST_F(GuardTest, TheSameServerTwiceIsRefused) {
       if (!lease && lease.error().code == ErrorCode::invalid) error = lease.error();
       return error.has_value();
     }));
-    EXPECT_NE(error->message().find("the same server as another node"), std::string::npos)
+    EXPECT_GT(std::ranges::count(error->nodes, Cause::same_server, &NodeReport::cause), 0)
         << error->message();
   }
 }

@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "support/mentions.h"
 #include "support/transport.h"
 
 namespace redlock::uv {
@@ -11,6 +12,7 @@ namespace {
 
 using redis::Value;
 using Step = Handshake::Step;
+using redlock::test::mentions;
 
 Value value(Value::Type type, std::string text, std::int64_t integer = 0) {
   Value result;
@@ -86,6 +88,7 @@ TEST(Handshake, ToleratesForbiddenCommandsButNoFailedLogin) {
   EXPECT_EQ(handshake.complaint(), "NOAUTH Authentication required.");
 
   handshake.begin();
+  // Exact text: Redis's own error is the input.
   EXPECT_EQ(handshake.on_value(error("ERR max number of clients reached")), Step::refused);
   EXPECT_EQ(handshake.refusal().kind, core::ReplyKind::unknown);
   EXPECT_EQ(handshake.refusal().cause, Cause::max_clients);
@@ -100,6 +103,7 @@ TEST(Handshake, LoginAndDatabaseMustSucceed) {
   EXPECT_EQ(handshake.complaint(), "ERR unknown command 'AUTH'");
   handshake.begin();
   EXPECT_EQ(handshake.on_value(ok()), Step::more);
+  // Exact text: Redis's own error is the input.
   EXPECT_EQ(handshake.on_value(error("ERR DB index is out of range")), Step::refused);
   EXPECT_EQ(handshake.refusal().cause, Cause::other);
   handshake.begin();
@@ -126,7 +130,7 @@ TEST(Handshake, ServersThatCannotKeepLocksAreRefusedWithTheReason) {
   };
   EXPECT_EQ(after(handshake, info("standalone"), no_script), Step::ready);
   EXPECT_EQ(after(handshake, info("cluster"), no_script), Step::refused);
-  EXPECT_NE(handshake.complaint().find("a member of a Redis Cluster"), std::string::npos);
+  EXPECT_TRUE(mentions(handshake.complaint(), {"Redis Cluster", "redis+cluster://"}));
   EXPECT_EQ(handshake.refusal().kind, core::ReplyKind::unknown);
   EXPECT_EQ(after(handshake, info("sentinel"), no_script), Step::refused);
   EXPECT_NE(handshake.complaint().find("Sentinel"), std::string::npos);
@@ -140,8 +144,7 @@ TEST(Handshake, ServersThatCannotKeepLocksAreRefusedWithTheReason) {
        {"ERR unknown command 'EVALSHA', with args beginning with: ", "ERR unsupported command",
         "ERR 'evalsha' command is not supported", "ERR Scripting is disabled"}) {
     EXPECT_EQ(after(handshake, info("standalone"), error(text)), Step::refused) << text;
-    EXPECT_NE(handshake.complaint().find("EVALSHA is unavailable (ERR"), std::string::npos)
-        << handshake.complaint();
+    EXPECT_TRUE(mentions(handshake.complaint(), {"EVAL", "EVALSHA", "ERR"}));
   }
   // These errors are temporary: the server can store locks, so the client accepts it.
   for (const char* text :
@@ -167,15 +170,14 @@ TEST(Handshake, ChecksTheRoleOfAMasterNamedBySentinels) {
   EXPECT_EQ(step, Step::refused);
   EXPECT_EQ(handshake.refusal().kind, core::ReplyKind::failed);
   EXPECT_EQ(handshake.refusal().cause, Cause::read_only);
-  EXPECT_EQ(handshake.complaint(), "the Sentinels report this server as the master, but it is a replica");
+  EXPECT_TRUE(mentions(handshake.complaint(), {"Sentinels", "master", "replica"}));
   EXPECT_EQ(after_role(value(Value::Type::bulk, "role:master\r\n")).first, Step::more);
   EXPECT_EQ(after_role(ok()).first, Step::protocol_error);
   // Without permission for INFO, the client cannot read the role. It accepts the server: a replica would
   // refuse writes anyway.
   const auto forbidden = after_role(error("NOPERM no permissions to run the 'info' command"));
   EXPECT_EQ(forbidden.first, Step::more);
-  EXPECT_EQ(forbidden.second.shortcomings().find("INFO is unavailable, so the client may be slow to notice"),
-            0U);
+  EXPECT_TRUE(mentions(forbidden.second.shortcomings(), {"INFO", "replica"}));
 }
 
 TEST(Handshake, AServerThatSendsOneErrorAndClosesGaveTheReason) {

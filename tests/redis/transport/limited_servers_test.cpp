@@ -13,6 +13,7 @@
 #include "support/fake_server.h"
 #include "support/five_masters.h"
 #include "support/front.h"
+#include "support/mentions.h"
 #include "support/redis_server.h"
 
 namespace redlock::test {
@@ -59,12 +60,8 @@ TEST(LimitedServers, WithoutInfoAndClientTheyAreUsed) {
                       .settings = {"rename-command INFO \"\"", "rename-command CLIENT \"\""}});
   const auto outcome = try_node(server.url());
   EXPECT_TRUE(outcome.works) << outcome.message;
-  EXPECT_TRUE(
-      has(outcome.log,
-          "CLIENT ID is unavailable, so the client cannot ask the server to close a broken connection, "
-          "and requests sent on it may be executed late"))
-      << outcome.log;
-  EXPECT_TRUE(has(outcome.log, "INFO is unavailable")) << outcome.log;
+  EXPECT_TRUE(mentions(outcome.log, {"CLIENT ID", "broken connection"}));
+  EXPECT_TRUE(mentions(outcome.log, {"INFO", "cluster mode"}));
 }
 
 TEST(LimitedServers, WithoutEvalshaTheyAreRefusedBeforeAnyKeyIsSet) {
@@ -73,8 +70,7 @@ TEST(LimitedServers, WithoutEvalshaTheyAreRefusedBeforeAnyKeyIsSet) {
                       .settings = {"rename-command EVALSHA \"\"", "rename-command EVAL \"\""}});
   const auto outcome = try_node(server.url());
   EXPECT_FALSE(outcome.works);
-  EXPECT_TRUE(has(outcome.message, "EVALSHA is unavailable (ERR unknown command ")) << outcome.message;
-  EXPECT_TRUE(has(outcome.message, "use a Redis master or proxy")) << outcome.message;
+  EXPECT_TRUE(mentions(outcome.message, {"EVAL", "EVALSHA", "ERR unknown command", "proxy"}));
   EXPECT_EQ(server.key_count(), 0);
 }
 
@@ -82,15 +78,14 @@ TEST(LimitedServers, ANodeOfAClusterIsRefused) {
   RedisServer server({.durable = false, .password = {}, .settings = {"cluster-enabled yes"}});
   const auto outcome = try_node(server.url());
   EXPECT_FALSE(outcome.works);
-  EXPECT_TRUE(has(outcome.message, "the server is a member of a Redis Cluster")) << outcome.message;
-  EXPECT_TRUE(has(outcome.message, "use redis+cluster://127.0.0.1:")) << outcome.message;
+  EXPECT_TRUE(mentions(outcome.message, {"Redis Cluster", "redis+cluster://127.0.0.1:"}));
 }
 
 TEST(LimitedServers, AProxyThatLacksTheCommandsIsRefused) {
   FakeServer proxy([](int, const Words&) { return Act{.bytes = "-ERR unknown command\r\n"}; });
   const auto outcome = try_node(proxy.url());
   EXPECT_FALSE(outcome.works);
-  EXPECT_TRUE(has(outcome.message, "that supports EVAL and EVALSHA")) << outcome.message;
+  EXPECT_TRUE(mentions(outcome.message, {"EVAL", "EVALSHA"}));
   EXPECT_EQ(proxy.count("SET"), 0);
 }
 
@@ -114,9 +109,7 @@ TEST(LimitedServers, WithoutInfoTheGuardNamesWhatItNeeds) {
   ASSERT_TRUE(locks);
   const auto lease = locks->try_acquire("a", {.ttl = 20s});
   ASSERT_FALSE(lease);
-  EXPECT_TRUE(has(lease.error().message(),
-                  "the guard requires MGET, TIME and INFO to detect data loss, but this server"))
-      << lease.error().message();
+  EXPECT_TRUE(mentions(lease.error().message(), {"guard", "MGET", "TIME", "INFO", "data loss"}));
 }
 
 // The guard recognizes a restart by the server's run_id. Dragonfly reports none, and some managed services
@@ -130,8 +123,7 @@ class WithoutRunId : public testing::Test {
     options_.min_node_timeout = 5s;
   }
   static void expect_reason(const std::string& text) {
-    EXPECT_TRUE(has(text, "the node's INFO reply has no run_id")) << text;
-    EXPECT_TRUE(has(text, "use a Redis or Valkey server for this node")) << text;
+    EXPECT_TRUE(mentions(text, {"INFO", "run_id", "Valkey"}));
     EXPECT_FALSE(has(text, "settling")) << text;
   }
 
@@ -197,8 +189,7 @@ TEST(LimitedServers, AServerWithFullMemoryIsNotReportedReady) {
   EXPECT_FALSE(status->ready);
   EXPECT_EQ(status->voting, 0);
   EXPECT_EQ(status->nodes[0].cause, Cause::out_of_memory);
-  EXPECT_TRUE(has(status->nodes[0].text, "the node is out of memory and cannot grant locks"))
-      << status->nodes[0].text;
+  EXPECT_TRUE(mentions(status->nodes[0].text, {"memory", "maxmemory"}));
   const auto marked = admin::init(options);
   ASSERT_TRUE(marked);
   EXPECT_FALSE(marked->written);
@@ -206,7 +197,7 @@ TEST(LimitedServers, AServerWithFullMemoryIsNotReportedReady) {
   const auto found = admin::doctor(options);
   ASSERT_TRUE(found);
   EXPECT_TRUE(std::any_of(found->begin(), found->end(), [](const admin::Finding& each) {
-    return each.severity == admin::Severity::error && has(each.what, "the node is out of memory");
+    return each.severity == admin::Severity::error && each.id == "refused" && has(each.what, "maxmemory");
   }));
 }
 

@@ -6,6 +6,7 @@
 
 #include "redlock/guard_admin.h"
 #include "support/fake_server.h"
+#include "support/mentions.h"
 
 namespace redlock::test {
 namespace {
@@ -31,8 +32,9 @@ TEST_F(LoadingTest, DoctorReportsWhenTheNodeCanBeUsed) {
     ASSERT_TRUE(found) << found.error().message();
     const admin::Finding& first = found->front();
     EXPECT_EQ(first.id, "refused");
-    EXPECT_EQ(first.what, "the node is still loading its data");
-    EXPECT_NE(first.remedy.find("wait for the node to load its data"), std::string::npos) << first.remedy;
+    EXPECT_TRUE(mentions(first.what, {"loading"}));
+    EXPECT_FALSE(mentions(first.what, {"LOADING"})) << "the server's error would only repeat it";
+    EXPECT_TRUE(mentions(first.remedy, {"wait"}));
     EXPECT_EQ(first.remedy.find("settling") != std::string::npos, guarded) << first.remedy;
   }
 }
@@ -41,8 +43,7 @@ TEST_F(LoadingTest, InitReportsWhenToTryAgain) {
   const auto made = admin::init(options);
   ASSERT_TRUE(made) << made.error().message();
   EXPECT_EQ(made->nodes.front().outcome, admin::InitOutcome::refused);
-  EXPECT_EQ(made->nodes.front().text,
-            "the node is still loading its data; wait until it finishes, then run 'redlock init' again");
+  EXPECT_TRUE(mentions(made->nodes.front().text, {"loading", "wait", "'redlock init'"}));
 }
 
 }  // namespace

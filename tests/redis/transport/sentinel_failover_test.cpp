@@ -3,7 +3,6 @@
 // keep the locks.
 #include <gtest/gtest.h>
 
-#include <algorithm>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -13,6 +12,7 @@
 #include "redlock/lock_manager.h"
 #include "redlock/node_url.h"
 #include "support/five_masters.h"
+#include "support/mentions.h"
 
 namespace redlock::test {
 namespace {
@@ -68,10 +68,9 @@ class Log {
     const std::lock_guard lock(mutex_);
     lines_.emplace_back(line);
   }
-  bool has(const std::string& part) const {
+  bool has(const Facts& facts) const {
     const std::lock_guard lock(mutex_);
-    return std::any_of(lines_.begin(), lines_.end(),
-                       [&](const std::string& line) { return line.find(part) != std::string::npos; });
+    return any_mentions(lines_, facts);
   }
   std::string text() const {
     const std::lock_guard lock(mutex_);
@@ -103,7 +102,7 @@ TEST(SentinelFailover, APromotedReplicaVotesAfterSettling) {
     ASSERT_TRUE(lease) << lease.error().message();
   }
   ASSERT_TRUE(eventually([&] {
-    return log.has(label + ": connected to 127.0.0.1:" + number(deployment.master->port()));
+    return log.has({label + ": connected to 127.0.0.1:" + number(deployment.master->port())});
   })) << log.text();
 
   auto held = locks->acquire("stock", {.ttl = 2000ms, .wait = 30s});
@@ -112,12 +111,10 @@ TEST(SentinelFailover, APromotedReplicaVotesAfterSettling) {
   ASSERT_TRUE(eventually([&] { return deployment.replica->command({"EXISTS", "lock:stock"}) == "1"; }));
   ASSERT_TRUE(deployment.fail_over());
   const std::string promoted = "127.0.0.1:" + number(deployment.replica->port());
-  ASSERT_TRUE(eventually([&] { return log.has(label + ": connected to " + promoted); })) << log.text();
+  ASSERT_TRUE(eventually([&] { return log.has({label + ": connected to " + promoted}); })) << log.text();
   // The promoted replica has the former master's mark and keys, but may have missed its last writes. So it
   // must settle.
-  ASSERT_TRUE(eventually([&] {
-    return log.has(label + ": the node failed over or was restarted; it will not vote for ");
-  })) << log.text();
+  ASSERT_TRUE(eventually([&] { return log.has({label, "failed over", "not vote"}); })) << log.text();
   EXPECT_FALSE(held->lost().stop_requested()) << "two of three kept it";
   EXPECT_EQ(held->release(), Released::released);
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "support/fake_server.h"
+#include "support/mentions.h"
 #include "support/redis_server.h"
 #include "support/transport.h"
 
@@ -139,47 +140,46 @@ TEST(Sentinel, TheConnectTimeoutEndsTheQueryToTheSentinels) {
 
 struct Fault {
   Act act;
-  const char* why;
+  Facts why;
   Cause cause = Cause::not_connected;
 };
 
 TEST(Sentinel, EveryBadReplyIsReportedInOneLine) {
   const Fault faults[] = {
-      {{.bytes = "*-1\r\n"}, "has no master named mymaster"},
-      {{.bytes = "$-1\r\n"}, "has no master named mymaster"},
-      {{.bytes = "-NOAUTH Authentication required.\r\n"},
-       "requires a password (add ?sentinel_password=",
-       Cause::authentication},
-      {{.bytes = "-NOPERM this user has no permissions\r\n"}, "returned an error: NOPERM", Cause::permission},
-      {{.bytes = "-ERR unknown command 'SENTINEL', with args beginning with: 'x'\r\n"}, "is not a Sentinel"},
-      {{.bytes = "-IDONTKNOW ask\tanother\r\n"}, "returned an error: IDONTKNOW ask another"},
-      {{.bytes = "HTTP/1.1 400 Bad Request\r\n"}, "sent an invalid reply"},
-      {{.bytes = ":1\r\n"}, "returned no address"},
-      {{.bytes = "*0\r\n"}, "returned no address"},
-      {{.bytes = "*1\r\n$1\r\nh\r\n"}, "returned no address"},
-      {{.bytes = "*2\r\n$1\r\nh\r\n:1\r\n"}, "returned no address"},
-      {{.bytes = address("h", "0")}, "returned an invalid address: \"h\", port \"0\""},
-      {{.bytes = address("h", "65536")}, "returned an invalid address"},
-      {{.bytes = address("h", "1x")}, "returned an invalid address"},
-      {{.bytes = address("", "1")}, "returned an invalid address"},
-      {{.bytes = address("a\nb", "1")}, "returned an invalid address: \"a b\""},
-      {{.bytes = address(std::string(254, 'h'), "1")}, "returned an invalid address"},
-      {{.bytes = "*1000000000\r\n"}, "sent an invalid reply"},
-      {{.bytes = "", .close = true}, "use rediss+sentinel://"},
+      {{.bytes = "*-1\r\n"}, {"no master", "mymaster"}},
+      {{.bytes = "$-1\r\n"}, {"no master", "mymaster"}},
+      {{.bytes = "-NOAUTH Authentication required.\r\n"}, {"?sentinel_password="}, Cause::authentication},
+      {{.bytes = "-NOPERM this user has no permissions\r\n"}, {"NOPERM"}, Cause::permission},
+      {{.bytes = "-ERR unknown command 'SENTINEL', with args beginning with: 'x'\r\n"},
+       {"Sentinel", "26379"}},
+      {{.bytes = "-IDONTKNOW ask\tanother\r\n"}, {"IDONTKNOW ask another"}},
+      {{.bytes = "HTTP/1.1 400 Bad Request\r\n"}, {"invalid reply"}},
+      {{.bytes = ":1\r\n"}, {"no address"}},
+      {{.bytes = "*0\r\n"}, {"no address"}},
+      {{.bytes = "*1\r\n$1\r\nh\r\n"}, {"no address"}},
+      {{.bytes = "*2\r\n$1\r\nh\r\n:1\r\n"}, {"no address"}},
+      {{.bytes = address("h", "0")}, {"invalid address", "\"h\"", "\"0\""}},
+      {{.bytes = address("h", "65536")}, {"invalid address"}},
+      {{.bytes = address("h", "1x")}, {"invalid address"}},
+      {{.bytes = address("", "1")}, {"invalid address"}},
+      {{.bytes = address("a\nb", "1")}, {"invalid address", "\"a b\""}},
+      {{.bytes = address(std::string(254, 'h'), "1")}, {"invalid address"}},
+      {{.bytes = "*1000000000\r\n"}, {"invalid reply"}},
+      {{.bytes = "", .close = true}, {"rediss+sentinel://"}},
   };
   for (const Fault& fault : faults) {
     FakeServer sentinel([&fault](int, const Words&) { return fault.act; });
     Transport transport(behind({sentinel.port()}));
     transport.connection->start();
     transport.acquire("k");
-    ASSERT_TRUE(transport.run_for_replies(1)) << fault.why;
+    ASSERT_TRUE(transport.run_for_replies(1)) << fault.act.bytes;
     const Got& got = transport.replies[0];
-    EXPECT_NE(got.text.find(fault.why), std::string::npos) << fault.why << ": " << got.text;
+    EXPECT_TRUE(mentions(got.text, fault.why));
     EXPECT_EQ(got.text.find("127.0.0.1:" + std::to_string(sentinel.port()) + " "), 0U) << got.text;
     EXPECT_EQ(got.text.find('\n'), std::string::npos) << got.text;
     EXPECT_EQ(got.reply.cause, fault.cause) << got.text;
     EXPECT_TRUE(got.reply.never_sent());
-    EXPECT_TRUE(transport.logged("no Sentinel reported the master's address: " + got.text)) << got.text;
+    EXPECT_TRUE(any_mentions(transport.log, {"no Sentinel", got.text})) << got.text;
   }
 }
 
@@ -193,7 +193,7 @@ TEST(Sentinel, AnErrorReplyThatRepeatsThePasswordIsMasked) {
   transport.acquire("k");
   ASSERT_TRUE(transport.run_for_replies(1));
   EXPECT_EQ(transport.replies[0].reply.cause, Cause::authentication);
-  EXPECT_NE(transport.replies[0].text.find("rejected the URL's sentinel_password"), std::string::npos);
+  EXPECT_TRUE(mentions(transport.replies[0].text, {"rejected", "sentinel_password"}));
   EXPECT_EQ(transport.replies[0].text.find("hunter2"), std::string::npos) << transport.replies[0].text;
   EXPECT_FALSE(transport.logged("hunter2"));
 }
@@ -205,10 +205,10 @@ TEST(Sentinel, TheErrorNamesTheReasonOfEachSentinel) {
   transport.connection->start();
   transport.acquire("k");
   ASSERT_TRUE(transport.run_for_replies(1));
-  const auto& text = transport.replies[0].text;
-  for (const char* part : {"cannot be reached: connection refused; ", "requires a password", "; 127.0.0.1",
-                           "has no master named"})
-    EXPECT_NE(text.find(part), std::string::npos) << text;
+  EXPECT_TRUE(
+      mentions(transport.replies[0].text,
+               {"connection refused", "; 127.0.0.1:" + std::to_string(locked.port()),
+                "?sentinel_password=", "; 127.0.0.1:" + std::to_string(ignorant.port()), "mymaster"}));
   EXPECT_EQ(transport.replies[0].reply.cause, Cause::authentication);
   EXPECT_EQ(transport.replies[0].reply.kind, ReplyKind::failed);
 }
@@ -254,8 +254,7 @@ TEST(Sentinel, TheClientLeavesAServerThatBecameAReplica) {
     ASSERT_TRUE(transport.run_until([&] { return transport.ups == 2; }));
     EXPECT_EQ(transport.reply_to(first).reply.kind, ReplyKind::failed) << transport.reply_to(first).text;
     EXPECT_NE(transport.reply_to(second).reply.kind, ReplyKind::granted);  // fails, or is still unanswered
-    EXPECT_TRUE(
-        transport.logged("127.0.0.1:" + std::to_string(demoted.port()) + ": the server is now a replica"));
+    EXPECT_TRUE(any_mentions(transport.log, {"127.0.0.1:" + std::to_string(demoted.port()), "replica"}));
     const auto third = transport.acquire("k");
     ASSERT_TRUE(transport.run_for_replies(3));
     EXPECT_EQ(transport.reply_to(third).reply.kind, ReplyKind::granted);
@@ -281,16 +280,14 @@ TEST(Sentinel, IsAskedRegularlyWhetherTheMasterChanged) {
   ASSERT_TRUE(transport.run_until([&] { return sentinel.accepted() >= before + 3; }));
   EXPECT_EQ(transport.ups, 1);
   const auto is_warning = [](const std::string& line) {
-    return line.find("no Sentinel reported") != std::string::npos &&
-           line.ends_with("; keeping the current connection");
+    return static_cast<bool>(mentions(line, {"no Sentinel", "current connection"}));
   };
   EXPECT_EQ(std::count_if(transport.log.begin(), transport.log.end(), is_warning), 1);
   now = promoted.port();
   knows = true;
   ASSERT_TRUE(transport.run_until([&] { return transport.ups == 2; }));
-  EXPECT_TRUE(transport.logged(
-      "127.0.0.1:" + std::to_string(former.port()) +
-      ": the Sentinels report a new master, 127.0.0.1:" + std::to_string(promoted.port()) + "; retrying "));
+  EXPECT_TRUE(any_mentions(transport.log, {"127.0.0.1:" + std::to_string(former.port()), "new master",
+                                           "127.0.0.1:" + std::to_string(promoted.port()), "retrying"}));
   EXPECT_EQ(former.accepted(), 1);
 }
 

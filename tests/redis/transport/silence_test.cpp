@@ -122,6 +122,7 @@ TEST(SilentConnection, IsKilledOnTheServerBeforeTheNextRequest) {
 TEST(SilentConnection, IsKeptWhileTheServerHangs) {
   for (const bool refuses : {false, true}) {
     FakeServer server([&](int connection, const Words& words) -> Act {
+      // Exact text: Redis's own error is the input.
       if (connection > 0 && refuses)
         return {.bytes = "-ERR max number of clients reached\r\n", .close = true};
       return connection > 0 ? Act{} : Act{.bytes = handshake_answer(connection, words)};

@@ -10,6 +10,7 @@
 #include "redlock/lock_manager.h"
 #include "support/certificates.h"
 #include "support/fake_server.h"
+#include "support/mentions.h"
 #include "support/redis_server.h"
 #include "support/relay.h"
 #include "support/transport.h"
@@ -81,8 +82,6 @@ class TlsTest : public testing::Test {
   std::optional<RedisServer> server_;
 };
 
-#define EXPECT_SAYS(text, part) EXPECT_NE((text).find(part), std::string::npos) << (text)
-
 TEST_F(TlsTest, AcceptsACertificateForTheHost) {
   serve(good());
   expect_works(url(), trusting());
@@ -114,16 +113,16 @@ TEST_F(TlsTest, ConnectsToSentinelsAndTheirMaster) {
   auto distrustful = trusting();
   distrustful.tls.ca_file = stranger_.file();
   const auto text = why_not(behind, distrustful);
-  EXPECT_SAYS(text, "localhost:" + std::to_string(port) + " TLS: ");
-  EXPECT_SAYS(text, "unknown CA 'the authority'");
+  EXPECT_TRUE(mentions(text, {"localhost:" + std::to_string(port), "TLS"}));
+  EXPECT_TRUE(mentions(text, {"unknown CA", "'the authority'"}));
   // The client speaks plain text to the TLS port, and then TLS to the plain port.
   behind.tls = false;
-  EXPECT_SAYS(why_not(behind, {}, Cause::not_connected), "use rediss+sentinel://");
+  EXPECT_TRUE(mentions(why_not(behind, {}, Cause::not_connected), {"rediss+sentinel://"}));
   behind.tls = true;
   behind.sentinels = {{"localhost", sentinel.port()}};
   auto hasty = trusting();
   hasty.connect_timeout = core::Millis{300};
-  EXPECT_SAYS(why_not(behind, hasty, Cause::connecting), "if this is not a TLS port");
+  EXPECT_TRUE(mentions(why_not(behind, hasty, Cause::connecting), {"TLS port", "redis+sentinel://"}));
 }
 
 TEST_F(TlsTest, RefusesTheWrongNameAndReportsTheRightOne) {
@@ -131,10 +130,10 @@ TEST_F(TlsTest, RefusesTheWrongNameAndReportsTheRightOne) {
   auto named = trusting();
   named.tls.server_name = "other.example";
   const auto text = why_not(url(), named);
-  EXPECT_SAYS(text, "name mismatch: it is for 'localhost, redis.example, 127.0.0.1', not 'other.example'");
-  EXPECT_SAYS(text, "tls.server_name");
+  EXPECT_TRUE(mentions(text, {"mismatch", "'localhost, redis.example, 127.0.0.1'", "'other.example'"}));
+  EXPECT_TRUE(mentions(text, {"tls.server_name"}));
   named.tls.server_name = "127.0.0.2";
-  EXPECT_SAYS(why_not(url(), named), ", not '127.0.0.2'");
+  EXPECT_TRUE(mentions(why_not(url(), named), {"mismatch", "'127.0.0.2'"}));
   // If certificates are not verified, a wrong server name does no harm.
   named.tls = {};
   named.tls.verify = false;
@@ -146,17 +145,17 @@ TEST_F(TlsTest, RefusesAnUnknownAuthority) {
   serve(good());
   TransportOptions options;
   options.tls.ca_file = stranger_.file();
-  EXPECT_SAYS(why_not(url(), options), "unknown CA 'the authority'");
+  EXPECT_TRUE(mentions(why_not(url(), options), {"unknown CA", "'the authority'"}));
   // Without ca_file, the client uses the system's authorities, which do not include this one.
-  EXPECT_SAYS(why_not(url(), {}), "tls.ca_file");
+  EXPECT_TRUE(mentions(why_not(url(), {}), {"tls.ca_file"}));
 }
 
 TEST_F(TlsTest, RefusesCertificatesThatExpiredOrAreNotYetValid) {
   serve(ca_.issue(files_ / "old", kNames, -9, -2));
-  EXPECT_SAYS(why_not(url(), trusting()), "expired at 20");
+  EXPECT_TRUE(mentions(why_not(url(), trusting()), {"expired", "UTC"}));
   server_.reset();
   serve(ca_.issue(files_ / "new", kNames, 2, 9));
-  EXPECT_SAYS(why_not(url(), trusting()), "is not valid before 20");
+  EXPECT_TRUE(mentions(why_not(url(), trusting()), {"not valid", "before", "UTC"}));
 }
 
 TEST_F(TlsTest, SendsItsOwnCertificateIfTheServerAsks) {
@@ -167,21 +166,23 @@ TEST_F(TlsTest, SendsItsOwnCertificateIfTheServerAsks) {
   for (const char* protocol : {"TLSv1.3", "TLSv1.2"}) {
     server_.reset();
     serve(good(), true, protocol);
-    EXPECT_SAYS(why_not(url(), trusting()), "set tls.certificate_file and tls.key_file");
+    EXPECT_TRUE(
+        mentions(why_not(url(), trusting()), {"client certificate", "tls.certificate_file", "tls.key_file"}));
     auto options = trusting();
     options.tls.certificate_file = ours.certificate_file;
     options.tls.key_file = ours.key_file;
     expect_works(url(), options);
     options.tls.certificate_file = theirs.certificate_file;
     options.tls.key_file = theirs.key_file;
-    EXPECT_SAYS(why_not(url(), options), "the server rejected the client certificate");
+    EXPECT_TRUE(
+        mentions(why_not(url(), options), {"rejected", "client certificate", "tls.certificate_file"}));
   }
 }
 
 TEST_F(TlsTest, RefusesOldProtocols) {
   serve(good(), false, "TLSv1.1");
   const auto text = why_not(url(), trusting());
-  EXPECT_SAYS(text, "does not support TLS 1.2 or later");
+  EXPECT_TRUE(mentions(text, {"TLS 1.2"}));
 }
 
 // Some of these records are invalid from the first byte, others only later.
@@ -211,8 +212,9 @@ TEST_F(TlsTest, CertificatesRotateWithoutARestart) {
   // While a file cannot be read, every attempt to connect fails.
   std::ofstream(ours.key_file) << "no key";
   server_->command({"CLIENT", "KILL", "TYPE", "normal"});
-  ASSERT_TRUE(transport.run_until(
-      [&] { return transport.logged("must be the private key for tls.certificate_file"); }));
+  ASSERT_TRUE(transport.run_until([&] {
+    return any_mentions(transport.log, {ours.key_file, "private key", "tls.certificate_file"});
+  }));
   ca_.issue(files_ / "ours", "DNS:client");
   ASSERT_TRUE(transport.run_until([&] { return transport.ups == 2; }));
 }
@@ -238,9 +240,8 @@ TEST_F(TlsTest, ReportsTlsOnAPlainPortAndPlainOnATlsPort) {
   serve(good());
   FakeServer plain({.greeting = {.bytes = "-ERR what is this\r\n"}, .on_unix_socket = false, .reads = false},
                    [](int, const Words&) { return Act{}; });
-  EXPECT_SAYS(why_not(url(plain.port()), trusting()), "does not use TLS on this port; use redis://");
-  EXPECT_SAYS(why_not(tcp_url(tls_port_), {}, Cause::not_connected),
-              "if the server uses TLS on this port, use rediss://");
+  EXPECT_TRUE(mentions(why_not(url(plain.port()), trusting()), {"TLS", "redis://"}));
+  EXPECT_TRUE(mentions(why_not(tcp_url(tls_port_), {}, Cause::not_connected), {"TLS", "rediss://"}));
 }
 
 // If the server has too many clients, neither the certificate nor the port is wrong. The error must not
@@ -252,10 +253,11 @@ TEST_F(TlsTest, AServerWithTooManyClientsIsReportedAsSuch) {
   first.connection->start();
   ASSERT_TRUE(first.run_until([&] { return first.connection->is_up(); }));
   const auto text = why_not(url(), trusting());
-  EXPECT_SAYS(text, "it has too many clients (maxclients)");
+  EXPECT_TRUE(mentions(text, {"maxclients"}));
   EXPECT_EQ(text.find("redis://"), std::string::npos) << text;
   // Some servers report that they have too many clients in clear text, before any handshake. The text may
   // arrive in pieces. Then the server does not close: its kernel would drop the pieces that it has not sent yet.
+  // Exact text: Redis's own error is passed on unchanged.
   for (const bool byte_by_byte : {false, true}) {
     FakeServer full({.greeting = {.bytes = "-ERR max number of clients reached\r\n",
                                   .byte_by_byte = byte_by_byte,
@@ -269,6 +271,7 @@ TEST_F(TlsTest, AServerWithTooManyClientsIsReportedAsSuch) {
 
 // The server's error line may arrive in pieces. The client reports the whole line, or as much as has arrived.
 TEST_F(TlsTest, ReportsTheWholeErrorOfAServerWithTooManyClients) {
+  // Exact text: Redis's own error is passed on unchanged.
   const std::string line = "-ERR max number of clients reached\r\n";
   uv::TlsContext context({});
   const auto made = context.current();
@@ -292,7 +295,8 @@ TEST_F(TlsTest, ASilentServerTakesNoLongerThanTheConnectTimeout) {
                     [](int, const Words&) { return Act{}; });
   auto options = trusting();
   options.connect_timeout = core::Millis{200};
-  EXPECT_SAYS(why_not(url(silent.port()), options, Cause::connecting), "the TLS handshake timed out");
+  EXPECT_TRUE(
+      mentions(why_not(url(silent.port()), options, Cause::connecting), {"TLS handshake", "timed out"}));
   // A server on a port without TLS takes the handshake for an incomplete command, and waits for the rest. The
   // connect timeout must end this attempt, too.
   serve(good());
@@ -352,7 +356,7 @@ TEST_F(TlsTest, AManagerUsesTlsAndChecksItsFiles) {
   const auto refused = LockManager::create(options);
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, ErrorCode::invalid);
-  EXPECT_SAYS(refused.error().message(), "no certificate in tls.ca_file");
+  EXPECT_TRUE(mentions(refused.error().message(), {"no certificate", "tls.ca_file"}));
 
   options.tls.ca_file = stranger_.file();
   auto strangers = LockManager::create(options);
@@ -361,7 +365,7 @@ TEST_F(TlsTest, AManagerUsesTlsAndChecksItsFiles) {
   ASSERT_FALSE(nobody);
   EXPECT_EQ(nobody.error().code, ErrorCode::no_quorum);
   EXPECT_EQ(nobody.error().nodes.at(0).cause, Cause::tls);
-  EXPECT_SAYS(nobody.error().message(), "unknown CA");
+  EXPECT_TRUE(mentions(nobody.error().message(), {"unknown CA"}));
 }
 
 }  // namespace
