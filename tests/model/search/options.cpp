@@ -30,7 +30,7 @@ constexpr Number kNumbers[] = {
     {"--ticks", &Bounds::ticks, 30, "length of the search in ticks of 2 ms; a key lives for 5"},
     {"--breaks", &Bounds::breaks, 9, "connections that break"},
     {"--timeouts", &Bounds::timeouts, 9, "votes that time out"},
-    {"--losses", &Bounds::losses, 9, "times that a node loses its data"},
+    {"--losses", &Bounds::losses, 9, "losses of data on a single node"},
     {"--outages", &Bounds::outages, 3, "times that all nodes lose their data at once"},
     {"--alarms", &Bounds::alarms, 9, "times that a third party makes a node settle without need"},
     {"--jumps", &Bounds::jumps, 9, "times that a node's clock jumps forward"},
@@ -48,7 +48,7 @@ struct Flag {
 constexpr Flag kFlags[] = {
     {"--guard", &Bounds::guard, "use the guard"},
     {"--line", &Bounds::wait_queue, "A and B use the wait queue"},
-    {"--held", &Bounds::held, "A holds the lock when the search begins"},
+    {"--held", &Bounds::held, "A holds the lock from the start"},
     {"--promises-more", &Bounds::promises_more,
      "broken on purpose: a key that is handed over lives a tick less"},
     {"--mended-at-once", &Bounds::mended_at_once,

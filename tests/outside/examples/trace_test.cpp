@@ -84,7 +84,7 @@ TEST(SpanWriterTest, AWaitBecomesAChildOfTheRequest) {
 TEST(SpanWriterTest, AHoldEndsWithTheReleaseTheDetachOrTheLoss) {
   auto lost = event(LockEventKind::lost);
   lost.error = ErrorCode::lost;
-  lost.message = "the lease is no longer held";
+  lost.message = "why it was lost";
   auto lines = written(
       {event(LockEventKind::extended), event(LockEventKind::released), event(LockEventKind::detached), lost});
   ASSERT_EQ(lines.size(), 3U);
@@ -95,8 +95,7 @@ TEST(SpanWriterTest, AHoldEndsWithTheReleaseTheDetachOrTheLoss) {
     EXPECT_EQ(span["endTimeUnixNano"], "1700000000123456000");
   }
   EXPECT_EQ(span_of(lines[1])["status"], Json::object());
-  EXPECT_EQ(span_of(lines[2])["status"],
-            Json::parse(R"({"code": 2, "message": "the lease is no longer held"})"));
+  EXPECT_EQ(span_of(lines[2])["status"], Json::parse(R"({"code": 2, "message": "why it was lost"})"));
   EXPECT_NE(span_of(lines[0])["spanId"], span_of(lines[1])["spanId"]);
 }
 

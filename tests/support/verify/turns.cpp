@@ -19,7 +19,7 @@ void Turns::granted(const std::string& name, const std::string& who, TrueTime at
   Lock& lock = locks_[name];
   const auto one = lock.waiting.find(who);
   if (one == lock.waiting.end()) {
-    faults_.push_back("L5: " + who + " was granted " + name + ", and did not wait for it");
+    faults_.push_back("L5: " + who + " was granted " + name + " without waiting for it");
     return;
   }
   ++sections_;
