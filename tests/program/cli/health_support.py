@@ -30,12 +30,12 @@ def get(address: str, path: str = "/ready") -> tuple[int, str]:
             return error.code, error.read().decode()
 
 
-def becomes(address: str, status: int, text: str = "", path: str = "/ready") -> None:
+def becomes(address: str, status: int, *facts: str, path: str = "/ready") -> None:
     def is_so() -> bool:
         answer = get(address, path)
-        return answer[0] == status and text in answer[1]
+        return answer[0] == status and all(fact in answer[1] for fact in facts)
 
-    eventually(is_so, f"{path} says {status} {text}")
+    eventually(is_so, f"{path} says {status} {facts}")
 
 
 class NewNodesTest(OwnNodesTest):
@@ -56,7 +56,7 @@ class NewNodesTest(OwnNodesTest):
         """Asks for a port that is taken. Only a build that has the command gets as far as to notice that."""
         result = self.redlock("--nodes", f"127.0.0.1:{free_port()}", command, "--listen", label(self.nodes[0]))
         if "already in use" not in result.stderr:
-            self.assertIn("not included in this build", result.stderr)
+            self.assert_mentions(result.stderr, f"{command}: ", "rebuild")
             self.skipTest(f"the program was built without '{command}'")
 
     def init(self) -> None:
@@ -73,6 +73,6 @@ class NewNodesTest(OwnNodesTest):
         """Starts a command with --health; returns its process and its address."""
         process = self.start(words[0], "--health", at, *words[1:])
         for line in process.stderr:
-            if found := re.fullmatch(r"redlock: health is at http://(\S+)/ready\n", line):
+            if found := re.fullmatch(r"redlock: .*http://(\S+)/ready\n", line):
                 return process, found[1]
         raise AssertionError(f"{words} has ended with {process.wait()}")

@@ -177,7 +177,27 @@ class Typed(TerminalProgram):
         os.close(self.fd)
 
 
-class ProgramTest(unittest.TestCase):
+def listening_address(agent) -> str:
+    """Waits for the agent's first log line; returns the address that it announces."""
+    line = agent.stderr.readline()
+    found = re.search(r" (unix:/\S+|\S+:[0-9]+)$", line)
+    assert found, line
+    return found[1]
+
+
+def as_facts(facts: str | tuple[str, ...]) -> tuple[str, ...]:
+    """Lets a row of a table give one fact or several."""
+    return (facts,) if isinstance(facts, str) else facts
+
+
+class MessageTest(unittest.TestCase):
+    def assert_mentions(self, text: str, *facts: str) -> None:
+        """Facts are what a rewording keeps: an input, an option, a limit, a node or a standard term."""
+        for fact in facts:
+            self.assertIn(fact, text)
+
+
+class ProgramTest(MessageTest):
     """Gives each test class five masters, and each test a lock name and a folder of its own."""
 
     cluster: Cluster
@@ -239,14 +259,14 @@ class ProgramTest(unittest.TestCase):
             if stream is not None:
                 stream.close()
 
-    def expect(self, result, code, error=""):
-        """Checks the exit code. With `error`, standard error must be one line that contains it."""
+    def expect(self, result, code, *facts):
+        """Checks the exit code. With `facts`, standard error must be one line that contains all of them."""
         shown = f"exit {result.returncode}\nstdout: {result.stdout}\nstderr: {result.stderr}"
         self.assertEqual(result.returncode, code, shown)
-        if error:
+        if any(facts):
             self.assertEqual(len(result.stderr.splitlines()), 1, shown)
             self.assertTrue(result.stderr.startswith("redlock: "), shown)
-            self.assertIn(error, result.stderr, shown)
+            self.assert_mentions(result.stderr, *facts)
         return result
 
     def expect_json_error(self, result, code, error_code):

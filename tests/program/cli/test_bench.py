@@ -31,7 +31,7 @@ class BenchTest(ProgramTest):
         process = self.start("bench", "--for", "60s")
         eventually(lambda: json.loads(self.redlock("--json", "list").stdout)["locks"], "a lock of the measurement")
         process.send_signal(signal.SIGTERM)
-        self.assertIn("interrupted by SIGTERM; no locks are held", process.communicate(timeout=LIMIT)[1])
+        self.assert_mentions(process.communicate(timeout=LIMIT)[1], "SIGTERM", "no locks")
         self.assertEqual(process.returncode, 143)
         self.assertEqual(json.loads(self.redlock("--json", "list").stdout)["locks"], [])
 

@@ -80,17 +80,17 @@ class Break(ProgramTest):
         self.assertTrue(all(node["broken"] for node in broken["nodes"]))
         out, err = run.communicate(timeout=LIMIT)
         self.assertEqual(run.returncode, 76, err)
-        self.assertIn("the lease was lost", err)
+        self.assertRegex(err, rf"'{self.name}'.*\blease\b")
         self.assert_free(self.name)
 
     def test_others_wait_until_the_holder_must_know(self):
         token = self.take(self.name, "4s")
         breaker = self.start("break", "--yes", self.name)
         eventually(lambda: token not in self.cluster.owners(self.name), "taken over")
-        self.expect(self.redlock(*PATIENT, "acquire", "--try", self.name), 75, "held by another client")
+        self.expect(self.redlock(*PATIENT, "acquire", "--try", self.name), 75, f"'{self.name}'")
         out, err = breaker.communicate(timeout=LIMIT)
         self.assertEqual((breaker.returncode, err), (0, ""))
-        self.assertIn("broken on 5 of 5 nodes; waited", out)
+        self.assert_mentions(out, "5 of 5", "waited")
         self.expect(self.redlock(*PATIENT, "acquire", "--try", self.name), 0)
 
     def test_now_does_not_wait(self):
@@ -109,7 +109,7 @@ class Break(ProgramTest):
 
     def test_without_a_terminal_it_needs_yes(self):
         token = self.take(self.name)
-        self.expect(self.redlock("break", self.name), 64, "cannot ask for confirmation without a terminal; pass --yes")
+        self.expect(self.redlock("break", self.name), 64, "terminal", "--yes")
         self.assert_held(self.name, token)
         self.expect_json_error(self.redlock("--json", "break", self.name), 64, "invalid")
 
@@ -123,22 +123,22 @@ class Break(ProgramTest):
                 self.assertIn("left", talk.seen)
                 talk.type(answer)
                 self.assertEqual(talk.end(), 75)
-                self.assertIn("was not broken; answer y", talk.seen)
+                self.assertRegex(talk.seen, f"redlock:.*'{self.name}'.*not broken")
         talk = self.talk("break", self.name)
         talk.expect(r"\[y/N\] ")
         talk.type("\x03")
         self.assertEqual(talk.end(), 130)
-        self.assertIn("the lock was not broken", talk.seen)
+        self.assert_mentions(talk.seen, "SIGINT", "not broken")
         self.assert_held(self.name, token)
 
     def test_the_answer_yes_breaks_the_lock(self):
         self.take(self.name, "4s")
         talk = self.talk("break", self.name)
-        talk.expect(r"in about [\d.]+m?s\. \[y/N\] ")
+        talk.expect(r" [\d.]+m?s\. \[y/N\] ")
         talk.type("y\n")
-        talk.expect("is revoked; the lease expires in")
+        talk.expect(r"revoked.* [\d.]+m?s\b")
         self.assertEqual(talk.end(), 0)
-        self.assertIn("broken on 5 of 5", talk.seen)
+        self.assertIn("5 of 5", talk.seen)
         self.assert_free(self.name)
 
     def test_now_is_asked_about_as_such(self):
@@ -157,7 +157,7 @@ class Break(ProgramTest):
         second = self.take(self.name)
         talk.type("y\n")
         self.assertEqual(talk.end(), 75)
-        self.assertIn("the holder has changed", talk.seen)
+        self.assertRegex(talk.seen, "redlock:.*holder.*changed")
         self.assert_held(self.name, second)
 
     def test_after_an_interrupt_the_keys_expire(self):
@@ -169,8 +169,8 @@ class Break(ProgramTest):
             breaker.send_signal(number)
             out, err = breaker.communicate(timeout=LIMIT)
             self.assertEqual((breaker.returncode, out), (128 + number, ""), err)
-            self.assertIn("was revoked", err)
-            self.assertIn("until its keys expire", err)
+            self.assert_mentions(err, number.name, "revoked")
+            self.assertRegex(err, r" [\d.]+m?s\b")
         for node in self.cluster.nodes:
             self.assertTrue(0 < node.command("PTTL", "lock:" + self.name) < 60000)
         self.expect(self.redlock("break", "--yes", "--now", self.name), 0)
@@ -179,9 +179,9 @@ class Break(ProgramTest):
         self.cluster.nodes[0].command("SET", "lock:" + self.name, "x")
         self.cluster.nodes[1].command("RPUSH", "lock:" + self.name, "x")
         for words in (["break", "--yes"], ["break", "--yes", "--now"]):
-            result = self.expect(self.redlock(*words, self.name), 65, "holds another application's data, not a lock")
-            self.assertIn(f"a list on 127.0.0.1:{self.cluster.nodes[1].port}", result.stderr)
-            self.assertIn("a string that never expires on", result.stderr)
+            result = self.expect(self.redlock(*words, self.name), 65, f"'lock:{self.name}'")
+            self.assertRegex(result.stderr, rf"\blist\b\D*127.0.0.1:{self.cluster.nodes[1].port}")
+            self.assertRegex(result.stderr, rf"\bstring\b\D*expir\D*127.0.0.1:{self.cluster.nodes[0].port}")
         self.assertEqual(self.cluster.nodes[0].command("GET", "lock:" + self.name), "x")
         self.assertEqual(self.cluster.nodes[1].command("LLEN", "lock:" + self.name), 1)
 
@@ -191,15 +191,15 @@ class Break(ProgramTest):
         dead = [f"redis://127.0.0.1:{free_port()}" for _ in range(3)]
         env = self.env(REDLOCK_NODES=",".join(urls[:2] + dead))
         self.cluster.held_everywhere(self.name)
-        self.expect(self.redlock("break", "--yes", self.name, env=env), 69, "could not reach a majority")
+        self.expect(self.redlock("break", "--yes", self.name, env=env), 69, dead[0].removeprefix("redis://"))
         error = self.expect_json_error(self.redlock("--json", "break", "--yes", self.name, env=env), 69, "no_quorum")
         self.assertEqual(len(error["nodes"]), 5)
         self.take(self.name + "2")
         self.cluster.held_everywhere(self.name + "2")
         env = self.env(REDLOCK_NODES=",".join(urls[:3] + dead[:2]))
         result = self.expect(self.redlock("break", "--yes", "--now", self.name + "2", env=env), 0)
-        self.assertIn("broken on 3 of 5 nodes", result.stdout)
-        self.assertIn("was broken on only some of the nodes", result.stderr)
+        self.assertIn("3 of 5", result.stdout)
+        self.assert_mentions(result.stderr, f"'{self.name}2'", "'redlock break'")
         self.assertRegex(result.stdout, r"unreachable .* not broken\n")
 
     def test_quiet(self):

@@ -86,16 +86,16 @@ class Slots(ClusterTest):
     def test_what_is_not_safe_is_refused(self) -> None:
         member, tag = self.redis.servers[0], self.tags[0]
         attempt = ("run", "--try", self.name, "--", "true")
-        for options, code, error in (
-            (("--no-guard",), 64, "cannot be disabled for a cluster"),
-            (("--guard-grace", "2s"), 64, "a cluster requires at least 12s"),
-            (("--nodes", self.urls(tag, tag)), 64, "the same slot as node 1"),
-            (("--nodes", f"redis+cluster://{member.address}"), 64, "missing hash tag"),
-            (("--nodes", f"redis://{member.address}"), 69, f"use redis+cluster://{member.address}/locks"),
-            (("--nodes", self.redis.url(tag, "locker:wrong")), 77, "WRONGPASS"),
+        for options, code, facts in (
+            (("--no-guard",), 64, ["guard", "disabled", "cluster"]),
+            (("--guard-grace", "2s"), 64, ["--guard-grace", " 2s", "12s"]),
+            (("--nodes", self.urls(tag, tag)), 64, ["same slot", "node 1"]),
+            (("--nodes", f"redis+cluster://{member.address}"), 64, ["hash tag", "missing"]),
+            (("--nodes", f"redis://{member.address}"), 69, [f"redis+cluster://{member.address}/locks"]),
+            (("--nodes", self.redis.url(tag, "locker:wrong")), 77, ["WRONGPASS"]),
         ):
-            with self.subTest(error):
-                self.assertIn(error, self.expect(self.redlock(*options, *attempt), code).stderr)
+            with self.subTest(facts):
+                self.assert_mentions(self.expect(self.redlock(*options, *attempt), code).stderr, *facts)
         twice = f"{self.urls('twice')},redis+cluster://{LOGIN}@localhost:{member.port}/twice"
         self.assertIn("same server", self.redlock("--nodes", twice, "status").stdout)
 
@@ -115,7 +115,7 @@ class Slots(ClusterTest):
     def test_single_master_is_refused(self) -> None:
         with Cluster(masters=1) as alone:
             result = self.redlock("--nodes", alone.url("locks"), "run", "--try", self.name, "--", "true")
-        self.assertIn("at least two masters", self.expect(result, 69).stderr)
+        self.assertIn("two masters", self.expect(result, 69).stderr)
 
 
 class AbortedMigration(ClusterTest):
@@ -161,7 +161,7 @@ class DeadMaster(ClusterTest):
         dead = self.redis.owner(self.tags[1])
         dead.kill()
         refusal = self.expect(self.redlock("run", "--try", self.name, "--", "true", env=env), 69).stderr
-        self.assertIn("too few cluster masters", refusal)
+        self.assert_mentions(refusal, "cluster masters", "owner")
         self.assertIn(f":{dead.port}: ", json.loads(self.redlock("--json", "status", env=env).stdout)["nodes"][0]["error"])
 
 

@@ -78,7 +78,7 @@ class CrashedOwner(StrangerTest):
         stranger.port = self.leaver.port
         self.addCleanup(stranger.kill)
         stranger.start()
-        self.assertIn("too few masters agree", next(line for line in standby.stderr if "WRONGPASS" in line))
+        self.assert_mentions(next(line for line in standby.stderr if "WRONGPASS" in line), "too few", "owner")
         self.assertIn("WRONGPASS", self.expect(self.try_lock(url), 69).stderr)
         self.assertIsNone(standby.poll())
 
@@ -90,7 +90,8 @@ class FailedMaster(StrangerTest):
         for other in others:
             other.call("CONFIG", "SET", "cluster-node-timeout", 1000)
         wait_until(lambda: all("fail" in other.view()[self.leaver.id].flags for other in others), "the master has failed")
-        self.assertIn("reports it as failed", self.assert_never_contacted(self.url(self.tags[2]), 69))
+        refusal = self.assert_never_contacted(self.url(self.tags[2]), 69)
+        self.assertRegex(refusal, rf":{self.leaver.port}\b[^;]*cluster[^;]*failed")
 
 
 if __name__ == "__main__":

@@ -46,7 +46,7 @@ class Commands(ProgramTest):
         self.expect(self.redlock("extend", "--ttl", "20s", self.name, token), 0)
         self.expect(self.redlock("release", self.name, token), 0)
         self.assert_free(self.name)
-        self.expect(self.redlock("release", self.name, token), 1, "no longer held by this token")
+        self.expect(self.redlock("release", self.name, token), 1, f"'{self.name}'", "token")
         self.expect(self.redlock("extend", self.name, token), 76, self.name)
         self.expect(self.redlock("-q", "release", self.name, token), 1)
 
@@ -64,10 +64,10 @@ class Commands(ProgramTest):
 
     def test_held_by_somebody_else(self):
         self.take(self.name)
-        self.expect(self.redlock(*PATIENT, "acquire", "--try", self.name), 75, "held by another client")
-        self.expect(self.redlock(*PATIENT, "acquire", "--wait", "0s", self.name), 75, "held by another client")
+        self.expect(self.redlock(*PATIENT, "acquire", "--try", self.name), 75, f"'{self.name}'")
+        self.expect(self.redlock(*PATIENT, "acquire", "--wait", "0s", self.name), 75, f"'{self.name}'")
         start = time.monotonic()
-        self.expect(self.redlock("acquire", "--wait", "3s", self.name), 75, "held by another client")
+        self.expect(self.redlock("acquire", "--wait", "3s", self.name), 75, f"'{self.name}'")
         self.assertGreaterEqual(time.monotonic() - start, 3)
 
     def test_waits_until_it_is_free(self):
@@ -113,7 +113,7 @@ class Commands(ProgramTest):
         with open("/dev/full", "w", encoding="utf-8") as full:
             result = subprocess.run([PROGRAM, "acquire", self.name], stdin=subprocess.DEVNULL, stdout=full,
                                     stderr=subprocess.PIPE, text=True, env=self.env(), timeout=LIMIT, check=False)
-        self.expect(result, 70, "cannot write to standard output")
+        self.expect(result, 70, "standard output")
         self.assert_free(self.name)
 
     def test_a_lock_that_ends_while_its_token_is_printed_is_no_success(self) -> None:
@@ -125,14 +125,14 @@ class Commands(ProgramTest):
             self.cluster.held_everywhere(self.name)
             self.expect(self.redlock(*PATIENT, "run", "--wait", "60s", self.name, "--", "true"), 0)
             pipe.read()
-        self.assertIn("was lost while its token was being printed", process.communicate(timeout=LIMIT)[1])
+        self.assert_mentions(process.communicate(timeout=LIMIT)[1], f"'{self.name}'", "lost", " token")
         self.assertEqual(process.returncode, 76)
 
     def test_closed_standard_output_is_noticed(self):
         result = subprocess.run([PROGRAM, "acquire", self.name], stdin=subprocess.DEVNULL, stderr=subprocess.PIPE,
                                 text=True, env=self.env(), timeout=LIMIT, check=False,
                                 preexec_fn=lambda: os.close(1))
-        self.expect(result, 70, "cannot write to standard output")
+        self.expect(result, 70, "standard output")
         self.assert_free(self.name)
 
     def test_broken_pipe_is_an_error_and_no_signal(self):
@@ -141,7 +141,7 @@ class Commands(ProgramTest):
         with os.fdopen(write, "w") as pipe:
             result = subprocess.run([PROGRAM, "acquire", self.name], stdin=subprocess.DEVNULL, stdout=pipe,
                                     stderr=subprocess.PIPE, text=True, env=self.env(), timeout=LIMIT, check=False)
-        self.expect(result, 70, "cannot write to standard output")
+        self.expect(result, 70, "standard output")
         self.assert_free(self.name)
 
     def test_prefix(self):

@@ -130,7 +130,7 @@ class Others(unittest.TestCase):
         result = subprocess.run([PROGRAM, "completion", "csh"], env=environment(), stdout=subprocess.PIPE,
                                 stderr=subprocess.PIPE, text=True, timeout=LIMIT, check=False)
         self.assertEqual((result.returncode, result.stdout), (64, ""))
-        self.assertIn("unsupported shell 'csh'; expected bash, zsh or fish", result.stderr)
+        self.assertRegex(result.stderr, "'csh'.*bash.*zsh.*fish")
 
 
 if __name__ == "__main__":

@@ -6,7 +6,7 @@ import random
 import re
 import subprocess
 
-from support import LIMIT, PROGRAM, ProgramTest, environment, main
+from support import LIMIT, PROGRAM, ProgramTest, as_facts, environment, main
 
 PASSWORD = "pa55word"
 
@@ -106,28 +106,28 @@ class Config(ProgramTest):
 
     def test_mistakes(self):
         big = b"# " + b"x" * 70000
-        for text, part in (
-            ("ttl = 10\n", ":1: ttl: \"10\" has no unit"),
+        for text, facts in (
+            ("ttl = 10\n", (":1: ttl: \"10\"", "unit")),
             ("\n\nmax-ttl = x\n", ":3: max-ttl: "),
             ("connect-timeout = -1s\n", ":1: connect-timeout: "),
-            ("node-timeout = 0s\n", "{path}:1: node-timeout is 0s; the minimum is 1ms"),
-            ("ttl = 40s\n", ":1: ttl: 40s is longer than the maximum of 30s (set by --max-ttl)"),
-            ("max-ttl = 5s\nttl = 6s\n", ":2: ttl: 6s is longer than the maximum of 5s (set by {path}:1: max-ttl)"),
-            ("guard-grace = 3\n", ":1: guard-grace: \"3\" has no unit"),
-            ("no-guard = yes\n", ":1: no-guard: invalid value 'yes'; expected true or false"),
-            ("no-line = 1\n", ":1: no-line: invalid value '1'; expected true or false"),
-            ("color = blue\n", ":1: color: invalid value 'blue'; expected one of auto, always, never"),
-            ("tls-no-verify = yes\n", ":1: tls-no-verify: invalid value 'yes'; expected true or false"),
+            ("node-timeout = 0s\n", ("{path}:1: node-timeout", " 0s", " 1ms")),
+            ("ttl = 40s\n", (":1: ttl: 40s", "30s", "--max-ttl")),
+            ("max-ttl = 5s\nttl = 6s\n", (":2: ttl: 6s", " 5s", "{path}:1: max-ttl")),
+            ("guard-grace = 3\n", (":1: guard-grace: \"3\"", "unit")),
+            ("no-guard = yes\n", (":1: no-guard: ", "'yes'", "true", "false")),
+            ("no-line = 1\n", (":1: no-line: ", "'1'", "true", "false")),
+            ("color = blue\n", (":1: color: ", "'blue'", "auto, always, never")),
+            ("tls-no-verify = yes\n", (":1: tls-no-verify: ", "'yes'", "true", "false")),
             ("nodes = http://a\n", ":1: nodes: "),
-            ("nodes = ,\n", ":1: nodes: the node list is empty"),
+            ("nodes = ,\n", (":1: nodes: ", "empty")),
             ("nodes = redis://a ; ours\n", ":1: nodes: "),
-            ("prefix = lock: ; ours\n", ":1: the prefix is ambiguous: "),
-            ("nodes = redis://a\ntls-ca = /dev/null\n", "use rediss:// for Redis"),
-            ("node = redis://a\n", ":1: unknown setting 'node'; did you mean 'nodes'?"),
-            ("ttl = 1s\nttl = 1s\n", ":2: 'ttl' is already set on line 1"),
-            ("password-file = nowhere\n", ":1: password-file: cannot read '{folder}/nowhere'"),
-            (b"\x7fELF\x02\x01\x01\0\0", ":1: byte 1 of this line is not printable UTF-8"),
-            (big, "cannot read '{path}': the file is larger than 64 KiB"),
+            ("prefix = lock: ; ours\n", (":1: ", "prefix", "0.1.0")),
+            ("nodes = redis://a\ntls-ca = /dev/null\n", "rediss://"),
+            ("node = redis://a\n", (":1: ", "'node'", "'nodes'")),
+            ("ttl = 1s\nttl = 1s\n", (":2: ", "'ttl'", "line 1")),
+            ("password-file = nowhere\n", (":1: password-file: ", "'{folder}/nowhere'")),
+            (b"\x7fELF\x02\x01\x01\0\0", (":1: ", "byte 1 ", "UTF-8")),
+            (big, ("'{path}'", "64 KiB")),
         ):
             path = self.write(text)
             # REDLOCK_NODES takes precedence over the file, and would hide a mistake in the file's nodes.
@@ -136,7 +136,7 @@ class Config(ProgramTest):
                 with self.subTest(text=text[:40], json=json_wanted):
                     words = ["--json"] if json_wanted else []
                     result = self.redlock("--config", path, *words, "acquire", "--try", "n", env=env)
-                    self.expect(result, 64, part.format(path=path, folder=self.folder))
+                    self.expect(result, 64, *(fact.format(path=path, folder=self.folder) for fact in as_facts(facts)))
                     self.assertTrue(result.stderr[:-1].isprintable())
                     if json_wanted:
                         self.expect_json_error(result, 64, "invalid")
@@ -175,20 +175,20 @@ class Config(ProgramTest):
                 self.assertEqual(self.settings("--config", path)[1]["prefix"]["value"], written)
 
     def test_files_that_cannot_be_read(self):
-        for path, part in ((self.path("nowhere"), "No such file"), (self.folder, "it is a directory"),
-                           ("", "the file name is empty"), ("/dev/zero", "larger than 64 KiB")):
+        for path, part in ((self.path("nowhere"), "No such file"), (self.folder, "a directory"),
+                           ("", "empty"), ("/dev/zero", "64 KiB")):
             with self.subTest(path=path):
                 self.expect(self.redlock("--config", path, "inspect", "n"), 64, part)
         self.expect(self.redlock("inspect", "n", env=self.env(REDLOCK_CONFIG="/nowhere")), 64,
-                    "REDLOCK_CONFIG: cannot read '/nowhere'")
+                    "REDLOCK_CONFIG: ", "'/nowhere'")
         # The first file that exists is used. The program does not skip an invalid one.
         self.write("no equals sign\n", "xdg/redlock/redlock.conf")
         env = self.env(XDG_CONFIG_HOME=self.path("xdg"))
-        self.expect(self.redlock("inspect", "n", env=env), 64, "redlock.conf:1: missing '='")
+        self.expect(self.redlock("inspect", "n", env=env), 64, "redlock.conf:1: ", "'='")
         self.expect(self.redlock("--config", "/dev/null", "inspect", "n", env=env), 0)
         os.remove(self.path("xdg/redlock/redlock.conf"))
         os.mkdir(self.path("xdg/redlock/redlock.conf"))
-        self.expect(self.redlock("inspect", "n", env=env), 64, "it is a directory")
+        self.expect(self.redlock("inspect", "n", env=env), 64, "redlock.conf", "a directory")
 
     def test_pipes_are_files_too(self):
         result = subprocess.run(["bash", "-c", '"$0" --config <(printf "prefix = pipe:") config', PROGRAM],
@@ -223,7 +223,7 @@ class Config(ProgramTest):
             with self.subTest(mode=oct(mode)):
                 result = self.redlock("--config", self.write(text, mode=mode), "config", env=environment())
                 self.expect(result, 0)
-                self.assertEqual("is world-readable; run chmod o-r" in result.stderr, warned, result.stderr)
+                self.assertEqual("chmod o-r" in result.stderr, warned, result.stderr)
                 self.assertNotIn(PASSWORD, result.stdout + result.stderr)
                 self.assertIn("redis://u:***@h", result.stdout)
         public = self.write("nodes = redis://u@h\n", mode=0o644)
@@ -287,27 +287,25 @@ class Variables(ProgramTest):
         return result.stderr.splitlines()
 
     def test_unknown_names(self):
-        for variable, word in (("REDLOCK_TTTL", "unknown environment variable REDLOCK_TTTL; did you mean REDLOCK_TTL?"),
-                               ("REDLOCK_NODE", "did you mean REDLOCK_NODES?"), ("REDLOCK_COLOUR", "did you mean REDLOCK_COLOR?"),
-                               ("REDLOCK_WHATEVER", "see 'man redlock' for the supported variables"),
-                               ("REDLOCK_PREFIX", "use --prefix '5', or 'prefix = 5' in the configuration file")):
+        for variable, *advice in (("REDLOCK_TTTL", "REDLOCK_TTL"), ("REDLOCK_NODE", "REDLOCK_NODES"),
+                                  ("REDLOCK_COLOUR", "REDLOCK_COLOR"), ("REDLOCK_WHATEVER", "'man redlock'"),
+                                  ("REDLOCK_PREFIX", "--prefix '5'", "'prefix = 5'")):
             with self.subTest(variable=variable):
                 (line,) = self.warnings(**{variable: "5"})
-                self.assertIn(word, line)
+                self.assert_mentions(line, variable, *advice)
         (line,) = self.warnings(REDLOCK_NO_GUARD="true")
-        self.assertIn("REDLOCK_NO_GUARD is ignored", line)
-        self.assertIn("'no-guard = true' in the configuration file", line)
+        self.assert_mentions(line, "REDLOCK_NO_GUARD", "ignored", "'no-guard = true'")
 
     def test_names_without_their_underscores(self):
-        for variable, word in (("REDLOCK_NOGUARD", "unknown environment variable REDLOCK_NOGUARD; did you mean --no-guard, or 'no-guard = true' in"),
-                               ("REDLOCKNO_GUARD", "did you mean --no-guard, or"),
-                               ("REDLOCK_TLSNOVERIFY", "did you mean --tls-no-verify, or"),
-                               ("REDLOCK_PREFX", "did you mean --prefix '1', or 'prefix = 1' in"),
-                               ("REDLOCKNODES", "did you mean REDLOCK_NODES?"),
-                               ("REDLOCK_T_T_L", "did you mean REDLOCK_TTL?")):
+        for variable, *advice in (("REDLOCK_NOGUARD", "--no-guard", "'no-guard = true'"),
+                                  ("REDLOCKNO_GUARD", "--no-guard"),
+                                  ("REDLOCK_TLSNOVERIFY", "--tls-no-verify"),
+                                  ("REDLOCK_PREFX", "--prefix '1'", "'prefix = 1'"),
+                                  ("REDLOCKNODES", "REDLOCK_NODES"),
+                                  ("REDLOCK_T_T_L", "REDLOCK_TTL")):
             with self.subTest(variable=variable):
                 (line,) = self.warnings(**{variable: "1"})
-                self.assertIn(word, line)
+                self.assert_mentions(line, variable, *advice)
         self.assertEqual(self.warnings(REDLOCKER="1", REDLOCK_NOGUARD="false"), [])
 
     def test_the_warning_about_a_misspelt_name_precedes_the_error_that_it_caused(self):

@@ -66,7 +66,7 @@ class ConnectionStrings(ProgramTest):
         self.assertIn(",".join(f"rediss://locker:***@localhost:{port}" for port in self.ports), shown)
 
     def test_a_second_string_as_its_own_argument_is_explained(self) -> None:
-        self.expect(self.with_nodes("", "--nodes", *self.strings(), "status"), 64, "as a single argument")
+        self.expect(self.with_nodes("", "--nodes", *self.strings(), "status"), 64, "connection string", "--nodes")
 
     def test_tls_parameters_count_only_with_the_same_settings(self) -> None:
         named = "\n".join(self.strings("127.0.0.1", ",sslHost=redis.example"))

@@ -15,25 +15,25 @@ class Errors(ProgramTest):
         with open(self.path("plain"), "w", encoding="utf-8") as file:
             file.write("no program\n")
         for words, code, fault, remedy in (
-            ([*PATIENT, "acquire", "--try", self.name], 75, f"'{self.name}': held by another client", "wait for it (--wait)"),
-            (["run", "--wait", "3s", self.name, "--", "true"], 75, ", pid ", "wait for it (--wait)"),
-            (["extend", self.name, STRANGER], 76, "the lease is no longer held", "acquire the lock again"),
-            (["--deployment", "other", *PATIENT, "acquire", "--try", "n"], 64, "settings differ (the node has", "'redlock init --reconfigure'"),
-            (["init", "--force"], 64, "without a terminal", "pass --yes"),
-            (["release", "n", "x" * 32], 64, "TOKEN: ", "32 hexadecimal digits"),
-            (["break", self.name], 64, "without a terminal", "pass --yes"),
-            (["--nodes", dead, "acquire", "--try", "n"], 69, "connection refused", "check that the nodes are running"),
-            (["--nodes", dead, "release", "n", STRANGER], 69, "connection refused", "check that the nodes are running"),
-            (["--nodes", dead, "break", "--yes", "n"], 69, "connection refused", "check that the nodes are running"),
-            (["--nodes", "redis://name.invalid", "acquire", "--try", "n"], 69, "cannot resolve name.invalid", "--nodes"),
+            ([*PATIENT, "acquire", "--try", self.name], 75, f"'{self.name}'", "--wait"),
+            (["run", "--wait", "3s", self.name, "--", "true"], 75, ", pid ", "--wait"),
+            (["extend", self.name, STRANGER], 76, f"'{self.name}'", "acquire"),
+            (["--deployment", "other", *PATIENT, "acquire", "--try", "n"], 64, "deployment default", "'redlock init --reconfigure'"),
+            (["init", "--force"], 64, "terminal", "--yes"),
+            (["release", "n", "x" * 32], 64, "TOKEN: ", "32 hexadecimal"),
+            (["break", self.name], 64, "terminal", "--yes"),
+            (["--nodes", dead, "acquire", "--try", "n"], 69, "connection refused", "'redlock config'"),
+            (["--nodes", dead, "release", "n", STRANGER], 69, "connection refused", "'redlock config'"),
+            (["--nodes", dead, "break", "--yes", "n"], 69, "connection refused", "'redlock config'"),
+            (["--nodes", "redis://name.invalid", "acquire", "--try", "n"], 69, "resolve name.invalid", "--nodes"),
             (["--nodes", "unix:///nowhere", "acquire", "--try", "n"], 69, "/nowhere: no vote", "--nodes"),
             (["--nodes", self.cluster.nodes[0].url("u:geheim@"), *PATIENT, "acquire", "--try", "n"], 77, "WRONGPASS",
-             "check the password (--password-file, REDLOCK_PASSWORD)"),
+             "--password-file, REDLOCK_PASSWORD"),
             (["--nodes", self.cluster.nodes[0].url().replace("redis:", "rediss:"), "acquire", "--try", "n"], 69,
              "TLS handshake", "use redis://"),
-            (["--tls-ca", "/nowhere", "inspect", "n"], 64, "--tls-ca: cannot read '/nowhere'", "use rediss://"),
-            (["run", "n", "--", "no-such-command"], 127, "'no-such-command': command not found", "PATH"),
-            (["run", "n", "--", self.path("plain")], 126, "Permission denied", "valid executable"),
+            (["--tls-ca", "/nowhere", "inspect", "n"], 64, "'/nowhere'", "rediss://"),
+            (["run", "n", "--", "no-such-command"], 127, "'no-such-command'", "PATH"),
+            (["run", "n", "--", self.path("plain")], 126, "Permission denied", "executable"),
         ):
             with self.subTest(words=words):
                 result = self.expect(self.redlock(*words), code, fault)
@@ -58,11 +58,11 @@ class Errors(ProgramTest):
                 # files it starts, but cannot connect to the nodes, and exits with 69.
                 self.expect(result, 70 if result.returncode == 70 else 69, "oo many open files")
                 if result.returncode == 70:
-                    self.assertIn("; raise the open file limit (ulimit -n)", result.stderr)
+                    self.assertIn("ulimit -n", result.stderr)
 
     def test_a_lease_that_ended(self):
         result = self.expect(self.redlock("run", "--max-hold", "500ms", self.name, "--", "sleep", "1000"), 76)
-        self.assertRegex(result.stderr, r"^redlock: .*: the --max-hold limit of 500ms was reached; .*; increase --max-hold to allow more time\n$")
+        self.assertRegex(result.stderr, r"^redlock: .*--max-hold.* 500ms\b.*--max-hold.*\n$")
         run = self.start("run", "--ttl", "6s", self.name, "--", "sh", "-c", "echo on; exec sleep 1000")
         self.assertEqual(run.stdout.readline(), "on\n")
         self.expect(self.redlock("break", "--yes", "--now", self.name), 0)
@@ -70,7 +70,7 @@ class Errors(ProgramTest):
             node.command("SET", "lock:" + self.name, "another", "PX", 60000)
         _, err = run.communicate(timeout=60)
         self.assertEqual(run.returncode, 76)
-        self.assertIn("possibly by 'redlock break'; the command was killed; 'redlock inspect' shows the current holder", err)
+        self.assert_mentions(err, "'redlock break'", "killed", "'redlock inspect'")
 
 
 if __name__ == "__main__":

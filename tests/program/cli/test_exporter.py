@@ -61,7 +61,7 @@ class Exporter(ProgramTest):
             node.command("ACL", "SETUSER", "app", "on", ">pw", "~*", "&*", "+@all", "-scan")
         process, url = self.serve(env=self.env(REDLOCK_NODES=self.cluster.urls("app:pw@")))
         self.scrape(url)
-        self.assertRegex(process.stderr.readline(), r"lock metrics are unavailable: .*\+scan.*--user")
+        self.assertRegex(process.stderr.readline(), r"metrics.*\+scan.*--user")
 
     def test_it_logs_in_with_a_password_command(self) -> None:
         for node in self.cluster.nodes:
@@ -88,7 +88,7 @@ class Exporter(ProgramTest):
 
     def test_age_and_waiting_clients(self) -> None:
         holder = self.start("run", "--ttl", "6s", "import:17", "--", "sleep", "600")
-        eventually(lambda: self.cluster.holder("import:17"), "the lock is held")
+        eventually(lambda: self.cluster.holder("import:17"), "the holder has started")
         waiter = self.start("run", "import:17", "--", "true")
         _, url = self.serve()
         self.eventually(url, lambda m: m.value(PREFIX + "clients_waiting", kind="import") == 1
@@ -113,7 +113,7 @@ class Exporter(ProgramTest):
         self.assertEqual((metrics.value(PREFIX + "ready"), metrics.value(PREFIX + "nodes_voting")), (1, 2))
         self.cluster.nodes[1].pause()
         self.eventually(url, lambda m: m.value(PREFIX + "ready") == 0 and m.value(PREFIX + "scan_complete") == 0,
-                        "too few nodes are left")
+                        "the majority is gone")
         process.terminate()
         self.assertEqual(process.wait(LIMIT), 0)
         self.assertEqual(process.stderr.read(), "")  # Prometheus has the alerts; a line for each scrape would fill the log
@@ -142,7 +142,7 @@ class Exporter(ProgramTest):
         self.eventually(url, lambda m: m.value(PREFIX + "locks_held", kind="many") == 3000, "all locks are counted")
         before = other.calls("type")
         silent.resume()
-        metrics = self.eventually(url, lambda m: self.states(m, silent) == ["ready"], "the node is back")
+        metrics = self.eventually(url, lambda m: self.states(m, silent) == ["ready"], "the silent node votes again")
         self.assertEqual(metrics.value(PREFIX + "locks_held", kind="many"), 3000)
         self.assertEqual(other.calls("type"), before)
         self.assertGreater(metrics.value(PREFIX + "scan_age_seconds"), 3)  # the nodes are asked every 4 s at most
@@ -175,7 +175,7 @@ class Exporter(ProgramTest):
         port = free_port()
         process = self.start("exporter", "--listen", f"[::1]:{port}")
         line = process.stderr.readline()
-        self.assertEqual(line, f"redlock: metrics are at http://[::1]:{port}/metrics\n")
+        self.assertIn(f" http://[::1]:{port}/metrics\n", line)
         self.assertEqual(self.scrape(f"http://[::1]:{port}/metrics").value(PREFIX + "quorum"), 2)
 
     def test_a_taken_port(self) -> None:

@@ -28,8 +28,8 @@ class Guard(ProgramTest):
     def settle(self):
         """A client ends as soon as a majority settles, perhaps before it has reached the last node."""
         def all_settle():
-            tried = self.redlock(*PATIENT, "acquire", "--try", self.name)
-            self.expect(tried, 69, "nodes that are new or may have lost data cannot vote")
+            tried = self.redlock("--json", *PATIENT, "acquire", "--try", self.name)
+            self.expect_json_error(tried, 69, "settling")
             return self.settling() == self.count
         eventually(all_settle, "all settle")
 
@@ -41,7 +41,7 @@ class Init(Guard):
         self.assertEqual(result.stderr, "")
         self.take(self.name)
         before = self.marks()
-        result = self.expect(self.redlock("init"), 65, "nothing was written; all nodes are already initialized")
+        result = self.expect(self.redlock("init"), 65, "already initialized")
         self.assertEqual(len(re.findall(r"ready +ready\n", result.stdout)), 3, result.stdout)
         self.assertEqual(self.marks(), before)
 
@@ -52,8 +52,8 @@ class Init(Guard):
 
     def test_waiting_for_new_nodes_says_for_how_long_and_how_to_avoid_it(self):
         waiter = self.start(*PATIENT, "run", self.name, "--", "true")
-        self.assertRegex(waiter.stderr.readline(), "cannot vote for another .*; to skip this wait on new nodes, run 'redlock init'")
-        self.assertRegex(waiter.stderr.readline(), rf"^redlock: waiting for '{self.name}' \(\d+ s so far\); the nodes will be ready in \d+s\n$")
+        self.assertRegex(waiter.stderr.readline(), r" [\d.]+s\b.*'redlock init'")
+        self.assertRegex(waiter.stderr.readline(), rf"^redlock: .*'{self.name}'.*\d+ s\b.*\bready\b.* \d+s\b")
 
     def test_nodes_out_of_memory(self):
         self.expect(self.redlock("init"), 0)
@@ -61,12 +61,13 @@ class Init(Guard):
             node.command("CONFIG", "SET", "maxmemory", "1")
             self.addCleanup(node.command, "CONFIG", "SET", "maxmemory", "0")
         result = self.expect(self.redlock(*PATIENT, "run", "--try", self.name, "--", "true"), 69, "raise maxmemory")
-        self.assertNotIn("check that the nodes are running", result.stderr)
+        self.assertNotIn("'redlock config'", result.stderr)
 
     def test_times_have_units(self):
         self.settle()
-        self.assertRegex(self.expect(self.redlock("init"), 65).stdout, r"settling for another (30|2\d)s; wait until it is ready")
-        self.assertIn("grants no new locks for 30s", self.redlock("doctor").stdout)
+        self.assertRegex(self.expect(self.redlock("init"), 65).stdout, r"settling\D* (30|2\d)s\b")
+        findings = json.loads(self.redlock("--json", "doctor").stdout)["findings"]
+        self.assertIn(" 30s", next(finding["what"] for finding in findings if finding["id"] == "persistence"))
 
     def test_json(self):
         seen = json.loads(self.expect(self.redlock("--json", "init"), 0).stdout)
@@ -85,10 +86,10 @@ class Init(Guard):
 
     def test_force_needs_a_confirmation(self):
         self.settle()
-        self.expect(self.redlock("init", "--force"), 64, "pass --yes")
+        self.expect(self.redlock("init", "--force"), 64, "--yes")
         for answer, code, left in (("n", 65, 3), ("", 65, 3), ("y", 0, 0)):
             program = self.typed("init", "--force")
-            program.expect(r"in the last 30s \(max_ttl\) no client acquired or extended a lock\s+on any of the nodes")
+            program.expect(r"(?s) 30s \(max_ttl\).*\bany\b")
             program.expect(r"\[y/N\] ")
             program.type(answer + "\n")
             self.assertEqual(program.wait(), code, program.seen)
@@ -102,14 +103,14 @@ class Init(Guard):
                                  f"127.0.0.1:{second.port}"), 0)
         self.assertEqual(self.settling(), 1)
         self.take(self.name)  # works: two of three nodes vote
-        self.expect(self.redlock("init", "-y", "--force-node", "redis://:pa55@10.1.1.1"), 64, "not a configured node")
+        self.expect(self.redlock("init", "-y", "--force-node", "redis://:pa55@10.1.1.1"), 64, "10.1.1.1", f":{first.port}")
 
     def test_reconfigure_needs_a_confirmation(self):
         self.expect(self.redlock("init"), 0)
-        self.expect(self.redlock("--deployment", "b", "init", "--reconfigure"), 64, "pass --yes")
+        self.expect(self.redlock("--deployment", "b", "init", "--reconfigure"), 64, "--yes")
         before = self.marks()
         program = self.typed("--deployment", "b", "init", "--reconfigure")
-        program.expect(r"can revoke every lock on these nodes")
+        program.expect("revoke")
         program.expect(r"\[y/N\] ")
         program.type("n\n")
         self.assertEqual(program.wait(), 65, program.seen)
@@ -121,15 +122,15 @@ class Init(Guard):
         self.assertEqual(len(re.findall(r"mismatched +settling for 30", result.stdout)), 3, result.stdout)
         result = self.redlock(*PATIENT, "acquire", "--try", self.name)
         self.expect(result, 64, "deployment b")
-        self.expect(self.redlock(*PATIENT, "acquire", "--try", self.name, env=self.env(REDLOCK_DEPLOYMENT="b")), 69,
-                    "may have lost data cannot vote")
+        result = self.redlock("--json", *PATIENT, "acquire", "--try", self.name, env=self.env(REDLOCK_DEPLOYMENT="b"))
+        self.expect_json_error(result, 69, "settling")
         result = self.redlock("--deployment", "b", "init", "--reconfigure", "-y")
         self.expect(result, 0)
 
     def test_words_that_do_not_fit(self):
-        self.expect(self.redlock("init", "--force", "--reconfigure", "-y"), 64, "cannot be used together")
+        self.expect(self.redlock("init", "--force", "--reconfigure", "-y"), 64, "--force", "--reconfigure")
         self.expect(self.redlock("--no-guard", "init"), 64, "--no-guard")
-        self.expect(self.redlock("--deployment", "a b", "init"), 64, "--deployment is")
+        self.expect(self.redlock("--deployment", "a b", "init"), 64, "--deployment")
         self.expect(self.redlock("--guard-grace", "5", "init"), 64, "--guard-grace: ")
         self.expect(self.redlock("init", env=self.env(REDLOCK_GUARD_GRACE="x")), 64, "REDLOCK_GUARD_GRACE: ")
         self.assertEqual(self.marks(), [None] * 3)
@@ -186,8 +187,7 @@ class Status(Guard):
     def test_other_settings_and_silent_nodes(self):
         self.expect(self.redlock("init"), 0)
         result = self.expect(self.redlock("--max-ttl", "20s", "status"), 69)
-        self.assertIn("with 3 nodes, max_ttl 30s, deployment default, but this client uses 3 nodes, max_ttl 20s",
-                      result.stdout)
+        self.assertRegex(result.stdout, "3 nodes, max_ttl 30s, deployment default.*client.* 3 nodes, max_ttl 20s")
         nodes = ",".join([*(node.url() for node in self.cluster.nodes[:2]), f"redis://127.0.0.1:{free_port()}"])
         result = self.expect(self.redlock("--nodes", nodes, "status"), 0)
         self.assertIn("connection refused", result.stdout)

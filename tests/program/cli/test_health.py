@@ -31,7 +31,7 @@ class Run(NewNodesTest):
 
     def leader(self) -> tuple[subprocess.Popen[str], str]:
         process, address = self.serving("run", "--ttl", "30s", "job", *JOB)
-        becomes(address, 200, "holds 'job'", "/leader")
+        becomes(address, 200, "holds 'job'", path="/leader")
         return process, address
 
     def test_a_standby_is_ready_and_becomes_the_leader(self) -> None:
@@ -41,7 +41,7 @@ class Run(NewNodesTest):
         becomes(second, 200, "waiting for 'job'; 3 of 3 nodes vote")
         self.assertEqual([get(first)[0], get(second, "/leader")[0], get(second, "/alive")[0]], [200, 503, 200])
         leader.terminate()
-        becomes(second, 200, "holds", "/leader")
+        becomes(second, 200, "holds", path="/leader")
 
     def test_a_holder_is_ready_by_its_lease_and_a_standby_by_the_nodes(self) -> None:
         self.init()
@@ -59,7 +59,7 @@ class Run(NewNodesTest):
     def test_a_leader_that_was_paused_beyond_its_lease_never_says_that_it_leads(self) -> None:
         self.init()
         leader, address = self.serving("run", "--ttl", "1s", "job", *JOB)
-        becomes(address, 200, "holds", "/leader")
+        becomes(address, 200, "holds", path="/leader")
         leader.send_signal(signal.SIGSTOP)
         self.assert_free("job")
         with connect(address) as caller, contextlib.suppress(ConnectionResetError):
@@ -84,7 +84,7 @@ class Run(NewNodesTest):
     def test_a_taken_port_asks_no_node(self) -> None:
         self.expect(self.redlock("run", "--health", label(self.nodes[0]), "job", "--", "true"), 70, "Address already in use")
         self.assertEqual(self.nodes[1].calls("mget"), 0)
-        self.expect(self.redlock("run", "--health", "8080", "job", "--", "true"), 64, "--health: '8080' is not a valid IP")
+        self.expect(self.redlock("run", "--health", "8080", "job", "--", "true"), 64, "--health: ", "'8080'")
 
     def test_slow_and_wrong_callers_keep_nobody_out(self) -> None:
         self.init()
@@ -133,7 +133,7 @@ class Services(NewNodesTest):
         self.nodes[1].kill()
         becomes(address, 503, "1 of 3 nodes vote, 2 needed")
         self.assertEqual([get(address, "/alive")[0], get(address, "/leader")[0]], [200, 404])
-        self.expect(self.redlock(words[0], *SERVICE, "--health", address), 70, "choose another address with --health")
+        self.expect(self.redlock(words[0], *SERVICE, "--health", address), 70, address, "--health")
         service.terminate()
         self.assertEqual(service.wait(LIMIT), 0)
 
@@ -148,7 +148,7 @@ class Services(NewNodesTest):
 class FirstStart(NewNodesTest):
     def test_run_waits_and_says_so_once(self) -> None:
         result = self.redlock("--max-ttl", "4s", "run", "job", "--", "echo", "in")
-        self.assertEqual(self.expect(result, 0, "cannot vote for another").stdout, "in\n")
+        self.assertEqual(self.expect(result, 0, "'redlock init'").stdout, "in\n")
         self.assertNotIn("127.0.0.1", result.stderr)
 
     def test_the_agent_waits_and_says_so_once(self) -> None:
@@ -158,7 +158,7 @@ class FirstStart(NewNodesTest):
         agent.terminate()
         lines = agent.stderr.read().splitlines()
         self.assertEqual(len(lines), 2, lines)
-        self.assertRegex(lines[1], r"because they are new or may have lost data; locks will be available in [12]s")
+        self.assertRegex(lines[1], r"settling.* [12]s\b")
 
 
 class Asking(NewNodesTest):

@@ -40,11 +40,11 @@ class List(Listed):
         result = self.expect(self.redlock("list", self.name), 0)
         shown = rf"  {self.name} +{re.escape(socket.gethostname())} sh\[{who['pid']}\] +\d+s +\d\.\ds +1\n"
         self.assertRegex(result.stdout, shown)
-        self.assertIn("is held, and 1 client is waiting\n", result.stdout)
+        self.assertRegex(result.stdout, r"\b1 lock\b.*\b1 client\b")
         self.assertEqual([each["name"] for each in self.listed(self.name, "--waited-for", "--older-than", "1s")["locks"]],
                          [self.name])
         result = self.expect(self.redlock("list", self.name, "--older-than", "1h"), 0)
-        self.assertIn("is held, but none match the filters\n", result.stdout)
+        self.assertRegex(result.stdout, r"\b1 lock\b.*filters")
 
     def test_readers_are_one_lock(self) -> None:
         for _ in range(2):
@@ -74,8 +74,7 @@ class List(Listed):
 
     def test_a_missing_right_is_named(self) -> None:
         self.without_right("scan")
-        result = self.expect(self.redlock("list"), 77, "not allowed to search for locks")
-        self.assertIn("add +scan to its ACL", result.stderr)
+        result = self.expect(self.redlock("list"), 77, "+scan", "ACL")
         self.assertEqual(result.stdout, "")
         result = self.expect(self.redlock("--json", "list"), 77)
         self.assertFalse(json.loads(result.stdout)["complete"])
@@ -83,7 +82,7 @@ class List(Listed):
     def test_without_the_right_to_inspect_the_names_are_unclear(self) -> None:
         self.take(self.name)
         self.without_right("type")
-        result = self.expect(self.redlock("list", self.name), 77, "not allowed to read the details of lock holders")
+        result = self.expect(self.redlock("list", self.name), 77, "holders", "ACL")
         self.assertIn(self.name, result.stdout)
 
     def test_too_few_nodes(self) -> None:
@@ -97,10 +96,10 @@ class List(Listed):
         self.assertIn(f"(see 'redlock inspect NAME'): {self.name}\n", self.expect(self.redlock("list", self.name), 65).stdout)
 
     def test_mistakes(self) -> None:
-        self.expect(self.redlock("list", "--sort", "size"), 64, "--sort: invalid value 'size'; expected one of age, left, waiting, name")
+        self.expect(self.redlock("list", "--sort", "size"), 64, "--sort: ", "'size'", "age", "left", "waiting", "name")
         self.expect(self.redlock("list", "--older-than", "5"), 64, "--older-than: ")
         self.expect(self.redlock("list", "a", "b"), 64, "unexpected argument")
-        self.expect(self.redlock("top"), 64, "use 'redlock list' instead")
+        self.expect(self.redlock("top"), 64, "terminal", "'redlock list'")
 
 
 class Top(Listed):
@@ -139,7 +138,7 @@ class Top(Listed):
         self.addCleanup(silent.resume)
         program = self.typed("--connect-timeout", "5s", "top", "many:*", "--every", "500ms", columns=80)
         program.expect("3000 locks matching")
-        program.expect(r"scanned at \d\d:\d\d:\d\d; only the visible rows are refreshed")
+        program.expect(r"\d\d:\d\d:\d\d.*visible rows")
         program.expect("many:1 ")
         silent.resume()
         before = other.calls("type")

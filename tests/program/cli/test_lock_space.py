@@ -46,7 +46,7 @@ class LockSpace(support.OwnNodesTest):
     def test_first_mistaken_client_is_warned_and_stays_in_its_database(self) -> None:
         waiter = self.start(*self.database(1), "run", self.name, "--", "true")
         self.assertTrue(select.select([waiter.stderr], [], [], support.LIMIT)[0])
-        self.assertIn("also exists in database 0", waiter.stderr.readline())
+        self.assertRegex(waiter.stderr.readline(), "database 1.*database 0")
         for node in self.cluster.nodes:
             support.eventually(lambda: "db1:" in node.command("INFO", "keyspace"), "the node settles in database 1")
             self.assertEqual(re.findall(r"name=redlock .* db=(\d+)", node.command("CLIENT", "LIST")), ["1"])

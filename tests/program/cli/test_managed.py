@@ -105,7 +105,7 @@ class Supported(ServiceTest):
         self.use(services.AZURE_CACHE)
         self.url = f"{self.endpoint.address},abortConnect=False,name=Order Service"
         self.assert_works("may-evict", "replication-hidden")
-        self.assertIn("undetected if the server's statistics are reset", self.findings("warning")["may-evict"])
+        self.assertIn("statistics", self.findings("warning")["may-evict"])
 
     def test_azure_cache_settles_after_a_failover_to_a_replica_without_the_lock(self) -> None:
         self.use(services.AZURE_CACHE)

@@ -22,10 +22,10 @@ class Callers(OperatingTest):
         # A node that connects after the grant gets the note only with the first extension.
         nodes = self.cluster.nodes
         eventually(lambda: sum(bool(n.command("KEYS", "redlock:holder:*")) for n in nodes) >= 3, "the note is stored", limit=8)
-        short = self.expect(self.redlock("run", "--try", self.name, "--", "true"), 75, "held by another client").stderr
-        self.assertRegex(short, rf": sh on \S+, pid {holder.pid}, since [0-9:]{{8}} \(.* ago\), for 'the report'; wait")
+        short = self.expect(self.redlock("run", "--try", self.name, "--", "true"), 75, f"'{self.name}'").stderr
+        self.assertRegex(short, rf" sh on \S+, pid {holder.pid}\b.* [0-9:]{{8}} .* ago.*'the report'.*--wait")
         self.assertNotIn("127.0.0.1", short)
-        self.assertIn("held by another token", self.redlock("-v", "run", "--try", self.name, "--", "true").stderr)
+        self.assertRegex(self.redlock("-v", "run", "--try", self.name, "--", "true").stderr, r"127\.0\.0\.1:.*another token")
         error = self.expect_json_error(self.redlock("--json", "acquire", "--try", self.name), 75, "contended")
         self.assertEqual(len(error["nodes"]), 5)
 
@@ -43,7 +43,7 @@ class Callers(OperatingTest):
             self.assertEqual((result.returncode, result.stdout, result.stderr), (code, "", ""), names)
         self.assertTrue(json.loads(self.expect(self.redlock("--json", "inspect", "--held", "free"), 1).stdout))
         dead = f"redis://127.0.0.1:{free_port()}"
-        self.expect(self.redlock("--nodes", dead, "inspect", "--held", self.name), 69, "too few nodes responded")
+        self.expect(self.redlock("--nodes", dead, "inspect", "--held", self.name), 69, f"'{self.name}'", "--held")
 
     def test_a_user_for_looking_needs_no_list_of_its_own(self) -> None:
         for node in self.cluster.nodes:
@@ -52,10 +52,10 @@ class Callers(OperatingTest):
         self.take(self.name)
         env = self.env(REDLOCK_NODES=self.cluster.urls("app:one@"))
         self.expect(self.redlock("list", env=env), 77)
-        self.expect(self.redlock("bench", "--for", "100ms", env=env), 77, "add --in-use")
+        self.expect(self.redlock("bench", "--for", "100ms", env=env), 77, "--in-use")
         listed = self.redlock("--user", "look@er", "list", env={**env, "REDLOCK_PASSWORD": "two"})
         self.assertIn(self.name[:20], self.expect(listed, 0).stdout)
-        self.expect(self.redlock("--user", "look@er", "list", env=env), 64, "has a user but no password")
+        self.expect(self.redlock("--user", "look@er", "list", env=env), 64, "no password", "user:@host")
 
 
 class OwnNodes(OperatingTest):
@@ -68,10 +68,10 @@ class OwnNodes(OperatingTest):
     def env(self, **changes: str) -> dict[str, str]:
         return super().env(**{"REDLOCK_MAX_TTL": "6s", **changes})
 
-    def told(self, holder: subprocess.Popen[str], cause: str) -> None:
+    def told(self, holder: subprocess.Popen[str], *cause: str) -> None:
         error = holder.communicate(timeout=LIMIT)[1].splitlines()[-1]
         self.assertEqual(holder.returncode, 76, error)
-        self.assertIn(cause, error)
+        self.assert_mentions(error, *cause)
         self.assertNotIn("--ttl", error)
 
     def test_the_holder_hears_of_a_break(self) -> None:
@@ -91,7 +91,7 @@ class OwnNodes(OperatingTest):
         for node in self.cluster.nodes:  # as after a failover, whose grace outlasts the lease
             node.command("REPLICAOF", "127.0.0.1", free_port())
             node.command("REPLICAOF", "NO", "ONE")
-        self.told(holder, "most nodes are settling (quarantined) after a failover, data loss")
+        self.told(holder, "settling", "failover", "clock jump")
 
     def test_a_node_that_a_health_check_has_marked_is_healed_alone(self) -> None:
         token = self.take(self.name, "6s")
@@ -105,14 +105,15 @@ class OwnNodes(OperatingTest):
 
         refusals = (self.redlock("run", "--try", "other", "--", "true") for _ in range(100))
         refused = next(result for result in refusals if result.returncode != 0)  # the other nodes may answer first
-        self.expect(refused, 64, f"{label}: the node was initialized with 1 node")
+        self.expect(refused, 64, f"{label}: ", " 1 node,")
         self.assertEqual(refused.stderr.count("127.0.0.1"), 2, "no other node is named")
         command = shlex.split(refused.stderr.rpartition(": ")[2])
         self.assertEqual(command, ["redlock", "init", "--heal", label])
         self.assertIn(" ".join(command), " ".join(self.redlock("status").stdout.split()))
 
         healthy = f"127.0.0.1:{self.cluster.nodes[0].port}"
-        self.assertIn("nothing to heal", self.expect(self.redlock("init", "--yes", "--heal", healthy), 65).stdout)
+        unchanged = json.loads(self.expect(self.redlock("--json", "init", "--yes", "--heal", healthy), 65).stdout)
+        self.assertEqual((unchanged["written"], unchanged["nodes"][0]["found"]), (False, "ready"))
         self.expect(self.redlock("--deployment", "typo", *command[1:], "--yes"), 65)
         self.assertIn("settling for", self.expect(self.redlock(*command[1:], "--yes"), 0).stdout)
         self.assertTrue(node.command("EXISTS", "redlock:settling"))
@@ -128,7 +129,7 @@ class OwnNodes(OperatingTest):
         others.init()
         urls = ",".join(node.url() for node in [*self.cluster.nodes[:4], others.nodes[0]])
         refused = self.redlock("--nodes", urls, "init", "--yes", "--heal", others.nodes[0].url())
-        self.assertIn("not one of the voting nodes", " ".join(self.expect(refused, 65).stdout.split()))
+        self.assertIn("another deployment", " ".join(self.expect(refused, 65).stdout.split()))
         self.assertNotIn("--heal", self.redlock("--nodes", urls, "status").stdout)
 
     def test_status_says_that_the_new_node_joins(self) -> None:
@@ -136,11 +137,11 @@ class OwnNodes(OperatingTest):
         self.addCleanup(spare.close)
         replacing = self.start("replace", self.cluster.nodes[4].url(), spare.urls())
         urls = ",".join(node.url() for node in [*self.cluster.nodes[:4], *spare.nodes])
-        eventually(lambda: "is being replaced" in " ".join(self.redlock("status").stdout.split()), "it has begun")
+        eventually(lambda: json.loads(self.redlock("--json", "status").stdout)["leaving"], "it has begun")
         replacing.kill()
         shown = " ".join(self.redlock("--nodes", urls, "status").stdout.split())
         self.assertIn(f":{spare.nodes[0].port} joining", shown)
-        self.assertNotRegex(shown, "not listed|the voting nodes are")
+        self.assertNotRegex(shown, "not listed|voting nodes")
 
 
 if __name__ == "__main__":

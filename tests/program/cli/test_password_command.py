@@ -81,18 +81,18 @@ class Commands(WithCommand):
 
 class Failures(WithCommand):
     def test_it_is_named_and_its_output_is_not(self) -> None:
-        for command, code, part in (
-            (f"{PRINT}; {PRINT} >&2; exit 3", 77, "the password command 'echo ...' failed: exit code 3"),
-            ("no-such-program", 77, "'no-such-program' failed: exit code 127, command not found"),
-            (f"TOKEN={SECRET} true", 77, "'TOKEN ...' failed: it printed an empty password"),
+        for command, code, *facts in (
+            (f"{PRINT}; {PRINT} >&2; exit 3", 77, "password command", "'echo ...'", "exit code 3"),
+            ("no-such-program", 77, "'no-such-program'", "exit code 127", "not found"),
+            (f"TOKEN={SECRET} true", 77, "'TOKEN ...'", "empty"),
             (f"""echo '{{"password": "{SECRET}'""", 77, "malformed JSON"),
-            (f"yes {SECRET}", 77, "it printed more than 64 KiB"),
-            (f"{PRINT}; kill -9 $$", 77, "it was killed by signal 9"),
+            (f"yes {SECRET}", 77, "64 KiB"),
+            (f"{PRINT}; kill -9 $$", 77, "signal 9"),
             (f"{PRINT}-not", 77, "WRONGPASS"),
         ):
             with self.subTest(command):
-                self.expect(self.given(command, "run", self.name, "--", "true"), code, part)
-                self.assertIn(part, self.given(command, "-vv", "--json", "status").stdout)
+                self.expect(self.given(command, "run", self.name, "--", "true"), code, *facts)
+                self.assert_mentions(self.given(command, "-vv", "--json", "status").stdout, *facts)
 
     def test_a_waiting_call_goes_on_while_it_lags_behind_a_new_password(self) -> None:
         def set_password(password: str) -> None:
@@ -116,7 +116,7 @@ class Failures(WithCommand):
     def test_one_that_hangs_is_named_and_killed(self) -> None:
         command = f"{PRINT}; sleep 600 & echo $! >>{self.path('pids')}; wait"
         result = self.given(command, "--password-timeout", "1s", "acquire", "--try", self.name)
-        self.expect(result, 69, "the password command 'echo ...' did not respond within 1s")
+        self.expect(result, 69, "password command", "'echo ...'", " 1s")
         eventually(lambda: not any(is_running(int(pid)) for pid in self.lines("pids")), "the commands have ended")
 
     def test_one_that_hangs_once_is_killed_and_run_again(self) -> None:
@@ -168,7 +168,7 @@ class BesideTheCommandOfRun(WithCommand):
                             stdin=subprocess.PIPE)
         token = self.cluster.held_everywhere(self.name)
         Path(self.path("broken")).touch()
-        self.assertTrue(any("failed: exit code 1; still using the previous credentials" in line for line in holder.stderr))
+        self.assertTrue(any("exit code 1" in line and "previous credentials" in line for line in holder.stderr))
         for node in self.cluster.nodes:
             node.command("CLIENT", "KILL", "TYPE", "normal")
             eventually(lambda node=node: "name=redlock" in node.command("CLIENT", "LIST"), "it has connected again")
@@ -196,13 +196,13 @@ class Settings(WithCommand):
         self.expect(self.redlock("--password-command", PRINT, "status", env=self.env(REDLOCK_PASSWORD="wrong")), 0)
         self.expect(self.redlock("--config", self.write("password-command = false\n"), "status",
                                  env=self.env(REDLOCK_PASSWORD=SECRET)), 0)
-        self.expect(self.redlock("status", env=self.env(REDLOCK_PASSWORD=SECRET, REDLOCK_PASSWORD_COMMAND=PRINT)), 64,
-                    "REDLOCK_PASSWORD_COMMAND and REDLOCK_PASSWORD cannot be used together")
+        both = self.redlock("status", env=self.env(REDLOCK_PASSWORD=SECRET, REDLOCK_PASSWORD_COMMAND=PRINT))
+        self.assertRegex(self.expect(both, 64, "REDLOCK_PASSWORD_COMMAND").stderr, r"REDLOCK_PASSWORD\b")
 
     def test_mistakes(self) -> None:
-        self.expect(self.given(" ", "status"), 64, "--password-command: the command is empty")
-        self.expect(self.given(PRINT, "--password-timeout", "0s", "status"), 64, "--password-timeout is 0s; the minimum is 1ms")
-        self.expect(self.given(PRINT, "--password-refresh", "1ms", "status"), 64, "--password-refresh is 1ms; the minimum is 250ms")
+        self.expect(self.given(" ", "status"), 64, "--password-command: ", "empty")
+        self.expect(self.given(PRINT, "--password-timeout", "0s", "status"), 64, "--password-timeout", " 0s", " 1ms")
+        self.expect(self.given(PRINT, "--password-refresh", "1ms", "status"), 64, "--password-refresh", " 1ms", " 250ms")
 
     def test_config_shows_the_program_alone(self) -> None:
         shown = json.loads(self.redlock("--json", "config", env=environment(REDLOCK_PASSWORD_COMMAND=PRINT)).stdout)

@@ -38,7 +38,7 @@ class Probe(NewNodesTest):
     def test_a_user_who_cannot_mark_is_told_so(self) -> None:
         self.add_documented_users()
         env = self.env(REDLOCK_NODES=self.cluster.urls("doctor:choose-another@"))
-        self.expect(self.redlock("probe", label(self.nodes[0]), env=env), 69, "could not write to the node")
+        self.expect(self.redlock("probe", label(self.nodes[0]), env=env), 69, "write", "permissions")
         env = self.env(REDLOCK_NODES=self.cluster.urls("doctor:wrong@"))
         self.expect(self.redlock("probe", label(self.nodes[0]), env=env), 69, "authentication")
 
@@ -76,7 +76,7 @@ class Probe(NewNodesTest):
         spare = Cluster(1)
         self.addCleanup(spare.close)
         urls = ",".join(node.url() for node in [*self.nodes[:2], *spare.nodes])
-        self.expect(self.redlock("--nodes", urls, "probe", spare.urls()), 69, "the node is not listed")
+        self.expect(self.redlock("--nodes", urls, "probe", spare.urls()), 69, "not listed", label(self.nodes[2]))
         self.assertEqual(spare.nodes[0].command("KEYS", "*"), [])
 
     def test_a_list_of_one_marks_a_node_only_with_single(self) -> None:
@@ -98,9 +98,9 @@ class Probe(NewNodesTest):
     def test_mistakes_on_the_command_line(self) -> None:
         node = label(self.nodes[0])
         self.expect(self.redlock("probe"), 64, "NODE is missing")
-        self.expect(self.redlock("probe", "127.0.0.1:1"), 64, f"is not a configured node; the nodes are {node}")
-        self.assertNotIn("s3cret", self.expect(self.redlock("probe", "redis://:s3cret@127.0.0.1:1"), 64, "nodes are").stderr)
-        self.expect(self.redlock("probe", node, "--wait", "1s", "--health", "127.0.0.1:0"), 64, "cannot be used together")
+        self.expect(self.redlock("probe", "127.0.0.1:1"), 64, "'127.0.0.1:1'", node)
+        self.assertNotIn("s3cret", self.expect(self.redlock("probe", "redis://:s3cret@127.0.0.1:1"), 64, node).stderr)
+        self.expect(self.redlock("probe", node, "--wait", "1s", "--health", "127.0.0.1:0"), 64, "--wait", "--health")
         self.assertEqual(self.keys(), [[], [], []])
 
     def test_a_signal_ends_the_wait(self) -> None:

@@ -107,6 +107,7 @@ FAULTS = [
     Fault("log_fails", break_log, "MISCONF"),
     Fault("too_few_replicas", commands("CONFIG SET min-replicas-to-write 1"), "NOREPLICAS"),
     Fault("endless_script", run_endless_script, "BUSY"),
+    # Exact text: Redis's own error.
     Fault("connection_limit", exhaust_connections, "max number of clients"),
     # The pause also blocks the EVALSHA in the handshake of a new connection.
     Fault("writes_paused", commands("CLIENT PAUSE 600000 WRITE"), "CLIENT PAUSE", False, "unreachable"),
@@ -245,7 +246,7 @@ class Reports(ReadinessTest):
             change_max_ttl(node)
         eventually(lambda: "is ready" in log.read_text(), "the recovery is logged")
         (line,) = (line for line in log.read_text().splitlines() if "not ready" in line)
-        self.assertRegex(line, "max_ttl 30s.*but this agent uses.*max_ttl 1m")
+        self.assertRegex(line, "max_ttl 30s.*agent.*max_ttl 1m")
 
 
 class LatePasswordFile(ReadinessTest):

@@ -2,12 +2,12 @@
 
 import json
 import pathlib
+import re
 import signal
 import subprocess
 import tempfile
-import unittest
 
-from support import LIMIT, PATIENT, PROGRAM, Cluster, Node, end_with_us, environment, eventually, main
+from support import LIMIT, PATIENT, PROGRAM, Cluster, MessageTest, Node, end_with_us, environment, eventually, main
 
 MAX_TTL = ("--max-ttl", "5s")
 # Two processes inside at once would both make the folder.
@@ -15,7 +15,7 @@ SECTION = 'mkdir "$0/inside" || echo overlap >> "$0/faults"; sleep 0.01; rmdir "
 LOOP = f"while [ ! -e \"$0/end\" ]; do {PROGRAM} \"$@\" || echo \"exit $?\" >> \"$0/faults\"; done"
 
 
-class Replace(unittest.TestCase):
+class Replace(MessageTest):
     cluster: Cluster
     spares: list[Node]
 
@@ -85,27 +85,29 @@ class Replace(unittest.TestCase):
         words = ("replace", self.old[4].url(), self.spares[0].url())
         first = self.start(self.command(self.old, *words))
         assert first.stderr is not None
-        self.assertTrue(any("no longer votes" in line for line in iter(first.stderr.readline, "")))  # other steps may be told first
+        waiting = re.compile(rf":{self.old[4].port}\b.* [\d.]+m?s\b")  # only this step names a duration
+        self.assertTrue(any(map(waiting.search, iter(first.stderr.readline, ""))))
         first.send_signal(signal.SIGTERM)
         self.assertEqual(first.wait(LIMIT), 128 + signal.SIGTERM)
-        self.assertIn("run the same command again to complete it", first.stderr.read())
+        self.assert_mentions(first.stderr.read(), "interrupted", "same command")
         status = self.status(self.old)
         names = [f"127.0.0.1:{node.port}" for node in (self.old[4], self.spares[0])]
         self.assertEqual([status["leaving"], status["joining"], status["voting"]], [*names, 4])
         self.assertIn(f"redlock replace {names[0]} {names[1]}", self.redlock(self.old, "doctor").stdout)
         undone = self.redlock(self.old, "replace", *reversed(names))
-        self.assertIn(f"'{names[0]}' is being replaced by '{names[1]}'; finish that replacement first", undone.stderr)
+        self.assertEqual(undone.returncode, 64)
+        self.assertRegex(undone.stderr, f"'{names[0]}'.*'{names[1]}'")
         self.assertEqual(self.redlock(self.old, *words).returncode, 0)
         self.assertIsNone(self.status(self.old)["leaving"])
         never = self.redlock(self.old, "replace", self.spares[1].url(), self.spares[0].url())
         self.assertEqual(never.returncode, 64, "two typing errors in one command")
-        self.assertIn("was not a voting node", never.stderr)
+        self.assert_mentions(never.stderr, f"'127.0.0.1:{self.spares[1].port}'", "voting node")
         self.old[4].kill()
         again = self.redlock(self.old, *words)
         self.assertEqual(again.returncode, 0)
-        self.assertIn("Nothing to do", again.stdout)
+        self.assert_mentions(again.stdout, names[1], "already")
         doctor = self.redlock(self.old, "doctor")
-        self.assertRegex(doctor.stdout, f"not-listed +{names[0]}\n +the node is unreachable but not needed")
+        self.assertRegex(doctor.stdout, f"not-listed +{names[0]}\n .*unreachable")
 
     def test_one_after_the_other_with_the_first_settings(self) -> None:
         """One node comes back. All have a password, which the commands name only where it is another one."""
@@ -137,15 +139,15 @@ class Replace(unittest.TestCase):
         new.command("CONFIG", "SET", "maxmemory", "1")
         refused = self.redlock(self.old, *words)
         self.assertEqual(refused.returncode, 64)
-        self.assertRegex(refused.stderr, f"127.0.0.1:{new.port}: the server rejects writes: .*OOM")
+        self.assertRegex(refused.stderr, f"127.0.0.1:{new.port}: .*OOM")
         self.assertIsNone(self.status(self.old)["leaving"])
         new.command("CONFIG", "SET", "maxmemory", "0")
         old.command("CONFIG", "SET", "maxmemory", "1")
         refused = self.redlock(self.old, *words, "--old-is-off")
         self.assertEqual(refused.returncode, 64)
-        self.assertIn("shut it down, then retry with --old-is-off", refused.stderr)
+        self.assert_mentions(refused.stderr, f"127.0.0.1:{old.port}: ", "OOM", "--old-is-off")
         old.kill()
-        self.assertIn("the node is unreachable", self.redlock(self.old, *words).stderr)
+        self.assert_mentions(self.redlock(self.old, *words).stderr, f"127.0.0.1:{old.port}: ", "unreachable", "--old-is-off")
         self.assertEqual(self.redlock(self.old, *words, "--old-is-off").returncode, 0)
         self.assertEqual(self.status([*self.old[:4], new])["voting"], 5)
 
@@ -159,7 +161,7 @@ class Replace(unittest.TestCase):
         for node in self.old:
             node.command("DEL", "redlock:voters")
         wrong = self.redlock(self.old, "replace", self.spares[1].url(), self.spares[0].url())
-        self.assertIn("must be a configured node", wrong.stderr)
+        self.assert_mentions(wrong.stderr, "OLD", "NEW", "configured")
         self.assertEqual(self.redlock(self.old, "replace", self.old[4].url(), self.spares[0].url()).returncode, 0)
 
     def test_a_server_that_is_not_listed_does_not_vote(self) -> None:
@@ -168,28 +170,28 @@ class Replace(unittest.TestCase):
         self.assertEqual(self.redlock(wrong, "run", "x", "--", "true").returncode, 0, "four nodes are enough")
         status = self.redlock(wrong, "status")
         self.assertRegex(status.stdout, f"127.0.0.1:{self.spares[0].port} +not listed")
-        self.assertIn("the voting nodes are", status.stdout)
+        self.assertIn(f"127.0.0.1:{self.old[4].port}", status.stdout, "the stored list is shown")
         others = [*self.old[:2], *self.spares, Node(self.cluster.folder)]
         self.addCleanup(others[4].kill)
         refused = self.redlock(others, "run", "x", "--", "true")
         self.assertEqual(refused.returncode, 64, refused.stderr)
-        self.assertIn(f"the voting nodes are 127.0.0.1:{self.old[0].port}", refused.stderr)
-        self.assertIn("this client is configured with", refused.stderr)
+        stored, configured = (", ".join(f"127.0.0.1:{node.port}" for node in nodes) for nodes in (self.old, others))
+        self.assertRegex(refused.stderr, f"{stored}.*client.*{configured}")
 
     def test_a_node_of_another_deployment_is_not_taken(self) -> None:
         self.assertEqual(self.redlock(self.spares, "init").returncode, 0)
         before = self.spares[0].command("GET", "redlock:guard")
         refused = self.redlock(self.old, "replace", self.old[4].url(), self.spares[0].url())
         self.assertEqual(refused.returncode, 64)
-        self.assertIn("the node belongs to another deployment", refused.stderr)
+        self.assert_mentions(refused.stderr, f"127.0.0.1:{self.spares[0].port}: ", "another deployment")
         self.assertEqual(self.spares[0].command("GET", "redlock:guard"), before)
 
     def test_mistakes(self) -> None:
         for words, said in [((self.old[4].url(),), "NEW is missing"),
-                            ((self.old[4].url(), self.old[4].url()), "are the same node"),
+                            ((self.old[4].url(), self.old[4].url()), "same node"),
                             ((self.old[4].url(), "nonsense://x"), "NEW: "),
-                            ((self.old[4].url(), self.old[3].url().replace("127.0.0.1", "localhost")), "the same server as"),
-                            ((self.old[4].url(), f"{self.old[0].url()},{self.old[1].url()}"), "must each be a single node")]:
+                            ((self.old[4].url(), self.old[3].url().replace("127.0.0.1", "localhost")), "same server"),
+                            ((self.old[4].url(), f"{self.old[0].url()},{self.old[1].url()}"), "single node")]:
             result = self.redlock(self.old, "replace", *words)
             self.assertEqual(result.returncode, 64, result.stderr)
             self.assertIn(said, result.stderr)

@@ -78,9 +78,9 @@ class BehindSentinel(ProgramTest):
     def test_its_password(self):
         words = [*PATIENT, "acquire", "--try", self.name]
         missing = self.redlock("--nodes", self.urls(self.locked), *words)
-        self.expect(missing, 77, "requires a password (add ?sentinel_password=")
+        self.expect(missing, 77, "?sentinel_password=")
         wrong = self.redlock("--nodes", self.urls(self.locked, "?sentinel_password=wr0ng"), *words)
-        self.expect(wrong, 77, "rejected the URL's sentinel_password: WRONGPASS")
+        self.expect(wrong, 77, "sentinel_password", "WRONGPASS")
         self.assertNotIn("wr0ng", wrong.stderr)
         right = self.urls(self.locked, "?sentinel_password=s3cret")
         shown = self.expect(self.redlock("--nodes", right, "config"), 0).stdout
@@ -101,15 +101,15 @@ class BehindSentinel(ProgramTest):
     def test_errors(self):
         words = [*PATIENT, "acquire", "--try", self.name]
         unknown = f"redis+sentinel://127.0.0.1:{self.open.port}/nobody"
-        self.expect(self.redlock("--nodes", unknown, *words), 69, "has no master named nobody")
+        self.expect(self.redlock("--nodes", unknown, *words), 69, "no master", " nobody")
         dead = f"redis+sentinel://127.0.0.1:{free_port()}/m0"
-        self.expect(self.redlock("--nodes", dead, *words), 69, "cannot be reached: connection refused")
+        self.expect(self.redlock("--nodes", dead, *words), 69, "connection refused")
         data = f"redis+sentinel://127.0.0.1:{self.cluster.nodes[0].port}/m0"
-        self.expect(self.redlock("--nodes", data, *words), 69, "is not a Sentinel (the usual port is 26379)")
+        self.expect(self.redlock("--nodes", data, *words), 69, "Sentinel", "26379")
         no_name = "redis+sentinel://a,b,redis://c"
-        self.expect(self.redlock("--nodes", no_name, *words), 64, "missing master name after the Sentinel hosts")
+        self.expect(self.redlock("--nodes", no_name, *words), 64, "missing", "master name")
         twice = "redis+sentinel://a,b/m,redis+sentinel://c,b/m"
-        self.expect(self.redlock("--nodes", twice, *words), 64, "m@c:26379 is the same server as node 1")
+        self.expect(self.redlock("--nodes", twice, *words), 64, "m@c:26379", "same server", "node 1")
 
 
 if __name__ == "__main__":

@@ -9,6 +9,7 @@ from typing import Any
 
 from support import ProgramTest, main
 
+# Exact text: the errors of a hosting service, which the client recognizes by their wording.
 TEMPORARY = ("IAM Authentication service is not available", "Exceeded limit of IAM Authentication requests")
 
 

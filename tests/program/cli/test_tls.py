@@ -69,7 +69,7 @@ class Tls(ProgramTest):
     def test_without_verification_it_works_and_says_what_that_means(self):
         words = ["--tls-no-verify", "--tls-cert", self.client[0], "--tls-key", self.client[1]]
         result = self.expect(self.tls(*words, "run", self.name, "--", "true", REDLOCK_TLS_CA=self.ca), 0)
-        self.assertIn("--tls-no-verify is set: an attacker on the network could impersonate a node", result.stderr)
+        self.assert_mentions(result.stderr, "--tls-no-verify", "attacker")
 
     def test_a_password_file_is_read_again(self):
         password = self.path("password")

@@ -5,12 +5,12 @@ import subprocess
 import tempfile
 import unittest
 
-from support import LIMIT, PROGRAM, environment, main
+from support import LIMIT, PROGRAM, MessageTest, as_facts, environment, main
 
 NODES = ["--nodes", "redis://127.0.0.1:1"]
 TOKEN = "0123456789abcdef0123456789abcdef"
 
-# The arguments, and a part of the expected error.
+# The arguments, and the facts that the error must contain.
 MISTAKES = [
     ([], "missing command"),
     (["--json"], "missing command"),
@@ -18,18 +18,18 @@ MISTAKES = [
     (["--frob", "inspect", "n"], "unknown option '--frob'"),
     (["inspect", "--frob", "n"], "unknown option '--frob'"),
     (["inspect", "-x", "n"], "unknown option '-x'"),
-    (["inspect"], "NAME is missing"),
-    (["run"], "NAME is missing"),
-    (["run", "--", "true"], "NAME is missing"),
-    (["run", "n"], "the command is missing"),
-    (["run", "n", "--"], "the command is missing"),
-    (["run", "n", "true"], "'--' is missing before the command"),
-    (["run", "n", "ls", "-l"], "'--' is missing before the command"),
+    (["inspect"], ("NAME", "missing")),
+    (["run"], ("NAME", "missing", "run --help")),
+    (["run", "--", "true"], ("NAME", "missing", "run --help")),
+    (["run", "n"], ("missing", "NAME -- CMD")),
+    (["run", "n", "--"], ("missing", "NAME -- CMD")),
+    (["run", "n", "true"], ("'--'", "NAME -- true")),
+    (["run", "n", "ls", "-l"], ("'--'", "NAME -- ls")),
     (["run", "n", "--frob", "--", "true"], "unknown option '--frob'"),
-    (["acquire"], "NAME is missing"),
+    (["acquire"], ("NAME", "missing")),
     (["acquire", "a", "b"], "unexpected argument 'b'"),
-    (["acquire", ""], "NAME is empty"),
-    (["acquire", "x" * 1025], "NAME is 1025 bytes long"),
+    (["acquire", ""], ("NAME", "empty")),
+    (["acquire", "x" * 1025], ("NAME", "1025 bytes")),
     (["acquire", "a\nb"], "not printable"),
     (["acquire", "a\x1b[31m"], "not printable"),
     (["acquire", "a\x7f"], "not printable"),
@@ -39,62 +39,62 @@ MISTAKES = [
     (["acquire", b"\xed\xa0\x80"], "not printable"),
     (["acquire", "a\x85b"], "not printable"),
     (["acquire", "a\u2028b"], "not printable"),
-    (["acquire", "--ttl", "10", "n"], "--ttl: \"10\" has no unit"),
+    (["acquire", "--ttl", "10", "n"], ("--ttl: \"10\"", "unit")),
     (["acquire", "--ttl", "", "n"], "--ttl: "),
     (["acquire", "--ttl", "-1s", "n"], "--ttl: "),
     (["acquire", "--ttl", "1,5s", "n"], "--ttl: "),
     (["acquire", "--ttl", "1 0s", "n"], "--ttl: "),
     (["acquire", "--ttl", "99999999h", "n"], "--ttl: "),
     (["acquire", "--ttl", "0s", "n"], "ttl"),
-    (["acquire", "--ttl", "31s", "n"], "--ttl: 31s is longer than the maximum of 30s (set by --max-ttl)"),
-    (["--max-ttl", "5s", "acquire", "--ttl", "6s", "n"], "--ttl: 6s is longer than the maximum of 5s (set by --max-ttl)"),
+    (["acquire", "--ttl", "31s", "n"], ("--ttl: 31s", "30s", "--max-ttl")),
+    (["--max-ttl", "5s", "acquire", "--ttl", "6s", "n"], ("--ttl: 6s", " 5s", "--max-ttl")),
     (["--max-ttl", "x", "acquire", "n"], "--max-ttl: "),
-    (["acquire", "--ttl"], "--ttl: the value is missing"),
+    (["acquire", "--ttl"], ("--ttl: ", "missing")),
     (["acquire", "--wait", "soon", "n"], "--wait: "),
-    (["acquire", "--wait", "1s", "--try", "n"], "--try and --wait cannot be used together"),
+    (["acquire", "--wait", "1s", "--try", "n"], ("--try", "--wait")),
     (["acquire", "--max-hold", "1s", "n"], "unknown option '--max-hold'"),
     (["run", "--max-hold", "x", "n", "--", "true"], "--max-hold: "),
-    (["run", "--max-hold", "1ms", "n", "--", "true"], "--max-hold: 1ms is too short"),
-    (["run", "--ttl", "99ms", "n", "--", "true"], "--ttl: 99ms is too short"),
+    (["run", "--max-hold", "1ms", "n", "--", "true"], ("--max-hold: 1ms", "too short")),
+    (["run", "--ttl", "99ms", "n", "--", "true"], ("--ttl: 99ms", "too short")),
     (["run", "--grace", "x", "n", "--", "true"], "--grace: "),
-    (["run", "--grace", "6s", "n", "--", "true"], "--grace: 6s is too long"),
-    (["run", "--conflict-exit-code", "256", "n", "--", "true"], "--conflict-exit-code: invalid exit code '256'"),
-    (["run", "--conflict-exit-code", "-1", "n", "--", "true"], "--conflict-exit-code: invalid exit code '-1'"),
-    (["run", "--conflict-exit-code", "1x", "n", "--", "true"], "--conflict-exit-code: invalid exit code '1x'"),
-    (["run", "--conflict-exit-code", "", "n", "--", "true"], "--conflict-exit-code: invalid exit code ''"),
-    (["extend", "n"], "TOKEN is missing"),
+    (["run", "--grace", "6s", "n", "--", "true"], ("--grace: 6s", "too long")),
+    (["run", "--conflict-exit-code", "256", "n", "--", "true"], ("--conflict-exit-code: ", "'256'", "255")),
+    (["run", "--conflict-exit-code", "-1", "n", "--", "true"], ("--conflict-exit-code: ", "'-1'")),
+    (["run", "--conflict-exit-code", "1x", "n", "--", "true"], ("--conflict-exit-code: ", "'1x'")),
+    (["run", "--conflict-exit-code", "", "n", "--", "true"], ("--conflict-exit-code: ", "''")),
+    (["extend", "n"], ("TOKEN", "missing")),
     (["extend", "n", "short"], "TOKEN: "),
     (["extend", "n", "g" * 32], "TOKEN: "),
     (["extend", "--ttl", "1", "n", TOKEN], "--ttl: "),
-    (["extend", "--ttl", "31s", "n", TOKEN], "--ttl: 31s is longer than the maximum of 30s (set by --max-ttl)"),
-    (["release", "n"], "TOKEN is missing"),
+    (["extend", "--ttl", "31s", "n", TOKEN], ("--ttl: 31s", "30s", "--max-ttl")),
+    (["release", "n"], ("TOKEN", "missing")),
     (["release", "n", TOKEN, "x"], "unexpected argument 'x'"),
     (["release", "--ttl", "1s", "n", TOKEN], "unknown option '--ttl'"),
     (["release", "n", TOKEN + "0"], "TOKEN: "),
-    (["break"], "NAME is missing"),
-    (["break", "n"], "cannot ask for confirmation without a terminal; pass --yes"),
+    (["break"], ("NAME", "missing")),
+    (["break", "n"], ("terminal", "--yes")),
     (["break", "--yes", "a", "b"], "unexpected argument 'b'"),
     (["break", "--yes", "a\nb"], "not printable"),
     (["break", "--force", "n"], "unknown option '--force'"),
-    (["completion"], "SHELL is missing"),
-    (["completion", "csh"], "unsupported shell 'csh'; expected bash, zsh or fish"),
+    (["completion"], ("SHELL", "missing")),
+    (["completion", "csh"], ("'csh'", "bash", "zsh", "fish")),
     (["completion", "bash", "zsh"], "unexpected argument 'zsh'"),
     (["config", "x"], "unexpected argument 'x'"),
-    (["--config", "/nonexistent", "inspect", "n"], "--config: cannot read '/nonexistent': No such file"),
-    (["--config", "/", "inspect", "n"], "--config: cannot read '/': it is a directory, not a file"),
-    (["--config", "", "inspect", "n"], "--config: the file name is empty"),
-    (["--config"], "--config: the value is missing"),
-    (["--connect-timeout", "0s", "inspect", "n"], "--connect-timeout is 0s; the minimum is 1ms"),
+    (["--config", "/nonexistent", "inspect", "n"], ("--config: ", "'/nonexistent'", "No such file")),
+    (["--config", "/", "inspect", "n"], ("--config: ", "'/'", "directory")),
+    (["--config", "", "inspect", "n"], ("--config: ", "empty")),
+    (["--config"], ("--config: ", "missing")),
+    (["--connect-timeout", "0s", "inspect", "n"], ("--connect-timeout", " 0s", " 1ms")),
     (["--connect-timeout", "x", "inspect", "n"], "--connect-timeout: "),
-    (["--node-timeout", "0s", "inspect", "n"], "--node-timeout is 0s; the minimum is 1ms"),
-    (["--max-ttl", "0s", "inspect", "n"], "--max-ttl is 0s; the minimum is 1ms"),
-    (["-v", "-q", "inspect", "n"], "-v and -q cannot be used together"),
-    (["--color", "blue", "inspect", "n"], "--color: invalid value 'blue'"),
-    (["--password-file", "/nonexistent/file", "inspect", "n"], "--password-file: cannot read '/nonexistent/file'"),
-    (["--password-file", "/", "inspect", "n"], "--password-file: cannot read '/'"),
-    (["--password-file", "/dev/null", "inspect", "n"], "--password-file: cannot read '/dev/null'"),
-    (["--nodes", "", "inspect", "n"], "--nodes: the node list is empty; use redis://host:port,"),
-    (["--nodes", ",", "inspect", "n"], "--nodes: the node list is empty"),
+    (["--node-timeout", "0s", "inspect", "n"], ("--node-timeout", " 0s", " 1ms")),
+    (["--max-ttl", "0s", "inspect", "n"], ("--max-ttl", " 0s", " 1ms")),
+    (["-v", "-q", "inspect", "n"], (" -v", " -q")),
+    (["--color", "blue", "inspect", "n"], ("--color: ", "'blue'")),
+    (["--password-file", "/nonexistent/file", "inspect", "n"], ("--password-file: ", "'/nonexistent/file'")),
+    (["--password-file", "/", "inspect", "n"], ("--password-file: ", "'/'")),
+    (["--password-file", "/dev/null", "inspect", "n"], ("--password-file: ", "'/dev/null'")),
+    (["--nodes", "", "inspect", "n"], ("--nodes: ", "empty", "redis://host:port,")),
+    (["--nodes", ",", "inspect", "n"], ("--nodes: ", "empty")),
     (["--nodes", "http://a", "inspect", "n"], "--nodes: "),
     (["--nodes", "5", "inspect", "n"], "--nodes: "),
     (["--nodes", "redis://a:0", "inspect", "n"], "--nodes: "),
@@ -109,9 +109,9 @@ def redlock(words, **env):
                           stdout=subprocess.PIPE, stderr=subprocess.PIPE, timeout=LIMIT, check=False)
 
 
-class Usage(unittest.TestCase):
+class Usage(MessageTest):
     def test_each_mistake_is_one_line_and_64(self):
-        for words, part in MISTAKES:
+        for words, facts in MISTAKES:
             for json_wanted in (False, True):
                 with self.subTest(words=words, json=json_wanted):
                     line = (["--json"] if json_wanted else []) + words
@@ -121,7 +121,7 @@ class Usage(unittest.TestCase):
                     self.assertEqual(error.count("\n"), 1, error)
                     self.assertTrue(error.startswith("redlock: "), error)
                     self.assertTrue(error[:-1].isprintable(), error)
-                    self.assertIn(part, error)
+                    self.assert_mentions(error, *as_facts(facts))
                     if "--json" in line:
                         shown = json.loads(result.stdout)["error"]
                         self.assertEqual(shown["code"], "invalid")
@@ -134,11 +134,11 @@ class Usage(unittest.TestCase):
         for env in ({}, {"REDLOCK_NODES": ""}):
             result = redlock(["inspect", "n"], **env)
             self.assertEqual(result.returncode, 64)
-            self.assertIn(b"no nodes configured: pass --nodes", result.stderr)
+            self.assert_mentions(result.stderr.decode(), "no nodes", "--nodes", "REDLOCK_NODES")
         # REDLOCK_TOKEN exists only inside `redlock run`, which removes URLs with a password from its command's
         # environment. So the error must give this reason for the missing nodes.
         result = redlock(["inspect", "n"], REDLOCK_TOKEN="0" * 32)
-        self.assertIn(b"does not export node URLs that contain passwords", result.stderr)
+        self.assert_mentions(result.stderr.decode(), "'redlock run'", "--password-file")
 
     def test_a_faulty_url_is_named_by_its_place(self):
         result = redlock(["--nodes", "redis://a,redis://b:x,redis://c", "inspect", "n"])
@@ -197,7 +197,7 @@ class Help(unittest.TestCase):
     def test_the_overview_is_short_and_points_to_the_topics(self):
         overview = redlock(["--help"]).stdout.decode()
         self.assertLessEqual(len(overview.splitlines()), 42)
-        for topic, part in (("options", b"redis+cluster://"), ("exit-codes", b"the lease was lost")):
+        for topic, part in (("options", b"redis+cluster://"), ("exit-codes", b"\n  76 ")):
             self.assertIn(f"'redlock help {topic}'", overview)
             result = redlock(["help", topic])
             self.assertEqual((result.returncode, result.stderr), (0, b""))
@@ -222,7 +222,7 @@ class Help(unittest.TestCase):
     def test_an_option_of_a_command_before_it_gets_its_place_named(self):
         result = redlock(["--ttl", "10s", "run", "x", "--", "true"])
         self.assertEqual(result.returncode, 64)
-        self.assertIn(b"--ttl must come after the command: redlock run --ttl ...", result.stderr)
+        self.assertIn(b"redlock run --ttl ", result.stderr)
 
     def test_a_slip_of_the_hand_gets_a_suggestion(self):
         for words, meant in ((["rnu", "x"], b"command 'rnu'; did you mean 'run'?"), (["statsu"], b"did you mean 'status'?"),
@@ -261,7 +261,7 @@ class Help(unittest.TestCase):
             result = subprocess.run([PROGRAM, "--help"], stdin=subprocess.DEVNULL, stdout=full,
                                     stderr=subprocess.PIPE, env=environment(), timeout=LIMIT, check=False)
         self.assertEqual(result.returncode, 70)
-        self.assertIn(b"cannot write to standard output", result.stderr)
+        self.assertIn(b"standard output", result.stderr)
 
 
 if __name__ == "__main__":
