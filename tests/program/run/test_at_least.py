@@ -46,7 +46,7 @@ class AtLeast(ProgramTest):
         began = time.monotonic()
         run = self.start("run", *options, self.name, "--", "true")
         self.assertRaises(subprocess.TimeoutExpired, run.wait, 5)
-        self.assertTrue(self.lives(), "the lock is held")
+        self.assertTrue(self.lives(), "the keys still exist")
         self.assertEqual(run.wait(LIMIT), 0, run.stderr.read())
         self.assertGreaterEqual(time.monotonic() - began, 8)
         self.assert_free(self.name)
@@ -87,9 +87,8 @@ class AtLeast(ProgramTest):
 
     def test_bad_values(self):
         self.expect(self.redlock("run", "--at-least", "soon", self.name, "--", "true"), 64, "--at-least")
-        self.expect(self.redlock("run", "--at-least", "3s", "--no-release", self.name, "--", "true"), 64, "cannot be used together")
-
-        self.expect(self.redlock("run", "--at-least", "3s", "--max-hold", "2s", self.name, "--", "true"), 64, "must not exceed")
+        for other in (["--no-release"], ["--max-hold", "2s"]):
+            self.expect(self.redlock("run", "--at-least", "3s", *other, self.name, "--", "true"), 64, "--at-least", other[0])
 
     def test_the_signal_that_ends_the_command_ends_the_stay(self):
         run = self.start("run", *PATIENT, "--at-least", "10m", self.name, "--", "sh", "-c", "echo on; exec sleep 100")
@@ -105,7 +104,7 @@ class AtLeast(ProgramTest):
         self.assertEqual(run.stdout.readline(), "on\n")
         for _ in ("while the command runs", "after it has exited"):
             run.send_signal(signal.SIGUSR1)
-            eventually(lambda: not self.children(run.pid), "the command has exited")
+            eventually(lambda: not self.children(run.pid), "no child is left")
             self.assertRaises(subprocess.TimeoutExpired, run.wait, 0.5)
         run.terminate()
         self.assertEqual(run.wait(LIMIT), 138)  # as if it had died of the signal

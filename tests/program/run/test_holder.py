@@ -77,7 +77,7 @@ class Holder(ProgramTest):
 
     def test_a_note_that_is_too_long(self) -> None:
         result = self.expect(self.redlock("acquire", "--note", "x" * 201, self.name), 64)
-        self.assertIn("note is too long; at most 200 bytes are allowed", result.stderr)
+        self.assert_mentions(result.stderr, "note", "200 bytes")
 
     def test_the_log_as_json(self) -> None:
         result = self.expect(self.redlock("-vv", "--log-format", "json", *PATIENT, "run", "--note", "n", self.name, "--", "true"), 0)

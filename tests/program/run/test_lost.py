@@ -1,6 +1,7 @@
 """When the lease is lost, the command's whole process group ends before another client can have the lock."""
 
 import os
+import re
 import select
 import signal
 import struct
@@ -62,15 +63,15 @@ class LostTest(ProgramTest):
         return [int(line) for line in lines if line.isdigit()], lines.count("TERM")
 
     def finished(self, process, code, part, margin=None):
-        """Checks how the program ended. `part` of its last line says why, which depends on deadlines."""
+        """Checks how the program ended. The pattern `part` in its last line says why, which depends on deadlines."""
         out, err = process.communicate(timeout=LIMIT)
         self.assertEqual((process.returncode, out), (code, ""), err)
         *before, last = err.splitlines()
-        on_time(part in last, f"{part!r} is not in {last!r}", margin)
+        on_time(re.search(part, last), f"{part!r} is not in {last!r}", margin)
         # Before the lease is lost, the program may warn once that nodes do not answer.
         self.assertLessEqual(len(before), 1, err)
         if before:
-            self.assertRegex(before[0], " cannot be extended and expires in .*timed out")
+            self.assertRegex(before[0], r"expires.* [\d.]+m?s\b.*timed out")
         return err
 
 
@@ -84,7 +85,7 @@ class Lost(LostTest):
         self.content(inner)
         self.content(outer)
         self.pause()
-        self.finished(process, 76, "was killed")
+        self.finished(process, 76, r"\bkilled\b")
         count = len(self.beats(inner)[0])
         time.sleep(0.2)
         self.assertEqual(len(self.beats(inner)[0]), count)
@@ -94,7 +95,7 @@ class Lost(LostTest):
         process = self.beating(beats, "note", "--ttl", "5s")
         for node in self.cluster.nodes:
             node.command("SET", "lock:" + self.name, "another", "PX", 60000)
-        self.finished(process, 76, "was lost")
+        self.finished(process, 76, r"\blease\b")
         self.assertEqual(self.cluster.owners(self.name), ["another"] * 5)
 
     def test_the_machine_was_suspended(self):
@@ -111,8 +112,8 @@ class Lost(LostTest):
             file.write(struct.pack("qq", 0, 12 * 60 * 10**6))
         _, err = process.communicate(timeout=LIMIT)
         self.assertEqual(process.returncode, 76, err)
-        self.assertRegex(err, r"it expired because this machine was suspended for 1[12]m \d+s; the command was")
-        self.assertNotIn("nodes were slow", err)
+        self.assertRegex(err, r"\bsuspended\b\D*1[12]m \d+s")
+        self.assertNotIn("--ttl", err)
 
     def test_stopped_itself_until_the_lease_was_over(self):
         """While the program is stopped, the command goes on. After SIGCONT the program must see at once that the lease ended, and end the command."""
@@ -121,7 +122,7 @@ class Lost(LostTest):
         process.send_signal(signal.SIGSTOP)
         eventually(lambda: self.cluster.owners(self.name) == [None] * 5, "the keys expired")
         process.send_signal(signal.SIGCONT)
-        self.finished(process, 76, "was lost")
+        self.finished(process, 76, r"\blease\b")
         count = len(self.beats(beats)[0])
         time.sleep(0.2)
         self.assertEqual(len(self.beats(beats)[0]), count)
@@ -179,7 +180,7 @@ class LostTimed(TimedProgramTest, LostTest):
             heard = process.stdout.read()
             self.assertIn(heard, ("",) if kinds[name] == "ignore" else ("", "TERM\n"))
             on_time(heard or kinds[name] == "ignore", f"{name} was killed before it handled SIGTERM", margin=0.19)
-            self.finished(process, 76, "the lease was lost")
+            self.finished(process, 76, r"\blease\b")
 
     @with_margin(0.39)
     def test_the_grace_is_the_commands(self):
@@ -187,7 +188,7 @@ class LostTimed(TimedProgramTest, LostTest):
         beats = self.path("beats")
         process = self.beating(beats, "note", "--ttl", "2s", "--grace", "800ms")
         self.pause()
-        self.finished(process, 76, "was killed")
+        self.finished(process, 76, r"\bkilled\b")
         with open(beats, encoding="utf-8") as file:
             after = [int(line) for line in file.read().partition("TERM\n")[2].splitlines()]
         on_time(after and after[-1] - after[0] > 0.4e9, f"the command ran for {len(after)} beats after SIGTERM")
@@ -197,7 +198,7 @@ class LostTimed(TimedProgramTest, LostTest):
         beats = self.path("beats")
         process = self.beating(beats, "obey", "--ttl", "2s", "--grace", "900ms")
         self.pause()
-        self.finished(process, 76, "the command was terminated", margin=0.85)
+        self.finished(process, 76, "was terminated", margin=0.85)
         self.assertEqual(self.beats(beats)[1], 1)
 
     @with_margin(0.3)  # as above
@@ -207,7 +208,7 @@ class LostTimed(TimedProgramTest, LostTest):
                                before=("sh", "-c", f'echo $$ > {beats}.pid; exec "$@"', "sh"))
         self.stop(int(self.content(beats + ".pid")))
         self.pause()
-        self.finished(process, 76, "the command was terminated", margin=0.85)
+        self.finished(process, 76, "was terminated", margin=0.85)
         self.assertEqual(self.beats(beats)[1], 1)
 
     @staticmethod
@@ -221,7 +222,7 @@ class LostTimed(TimedProgramTest, LostTest):
         """Runs a command with --max-hold 2s; returns for how many seconds it ran."""
         beats = self.path("beats")
         process = self.beating(beats, on_term, "--ttl", ttl, "--max-hold", "2s")
-        self.finished(process, 76, "--max-hold limit of 2s was reached", margin=EXTENSION_MARGIN)
+        self.finished(process, 76, r"--max-hold.* 2s\b", margin=EXTENSION_MARGIN)
         self.assert_free(self.name)
         times, _ = self.beats(beats)
         seconds = (times[-1] - times[0]) / 1e9

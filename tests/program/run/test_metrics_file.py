@@ -56,7 +56,7 @@ class MetricsFile(ProgramTest):
 
     def test_refused_runs_are_counted(self) -> None:
         token = self.take(self.name)
-        self.expect(self.job("--try", "--", "true"), 75, "held by another client")
+        self.expect(self.job("--try", "--", "true"), 75, f"'{self.name}'")
         self.assertEqual((self.value("exit_code"), self.value("refused_total")), (75, 1))
         self.assertIsNone(self.value("last_success_timestamp_seconds"))
         self.assertIsNone(self.value("duration_seconds"))
@@ -103,8 +103,8 @@ class MetricsFile(ProgramTest):
     def test_faults_are_found_before_the_lock_is_taken(self) -> None:
         ran = self.path("ran")
         os.mkdir(self.path("folder.prom"))
-        for file, fault in ((self.path("nowhere/job.prom"), "No such file or directory"), (self.path("job.txt"), "must end in .prom"),
-                            (self.path("folder.prom"), "is not a regular file"), (self.path("a" * 250 + ".prom"), "too long")):
+        for file, fault in ((self.path("nowhere/job.prom"), "No such file or directory"), (self.path("job.txt"), " .prom"),
+                            (self.path("folder.prom"), "regular file"), (self.path("a" * 250 + ".prom"), "too long")):
             with self.subTest(file=file):
                 self.take(self.name + fault)
                 # The lock is held by somebody else, which would be the error if the program had asked for it.

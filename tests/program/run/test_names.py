@@ -173,11 +173,11 @@ class StaleNames(NamesTest):
             print(file=far.stdin)
         wait_until(lambda: server.call("PING"), "the far server runs")
         self.answer(there, self.pods[1].host, self.pods[2].host)
-        self.expect(self.named("probe", self.urls()[0], "--local", "--wait", "1s"), 69, "on another machine")
+        self.expect(self.named("probe", self.urls()[0], "--local", "--wait", "1s"), 69, "another machine")
         self.assertEqual(server.call("DBSIZE"), 0)
         self.pod(here)
         self.answer(here, self.pods[1].host, self.pods[2].host)
-        self.expect(self.named("probe", self.urls()[0], "--local", "--wait", "1s"), 69, "the node is settling")
+        self.expect(self.named("probe", self.urls()[0], "--local", "--wait", "1s"), 69, "settling")
 
 
 class NamesTimed(TimedProgramTest, NamesTest):

@@ -47,7 +47,7 @@ class Process(ProgramTest):
         self.cluster.held_everywhere(self.name)
         process.send_signal(signal.SIGTERM)
         self.assertIn(process.wait(20), (70, 128 + signal.SIGTERM))  # the second, if it had not noticed the grant
-        eventually(lambda: self.cluster.holder(self.name) is None, "the lock is released", limit=20)
+        eventually(lambda: self.cluster.holder(self.name) is None, "no holder is left", limit=20)
 
     @unittest.skipUnless(os.geteuid() == 0, "only root can become a user who has no other processes")
     @unittest.skipIf(os.environ["REDLOCK_TEST_SANITIZER"], "sanitizers need threads of their own")

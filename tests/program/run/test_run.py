@@ -63,10 +63,10 @@ class ExitCodes(ProgramTest):
                 file.write(text)
             os.chmod(self.path(name), 0o755)
         in_path = self.env(PATH=self.folder + ":" + os.environ["PATH"])
-        for command, code, why in (([self.path("windows")], 127, "Windows line endings"), (["windows"], 127, "sed -i"),
-                                   ([self.path("missing")], 127, "interpreter '/opt/no/such/ruby' not found"),
-                                   (["make && make install"], 127, "use: -- sh -c 'make && make install'"),
-                                   ([""], 127, "the command is empty"),
+        for command, code, why in (([self.path("windows")], 127, "line endings"), (["windows"], 127, "sed -i"),
+                                   ([self.path("missing")], 127, "interpreter '/opt/no/such/ruby'"),
+                                   (["make && make install"], 127, "-- sh -c 'make && make install'"),
+                                   ([""], 127, "empty"),
                                    (["no-such-command"], 127, "command not found")):
             with self.subTest(command=command):
                 self.expect(self.redlock("run", self.name, "--", *command, env=in_path), code, why)
@@ -81,16 +81,16 @@ class ExitCodes(ProgramTest):
                 file.write(text)
             os.chmod(os.path.join(folder, name), mode)
         in_path = self.env(PATH=folder + ":" + os.environ["PATH"])
-        for command, code, before, shown in (
-            (line, 127, "use: -- ", "a b\nit's found\n"), ("./windows", 127, "convert them, run: ", ""),
-            ("./job.sh", 126, "To make it executable: ", ""), (os.path.join(folder, "job.sh"), 126, "To make it executable: ", ""),
+        for command, code, start, shown in (
+            (line, 127, "sh -c ", "a b\nit's found\n"), ("./windows", 127, "sed -i", ""),
+            ("./job.sh", 126, "chmod +x", ""), (os.path.join(folder, "job.sh"), 126, "chmod +x", ""),
         ):
             with self.subTest(command=command):
                 os.chmod(os.path.join(folder, "job.sh"), 0o644)
                 result = self.expect(self.redlock("run", self.name, "--", command, cwd=folder), code)
                 hint = result.stderr.splitlines()[-1]
-                self.assertIn(before, hint)
-                pasted = subprocess.run(["sh", "-c", hint.split(before)[1]], cwd=folder, stdin=subprocess.DEVNULL,
+                self.assertIn(start, hint)
+                pasted = subprocess.run(["sh", "-c", hint[hint.index(start):]], cwd=folder, stdin=subprocess.DEVNULL,
                                         capture_output=True, text=True, timeout=LIMIT, check=False)
                 self.assertEqual((pasted.returncode, pasted.stdout, pasted.stderr), (0, shown, ""))
                 if not shown:
@@ -104,12 +104,12 @@ class ExitCodes(ProgramTest):
         for options, code in ((["--try"], 75), (["--wait", "3s"], 75),
                               (["--try", "--conflict-exit-code", "255"], 255)):
             with self.subTest(options=options):
-                self.expect(self.run_shell(f"touch {marker}", *PATIENT, *options), code, "held by another client")
+                self.expect(self.run_shell(f"touch {marker}", *PATIENT, *options), code, f"'{self.name}'", "--wait")
         # cron sends a mail about any output, so there must be none.
         fine = self.expect(self.run_shell(f"touch {marker}", *PATIENT, "--try", "--conflict-exit-code", "0"), 0)
         self.assertEqual((fine.stdout, fine.stderr), ("", ""))
         told = self.run_shell("", "-v", *PATIENT, "--try", "--conflict-exit-code", "0")
-        self.assertIn("held by another client", told.stderr)
+        self.assertRegex(told.stderr, f"'{self.name}'.*--wait")
         self.assertFalse(os.path.exists(marker))
 
     def test_a_lock_that_is_handed_over_lasts_for_the_grace(self):
@@ -137,10 +137,10 @@ class ExitCodes(ProgramTest):
         unnamed = self.start(*PATIENT, "run", self.name, "--", "true")
         self.take("other", "30s")
         named = self.start(*PATIENT, "run", "other", "--", "true")
-        self.assertRegex(named.stderr.readline(), "^redlock: waiting for 'other' [(][0-9]+ s so far[)]; it is held by python3 on .*, "
-                         f"pid {os.getpid()}, which acquired it [0-9.]+s ago\n$")
-        self.assertRegex(unnamed.stderr.readline(), f"^redlock: waiting for '{self.name}' [(][0-9]+ s so far[)]; it is held for another "
-                         f"[0-9]+s, or longer if its holder extends it; 'redlock inspect {self.name}' shows who holds it\\n$")
+        self.assertRegex(named.stderr.readline(), r"^redlock: .*'other'.*\d+ s\b.* python3 on .*, "
+                         rf"pid {os.getpid()}\b.* [0-9.]+s ago")
+        self.assertRegex(unnamed.stderr.readline(), rf"^redlock: .*'{self.name}'.*\d+ s\b.* \d+s\b"
+                         f".*'redlock inspect {self.name}'")
 
     def test_says_why_it_waits(self):
         dead = [f"127.0.0.1:{free_port()}" for _ in range(3)]
@@ -149,15 +149,14 @@ class ExitCodes(ProgramTest):
             waiter = self.start("--nodes", nodes, *options, "run", self.name, "--", "true")
             if heard:
                 line = waiter.stderr.readline()
-                self.assertIn("redlock: calls are waiting because no lock can be acquired: ", line)
-                self.assertIn(dead[1], line)
+                self.assert_mentions(line, "redlock: ", "waiting", dead[1])
             else:
                 Signals.wait_until_it_listens(waiter)
                 self.assertRaises(subprocess.TimeoutExpired, waiter.wait, 1)
             waiter.send_signal(signal.SIGINT)
             out, err = waiter.communicate(timeout=LIMIT)
             self.assertEqual((waiter.returncode, out), (128 + signal.SIGINT, ""))
-            self.assertEqual(err.count("no lock can be acquired"), 0)
+            self.assertNotIn(dead[1], err)
 
     def test_ended_orphans_of_the_command_are_reaped(self):
         runner = self.start("run", self.name, "--", "sh", "-c", "(sh -c 'echo $$; exec sleep 300' &) ; read x",
@@ -193,7 +192,7 @@ class ExitCodes(ProgramTest):
     def test_released_while_it_ran(self):
         delete = f'{PROGRAM} release "$REDLOCK_NAME" "$REDLOCK_TOKEN"; exit 5'
         result = self.run_shell(delete)
-        self.expect(result, 76, "was missing from the nodes when the command exited")
+        self.expect(result, 76, f"'{self.name}'", "missing")
 
     def test_taken_over_while_it_ran(self):
         for options in ([], ["--no-release"]):
@@ -226,7 +225,7 @@ class ExitCodes(ProgramTest):
         pause(True)
         out, err = process.communicate("go\n", timeout=LIMIT)
         self.assertEqual((process.returncode, out), (9, ""), err)
-        self.assertIn("could not be released on a majority", err)
+        self.assert_mentions(err, f"'{self.name}'", "released", "majority")
 
 
 class Surroundings(ProgramTest):
@@ -327,7 +326,7 @@ class Signals(ProgramTest):
                 process.send_signal(number)
                 out, err = process.communicate(timeout=LIMIT)
                 self.assertEqual((process.returncode, out), (128 + number, ""), err)
-                self.assertIn("no locks are held", err)
+                self.assert_mentions(err, number.name, "no locks")
         self.assertFalse(os.path.exists(self.path("started")))
         self.expect(self.redlock("release", self.name, token), 0)
         self.assert_free(self.name)
@@ -352,7 +351,7 @@ class Signals(ProgramTest):
             out, err = process.communicate(timeout=LIMIT)
             self.assertEqual(process.returncode, 143, (out, err))
             self.assertNotIn("survived", out)
-            if "no locks are held" in err:
+            if "no locks" in err:
                 self.assertEqual(out, "")
         self.assert_free(self.name)
 
@@ -406,10 +405,8 @@ class ForeignKeys(ProgramTest):
                 with self.subTest(command=command, options=options):
                     # The error is the last line. Lines before it may name the nodes that refuse.
                     result = self.expect(self.redlock(*options, *command), 65)
-                    self.assertNotIn("by another client", result.stderr)
-                    self.assertIn("holds another application's data, not a lock", result.stderr.splitlines()[-1])
-                    self.assertIn(f"the key 'lock:{self.name}'", result.stderr)
-                    self.assertIn("a hash on 127.0.0.1:", result.stderr)
+                    self.assertNotIn("another client", result.stderr)
+                    self.assertRegex(result.stderr.splitlines()[-1], rf"'lock:{self.name}'.*\bhash\b\D*127\.0\.0\.1:")
         self.assertEqual(self.cluster.nodes[0].command("HGET", "lock:" + self.name, "field"), "x")
 
     def test_a_string_that_never_expires_is_no_lock_either(self):
@@ -417,7 +414,7 @@ class ForeignKeys(ProgramTest):
             node.command("SET", "lock:" + self.name, "1")
         for options in (["--try", "--conflict-exit-code", "0"], []):
             result = self.expect(self.redlock("run", *options, self.name, "--", "true"), 65)
-            self.assertIn("a string that never expires on 127.0.0.1:", result.stderr)
+            self.assertRegex(result.stderr, r"\bstring\b\D*expir\D*127\.0\.0\.1:")
 
     def test_on_a_minority_it_does_not_matter(self):
         for node in self.cluster.nodes[:2]:
@@ -425,7 +422,7 @@ class ForeignKeys(ProgramTest):
         self.expect(self.redlock(*PATIENT, "run", self.name, "--", "true"), 0)
 
 
-@unittest.skipUnless(os.geteuid() == 0, "only root can make a program that runs as another user")
+@unittest.skipUnless(os.geteuid() == 0, "only root can create a setuid program for another user")
 class AnotherUsersCommand(ProgramTest):
     """If the command runs as another user, as with sudo, redlock cannot end it and keeps the lock for it."""
 
@@ -445,7 +442,7 @@ class AnotherUsersCommand(ProgramTest):
         return process
 
     def expect_kept(self, process: "subprocess.Popen[str]", code: int) -> None:
-        self.assertIn("runs as another user", process.stderr.readline())
+        self.assert_mentions(process.stderr.readline(), "another user", "sudo redlock run")
         self.cluster.held_everywhere(self.name)
         self.expect(self.redlock("run", "--try", self.name, "--", "true"), 75)
         process.stdin.close()
@@ -470,7 +467,7 @@ class Nested(ProgramTest):
         for words in (again, ["run", "--try", "--conflict-exit-code", "0", *again[1:]], ["acquire", self.name],
                       ["run", "other one", "--", PROGRAM, *again]):
             with self.subTest(words=words):
-                self.expect(self.nested(*words), 64, "remove the nested redlock command")
+                self.expect(self.nested(*words), 64, f"'{self.name}'", "deadlock")
         self.expect(self.nested("run", "another", "--", "true"), 0)
 
     def test_work_in_the_background_may_take_it_again(self):

@@ -61,7 +61,7 @@ class Several(ProgramTest):
         for each in self.names:
             with self.subTest(name=each):
                 inner = self.redlock("run", *self.names, "--", PROGRAM, "run", "another", each, "--", "true")
-                self.expect(inner, 64, "remove the nested redlock command")
+                self.expect(inner, 64, f"'{each}'", "deadlock")
 
     def test_inspect_shows_each_name(self):
         self.take(self.names[0])

@@ -74,13 +74,13 @@ class Shared(ProgramTest):
         would ever go on."""
         for options in (("--shared",), ()):
             inner = [PROGRAM, "run", *options, self.name, "--", "true"]
-            self.expect(self.redlock("run", "--shared", self.name, "--", *inner), 64, "held by the enclosing 'redlock run'")
+            self.expect(self.redlock("run", "--shared", self.name, "--", *inner), 64, f"'{self.name}'", "deadlock")
 
     def test_wrong_options(self) -> None:
-        for options, what in ((("--permits", "0"), "expected an integer from 1 to 999"), (("--permits", "many"), "expected an integer from 1 to 999"),
-                              (("--permits", "2", "--shared"), "cannot be used together")):
+        for options, *facts in ((("--permits", "0"), "'0'", "999"), (("--permits", "many"), "'many'", "999"),
+                                (("--permits", "2", "--shared"), "--shared")):
             with self.subTest(options=options):
-                self.expect(self.redlock("run", *options, self.name, "--", "true"), 64, what)
+                self.expect(self.redlock("run", *options, self.name, "--", "true"), 64, "--permits", *facts)
 
 
 if __name__ == "__main__":

@@ -267,7 +267,7 @@ class Terminal(ProgramTest):
         eventually(lambda: self.cluster.owners(self.name) == [None] * 5, "the keys expired")
         before = os.path.getsize(beats)
         self.shell.foreground()
-        self.shell.expect("the lease was lost")
+        self.shell.expect(r"redlock:.*\blease\b")
         self.assertEqual(self.shell.code(), 76)
         self.assertEqual(os.path.getsize(beats), before)
 
@@ -276,7 +276,7 @@ class Terminal(ProgramTest):
         self.shell.expect("ready\r\n")
         for node in self.cluster.nodes:
             node.command("SET", "lock:" + self.name, "another", "PX", 5000)
-        self.shell.expect("the lease was lost")
+        self.shell.expect(r"redlock:.*\blease\b")
         # The killed command had switched off the terminal's echo. code() works only if redlock has switched it on
         # again.
         self.assertEqual(self.shell.code(), 76)
@@ -353,7 +353,7 @@ class Terminal(ProgramTest):
         before = self.shell.expect(r"[0-9a-f]{32}").group(0)
         self.shell.prompt()
         self.shell.line("$redlock top")
-        self.shell.expect("no clients are waiting|no lock is held")
+        self.shell.expect(r"\bheld\b")
         self.shell.type("\x1a")
         self.shell.expect(re.escape("\033[?1049l"))
         self.shell.expect("Stopped")

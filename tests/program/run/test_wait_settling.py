@@ -49,7 +49,7 @@ class WaitSettling(NewNodesTest):
         self.assertIn("interrupted by SIGTERM", waiter.communicate(timeout=LIMIT)[1])
 
     def test_it_cannot_be_combined_with_wait(self) -> None:
-        self.expect(self.redlock("acquire", "--wait-settling", "--wait", "1s", "job"), 64, "cannot be used together")
+        self.expect(self.redlock("acquire", "--wait-settling", "--wait", "1s", "job"), 64, "--wait-settling", "--wait ")
 
 
 if __name__ == "__main__":
