@@ -75,7 +75,7 @@ def section(agent: Agent, name: str, seconds: float) -> None:
         asked = now()
         answer = agent.ask("EVAL", EXTEND, "1", name, token)
         if answer != ":1" or now() > until:
-            event("lost", id=number, error=f"{name} was not extended in time: {answer}")
+            event("lost", id=number, error=f"extending {name} failed or took too long: {answer}")
             return
         until = asked + LEASE_US
         event("extend", id=number, until=until)

@@ -66,10 +66,7 @@ class Stage(ExitStack):
         """Starts an agent; returns it and its port."""
         process = self.test.start("agent", "--listen", f"127.0.0.1:{port}?{self.entry.listen}".rstrip("?"))
         self.callback(self.test.end, process)
-        line = process.stderr.readline()
-        found = re.search(r"clients of Redis can connect to 127.0.0.1:([0-9]+)", line)
-        assert found, line
-        return process, int(found[1])
+        return process, int(support.listening_address(process).removeprefix("127.0.0.1:"))
 
     def client(self, port: int = 0) -> Client:
         """Starts a client, by default with an agent of its own, and waits until it answers."""
@@ -127,7 +124,7 @@ class ClientsTimed(support.TimedProgramTest):
             with self.subTest(language=language):
                 path = self.path(f"{kind}.sock")
                 agent = self.start("agent", "--listen", f"unix:{path}")
-                self.assertIn("clients of Redis can connect to", agent.stderr.readline())
+                self.assertEqual(support.listening_address(agent), f"unix:{path}")
                 self.assertIn("/run/redlock/agent.sock", line)
                 command = connecting.command(language, line.replace("/run/redlock/agent.sock", path), Path(self.path(kind)))
                 subprocess.run(command, env=support.environment(**environment()), timeout=support.LIMIT, check=True)

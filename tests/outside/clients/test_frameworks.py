@@ -68,7 +68,7 @@ class Frameworks(AgentTest):
         agent, port = self.agent()
         self.laravel(port, port, logins=1)
         agent.terminate()
-        self.assertIn("'login' looks like a counter or rate limiter", agent.stderr.read())
+        self.assertRegex(agent.stderr.read(), "'login'.*counter")
 
     @needs_php
     def test_laravel_with_one_connection_throws_if_keys_are_restricted(self) -> None:

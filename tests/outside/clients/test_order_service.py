@@ -26,6 +26,8 @@ from sale.shop import LOCK, Shop, build  # noqa: E402
 from shared import manual, registry  # noqa: E402
 
 EXPIRY = 10  # seconds, as in StockController.cs; the service renews after a third
+# Exact text: the response body of the example service, not a message of redlock.
+LOCK_LOST = (503, "the lock is lost")
 
 
 def setUpModule() -> None:
@@ -65,7 +67,7 @@ class LockTest(support.ProgramTest):
         super().setUp()
         self.port = support.free_port()
         self.agent = self.start("agent", "--listen", f"127.0.0.1:{self.port}")
-        self.assertIn("clients of Redis can connect to", self.agent.stderr.readline())
+        self.assertEqual(support.listening_address(self.agent), f"127.0.0.1:{self.port}")
         self.customers = self.enterContext(ThreadPoolExecutor())
         self.addCleanup(self.redis, "DEL", LOCK)
 
@@ -113,7 +115,7 @@ class LockTest(support.ProgramTest):
         order = self.paying(0)
         self.assertEqual(self.redis("DEL", LOCK), "1")
         self.assertEqual(self.redis("SET", LOCK, "next", "NX", "EX", "20"), "OK")
-        self.assertEqual(order.result(0.7 * EXPIRY), (503, "the lock is lost"), "the next renewal notices it")
+        self.assertEqual(order.result(0.7 * EXPIRY), LOCK_LOST, "the next renewal notices it")
         self.assertEqual((self.shop.sold(), self.product("stock")), (0, 100))
         self.assertEqual(self.redis("GET", LOCK), "next")
 
@@ -123,7 +125,7 @@ class LockTest(support.ProgramTest):
         order = self.paying(0)
         self.agent.send_signal(signal.SIGSTOP)
         self.addCleanup(self.agent.send_signal, signal.SIGCONT)
-        self.assertEqual(order.result(), (503, "the lock is lost"))
+        self.assertEqual(order.result(), LOCK_LOST)
         self.assertEqual((self.shop.sold(), self.product("stock")), (0, 100))
 
     def test_database_refuses_an_outdated_holder(self) -> None:

@@ -16,7 +16,7 @@ class LibraryTest(support.ProgramTest):
         """Starts a client with an agent of its own. The option stands behind the agent's address."""
         port = support.free_port()
         agent = self.start("agent", "--listen", f"127.0.0.1:{port}" + (f"?{option}" if option else ""))
-        self.assertIn("clients of Redis can connect to", agent.stderr.readline())
+        self.assertEqual(support.listening_address(agent), f"127.0.0.1:{port}")
         return Client(self, command, port, support.environment())
 
 

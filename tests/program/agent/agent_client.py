@@ -36,9 +36,7 @@ class AgentTest(support.ProgramTest):
     def agent(self, *options: str) -> tuple[subprocess.Popen[str], int]:
         """Starts an agent; returns it and its port."""
         process = self.start(*support.PATIENT, "agent", *options, "--listen", "127.0.0.1:0")
-        line = process.stderr.readline()
-        self.assertIn("clients of Redis can connect to", line)
-        return process, int(line.rsplit(":", 1)[1])
+        return process, int(support.listening_address(process).rsplit(":", 1)[1])
 
     def connect(self, port: int) -> Client:
         client = Client(port)

@@ -99,7 +99,7 @@ class PlainNodes(HoldersTest):
         self.hold("--ttl", "30s", "job")
         self.restart_all()
         support.eventually(lambda: all(node.command("EXISTS", "redlock:settling") for node in self.cluster.nodes), "they settle")
-        self.expect(self.redlock("break", "--yes", "job"), 69, "the lock may still be held")
+        self.expect(self.redlock("break", "--yes", "job"), 69, "still", "held")
 
     def test_the_only_node_restarts_with_its_data(self) -> None:
         self.init(self.servers(1, "--appendonly", "yes")[0].url())

@@ -158,7 +158,7 @@ class Holders(AgentTest):
         for _ in range(100):
             client.send("EVAL", "local a = string.rep('\\0', 100000) local b = a .. 'x' while a < b do end", "0")
         answers = [client.read().text for _ in range(100)]
-        self.assertGreater(sum("earlier script ran for too long" in answer for answer in answers), 50)
+        self.assertGreater(sum(answer.startswith("ERR ") and "paused" in answer for answer in answers), 50)
 
 
 if __name__ == "__main__":

@@ -16,9 +16,9 @@ class Keys(AgentTest):
     def test_cache_and_counter_are_reported_once_each(self) -> None:
         lines = [f"SETEX session:{'0' * 30}secret 20 secret", "SET page html EX 20", "INCRBY logins 1", "INCR views"]
         cache, counter = self.log_after([line.split() for line in lines])
-        self.assertRegex(cache, "SETEX 'session:.* looks like a cache write.*--keys")
+        self.assertRegex(cache, "SETEX 'session:.*cache.*--keys")
         self.assertNotIn("secret", cache)
-        self.assertRegex(counter, "INCR 'logins' looks like a counter.*fencing token")
+        self.assertRegex(counter, "INCR 'logins'.*counter.*fencing token")
 
     def test_plain_set_is_reported_unless_its_key_is_listed(self) -> None:
         commands = [["SET", self.name, "NX", "EX", "20"]]

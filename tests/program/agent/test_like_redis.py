@@ -38,9 +38,9 @@ WRONG = (("SET", "a", "me", "NX", "XX"), ("SET", "a", "me", "PX", "0"), ("PEXPIR
 
 # What the agent refuses on purpose. Such a command changes nothing.
 REFUSALS = (
-    "this would take the lock",
-    "cannot be changed in different ways",
-    "which could change concurrently",
+    "overwrite",
+    "different ways",
+    "change concurrently",
     "several owners",
 )
 CAME_AND_WENT = "WATCH misses a lock that was taken and has ended since"

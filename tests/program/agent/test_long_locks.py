@@ -46,7 +46,7 @@ class LongLockTest(support.OwnNodesTest, AgentTest):
     def empty_first_node(self) -> None:
         """Returns when it has settled. By then the lock has left the list of renewed locks, so only an audit finds it."""
         self.cluster.nodes[0].command("FLUSHALL")
-        self.expect(self.redlock("probe", self.urls[0]), 69, "the node is settling")
+        self.expect(self.redlock("probe", self.urls[0]), 69, "settling")
         support.eventually(lambda: not self.cluster.nodes[0].command("EXISTS", "redlock:settling"), "it has settled")
 
 
@@ -64,10 +64,10 @@ class OnRedis(LongLockTest):
             self.assertEqual(node.command("PEXPIRE", "redlock:agent", HOUR_MS), 1)
             node.pause()
         address = self.sidecar()
-        self.expect(self.redlock("probe", self.urls[0]), 69, "too few nodes responded to the scan for long locks")
-        becomes(address, 503, "too few nodes responded to the scan")
+        self.expect(self.redlock("probe", self.urls[0]), 69, "too few", "scan")
+        becomes(address, 503, "too few", "scan")
         self.cluster.nodes[1].resume()
-        becomes(address, 503, "waiting for an agent to repair 1 long lock")
+        becomes(address, 503, "waiting", "1 long lock")
         self.cluster.nodes[2].resume()
         self.agent()
         becomes(address, 200)
@@ -82,9 +82,9 @@ class OnRedis(LongLockTest):
         self.cluster.nodes[0].command("FLUSHALL")
         address = self.sidecar()
         self.assertEqual(self.redlock("probe", self.urls[0], "--wait", "50s").returncode, 0)
-        becomes(address, 200, "votes, but too few nodes are available")
+        becomes(address, 200, "votes", "too few")
         self.cluster.nodes[1].start()
-        becomes(address, 503, "waiting for an agent to repair 1 long lock")
+        becomes(address, 503, "waiting", "1 long lock")
 
     def test_probe_waits_for_the_repair(self) -> None:
         self.take_and_stop()
@@ -92,13 +92,13 @@ class OnRedis(LongLockTest):
         others = self.cluster.nodes[1:]
         for node in others:
             node.command("DEL", "redlock:agent")  # as after four times max_ttl
-        self.expect(self.redlock("probe", self.urls[0]), 69, "is not ready: no agent is running to repair 1 long lock")
+        self.expect(self.redlock("probe", self.urls[0]), 69, "not ready", "no agent", "1 long lock")
         self.assertEqual(self.redlock("probe", self.urls[0], "--wait", "300ms").returncode, 69)
-        becomes(self.sidecar(), 200, "votes, but no agent is running")
+        becomes(self.sidecar(), 200, "votes", "no agent")
         self.cluster.nodes[0].command("SET", f"lock:{self.name}", "in the way")
         self.agent()
         support.eventually(lambda: all(node.command("EXISTS", "redlock:agent") for node in others), "the agent is noticed")
-        self.expect(self.redlock("probe", self.urls[0]), 69, "is not ready: waiting for an agent to repair 1 long lock")
+        self.expect(self.redlock("probe", self.urls[0]), 69, "not ready", "waiting", "1 long lock")
         self.expect(self.redlock("probe", self.urls[1]), 0)
         self.cluster.nodes[0].command("DEL", f"lock:{self.name}")
         self.assertEqual(self.redlock("probe", self.urls[0], "--wait", "20s").returncode, 0)
@@ -108,7 +108,7 @@ class OnRedis(LongLockTest):
         self.take_and_stop()
         self.assertNotIn("lasting-keys", self.redlock("--json", "doctor").stdout)
         token = self.cluster.holder(self.name)
-        self.assertIn("may still be using", self.expect(self.redlock("break", "--yes", self.name), 0).stdout)
+        self.assertIn("full TTL", self.expect(self.redlock("break", "--yes", self.name), 0).stdout)
         self.assertEqual(take(self.connect(self.agent()[1]), self.name, life=1000), "OK")
         for node in self.cluster.nodes:
             support.eventually(lambda: not node.command("KEYS", "redlock:index1:*"), "the audit drops its entry")

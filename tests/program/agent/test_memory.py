@@ -86,7 +86,7 @@ class Memory(AgentTest):
 
     def test_too_many_watched_keys(self) -> None:
         client = self.connect(self.port)
-        self.assertIn("can watch at most 1000 keys", client.ask("WATCH", *map(str, range(1001))).text)
+        self.assertRegex(client.ask("WATCH", *map(str, range(1001))).text, "^ERR .* 1000 keys")
         self.assertEqual([client.ask("MULTI"), client.ask("DEL", "1000")], ["OK", "QUEUED"])
         self.assertNotIsInstance(client.ask("EXEC"), list, "a key that was not watched may have changed")
         self.assert_serves()
@@ -111,13 +111,13 @@ class Memory(AgentTest):
         self.assert_serves()
         for one in sockets:
             with contextlib.suppress(ConnectionResetError):
-                self.assertRegex(one.recv(200), rb"^(\$-1|-ERR the agent does not have enough buffer space)")
+                self.assertRegex(one.recv(200), rb"^(\$-1|-ERR .*buffer space)")
 
     def test_huge_transaction(self) -> None:
         client = self.connect(self.port)
         client.ask("MULTI")
         answers = [client.ask("ECHO", LARGEST_WORD) for _ in range(SENDERS // 12)]
-        self.assertIn(Refusal("ERR the transaction is too large"), answers)
+        self.assertRegex(next((answer.text for answer in answers if isinstance(answer, Refusal)), ""), "^ERR .*too large")
         self.assert_serves()
         self.assertIn("EXECABORT", client.ask("EXEC").text)
 

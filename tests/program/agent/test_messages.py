@@ -51,7 +51,7 @@ class Messages(AgentTest):
     def test_pattern_and_end_of_a_subscription(self) -> None:
         near, far = self.linked_agents()
         listener, sender = self.listener(near, "gone"), self.connect(far)
-        self.assertIn("a single trailing wildcard", listener.ask("PSUBSCRIBE", "j?b").text)
+        self.assertRegex(listener.ask("PSUBSCRIBE", "j?b").text, "^ERR .*wildcard")
         self.assertEqual(listener.ask("PSUBSCRIBE", "job:*"), ["psubscribe", "job:*", 2])
         self.assertEqual(listener.ask("UNSUBSCRIBE", "gone"), ["unsubscribe", "gone", 1])
         for channel in ("gone", "jobs", "job:1"):

@@ -226,7 +226,7 @@ class MoreTimed(support.TimedProgramTest, AgentTest):
         for pause in (0, 1.5):  # the agent waits for the next try twice as long as this
             time.sleep(pause)
             answer = client.ask(*words)
-            on_time("NOQUORUM" not in str(answer), "the nodes did not refuse in time")
+            on_time("NOQUORUM" not in str(answer), "the refusal came too late")
             self.assertIsNone(answer)
         self.expect(self.redlock(*support.PATIENT, "release", self.name, token), 0)
         end = time.monotonic() + 3  # then the agent stops waiting for a client that does not ask
@@ -239,7 +239,7 @@ class MoreTimed(support.TimedProgramTest, AgentTest):
         answer = client.ask(*words)
         for node in self.cluster.nodes[:3]:
             node.resume()
-        on_time(answer is not None, "the agent still waited for the lock")
+        on_time(answer is not None, "the agent was still waiting")
         self.assertIn("NOQUORUM", str(answer))
         support.eventually(lambda: not any(self.cluster.owners(self.name)), "free long before it expires", limit=15)
 

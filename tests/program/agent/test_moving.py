@@ -126,7 +126,7 @@ class MovingTest(AgentTest):
         cluster = f"redis+cluster://127.0.0.1:{member.port}"
         for url in (member.url(), cluster, f"{cluster}/locks"):
             result = self.redlock(*support.PATIENT, "agent", "--listen", "127.0.0.1:0", "--also", url)
-            self.expect(result, 64, "--also: migrating gradually from Redis Cluster is not supported")
+            self.expect(result, 64, "--also: ", "Redis Cluster")
 
     def test_agent_starts_while_the_old_server_is_down(self) -> None:
         self.old.kill()
@@ -141,7 +141,7 @@ class MovingTest(AgentTest):
         _, port = self.agent()
         _, wrong = self.agent("--also", f"redis://127.0.0.1:{port}")
         client = self.connect(wrong)
-        support.eventually(lambda: "is a redlock agent" in str(client.ask("SET", "m", "v", "NX", "PX", "100")), "it says so")
+        support.eventually(lambda: "redlock agent" in str(client.ask("SET", "m", "v", "NX", "PX", "100")), "it says so")
 
 
 if __name__ == "__main__":

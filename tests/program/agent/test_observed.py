@@ -17,10 +17,10 @@ class Observed(AgentTest):
         """Starts an agent; returns its ports for clients and for metrics."""
         agent = self.start(*support.PATIENT, "agent", "--listen", "127.0.0.1:0", "--metrics", "127.0.0.1:0")
         first = agent.stderr.readline()
-        if "not included in this build" in first:
+        if "prometheus-cpp-dev" in first:
             self.skipTest(first)
         second = agent.stderr.readline()
-        self.assertRegex(second, r"metrics are at http://127\.0\.0\.1:\d+/metrics")
+        self.assertRegex(second, r" http://127\.0\.0\.1:\d+/metrics")
         return int(first.rsplit(":", 1)[1]), int(second.rsplit(":", 1)[1].split("/")[0])
 
     @staticmethod
@@ -90,8 +90,8 @@ class Observed(AgentTest):
             self.assertIsInstance(client.ask("SADD", "n", "me"), Refusal)
         lines = self.log_of(agent)
         periods = 1 + int(time.monotonic() - began) // PERIOD
-        self.assertIn(sum("'SADD' is not supported" in line for line in lines), range(LINES, LINES * periods + 1), lines)
-        self.assertEqual(sum(f"lost the lock '{self.name}'" in line for line in lines), 1, lines)
+        self.assertIn(sum("ERR 'SADD'" in line for line in lines), range(LINES, LINES * periods + 1), lines)
+        self.assertEqual(sum("lost" in line and f"'{self.name}'" in line for line in lines), 1, lines)
 
     def test_usual_answers_and_passwords_are_not_logged(self) -> None:
         agent, port = self.agent()

@@ -42,8 +42,8 @@ class Scripts(AgentTest):
     def test_second_owner_is_refused(self) -> None:
         one, other = self.two_agents()
         self.assertEqual([one.ask("HSET", "hash", "me", "1"), one.ask("ZADD", "set", "1", "me")], [1, 1])
-        self.assertIn("'hash' would have several owners", other.ask("HSET", "hash", "you", "1").text)
-        self.assertIn("'set' would have several owners", other.ask("ZADD", "set", "1", "you").text)
+        self.assertRegex(other.ask("HSET", "hash", "you", "1").text, "^ERR .*'hash'.*owners")
+        self.assertRegex(other.ask("ZADD", "set", "1", "you").text, "^ERR .*'set'.*owners")
         self.assertEqual([one.ask("HKEYS", "hash"), one.ask("ZRANGE", "set", "0", "-1")], [["me"], ["me"]])
 
     def test_one_of_two_racing_scripts_wins(self) -> None:

@@ -19,9 +19,8 @@ PING = b"*1\r\n$4\r\nPING\r\n"
 class ServerTest(support.ProgramTest):
     def agent(self, *options: str) -> tuple[subprocess.Popen[str], int]:
         process = self.start(*support.PATIENT, "agent", *(options or ("--listen", "127.0.0.1:0")))
-        line = process.stderr.readline()
-        self.assertIn("clients of Redis can connect to", line)
-        return process, int(line.rsplit(":", 1)[1]) if "unix:" not in line else 0
+        address = support.listening_address(process)
+        return process, int(address.rsplit(":", 1)[1]) if "unix:" not in address else 0
 
     def connect(self, port: int) -> socket.socket:
         client = socket.create_connection(("127.0.0.1", port), timeout=support.LIMIT)
@@ -126,8 +125,8 @@ class ServerTest(support.ProgramTest):
         process.send_signal(signal.SIGKILL)
         process.wait()
         self.agent("--listen", f"unix:{path}")  # the socket was left behind
-        self.expect(self.redlock("agent", "--listen", "0.0.0.0:0"), 64, "a password is required")
-        self.expect(self.redlock("agent", "--listen", "unix:agent.sock"), 64, "an absolute socket path")
+        self.expect(self.redlock("agent", "--listen", "0.0.0.0:0"), 64, "0.0.0.0:0", "--client-password-file")
+        self.expect(self.redlock("agent", "--listen", "unix:agent.sock"), 64, "'unix:agent.sock'", "absolute")
         secret = self.path("secret")
         Path(secret).write_text("open sesame\n", encoding="utf-8")
         _, port = self.agent("--listen", "127.0.0.1:0", "--client-password-file", secret)

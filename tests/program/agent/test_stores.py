@@ -74,7 +74,7 @@ class Common:
         def test_it_becomes_ready(self) -> None:
             address = f"127.0.0.1:{support.free_port()}"
             self.start("agent", "--listen", "127.0.0.1:0", "--health", address)
-            support.eventually(lambda: self.redlock("health", address).returncode == 0, "the agent is ready")
+            support.eventually(lambda: self.redlock("health", address).returncode == 0, "the health check passes")
 
         def test_lease(self) -> None:
             one, other = self.two_agents()
