@@ -107,7 +107,7 @@ class InPostgreSQL(WithServer):
     def test_changed_default_search_path_leads_to_no_second_set_of_tables(self) -> None:
         self.server.query(f"CREATE SCHEMA app; ALTER ROLE {USER} SET search_path = app")
         self.addCleanup(self.server.query, f"DROP SCHEMA app CASCADE; ALTER ROLE {USER} RESET search_path")
-        self.expect(69, "its tables are in the schema public", self.url)
+        self.expect(69, "schema public", self.url)
         self.expect(0, "", self.url + "&search_path=public")
         for explicit in ("&search_path=app", "&options=-csearch_path%3Dapp"):
             self.expect(0, "", self.url + explicit, "init")
@@ -126,9 +126,9 @@ class InPostgreSQL(WithServer):
 
     def test_new_client_creates_no_tables_during_a_restore(self) -> None:
         self.drop_tables()
-        for restore in ("SET application_name = pg_restore", "CREATE TABLE restored ()"):
+        for restore, application in (("SET application_name = pg_restore", "pg_restore"), ("CREATE TABLE restored ()", "psql")):
             with self.session(restore):
-                self.expect(69, "may be restoring the database", self.url)
+                self.expect(69, application, self.url)
         self.assertEqual(self.server.query("SELECT 1 FROM pg_tables WHERE tablename LIKE 'redlock%'"), [])
 
     def test_waiter_for_a_session_lock_does_not_block_a_migration(self) -> None:

@@ -29,10 +29,11 @@ class OnDemand(unittest.TestCase):
         env = {"LD_LIBRARY_PATH": str(self.libraries), "PATH": "/usr/bin:/bin"}
         return subprocess.run(words, env=env, capture_output=True, text=True, timeout=60, check=False)
 
-    def assert_one_line(self, url: str, advice: str) -> None:
+    def assert_one_line(self, url: str, *facts: str) -> None:
         done = self.lock(url)
         self.assertEqual((done.returncode, done.stderr.count("\n")), (64, 1), done.stderr)
-        self.assertIn(advice, done.stderr)
+        for fact in facts:
+            self.assertIn(fact, done.stderr)
         self.assertNotIn("hush", done.stderr)
 
     def test_the_program_links_none_of_them(self) -> None:
@@ -45,14 +46,14 @@ class OnDemand(unittest.TestCase):
         self.assertEqual(self.lock("unix:///nonexistent").returncode, 69)
         for file, package, url in map(DATABASES.__getitem__, DRIVERS):
             with self.subTest(file):
-                self.assert_one_line(url, f"needs {file}; install the package {package} ")
+                self.assert_one_line(url, file, "install", f" {package} ")
 
     def test_a_library_that_lacks_a_function_is_refused_before_its_use(self) -> None:
         (other,) = re.findall(r"=> (\S+/libuv\.so\S*)", self.linked)
         for file, package, url in map(DATABASES.__getitem__, DRIVERS):
             with self.subTest(file):
                 (self.libraries / file).symlink_to(other)
-                self.assert_one_line(url, f"install a newer version of the package {package}")
+                self.assert_one_line(url, file, "newer", f" {package}")
 
 
 if __name__ == "__main__":

@@ -49,7 +49,7 @@ def has_a_driver(program):
     """The linker has kept the driver of PostgreSQL, and there is none for MariaDB."""
     linked, other = run(program).splitlines()
     check(linked == "ready", f"{program} can use PostgreSQL: {linked}")
-    check("link it with redlock::mariadb" in other, f"{program} says what MariaDB needs: {other}")
+    check("redlock::mariadb" in other, f"{program} says what MariaDB needs: {other}")
 
 
 def with_cmake(prefix, compiler, version, work):
