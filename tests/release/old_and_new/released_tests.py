@@ -1,7 +1,7 @@
 """Runs the released tests of the program and of the agent with today's program.
 
 They also check what the project does not promise: the text of messages, and that JSON has no new keys. So a missing
-text is only noted, not a failure. JSON is read as a program of that time reads it, which ignores unknown keys. Their
+phrase is only noted, not a failure. JSON is read as a program of that time reads it, which ignores unknown keys. Their
 helper that repeats a test until it passes gets one round only.
 """
 
@@ -12,6 +12,7 @@ import functools
 import importlib
 import json
 import os
+import re
 import subprocess
 import sys
 import tempfile
@@ -54,8 +55,17 @@ def without_new_keys(value: Any, known: list[tuple[set[str], set[str]]]) -> Any:
     return {key: without_new_keys(element, known) for key, element in value.items() if key in keys}
 
 
+def is_phrase(expected: Any) -> bool:
+    """Whether a text or pattern contains two words separated by a space."""
+    text = getattr(expected, "pattern", expected)
+    if isinstance(text, bytes):
+        text = text.decode(errors="replace")
+    # The letter of an escape such as \d is not a word.
+    return isinstance(text, str) and re.search(r"\b[A-Za-z]+ [A-Za-z]+\b", re.sub(r"\\[A-Za-z]", "*", text)) is not None
+
+
 def lenient(check: Callable[..., None]) -> Callable[..., None]:
-    """Changes an assertion about text, so that it only notes a missing text."""
+    """Changes assertIn or assertRegex to only note a missing phrase. A missing token, option or error code still fails."""
     @functools.wraps(check)
     def noted(self: unittest.TestCase, first: Any, second: Any, message: Any = None) -> None:
         try:
@@ -63,6 +73,8 @@ def lenient(check: Callable[..., None]) -> Callable[..., None]:
         except AssertionError:
             is_error = isinstance(second, bytes) and second.startswith(b"redlock: ")
             if not (is_error or isinstance(first, str) and isinstance(second, (str, type(None))) or hasattr(second, "pattern")):
+                raise
+            if not is_phrase(second if check.__name__ == "assertRegex" else first):
                 raise
             print(f"note: {self.id()}: other words", file=sys.stderr)
     return noted

@@ -8,6 +8,7 @@ import contextlib
 import io
 import json
 import os
+import re
 import shlex
 import shutil
 import subprocess
@@ -24,7 +25,7 @@ from compare import Call, Comparison, neutral_reply
 from crowd import history_of
 from differences import BadList, Difference, intended, unintended
 from programs import EMPTIED, failures, is_wording, make_tree
-from released_tests import known_objects, without_new_keys
+from released_tests import known_objects, lenient, without_new_keys
 from versions import ROOT, released_versions
 
 PROGRAM = Path(os.environ["REDLOCK_PROGRAM"])
@@ -95,6 +96,26 @@ exit $code
         first, last = ({scene.name for scene in written_scenes(released_versions()[i])} for i in (0, -1))
         self.assertLess(first, last)
         self.assertIn("agent", last - first)
+
+
+class Lenient(unittest.TestCase):
+    def tolerates(self, check, first, second) -> bool:
+        with contextlib.redirect_stderr(io.StringIO()), contextlib.suppress(AssertionError):
+            lenient(check)(self, first, second)
+            return True
+        return False
+
+    def test_only_a_missing_phrase_is_tolerated(self) -> None:
+        message = "redlock: some other words"
+        for expected, is_prose in (("is held by", True), ("--ttl: too long", True), ("--ttl", False), ("NOQUORUM", False),
+                                   ("0123456789abcdef", False), ("--ttl: ", False), ("max_ttl 30s", False)):
+            with self.subTest(expected):
+                self.assertEqual(self.tolerates(unittest.TestCase.assertIn, expected, message), is_prose)
+                self.assertEqual(self.tolerates(unittest.TestCase.assertIn, expected.encode(), message.encode()), is_prose)
+                self.assertEqual(self.tolerates(unittest.TestCase.assertRegex, message, expected), is_prose)
+                self.assertEqual(self.tolerates(unittest.TestCase.assertRegex, message, re.compile(expected)), is_prose)
+        self.assertFalse(self.tolerates(unittest.TestCase.assertRegex, message, r"\d ms"))
+        self.assertFalse(self.tolerates(unittest.TestCase.assertIn, "two words", ["a list"]))
 
 
 class Sections(unittest.TestCase):
