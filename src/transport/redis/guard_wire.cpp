@@ -37,11 +37,12 @@ std::string_view word(std::string_view& text) {
 }
 
 // Returns the value of one line of INFO. `name` is "\n", the line's name and ":". `place` remembers where the
-// line was in this server's last reply, so that the search can begin near it. The search begins a little
+// line was in this server's last reply, and it is nearly always still there. Otherwise the search begins a little
 // earlier, since the text before the line may be shorter now.
 std::string_view info_line(std::string_view info, std::string_view name, std::size_t& place) {
   constexpr std::size_t kSlack = 40;
-  auto at = info.find(name, place - std::min(place, kSlack));
+  const bool is_in_place = place < info.size() && info.substr(place).starts_with(name);
+  auto at = is_in_place ? place : info.find(name, place - std::min(place, kSlack));
   if (at == std::string_view::npos) at = info.find(name);
   place = at == std::string_view::npos ? 0 : at;
   if (at == std::string_view::npos)

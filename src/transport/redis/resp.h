@@ -59,7 +59,13 @@ inline std::string_view flag(bool set) {
 
 inline void append_header(std::string& out, char type, std::size_t count) {
   std::array<char, 24> line{type};
-  char* end = std::to_chars(line.data() + 1, line.data() + line.size() - 2, count).ptr;
+  char* end = line.data() + 1;
+  if (count < 100) {  // nearly always; to_chars takes several times as long
+    if (count >= 10) *end++ = static_cast<char>('0' + count / 10);
+    *end++ = static_cast<char>('0' + count % 10);
+  } else {
+    end = std::to_chars(end, line.data() + line.size() - 2, count).ptr;
+  }
   *end++ = '\r';
   *end++ = '\n';
   out.append(line.data(), static_cast<std::size_t>(end - line.data()));

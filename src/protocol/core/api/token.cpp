@@ -16,6 +16,7 @@ int digit_value(char c) {
 }
 
 void write_half(std::uint64_t half, char* out) {
+#pragma GCC unroll 16
   for (std::size_t i = kDigitsPerHalf; i-- > 0; half >>= 4U) out[i] = "0123456789abcdef"[half & 15U];
 }
 
