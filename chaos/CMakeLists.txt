@@ -2,6 +2,7 @@
 # them all.
 find_package(CLI11 REQUIRED)
 find_package(fmt REQUIRED)
+add_compile_options(${redlock_cold_code_options})
 
 add_executable(chaos_proxy proxy/main.cpp proxy/commands.cpp proxy/door.cpp proxy/line.cpp)
 target_include_directories(chaos_proxy PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}")

@@ -18,13 +18,29 @@ target_compile_options(redlock_flags INTERFACE -Wall -Wextra -Wpedantic $<$<BOOL
 # g++ 12 with -O3 warns of overlaps in "text" + std::string that do not exist (GCC bug 105651).
 target_compile_options(redlock_flags INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>)
 
-# Most of the time for a small source goes into the standard headers and their templates. So in the builds for tests, a
-# target is one translation unit, and its files must not define the same name twice. What is installed is compiled file by
-# file: g++ inlines less in a large unit, which makes the library a little slower.
+# Keeps the path of the source tree out of the binaries, so that clones in different directories share a compiler cache.
+target_compile_options(redlock_flags INTERFACE "-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=")
+
+# Most of the time for a small source goes into the standard headers and their templates. So by default a target is one
+# translation unit, and its files must not define the same name twice. The release artifacts are compiled file by file: g++
+# inlines less in a large unit, which makes the library a little slower.
+#
+# The optimizer takes most of the remaining time. -O3 gains almost nothing over -O2, and -O1 is enough for cold code,
+# which accounts for little of a lock's cost.
+set(redlock_cold_code_options "")
 if(REDLOCK_UNITY)
   set(CMAKE_UNITY_BUILD ON)
   set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
   add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>) # it takes an included source for a header
+  string(REPLACE -O3 -O2 CMAKE_CXX_FLAGS_RELEASE "${CMAKE_CXX_FLAGS_RELEASE}")
+  set(redlock_cold_code_options $<$<CONFIG:Release,RelWithDebInfo>:-O1>)
+  # Fewer garbage collections make g++ a tenth faster, for up to 400 MiB more per compiler.
+  cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)
+  cmake_host_system_information(RESULT mebibytes QUERY TOTAL_PHYSICAL_MEMORY)
+  math(EXPR needed "${cores} * 3000")
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND PROJECT_IS_TOP_LEVEL AND mebibytes GREATER needed)
+    add_compile_options(--param=ggc-min-heapsize=524288)
+  endif()
 endif()
 
 set(REDLOCK_SANITIZE "" CACHE STRING "Sanitizers for the whole build, e.g. address,undefined")
@@ -33,17 +49,46 @@ if(REDLOCK_SANITIZE)
   add_link_options(-fsanitize=${REDLOCK_SANITIZE})
 endif()
 
+# Every unit includes these headers. g++ ignores the precompiled header where a dependency's flags do not fit it, whereas
+# clang would fail. Other projects do without, since their compiler cache may not support precompiled headers.
+if(REDLOCK_UNITY AND PROJECT_IS_TOP_LEVEL AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  file(CONFIGURE OUTPUT standard_headers.cpp CONTENT "")
+  add_library(redlock_standard_headers OBJECT EXCLUDE_FROM_ALL "${PROJECT_BINARY_DIR}/standard_headers.cpp")
+  target_link_libraries(redlock_standard_headers PRIVATE redlock_flags tl::expected)
+  target_precompile_headers(redlock_standard_headers PRIVATE <algorithm> <array> <charconv> <chrono> <condition_variable> <deque>
+    <functional> <map> <memory> <mutex> <optional> <set> <span> <stop_token> <string> <system_error> <thread> <unordered_map>
+    <variant> <vector> <tl/expected.hpp>)
+  set(CMAKE_PCH_WARN_INVALID OFF)
+endif()
+function(redlock_reuse_standard_headers)
+  if(TARGET redlock_standard_headers)
+    foreach(target IN LISTS ARGN)
+      target_precompile_headers(${target} REUSE_FROM redlock_standard_headers)
+    endforeach()
+  endif()
+endfunction()
+
 # An include starts with the name of a layer, as in "core/session.h", whichever group of src has that layer.
 set(redlock_include_roots src/protocol src/transport src/databases src/library src/agent src)
 list(TRANSFORM redlock_include_roots PREPEND "${PROJECT_SOURCE_DIR}/")
 
-# redlock_layer(name directory [LINK target...]) adds the static library of one folder of src. It contains all .cpp files of the
-# folder and one level below. It can include only the folders that it links; scripts/checks/layers checks that as well.
+# A project that adds this one compiles only the libraries that it links or installs.
+set(redlock_only_if_linked "")
+if(NOT PROJECT_IS_TOP_LEVEL)
+  set(redlock_only_if_linked EXCLUDE_FROM_ALL)
+endif()
+
+# redlock_layer(name directory [COLD] [LINK target...]) adds the static library of one folder of src. It contains all .cpp files of
+# the folder and one level below. It can include only the folders that it links; scripts/checks/layers checks that as well.
 function(redlock_layer name directory)
-  cmake_parse_arguments(ARG "" "" "LINK" ${ARGN})
+  cmake_parse_arguments(ARG COLD "" "LINK" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/${directory}/*.cpp"
     "${CMAKE_CURRENT_SOURCE_DIR}/${directory}/*/*.cpp")
-  add_library(redlock_${name} STATIC ${sources})
+  add_library(redlock_${name} STATIC ${redlock_only_if_linked} ${sources})
+  redlock_reuse_standard_headers(redlock_${name})
+  if(ARG_COLD)
+    target_compile_options(redlock_${name} PRIVATE ${redlock_cold_code_options})
+  endif()
   # A project that adds this one sees only the public headers. Otherwise our core/base/time.h could hide a file of the same name
   # there.
   set(inside PRIVATE)

@@ -15,6 +15,14 @@ endforeach()
 
 install(DIRECTORY include/redlock TYPE INCLUDE COMPONENT development FILES_MATCHING PATTERN "*.h")
 
+# Users of the static library need hiredis only if the library has no private copy of it.
+set(redlock_hiredis_module "")
+set(redlock_hiredis_requirement "")
+if(redlock_hiredis_library)
+  set(redlock_hiredis_module hiredis)
+  set(redlock_hiredis_requirement ", hiredis")
+endif()
+
 # Files for find_package(redlock). The public headers need tl::expected. Only the static library needs the other packages.
 set(package_dir "${CMAKE_INSTALL_LIBDIR}/cmake/redlock")
 foreach(set shared static ${redlock_parts})

@@ -16,7 +16,7 @@ endforeach()
 list(APPEND redlock_mariadb_needs OpenSSL::Crypto)
 
 function(redlock_library kind) # shared, static
-  set(shipped "")
+  set(shipped ${redlock_hiredis_object})
   foreach(layer core options client record redis process uv sql blocking async admin)
     list(APPEND shipped "$<TARGET_OBJECTS:redlock_${layer}>")
   endforeach()
@@ -26,7 +26,7 @@ function(redlock_library kind) # shared, static
   target_compile_features(redlock_${kind} INTERFACE cxx_std_20)
   target_include_directories(redlock_${kind} INTERFACE "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>")
   target_link_libraries(redlock_${kind} INTERFACE tl::expected
-    PRIVATE PkgConfig::libuv OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
+    PRIVATE ${redlock_hiredis_library} PkgConfig::libuv OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
 endfunction()
 
 # In another project BUILD_SHARED_LIBS decides between the shared and the static library, as for find_package.
@@ -45,10 +45,12 @@ if(REDLOCK_INSTALL OR redlock_as_shared)
   if(PROJECT_IS_TOP_LEVEL AND NOT REDLOCK_SANITIZE) # the runtime of a sanitizer is only in the program
     target_link_options(redlock_shared PRIVATE LINKER:-z,defs)
   endif()
+  set_target_properties(redlock_shared PROPERTIES EXCLUDE_FROM_ALL $<NOT:$<BOOL:${REDLOCK_INSTALL}>>)
   # They link nothing here: redlock-config.cmake adds the shared or the static library, whichever the user chose.
   foreach(part IN LISTS redlock_parts)
     add_library(redlock_${part}_shipped STATIC $<TARGET_OBJECTS:redlock_${part}>)
-    set_target_properties(redlock_${part}_shipped PROPERTIES OUTPUT_NAME redlock-${part} EXPORT_NAME ${part} LINKER_LANGUAGE CXX)
+    set_target_properties(redlock_${part}_shipped PROPERTIES OUTPUT_NAME redlock-${part} EXPORT_NAME ${part} LINKER_LANGUAGE CXX
+      EXCLUDE_FROM_ALL $<NOT:$<BOOL:${REDLOCK_INSTALL}>>)
     if(part IN_LIST redlock_drivers)
       target_link_libraries(redlock_${part}_shipped INTERFACE -Wl,--undefined=redlock_${part}_driver)
     endif()

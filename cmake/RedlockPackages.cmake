@@ -29,6 +29,10 @@ masters. So no single Redis is a point of failure.
 ${ARG_TEXT}" PARENT_SCOPE)
   set(CPACK_COMPONENTS_ALL ${CPACK_COMPONENTS_ALL} ${component} PARENT_SCOPE)
   install(FILES "${PROJECT_BINARY_DIR}/copyright" DESTINATION "${CMAKE_INSTALL_DATAROOTDIR}/doc/${ARG_NAME}" COMPONENT ${component})
+  if(redlock_hiredis_object)
+    install(FILES /usr/share/doc/libhiredis-dev/copyright DESTINATION "${CMAKE_INSTALL_DATAROOTDIR}/doc/${ARG_NAME}"
+      RENAME copyright.hiredis COMPONENT ${component} OPTIONAL)
+  endif()
 endfunction()
 
 set(CPACK_COMPONENTS_ALL "")
@@ -37,6 +41,9 @@ redlock_package(development NAME libredlock-dev SECTION libdevel TITLE developme
   TEXT "This package has the headers, the static library, the library for unit
 tests, and what CMake and pkg-config need to find them.")
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libredlock${redlock_abi} (= ${PROJECT_VERSION}), libexpected-dev, libssl-dev, libuv1-dev (>= 1.40)")
+if(redlock_hiredis_library)
+  string(APPEND CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS ", libhiredis-dev")
+endif()
 set(suggested "")
 if(redlock_with_prometheus)
   list(APPEND suggested prometheus-cpp-dev)

@@ -6,6 +6,7 @@
 #   NEEDS target...       further programs that the test starts
 #   LABELS label...       `redis`, `postgresql`, `mariadb`: scripts/servers also runs it with other servers of that kind;
 #                         `threads`: ThreadSanitizer runs it
+#                         `computes`: it keeps a core busy and has no deadline, so it runs at a low priority
 #   ENVIRONMENT x=y...
 #   SECONDS n             about how long it takes, if that is long: such tests start first and get a longer timeout
 find_package(GTest REQUIRED)
@@ -14,7 +15,7 @@ find_package(Python3 3.11 COMPONENTS Interpreter REQUIRED)
 find_program(REDLOCK_DEBIAN_PYTHON python3 HINTS /usr/bin)
 mark_as_advanced(REDLOCK_DEBIAN_PYTHON)
 
-foreach(group quick main search mutants fuzz outside tools packages soak files deploy redis postgresql mariadb threads)
+foreach(group quick main search mutants seeds fuzz outside tools packages soak files deploy redis postgresql mariadb threads computes)
   add_custom_target(tests_${group})
 endforeach()
 

@@ -19,12 +19,14 @@ RUN if [ -n "$PROGRAM" ]; then \
     else \
       scripts/setup package && \
       bash -ec 'for part in common apt archive; do . scripts/lib/$part.sh; done; fetch_libraries "$(dpkg --print-architecture)" "$PWD/libraries"' && \
-      cmake --preset install -D REDLOCK_INSTALL=OFF -D REDLOCK_UNITY=ON -D REDLOCK_PORTABLE="$PWD/libraries" && \
+      cmake --preset install -D REDLOCK_INSTALL=OFF -D REDLOCK_PORTABLE="$PWD/libraries" && \
       cmake --build --preset install --parallel "$(nproc)" --target redlock_program redlock_standalone && \
       install -D --strip build/install/src/cli/redlock /image/usr/bin/redlock && \
-      install build/install/standalone/redlock /image/usr/bin/redlock-static; \
+      install build/install/standalone/redlock /image/usr/bin/redlock-static && \
+      cp /usr/share/doc/libhiredis-dev/copyright LICENSE.hiredis; \
     fi
 RUN [ ! -e LICENSE ] || install -D -m 644 LICENSE /image/usr/share/doc/redlock/copyright
+RUN [ ! -e LICENSE.hiredis ] || install -D -m 644 LICENSE.hiredis /image/usr/share/doc/redlock/copyright.hiredis
 
 FROM ${BASE}
 # What the program needs, by the names of Debian 12. A base that has them all is built without a network.

@@ -1,5 +1,6 @@
 # Builds each example as its own program, with only the public headers, and the C++ code of README.md and of the
 # guide to the library exactly as printed.
+add_compile_options(${redlock_cold_code_options})
 file(GLOB programs CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/*.cpp")
 if(NOT TARGET PkgConfig::prometheus_pull)
   list(REMOVE_ITEM programs "${CMAKE_CURRENT_SOURCE_DIR}/metrics.cpp")

@@ -4,7 +4,7 @@
 
 # The packages whose code is in the program. gcc-12-base has the licence of the C++ library. Only the static binary
 # contains SQLite.
-linked_in=(libuv1-dev libssl-dev liblua5.1-0-dev libfmt-dev prometheus-cpp-dev
+linked_in=(libhiredis-dev libuv1-dev libssl-dev liblua5.1-0-dev libfmt-dev prometheus-cpp-dev
   lua-cjson-dev libexpected-dev libcli11-dev nlohmann-json3-dev gcc-12-base libsqlite3-dev)
 # Debian has no static libraries of these, so cmake/RedlockPortable.cmake compiles its source packages.
 compiled_here=(fmtlib prometheus-cpp)

@@ -81,5 +81,6 @@ def build(program: Path, name: str = REDLOCK, base: str = BASE, static: Path | N
         if static:
             shutil.copy(static, Path(context, "redlock-static"))
         shutil.copy(ROOT / "LICENSE", context)
+        shutil.copy("/usr/share/doc/libhiredis-dev/copyright", Path(context, "LICENSE.hiredis"))  # the program contains hiredis
         arguments = [f"--build-arg=BASE={base}", "--build-arg=PROGRAM=redlock"]
         docker("build", "--network=none", "--force-rm", f"--file={DOCKERFILE}", f"--tag={name}", *arguments, context)

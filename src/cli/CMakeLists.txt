@@ -18,6 +18,7 @@ else()
   set(agent agent/left_out.cpp)
 endif()
 add_library(redlock_cli STATIC ${sources} ${exporter} ${agent})
+target_compile_options(redlock_cli PRIVATE ${redlock_cold_code_options})
 # Split the unity build into several groups, so that a change recompiles only one. The sources that include CLI11 form
 # one group, and those that include the JSON library another, because these headers are slow to compile.
 set_target_properties(redlock_cli PROPERTIES UNITY_BUILD_MODE GROUP)
@@ -51,8 +52,10 @@ target_compile_definitions(redlock_cli PRIVATE "REDLOCK_DRIVERS=\"${drivers}\"")
 target_link_libraries(redlock_cli PUBLIC redlock_on_demand)
 
 add_executable(redlock_program main.cpp)
+target_compile_options(redlock_program PRIVATE ${redlock_cold_code_options})
 set_target_properties(redlock_program PROPERTIES OUTPUT_NAME redlock)
 target_link_libraries(redlock_program PRIVATE redlock_cli redlock_flags)
+redlock_reuse_standard_headers(redlock_cli)
 
 # Writes the table of options into the pages under docs/; tests/program/cli checks that they are up to date.
 if(REDLOCK_BUILD_TESTS)

@@ -36,7 +36,7 @@ class Portable(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stdout[-4000:])
 
     def configure(self, source: Path, *options: str) -> None:
-        flags = [f"-DCMAKE_CXX_COMPILER={COMPILER}", f"-DCMAKE_CXX_FLAGS={LIBCXX}", "-DREDLOCK_UNITY=ON", *options]
+        flags = [f"-DCMAKE_CXX_COMPILER={COMPILER}", f"-DCMAKE_CXX_FLAGS={LIBCXX}", *options]
         self.call("cmake", "-S", source, "-B", self.folder / "build", "-G", "Ninja", "-DCMAKE_BUILD_TYPE=None", *flags)
 
     def test_a_program_with_libcxx_gets_a_lock(self) -> None:

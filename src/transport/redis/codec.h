@@ -72,8 +72,7 @@ struct DecoderLimits {
   int max_depth = 4;
 };
 
-// Takes bytes as they arrive, and returns values. It does not use hiredis, whose versions have the same symbols but
-// incompatible ABIs: the library would crash in an application that links a different version.
+// Takes bytes as they arrive, and returns the values that hiredis parses from them.
 class Decoder {
  public:
   enum class Status : std::uint8_t { value, need_more, broken };

@@ -3,8 +3,8 @@
 #include "redis/reply_scanner.h"
 
 #include <algorithm>
-#include <charconv>
-#include <cstring>
+#include <array>
+#include <cstdint>
 #include <optional>
 #include <utility>
 
@@ -13,20 +13,33 @@ namespace {
 
 constexpr std::string_view kLineEnd = "\r\n";
 
-// Rejects a plus sign and leading zeros, as Redis does.
-std::optional<long long> parse_integer(std::string_view digits) {
-  if (digits.starts_with("-0") || (digits.starts_with('0') && digits.size() > 1)) return std::nullopt;
-  long long value = 0;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), value);
-  if (error != std::errc{} || end != digits.data() + digits.size()) return std::nullopt;
-  return value;
+enum class Kind : std::uint8_t { unknown, scalar, resp3_scalar, string, array };
+
+constexpr auto kKinds = [] {
+  std::array<Kind, 256> kinds{};
+  for (const unsigned char type : {'+', '-', ':'}) kinds[type] = Kind::scalar;
+  for (const unsigned char type : {'_', '#', ',', '('}) kinds[type] = Kind::resp3_scalar;
+  for (const unsigned char type : {'$', '='}) kinds[type] = Kind::string;
+  for (const unsigned char type : {'*', '%', '~', '>'}) kinds[type] = Kind::array;
+  return kinds;
+}();
+
+// Rejects signs and leading zeros, as hiredis does. A longer number than 19 digits would overflow.
+std::optional<std::uint64_t> parse_length(std::string_view digits) {
+  if (digits.empty() || digits.size() > 19 || (digits[0] == '0' && digits.size() > 1)) return std::nullopt;
+  std::uint64_t length = 0;
+  for (const char digit : digits) {
+    if (digit < '0' || digit > '9') return std::nullopt;
+    length = length * 10 + static_cast<std::uint64_t>(digit - '0');
+  }
+  return length;
 }
 
-// Returns where the line ends. This loop is used because std::string_view::find_first_of calls memchr for
-// every byte, which would cost more than the rest of the scan.
+// Returns where the line ends, or the size of `bytes`. This is a loop because std::string_view::find_first_of calls
+// memchr for every byte, which would cost more than the rest of the scan.
 std::size_t find_line_end(std::string_view bytes, std::size_t from) {
   while (from < bytes.size() && bytes[from] != '\r' && bytes[from] != '\n') ++from;
-  return from < bytes.size() ? from : std::string_view::npos;
+  return from;
 }
 
 std::string not_resp(std::string_view bytes) {
@@ -41,18 +54,13 @@ std::string not_resp(std::string_view bytes) {
 
 }  // namespace
 
-void ReplyScanner::restart() {
-  at_ = searched_ = bulk_end_ = items_ = 0;
-  open_.clear();
-}
-
 ReplyScanner::Status ReplyScanner::scan(std::string_view bytes) {
   while (true) {
     auto status = Status::need_more;
     if (bulk_end_ == 0) {
       if (at_ < bytes.size()) status = scan_line(bytes);
     } else if (bytes.size() >= bulk_end_) {
-      if (bytes.substr(bulk_end_ - kLineEnd.size(), kLineEnd.size()) != kLineEnd)
+      if (bytes[bulk_end_ - 2] != '\r' || bytes[bulk_end_ - 1] != '\n')
         return broken("string exceeds its declared length");
       status = item_ends(std::exchange(bulk_end_, 0));
     }
@@ -68,48 +76,48 @@ ReplyScanner::Status ReplyScanner::scan(std::string_view bytes) {
 // Reads one line. It is either a complete item, or the header of a bulk string or an array.
 ReplyScanner::Status ReplyScanner::scan_line(std::string_view bytes) {
   const char type = bytes[at_];
-  if (std::string_view("+-:$*_#,(=%~>").find(type) == std::string_view::npos)
-    return broken(not_resp(bytes.substr(at_)));
-  const auto from = std::max(searched_, at_ + 1);
-  const auto end = find_line_end(bytes, from);
-  const auto line = bytes.substr(at_ + 1, (end == std::string_view::npos ? bytes.size() : end) - at_ - 1);
+  const Kind kind = kKinds[static_cast<unsigned char>(type)];
+  if (kind == Kind::unknown) return broken(not_resp(bytes.substr(at_)));
+  const auto end = find_line_end(bytes, std::max(searched_, at_ + 1));
+  const std::string_view line(bytes.data() + at_ + 1, end - at_ - 1);
   if (line.size() > limits_.max_line_bytes) return broken("line too long");
-  if (end == std::string_view::npos || end + 1 == bytes.size()) {
-    if (end != std::string_view::npos && bytes[end] == '\n')
-      return broken("line feed without carriage return");
-    searched_ = end == std::string_view::npos ? bytes.size() : end;
+  if (end < bytes.size() && bytes[end] == '\n') return broken("line feed without carriage return");
+  const auto next = end + kLineEnd.size();
+  if (next > bytes.size()) {
+    searched_ = end;
     return Status::need_more;
   }
-  if (bytes[end] != '\r' || bytes[end + 1] != '\n') return broken("invalid line ending");
-  return header(type, line, end + kLineEnd.size());
+  if (bytes[end + 1] != '\n') return broken("invalid line ending");
+
+  if (kind == Kind::scalar) return item_ends(next);
+  if (kind == Kind::resp3_scalar) return resp3_scalar(type, line, next);
+  if (const auto length = parse_length(line))
+    return kind == Kind::string ? string(type, *length, next) : array(type, *length, next);
+  if ((type == '$' || type == '*') && line == "-1") return item_ends(next);
+  return broken("invalid length: \"" + clean_text(line.substr(0, 40)) + "\"");
 }
 
-ReplyScanner::Status ReplyScanner::header(char type, std::string_view line, std::size_t next) {
-  if (type == '+' || type == '-') return item_ends(next);
-  if (type == ':') return parse_integer(line) ? item_ends(next) : broken("invalid RESP integer");
-  const bool is_string = type == '$' || type == '=';
-  if (!is_string && std::string_view("*%~>").find(type) == std::string_view::npos)
-    return simple(type, line, next);
-  const auto length = parse_integer(line);
-  const bool may_be_nil = type == '$' || type == '*';
-  if (!length || *length < (may_be_nil ? -1 : 0))
-    return broken("invalid length: \"" + clean_text(line.substr(0, 40)) + "\"");
-  if (*length == -1) return item_ends(next);
-  const auto size = static_cast<std::size_t>(*length);
-  return is_string ? string(type, size, next) : array(type, size, next);
-}
-
-ReplyScanner::Status ReplyScanner::simple(char type, std::string_view line, std::size_t next) {
-  if (type == '_' && !line.empty()) return broken("invalid null value");
-  if (type == '#' && line != "t" && line != "f") return broken("invalid boolean value");
+ReplyScanner::Status ReplyScanner::resp3_scalar(char type, std::string_view line, std::size_t next) {
+  if (type == '_') {
+    if (!line.empty()) return broken("invalid null value");
+    replace(1, "$-1");
+  } else if (type == '#') {
+    if (line != "t" && line != "f") return broken("invalid boolean value");
+    replace(2, line == "t" ? ":1" : ":0");
+  } else {
+    replace(1, "+");
+  }
   return item_ends(next);
 }
 
 ReplyScanner::Status ReplyScanner::string(char type, std::size_t size, std::size_t next) {
+  constexpr std::size_t kFormatBytes = std::string_view("txt:").size();  // at the start of a verbatim string
   if (size > limits_.max_bulk_bytes) return broken("string too long");
   bulk_end_ = next + size + kLineEnd.size();
   if (bulk_end_ > limits_.max_buffered_bytes) return broken("reply too long");
-  if (type == '=' && size < kVerbatimPrefixBytes) return broken("verbatim string too short");
+  if (type == '$') return Status::whole;
+  if (size < kFormatBytes) return broken("verbatim string too short");
+  replace(next + kFormatBytes - at_, "$" + std::to_string(size - kFormatBytes) + "\r\n");
   return Status::whole;
 }
 
@@ -117,12 +125,18 @@ ReplyScanner::Status ReplyScanner::array(char type, std::size_t size, std::size_
   if (static_cast<int>(open_.size()) == limits_.max_depth) return broken("arrays nested too deeply");
   if (type == '>' && !open_.empty()) return broken("push message inside a reply");
   const std::size_t items = type == '%' ? 2 * std::min(size, limits_.max_array_items) : size;
-  if (items == 0) return item_ends(next);
   if (items > limits_.max_array_items - items_) return broken("too many array elements");
+  if (type != '*') replace(next - at_, "*" + std::to_string(items) + "\r\n");
+  if (items == 0) return item_ends(next);
   items_ += items;
   open_.push_back(items);
   at_ = searched_ = next;
   return Status::whole;
+}
+
+// Makes hiredis read `text` instead of the first `size` bytes of the current item.
+void ReplyScanner::replace(std::size_t size, std::string_view text) {
+  replacements_.push_back({at_, size, std::string(text)});
 }
 
 ReplyScanner::Status ReplyScanner::item_ends(std::size_t at) {
@@ -132,8 +146,8 @@ ReplyScanner::Status ReplyScanner::item_ends(std::size_t at) {
   return Status::whole;
 }
 
-ReplyScanner::Status ReplyScanner::broken(std::string problem) {
-  problem_ = std::move(problem);
+ReplyScanner::Status ReplyScanner::broken(std::string_view problem) {
+  problem_ = problem;
   return Status::broken;
 }
 

@@ -16,6 +16,7 @@
 #include "core/messages/holder_note.h"
 #include "options/check.h"
 #include "options/redis_parameters.h"
+#include "redis/hiredis_reader.h"
 #include "redlock/node_url.h"
 #include "uv/link/components.h"
 #include "uv/loop/process_id.h"
@@ -90,8 +91,8 @@ expected<Configuration, Error> configure(const ClientOptions& options, bool admi
   if (result.error) return unexpected<Error>(std::move(*result.error));
   Configuration made;
   for (NodeUrl& url : result.urls) {
-    if (auto missing = missing_component(url))
-      return unexpected<Error>(Error{ErrorCode::invalid, std::move(*missing), {}, {}});
+    if (auto problem = url.is_database() ? missing_component(url) : redis::hiredis_mismatch())
+      return unexpected<Error>(Error{ErrorCode::invalid, std::move(*problem), {}, {}});
     fill_in_login(url, options);
     made.client.session_locks = url.session_locks;  // such a database is always the only node
     made.client.node_labels.push_back(url.label());

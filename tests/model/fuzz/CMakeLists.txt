@@ -42,7 +42,7 @@ get_target_property(redis_sources redlock_redis SOURCES)
 add_library(redlock_fuzzed STATIC ${core_sources} ${options_sources} ${record_sources} ${redis_sources}
   "${PROJECT_SOURCE_DIR}/src/databases/sql/access/facts.cpp" "${PROJECT_SOURCE_DIR}/src/databases/sql/table/hand_over_text.cpp" ${target_sources})
 set_target_properties(redlock_fuzzed PROPERTIES UNITY_BUILD_BATCH_SIZE 8) # its layers use the same names
-target_link_libraries(redlock_fuzzed PUBLIC tl::expected PkgConfig::libuv OpenSSL::Crypto redlock_flags)
+target_link_libraries(redlock_fuzzed PUBLIC tl::expected PkgConfig::libuv OpenSSL::Crypto redlock_flags PRIVATE redlock_hiredis)
 if(redlock_with_agent)
   foreach(file keeper/commands/lock_place keeper/commands/reply keeper/commands/transaction keeper/commands/key_commands
       keeper/commands/member_commands keeper/commands/string_commands keeper/state/contents keeper/state/value
@@ -75,7 +75,7 @@ foreach(target ${targets})
   # exceed the limit.
   set(found "${CMAKE_CURRENT_BINARY_DIR}/found/${target}")
   file(MAKE_DIRECTORY "${found}")
-  redlock_command_test(fuzz_${target} GROUP fuzz NEEDS fuzz_${target} ENVIRONMENT ASAN_OPTIONS=quarantine_size_mb=8
+  redlock_command_test(fuzz_${target} GROUP fuzz LABELS computes NEEDS fuzz_${target} ENVIRONMENT ASAN_OPTIONS=quarantine_size_mb=8
     COMMAND $<TARGET_FILE:fuzz_${target}> -max_total_time=${REDLOCK_FUZZ_SECONDS} -rss_limit_mb=96 -malloc_limit_mb=16
     -timeout=10 -max_len=4096 -artifact_prefix=${found}/ ${found} "${CMAKE_CURRENT_SOURCE_DIR}/corpus/${target}")
 endforeach()

@@ -9,12 +9,15 @@ redlock_python_test(package_symbols GROUP main FILE test_symbols.py NEEDS redloc
   ARGUMENTS $<TARGET_FILE:redlock_shared> $<TARGET_FILE:redlock_static> "${PROJECT_SOURCE_DIR}/include" libredlock.so.${redlock_abi}
   ${components})
 redlock_python_test(package_versions GROUP packages FILE test_versions.py ARGUMENTS "${PROJECT_SOURCE_DIR}/cmake")
+redlock_python_test(package_warnings GROUP packages LABELS computes SECONDS 600 FILE test_warnings.py)
 redlock_python_test(package_added GROUP packages FILE test_added.py ARGUMENTS "${PROJECT_SOURCE_DIR}")
 
 if(TARGET redlock_program)
   redlock_python_test(package_applications GROUP packages SECONDS 60 FILE test_applications.py
     NEEDS redlock_shared redlock_static redlock_program
     ENVIRONMENT "REDLOCK_BUILD=${PROJECT_BINARY_DIR}" "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
+  redlock_python_test(package_hiredis GROUP packages SECONDS 100 FILE test_hiredis.py NEEDS redlock_program
+    ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
   set(parts Package.test_moved)
   # With another prefix, the folders are not those of a Debian package.
   if(CMAKE_INSTALL_PREFIX STREQUAL "/usr")

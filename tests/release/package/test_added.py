@@ -58,6 +58,19 @@ class Added(unittest.TestCase):
                 self.assertEqual("libredlock.so" in linked, is_shared, linked)
                 self.assertEqual("libredlock_core.a" in linked, not is_shared, linked)
 
+    def test_only_what_the_program_links_is_compiled(self) -> None:
+        def compiled(target: str) -> set[str]:
+            commands = subprocess.run(["ninja", "-C", str(self.place / "build"), "-t", "commands", target], stdout=subprocess.PIPE,
+                                      text=True, check=True).stdout
+            return {line for line in commands.splitlines() if " -c " in line}
+        for shared in ("OFF", "ON"):
+            with self.subTest(shared=shared):
+                self.add_to_a_project(f"-DBUILD_SHARED_LIBS={shared}")
+                self.assertEqual(compiled("all"), compiled("my_program"))
+                self.assertNotRegex("\n".join(compiled("all")), "redlock_(agent|keeper|postgresql|testing)")
+        self.add_to_a_project("-DBUILD_SHARED_LIBS=ON", "-DREDLOCK_INSTALL=ON")
+        self.assertIn("redlock_testing", "\n".join(compiled("all")), "it is installed")
+
     def test_missing_packages_are_named(self) -> None:
         made = self.cmake("-S", str(SOURCE), "-B", str(self.place), "-G", "Ninja", PKG_CONFIG_LIBDIR="/nonexistent", PKG_CONFIG_PATH="")
         self.assertNotEqual(made.returncode, 0)

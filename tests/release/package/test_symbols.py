@@ -65,7 +65,7 @@ def foreign(static):
     """Code of other libraries inside the static library. It would collide with a program's own copy."""
     for line in lines("nm", "-C", "--defined-only", "--extern-only", static):
         found = re.match(r"[0-9a-f]{16} ([TDBR]) (.*)", line)
-        if found and not subject(found[2]).startswith("redlock::"):
+        if found and not subject(found[2]).startswith(("redlock::", "redlock_hiredis_")):
             yield f"in the static library, and not ours: {found[2]}"
 
 

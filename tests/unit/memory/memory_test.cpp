@@ -5,6 +5,7 @@
 // The test replaces operator new, which counts C++ allocations exactly. Memory from malloc shows only in the
 // peak of the process's resident memory. Sanitizers increase that peak, so only builds without them check it.
 #include <gtest/gtest.h>
+#include <malloc.h>
 
 #include <algorithm>
 #include <atomic>
@@ -71,6 +72,12 @@ std::size_t peak_resident_kib() {
       return kib;
     }
   return 0;
+}
+
+// Includes what hiredis has allocated with malloc.
+std::size_t heap_bytes() {
+  const auto heap = mallinfo2();
+  return heap.uordblks + heap.hblkhd;
 }
 
 struct Cost {
@@ -151,12 +158,16 @@ TEST(Memory, StaysBelowTheLimitWhateverAServerSends) {
 TEST(Memory, FreesTheMemoryOfALongReply) {
   Decoder decoder;
   const auto before = live_bytes.load();
+  [[maybe_unused]] const auto heap_before = heap_bytes();
   {
     Value value;
     decoder.feed("$500000\r\n" + std::string(500000, 'x') + "\r\n");
     ASSERT_EQ(decoder.next(value), Decoder::Status::value);
   }
   EXPECT_LT(live_bytes - before, 1000U);
+#ifndef REDLOCK_SANITIZED
+  EXPECT_LT(heap_bytes(), heap_before + 10'000) << "hiredis keeps its buffer";
+#endif
 }
 
 TEST(Memory, ShortRepliesAllocateNothing) {

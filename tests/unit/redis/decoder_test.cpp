@@ -106,36 +106,39 @@ TEST(Decoder, AnIncompleteReplyYieldsNoValue) {
 
 TEST(Decoder, ReportsWhyBytesAreNotResp) {
   const std::pair<std::string, const char*> cases[] = {
-      {"HTTP/1.1 400 Bad Request\r\nX: y\r\n\r\n", "it sent \"HTTP/1.1 400 Bad Request\""},
-      {"hello", "does not speak RESP"},
-      {"\r\n", "does not speak RESP"},
-      {"\0"s, "does not speak RESP"},
-      {"\xff\xfe", "does not speak RESP"},
+      {"HTTP/1.1 400 Bad Request\r\nX: y\r\n\r\n", "\"HTTP/1.1 400 Bad Request\""},
+      {"hello", "RESP"},
+      {"\r\n", "RESP"},
+      {"\0"s, "RESP"},
+      {"\xff\xfe", "RESP"},
       {"\x15\x03\x03\x00\x02", "TLS"},
-      {"!5\r\nerror\r\n", "an unsupported RESP3 type ('!')"},
-      {"|1\r\n+a\r\n+b\r\n:1\r\n", "unsupported RESP3 type"},
-      {"_0\r\n", "invalid null value"},
-      {"#true\r\n", "invalid boolean"},
-      {"=3\r\ntxt\r\n", "verbatim string too short"},
+      {"!5\r\nerror\r\n", "'!'"},
+      {"|1\r\n+a\r\n+b\r\n:1\r\n", "'|'"},
+      {"_0\r\n", "null"},
+      {"#true\r\n", "boolean"},
+      {"=3\r\ntxt\r\n", "verbatim"},
       {"=-1\r\n", "length"},
       {"%-1\r\n", "length"},
       {"~-1\r\n", "length"},
       {">-1\r\n", "length"},
       {"*?\r\n", "length"},
       {"$?\r\n", "length"},
-      {"*1\r\n>1\r\n:1\r\n", "push message inside a reply"},
-      {",x\ry\r\n", "invalid line ending"},
-      {"%4096\r\n", "too many array elements"},
-      {"%9223372036854775807\r\n", "too many array elements"},
+      {"*1\r\n>1\r\n:1\r\n", "push"},
+      {",x\ry\r\n", "line ending"},
+      {"%4096\r\n", "elements"},
+      {"%9223372036854775807\r\n", "elements"},
       {"+OK\n", "line feed"},
-      {"+O\rK\r\n", "invalid line ending"},
+      {"+O\rK\r\n", "line ending"},
       {"+O\nK\r\n", "line"},
-      {":\r\n", "invalid RESP"},
-      {":x\r\n", "invalid RESP"},
-      {":1x\r\n", "invalid RESP"},
-      {":+1\r\n", "invalid RESP"},
-      {":9223372036854775808\r\n", "invalid RESP"},
-      {":-9223372036854775809\r\n", "invalid RESP"},
+      {":\r\n", "integer"},
+      {":01\r\n", "integer"},
+      {":-0\r\n", "integer"},
+      {"*2\r\n:1\r\n:x\r\n", "integer"},
+      {":x\r\n", "integer"},
+      {":1x\r\n", "integer"},
+      {":+1\r\n", "integer"},
+      {":9223372036854775808\r\n", "integer"},
+      {":-9223372036854775809\r\n", "integer"},
       {"$\r\n", "length"},
       {"$x\r\n", "length"},
       {"$-2\r\n", "length"},
@@ -147,10 +150,10 @@ TEST(Decoder, ReportsWhyBytesAreNotResp) {
       {"*-2\r\n", "length"},
       {"*x\r\n", "length"},
       {"*18446744073709551616\r\n", "length"},
-      {"$1\r\nabc", "exceeds its declared length"},
-      {"$1\r\na\n\r", "exceeds its declared length"},
-      {"*1\r\nx\r\n", "does not speak RESP"},
-      {"*2\r\n:1\r\nx", "does not speak RESP"},
+      {"$1\r\nabc", "declared length"},
+      {"$1\r\na\n\r", "declared length"},
+      {"*1\r\nx\r\n", "RESP"},
+      {"*2\r\n:1\r\nx", "RESP"},
   };
   for (const auto& [bytes, why] : cases) {
     const auto end = decode(bytes);
@@ -208,6 +211,12 @@ TEST(Decoder, EnforcesItsLimits) {
   std::string many;  // the limits apply to each reply, not to the sum of all replies
   for (int i = 0; i < 50; ++i) many += "*4\r\n:1\r\n:2\r\n:3\r\n:4\r\n";
   EXPECT_TRUE(ok(many));
+}
+
+// After such a reply the decoder replaces hiredis's reader, to free its buffer.
+TEST(Decoder, ContinuesAfterALargeReply) {
+  const std::string text(100'000, 'x');
+  EXPECT_EQ(decode(":1\r\n$100000\r\n" + text + "\r\n+OK\r\n", 4096), ":1 $" + text + " +OK ");
 }
 
 TEST(Decoder, KeepsItsStateWhenMoved) {

@@ -29,7 +29,8 @@ std::vector<const ClusterMaster*> choose_masters(const redis::ClusterView& view)
     (std::ranges::any_of(chosen, is_beside) ? later : chosen).push_back(master);
   }
   chosen.insert(chosen.end(), later.begin(), later.end());
-  chosen.resize(chosen.size() >= 5 ? 5 : chosen.size() >= 3 ? 3 : std::min<std::size_t>(chosen.size(), 1));
+  const std::size_t wanted = chosen.size() >= 5 ? 5 : chosen.size() >= 3 ? 3 : 1;
+  while (chosen.size() > wanted) chosen.pop_back();  // g++ 12 warns about resize()
   return chosen;
 }
 
