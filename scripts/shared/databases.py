@@ -27,7 +27,8 @@ class DatabaseServer(Process):
         folder.mkdir()
         folder.chmod(0o777)  # the server may run as another user
 
-    def find_program(self) -> str:
+    @classmethod
+    def find_program(cls) -> str:
         raise NotImplementedError
 
     def install_line(self) -> list[object]:
@@ -67,7 +68,8 @@ class PostgreSQL(DatabaseServer):
     end_with = signal.SIGINT  # does not wait for clients; after SIGKILL its children would keep running
     authentication = "scram-sha-256"
 
-    def find_program(self) -> str:
+    @classmethod
+    def find_program(cls) -> str:
         debian = sorted(Path("/usr/lib/postgresql").glob("*/bin"), key=lambda path: -float(path.parent.name))
         return need("initdb", "install it: apt-get install postgresql", ":".join(map(str, debian)))
 
@@ -90,8 +92,9 @@ class MariaDB(DatabaseServer):
     setup += f"CREATE USER {USER}@'127.0.0.1' IDENTIFIED BY '{PASSWORD}'; GRANT ALL ON shop.* TO {USER}@'127.0.0.1'"
     program = "mariadbd"
 
-    def find_program(self) -> str:
-        return need(self.program, "install it: apt-get install mariadb-server-core", "/usr/sbin")
+    @classmethod
+    def find_program(cls) -> str:
+        return need(cls.program, "install it: apt-get install mariadb-server-core", "/usr/sbin")
 
     def _settings(self) -> list[str]:
         # A starting server would delete the temporary tables of others from a common tmpdir.

@@ -69,14 +69,15 @@ class Claim:
 
 
 DEMO = Claim("README.md", "scripts/demo", ("",))
-README_INSTALLATION = Claim("README.md", "cmake --build")
+README_INSTALLATION = Claim("README.md", "scripts/install")
 IN_A_SHELL = Claim("README.md", "redlock run")
 FIRST_STEPS = Claim("docs/start.md")
-FIRST_INSTALLATION = Claim("docs/start.md", "cmake --build")
+FIRST_INSTALLATION = Claim("docs/start.md", "scripts/install")
 RUN = Claim("docs/use/run.md", languages=("sh", "cron"))
 FROM_AN_ARCHIVE = Claim("docs/use/install.md", "tar -x")
 FROM_A_PACKAGE = Claim("docs/use/install.md", "./redlock_")
-FROM_THE_SOURCE = Claim("docs/use/install.md", "cmake --install")
+FROM_THE_SOURCE = Claim("docs/use/install.md", "scripts/install")
+WITH_CMAKE = Claim("docs/use/install.md", "cmake --install")
 FIND_PACKAGE = Claim("docs/use/install.md", "find_package", ("cmake",))
 FETCH_CONTENT = Claim("docs/use/install.md", "FetchContent", ("cmake",))
 PKG_CONFIG = Claim("docs/use/install.md", "pkg-config")

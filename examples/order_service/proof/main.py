@@ -71,7 +71,9 @@ def main(argv: list[str]) -> int:
     folder.chmod(0o755)  # PostgreSQL may run as another user
     records, good = [], True
     try:
-        for part in COMMANDS[args.what](programs.find(args.build), arguments.settings(args), args, folder):
+        settings = arguments.settings(args)
+        programs.check_servers(settings, args.database)
+        for part in COMMANDS[args.what](programs.find(args.build), settings, args, folder):
             good = good and part.good
             if part.record:
                 records.append({**dataclasses.asdict(part.record), "as_promised": part.good})

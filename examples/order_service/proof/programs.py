@@ -2,16 +2,20 @@
 import os
 import subprocess
 import sys
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from shared.processes import Failed
+from shared.databases import MariaDB, PostgreSQL
+from shared.processes import Failed, need
 
 from . import ROOT
+from .settings import Settings
 
 SERVICE = Path("examples/order_service/order_service")
 REDLOCK = Path("src/cli/redlock")
 TARGETS = ("order_service", "redlock_program")
+SETUP = "'scripts/setup shop' installs it"
 
 
 @dataclass(frozen=True)
@@ -33,18 +37,26 @@ def find(build: Path | None) -> Programs:
     return make(ROOT / "build" / "order_service")
 
 
+def check_servers(settings: Settings, databases: Sequence[str]) -> None:
+    """Finds a missing server before the build, which takes minutes."""
+    need("nginx", SETUP, "/usr/sbin")
+    if settings.locks == "redis" and "REDLOCK_NODES" not in os.environ:
+        need("redis-server", SETUP)
+    for kind, server in (("postgresql", PostgreSQL), ("mariadb", MariaDB)):
+        if kind in databases:
+            server.find_program()
+
+
 def make(folder: Path) -> Programs:
-    print(f"building the service in {folder}; this takes some minutes, once", file=sys.stderr, flush=True)
-    step("cmake", "-S", ROOT, "-B", folder, "-G", "Ninja", "-DCMAKE_BUILD_TYPE=Release", "-DREDLOCK_BUILD_TESTS=OFF",
-         "-DREDLOCK_BUILD_BENCH=OFF")
-    step("ninja", "-C", folder, *TARGETS)
+    """Builds like scripts/install, without the parts that the shop does not use."""
+    for tool in ("cmake", "ninja", "pkg-config"):
+        need(tool, SETUP)
+    if subprocess.run(["pkg-config", "--exists", "cpp-httplib", "sqlite3"], check=False).returncode != 0:
+        raise Failed(f"cpp-httplib or SQLite is missing; {SETUP}")
+    print(f"building the service in {folder}; this takes a few minutes, once", file=sys.stderr, flush=True)
+    script = f"""set -eo pipefail; source scripts/lib/common.sh; source scripts/lib/build.sh
+        configure_for_users "$1" -DREDLOCK_BUILD_EXAMPLES=ON -DREDLOCK_INSTALL=OFF -DREDLOCK_AGENT=OFF
+        build_with_progress "$1" {' '.join(TARGETS)}"""
+    if subprocess.run(["bash", "-c", script, "run", folder], cwd=ROOT, stdout=sys.stderr, check=False).returncode != 0:
+        raise Failed("the build failed")
     return Programs(folder / SERVICE, folder / REDLOCK)
-
-
-def step(*command: str | Path) -> None:
-    try:
-        done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
-    except FileNotFoundError:
-        raise Failed(f"{command[0]} is missing; 'scripts/setup build' installs it") from None
-    if done.returncode != 0:
-        raise Failed(f"{command[0]} failed:\n{done.stdout[-3000:]}")

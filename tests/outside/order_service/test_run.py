@@ -1,8 +1,11 @@
 """Runs examples/order_service/run as a user would: the commands of its page, and small sales without safeguards."""
+import contextlib
+import io
 import json
 import os
 import re
 import shlex
+import shutil
 import signal
 import subprocess
 import sys
@@ -139,6 +142,21 @@ class RunTest(unittest.TestCase):
         self.assertTrue(quotes)
         for line in quotes:
             self.assertIn(line, sources)
+
+    def test_looks_for_its_servers_before_it_builds(self) -> None:
+        which = shutil.which
+        for missing, words in (("nginx", []), ("redis-server", []), ("initdb", ["--database", "sqlite,postgresql"])):
+            with (
+                self.subTest(missing),
+                mock.patch("shutil.which", lambda name, path=None: None if name == missing else which(name, path=path)),
+                mock.patch.object(main.programs, "find") as find,
+                mock.patch("tempfile.tempdir", self.folder),
+                mock.patch("signal.signal"),
+                contextlib.redirect_stderr(io.StringIO()) as errors,
+            ):
+                self.assertEqual(main.main(words), 69)
+                self.assertIn(missing, errors.getvalue())
+                find.assert_not_called()
 
     def test_refuses_what_it_does_not_know(self) -> None:
         for words in (["--without", "luck"], ["--database", "oracle"], ["--items", "-1"], ["speed", "--faults"]):

@@ -18,9 +18,9 @@ from test_package import BUILD, ENTER, SOURCE, namespace, run, works
 from shared import manual
 
 PAGE = manual.FROM_THE_SOURCE.page
-# CMake reads this file in each project. A unity build has the same object files as the preset dev.
+# CMake reads this file in each project. The installation has the same object files as the preset dev.
 TOOLCHAIN = """if(PROJECT_NAME STREQUAL redlock)
-  set(REDLOCK_UNITY ON CACHE BOOL "")
+  set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON)
   set(CMAKE_CXX_COMPILER_LAUNCHER /tmp/bin/copy-object)
 endif()
 """
@@ -77,7 +77,7 @@ class Installation(unittest.TestCase):
         work = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="redlock-pages-")))
         self.cargo = work / "cargo"  # becomes /tmp
         shutil.copytree(SOURCE, self.cargo / "source", ignore=shutil.ignore_patterns("build", ".git"))
-        for file in BUILD.glob("src/**/*.o"):
+        for file in (*BUILD.glob("src/**/*.o"), *BUILD.glob("CMakeFiles/**/*.o")):
             copy = self.cargo / "objects" / file.relative_to(BUILD)
             copy.parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(file, copy)
@@ -102,6 +102,16 @@ class Installation(unittest.TestCase):
         (completions,) = manual.inline(PAGE, "source ")
         program = ["! readelf -d /usr/local/bin/redlock | grep libredlock", completions, "complete -p redlock"]
         self.type(manual.FROM_THE_SOURCE.lines(), [*program, *with_cmake(), *with_pkg_config()])
+
+    def test_cmake_alone_installs_the_program_and_the_library(self) -> None:
+        self.type(manual.WITH_CMAKE.lines(), ["/usr/local/bin/redlock --version", *with_cmake()])
+
+    def test_an_unprivileged_user_installs_to_a_prefix_without_sudo(self) -> None:
+        (self.cargo / "bin/sudo").unlink()
+        user = "setpriv --reuid=65534 --regid=65534 --clear-groups env HOME=/tmp/home scripts/install"
+        installation = ["mkdir /tmp/home && chmod a+rx /tmp && chown -R 65534 /tmp/home /tmp/source"]
+        installation += [f"! {user} && test ! -e build", f"{user} '--prefix=~/my programs'"]
+        self.type(installation, ["'/tmp/home/my programs/bin/redlock' --version"])
 
     def test_apt_installs_the_packages_of_the_table(self) -> None:
         packages = [f"dpkg -s {row[0].strip('`')} | grep 'ok installed'" for row in manual.table(PAGE, "package")]
