@@ -6,10 +6,12 @@ A mutant is a table under its name:
     edits        pairs of an old and a new text. The old one occurs exactly once in FOLDERS, so it names no file
     sim, sim_tables, search, search_agents
                  options with which that program must find the fault in `scripts/test mutants`. These mutants share one
-                 copy of the sources, so their edits must change nothing unless the word MUTATED is true
-    tests        entries of ctest that must fail, for a fault that only real time or a real database can show
+                 copy of the sources, so their edits of C++ must change nothing unless the word MUTATED is true
+    tests        entries of ctest that must fail, for a fault that needs real time, a real server or a unit test
     units        further unit tests for scripts/mutants, as PROGRAM or PROGRAM:FILTER
     seeds        how many seeds scripts/mutants gives the simulator
+
+Each mutant needs one of these programs, or `tests`, so that `scripts/test mutants` runs it.
 
 As a program, it writes that shared copy and its tests for CMake:  mutants.py ROOT TARGET LAYER...
 """
@@ -21,7 +23,7 @@ import tomllib
 from dataclasses import dataclass, field
 from pathlib import Path
 
-FOLDERS = ("src", "tests/model/sim", "tests/model/search")
+FOLDERS = ("src",)
 Sources = dict[str, str]  # texts by their paths below the root
 
 
@@ -68,6 +70,9 @@ def read_mutants(root: Path) -> list[Mutant]:
             mutants += [Mutant(name, file, **table) for name, table in tomllib.loads(path.read_text("utf-8")).items()]
         except (tomllib.TOMLDecodeError, TypeError) as why:
             raise Stale(f"{file}: {why}") from None
+    for mutant in mutants:
+        if not mutant.finders() and not mutant.tests:
+            raise Stale(f"{mutant.file}: {mutant.name}: nothing runs it; add `sim`, `search` or `tests`")
     return mutants
 
 
@@ -88,10 +93,11 @@ def write(sources: Sources, folder: Path) -> None:
 def shared_copy(root: Path, layers: list[str]) -> Sources:
     """These folders of src with the faults of all mutants that have a finder, the names of these, and their tests."""
     prefixes = tuple(f"src/{layer}/" for layer in layers)
-    sources = {path: text for path, text in read_sources(root).items() if path.startswith(prefixes)}
+    sources = read_sources(root)
     mutants = [mutant for mutant in read_mutants(root) if mutant.finders()]
     for number, mutant in enumerate(mutants, 1):
         sources |= mutant.changed(sources, f"::redlock::is_mutant({number})")
+    sources = {path: text for path, text in sources.items() if path.startswith(prefixes)}
     sources["mutant_names.inc"] = "".join(f'"{mutant.name}",\n' for mutant in mutants)
     sources["tests.cmake"] = "".join(
         f"redlock_must_find({program} {mutant.name} {options})\n"

@@ -49,9 +49,13 @@ function(redlock_finder_test finder what)
   elseif(finder MATCHES "^sim" AND NOT options MATCHES "--expect")
     message(FATAL_ERROR "${what}: without --expect, the test would pass if the simulator finds nothing")
   endif()
-  redlock_command_test(${finder}_finds_${what} GROUP mutants NEEDS ${finder}_mutants
+  redlock_command_test(${finder}_finds_${what} GROUP mutants LABELS computes NEEDS ${finder}_mutants
     COMMAND $<TARGET_FILE:${finder}_mutants> ${options} ${ARG_FAULT})
 
+  # The groups `main` and `search` already search each space without a fault.
+  if(finder MATCHES "^search" AND NOT options MATCHES "--calls")
+    return()
+  endif()
   # Tests that differ only in what they expect, or in their number of seeds, share a control.
   string(JOIN " " control ${finder} ${options})
   string(REGEX MATCH " --count [0-9]+" count "${control}")
@@ -68,7 +72,7 @@ include("${copy}/tests.cmake")
 redlock_finder_test(search settling-a-tick-short --space loss FAULT --settle-ticks 3)
 redlock_finder_test(search settling-begun-again-shorter --space alarm FAULT --restart-shorter)
 redlock_finder_test(search a-reader-that-ends-all-shares --calls 1,1,1 --readers 3 --nodes 1 --ticks 6 FAULT --first-share-ends-all)
-redlock_finder_test(search clocks-unread-while-idle --space silent-clock FAULT --unread)
+redlock_finder_test(search unread-clocks --space silent-clock FAULT --unread)
 redlock_finder_test(search check-before-vote --space apart FAULT --check-first)
 redlock_finder_test(sim half-a-settling --count 2000 --expect-two-holders FAULT --settle-percent 50)
 redlock_finder_test(sim no-guard --count 500 --expect-two-holders FAULT --unguarded)
@@ -78,7 +82,12 @@ redlock_finder_test(sim_tables cleanup-of-a-granted-row --count 5000 --expect S 
 # apart.
 redlock_finder_test(sim clocks-too-far-apart --count 10000 --expect S5 FAULT --apart-percent 150)
 
-# Each control runs as many seeds as the longest of its tests.
+# Without a mutant, the copy must behave like the original.
+redlock_command_test(control_search GROUP mutants LABELS computes NEEDS search_mutants COMMAND $<TARGET_FILE:search_mutants> --quick)
+redlock_command_test(control_histories GROUP mutants LABELS computes NEEDS search_agents_mutants
+  COMMAND $<TARGET_FILE:search_agents_mutants> histories)
+
+# Each control runs as many seeds as the longest of its tests. These are the simulator's long runs.
 get_directory_property(controls controls)
 list(REMOVE_DUPLICATES controls)
 foreach(control IN LISTS controls)
@@ -88,9 +97,9 @@ foreach(control IN LISTS controls)
   separate_arguments(options)
   list(POP_FRONT options finder)
   string(REGEX REPLACE " -*" "_" name "control ${control}")
-  redlock_command_test(${name} GROUP mutants SECONDS 200 NEEDS ${finder}_mutants
+  redlock_command_test(${name} GROUP mutants LABELS computes SECONDS 200 NEEDS ${finder}_mutants
     COMMAND $<TARGET_FILE:${finder}_mutants> ${options})
 endforeach()
 
-redlock_python_test(sim_shrinks_what_it_finds GROUP mutants FILE ../sim/replays.py NEEDS sim_mutants
+redlock_python_test(sim_shrinks_what_it_finds GROUP mutants LABELS computes FILE ../sim/replays.py NEEDS sim_mutants
   ARGUMENTS $<TARGET_FILE:sim_mutants> --break restart-unseen --count 2000 --expect-two-holders)
