@@ -1,69 +1,164 @@
 # shellcheck shell=bash
-# Runs the steps of scripts/test, each with a log of its own, and sums them up. To be sourced after common.sh.
+# Schedules the steps of scripts/test, each with a log of its own, and summarizes them. To be sourced after common.sh.
 #
-# Lines of a log that begin with one of these words are shown, whatever becomes of the step:
+# Each step belongs to a queue. A queue runs one step at a time, and different queues run in parallel. Two are special:
+#   cpu     runs at the lowest priority, so that it does not delay the steps that mostly wait
+#   alone   runs only while no other step does, for tests with real deadlines
+#
+# Lines of a log that begin with one of these words are shown, whatever the step's result:
 #   REPEATED:     a test missed a deadline while the machine stalled, and ran again
 #   SKIPPED:      something did not run
-#   NO REGISTRY:  a registry of packages did not answer
+#   NO REGISTRY:  a package registry did not answer
+# A line "COUNTS: PASSED FAILED SKIPPED" adds test cases to the summary.
 
 logs=build/logs
-dry_run=
-ran=()
-failed=()
-unanswered=()
+steps=()
+declare -A queue_of=() prerequisite_of=() command_of=() state_of=() pid_of=() start_of=()
 
-begin_steps() {
-  began_all=$SECONDS
-  mkdir -p "$logs"
-  trap 'exit 130' INT
+# Adds a step, unless one of that name exists. It runs only if the step NEEDED has passed.
+step() { # [--after NEEDED] QUEUE NAME COMMAND...
+  local needed=
+  [[ $1 != --after ]] || { needed=$2 && shift 2; }
+  [[ -z ${queue_of[$2]:-} ]] || return 0
+  steps+=("$2")
+  queue_of[$2]=$1 prerequisite_of[$2]=$needed state_of[$2]=pending
+  command_of[$2]=$(printf '%q ' "${@:3}")
 }
 
-# Prints how many tests of a log of ctest passed, failed and were skipped.
-count_tests() { # LOG...
-  awk '$2 == "Test" && $3 ~ /^#[0-9]+:$/ { if (/ Passed /) p++; else if (/\*\*\*Skipped/) s++; else f++ }
-    END { print p + 0, f + 0, s + 0 }' "$@" </dev/null
+print_steps() {
+  local name
+  for name in "${steps[@]}"; do say "${queue_of[$name]} $name ${command_of[$name]}"; done
+}
+
+# Identifies the source: the commit, and a hash of any uncommitted changes.
+source_id() {
+  local commit changes
+  commit=$(git rev-parse --short=12 HEAD 2>/dev/null) || { echo "unversioned-$$" && return; }
+  changes=$(git diff HEAD --binary && git ls-files -z --others --exclude-standard | xargs -0r sha1sum --)
+  echo "$commit${changes:+-$(sha1sum <<<"$changes" | cut -c 1-8)}"
+}
+
+# A step's record has its result and duration in the first line, followed by the lines of its log that are shown or counted.
+report_step() { # NAME [REMARK]
+  local result seconds
+  read -r result seconds <"$records/$1"
+  [[ ! -t 1 ]] || printf '\r\e[K'
+  printf '%-26s %-7s %4d s%s\n' "$1" "${result/-/ }" "$seconds" "${2:+  $2}"
+  sed -nE 's/^(REPEATED|SKIPPED|NO REGISTRY): /    &/p' "$records/$1"
+}
+
+# Skips the steps that have passed for this source. A build still runs if a remaining step needs it.
+resume_steps() {
+  local name needed
+  for name in "${steps[@]}"; do
+    ! grep -qs '^ok ' "$records/$name" || state_of[$name]=ok
+  done
+  for name in "${steps[@]}"; do
+    needed=${prerequisite_of[$name]}
+    while [[ ${state_of[$name]} == pending && -n $needed ]]; do
+      state_of[$needed]=pending
+      needed=${prerequisite_of[$needed]}
+    done
+  done
+  for name in "${steps[@]}"; do [[ ${state_of[$name]} != ok ]] || report_step "$name" '(recorded)'; done
+}
+
+start_step() { # NAME
+  rm -f "$records/$1"
+  set -m # a process group of its own, in which SIGINT is not ignored
+  (
+    set +e
+    [[ ${queue_of[$1]} != cpu ]] || renice -n 19 -p "$BASHPID" >/dev/null
+    eval "${command_of[$1]}"
+  ) </dev/null >"$logs/$1.log" 2>&1 &
+  set +m
+  pid_of[$1]=$! start_of[$1]=$SECONDS state_of[$1]=running
 }
 
 # True if a step failed only because a registry did not answer.
 only_registry_failed() { # LOG STATUS
   local silent tests
   silent=$(grep -ac '^NO REGISTRY: ' "$1") || return 1
-  read -r _ tests _ < <(count_tests "$1")
+  tests=$(grep -acE '^ *[0-9/]+ +Test +#[0-9]+: .*\*\*\*(Failed|Timeout|Exception|Not Run)' "$1") || true
   (($2 == 69 || (tests > 0 && tests <= silent)))
 }
 
-step() { # NAME COMMAND...; fails if COMMAND does
-  local name=$1 log=$logs/$1.log began=$SECONDS status=0 result=ok
-  shift
-  if [[ -n $dry_run ]]; then
-    say "${*@Q}"
-    return 0
-  fi
-  printf '%-20s ' "$name"
-  ran+=("$log")
-  "$@" </dev/null >"$log" 2>&1 || status=$?
-  if ((status != 0)) && only_registry_failed "$log" "$status"; then
-    result='not run'
-    unanswered+=("$name")
-  elif ((status != 0)); then
+finish_step() { # NAME
+  local log=$logs/$1.log status=0 result=ok
+  wait "${pid_of[$1]}" || status=$?
+  unset "pid_of[$1]"
+  if ((status != 0)); then
     result=FAILED
-    failed+=("$name")
+    ! only_registry_failed "$log" "$status" || result=not-run
   fi
-  printf '%-7s %4d s\n' "$result" $((SECONDS - began))
-  sed -nE 's/^(REPEATED|SKIPPED|NO REGISTRY): /    &/p; s/^\s+[0-9]+ - (.*) \(Skipped\)$/    SKIPPED: \1/p' "$log"
-  if [[ $result == FAILED ]]; then
-    say "    the end of $log:"
-    tail -n 30 "$log" | sed 's/^/    /'
-  fi
-  ((status == 0))
+  state_of[$1]=$result
+  { say "$result $((SECONDS - start_of[$1]))" && grep -aE '^(REPEATED|SKIPPED|NO REGISTRY|COUNTS): ' "$log"; } >"$records/$1" || true
+  report_step "$1"
+  [[ $result != FAILED ]] || { say "    the end of $log:" && tail -n 30 "$log" | sed 's/^/    /'; }
+}
+
+is_ready() { [[ ${state_of[$1]} == pending && (-z ${prerequisite_of[$1]} || ${state_of[${prerequisite_of[$1]}]} == ok) ]]; }
+
+start_ready_steps() {
+  local name busy=' '
+  for name in "${!pid_of[@]}"; do busy+="${queue_of[$name]} "; done
+  [[ $busy != *' alone '* ]] || return 0
+  for name in "${steps[@]}"; do
+    if is_ready "$name" && [[ "$busy alone " != *" ${queue_of[$name]} "* ]]; then
+      start_step "$name"
+      busy+="${queue_of[$name]} "
+    fi
+  done
+  for name in "${steps[@]}"; do
+    if ((${#pid_of[@]} == 0)) && is_ready "$name"; then start_step "$name"; fi
+  done
+}
+
+show_running_steps() {
+  local name line=running:
+  for name in "${!pid_of[@]}"; do line+=" $name ($((SECONDS - start_of[$name])) s)"; done
+  printf '\r%.79s\e[K' "$line"
+}
+
+# shellcheck disable=SC2317  # called by a trap
+stop_steps() { # SIGNAL EXIT_CODE
+  local pid
+  trap '' INT TERM HUP
+  for pid in "${pid_of[@]}"; do kill -s "$1" -- "-$pid" 2>/dev/null || true; done
+  for pid in "${pid_of[@]}"; do wait_for 30 eval "! kill -0 -- -$pid 2>/dev/null" || kill -s KILL -- "-$pid"; done
+  say ''
+  exit "$2"
+}
+
+# Runs all steps, and records their results in build/results.
+run_steps() { # [--resume]
+  local name
+  records=build/results/$(source_id)
+  mkdir -p "$logs" "$records"
+  [[ ${1:-} != --resume ]] || resume_steps
+  trap 'stop_steps INT 130' INT
+  trap 'stop_steps TERM 143' TERM HUP
+  start_ready_steps
+  while ((${#pid_of[@]} > 0)); do
+    [[ ! -t 1 ]] || show_running_steps
+    sleep 0.25
+    for name in "${!pid_of[@]}"; do
+      kill -0 "${pid_of[$name]}" 2>/dev/null || { finish_step "$name" && start_ready_steps; }
+    done
+  done
+}
+
+steps_in_state() { # STATE
+  local name
+  for name in "${steps[@]}"; do [[ ${state_of[$name]} != "$1" ]] || printf '%s ' "$name"; done
 }
 
 # Prints the summary, and exits.
 end_steps() {
-  local name passed failures skipped
-  [[ -z $dry_run ]] || exit 0
+  local name failed unanswered blocked
+  failed=$(steps_in_state FAILED) unanswered=$(steps_in_state not-run) blocked=$(steps_in_state pending)
   # What failed is often far from the end of a log, so print the first failures.
-  for name in "${failed[@]}"; do
+  for name in $failed; do
     say ''
     say "the first failures in $logs/$name.log:"
     grep -anE -A4 ': Failure$|^(FAIL|ERROR): |(Error|Exception): |(error|ERROR): |Sanitizer: |^FAILED' "$logs/$name.log" |
@@ -72,12 +167,13 @@ end_steps() {
     grep -aE '^(fuzz|Base64): ' "$logs/$name.log" | head -n 10 | sed 's/^/    /' || true
   done
   say ''
-  say "$((SECONDS - began_all)) s in total"
-  ((${#failed[@]} == 0)) || say "failed: ${failed[*]}"
-  ((${#unanswered[@]} == 0)) || say "not run, because a registry did not answer: ${unanswered[*]}"
-  read -r passed failures skipped < <(count_tests "${ran[@]}")
-  ((passed + failures + skipped == 0)) || say "$passed passed, $failures failed, $skipped skipped"
-  ((${#failed[@]} == 0)) || exit 1
-  ((${#unanswered[@]} == 0)) || exit 69
+  say "$SECONDS s in total"
+  [[ -z $failed ]] || say "failed: ${failed% }"
+  [[ -z $unanswered ]] || say "not run, because a registry did not answer: ${unanswered% }"
+  [[ -z $blocked ]] || say "not run, because they need one of those: ${blocked% }"
+  for name in "${steps[@]}"; do [[ ${state_of[$name]} == pending ]] || cat "$records/$name"; done |
+    awk '$1 == "COUNTS:" { p += $2; f += $3; s += $4 } END { if (p + f + s) print p " passed, " f " failed, " s " skipped" }'
+  [[ -z $failed ]] || exit 1
+  [[ -z $unanswered ]] || exit 69
   exit 0
 }

@@ -107,7 +107,8 @@ class TimedTest(unittest.TestCase):
         if unittest.TestLoader().getTestCaseNames(cls) and not re.fullmatch("[A-Za-z]*Timed", cls.__name__):
             raise TypeError(f"the name of {cls.__name__} must consist of letters and end in Timed")
         if os.environ.get("REDLOCK_TEST_SKIP_TIMED") == "1":
-            unittest.skip("it runs alone, in its own entry of ctest")(cls)
+            for name in unittest.TestLoader().getTestCaseNames(cls):
+                setattr(cls, name, None)  # a skip would be counted, although the test runs in its own entry of ctest
 
 
 def run_timed(test: unittest.TestCase, margin: float, body: Callable[[], None]) -> None:

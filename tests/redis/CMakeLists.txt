@@ -7,6 +7,8 @@ target_link_options(redis_test PRIVATE LINKER:--wrap=uv_run) # api/lent_loop_tes
 
 # The scripts on the nodes, and the simulator's model of them beside a real server.
 redlock_test(scripts_test GROUP main SECONDS 40 LABELS redis FOLDERS scripts LINK redlock_fixtures redlock_sim_world)
+redlock_command_test(model_and_server_long GROUP seeds LABELS computes SECONDS 60 NEEDS scripts_test
+  ENVIRONMENT REDLOCK_TRUTH_STEPS=40000 REDLOCK_TRUTH_SEED=2 COMMAND $<TARGET_FILE:scripts_test> --gtest_filter=ModelAndServer.*)
 
 # The header of examples/ that drives a client's loop from GLib.
 pkg_check_modules(glib REQUIRED IMPORTED_TARGET glib-2.0)

@@ -21,7 +21,7 @@ endif()
 # `scripts/test files` lets scripts/release fill this folder first.
 redlock_python_test(release_files GROUP files FILE test_files.py ARGUMENTS "${PROJECT_SOURCE_DIR}/build/dist/test")
 
-redlock_python_test(portable GROUP packages SECONDS 200 FILE test_portable.py ARGUMENTS "${PROJECT_SOURCE_DIR}")
+redlock_python_test(portable GROUP packages LABELS computes SECONDS 200 FILE test_portable.py ARGUMENTS "${PROJECT_SOURCE_DIR}")
 
 # Tests that scripts/old-and-new can fail. The comparison itself needs builds of the released versions, and only that
 # script runs it.

@@ -3,6 +3,7 @@
 usage: test_tiers.py BUILD_DIR
 """
 
+import functools
 import json
 import re
 import shlex
@@ -31,12 +32,28 @@ def entries(*options: str) -> dict[str, Any]:
 
 
 def commands(*parts: str) -> list[list[str]]:
+    """Each step's queue, name and command."""
     return [shlex.split(line) for line in output("scripts/test", "--dry-run", *parts).splitlines()]
 
 
+def ctest_options(words: list[str], build: str) -> list[str] | None:
+    """The options of a step that runs ctest in this build with the installed servers."""
+    return words[6:] if words[2:5] == ["python3", "scripts/shared/run_tests.py", build] else None
+
+
+@functools.cache
+def queues_in(*parts: str) -> dict[str, list[str]]:
+    """For each entry that these parts run in the build without sanitizers: the queues of the steps that run it."""
+    queues: dict[str, list[str]] = {}
+    for words in commands(*parts):
+        if options := ctest_options(words, "build/dev"):
+            for name in entries(*options):
+                queues.setdefault(name, []).append(words[0])
+    return queues
+
+
 def run_by(*parts: str) -> set[str]:
-    """The entries that these parts of scripts/test run in the build without sanitizers."""
-    return {name for words in commands(*parts) if words[:2] == ["run_tests", "dev"] for name in entries(*words[2:])}
+    return set(queues_in(*parts))
 
 
 def tracked(*patterns: str) -> list[Path]:
@@ -48,6 +65,13 @@ class Tiers(unittest.TestCase):
     def test_all_runs_every_entry(self) -> None:
         self.assertEqual(set(entries()) - run_by("all"), set())
 
+    def test_all_runs_no_entry_twice(self) -> None:
+        self.assertEqual([name for name, queues in queues_in("all").items() if len(queues) > 1], [])
+
+    def test_exactly_the_timed_entries_run_alone(self) -> None:
+        for name, queues in queues_in("all").items():
+            self.assertEqual(queues == ["alone"], name.endswith("Timed"), name)
+
     def test_each_command_runs_more_than_the_one_before(self) -> None:
         self.assertLess(set(), run_by("quick"))
         self.assertLess(run_by("quick"), run_by())
@@ -55,7 +79,7 @@ class Tiers(unittest.TestCase):
 
     def test_all_runs_every_group_also_those_of_other_builds(self) -> None:
         text = "".join(file.read_text(encoding="utf-8") for file in tracked("*CMakeLists.txt"))
-        labels = [words[3] for words in commands("all") if words[0] == "run_tests" and words[2] == "-L"]
+        labels = [words[words.index("-L") + 1] for words in commands("all") if "-L" in words]
         for group in set(re.findall(r"\sGROUP ([a-z]+)", text)):
             self.assertTrue(any(re.search(label, group) for label in labels), group)
 
@@ -63,7 +87,7 @@ class Tiers(unittest.TestCase):
         parts = re.findall(r"^part_([a-z]+)\(", (ROOT / "scripts/test").read_text(encoding="utf-8"), re.MULTILINE)
         everything = commands("all")
         for part in set(parts) - {"quick"}:
-            for words in commands(part)[1:]:  # the first installs packages
+            for words in commands(part):
                 self.assertIn(words, everything, part)
 
     def test_only_python_tests_can_skip_by_their_exit_code(self) -> None:

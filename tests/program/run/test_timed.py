@@ -106,10 +106,11 @@ class Repetition(unittest.TestCase):
     def test_an_error_is_never_repeated(self) -> None:
         self.assert_fails_at_once(STALL, OSError("no such file"))
 
-    def test_ctest_can_skip_it(self) -> None:
-        os.environ["REDLOCK_TEST_SKIP_TIMED"] = "1"
-        result, _ = self.outcome(STALL, lambda run: None)
-        self.assertEqual((len(result.skipped), self.steps), (1, []))
+    def test_ctest_can_leave_it_out(self) -> None:
+        for skip, count in (("", 1), ("1", 0)):
+            os.environ["REDLOCK_TEST_SKIP_TIMED"] = skip
+            example = type("ExampleTimed", (timed.TimedTest,), {"test_it": lambda test: None})
+            self.assertEqual(unittest.TestLoader().loadTestsFromTestCase(example).countTestCases(), count)
 
     def test_other_classes_are_refused(self) -> None:
         self.assertRaises(TypeError, timed.run_timed, self, STALL, lambda: None)

@@ -261,7 +261,7 @@ class ModelAndServer : public testing::Test, protected StepDrawer {
 };
 
 TEST_F(ModelAndServer, ReplyAlike) {
-  const auto wanted = number("REDLOCK_TRUTH_STEPS", 40000);
+  const auto wanted = number("REDLOCK_TRUTH_STEPS", 8000);
   std::uint64_t compared = 0;
   while (compared < wanted && !HasFailure()) compared += run_batch();
   EXPECT_FALSE(HasFailure()) << "seed " << seed() << ", after " << compared << " steps";

@@ -13,7 +13,7 @@ redlock_python_test(cost_counts GROUP main ${compare} counts)
 string(REGEX MATCH "^[0-9]+" compiler_major "${CMAKE_CXX_COMPILER_VERSION}")
 set(build "${CMAKE_CXX_COMPILER_ID} ${compiler_major} ${CMAKE_BUILD_TYPE} ${CMAKE_SYSTEM_PROCESSOR}")
 if(build STREQUAL "GNU 12 RelWithDebInfo x86_64")
-  redlock_python_test(cost_instructions GROUP main ${compare} instructions "${build}")
+  redlock_python_test(cost_instructions GROUP main LABELS computes ${compare} instructions "${build}")
   add_custom_target(record_cost DEPENDS hot_path VERBATIM
     COMMAND "${Python3_EXECUTABLE}" "${CMAKE_CURRENT_SOURCE_DIR}/compare.py" $<TARGET_FILE:hot_path> record "${build}")
 endif()
