@@ -1,6 +1,7 @@
 // Identifies nodes by their position in the configured list. Also defines sets of nodes.
 #pragma once
 
+#include <array>
 #include <bit>
 #include <cstdint>
 
@@ -31,7 +32,7 @@ class NodeSet {
     remove(node);
     if (member) add(node);
   }
-  [[nodiscard]] constexpr int count() const { return std::popcount(bits_); }
+  [[nodiscard]] constexpr int count() const { return kBitCounts[bits_ & 0xffU] + kBitCounts[bits_ >> 8U]; }
   [[nodiscard]] constexpr bool empty() const { return bits_ == 0; }
   [[nodiscard]] constexpr std::uint16_t bits() const { return bits_; }
   friend constexpr bool operator==(NodeSet, NodeSet) = default;
@@ -61,6 +62,14 @@ class NodeSet {
   }
 
  private:
+  // On baseline x86-64, std::popcount is a call into the compiler's library, and counting votes needs it often.
+  static constexpr std::array<std::uint8_t, 256> kBitCounts = [] {
+    std::array<std::uint8_t, 256> counts{};
+    for (unsigned byte = 0; byte < counts.size(); ++byte)
+      counts[byte] = static_cast<std::uint8_t>(std::popcount(byte));
+    return counts;
+  }();
+
   constexpr explicit NodeSet(std::uint16_t bits) : bits_(bits) {}
   std::uint16_t bits_ = 0;
 };
