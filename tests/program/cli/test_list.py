@@ -1,6 +1,7 @@
 """redlock list and top: who holds which lock, missing rights and nodes, keys on a terminal."""
 
 import json
+import os
 import re
 import socket
 import subprocess
@@ -112,7 +113,11 @@ class Top(Listed):
         for i in range(30):
             self.take(f"{self.name}{i}", ttl="30s")
         program = self.typed("top", f"{self.name}*", "--sort", "name", rows=20, columns=80)
-        before = termios.tcgetattr(program.fd)
+        # The program may have changed its own terminal by now, so read the initial settings from a new one.
+        master, slave = os.openpty()
+        before = termios.tcgetattr(master)
+        os.close(master)
+        os.close(slave)
         program.expect("5 of 5 nodes vote")
         program.expect(rf"{self.name}0 ")
         program.expect(r"\(1 to \d+ shown\)")
