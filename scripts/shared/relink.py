@@ -62,7 +62,7 @@ def patched_program(root: Path, build: Path, target: str, texts: dict[str, str],
         else:
             beside = source.parent
         objects.append(str(work / f"unit{len(objects)}.o"))
-        output(f"{in_work(found[1])} -iquote {beside} {INCLUDES} -o {objects[-1]} -c {source}", build)
+        output(f"nice -n 19 {in_work(found[1])} -iquote {beside} {INCLUDES} -o {objects[-1]} -c {source}", build)
         link = link.replace(f" {found[2]} ", " ")
     if not objects:
         raise Failed(f"no unit of {target} contains {' or '.join(texts)}")

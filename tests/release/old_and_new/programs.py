@@ -179,7 +179,7 @@ def main() -> int:
         parser.error(f"--only: no program is called {options.only}")
     jobs = os.environ.get("CMAKE_BUILD_PARALLEL_LEVEL") or str(os.cpu_count() or 2)
     # With -k 0, the build goes on after an error, so it reports all files that cannot be compiled.
-    compiled, said = run("compile", ["ninja", "-C", build, "-j", jobs, "-k", "0", *(name for _, name, _ in rows)])
+    compiled, said = run("compile", ["nice", "-n", "19", "ninja", "-C", build, "-j", jobs, "-k", "0", *(name for _, name, _ in rows)])
     if not compiled:  # an earlier build may have left programs, which must not count
         files = re.findall(r"^FAILED: (\S+)", said, re.MULTILINE) or ["the tree"]
         print(*(f"programs: {file}: cannot be compiled or linked" for file in files), sep="\n")
