@@ -51,17 +51,6 @@ constexpr std::chrono::milliseconds kPoll{5};
   _exit(127);
 }
 
-bool server_is_before(int major, int minor) {
-  static const auto version = [] {
-    std::pair<int, int> found;
-    const std::unique_ptr<FILE, decltype(&pclose)> out(popen("redis-server --version", "r"), &pclose);
-    if (!out || std::fscanf(out.get(), "%*s server v=%d.%d", &found.first, &found.second) != 2)
-      throw std::runtime_error("redis-server does not tell its version");
-    return found;
-  }();
-  return version < std::pair(major, minor);
-}
-
 // An older server does not start if it does not know a setting. So this function removes
 // enable-protected-configs and, before Redis 6.2, permissions for channels. It replaces the permission for
 // ACL DRYRUN by one for ACL GETUSER. See docs/operate/acl.md.
@@ -151,6 +140,17 @@ bool reserve(std::uint16_t port) {
 }
 
 }  // namespace
+
+bool server_is_before(int major, int minor) {
+  static const auto version = [] {
+    std::pair<int, int> found;
+    const std::unique_ptr<FILE, decltype(&pclose)> out(popen("redis-server --version", "r"), &pclose);
+    if (!out || std::fscanf(out.get(), "%*s server v=%d.%d", &found.first, &found.second) != 2)
+      throw std::runtime_error("redis-server does not tell its version");
+    return found;
+  }();
+  return version < std::pair(major, minor);
+}
 
 void RedisServer::step_clock(std::chrono::microseconds offset) const {
   const std::int64_t micros = offset.count();

@@ -85,6 +85,9 @@ class RedisServers {
   std::vector<std::unique_ptr<RedisServer>> servers_;
 };
 
+// Whether the redis-server on PATH is older than this version.
+bool server_is_before(int major, int minor);
+
 // A port of 127.0.0.1 on which no program listens. No other test gets it while this process lives.
 std::uint16_t free_port();
 

@@ -38,7 +38,9 @@ class ProvidedCredentials : public ::testing::Test {
   static std::string password(int generation) { return "secret-" + std::to_string(generation); }
   void rotate_to(int generation) {
     server_.command(
-        {"ACL", "SETUSER", "locker", "on", "resetpass", ">" + password(generation), "~*", "&*", "+@all"});
+        {"ACL", "SETUSER", "locker", "on", "resetpass", ">" + password(generation), "~*", "+@all"});
+    server_.command(
+        {"ACL", "SETUSER", "locker", "&*"});  // Redis 6.0 rejects this, and allows all channels anyway
     shared_->generation = generation;
   }
   // Returns the current password, after `before` has seen the number of the call.

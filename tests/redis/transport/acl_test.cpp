@@ -5,7 +5,6 @@
 #include <hiredis/hiredis.h>
 
 #include <algorithm>
-#include <cstdio>
 #include <fstream>
 #include <future>
 #include <memory>
@@ -42,28 +41,11 @@ std::string rule_in_the_manual(Rule wanted) {
   return "the page has no such line";
 }
 
-// The version of the server under test, such as {7, 0}. A server other than Redis reports the Redis version
-// that it is compatible with.
-std::pair<int, int> server_version() {
-  static const auto version = [] {
-    const auto info =
-        RedisServer({.durable = false, .password = {}, .settings = {}}).command({"INFO", "server"});
-    std::pair<int, int> found;
-    std::sscanf(info.c_str() + info.find("redis_version:"), "redis_version:%d.%d", &found.first,
-                &found.second);
-    return found;
-  }();
-  return version;
-}
-bool is_before(int major, int minor) {
-  return server_version() < std::pair(major, minor);
-}
-
 std::string rule_of_lockers() {
-  return rule_in_the_manual(is_before(6, 2) ? Rule::locker_60 : Rule::locker);
+  return rule_in_the_manual(server_is_before(6, 2) ? Rule::locker_60 : Rule::locker);
 }
 std::string rule_of_doctors() {
-  return rule_in_the_manual(is_before(7, 0) ? Rule::doctor_6 : Rule::doctor);
+  return rule_in_the_manual(server_is_before(7, 0) ? Rule::doctor_6 : Rule::doctor);
 }
 
 std::vector<std::string> granted(const std::string& rule) {
@@ -77,7 +59,7 @@ std::vector<std::string> granted(const std::string& rule) {
 // Returns whether `stats`, the reply to INFO commandstats, counts this command. Before Redis 7, it counts
 // CLIENT ID and the like as CLIENT.
 bool was_called(const std::string& stats, std::string command) {
-  if (is_before(7, 0)) command.resize(std::min(command.find('|'), command.size()));
+  if (server_is_before(7, 0)) command.resize(std::min(command.find('|'), command.size()));
   return stats.find("cmdstat_" + command + ":") != std::string::npos;
 }
 
@@ -211,7 +193,7 @@ TEST(Acl, TheRuleInTheManualSufficesAndGrantsNothingSuperfluous) {
   EXPECT_FALSE(locker.may({"SET", "other:a", "x"}));
   EXPECT_FALSE(locker.may({"FLUSHALL"}));
   EXPECT_FALSE(locker.may({"ACL", "SETUSER", "locker", "+@all"}));
-  EXPECT_EQ(locker.may({"PUBLISH", "other:a", "x"}), is_before(6, 2));
+  EXPECT_EQ(locker.may({"PUBLISH", "other:a", "x"}), server_is_before(6, 2));
 }
 
 TEST(Acl, WithoutPermissionForTheQueueAClientWaitsByRetrying) {
