@@ -153,6 +153,12 @@ class TerminalProgram:
     def type(self, text: str) -> None:
         os.write(self.fd, text.encode())
 
+    def stop_echo(self) -> None:
+        """The kernel echoes ^C after it has sent the signal, so the echo may come before or after the program's reaction."""
+        settings = termios.tcgetattr(self.fd)
+        settings[3] &= ~termios.ECHO  # the local modes
+        termios.tcsetattr(self.fd, termios.TCSANOW, settings)
+
     def resize(self, rows: int, columns: int) -> None:
         fcntl.ioctl(self.fd, termios.TIOCSWINSZ, struct.pack("HHHH", rows, columns, 0, 0))
 

@@ -237,6 +237,7 @@ class Watch(Guard):
         # Erasing behind a line that fills the terminal's width would delete its last character. So the program may
         # erase only at the beginning of a line.
         self.assertNotRegex(frame.replace("\033[?7l", "\n"), r"[^\n]\033\[[KJ]")
+        program.stop_echo()
         program.type("\x03")
         self.assertEqual(program.wait(), 130)
         self.assertTrue(program.seen.endswith("\033[?25h\033[?1049l"), repr(program.seen[-80:]))
