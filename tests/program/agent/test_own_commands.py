@@ -1,5 +1,6 @@
 """Readers, permits, several names and fencing tokens through two agents, beside `redlock run`; and ?errors=unavailable."""
 
+import os
 import re
 import signal
 import time
@@ -82,13 +83,17 @@ class Sharing(AgentTest):
         client = self.connect(port)
         self.assertEqual(take(client, f"{self.name}-to-connect"), "OK")
         self.cluster.held_everywhere(f"{self.name}-to-connect")
-        for node in self.cluster.nodes:
+        # One node shows that the acquisition has begun. A blocked client would not, since the agent also writes on its own.
+        witness, *paused = self.cluster.nodes
+        monitor = self.connect(witness.port)
+        self.assertEqual(monitor.ask("MONITOR"), "OK")
+        for node in paused:
             node.command("CLIENT", "PAUSE", "60000", "WRITE")
         client.send("REDLOCK.ACQUIRE", self.name, "3000")
-        for node in self.cluster.nodes:
-            support.eventually(lambda node=node: "blocked_clients:0" not in node.command("INFO", "clients"), "it was asked")
+        support.eventually(lambda: f'"SET" "lock:{self.name}"' in monitor.read(), "it was asked", interval=0)
         agent.send_signal(signal.SIGSTOP)
-        for node in self.cluster.nodes:
+        os.waitid(os.P_PID, agent.pid, os.WSTOPPED)  # until then, a thread could still read the votes
+        for node in paused:
             node.command("CLIENT", "UNPAUSE")
         time.sleep(2.2)  # more than two thirds of the ttl
         agent.send_signal(signal.SIGCONT)
