@@ -5,6 +5,7 @@ import shutil
 import tempfile
 from pathlib import Path
 
+from server_features import Feature, skip_without
 from support import ProgramTest, environment
 
 from shared.redis_cluster import Cluster
@@ -26,6 +27,7 @@ class ClusterTest(ProgramTest):
 
     @classmethod
     def setUpClass(cls) -> None:
+        skip_without(Feature.CLUSTER)
         settings = [documented_user() + " +scan", "cluster-announce-hostname localhost"]
         cls.redis = cls.enterClassContext(Cluster(cls.masters, cls.replicas, settings=settings))
         cls.tags = cls.redis.tags()

@@ -6,6 +6,7 @@ import subprocess
 
 import support
 from cluster_support import LOGIN, ClusterTest, documented_user
+from server_features import Feature, skip_without
 
 from shared.redis_cluster import HOST, Cluster, Server, wait_until
 
@@ -17,6 +18,7 @@ class StrangerTest(ClusterTest):
 
     @classmethod
     def setUpClass(cls) -> None:
+        skip_without(Feature.CLUSTER)
         settings = [documented_user(), "cluster-require-full-coverage no", "protected-mode no"]
         cls.redis = cls.enterClassContext(Cluster(settings=settings))
         cls.tags = cls.redis.tags()

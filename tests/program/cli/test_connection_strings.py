@@ -4,6 +4,7 @@ import json
 import socket
 import subprocess
 
+from server_features import full_access
 from support import LIMIT, PATIENT, Cluster, Node, ProgramTest, eventually, free_port, main
 from test_sentinel import Sentinel
 from shared.certificates import issue, make_authority
@@ -24,7 +25,7 @@ class ConnectionStrings(ProgramTest):
         for port in cls.ports:
             node = Node(folder, *cls.cluster.options, "--tls-port", str(port), "--tls-cert-file", certificate,
                         "--tls-key-file", key, "--tls-auth-clients", "no")
-            node.command("ACL", "SETUSER", "locker", "on", ">" + KEY, "~*", "allchannels", "+@all")
+            node.command("ACL", "SETUSER", "locker", "on", ">" + KEY, *full_access())
             cls.cluster.nodes.append(node)
         cls.cluster.init()
 

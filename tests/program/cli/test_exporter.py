@@ -11,6 +11,7 @@ import urllib.request
 from collections.abc import Callable
 from typing import Any
 
+from server_features import full_access
 from support import LIMIT, Node, ProgramTest, eventually, free_port, main
 
 from shared.metrics import Metrics, read_metrics
@@ -58,14 +59,14 @@ class Exporter(ProgramTest):
 
     def test_it_says_when_its_user_may_not_search(self) -> None:
         for node in self.cluster.nodes:
-            node.command("ACL", "SETUSER", "app", "on", ">pw", "~*", "&*", "+@all", "-scan")
+            node.command("ACL", "SETUSER", "app", "on", ">pw", *full_access(), "-scan")
         process, url = self.serve(env=self.env(REDLOCK_NODES=self.cluster.urls("app:pw@")))
         self.scrape(url)
         self.assertRegex(process.stderr.readline(), r"metrics.*\+scan.*--user")
 
     def test_it_logs_in_with_a_password_command(self) -> None:
         for node in self.cluster.nodes:
-            node.command("ACL", "SETUSER", "watcher", "on", ">pw", "~*", "&*", "+@all")
+            node.command("ACL", "SETUSER", "watcher", "on", ">pw", *full_access())
         _, url = self.serve("--user", "watcher", "--password-command", f"echo x >>{self.path('calls')}; echo pw")
         self.eventually(url, lambda m: m.value(PREFIX + "scan_complete") == 1, "all nodes are read")
         self.assertEqual(self.content(self.path("calls")), "x\n" * self.count)

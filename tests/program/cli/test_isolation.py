@@ -5,7 +5,10 @@ import signal
 import subprocess
 import time
 
+from server_features import Feature, server_has
 from support import LIMIT, Cluster, Node, OwnNodesTest, eventually, main
+
+from shared.relay import Relay
 
 
 def label(node: Node) -> str:
@@ -158,12 +161,21 @@ class Operators(IsolationTest):
         healthy, third, new = others.nodes
         gone = self.cluster.nodes[0]
         gone.command("FLUSHALL")
-        gone.command("CONFIG", "SET", "bind", "127.0.0.2", "port", str(healthy.port))
-        old = f"127.0.0.2:{healthy.port}"
+        relay = None
+        if server_has(Feature.CHANGE_ADDRESS):
+            gone.command("CONFIG", "SET", "bind", "127.0.0.2", "port", str(healthy.port))
+            old = f"127.0.0.2:{healthy.port}"
+        else:
+            relay = Relay(gone.port)
+            self.addCleanup(relay.close)
+            old = f"127.0.0.1:{relay.port}"
         options = ("--nodes", f"redis://{old},{healthy.url()},{third.url()}", "--max-ttl", "1s", "--guard-grace", "1s")
         self.expect(self.redlock(*options, "init"), 0)
         gone.kill()
-        healthy.command("CONFIG", "SET", "bind", "127.0.0.1 127.0.0.2")
+        if relay:
+            relay.lead_to(healthy.port)
+        else:
+            healthy.command("CONFIG", "SET", "bind", "127.0.0.1 127.0.0.2")
         replaced = self.expect(self.redlock(*options, "--json", "replace", "--old-is-off", old, label(new)), 0)
         self.assertEqual(json.loads(replaced.stdout)["nodes"], [label(new), label(healthy), label(third)])
         self.assertFalse(healthy.command("EXISTS", "redlock:settling"))

@@ -4,6 +4,7 @@ import json
 import re
 
 import managed_services as services
+from server_features import Feature, skip_without
 from support import LIMIT, Node, OwnNodesTest, eventually, main
 
 from shared.redis_cluster import Cluster
@@ -44,10 +45,9 @@ class DisabledDefaultUser(ServiceTest):
     def test_doctor_warns_unless_the_user_can_replay_the_log(self) -> None:
         for rules in (["-@all"], ["~*", "+@all"]):
             with self.subTest(rules=rules):
+                skip_without(Feature.ACL_DRYRUN)
                 node = Node(self.folder, "--appendonly", "yes")
                 self.cluster.nodes.append(node)
-                if "redis_version:6." in str(node.command("INFO", "server")):
-                    self.skipTest("Redis 6 has no ACL DRYRUN")
                 node.command("ACL", "SETUSER", "admin", "on", ">secret", "~*", "+@all")
                 node.command("ACL", "SETUSER", "default", "off", *rules)
                 self.url = f"redis://admin:secret@127.0.0.1:{node.port}"
@@ -68,11 +68,13 @@ class Supported(ServiceTest):
         self.assertEqual(set(self.findings("warning")) & {"may-evict", "replication-hidden"}, set(warnings))
 
     def use_cluster(self, policy: str) -> None:
+        skip_without(Feature.CLUSTER)
         settings = ["maxmemory 100mb", f"maxmemory-policy {policy}", "cluster-require-full-coverage no"]
         settings += [f'rename-command {name} ""' for name in services.AWS_BLOCKED]
         self.url = self.enterContext(Cluster(2, settings=settings)).url("locks")
 
     def test_elasticache(self) -> None:
+        skip_without(Feature.VOLATILE_LRU)
         self.use(services.ELASTICACHE)
         self.assert_works("may-evict")
         self.assertIn("noeviction", self.findings("warning")["may-evict"])
@@ -94,10 +96,12 @@ class Supported(ServiceTest):
         self.assert_works()
 
     def test_memorystore_for_redis(self) -> None:
+        skip_without(Feature.VOLATILE_LRU)
         self.use(services.MEMORYSTORE_REDIS)
         self.assert_works("may-evict")
 
     def test_memorystore_for_valkey(self) -> None:
+        skip_without(Feature.VOLATILE_LRU)
         self.use(services.MEMORYSTORE_VALKEY)
         self.assert_works("may-evict")
 
@@ -142,14 +146,18 @@ class Evictions(ServiceTest):
         self.node.command("provider-config", "SET", "maxmemory", "100mb")
 
     def test_an_evicted_lock_is_not_granted_again(self) -> None:
-        for service in (services.ELASTICACHE, services.AZURE_CACHE):
-            self.use(service)
-            self.init_and_take()
-            for _ in range(2):  # the second time, the settling key is evicted
-                self.evict()
-                self.assert_settles()
+        for name, service in (("ElastiCache", services.ELASTICACHE), ("Azure Cache", services.AZURE_CACHE)):
+            with self.subTest(name):
+                if service is not services.AZURE_CACHE:  # there, redlock accepts the policy with any version
+                    skip_without(Feature.VOLATILE_LRU)
+                self.use(service)
+                self.init_and_take()
+                for _ in range(2):  # the second time, the settling key is evicted
+                    self.evict()
+                    self.assert_settles()
 
     def test_a_reset_of_the_statistics_hides_no_eviction_in_either_database(self) -> None:
+        skip_without(Feature.VOLATILE_LRU)
         self.use(services.ELASTICACHE)
         urls = [f"{self.url}/{number}" for number in (10, 1)]
         for self.url in urls:
@@ -161,6 +169,7 @@ class Evictions(ServiceTest):
                 self.assert_settles()
 
     def test_a_probed_node_votes_again_after_an_eviction(self) -> None:
+        skip_without(Feature.VOLATILE_LRU)
         self.use(services.ELASTICACHE)
         env = self.env(REDLOCK_MAX_TTL="1s")
         self.expect(self.redlock("init", env=env), 0)

@@ -4,6 +4,7 @@ import json
 import shlex
 import subprocess
 
+from server_features import full_access
 from support import LIMIT, PATIENT, Cluster, ProgramTest, eventually, free_port, main
 
 
@@ -47,7 +48,7 @@ class Callers(OperatingTest):
 
     def test_a_user_for_looking_needs_no_list_of_its_own(self) -> None:
         for node in self.cluster.nodes:
-            node.command("ACL", "SETUSER", "app", "on", ">one", "~*", "&*", "+@all", "-scan", "-keys")
+            node.command("ACL", "SETUSER", "app", "on", ">one", *full_access(), "-scan", "-keys")
             node.command("ACL", "SETUSER", "look@er", "on", ">two", "~*", "+@all", "-@write")
         self.take(self.name)
         env = self.env(REDLOCK_NODES=self.cluster.urls("app:one@"))

@@ -6,6 +6,7 @@ import signal
 import subprocess
 from pathlib import Path
 
+from server_features import Feature, full_access, skip_without
 from support import PROGRAM, ProgramTest, environment, eventually, main
 from test_sentinel import Sentinel
 
@@ -52,6 +53,7 @@ class Commands(WithCommand):
         self.assertIn(f"m@127.0.0.1:{sentinel.port} default 127.0.0.1 {node.port}", self.lines("seen"))
 
     def test_a_cluster_runs_it_once_and_waits_for_it(self) -> None:
+        skip_without(Feature.CLUSTER)
         cluster = self.enterContext(Cluster(password=SECRET))
         urls = ",".join(cluster.url(tag).replace(f":{SECRET}@", "") for tag in cluster.tags())
         self.expect(self.given(PRINT, "--nodes", urls, "init"), 0)
@@ -97,7 +99,7 @@ class Failures(WithCommand):
     def test_a_waiting_call_goes_on_while_it_lags_behind_a_new_password(self) -> None:
         def set_password(password: str) -> None:
             for node in self.cluster.nodes:
-                node.command("ACL", "SETUSER", "rotated", "on", "resetpass", f">{password}", "~*", "&*", "+@all")
+                node.command("ACL", "SETUSER", "rotated", "on", "resetpass", f">{password}", *full_access())
                 node.command("CLIENT", "KILL", "USER", "rotated")
 
         set_password("old")

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from health_support import NewNodesTest, becomes, get, label, restart_empty
+from server_features import Feature, server_has, skip_without
 from support import Node, eventually, free_port, main
 
 from shared.resp import encode
@@ -35,9 +36,13 @@ def restart(node: Node) -> None:
 
 
 def load_slowly(node: Node) -> None:
-    node.command("MSET", *(word for i in range(20000) for word in (f"{i}", secrets.token_hex(256))))
-    node.command("SAVE")
-    node.options += ("--key-load-delay", "5000", "--loading-process-events-interval-bytes", "1024")
+    if server_has(Feature.LOADING_INTERVAL):
+        node.command("MSET", *(word for i in range(20000) for word in (f"{i}", secrets.token_hex(256))))
+        node.command("SAVE")
+        node.options += ("--key-load-delay", "5000", "--loading-process-events-interval-bytes", "1024")
+    else:  # it would answer only after every 2 MB of a snapshot, but does so after every 1,000 commands of a log
+        (node.folder / "appendonly.aof").write_bytes(b"*1\r\n$4\r\nPING\r\n" * 2_000_000)
+        node.options += ("--key-load-delay", "1", "--appendonly", "yes")
     restart(node)
 
 
@@ -176,8 +181,8 @@ class Faults(ReadinessTest):
 
     def check(self, fault: Fault) -> None:
         self.needs("exporter")
-        if fault.name == "writes_paused" and self.nodes[0].versions()[0].startswith("6.0"):
-            self.skipTest("this server cannot pause writes alone")
+        if fault.name == "writes_paused":
+            skip_without(Feature.PAUSE_WRITES)
         agent = self.ready_agent()
         for node in self.nodes[:2]:
             if isinstance(kept := fault.inject(node), socket.socket):
@@ -228,8 +233,7 @@ class Reports(ReadinessTest):
         becomes(address, 503, "NOPERM")
 
     def test_doctor_names_the_commands_that_the_lock_user_lacks(self) -> None:
-        if self.nodes[0].versions()[0].startswith("6."):
-            self.skipTest("this server has no ACL DRYRUN")
+        skip_without(Feature.ACL_DRYRUN)
         self.assertNotIn("missing-privileges", self.findings("--lock-user", "locker", user=DOCTOR))
         self.nodes[0].command("ACL", "SETUSER", "locker", "-@scripting")
         finding = self.findings("--lock-user", "locker", user=DOCTOR)["missing-privileges"]

@@ -7,6 +7,7 @@ import subprocess
 
 import jsonschema
 
+from server_features import Feature, skip_without
 from support import LIMIT, PATIENT, Cluster, ProgramTest, eventually, free_port, main
 
 from shared.redis_cluster import Cluster as RedisCluster
@@ -70,8 +71,10 @@ class Schema(ProgramTest):
         self.assertTrue(self.call("probe", 0, "probe", self.cluster.nodes[0].url(), "--wait", "30s")["votes"])
         self.call("probe", 69, "--deployment", "another", "probe", self.cluster.nodes[0].url())
         self.assertIsNone(self.call("health", 69, "health", f"127.0.0.1:{free_port()}")["status"])
-        with RedisCluster(masters=2) as cluster:
-            self.assertEqual(len(self.call("slots", 0, "--nodes", cluster.url("locks"), "slots")["slots"]), 1)
+        with self.subTest("slots"):
+            skip_without(Feature.CLUSTER)
+            with RedisCluster(masters=2) as cluster:
+                self.assertEqual(len(self.call("slots", 0, "--nodes", cluster.url("locks"), "slots")["slots"]), 1)
         self.call("bench", 0, "bench", "--for", "100ms", "--in-use")
         self.call("config", 0, "config")
         self.call("config", 0, "config", env=self.env(REDLOCK_PASSWORD="x", REDLOCK_CONFIG="/dev/null"))

@@ -5,6 +5,7 @@ from pathlib import Path
 from typing import Any
 
 from health_support import becomes, get
+from server_features import Feature, skip_without
 from support import eventually, main
 from test_readiness import ReadinessTest
 
@@ -91,8 +92,8 @@ class StoreFaults(ReadinessTest):
 
     def check(self, kind: type[Store], inject: Callable[[Any], object], works: bool) -> None:
         self.needs("exporter")
-        if kind is ClusterStore and self.nodes[0].versions()[0].startswith("6."):
-            self.skipTest("the test cluster needs Redis 7")
+        if kind is ClusterStore:
+            skip_without(Feature.CLUSTER)
         store = kind(Path(self.folder))
         self.addCleanup(store.end)
         store.start()
