@@ -29,13 +29,23 @@ std::uint16_t port_of(std::string_view text) {
 }  // namespace
 
 std::string SentinelDialogue::begin() {
+  return question(url_.sentinel_user);
+}
+
+std::string SentinelDialogue::again() {
+  return question({});
+}
+
+std::string SentinelDialogue::question(std::string_view user) {
   at_ = 0;
+  sent_user_ = !user.empty();
+  lacks_users_ = false;
   master_ = {};
   cause_ = Cause::none;
   why_.clear();
   std::string out;
-  if (!url_.sentinel_user.empty())
-    redis::append_command(out, {"AUTH", url_.sentinel_user, url_.sentinel_password});
+  if (sent_user_)
+    redis::append_command(out, {"AUTH", user, url_.sentinel_password});
   else if (url_.has_sentinel_password)
     redis::append_command(out, {"AUTH", url_.sentinel_password});
   redis::append_command(out, {"SENTINEL", "get-master-addr-by-name", url_.master});
@@ -52,6 +62,13 @@ SentinelDialogue::Step SentinelDialogue::on_value(const redis::Value& value) {
 SentinelDialogue::Step SentinelDialogue::on_error(std::string_view text, bool in_login) {
   const auto words = text_without(std::string(text), url_.sentinel_password);
   const Cause cause = redis::cause_of_error(text);
+  // Such a Sentinel answers the question if it has no password. Otherwise it gets the password alone.
+  if (in_login && sent_user_ && url_.sentinel_user == "default" &&
+      text.starts_with("ERR wrong number of arguments")) {
+    lacks_users_ = true;
+    return Step::more;
+  }
+  if (lacks_users_ && cause == Cause::authentication) return Step::again;
   if (in_login)
     return fail(cause == Cause::other ? Cause::authentication : cause,
                 "rejected the URL's sentinel_password: " + words);

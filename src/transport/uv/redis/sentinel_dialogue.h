@@ -15,7 +15,7 @@ namespace redlock::uv {
 
 class SentinelDialogue {
  public:
-  enum class Step : std::uint8_t { more, found, failed };
+  enum class Step : std::uint8_t { more, again, found, failed };
 
   // A Sentinel gets its own password only, never the master's.
   explicit SentinelDialogue(const NodeUrl& url) : url_(url) {}
@@ -23,6 +23,8 @@ class SentinelDialogue {
   // Starts a new dialogue and returns the bytes to send.
   std::string begin();
   Step on_value(const redis::Value& value);
+  // Returns the bytes to send after on_value() returned `again`.
+  std::string again();
   [[nodiscard]] bool heard_nothing() const { return at_ == 0; }
 
   // Valid after on_value() returned `found`.
@@ -33,12 +35,15 @@ class SentinelDialogue {
   [[nodiscard]] const std::string& why() const { return why_; }
 
  private:
+  std::string question(std::string_view user);
   Step fail(Cause cause, std::string why);
   Step on_error(std::string_view text, bool in_login);
   Step on_address(const redis::Value& value);
 
   NodeUrl url_;
   int at_ = 0;
+  bool sent_user_ = false;
+  bool lacks_users_ = false;  // a Sentinel of Redis 6.0, whose AUTH takes only a password
   NodeUrl::Endpoint master_;
   Cause cause_ = Cause::none;
   std::string why_;

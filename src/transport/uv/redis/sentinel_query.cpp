@@ -122,6 +122,11 @@ void SentinelQuery::on_bytes(Call& call, std::string_view bytes) {
     switch (call.dialogue.on_value(call.value)) {
       case SentinelDialogue::Step::more:
         break;
+      case SentinelDialogue::Step::again: {
+        std::string question = call.dialogue.again();
+        call.stream->write(question);
+        break;
+      }
       case SentinelDialogue::Step::found:
         return on_found(call);
       case SentinelDialogue::Step::failed:
