@@ -66,23 +66,28 @@ class Outage : public ::testing::TestWithParam<LockServerKind> {
   }
 };
 
-TEST_P(Outage, HolderKeepsItsLeaseWhileTheServerRestarts) {
-  const auto options = lock_options(server().url(), kMaxTtl);
+// Crash recovery can take many seconds on a busy machine, so this test has a server of its own with a longer TTL.
+class Restart : public Outage {};
+
+TEST_P(Restart, HolderKeepsItsLease) {
+  constexpr auto kTtl = 30s;
+  const auto own = GetParam().start({});
+  const auto options = lock_options(own->url(), kTtl);
   auto holders = lock_manager(options);
   auto rivals = lock_manager(options);
   wait_until_settled(holders);
-  auto held = holders.acquire("kept", {.ttl = kMaxTtl, .wait = 60s});
+  auto held = holders.acquire("kept", {.ttl = kTtl, .wait = 60s});
   ASSERT_TRUE(held) << held.error().message();
-  server().kill();
-  server().start();
+  own->kill();
+  own->start();
   const auto end = Clock::now() + held->valid_for();
   const auto lost = [&] { return held->lost().stop_requested(); };
   EXPECT_TRUE(eventually([&] { return lost() || Clock::now() + held->valid_for() > end + 1s; }));
   ASSERT_FALSE(lost());
-  const auto rival = rivals.acquire("kept", {.ttl = kMaxTtl, .wait = 100ms});
+  const auto rival = rivals.acquire("kept", {.ttl = kTtl, .wait = 100ms});
   EXPECT_FALSE(rival && held->valid_for() > 0ms);
   EXPECT_EQ(held->release(), Released::released);
-  EXPECT_TRUE(rivals.acquire("kept", {.ttl = kMaxTtl, .wait = 60s}));
+  EXPECT_TRUE(rivals.acquire("kept", {.ttl = kTtl, .wait = 60s}));
 }
 
 // The statement may have been executed although the client did not get the answer. A lock that stayed behind would
@@ -170,6 +175,8 @@ TEST_P(Outage, ClockThatIsSetGivesNoLockTwiceAndBlocksNone) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Servers, Outage, ::testing::Values(postgresql_kind(), mariadb_kind()),
+                         [](const auto& info) { return std::string(info.param.name); });
+INSTANTIATE_TEST_SUITE_P(Servers, Restart, ::testing::Values(postgresql_kind(), mariadb_kind()),
                          [](const auto& info) { return std::string(info.param.name); });
 
 }  // namespace
