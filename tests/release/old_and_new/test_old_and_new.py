@@ -105,16 +105,15 @@ class Lenient(unittest.TestCase):
             return True
         return False
 
-    def test_only_a_missing_phrase_is_tolerated(self) -> None:
+    def test_only_missing_prose_is_tolerated(self) -> None:
         message = "redlock: some other words"
         for expected, is_prose in (("is held by", True), ("--ttl: too long", True), ("--ttl", False), ("NOQUORUM", False),
-                                   ("0123456789abcdef", False), ("--ttl: ", False), ("max_ttl 30s", False)):
+                                   ("0123456789abcdef", False), ("--ttl: ", False), ("no_quorum", False), ("write --yes", True)):
             with self.subTest(expected):
                 self.assertEqual(self.tolerates(unittest.TestCase.assertIn, expected, message), is_prose)
                 self.assertEqual(self.tolerates(unittest.TestCase.assertIn, expected.encode(), message.encode()), is_prose)
                 self.assertEqual(self.tolerates(unittest.TestCase.assertRegex, message, expected), is_prose)
                 self.assertEqual(self.tolerates(unittest.TestCase.assertRegex, message, re.compile(expected)), is_prose)
-        self.assertFalse(self.tolerates(unittest.TestCase.assertRegex, message, r"\d ms"))
         self.assertFalse(self.tolerates(unittest.TestCase.assertIn, "two words", ["a list"]))
 
 

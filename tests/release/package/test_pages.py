@@ -110,7 +110,7 @@ class Installation(unittest.TestCase):
         (self.cargo / "bin/sudo").unlink()
         user = "setpriv --reuid=65534 --regid=65534 --clear-groups env HOME=/tmp/home scripts/install"
         installation = ["mkdir /tmp/home && chmod a+rx /tmp && chown -R 65534 /tmp/home /tmp/source"]
-        installation += [f"! {user} && test ! -e build", f"{user} '--prefix=~/my programs'"]
+        installation += [f"! {user} --prefix /usr/share/redlock && test ! -e build", f"{user} '--prefix=~/my programs'"]
         self.type(installation, ["'/tmp/home/my programs/bin/redlock' --version"])
 
     def test_apt_installs_the_packages_of_the_table(self) -> None:
