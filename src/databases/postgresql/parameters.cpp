@@ -2,6 +2,7 @@
 #include "postgresql/parameters.h"
 
 #include <libpq-fe.h>
+#include <uv.h>
 
 #include <algorithm>
 #include <array>
