@@ -1,7 +1,7 @@
 """Runs the released tests of the program and of the agent with today's program.
 
-They also check what the project does not promise: the text of messages, and that JSON has no new keys. So a missing
-phrase is only noted, not a failure. JSON is read as a program of that time reads it, which ignores unknown keys. Their
+They also check what the project does not promise: the text of messages, and that JSON has no new keys. So missing
+prose is only noted, not a failure. JSON is read as a program of that time reads it, which ignores unknown keys. Their
 helper that repeats a test until it passes gets one round only.
 """
 
