@@ -22,7 +22,7 @@ configure_for_users() { # DIRECTORY CMAKE_OPTION...
 build_with_progress() { # DIRECTORY [TARGET]...
   local began=$SECONDS
   NINJA_STATUS='     [%f/%t] ' ninja -C "$1" -j "$(build_jobs)" "${@:2}" |
-    sed -uE '/^ninja: (Entering|no work)|Re-checking globbed|\] (Linking|Creating|Generating) /d
+    sed -uE '/^ninja: (Entering|no work)|Re-checking globbed|\] (Linking|Creating|Generating) |standard_headers.dir.Unity/d
       s|Building CXX object .*/(redlock_)?([a-z_]+)\.dir/.*|compiled \2|'
   say "     built in $((SECONDS - began)) s"
 }
