@@ -51,7 +51,7 @@ report_step() { # NAME [REMARK]
 resume_steps() {
   local name needed
   for name in "${steps[@]}"; do
-    ! grep -qs '^ok ' "$records/$name" || state_of[$name]=ok
+    if grep -qs '^ok ' "$records/$name" && ! grep -qx EDITED "$records/$name"; then state_of[$name]=ok; fi
   done
   for name in "${steps[@]}"; do
     needed=${prerequisite_of[$name]}
@@ -93,6 +93,10 @@ finish_step() { # NAME
   fi
   state_of[$1]=$result
   { say "$result $((SECONDS - start_of[$1]))" && grep -aE '^(REPEATED|SKIPPED|NO REGISTRY|COUNTS): ' "$log"; } >"$records/$1" || true
+  # A failed build or check has no test cases, but the summary must not say "0 failed".
+  [[ $result != FAILED ]] || grep -qE '^COUNTS: [0-9]+ [1-9]' "$records/$1" || say 'COUNTS: 0 1 0' >>"$records/$1"
+  # The step may have seen an edit, so a later run must not rely on it.
+  [[ $result != ok || $records == */"$(source_id)" ]] || say EDITED >>"$records/$1"
   report_step "$1"
   [[ $result != FAILED ]] || { say "    the end of $log:" && tail -n 30 "$log" | sed 's/^/    /'; }
 }

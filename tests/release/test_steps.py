@@ -61,6 +61,10 @@ class Results(InAClone):
         code, said = self.finish("step a one fake 0 'COUNTS: 5 0 1'; step b two fake 8 'COUNTS: 2 1 3'")
         self.assertEqual((code, said.splitlines()[-1]), (1, "7 passed, 1 failed, 4 skipped"))
 
+    def test_a_failed_step_without_cases_counts_as_a_failure(self) -> None:
+        _, said = self.finish("step a one fake 0 'COUNTS: 5 0 0'; step b build false")
+        self.assertEqual(said.splitlines()[-1], "5 passed, 1 failed, 0 skipped")
+
     def test_a_silent_registry_is_neither_a_pass_nor_a_failure(self) -> None:
         for code, said in (self.run_step(69, SILENT), self.run_step(8, PASSED, FAILED, SILENT)):
             self.assertEqual(code, 69, said)
@@ -131,6 +135,12 @@ class Resumption(InAClone):
             change()
             self.finish("step tests one note one", resume=True)
             self.assertEqual(self.ran(), ["one"])
+
+    def test_a_step_that_may_have_seen_an_edit_runs_again(self) -> None:
+        for _ in range(2):
+            self.finish("edit() { note one; touch new.cpp; }; step tests one edit", resume=True)
+            self.assertEqual(self.ran(), ["one"])
+            (self.clone / "new.cpp").unlink()
 
     def test_records_count_only_if_asked_for(self) -> None:
         for _ in range(2):
