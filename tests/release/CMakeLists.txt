@@ -12,6 +12,7 @@ if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/dev")
 endif()
 redlock_python_test(steps GROUP quick FILE test_steps.py)
 redlock_python_test(manual_claims GROUP quick FILE test_claims.py)
+redlock_python_test(install_arguments GROUP quick FILE test_install.py)
 redlock_python_test(release_refusals GROUP quick FILE test_refusals.py)
 
 if(TARGET redlock_program)

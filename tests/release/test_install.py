@@ -1,0 +1,45 @@
+"""scripts/install refuses bad arguments before it installs or builds anything. package/test_pages.py runs the rest."""
+
+import os
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from shared import manual
+
+INSTALL = Path(__file__).resolve().parents[2] / "scripts/install"
+
+
+class Arguments(unittest.TestCase):
+    def setUp(self) -> None:
+        self.home = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="redlock-install-")))
+        manual.stand_in(self.home / "bin", "cmake", 'printf "%s\\n" "$@"; exit 1')
+        self.env = {**os.environ, "HOME": str(self.home), "PATH": manual.without_installing(self.home / "bin")}
+
+    def install(self, *words: str) -> "subprocess.CompletedProcess[str]":
+        return subprocess.run([INSTALL, *words], cwd=self.home, env=self.env, capture_output=True, text=True, check=False)
+
+    def test_a_mistake_is_one_line_before_any_work(self) -> None:
+        (self.home / "dangling").symlink_to("nowhere")
+        for words, code, fact in (
+            (["--prefix"], 64, "--prefix"),
+            (["--prefix", "-DREDLOCK_AGENT=OFF"], 64, "-DREDLOCK_AGENT=OFF"),
+            (["-D", "CMAKE_INSTALL_PREFIX=/opt"], 64, "--prefix"),
+            (["--quick"], 64, "--quick"),
+            (["--prefix", "bin/cmake/below"], 1, "bin/cmake"),
+            (["--prefix", "dangling"], 1, "dangling"),
+        ):
+            with self.subTest(words=words):
+                done = self.install(*words)
+                self.assertEqual((done.returncode, done.stdout, len(done.stderr.splitlines())), (code, "", 1), done.stderr)
+                self.assertIn(fact, done.stderr)
+
+    def test_cmake_gets_an_absolute_prefix(self) -> None:
+        for given, below_home in (("~", ""), ("~/my programs", "my programs"), ("relative", "relative")):
+            with self.subTest(given):
+                self.assertIn(f"-DCMAKE_INSTALL_PREFIX={self.home / below_home}\n", self.install(f"--prefix={given}").stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()
