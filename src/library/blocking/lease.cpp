@@ -81,11 +81,17 @@ std::stop_token Lease::lost() const {
   return state_ ? state_->lost.get_token() : std::stop_token{};
 }
 
+// With -Os, g++ 12 warns about the constructor of libstdc++'s own stop_source.
+#pragma GCC diagnostic push
+#ifndef __clang__
+#pragma GCC diagnostic ignored "-Wmaybe-uninitialized"
+#endif
 std::stop_token Lease::given_up() const {
   if (!state_) return {};
   if (!state_->on_give_up.stop_possible()) state_->on_give_up = std::stop_source();
   return state_->on_give_up.get_token();
 }
+#pragma GCC diagnostic pop
 
 expected<std::chrono::milliseconds, Error> Lease::extend(std::optional<std::chrono::milliseconds> ttl) {
   if (!state_) return unexpected<Error>(Error{ErrorCode::lost, "the lease is empty", {}, {}});
