@@ -20,13 +20,15 @@ function(redlock_copy_hiredis archive)
   file(MAKE_DIRECTORY "${directory}")
   list(TRANSFORM redlock_hiredis_functions PREPEND "-Wl,-u," OUTPUT_VARIABLE wanted)
   list(TRANSFORM redlock_hiredis_functions REPLACE ".+" "--redefine-sym=\\0=${redlock_hiredis_prefix}\\0" OUTPUT_VARIABLE renamed)
-  list(TRANSFORM redlock_hiredis_functions PREPEND "--keep-global-symbol=${redlock_hiredis_prefix}" OUTPUT_VARIABLE kept)
-  # Bytecode for link-time optimization would still have the original names.
+  list(TRANSFORM redlock_hiredis_functions PREPEND --keep-global-symbol= OUTPUT_VARIABLE kept)
   set(extract "${CMAKE_CXX_COMPILER}" ${CMAKE_CXX_COMPILER_ARG1} -r -nostdlib -fno-lto ${wanted} "${archive}" -o extracted.o)
-  set(rename "${CMAKE_OBJCOPY}" ${renamed} ${kept} "--remove-section=.gnu.*lto_*" extracted.o renamed.o)
+  # Two steps, since GNU's and LLVM's objcopy apply the options in different orders. Bytecode for link-time optimization
+  # would keep the original names.
+  set(localize "${CMAKE_OBJCOPY}" ${kept} "--remove-section=.gnu.*lto_*" extracted.o localized.o)
+  set(rename "${CMAKE_OBJCOPY}" ${renamed} localized.o renamed.o)
   list(TRANSFORM redlock_hiredis_functions PREPEND "-Wl,--require-defined=${redlock_hiredis_prefix}" OUTPUT_VARIABLE required)
   set(check "${CMAKE_CXX_COMPILER}" ${CMAKE_CXX_COMPILER_ARG1} -shared -Wl,-z,text ${required} renamed.o -o check.so)
-  foreach(step extract rename check)
+  foreach(step extract localize rename check)
     execute_process(COMMAND ${${step}} WORKING_DIRECTORY "${directory}" RESULT_VARIABLE status OUTPUT_QUIET
       ERROR_FILE "${directory}/errors.log")
     if(NOT status EQUAL 0)

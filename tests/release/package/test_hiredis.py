@@ -6,6 +6,7 @@ test_applications.py tests the usual build, whose private copy works with every 
 import os
 import shlex
 import subprocess
+import tempfile
 import unittest
 from pathlib import Path
 
@@ -22,6 +23,18 @@ find_package(redlock CONFIG REQUIRED COMPONENTS static async)
 add_executable(mine {object})
 target_link_libraries(mine redlock::async)
 """
+
+
+class PrivateCopy(unittest.TestCase):
+    def test_the_tools_of_each_compiler_make_one(self) -> None:
+        for compiler in ("g++", "clang++"):
+            with self.subTest(compiler), tempfile.TemporaryDirectory(prefix="redlock-hiredis-") as build:
+                configure = ["cmake", "--preset", "install", "-B", build, f"-DCMAKE_CXX_COMPILER={compiler}"]
+                subprocess.run(configure, cwd=ROOT, check=True, capture_output=True)
+                listed = subprocess.check_output(
+                    ["nm", "--defined-only", "--extern-only", f"{build}/hiredis/reader.o"], text=True
+                )
+                self.assertRegex(listed, r"^(\w+ T redlock_hiredis_\w+\n){4}$")
 
 
 class SharedHiredis(unittest.TestCase):
