@@ -93,6 +93,10 @@ TEST_P(Restart, HolderKeepsItsLease) {
 // The statement may have been executed although the client did not get the answer. A lock that stayed behind would
 // be blocked for the rest of this test.
 TEST_P(Outage, ConnectionMayBreakAtAnyByte) {
+  {  // MySQL's first login exchanges a key, and a break during that exchange is reported as `denied`
+    auto first = lock_manager(lock_options(server().url(), kMaxTtl));
+    wait_until_settled(first);
+  }
   constexpr auto kLong = 600s;
   constexpr std::size_t kStep = 331;
   auto direct_options = lock_options(server().url(), kLong);
