@@ -17,6 +17,7 @@ from support import Node, eventually, free_port, main
 from shared.resp import encode
 
 LOCKER, DOCTOR = "locker:choose-a-password@", "doctor:choose-another@"
+REQUIRED_KEYS = "~redlock:guard ~redlock:settling ~redlock:voters"
 
 
 def commands(*lines: str) -> Callable[[Node], None]:
@@ -117,7 +118,18 @@ FAULTS = [
     # The pause also blocks the EVALSHA in the handshake of a new connection.
     Fault("writes_paused", commands("CLIENT PAUSE 600000 WRITE"), "CLIENT PAUSE", False, "unreachable"),
     Fault("wrong_password", commands("ACL SETUSER locker resetpass >other", "CLIENT KILL USER locker"), "WRONGPASS", False),
-    Fault("prefix_forbidden", commands("ACL SETUSER locker resetkeys ~redlock:*"), "NOPERM", False),
+    Fault("limited_to_some_names", commands("ACL SETUSER locker resetkeys ~lock:job* ~redlock:*"), None),
+    Fault("limited_to_required_keys", commands(f"ACL SETUSER locker resetkeys ~lock:job* {REQUIRED_KEYS}"), None),
+    Fault(
+        "limited_and_out_of_memory",
+        commands("ACL SETUSER locker resetkeys ~lock:job* ~redlock:*", "CONFIG SET maxmemory 1"),
+        "OOM",
+    ),
+    Fault(
+        "limited_and_too_few_replicas",
+        commands(f"ACL SETUSER locker resetkeys ~lock:job* {REQUIRED_KEYS}", "CONFIG SET min-replicas-to-write 1"),
+        "NOREPLICAS",
+    ),
     Fault("scripts_forbidden", commands("ACL SETUSER locker -@scripting"), "NOPERM", False),
     Fault("info_forbidden", commands("ACL SETUSER locker -info"), "INFO", False),
     *(
@@ -238,6 +250,16 @@ class Reports(ReadinessTest):
         self.nodes[0].command("ACL", "SETUSER", "locker", "-@scripting")
         finding = self.findings("--lock-user", "locker", user=DOCTOR)["missing-privileges"]
         self.assertEqual(finding["remedy"], "allow the user locker to run EVAL, EVALSHA on the keys lock:*")
+
+    def test_doctor_notes_a_user_who_is_limited_to_some_names(self) -> None:
+        self.assertNotIn("limited-user", self.findings())
+        self.nodes[0].command("ACL", "SETUSER", "locker", "resetkeys", "~lock:orders:*", "~redlock:*")
+        reports = [self.findings()]
+        if server_has(Feature.ACL_DRYRUN):
+            reports.append(self.findings("--lock-user", "locker", user=DOCTOR))
+        for findings in reports:
+            self.assertEqual(findings["limited-user"]["severity"], "note")
+            self.assertFalse({"refused", "missing-privileges"} & findings.keys())
 
     def test_the_agent_logs_once_why_it_is_not_ready(self) -> None:
         log = Path(self.path("log"))

@@ -17,6 +17,20 @@ bool is_denied(const redis::Value& reply) {
   return reply.type == redis::Value::Type::error && redis::cause_of_error(reply.text) == Cause::permission;
 }
 
+// Positions in lock_commands().
+constexpr std::size_t kSetReply = 0;
+constexpr std::size_t kGetReply = 1;
+
+bool denies(const uv::RawAnswer& answer, std::size_t command) {
+  return answer.cause == Cause::none && is_denied(answer.values[command]);
+}
+
+Question writes_to(std::string_view key) {
+  Question writes;
+  for (const auto& command : lock_commands(key)) writes.add(command);
+  return writes;
+}
+
 WriteError first_write_error(const uv::RawAnswer& answer) {
   if (answer.cause == Cause::timed_out)
     return {answer.cause,
@@ -28,8 +42,8 @@ WriteError first_write_error(const uv::RawAnswer& answer) {
   return {};
 }
 
-// What a read-only user can ask instead. Only the last command is a write: it tells such a user from one who merely
-// lacks SET, or access to the prefix.
+// What a user can ask who may write neither of the unused keys. Only the last command is a write: it tells such a user from
+// one who merely lacks SET.
 Question read_only_check(const std::string& unused_name) {
   return Question()
       .add({"INFO", "persistence"})
@@ -85,23 +99,27 @@ void check_writes(uv::UvHost& host, core::Node node, const ClientOptions& option
   if (auto* database = dynamic_cast<sql::DatabaseNode*>(&host.link(node)))
     return check_table_writes(*database, std::move(done));
   // Random, so that no lock has this name. Constant, so that error messages that quote it do not change.
-  static const Token unused = host.random().token;
-  const std::string name = "redlock:check:" + unused.to_string();
-  const std::string key = options.prefix + name;
+  static const std::string name = "redlock:line:check:" + host.random().token.to_string();
   const auto send = [&host, node, timeout = options.connect_timeout](const Question& question, auto then) {
     host.raw(node, question.resp, question.replies, timeout, std::move(then));
   };
-  Question writes;
-  for (const auto& command : lock_commands(key)) writes.add(command);
-  send(writes, [send, name, user, done = std::move(done)](const uv::RawAnswer& answer) {
-    const WriteError error = first_write_error(answer);
-    if (user == CheckAs::lock_client || answer.cause != Cause::none || !is_denied(answer.values.front()))
-      return done(error);
-    send(read_only_check(name), [error, done](const uv::RawAnswer& facts) {
-      if (facts.cause != Cause::none) return done(first_write_error(facts));
-      done(is_denied(facts.values.back()) ? infer_write_error(facts.values) : error);
-    });
-  });
+  // A user may be limited to some of the lock names, which it cannot look up. So try a key of redlock's own first.
+  send(writes_to(name),
+       [send, user, key = options.prefix + name, done = std::move(done)](const uv::RawAnswer& own) {
+         if (!denies(own, kSetReply)) return done(first_write_error(own));
+         const bool hides_own_key = denies(own, kGetReply);
+         send(writes_to(key), [=](const uv::RawAnswer& answer) {
+           const WriteError error = first_write_error(answer);
+           const bool hides_both_keys = hides_own_key && denies(answer, kGetReply);
+           if (!denies(answer, kSetReply) || (user == CheckAs::lock_client && !hides_both_keys))
+             return done(error);
+           send(read_only_check(name), [error, done](const uv::RawAnswer& facts) {
+             if (facts.cause != Cause::none) return done(first_write_error(facts));
+             const bool can_infer = !is_denied(facts.values.front()) && is_denied(facts.values.back());
+             done(can_infer ? infer_write_error(facts.values) : error);
+           });
+         });
+       });
 }
 
 void check_privileges(uv::UvHost& host, core::Node node, CheckAs user, std::function<void(WriteError)> done) {

@@ -89,6 +89,10 @@ void check_state(const NodeFacts& node, Findings& out) {
   if (!node.missing_grants.empty())
     out.add(Severity::error, "missing-privileges", node,
             "the user lacks the privileges required to acquire locks", node.missing_grants);
+  if (!node.limited_keys.empty())
+    out.add(Severity::note, "limited-user", node,
+            "the user may access only some of the keys " + printable(node.limited_keys) + ", or none",
+            "if locks are denied, check the key patterns in the user's permissions (ACL)");
   if (!probe.successor.empty() &&
       (probe.state == GuardState::not_listed || probe.state == GuardState::unreachable))
     return out.add(Severity::warning, "leaving", node, "the node is being replaced by " + probe.successor,

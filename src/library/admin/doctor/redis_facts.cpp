@@ -105,7 +105,7 @@ class Gathering {
     ask_default_user();
     ask_connections();
     ask_rights(lock_user);
-    if (!lock_user.empty()) ask_lock_permissions();
+    lock_user.empty() ? ask_own_prefix_access() : ask_lock_permissions();
     check_open();
   }
 
@@ -236,29 +236,51 @@ class Gathering {
         [](NodeFacts& node, const Answer& answer) { read_user(answer, node); });
   }
 
-  // check_writes() only covers the user that doctor connects as.
-  void ask_lock_permissions() {
-    const auto prefix_of = [this](const NodeFacts& node) {
-      const std::string& tag = shot_.engine().urls()[static_cast<std::size_t>(&node - nodes_.data())].tag;
-      return (tag.empty() ? "" : '{' + tag + '}') + options_.prefix;
-    };
+  // Returns the key as a cluster slot stores it. The arguments of ACL DRYRUN get no hash tag by themselves.
+  [[nodiscard]] std::string tagged(const NodeFacts& node, std::string_view key) const {
+    const std::string& tag = shot_.engine().urls()[static_cast<std::size_t>(&node - nodes_.data())].tag;
+    return (tag.empty() ? "" : '{' + tag + '}').append(key);
+  }
+
+  // check_writes() accepts a user who is limited to some lock names, or to none.
+  void ask_own_prefix_access() {
     each(
-        [&](NodeFacts& node, Question& question) {
-          const std::string key = prefix_of(node) + "name";
-          for (auto& words : lock_commands(key)) {
-            words.insert(words.begin(), {"ACL", "DRYRUN", node.user});
-            question.add(words);
-          }
+        [this](NodeFacts&, Question& question) {
+          question.add({"PTTL", options_.prefix + "name"});
         },
-        [&](NodeFacts& node, const Answer& answer) {
+        [this](NodeFacts& node, const Answer& answer) {
+          if (answer.whole() && answer.raw.values.front().type == Type::error &&
+              redis::cause_of_error(answer.raw.values.front().text) == Cause::permission)
+            node.limited_keys = tagged(node, options_.prefix) + "*";
+        });
+  }
+
+  // check_writes() only covers the user that doctor connects as. A command that is denied only for the lock's key shows a
+  // user who is limited to other names.
+  void ask_lock_permissions() {
+    each(
+        [this](NodeFacts& node, Question& question) {
+          for (const std::string& key :
+               {tagged(node, options_.prefix + "name"), tagged(node, "redlock:guard")})
+            for (auto& words : lock_commands(key)) {
+              words.insert(words.begin(), {"ACL", "DRYRUN", node.user});
+              question.add(words);
+            }
+        },
+        [this](NodeFacts& node, const Answer& answer) {
           const auto commands = lock_commands({});
+          const std::string keys = tagged(node, options_.prefix) + "*";
+          // A bulk string is the reason for a denial.
+          const auto is_denied = [&](std::size_t i) { return answer.raw.values[i].type == Type::bulk; };
           std::string denied;
-          for (std::size_t i = 0; answer.whole() && i < commands.size(); ++i)
-            if (answer.raw.values[i].type == Type::bulk)  // the reason for the denial
+          for (std::size_t i = 0; answer.whole() && i < commands.size(); ++i) {
+            if (is_denied(i) && is_denied(commands.size() + i))
               denied.append(denied.empty() ? "" : ", ").append(commands[i].front());
+            if (is_denied(i) && !is_denied(commands.size() + i)) node.limited_keys = keys;
+          }
           if (!denied.empty())
-            node.missing_grants = printable("allow the user " + node.user + " to run " + denied +
-                                            " on the keys " + prefix_of(node) + "*");
+            node.missing_grants =
+                printable("allow the user " + node.user + " to run " + denied + " on the keys " + keys);
         });
   }
 
