@@ -120,6 +120,21 @@ TEST(FencingOrder, TokensGrowForAllQuorumsAndLostCounters) {
   EXPECT_GT(five.granted(), 0.9);
 }
 
+// The bounds that docs/concepts/fencing.md states. Without counters, only the settling time makes up for the step.
+TEST(FencingOrder, ToleranceForClocksSetBackDuringDataLoss) {
+  constexpr Fencing kNow = 10000000;
+  const auto grows = [](Fencing first_ahead, Fencing second_ahead, Fencing set_back) {
+    Nodes before(3);
+    Nodes after(3, {0, -set_back});
+    const Fencing first = hold(before, kNow, kNow + first_ahead, {0, 1});
+    return hold(after, kNow + 1000, kNow + 1000 + second_ahead, {0, 1}) > first;
+  };
+  EXPECT_TRUE(grows(5000, -5000, 499));
+  EXPECT_FALSE(grows(5000, -5000, 500));
+  EXPECT_TRUE(grows(0, -5000, 749));
+  EXPECT_FALSE(grows(0, -5000, 750));
+}
+
 // The counters are 9, 2 and 0, and each grant raises them by one. The first holder asks nodes 0 and 1, which
 // return 10 and 3. Only node 0 has stored 10. The second holder asks nodes 1 and 2, and would get only 4. So
 // the first one must not get the token 10 before a majority has stored it.
