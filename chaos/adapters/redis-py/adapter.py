@@ -158,7 +158,12 @@ class CountedLock(ScriptLock):
         return bool(answer)
 
     def count(self) -> Any:
-        return self.redis.incr(f"count:{self.name}")
+        key = f"count:{self.name}"
+        token = self.redis.incr(key)
+        with suppress(RedisError):  # the expected answer
+            if self.redis.get(key) is None and now_us() < self.until_us:
+                raise SystemExit(f"{key} is missing after INCR, so a writer would overlook a counted reader")
+        return token
 
 
 class EitherLock(CountedLock):

@@ -184,16 +184,15 @@ void add_guard_and_notes(sql::Dialect& d) {
 
 void add_values(sql::Dialect& d) {
   d.read_value = {text(
-      "SELECT {facts}, l.version, l.owner, l.expires, l.fence, l.more, r.more, o.version, h.more FROM "
-      "{one guard}"
-      " LEFT JOIN redlock_locks l ON l.name = $1 LEFT JOIN redlock_locks r"
-      " ON r.name = CAST(CONCAT('redlock:note:value1:', IFNULL($2, l.owner)) AS BINARY) AND r.expires >= "
-      "{now}"
-      " LEFT JOIN redlock_locks o ON o.name = CAST(CONCAT('redlock:note:value1:', l.owner) AS BINARY) AND "
-      "o.expires >= {now}"
-      " LEFT JOIN redlock_locks h ON h.name = CAST(CONCAT('redlock:note:', l.owner) AS BINARY) AND h.expires "
-      ">= "
-      "{now}")};
+      "SELECT {facts}, l.version, l.owner, l.expires, l.fence, l.more, r.more, o.version, h.more,"
+      " c.expires - {now} FROM {one guard} LEFT JOIN redlock_locks l ON l.name = $1 LEFT JOIN redlock_locks r"
+      " ON r.name = CAST(CONCAT('redlock:note:value1:', IFNULL($2, l.owner)) AS BINARY)"
+      " AND r.expires >= {now} LEFT JOIN redlock_locks o"
+      " ON o.name = CAST(CONCAT('redlock:note:value1:', l.owner) AS BINARY) AND o.expires >= {now}"
+      " LEFT JOIN redlock_locks h"
+      " ON h.name = CAST(CONCAT('redlock:note:', l.owner) AS BINARY) AND h.expires >= {now}"
+      " LEFT JOIN redlock_locks c"
+      " ON c.name = CAST(CONCAT('redlock:note:', $3) AS BINARY) AND c.expires >= {now}")};
   // The inner SELECT locks the lock's row, and yields two rows to write: the lock's and the note's.
   d.write_value = {text(
       "{insert} IF(two.note, CAST(CONCAT('redlock:note:', $7) AS BINARY), l.name), l.version + 1, "

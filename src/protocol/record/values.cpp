@@ -21,6 +21,8 @@ struct ValueExecution {
 
   [[nodiscard]] bool is_refused() const { return beside.record && beside.record->refuses(request.version); }
 
+  [[nodiscard]] bool is_counter() const { return beside.counter_ttl > Millis{0}; }
+
   [[nodiscard]] Millis stay() const { return core::longest_life(request.max_ttl); }
 
   // A record outlives its key.
@@ -51,7 +53,8 @@ struct ValueExecution {
         found.contested = found.contested || !core::is_for_poller(entry.token);
       }
     found.record = beside.record;
-    if (request.step == Step::read || request.step == Step::promise) {
+    found.is_counter = is_counter();
+    if (request.step != Step::write && request.step != Step::release) {
       if (lock.key) found.note = beside.note;
     } else if (found.record) {
       found.record->body.clear();
@@ -73,6 +76,14 @@ struct ValueExecution {
     return result;
   }
 
+  ValueResult mark_counter() {
+    const bool changes = request.shortens || beside.counter_ttl < request.ttl;
+    if (changes) beside.counter_ttl = request.ttl;
+    ValueResult result = found();
+    result.stores_counter = changes;
+    return result;
+  }
+
   [[nodiscard]] bool may_set_key() const {
     const bool in_time = request.sets_until == Millis{0} || now <= request.sets_until;
     return request.sets_key && in_time && !(beside.record && beside.record->outlasts_key(now));
@@ -80,6 +91,7 @@ struct ValueExecution {
 
   ValueResult write() {
     if (is_refused() || (lock.key ? lock.key->owner != request.token : !may_set_key())) return found();
+    if (request.version == core::kFirstVersion && is_counter()) return found();
     Millis end = now + request.ttl;
     const bool is_repeated = lock.key && beside.record && beside.record->version == request.version;
     if (is_repeated && (request.rest == Millis{0} || lock.key->expires >= end))
@@ -123,6 +135,7 @@ ValueResult execute(LockRecord& lock, Beside& beside, const core::ValueRequest& 
     if (request.token == Token{}) beside.record.reset();
   }
   if (request.step == Step::promise) return execution.promise();
+  if (request.step == Step::mark_counter) return execution.mark_counter();
   if (request.step == Step::release) return execution.release(now, publish, scripts);
   if (request.step != Step::write) return execution.found();
   ValueResult result = execution.write();

@@ -18,6 +18,7 @@ struct Beside {
   bool owner_has_record = false;
   std::string note{};  // the holder note of the token that has the lock
   bool settling = false;
+  core::Millis counter_ttl{0};  // of the marker that the name is a counter; 0: there is none
 };
 
 struct ValueResult {
@@ -27,7 +28,8 @@ struct ValueResult {
   bool stores = false;
   // A write or a release was accepted. The node must then also update the holder note and its directories of long locks.
   bool applied = false;
-  core::Millis record_ttl{0};  // also that of the holder note
+  core::Millis record_ttl{0};   // also that of the holder note
+  bool stores_counter = false;  // `Beside::counter_ttl` has changed
 };
 
 // Executes any step but a listing, at the time `now` of the node's clock.

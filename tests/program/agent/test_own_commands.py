@@ -116,12 +116,16 @@ class Fencing(AgentTest):
     def token_of_run(self) -> int:
         return int(self.expect(self.redlock("run", "--fence", self.name, "--", "printenv", "REDLOCK_FENCE"), 0).stdout)
 
+    def reuse_counter_as_lock(self, client: Client) -> None:
+        self.assertEqual(client.ask("DEL", self.name), 1)
+        support.eventually(lambda: take(client, self.name) == "OK", "INCR has released the name")
+
     def test_tokens_grow_whoever_gives_them(self) -> None:
         one, other = self.two_agents()
         tokens = []
         for near, far in ((one, other), (other, one)):
             tokens += [self.token_of_run(), near.ask("INCR", self.name), far.ask("incrby", self.name, "1")]
-            support.eventually(lambda: take(near, self.name) == "OK", "INCR has released the name")
+            self.reuse_counter_as_lock(near)
             tokens += [far.ask("REDLOCK.FENCE", self.name, "me"), near.ask("REDLOCK.FENCE", self.name, "me")]
             self.assertEqual(far.ask("DEL", self.name), 1)
         tokens.append(self.token_of_run())
@@ -134,7 +138,7 @@ class Fencing(AgentTest):
         for node in self.cluster.nodes:
             for counter in node.command("KEYS", "redlock:fence:*"):
                 node.command("SET", counter, ahead, "KEEPTTL")
-        support.eventually(lambda: take(one, self.name) == "OK", "INCR has released the name")
+        self.reuse_counter_as_lock(one)
         tokens = [ahead, other.ask("REDLOCK.FENCE", self.name, "me")]
         self.assertEqual(one.ask("DEL", self.name), 1)
         tokens += [self.token_of_run(), other.ask("INCR", self.name)]
@@ -150,6 +154,44 @@ class Fencing(AgentTest):
         self.assertEqual([other.ask("DEL", self.name), take(other, self.name, "you")], [1, "OK"])
         self.assertIsNone(one.ask("REDLOCK.FENCE", self.name, "me"))
         self.assertIn("use REDLOCK.FENCE", one.ask("EVAL", "return redis.call('incr', KEYS[1])", "1", "counter").text)
+
+
+class Counters(AgentTest):
+    def counted(self) -> tuple[Client, Client]:
+        reader, writer = self.two_agents()
+        self.assertGreater(reader.ask("INCRBY", self.name, "1"), 0)
+        support.eventually(lambda: self.cluster.holder(self.name) is None, "INCR has released the name")
+        return reader, writer
+
+    def test_a_writer_does_not_overlook_a_counted_reader(self) -> None:
+        reader, writer = self.counted()
+        self.assertEqual(reader.ask("EXPIRE", self.name, "3600"), 1)
+        guarded = "if not redis.call('get', KEYS[1]) then return redis.call('set', KEYS[2], 'w', 'NX', 'PX', 25000) end"
+        for words in (
+            ("SET", self.name, "0", "NX", "EX", "3600"),
+            ("SET", self.name, "0"),
+            ("GET", self.name),
+            ("MGET", "other", self.name),
+            ("TTL", self.name),
+            ("HSETNX", self.name, "owner", "1"),
+            ("WATCH", self.name),
+            ("EVAL", guarded, "2", self.name, self.name + ":writer"),
+            ("EVAL", "redis.pcall('get', KEYS[1]) return 1", "1", self.name),
+        ):
+            with self.subTest(words):
+                self.assert_mentions(writer.ask(*words).text, self.name, "INCR", "REDLOCK.ACQUIRE")
+        self.assertEqual([writer.ask("EXISTS", self.name), writer.ask("EXISTS", self.name + ":writer")], [1, 0])
+
+    def test_a_counter_expires_when_its_client_says(self) -> None:
+        reader, writer = self.counted()
+        self.assertEqual(reader.ask("PEXPIRE", self.name, "100"), 1)
+        support.eventually(lambda: take(writer, self.name) == "OK", "the counter has expired")
+
+    def test_other_kinds_of_locks_can_share_the_counter(self) -> None:
+        reader, writer = self.counted()
+        token, fence = acquire(writer, self.name, "WAIT", "5000", "FENCE")
+        self.assertEqual(writer.ask("REDLOCK.RELEASE", self.name, token), 1)
+        self.assertGreater(reader.ask("INCR", self.name), fence)
 
 
 class Unavailable(AgentTest):

@@ -92,6 +92,14 @@ class Common:
             self.assertEqual(other.ask("EVAL", HASH_RELEASE, "2", self.name, "latch", "me"), 1)
             self.assertIsNone(one.ask("REDLOCK.FENCE", self.name, "me"))
 
+        def test_counter(self) -> None:
+            one, other = self.two_agents()
+            self.assertLess(one.ask("INCR", self.name), other.ask("INCR", self.name))
+            self.assertIn("INCR", one.ask("GET", self.name).text)
+            support.eventually(lambda: "INCR" in getattr(take(one, self.name), "text", ""), "the acquisition fails")
+            self.assertEqual([one.ask("EXPIRE", self.name, "60"), other.ask("DEL", self.name)], [1, 1])
+            self.assertEqual(take(one, self.name), "OK")
+
         def test_signal(self) -> None:
             one, other = self.two_agents()
             self.assertEqual(take(one, self.name, life=8000), "OK")

@@ -98,6 +98,44 @@ TEST_F(ServerValues, AnswerAsTheModelDoes) {
   }
 }
 
+TEST_F(ServerValues, CounterMarkerRefusesOnlyAcquisitions) {
+  const std::string marker = "redlock:value1:counter:" + key_;
+  record::Beside beside;
+  const auto mark = [&](core::Millis ttl, bool shortens) {
+    const Ask request{
+        .step = Ask::Step::mark_counter, .shortens = shortens, .ttl = ttl, .max_ttl = kQueueMaxTtl};
+    EXPECT_EQ(wire_.ask(request, key_).text,
+              record::execute(lock_, beside, request, core::Micros{clock()}).text);
+    const core::Millis left{wire_.command({"PTTL", marker}).integer};
+    EXPECT_LT(std::chrono::abs(left - beside.counter_ttl), 50s);
+    return beside.counter_ttl;
+  };
+  const auto write = [&](core::Version version) {
+    const Ask request{.token = kHolder,
+                      .step = Ask::Step::write,
+                      .sets_key = true,
+                      .version = version,
+                      .ttl = kLongLife,
+                      .max_ttl = kQueueMaxTtl,
+                      .texts = &texts_};
+    const Interpreted got = wire_.ask(request, key_);
+    EXPECT_EQ(timeless(got.text),
+              timeless(record::execute(lock_, beside, request, core::Micros{clock()}).text));
+    return got;
+  };
+  EXPECT_EQ(mark(2h, false), 2h);
+  EXPECT_EQ(mark(1h, false), 2h);
+  EXPECT_EQ(mark(3h, false), 3h);
+  EXPECT_EQ(mark(1h, true), 1h);
+  EXPECT_TRUE(core::read_found(write(core::kFirstVersion).text).value().is_counter);
+  EXPECT_EQ(owner(), "");
+  EXPECT_EQ(mark(0h, true), 0h);
+  EXPECT_EQ(wire_.command({"DBSIZE"}).integer, 0);
+  mark(1h, false);
+  EXPECT_EQ(write({{}, 3}).reply.kind,
+            core::ReplyKind::granted);  // restores a lock that a majority has granted
+}
+
 TEST_F(ServerValues, LongLockIsListedOnceItIsOverdue) {
   const auto overdue = [this] {
     return wire_.ask(Ask{.step = Ask::Step::overdue, .max_ttl = kQueueMaxTtl}, "").text;

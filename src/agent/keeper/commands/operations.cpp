@@ -184,7 +184,7 @@ std::optional<std::string> Operations::refusal(const std::vector<Change>& change
     return "ERR a script can change at most " + std::to_string(core::kMostNames) + " keys";
   for (const Change& change : changes) {
     if (auto why = refusal(change.name)) return why;
-    if (!strict_ttl_ || change.keeps_life) continue;
+    if (!strict_ttl_ || change.keeps_life || change.is_counter) continue;
     if (change.life == kEndless)
       return "ERR the agent is running with --strict-ttl, so every lock must have a TTL; add PX "
              "<milliseconds> "

@@ -38,6 +38,12 @@ const Command* find(std::string_view name) {
   return found == by_name.end() ? nullptr : found->second;
 }
 
+// Whether the command's result does not depend on the value or the TTL of its keys.
+bool works_on_counters(std::string_view name, const Words& words) {
+  const bool sets_ttl = name.find("EXPIRE") != std::string_view::npos && words.size() == 3;
+  return sets_ttl || name == "DEL" || name == "UNLINK" || name == "EXISTS" || name == "TYPE";
+}
+
 std::string quoted(const std::string& name) {
   return "'" + printable(name) + "'";
 }
@@ -53,6 +59,7 @@ Change change_of(Change::Kind kind, const std::string& name, const Key& key) {
     made.token = key.before.token;
     made.change = key.before.change;
     made.before = key.before.value.value_or("");
+    made.is_counter = key.before.is_counter;
   }
   return made;
 }
@@ -109,9 +116,13 @@ Reply Transaction::execute(const Words& words) {
                   " can hold only one element, because the agent supports lists only for release "
                   "notifications. For semaphores, use REDLOCK.ACQUIRE");
   Reply reply = command->run(*this, words);
-  for (const std::string& key : named)
-    if (const auto found = keys_.find(lock_of(key)); found != keys_.end())
-      found->second.relied_on = found->second.relied_on || !found->second.exists || found->second.compared;
+  for (const std::string& key : named) {
+    const auto found = keys_.find(lock_of(key));
+    if (found == keys_.end()) continue;
+    if (found->second.before.is_counter && !works_on_counters(name, words))
+      return fail(counter_error(found->first));
+    found->second.relied_on = found->second.relied_on || !found->second.exists || found->second.compared;
+  }
   return reply;
 }
 
@@ -119,6 +130,7 @@ std::optional<std::string> Transaction::watch(const std::string& key) {
   Key& found = at(key);
   found.relied_on = true;
   if (!sees(key)) return std::nullopt;
+  if (found.before.is_counter) fail(counter_error(lock_of(key)));
   const KeyState& state = found.before;
   if (!found.exists) return "";
   found.compared = true;
@@ -134,6 +146,8 @@ Key& Transaction::at(const std::string& key) {
   if (found != keys_.end()) return found->second;
   Key& made = keys_[name];
   if (const auto state = states_.find(name); state != states_.end()) made.before = state->second;
+  if (made.before.is_counter)
+    made.before = {.kind = KeyState::Kind::held, .value = "", .left = kEndless, .is_counter = true};
   if (made.before.noted && made.before.value && reveal_) made.before.value = reveal_(*made.before.value);
   const KeyState& before = made.before;
   made.exists = before.kind == KeyState::Kind::taken || before.kind == KeyState::Kind::held;

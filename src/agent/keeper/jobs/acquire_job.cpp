@@ -63,6 +63,10 @@ bool AcquireJob::on_take(const Round& round, bool last) {
     if (verdict != TakeVerdict::split || !ask_again()) fail(kMayBeTaken);
     return true;
   }
+  if (verdict == TakeVerdict::split && round.shows_counter()) {
+    fail(counter_error(lock_.name()));
+    return true;
+  }
   const bool is_same = obstacle_ != Token{} && !round.owned_by(obstacle_).empty();
   if (!is_same) obstacle_ = round.commonest(round.request.token);
   obstructed_ = is_same ? obstructed_ + 1 : 1;

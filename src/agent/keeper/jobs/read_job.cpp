@@ -16,8 +16,9 @@ constexpr Millis kOldMargin{52};
 // because that would interrupt the agent with the current epoch, which may be about to write.
 constexpr int kRetriesBeforeEpoch = 2;
 
-Seen no_holder() {
+Seen no_holder(const Round& round) {
   Seen seen;
+  seen.state.is_counter = round.shows_counter();
   seen.state.kind = KeyState::Kind::missing;
   return seen;
 }
@@ -39,7 +40,7 @@ Seen seen_in(const Round& round) {
   KeyState& state = seen.state;
   const auto value = round.value_at(source);
   // A lock that an agent only keeps for the next try of a polling client (polling.h) is reported as free.
-  if (!value && core::is_for_poller(state.token)) return no_holder();
+  if (!value && core::is_for_poller(state.token)) return no_holder(round);
   state.left =
       value ? value->left(seen.key_life) : std::max(without_drift(seen.key_life) - kOldMargin, Millis{1});
   state.change = value ? value->id() : 0;
@@ -55,6 +56,7 @@ Seen seen_in(const Round& round) {
     if (const auto holder = core::read_holder_text(seen.note)) state.value = holder->value;
     state.noted = state.value.has_value();
   }
+  state.is_counter = !state.value && round.shows_counter();  // INCR itself briefly holds the lock
   return seen;
 }
 
@@ -109,7 +111,7 @@ bool ReadJob::on_read(const Round& round, bool last) {
 // expires on one that has not. So after a slow read, report "free" only if a second read agrees.
 void ReadJob::on_free(const Round& round) {
   const bool is_quick = core::elapsed(round.t0, nodes_.now()) < kQuickRead;
-  if (std::exchange(seemed_free_, true) || is_quick) return answer(no_holder());
+  if (std::exchange(seemed_free_, true) || is_quick) return answer(no_holder(round));
   begin();
 }
 

@@ -119,8 +119,15 @@ void Leases::count(const LockName& name, const FenceJob::Done& done) {
       return done(unexpected<std::string>("ERR '" + printable(name.str()) +
                                           "' is in use as a lock; use a separate key for the counter"));
     if (!lease) return done(unexpected<std::string>(error_text(lease.error())));
-    nodes_.client().release(lease->call, nullptr);
-    done(lease->fencing);
+    // The marker must be set before the lock is free, or a client could acquire the key in between.
+    nodes_.later([this, name, done, lease = *lease] {
+      locks_.mark_counter(name.str(), [this, done, lease](std::optional<std::string> error) {
+        if (!error && core::passed(lease.valid_until, nodes_.now()))
+          error = "NOQUORUM the nodes responded too slowly";
+        nodes_.client().release(lease.call, nullptr);
+        error ? done(unexpected<std::string>(std::move(*error))) : done(lease.fencing);
+      });
+    });
   };
   if (const auto call = nodes_.client().acquire(name, options, granted, {}); !call)
     done(unexpected<std::string>(error_text(call.error())));

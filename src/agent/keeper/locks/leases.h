@@ -41,7 +41,7 @@ class Leases {
   // `client` identifies a connection. `done` is not called once the client has gone.
   void acquire(std::uint64_t client, Wish wish, const Acquired& done);
   // Gets a number that is larger than all that any agent has given for this name before. It is the fencing token of a
-  // lock that is taken and released for this purpose.
+  // lock that is taken and released for this purpose. Also marks the name as a counter (jobs/counter_job.h).
   void count(const LockName& name, const FenceJob::Done& done);
   void release(const LockName& name, Token token, Released done);
   // client::Client and Renewal set missing keys again. So an agent that releases another one's lease tells it,

@@ -15,6 +15,9 @@ namespace redlock::keeper {
 namespace {
 
 constexpr int kMaxTriesToFence = 4;
+// Redis would keep a counter forever, but applications have one for each resource, and the nodes never evict.
+constexpr Millis kCounterTtl = std::chrono::hours(24);
+constexpr Millis kMaxCounterTtl = std::chrono::years(100);
 
 }  // namespace
 
@@ -64,6 +67,7 @@ void Locks::look(const std::string& name, Looked done) {
 }
 
 void Locks::make(const Change& change, Made done) {
+  if (change.is_counter) return change_counter(change, std::move(done));
   const bool adds_long_lock = change.kind == Change::Kind::take && change.life > nodes_.config().max_ttl;
   if (adds_long_lock && context_.stored_long_locks >= kMaxLongLocks)
     return nodes_.later([done = std::move(done)] {
@@ -114,6 +118,20 @@ void Locks::fence(const std::string& name, const std::string& owner, FenceJob::D
           });
         }));
   });
+}
+
+void Locks::mark_counter(const std::string& name, CounterJob::Done done) {
+  Lock& lock = at(name);
+  lock.add(std::make_shared<CounterJob>(lock, kCounterTtl, false, std::move(done)));
+}
+
+void Locks::change_counter(const Change& change, Made done) {
+  const Millis life = std::min(change.life, kMaxCounterTtl);
+  const Millis ttl = change.kind == Change::Kind::release ? Millis{0} : life + drift_allowance(life);
+  Lock& lock = at(change.name);
+  lock.add(std::make_shared<CounterJob>(lock, ttl, true, [done = std::move(done)](auto error) {
+    error ? done(unexpected<std::string>(std::move(*error))) : done(Outcome{true});
+  }));
 }
 
 void Locks::adopt(const std::string& name, const client::Granted& lease, std::string note) {

@@ -8,6 +8,7 @@
 #include <string>
 #include <unordered_map>
 
+#include "keeper/jobs/counter_job.h"
 #include "keeper/jobs/fence_job.h"
 #include "keeper/jobs/lock.h"
 #include "keeper/jobs/read_job.h"
@@ -33,6 +34,8 @@ class Locks final : public Store {
   // Gets a new fencing token for the holder of a lock, or core::kNoFencing if `owner` does not hold it. `owner` is what
   // the holder has stored (Contents::names()), or the lock's token.
   void fence(const std::string& name, const std::string& owner, FenceJob::Done done, int tries = 0);
+  // Marks the name as a counter for at least a day.
+  void mark_counter(const std::string& name, CounterJob::Done done);
   // Takes over a lease that client::Client has just granted, so that the agent can extend and release it. `note` is
   // the text for its holder note.
   void adopt(const std::string& name, const client::Granted& lease, std::string note);
@@ -46,6 +49,7 @@ class Locks final : public Store {
 
  private:
   Lock& at(const std::string& name);
+  void change_counter(const Change& change, Made done);
   void add_change(const Change& change, bool is_lease, Made done);
   void repair(RepairJob::Aim aim, const std::string& name, Token token, RepairBatch::Done done);
   void take_over(const std::string& name, RepairBatch::Done done);

@@ -17,7 +17,7 @@ using core::Node;
 using core::NodeSet;
 
 // The versions with which a lock begins. All have the smallest epoch.
-inline constexpr core::Version kTaken{{}, 1};
+inline constexpr core::Version kTaken = core::kFirstVersion;
 inline constexpr core::Version kWithdrawn{{}, 2};  // the take has failed, and its agent removes the keys
 inline constexpr core::Version kSeen{{}, 3};       // a client was told of the lock, so it cannot be withdrawn
 
@@ -66,6 +66,10 @@ struct Round {
   // Nodes that have promised exactly the epoch of the request.
   [[nodiscard]] NodeSet promised() const;
 
+  // Whether some node has marked the name as a counter.
+  [[nodiscard]] bool shows_counter() const {
+    return !counted.where([this](Node node) { return at(node).found.is_counter; }).empty();
+  }
   // Nodes that certainly did not set the key in this round.
   [[nodiscard]] NodeSet untouched() const;
   // The token that most counted nodes have, apart from `except`; {} if there is none.

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "core/base/time.h"
+#include "redlock/name.h"
 #include "redlock/result.h"
 #include "redlock/token.h"
 
@@ -36,6 +37,7 @@ struct KeyState {
   std::uint64_t change = 0;  // identifies the latest command that changed the lock
   bool noted = false;        // taken through an agent of version 0.2; only such an agent can change the value
   bool remembered = false;   // the nodes were not asked, so another agent may have changed the lock since
+  bool is_counter = false;   // a client has used the key with INCR
 
   friend bool operator==(const KeyState&, const KeyState&) = default;
 };
@@ -53,6 +55,7 @@ struct Change {
   Token token{};
   std::optional<std::uint64_t> change{};  // KeyState::change; none: only the token must match
   std::string before{};
+  bool is_counter = false;  // the key is no lock; only its marker (jobs/counter_job.h) changes
 
   friend bool operator==(const Change&, const Change&) = default;
 };
@@ -65,6 +68,14 @@ struct Outcome {
   bool contested = false;    // of a refused take: a client of the library has the lock or waits for it
   std::uint64_t change = 0;  // of a take: its id, as in KeyState::change
 };
+
+// The error for a command that needs a counter's value, or would replace it.
+inline std::string counter_error(const std::string& name) {
+  return "ERR '" + printable(name) +
+         "' was used with INCR, which returns fencing tokens and stores no count. For readers or permits, "
+         "use "
+         "REDLOCK.ACQUIRE; to use this key as a lock, DEL it first";
+}
 
 // An error is the text of the error reply for the client.
 using Looked = std::function<void(expected<KeyState, std::string>)>;

@@ -176,9 +176,9 @@ struct Dialect {
   Statement about;  // returns the product, such as PostgreSQL, and its version
 
   // ---- for the agent, which stores its records (core/messages/value.h) as notes
-  // $1 key, $2 token, or NULL for the token of the lock's owner. Returns the columns of `read`, and three more: the
-  // text of the note value1:TOKEN, any value if the note value1:OWNER exists, and the text of the note OWNER. Each is
-  // NULL if its note is missing or has expired.
+  // $1 key, $2 token, or NULL for the token of the lock's owner, $3 name of a note. Returns the columns of `read`, and four
+  // more: the text of the note value1:TOKEN, any value if the note value1:OWNER exists, the text of the note OWNER, and the
+  // TTL in ms of the note $3. Each is NULL if its note is missing or has expired.
   Statement read_value;
   // $1 to $6 as for `write`, $7 name of a note, $8 its text, $9 its life in ms, $10 messages. Changes both the lock's
   // row and the note, or neither.

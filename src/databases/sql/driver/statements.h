@@ -71,7 +71,8 @@ inline Dialect common_statements(Words words) {
   d.notes = make("SELECT {note}" + live_note + "$1{text}");
   d.read_value =
       make(row + ", (SELECT {note}" + live_note + "'value1:' || coalesce($2{text}, l.owner)), (SELECT 1" +
-           live_note + "'value1:' || l.owner), (SELECT {note}" + live_note + "l.owner) FROM {with lock}");
+           live_note + "'value1:' || l.owner), (SELECT {note}" + live_note +
+           "l.owner), (SELECT expires - {ms}" + live_note + "$3{text}) FROM {with lock}");
   d.overdue = make(
       "SELECT {note} FROM redlock_notes WHERE token > 'long' AND token < 'lonh'"
       " AND expires BETWEEN {ms} AND {ms} + $1{bigint} LIMIT 1000");

@@ -278,7 +278,8 @@ void LockTable::read_hand_over(Connection& connection, const std::string& key,
 
 void LockTable::trim(Connection& connection, const std::string& key, const core::DeploymentSettings& ours) {
   connection.execute(
-      dialect_.read_value, {Bytes{key}, nullptr}, [this, &connection, key, ours](const Outcome& outcome) {
+      dialect_.read_value, {Bytes{key}, nullptr, nullptr},
+      [this, &connection, key, ours](const Outcome& outcome) {
         if (outcome.end != End::done || outcome.rows.empty()) return;
         Row cells = outcome.rows.front();
         const auto facts = cells.size() > kFacts + kColumnsBeside ? read_facts(cells, {}, {}) : std::nullopt;

@@ -23,6 +23,13 @@ std::string index_prefix(int bucket) {
   return "index" + std::to_string(10'000 + bucket);
 }
 
+// A key can be longer than the name of a note, so this name has the key's FNV-1a hash. A collision only causes an error.
+std::string counter_note(std::string_view key) {
+  std::uint64_t hash = 0xcbf29ce484222325;
+  for (const char byte : key) hash = (hash ^ static_cast<unsigned char>(byte)) * 0x100000001b3;
+  return "counter1:" + std::to_string(hash);
+}
+
 std::optional<core::IndexEntry> read_index_row(const Row& row) {
   constexpr std::size_t kTokenDigits = 32;
   constexpr std::size_t kVersionDigits = 40;
@@ -63,9 +70,10 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
                       index_prefix(request_.range.first + request_.range.count), kMaxIndexRows},
                      &ValueCall::on_index);
     sent_ = uv::read_clocks();
-    execute(dialect_.read_value,
-            {Bytes{key_}, request_.token == Token{} ? Parameter(nullptr) : Parameter(token_)},
-            &ValueCall::on_read);
+    execute(
+        dialect_.read_value,
+        {Bytes{key_}, request_.token == Token{} ? Parameter(nullptr) : Parameter(token_), counter_note(key_)},
+        &ValueCall::on_read);
   }
 
  private:
@@ -127,7 +135,11 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
     cells.resize(cells.size() - kColumnsBeside);
     const core::Micros clock = answer_.facts->reading.node_time;
     auto row = read_row(cells, std::chrono::floor<core::Millis>(clock));
-    record::Beside beside{{}, notes[1].has_value(), notes[2].value_or(""), answer_.facts->reading.settling};
+    record::Beside beside{{},
+                          notes[1].has_value(),
+                          notes[2].value_or(""),
+                          answer_.facts->reading.settling,
+                          core::Millis{number(notes[3]).value_or(0)}};
     if (notes[0]) beside.record = core::read_record(core::unhex(*notes[0]).value_or(""));
     if (!row || beside.record.has_value() != notes[0].has_value())
       return done_({{core::ReplyKind::failed, Cause::wrong_type},
@@ -145,11 +157,19 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
     record_ttl_ = result.record_ttl;
     answer_.reply = result.reply;
     answer_.text = std::move(result.text);
+    if (result.stores_counter) return store_counter(beside.counter_ttl);
     if (!result.stores && !result.applied) return done_(answer_);
     if (row->version) return write(*row, beside, result.applied, messages.json());
     RowUpdate empty_row = plan_rewrite(driver_, key_, *row, {});
     execute(*empty_row.statement, std::move(empty_row.parameters), &ValueCall::on_inserted);
   }
+
+  void store_counter(core::Millis ttl) {
+    if (ttl == core::Millis{0}) return execute(dialect_.forget, {counter_note(key_)}, &ValueCall::on_counter);
+    execute(dialect_.note, {counter_note(key_), std::string("1"), ttl.count()}, &ValueCall::on_counter);
+  }
+
+  void on_counter(const Outcome& /*outcome*/) { done_(answer_); }
 
   void on_inserted(const Outcome& /*outcome*/) { again(); }
 

@@ -12,7 +12,7 @@
 namespace redlock::sql {
 
 // Dialect::read_value returns this many columns after those of the lock's row. The first is the agent's record.
-inline constexpr std::size_t kColumnsBeside = 3;
+inline constexpr std::size_t kColumnsBeside = 4;
 
 // Calls `done` exactly once, never from inside the call. The connection must last until then.
 void execute_value(Connection& connection, const Driver& driver, const core::ValueRequest& request,

@@ -277,7 +277,7 @@ void DatabaseAdmin::describe(std::vector<HolderQuestion> questions, Done<std::ve
 // earlier than the former owner's lease, however long the writing takes.
 void DatabaseAdmin::take_over(const std::string& key, const TakeOver& request, Done<TakenOver> done,
                               Clock::time_point begin, int tries) {
-  queries_.execute(dialect().read_value, {sql::Bytes{key}, nullptr}, [=, this](Outcome outcome) {
+  queries_.execute(dialect().read_value, {sql::Bytes{key}, nullptr, nullptr}, [=, this](Outcome outcome) {
     // The owner's record, if an agent has stored one, follows the columns of the lock's row.
     constexpr std::size_t kRecord = sql::kFacts + 5;
     const bool has_row = !outcome.rows.empty() && outcome.rows.front().size() > kRecord;

@@ -174,6 +174,8 @@ struct ValueRequest {
     promise,  // reads, and refuses smaller epochs than that of `version` from now on
     write,    // stores the record and sets the key's life, unless the record refuses `version`
     release,  // deletes the key, unless the record refuses `version`
+    // Marks the name as a counter (Found::is_counter) for `ttl`, and reads. With `shortens` and no `ttl`, removes the marker.
+    mark_counter,
     // Lists the long locks (value.h) whose renewal is overdue. The text of the reply has their keys in hexadecimal
     // digits, one per line.
     overdue,
@@ -187,7 +189,7 @@ struct ValueRequest {
   Step step = Step::read;
   Listing listing = Listing::none;
   HandOver hand_over = HandOver::ours;  // release: `ours` or `nobody`
-  bool shortens = false;                // write: the key's life may become shorter
+  bool shortens = false;                // write, mark_counter: the TTL may become shorter
   bool sets_key = false;                // write: a missing key is set
   // For a write that no majority has confirmed yet: a node that settles refuses to lengthen the key's life.
   bool unconfirmed = false;

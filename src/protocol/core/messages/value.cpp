@@ -12,6 +12,8 @@ constexpr std::size_t kOwnerDigits = 32;
 constexpr std::size_t kPartDigits = 10;
 constexpr std::size_t kEndDigits = 13;
 constexpr std::size_t kCountDigits = 7;
+constexpr unsigned kContestedFlag = 1;
+constexpr unsigned kCounterFlag = 2;
 
 template <std::size_t kWidth>
 void append_padded(std::string& out, std::uint64_t number) {
@@ -76,7 +78,8 @@ std::optional<ValueRecord> read_record(std::string_view text) {
 
 std::string found_text(const Found& found) {
   const std::string record = found.record ? record_text(*found.record) : "";
-  std::string out = found.owner.to_string() + (found.contested ? '1' : '0');
+  std::string out = found.owner.to_string();
+  append_padded<1>(out, (found.contested ? kContestedFlag : 0) | (found.is_counter ? kCounterFlag : 0));
   append_padded<kCountDigits>(out, found.waiting);
   append_padded<kCountDigits>(out, record.size());
   return out + record + found.note;
@@ -88,7 +91,9 @@ std::optional<Found> read_found(std::string_view text) {
   const std::string_view owner = fields.text(kOwnerDigits);
   if (owner.find_first_not_of('0') != std::string_view::npos)
     found.owner = Token::parse(owner).value_or(kOtherOwner);
-  found.contested = fields.number<unsigned>(1) == 1;
+  const auto flags = fields.number<unsigned>(1);
+  found.contested = (flags & kContestedFlag) != 0;
+  found.is_counter = (flags & kCounterFlag) != 0;
   found.waiting = fields.number<std::uint32_t>(kCountDigits);
   const std::string_view record = fields.text(fields.number<std::size_t>(kCountDigits));
   if (!record.empty()) found.record = read_record(record);

@@ -32,6 +32,9 @@ struct Version {
   friend constexpr auto operator<=>(const Version&, const Version&) = default;
 };
 
+// The version of the write that acquires a lock.
+inline constexpr Version kFirstVersion{{}, 1};
+
 struct ValueRecord {
   Epoch promised{};  // the node refuses smaller epochs
   // Until when the latest write keeps the lock's key, on the node's clock. A long lock's key outlives this time by the
@@ -69,6 +72,8 @@ struct Found {
   std::uint32_t waiting = 0;  // entries of the wait queue
   std::optional<ValueRecord> record{};
   std::string note{};  // the holder's note (holder_note.h)
+  // A client has used the name with INCR. Redis would have a number there, so the node refuses writes of kFirstVersion.
+  bool is_counter = false;
   friend bool operator==(const Found&, const Found&) = default;
 };
 // Stands for the owner of a key that has no single token, such as that of a shared lock.

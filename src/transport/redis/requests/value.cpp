@@ -37,6 +37,8 @@ void append(const core::ValueRequest& request, const Target& to) {
   switch (request.step) {
     case ValueStep::read:
       return append_script(to, script, request.token == Token{} ? Text() : Text(token), Text(), stay);
+    case ValueStep::mark_counter:
+      return append_script(to, script, Text(), Text(), stay, Digits(request.ttl), flag(request.shortens));
     case ValueStep::promise:
       return append_script(to, script, token, Text(version).substr(0, 30), stay);
     case ValueStep::write:

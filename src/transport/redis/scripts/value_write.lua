@@ -24,6 +24,8 @@
 --include parts/value_functions
 
 if refuses(ARGV[2]) or holder and holder ~= ARGV[1] then return found() end
+local is_first_version = tonumber(ARGV[2]) == 1
+if is_first_version and redis.call('PTTL', counter) > -2 then return found() end
 local left = tonumber(ARGV[3])
 if not holder then
   local late = ARGV[5] == '' or ARGV[5] ~= '0' and clock > tonumber(ARGV[5])

@@ -8,6 +8,8 @@ namespace redlock::sim {
 
 std::vector<std::string> LibraryHistory::faults() const {
   std::vector<std::string> found;
+  found.reserve(missed_counts.size());
+  for (const std::string& who : missed_counts) found.push_back("A2: " + who + " finds its counter missing");
   for (auto later = sections.begin(); later != sections.end(); ++later)
     for (auto earlier = sections.begin(); earlier != later; ++earlier) {
       if (earlier->name != later->name) continue;

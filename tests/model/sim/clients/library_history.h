@@ -20,6 +20,7 @@ struct LibraryHistory {
     core::Fencing fencing = core::kNoFencing;
   };
   std::vector<Section> sections;
+  std::vector<std::string> missed_counts;  // the clients that found a key missing after their own INCR
 
   [[nodiscard]] std::vector<std::string> faults() const;
 };

@@ -224,7 +224,27 @@ void LibraryWorkload::fence() {
 void LibraryWorkload::count() {
   keeper_.leases.count(*LockName::make("c"), [this](const expected<core::Fencing, std::string>& number) {
     world_.trace(process_.truth(), process_.name(), "COUNT", owner_, number.value_or(-1));
-    if (number) history_.sections[enter("c", Micros{0})].fencing = *number;
+    if (!number) return think();
+    history_.sections[enter("c", Micros{0})].fencing = *number;
+    write_if_uncounted();
+  });
+}
+
+// As a writer does that waits until no reader is counted. Only data loss on a majority can remove the counter, and those
+// nodes then settle for longer than `life_`.
+void LibraryWorkload::write_if_uncounted() {
+  const auto script = [only_reads = dice_.coin(), life = life_](Transaction& keys) {
+    return only_reads ? keys.execute({"GET", "c"})
+                      : keys.execute({"SET", "c", "writer", "NX", "PX", ms(life)});
+  };
+  // A refused SET also returns nil.
+  const auto is_uncounted = [script](Transaction& keys) {
+    const Reply reply = script(keys);
+    return Reply::integer(reply == Reply::ok() || (reply == Reply::nil() && !keys.at("c").exists) ? 1 : 0);
+  };
+  run({"c"}, is_uncounted, [this](const Reply& reply) {
+    if (reply == Reply::integer(1) && process_.truth() < asked_ + life_)
+      history_.missed_counts.push_back(owner_);
     think();
   });
 }

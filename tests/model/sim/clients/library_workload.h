@@ -46,6 +46,7 @@ class LibraryWorkload {
   void pop();
   void fence();
   void count();
+  void write_if_uncounted();
   void acquire();
 
   World& world_;

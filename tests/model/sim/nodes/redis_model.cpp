@@ -138,6 +138,8 @@ record::ValueResult RedisModel::execute_value(core::Micros truth, const core::Va
   if (const auto found = data.values.find(request.token == Token{} ? owner : request.token);
       found != data.values.end())
     beside.record = found->second.record;
+  if (const auto marker = data.counter_markers.find(key); marker != data.counter_markers.end())
+    beside.counter_ttl = std::max(marker->second - at, Millis{0});
   const auto tell = [&](core::Waiter waiter, const core::HandOverMessage& hand_over, bool with_check) {
     Message message{std::string(key), hand_over, {}};
     if (with_check) message.reading = hand_over_check(verify(truth));
@@ -146,6 +148,7 @@ record::ValueResult RedisModel::execute_value(core::Micros truth, const core::Va
   scripts.barred = barred(*this, truth);
   record::ValueResult result = record::execute(lock, beside, request, clock.read(truth), tell, scripts);
   put(key, std::move(lock));
+  if (result.stores_counter) data.counter_markers[std::string(key)] = at + beside.counter_ttl;
   if (result.stores) data.values.erase(request.token);
   if (result.stores && beside.record)
     data.values[request.token] = {std::move(*beside.record), at + result.record_ttl};

@@ -58,6 +58,7 @@ class RedisModel {
     std::map<Token, Value> values{};
     std::map<Token, LongLock> long_locks{};
     std::map<Token, Indexed> index{};
+    std::map<std::string, core::Millis, std::less<>> counter_markers{};  // when each expires
     // Ignores when counters and wait queues expire. No run takes as long as a counter lives, and the entries
     // of a queue expire before the queue.
     friend bool operator==(const Data& a, const Data& b);

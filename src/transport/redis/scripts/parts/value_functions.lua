@@ -6,6 +6,7 @@
 -- Defines
 --   holder          the value of the lock's key, or false
 --   name, record    the key of the token's record, and its text or false
+--   counter         the key that exists while the name is used with INCR
 --   clock           the node's time in ms
 --   refuses(v)      whether the record refuses a write of version v
 --   record_ttl(left, stay)  how long to keep the record of a key with this TTL: `stay`, or beyond a long key
@@ -15,6 +16,7 @@ local holder = redis.call('GET', KEYS[1])
 local name = ARGV[1] ~= '' and ARGV[1] or holder and #holder == 32 and holder
 name = name and 'redlock:value1:' .. name
 local record = name and redis.call('GET', name)
+local counter = 'redlock:value1:counter:' .. KEYS[1]
 local clock = redis.call('TIME')
 clock = clock[1] * 1000 + math.floor(clock[2] / 1000)
 local function refuses(version)
@@ -45,6 +47,7 @@ local function found(whole)
     if type(later) == 'string' then waiting = waiting + math.floor(#later / 67) end
   end
   local shown = record and (whole and record or string.sub(record, 1, 83)) or ''
-  local counts = string.format('%d%07d%07d', contested and 1 or 0, waiting, #shown)
+  local flags = (contested and 1 or 0) + (redis.call('PTTL', counter) > -2 and 2 or 0)
+  local counts = string.format('%d%07d%07d', flags, waiting, #shown)
   return {holder and -1 or 0, left, clock, owner .. counts .. shown .. note}
 end
