@@ -70,6 +70,10 @@ redlock_command_test(agent_histories GROUP main LABELS computes NEEDS search_age
 redlock_command_test(search_agents_quick GROUP main LABELS computes NEEDS search_agents COMMAND $<TARGET_FILE:search_agents> 2)
 redlock_command_test(search_agents_deep GROUP search LABELS computes SECONDS 200 NEEDS search_agents COMMAND $<TARGET_FILE:search_agents> 3)
 
+# The independent specification.
+redlock_python_test(spin_small GROUP main LABELS computes SECONDS 20 FILE spin/test_spin.py ARGUMENTS Small)
+redlock_python_test(spin_large GROUP search LABELS computes SECONDS 80 FILE spin/test_spin.py ARGUMENTS Large)
+
 # The core, the client, the records of locks and the agent's decisions must use no clock, socket, thread or randomness. The last test shows that
 # the check can fail.
 set(check -P "${CMAKE_CURRENT_SOURCE_DIR}/purity/check.cmake")
