@@ -118,7 +118,7 @@ TEST_F(ServerValues, CounterMarkerRefusesOnlyAcquisitions) {
                       .ttl = kLongLife,
                       .max_ttl = kQueueMaxTtl,
                       .texts = &texts_};
-    const Interpreted got = wire_.ask(request, key_);
+    Interpreted got = wire_.ask(request, key_);
     EXPECT_EQ(timeless(got.text),
               timeless(record::execute(lock_, beside, request, core::Micros{clock()}).text));
     return got;
