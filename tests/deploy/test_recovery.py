@@ -1,8 +1,10 @@
 """start-node.sh brings real servers back after a power loss or a change of image, and never frees a long lock."""
 
 import functools
+import itertools
 import os
 import re
+import shutil
 import signal
 import subprocess
 import tempfile
@@ -17,7 +19,19 @@ from shared.processes import Process
 SCRIPT = ROOT / "deploy/helm/redlock/files/start-node.sh"
 CONFIG = 'dir /data\nappendonly yes\nappendfsync always\nsave ""\naclfile /run/redis/users.acl\n'
 REDIS, VALKEY, NEWEST_REDIS, NEWEST_VALKEY = "redis-7.4", "valkey-8.0", "redis-next", "valkey-next"
+SERVERS = (REDIS, VALKEY, NEWEST_REDIS, NEWEST_VALKEY)
 UNFINISHED = b"*1\r\n$5\r\nMULTI\r\n*2\r\n$3\r\nDEL\r\n$11\r\nlock:in-log\r\n*1\r\n$4\r\nEX"
+
+
+def resp(*words: bytes) -> bytes:
+    return b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(word), word) for word in words)
+
+
+MULTI, EXEC = resp(b"MULTI"), resp(b"EXEC")
+DELETION = resp(b"DEL", b"lock:held")
+# Its arguments look like the ends of lines, commands and transactions.
+TRICKY = resp(b"MSET", b"EXEC", b"", b"MULTI", b"\0\xff\n\r\n" + EXEC + MULTI)
+TRANSACTION = MULTI + DELETION + b"#TS:1\r\n" + TRICKY + EXEC
 
 
 @functools.cache
@@ -76,6 +90,71 @@ class Node(Process):
         with self.file(".aof").open("ab") as log:
             log.write(tail)
         return self.file(".aof").read_bytes()
+
+
+class OneNode(unittest.TestCase):
+    def setUp(self) -> None:
+        self.top = Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def node(self, name: str) -> Node:
+        node = Node(self.top / name)
+        self.addCleanup(run, "umount", "--lazy", node.data)
+        self.addCleanup(node.kill)
+        return node
+
+    def restart(self, node: Node) -> None:
+        node.kill()
+        self.assertTrue(node.starts(), node.log.read_text())
+
+    def test_a_tear_at_any_byte_removes_exactly_the_unfinished_write(self) -> None:
+        node = self.node("node")
+        (self.top / "redis-server").symlink_to("/bin/true")
+        log = node.data / "appendonlydir/log"
+        log.parent.mkdir()
+        log.with_name("appendonly.aof.manifest").write_text("file log seq 1 type i\n")
+        for before, write in ((TRANSACTION + TRICKY, TRANSACTION), (TRANSACTION, TRICKY), (b"", MULTI + DELETION + EXEC)):
+            for length, zeros in itertools.product(range(len(write) + 1), (0, 100)):
+                log.write_bytes(before + write[:length] + bytes(zeros))
+                run("env", f"PATH={self.top}:{os.environ['PATH']}", "sh", node.etc / "start-node.sh")
+                self.assertEqual(log.read_bytes(), before + write * (length == len(write)), (write[:length], zeros))
+                shutil.rmtree(node.data / "unreadable", ignore_errors=True)
+
+    def test_a_torn_transaction_has_no_effect_after_the_second_restart(self) -> None:
+        between = len(MULTI + DELETION)
+        tails = [TRANSACTION[:length] for length in (between, between + 11, TRANSACTION.index(EXEC) + len(EXEC), -1)]
+        tails += [tails[0] + bytes(100), tails[2] + bytes(100), tails[0] + resp(b"SET", b"large", b"x" * 10_000)[:-100]]
+        for server in SERVERS:
+            node = self.node(server)
+            node.server = server
+            self.restart(node)
+            node.client.set("lock:held", "first")
+            for number, tail in enumerate(tails):
+                with self.subTest(server=server, tail=tail[:200]):
+                    node.kill()
+                    node.tear_log(tail)
+                    self.restart(node)
+                    node.client.eval("redis.call('SET', 'lock:a', ARGV[1]) redis.call('SET', 'lock:b', ARGV[1])", 0, number)
+                    self.restart(node)
+                    self.assertEqual(node.client.mget("lock:held", "lock:b"), [b"first", b"%d" % number])
+
+    def test_the_server_does_not_cut_a_transaction_that_the_script_could_not_remove(self) -> None:
+        node = self.node("node")
+        self.restart(node)
+        node.kill()
+        torn = node.tear_log(UNFINISHED)
+        (node.data / "unreadable").touch()  # leaves no place for the original
+        self.assertFalse(node.starts())
+        self.assertEqual(node.file(".aof").read_bytes(), torn)
+
+    def test_transactions_are_replayed_with_the_configuration_of_an_old_compose_volume(self) -> None:
+        node = self.node("node")
+        users = "user default off\nuser locker on >secret ~* +@all\n"
+        (node.etc / "redis.conf").write_text(f"dir {node.data}\nappendonly yes\n{users}")
+        self.restart(node)
+        node.kill()
+        node.tear_log(MULTI + resp(b"SET", b"lock:held", b"first") + EXEC)
+        self.restart(node)
+        self.assertEqual(node.client.get("lock:held"), b"first")
 
 
 class Recovery(unittest.TestCase):

@@ -1,5 +1,6 @@
 #!/bin/sh
-# Starts a node of the Helm chart or of compose.yaml, and passes its arguments on to the server.
+# Starts a node of the Helm chart or of compose.yaml, and passes its arguments on to the server. After changing the
+# chart's files/start-node.sh, run scripts/update-compose to copy it into compose.yaml.
 #
 # It creates the users of docs/operate/acl.md, fits maxmemory to the container, and repairs the data files where that
 # loses no acknowledged write. It never starts a damaged node empty: a power loss or a new image hits all nodes alike,
@@ -37,23 +38,47 @@ repair() { # FILE PROBLEM COMMAND...
   fi
 }
 
-# A power loss can leave zeros, or a block of stale data, in place of the last write. With `appendfsync always`, that
-# write was never acknowledged. Commands end with CRLF, so no complete one follows the last CRLF. The server itself
-# drops the unfinished command or transaction before it.
+# Prints three offsets: the end of the last complete command or transaction, the end of all that is valid RESP, and the
+# end of the last CRLF. Values can contain anything, so only parsing from the start shows where a transaction begins.
+scan_log() { # FILE SIZE
+  # The appended byte keeps a final CR from counting as CRLF. The total shows that the whole file was read.
+  { cat "$1" && echo x; } | tr -c '\r\n -~' x | awk -v size="$2" '
+    { at += length($0) + 1; if (crlf = /\r$/) last_crlf = at }
+    damaged || at < value_end { next }
+    value_end {
+      valid = value_end; value_end = 0
+      if (damaged = (at > valid || !crlf)) next
+      if (--missing) next
+      if (words == 1 && $0 == "MULTI\r") transaction = 1
+      if (words == 1 && $0 == "EXEC\r") transaction = 0
+      if (!transaction) complete = at
+      next
+    }
+    missing && /^\$[0-9]+\r$/ { valid = value_end = at + substr($0, 2) + 2; next }
+    !missing && /^\*[0-9]+\r$/ { valid = at; missing = words = substr($0, 2) + 0; next }
+    !missing && /^#.*\r$/ { valid = at; if (!transaction) complete = at; next }
+    { damaged = 1 }
+    END { printf "%.0f %.0f %.0f", complete, valid, last_crlf; exit at != size + 2 }'
+}
+
+# A power loss can cut the last write short, and leave zeros or a block of stale data after it. With `appendfsync
+# always`, that write was never acknowledged. The server's own repair can leave half a transaction in the file, which the
+# next EXEC would then commit, so the whole transaction is removed here.
 repair_torn_log() { # FILE
   [ -s "$1" ] || return 0
-  ending=$(tail -c 2 "$1" | od -An -tx1)
-  [ "$ending" != ' 0d 0a' ] || return 0
   size=$(wc -c <"$1")
-  # The appended byte keeps a final CR from counting as CRLF. The total shows that the whole file was read.
-  intact=$({ cat "$1" && echo x; } | tr -c '\r\n' x |
-    awk -v size="$size" '{ at += length + 1 } /\r$/ { intact = at } END { printf "%.0f", intact; exit at != size + 2 }')
-  torn=$((size - intact))
+  offsets=$(scan_log "$1" "$size")
+  read -r complete valid last_crlf <<END
+$offsets
+END
+  [ "$complete" -lt "$size" ] || return 0
+  # Acknowledged writes may follow the damage.
+  [ "$last_crlf" -le "$valid" ] || return 0
   # More damage than one write explains, or a file of nothing but zeros, points to a failed disk.
-  max_torn=4096
-  [ "${ending##* }" != 00 ] || [ "$intact" = 0 ] || max_torn=1048576
-  [ "$torn" -le "$max_torn" ] || return 0
-  repair "$1" "ends with $torn bytes of an unfinished write" head -c "$intact" "$1"
+  max_damage=4096
+  [ "$(tail -c 1 "$1" | od -An -tx1)" != ' 00' ] || [ "$valid" = 0 ] || max_damage=1048576
+  [ $((size - valid)) -le "$max_damage" ] || return 0
+  repair "$1" "ends with $((size - complete)) bytes of an unfinished write" head -c "$complete" "$1"
   warn "if this disk ignores fsync, those bytes may have held long locks."
 }
 
@@ -128,4 +153,8 @@ limit=$(memory_limit)
 if [ -n "$limit" ] && ! grep -qiE '^\s*maxmemory\s' /etc/redis/redis.conf; then
   set -- --maxmemory $((limit / 3)) "$@"
 fi
-exec redis-server /etc/redis/redis.conf "$@"
+# A volume created by compose.yaml 0.3.0 defines the users in redis.conf, and gives `default` no permissions.
+sed 's/^user default off$/& ~* +@all/' /etc/redis/redis.conf >"$run_dir/redis.conf"
+# If the log could not be repaired above, the server must not attempt it.
+printf '\n%s\n' 'aof-load-truncated no' >>"$run_dir/redis.conf"
+exec redis-server "$run_dir/redis.conf" "$@"
