@@ -21,7 +21,7 @@ from shared import images, manual
 from shared.name_server import NameServer
 
 START, LOCK, OVERRIDE, APP, LOOK, ROLL, REMOVE = manual.COMPOSE.blocks()
-TOP = tempfile.TemporaryDirectory()  # a copy, since the page adds a file
+TOP = tempfile.TemporaryDirectory()  # holds only compose.yaml, as after a download
 DEPLOY = Path(TOP.name, "deploy")
 MAX_TTL = 30
 NODES = [f"node{number}" for number in range(1, 6)]
@@ -47,7 +47,8 @@ def find_compose() -> None:
 
 def prepare() -> None:
     find_compose()
-    shutil.copytree(ROOT / "deploy", DEPLOY, ignore=shutil.ignore_patterns(".env", "compose.override.yaml"))
+    DEPLOY.mkdir()
+    shutil.copy(ROOT / "deploy/compose.yaml", DEPLOY)
     defaults = {row[0].strip("`"): row[1].strip("`") for row in manual.table(manual.COMPOSE.page, "variable")}
     for name in defaults:
         os.environ.pop(name, None)
@@ -140,12 +141,12 @@ class Compose(unittest.TestCase):
         self.assertEqual(connect().get("invoice"), b"me")
 
     def test_the_nodes_have_the_settings_and_users_of_the_manual(self) -> None:
-        written = compose("exec", "-T", "node1", "cat", "/etc/redis/redis.conf", "/tmp/users.acl")
+        written = compose("exec", "-T", "node1", "cat", "/tmp/redis.conf", "/tmp/users.acl")
         settings = manual.blocks("docs/operate/redis.md")[0].code.splitlines()
         locker, _, doctor, *_ = (block.code.strip() for block in manual.blocks("docs/operate/acl.md"))
         wanted = {re.sub(r" >\S+", "", line) for line in (*settings, locker, doctor) if not line.startswith(("bind", "#"))}
         wanted |= {"dir /data", "aclfile /tmp/users.acl"}
-        self.assertEqual(set(re.sub(r" #[0-9a-f]{64}", "", written).splitlines()), wanted)
+        self.assertEqual(set(re.sub(r" #[0-9a-f]{64}", "", written).splitlines()) - {""}, wanted)
         login = ("--user", "doctor", "--password-file", "/run/logins/doctor")
         compose("exec", "-T", "agent", "redlock", *login, "doctor", "--lock-user", "locker")  # a warning is exit code 1
 
@@ -182,7 +183,7 @@ class Compose(unittest.TestCase):
 
     def test_the_chart_pins_the_same_redis(self) -> None:
         (tag,) = set(re.findall(r"(?m)^redis:(\d+\.\d+\.\d+-\w+)$", compose("config", "--images")))
-        self.assertRegex((DEPLOY / "helm/redlock/values.yaml").read_text(), rf"tag: {tag}\s")
+        self.assertRegex((ROOT / "deploy/helm/redlock/values.yaml").read_text(), rf"tag: {tag}\s")
 
     def test_containers_can_scrape_the_agent(self) -> None:
         scrape = r"exec 3<>/dev/tcp/agent/19638; printf 'GET /metrics HTTP/1.0\r\n\r\n' >&3; cat <&3"
@@ -195,6 +196,9 @@ class Compose(unittest.TestCase):
         self.assertIn("127.0.0.78", run(*ordinary, "getent", "hosts", "node1"))
         with self.assertRaisesRegex(AssertionError, "ended with 2"):
             compose("exec", "-T", "agent", "getent", "hosts", "node1")
+
+    def test_the_agent_resolves_the_full_name_of_an_external_host(self) -> None:
+        self.assertIn("127.0.0.78", compose("exec", "-T", "agent", "getent", "hosts", "node1.office.test"))
 
     def test_a_long_lock_survives_a_power_loss_that_tears_every_log(self) -> None:
         agent = connect()
@@ -237,9 +241,9 @@ class Compose(unittest.TestCase):
         self.assertTrue(agent.set("upgraded", "first", nx=True, ex=3600))
         self.setUp()
         with locks_in_use():  # the first step of a rolling upgrade
-            compose("run", "--rm", "-T", "setup")
             compose("up", "--detach", "--no-deps", "node1")
             self.setUp()
+        self.assertIn("user default off ~* +@all", compose("exec", "-T", "node1", "cat", "/tmp/redis.conf"))
         compose("up", "--wait")
         self.setUp()
         self.assertEqual(passwords(), before)
