@@ -14,6 +14,9 @@ fullnameOverride: ""
 global:
   # The registry for every image whose repository does not name one.
   imageRegistry: ""
+# Whether global.imageRegistry applies to this chart. `helm upgrade` keeps the release's behavior; otherwise, this is required
+# if that registry would change an image.
+useGlobalImageRegistry: null
 
 # The image of deploy/Dockerfile, for the probe and the exporter. The default tag is the chart's appVersion.
 image:
@@ -25,7 +28,7 @@ image:
 imagePullSecrets: []
 
 redis:
-  # It needs redis-server 7 or later, sh and sha256sum.
+  # It needs redis-server 7 or later, sh, awk, sed, and coreutils or BusyBox.
   image:
     repository: redis
     tag: 7.4.12-bookworm
@@ -74,7 +77,8 @@ podSecurityContext:
 
 # The nodes and the exporter need no permissions and mount no token.
 serviceAccount:
-  create: true
+  # With null, the account is created, but only a new `helm install` uses it. Existing pods keep the account that they have.
+  create: null
   # The default is NAME, or the namespace's default account if create is false.
   name: ""
   annotations: {}

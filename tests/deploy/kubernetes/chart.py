@@ -14,6 +14,7 @@ from shared import manual
 
 TEMPLATE = ["helm", "template", "redlock", str(CHART)]
 EVERYTHING = "--set=tls.secret=tls,exporter.enabled=true,exporter.prometheusOperator=true,onePerHost=true,podLabels.a=b,networkPolicy.enabled=true"
+MIRROR = "global.imageRegistry=mirror.example"
 # Each with a part of the answer.
 BAD_VALUES = {
     "nodes=2": "nodes",
@@ -25,6 +26,7 @@ BAD_VALUES = {
     "maxTtl=0s": "maxTtl",
     "deployment=a b": "deployment",
     "image.pullPolicy=Sometimes": "pullPolicy",
+    MIRROR: "useGlobalImageRegistry",
     "image.digest=abc": "digest",
     "fullnameOverride=Not_a_name": "cannot name the nodes",
     "networkPolicy.clients=all": "clients",
@@ -71,12 +73,24 @@ def renders_reproducibly() -> None:
 def names_images() -> None:
     digest = "sha256:" + "a" * 64
     for values, expected in {
-        "global.imageRegistry=mirror.example/": {"mirror.example/redlock:latest", "mirror.example/redis:8"},
-        "global.imageRegistry=mirror.example,image.repository=own:5000/lock": {"own:5000/lock:latest", "mirror.example/redis:8"},
+        f"{MIRROR}/,useGlobalImageRegistry=true": {"mirror.example/redlock:latest", "mirror.example/redis:8"},
+        f"{MIRROR},useGlobalImageRegistry=false": {"redlock:latest", "redis:8"},
+        f"{MIRROR},useGlobalImageRegistry=true,image.repository=own:5000/lock": {
+            "own:5000/lock:latest",
+            "mirror.example/redis:8",
+        },
+        f"{MIRROR},image.repository=own:5000/lock,redis.image.repository=a.b/redis": {"own:5000/lock:latest", "a.b/redis:8"},
         f"image.digest={digest},redis.image.digest={digest}": {f"redlock@{digest}", f"redis@{digest}"},
     }.items():
         templates = pod_templates(render(EVERYTHING, "--set=redis.image.tag=8", "--set", values))
         assert {container["image"] for pod in templates for container in pod["spec"]["containers"]} == expected
+
+
+def keeps_what_released_pods_need() -> None:
+    objects = render("--set=existingSecret=mine,exporter.enabled=true")
+    assert set(objects["ConfigMap/redlock-redis"]["data"]) == {"redis.conf", "start-node.sh"}
+    assert "ServiceAccount/redlock" in objects
+    assert not any("serviceAccountName" in pod["spec"] for pod in pod_templates(objects))
 
 
 def applies_names_and_labels() -> None:
@@ -104,7 +118,8 @@ def agrees_with_the_manual() -> None:
     for user in ("locker", "doctor"):  # the first block of each is for current servers
         line = next(block.code for block in manual.blocks("docs/operate/acl.md") if block.code.startswith(f"user {user}"))
         wanted.append(re.sub(r" >\S+", "", line.strip()))
-    missing = set(wanted) - {*users, *files["redlock/redis.conf"].splitlines()}
+    appended = re.findall(r"'([\w -]+)' >>\S+/redis.conf", files["redlock/start-node.sh"])
+    missing = set(wanted) - {*users, *appended, *files["redlock/redis.conf"].splitlines()}
     assert not missing, f"the chart lacks {missing}"
 
 
@@ -135,6 +150,7 @@ def check() -> None:
     refuses_bad_values()
     renders_reproducibly()
     names_images()
+    keeps_what_released_pods_need()
     applies_names_and_labels()
     agrees_with_the_manual()
     packages_version_and_alerts()

@@ -8,6 +8,7 @@
   mistakes   an invalid extraConfig and a rollback to another Secret do no harm
   memory     full nodes refuse new locks and keep the held ones
   gitops     rendered manifests can be applied repeatedly
+  upgrades   releases and rendered manifests of earlier charts keep their images and service account
   spreading  the nodes spread over hosts
 
 Without a PART, all run, three at a time, in about 13 minutes.
@@ -36,6 +37,7 @@ import options
 import provide
 import recovery
 import updates
+import upgrades
 from clients import recording
 from commands import CannotRun, namespace, say
 from shared.manual import ROOT
@@ -47,6 +49,7 @@ ON_A_CLUSTER = {
     "tls": options.tls_and_exporter,
     "fixed": options.fixed_values,
     "gitops": gitops.applies_repeatedly,
+    "upgrades": upgrades.keep_images_and_accounts,
     "spreading": options.spreading,
     "ping": updates.loses_locks_with_ping,
 }

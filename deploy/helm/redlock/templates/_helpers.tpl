@@ -14,8 +14,36 @@
 {{ .Values.existingSecret | default (print (include "redlock.name" .) "-passwords") }}
 {{- end }}
 
+{{/* The running StatefulSet as JSON. It is an empty object during installation, or if the chart is only rendered. */}}
+{{- define "redlock.running" -}}
+{{ lookup "apps/v1" "StatefulSet" .Release.Namespace (include "redlock.name" .) | toJson }}
+{{- end }}
+
+{{- define "redlock.createsAccount" -}}
+{{ if ne (toString (.Values.serviceAccount).create) "false" }}true{{ end }}
+{{- end }}
+
+{{/* The pods' service account. Unless the values choose one, running pods keep theirs, because pull secrets or policies may
+be tied to it: chart 0.3.0 used `default`. Rendered manifests achieve that by naming none. */}}
 {{- define "redlock.serviceAccount" -}}
-{{ (.Values.serviceAccount).name | default (empty (.Values.serviceAccount).create | ternary "default" (include "redlock.name" .)) }}
+{{- $values := .Values.serviceAccount | default dict -}}
+{{- $running := include "redlock.running" . | fromJson -}}
+{{- if $values.name }}{{ $values.name }}
+{{- else if not (include "redlock.createsAccount" .) }}default
+{{- else if or $values.create $values.annotations }}{{ include "redlock.name" . }}
+{{- else if and $running (dig "spec" "template" "spec" "serviceAccountName" "default" $running | eq "default") }}default
+{{- else if include "redlock.connected" . }}{{ include "redlock.name" . }}
+{{- end }}
+{{- end }}
+
+{{/* Says whether global.imageRegistry is `used` or `ignored`, or nothing if that is unknown. A parent chart may set it only
+for its other subcharts, since chart 0.3.0 ignored it. So a running release keeps its behavior. */}}
+{{- define "redlock.globalRegistry" -}}
+{{- $running := include "redlock.running" . | fromJson -}}
+{{- if kindIs "bool" .Values.useGlobalImageRegistry }}{{ ternary "used" "ignored" .Values.useGlobalImageRegistry }}
+{{- else if dig "spec" "template" "metadata" "annotations" "redlock/redis-files" "" $running }}ignored
+{{- else if $running }}{{ dig "metadata" "annotations" "redlock/global-registry" "used" $running }}
+{{- end }}
 {{- end }}
 
 {{/* Empty if the chart is only rendered, as by `helm template` or Argo CD. A cluster returns a list object even for no items. */}}
@@ -71,7 +99,12 @@ labels:
 {{- $image := last . -}}
 {{- $repository := $image.repository -}}
 {{- if and ($root.Values.global).imageRegistry (not (regexMatch "^(localhost|[^/]*[.:][^/]*)/" $repository)) -}}
-{{- $repository = print (trimSuffix "/" $root.Values.global.imageRegistry) "/" $repository -}}
+{{- $mirrored := print (trimSuffix "/" $root.Values.global.imageRegistry) "/" $repository -}}
+{{- $choice := include "redlock.globalRegistry" $root -}}
+{{- if not $choice -}}
+{{- fail (printf "global.imageRegistry is ambiguous, because chart 0.3.0 ignored it. Set useGlobalImageRegistry to true to pull %s, or to false to pull %s" $mirrored $repository) -}}
+{{- end -}}
+{{- $repository = eq $choice "used" | ternary $mirrored $repository -}}
 {{- end -}}
 image: "{{ $repository }}{{ with $image.digest }}@{{ . }}{{ else }}:{{ $image.tag | default $root.Chart.AppVersion }}{{ end }}"
 imagePullPolicy: {{ $image.pullPolicy }}

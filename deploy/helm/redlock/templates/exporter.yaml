@@ -13,7 +13,9 @@ spec:
       annotations: {{ .Values.podAnnotations | default dict | toJson }}
     spec:
       {{- include "redlock.pod" . | nindent 6 }}
-      serviceAccountName: {{ include "redlock.serviceAccount" . | quote }}
+      {{- with include "redlock.serviceAccount" . }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       containers:
         - name: exporter
           {{- include "redlock.container" . | nindent 10 }}

@@ -13,7 +13,7 @@ metadata:
 spec:
   {{- include "redlock.pod" $root | nindent 2 }}
   {{- /* An account that the chart creates may not exist yet. */}}
-  {{- if not ($root.Values.serviceAccount).create }}
+  {{- if not (include "redlock.createsAccount" $root) }}
   serviceAccountName: {{ include "redlock.serviceAccount" $root | quote }}
   {{- end }}
   restartPolicy: Never

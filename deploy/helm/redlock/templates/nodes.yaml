@@ -5,6 +5,9 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   {{- include "redlock.metadata" (list . "") | nindent 2 }}
+  {{- if and (.Values.global).imageRegistry (eq (include "redlock.globalRegistry" .) "ignored") }}
+  annotations: {redlock/global-registry: ignored}
+  {{- end }}
 spec:
   serviceName: {{ $name }}
   replicas: {{ .Values.nodes }}
@@ -28,7 +31,9 @@ spec:
         {{- merge $files (.Values.podAnnotations | default dict) | toYaml | nindent 8 }}
     spec:
       {{- include "redlock.pod" . | nindent 6 }}
-      serviceAccountName: {{ include "redlock.serviceAccount" . | quote }}
+      {{- with include "redlock.serviceAccount" . }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       {{- with .Values.affinity }}
       affinity: {{ toJson . }}
       {{- end }}

@@ -9,13 +9,16 @@ aclfile /run/redis/users.acl
 {{ end }}
 {{- end }}
 
-{{- with lookup "v1" "ConfigMap" .Release.Namespace (print (include "redlock.name" .) "-redis") }}
-{{- if hasKey (.data | default dict) "start-node.sh" }}
-# Pods of chart 0.3.0 mount this ConfigMap, so an upgrade leaves it unchanged. It can be deleted after the rollout.
+{{- $files := dict "redis.conf" (include "redlock.redisConfig" .) "start-node.sh" (.Files.Get "files/start-node.sh") }}
+{{- if include "redlock.connected" . }}
+{{- $files = lookup "v1" "ConfigMap" .Release.Namespace (print (include "redlock.name" .) "-redis") | dig "data" dict }}
+{{- end }}
+{{- if hasKey $files "start-node.sh" }}
+# Only pods of chart 0.3.0 mount this ConfigMap, so an upgrade leaves it unchanged. Rendered manifests always include it,
+# because pruning it would keep those pods from restarting during the rollout.
 apiVersion: v1
 kind: ConfigMap
 metadata:
   {{- include "redlock.metadata" (list $ "-redis") | nindent 2 }}
-data: {{ toJson .data }}
-{{- end }}
+data: {{ toJson $files }}
 {{- end }}
