@@ -73,6 +73,31 @@ REWORDED = {
     "--max-hold 2s is over": "--max-hold limit of 2s was reached",
     "; it is ignored": " (variable ignored)",
 }
+# Reworded messages that prose.py does not tolerate: the text is too short to be recognized as wording, or part of it looks
+# like a fact. These apply only to the Python tests.
+RESTATED = {
+    "is held by nobody": "is not held",
+    "nothing is broken": "was not broken",
+    ":1: no '='": ":1: missing '='",
+    '":1: prefix: "': '":1: the prefix "',
+    "; write nodes = ...": "; did you mean 'nodes'?",
+    '"fault:"': '"problem:"',
+    "'redlock --help' names those that there are": "see 'man redlock'",
+    "write --yes": "pass --yes",
+    "are ready already": "are already initialized",
+    '"executable?"': '"executable"',
+    'assertIn("docs/acl.md"': 'assertIn("ACL"',
+    'assertIn("docs/operate/acl.md"': 'assertIn("ACL"',
+    'f"explains: {self.name}': 'f"NAME\'): {self.name}',
+    "'co'; write run, ": "'co'; expected run, ",
+    "--conflict-exit-code: '": "--conflict-exit-code: invalid exit code '",
+    "--color: 'blue'": "--color: invalid value 'blue'",
+    "the look-up of n0": "the lookup of n0",
+    "write 1 to 999": "from 1 to 999",
+    '", "--node-timeout is 0s': '", "node-timeout is 0s',
+    r"(30|2\d)\d\d\dms": r"(30|2\d)s",
+    "URL 1 of the list is empty": "the node list is empty",
+}
 # For each released version: the file, a text in it, and what replaces that text.
 ADAPTATIONS = {
     "4ac4e93": [
@@ -155,6 +180,6 @@ def adapted(version: str, file: Path, text: str) -> str:
             if old not in text:
                 raise ValueError(f"{name} of {version} does not contain {old!r}")
             text = text.replace(old, new)
-    for old, new in REWORDED.items():
+    for old, new in (REWORDED | RESTATED if file.suffix == ".py" else REWORDED).items():
         text = text.replace(old, new)
     return text

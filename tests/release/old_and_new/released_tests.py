@@ -1,7 +1,7 @@
 """Runs the released tests of the program and of the agent with today's program.
 
 They also check what the project does not promise: the text of messages, and that JSON has no new keys. So missing
-prose is only noted, not a failure. JSON is read as a program of that time reads it, which ignores unknown keys. Their
+prose (prose.py) is only noted. JSON is read as a program of that time reads it, which ignores unknown keys. Their
 helper that repeats a test until it passes gets one round only.
 """
 
@@ -12,7 +12,6 @@ import functools
 import importlib
 import json
 import os
-import re
 import subprocess
 import sys
 import tempfile
@@ -23,6 +22,7 @@ from typing import Any
 
 from differences import Difference, report
 from mistakes import released_module
+from prose import only_wording_differs, wording_of
 from versions import among_tests, existing, intended_list, parser_for
 
 # test_pages checks documents, not the program. test_clients installs packages from registries, and today's copy of it
@@ -55,27 +55,18 @@ def without_new_keys(value: Any, known: list[tuple[set[str], set[str]]]) -> Any:
     return {key: without_new_keys(element, known) for key, element in value.items() if key in keys}
 
 
-def is_prose(expected: Any) -> bool:
-    """Whether a text or pattern is anything but one token, number, option or error code."""
-    text = getattr(expected, "pattern", expected)
-    if isinstance(text, bytes):
-        text = text.decode(errors="replace")
-    return not re.fullmatch(r"[0-9a-f]{16,}|\d+|--[\w-]+|[A-Z]{3,}|[A-Za-z]+(_[A-Za-z]+)+", text.strip(" :"))
-
-
-def lenient(check: Callable[..., None]) -> Callable[..., None]:
-    """Changes assertIn or assertRegex to only note missing prose. A missing token, option or error code still fails."""
+def lenient(check: Callable[..., None], wording: set[tuple[str, str]]) -> Callable[..., None]:
+    """Changes assertIn or assertRegex to only note a reworded message."""
     @functools.wraps(check)
     def noted(self: unittest.TestCase, first: Any, second: Any, message: Any = None) -> None:
         try:
             check(self, first, second, message)
         except AssertionError:
-            is_error = isinstance(second, bytes) and second.startswith(b"redlock: ")
-            if not (is_error or isinstance(first, str) and isinstance(second, (str, type(None))) or hasattr(second, "pattern")):
+            is_pattern = check.__name__ == "assertRegex"
+            expected, found = (second, first) if is_pattern else (first, second)
+            if not only_wording_differs(expected, found, is_pattern, wording):
                 raise
-            if not is_prose(second if check.__name__ == "assertRegex" else first):
-                raise
-            print(f"note: {self.id()}: other words", file=sys.stderr)
+            print(f"note: {self.id()}: other words than {expected!r}", file=sys.stderr)
     return noted
 
 
@@ -97,8 +88,9 @@ def run_module(file: Path, options: argparse.Namespace) -> int:
         value = read(text, **more)
         return value if isinstance(value, dict) and schema_keys & set(value) else without_new_keys(value, known)
     json.loads = loads
+    wording = wording_of(options.released / "src")
     for assertion in ("assertIn", "assertRegex"):
-        setattr(unittest.TestCase, assertion, lenient(getattr(unittest.TestCase, assertion)))
+        setattr(unittest.TestCase, assertion, lenient(getattr(unittest.TestCase, assertion), wording))
     module = released_module(file, options.version)
     loader = unittest.defaultTestLoader
     suite = loader.loadTestsFromNames(options.names) if options.names else loader.loadTestsFromModule(module)

@@ -25,6 +25,7 @@ from compare import Call, Comparison, neutral_reply
 from crowd import history_of
 from differences import BadList, Difference, intended, unintended
 from programs import EMPTIED, failures, is_wording, make_tree
+from prose import wording_of
 from released_tests import known_objects, lenient, without_new_keys
 from versions import ROOT, released_versions
 
@@ -98,23 +99,44 @@ exit $code
         self.assertIn("agent", last - first)
 
 
-class Lenient(unittest.TestCase):
+class Lenient(Place):
+    def setUp(self) -> None:
+        super().setUp()
+        (self.place / "a.cpp").write_text('// nightly report\nsay("the kettle sings " + value + " as we "\n    "expected");')
+
     def tolerates(self, check, first, second) -> bool:
         with contextlib.redirect_stderr(io.StringIO()), contextlib.suppress(AssertionError):
-            lenient(check)(self, first, second)
+            lenient(check, wording_of(self.place))(self, first, second)
             return True
         return False
 
-    def test_only_missing_prose_is_tolerated(self) -> None:
-        message = "redlock: some other words"
-        for expected, is_prose in (("is held by", True), ("--ttl: too long", True), ("--ttl", False), ("NOQUORUM", False),
-                                   ("0123456789abcdef", False), ("--ttl: ", False), ("no_quorum", False), ("write --yes", True)):
-            with self.subTest(expected):
-                self.assertEqual(self.tolerates(unittest.TestCase.assertIn, expected, message), is_prose)
-                self.assertEqual(self.tolerates(unittest.TestCase.assertIn, expected.encode(), message.encode()), is_prose)
-                self.assertEqual(self.tolerates(unittest.TestCase.assertRegex, message, expected), is_prose)
-                self.assertEqual(self.tolerates(unittest.TestCase.assertRegex, message, re.compile(expected)), is_prose)
-        self.assertFalse(self.tolerates(unittest.TestCase.assertIn, "two words", ["a list"]))
+    def assert_verdict(self, expected: str, found: str, tolerated: bool) -> None:
+        with self.subTest(expected=expected, found=found):
+            self.assertEqual(self.tolerates(unittest.TestCase.assertIn, expected, found), tolerated)
+            self.assertEqual(self.tolerates(unittest.TestCase.assertIn, expected.encode(), found.encode()), tolerated)
+            self.assertEqual(self.tolerates(unittest.TestCase.assertRegex, found, expected), tolerated)
+            self.assertEqual(self.tolerates(unittest.TestCase.assertRegex, found, re.compile(expected)), tolerated)
+
+    def test_a_reworded_message_must_keep_each_fact(self) -> None:
+        for fact, wrong in (("0123456789abcdef", "0123456789abcdee"), ("30s", "130s"), ("2 of 3", "3 of 2"), ("7", "70"),
+                            ("'job'", "'other'"), ("my_lock", "lock"), ("host:6379", "host:6380"), ("/etc/a", "/etc/b"),
+                            ("--ttl", "--wait"), ("ready", "not ready"), ("not ready", "ready"), ("held", "free"),
+                            ("NOQUORUM", "ERR"), ("no_quorum", "contended"), ("old-locks", "open")):
+            self.assert_verdict(f"the kettle sings {fact}, as we expected", f"other words about {fact}.", True)
+            self.assert_verdict(f"the kettle sings {fact}, as we expected", f"other words about {wrong}.", False)
+            self.assert_verdict(fact, "other words", False)
+
+    def test_only_text_of_the_released_messages_is_prose(self) -> None:
+        for expected, tolerated in (("kettle sings", True), ("we expected", True), ("kettle", False), ("nightly report", False)):
+            self.assert_verdict(expected, "other words", tolerated)
+
+    def test_a_missing_message_or_element_is_not_tolerated(self) -> None:
+        self.assert_verdict("kettle sings", "\n", False)
+        self.assertFalse(self.tolerates(unittest.TestCase.assertIn, "kettle sings", ["a list"]))
+
+    def test_a_pattern_keeps_its_facts(self) -> None:
+        for found, tolerated in (("wait 29s", True), ("wait 19s", False)):
+            self.assertEqual(self.tolerates(unittest.TestCase.assertRegex, found, r"^the kettle .* (30|2\d)s\n$"), tolerated)
 
 
 class Sections(unittest.TestCase):
