@@ -18,7 +18,6 @@
 #include "cli/settings/option_names.h"
 #include "cli/settings/secrets.h"
 #include "cli/system/standard_error.h"
-#include "options/text/prefix.h"
 #include "options/text/setting_name.h"
 #include "process/descriptors.h"
 #include "process/thread.h"
@@ -51,10 +50,12 @@ int dispatch(Arguments& arguments, Output& output) {
   for (const std::string& line : arguments.warnings) output.note(line);
   if (arguments.verbosity > 0 && !arguments.config_file.empty())
     output.note("using configuration file " + printable(arguments.config_file));
-  if ((client.nodes.size() % 2 == 0 && !client.nodes.empty()) || !client.tls.verify)
-    for (const std::string& line : warnings(client)) output.note(line);
-  else if (const auto line = options::prefix_warning(client.prefix))
-    output.note(*line);
+  if ((client.nodes.size() % 2 == 0 && !client.nodes.empty()) || !client.tls.verify) {
+    // An unusual prefix may be intentional, so only -v and doctor report it.
+    ClientOptions without_prefix = client;
+    without_prefix.prefix.clear();
+    for (const std::string& line : warnings(without_prefix)) output.note(line);
+  }
 
   struct Visitor {
     const ClientOptions& client;

@@ -1,8 +1,7 @@
-"""A database number or a pasted prefix that separates a client's locks from those of the others is reported."""
+"""A database number or a pasted prefix that separates a client's locks from those of the others is reported, but only on request."""
 
 import json
 import re
-import select
 from pathlib import Path
 
 import support
@@ -21,8 +20,15 @@ class LockSpace(support.OwnNodesTest):
         return list(self.expect(self.redlock(*options, "run", "--try", self.name, "--", "true"), 0).stderr.splitlines())
 
     def assert_warns(self, text: str, *options: str) -> None:
-        (line,) = self.lock(*options)
-        self.assertIn(text, line)
+        """The warning appears once with -v. Otherwise, nothing is printed that cron would mail."""
+        self.assertEqual(self.lock(*options), [])
+        token = self.expect(self.redlock(*options, "acquire", self.name), 0)
+        released = self.expect(self.redlock(*options, "release", self.name, token.stdout.strip()), 0)
+        self.assertEqual(token.stderr + released.stderr, "")
+        self.assertEqual(sum(text in line and " warning " in line for line in self.lock("-v", *options)), 1)
+
+    def database_warnings(self, *options: str) -> list[str]:
+        return [line for line in self.lock("-v", *options) if re.search(r"database \d", line)]
 
     def findings(self, *options: str) -> set[str]:
         return {finding["id"] for finding in json.loads(self.redlock(*options, "--json", "doctor").stdout)["findings"]}
@@ -41,12 +47,10 @@ class LockSpace(support.OwnNodesTest):
             text = f'uses database {own}, but deployment "default" also exists in database {other}'
             self.assert_warns(text, *self.database(own, locker))
             self.assertIn("other-database", self.findings(*self.database(own, doctor)))
-        self.assertEqual(self.lock("-q"), [])
 
     def test_first_mistaken_client_is_warned_and_stays_in_its_database(self) -> None:
-        waiter = self.start(*self.database(1), "run", self.name, "--", "true")
-        self.assertTrue(select.select([waiter.stderr], [], [], support.LIMIT)[0])
-        self.assertRegex(waiter.stderr.readline(), "database 1.*database 0")
+        waiter = self.start("-v", *self.database(1), "run", "--wait", "20s", self.name, "--", "true")
+        self.assertTrue(any(re.search("database 1.*database 0", line) for line in waiter.stderr))
         for node in self.cluster.nodes:
             support.eventually(lambda: "db1:" in node.command("INFO", "keyspace"), "the node settles in database 1")
             self.assertEqual(re.findall(r"name=redlock .* db=(\d+)", node.command("CLIENT", "LIST")), ["1"])
@@ -61,13 +65,13 @@ class LockSpace(support.OwnNodesTest):
             self.assertIsNone(node.command("EVAL", store, 0, 2, "LPUSH", "a list"))
             self.assertIsNone(node.command("EVAL", store, 0, 3, "SET", mark_of_another_run))
         for options in ((), staging):
-            self.assertEqual(self.lock(*options), [])
+            self.assertEqual(self.database_warnings(*options), [])
             self.assertNotIn("other-database", self.findings(*options))
 
     def test_user_without_select_locks_as_usual(self) -> None:
         self.expect(self.redlock(*self.database(1), "init"), 0)
         options = self.database(0, self.add_documented_user("locker"))
-        self.assertEqual(self.lock(*options), [])
+        self.assertEqual(self.database_warnings(*options), [])
         for node in self.cluster.nodes:
             if not node.versions()[0].startswith("6."):
                 self.assertEqual(node.command("ACL", "LOG"), [])
@@ -80,9 +84,13 @@ class LockSpace(support.OwnNodesTest):
             config.write_text(f"prefix = {prefix}\n", encoding="utf-8")
             for options in (("--prefix", prefix), ("--config", str(config))):
                 self.assert_warns(shown, *options)
-                self.assertEqual(self.lock("-q", *options), [])
             self.assertIn("suspicious-prefix", self.findings("--prefix", prefix))
         self.assertNotIn("suspicious-prefix", self.findings())
+
+    def test_warning_about_an_even_node_count_leaves_out_the_prefix(self) -> None:
+        nodes = ",".join(node.url() for node in self.cluster.nodes[:2])
+        (line,) = self.redlock("--prefix", "«lock:»", "--nodes", nodes, "status").stderr.splitlines()
+        self.assertIn("2 nodes", line)
 
 
 if __name__ == "__main__":

@@ -23,10 +23,10 @@ void check_other_databases(HostContext& shared, Connection& connection, core::Se
     if (answer.cause != Cause::none) return;
     const auto other = redis::read_other_database(answer.values.front(), server, shared.deployment);
     if (!other || std::exchange(shared.warned_of_database, true)) return;
-    // Mutual exclusion is at stake, so this has the level that the CLI and the agent show by default.
-    shared.log(LogLevel::error, "node " + url.label() + ": " +
-                                    redis::other_database_problem(url.database, *other, shared.deployment) +
-                                    "; " + std::string(redis::kOtherDatabaseRemedy));
+    // Not an error, which the CLI would print on every run: the separation may be intentional.
+    shared.log(LogLevel::warning, "node " + url.label() + ": " +
+                                      redis::other_database_problem(url.database, *other, shared.deployment) +
+                                      "; " + std::string(redis::kOtherDatabaseRemedy));
   });
 }
 
