@@ -83,8 +83,12 @@ int agent(const ClientOptions& given, const AgentArguments& arguments, Signals& 
   ListenAddress metrics_address = arguments.metrics.value_or(ListenAddress{});
   if (arguments.metrics) {
     auto served = serve_metrics(metrics_address, statistics);
-    if (!served) return output.fail(internal(served.error()));
-    metrics = std::move(*served);
+    if (served)
+      metrics = std::move(*served);
+    else if (arguments.metrics_required)
+      return output.fail(internal(served.error()));
+    else
+      output.note("continuing without metrics: " + served.error());
   }
   uv_loop_t loop{};
   uv_loop_init(&loop);

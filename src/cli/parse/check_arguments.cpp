@@ -256,7 +256,10 @@ class ArgumentChecker {
     agent.strict_ttl = raw_.options.has("strict-ttl");
     if (agent.strict_ttl && raw_.options.has("long-locks"))
       values_.reject("--strict-ttl and --long-locks cannot be used together");
-    agent.metrics = address("metrics");
+    const auto required_metrics = address("metrics");
+    const auto optional_metrics = address("optional-metrics");
+    agent.metrics_required = required_metrics.has_value();
+    agent.metrics = required_metrics ? required_metrics : optional_metrics;
     agent.health = address("health");
     agent.keys = raw_.options.texts("keys");
     for (const std::string& pattern : agent.keys)

@@ -140,6 +140,7 @@ struct AgentArguments {
   bool strict_ttl = false;
   std::vector<std::string> keys{};  // patterns of the keys that clients may use; empty: all
   std::optional<ListenAddress> metrics{};
+  bool metrics_required = true;  // false: the agent also starts if it cannot serve them
   std::optional<ListenAddress> health{};
   std::string also{};  // the URL of a Redis server where other clients still lock; empty: there is none
   bool dev = false;    // keep the locks in a file of its own instead of the nodes

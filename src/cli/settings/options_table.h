@@ -229,6 +229,10 @@ inline constexpr auto kOptions = std::to_array<Option>({
   {.name = "long-locks", .commands = "agent", .hidden = true},  // has no effect
   {.name = "metrics", .kind = Kind::text, .value = "ADDRESS:PORT", .commands = "agent",
    .help = "serve Prometheus metrics at this address"},
+  {.name = "optional-metrics", .kind = Kind::text, .value = "ADDRESS:PORT", .commands = "agent",
+   .help = "like --metrics, but start without metrics if the address is unavailable",
+   .more = "The systemd unit uses this option, so that a busy port cannot keep the agent from starting. If --metrics is "
+           "also given, that address is used instead."},
   {.name = "health", .kind = Kind::text, .value = "ADDRESS:PORT", .commands = "run probe exporter agent",
    .help = "serve HTTP health checks at this address. The paths are /alive, /ready and, for 'redlock run', /leader",
    .more = "Each check returns status 200 or 503 with one line of text, which can reveal lock and node names to anyone "

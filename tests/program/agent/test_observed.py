@@ -13,9 +13,9 @@ LINES, PERIOD = 3, 10  # of each kind, and in so many seconds
 
 
 class Observed(AgentTest):
-    def with_metrics(self) -> tuple[int, int]:
+    def with_metrics(self, option: str = "--metrics") -> tuple[int, int]:
         """Starts an agent; returns its ports for clients and for metrics."""
-        agent = self.start(*support.PATIENT, "agent", "--listen", "127.0.0.1:0", "--metrics", "127.0.0.1:0")
+        agent = self.start(*support.PATIENT, "agent", "--listen", "127.0.0.1:0", option, "127.0.0.1:0")
         first = agent.stderr.readline()
         if "prometheus-cpp-dev" in first:
             self.skipTest(first)
@@ -78,9 +78,14 @@ class Observed(AgentTest):
 
     def test_address_of_metrics_is_taken(self) -> None:
         taken = f"127.0.0.1:{self.cluster.nodes[0].port}"
-        result = self.redlock("agent", "--listen", "127.0.0.1:0", "--metrics", taken)
-        self.assertNotEqual(result.returncode, 0)
-        self.assertIn("--metrics", result.stderr)
+        for more in ((), ("--optional-metrics", "127.0.0.1:0")):
+            result = self.redlock("agent", "--listen", "127.0.0.1:0", "--metrics", taken, *more)
+            self.assertNotEqual(result.returncode, 0)
+            self.assertIn("--metrics", result.stderr)
+
+    def test_optional_metrics_are_served_if_their_address_is_free(self) -> None:
+        _, page = self.with_metrics("--optional-metrics")
+        self.assertEqual(self.metrics(page).value("redlock_agent_clients"), 0)
 
     def test_many_refusals_make_few_lines_and_hide_no_loss(self) -> None:
         agent, port = self.agent()

@@ -5,6 +5,7 @@ import os
 import pathlib
 import shutil
 import signal
+import socket
 import subprocess
 import unittest
 
@@ -53,6 +54,23 @@ class Units(ProgramTest):
                 pathlib.Path(script + ".end").touch()
                 process.wait(LIMIT)
                 self.assertEqual(pathlib.Path(heard).read_text(encoding="utf-8"), "on\nTERM\n")
+
+    def test_the_agent_starts_although_its_metrics_port_is_busy(self) -> None:
+        busy, socket_path = f"127.0.0.1:{self.cluster.nodes[0].port}", self.path("agent.sock")
+        own = {"127.0.0.1:19638": busy, "127.0.0.1:6380": "127.0.0.1:0", "unix:/run/redlock/agent.sock": f"unix:{socket_path}"}
+        words = settings("redlock-agent.service")["ExecStart"].split()[1:]
+        self.assertLessEqual(set(own), set(words))
+        agent = self.start(*PATIENT, *(own.get(word, word) for word in words))
+        warning = agent.stderr.readline()
+        if "not included" in warning:
+            self.skipTest(warning)
+        self.assertIn(busy, warning)
+        self.assertIn(socket_path, agent.stderr.readline())
+        with socket.socket(socket.AF_UNIX) as client:
+            client.settimeout(LIMIT)
+            client.connect(socket_path)
+            client.sendall(f"SET {self.name} me NX PX 1000\r\n".encode())
+            self.assertEqual(client.recv(100), b"+OK\r\n")
 
     @staticmethod
     def stop(process: "subprocess.Popen[str]", kill_mode: str, script: str) -> None:
