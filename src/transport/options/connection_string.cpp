@@ -19,8 +19,7 @@ using Names = std::initializer_list<const char*>;
 
 constexpr const char* kSqlServer =
     "this looks like a connection string for SQL Server, which is not supported; use Redis, PostgreSQL, "
-    "MySQL, "
-    "MariaDB or SQLite. To keep locks in SQL Server, use its sp_getapplock procedure";
+    "MySQL, MariaDB or SQLite. To keep locks in SQL Server, use its sp_getapplock procedure";
 
 bool has_any(const Keys& keys, Names names) {
   return std::any_of(names.begin(), names.end(), [&](const char* name) { return keys.contains(name); });
@@ -40,22 +39,22 @@ bool is_sql_server_url(std::string_view text) {
          has_word("sqlserver mssql jdbc:sqlserver jdbc:jtds:sqlserver", scheme);
 }
 
-// A string with only Server, Database, User ID and Password is also valid for MySQL, and cannot be told apart.
+// Only keys and addresses that cannot work with a supported database count as evidence. TrustServerCertificate, the user
+// sa and the port 1433 are typical of SQL Server, but work elsewhere too.
 bool is_for_sql_server(Keys keys) {
-  if (has_any(keys, {"host", "username", "sslmode"})) return false;
-  if (keys.contains("port")) return keys.at("port") == "1433";
+  if (has_any(keys, {"host", "username", "sslmode", "searchpath"})) return false;
+  if (keys.contains("port") && keys.at("port") != "1433") return false;
   if (has_any(keys, {"trustedconnection", "integratedsecurity", "multipleactiveresultsets", "encrypt",
-                     "trustservercertificate", "applicationintent", "multisubnetfailover", "attachdbfilename",
-                     "authentication"}))
+                     "applicationintent", "multisubnetfailover", "attachdbfilename", "authentication"}))
     return true;
   const std::string server = lower(take_any(keys, {"server", "datasource", "address"}));
   const auto comma = server.rfind(',');
-  return server == "." || server.starts_with("tcp:") || server.starts_with("(local") ||
+  const bool has_protocol = server.starts_with("tcp:") && !parse_number(server.substr(4), 65535);
+  return server == "." || has_protocol || server.starts_with("(local") ||
          server.find('\\') != std::string::npos || server.ends_with(".database.windows.net") ||
          (comma != std::string::npos &&
           parse_number(trimmed(std::string_view(server).substr(comma + 1)), 65535)) ||
-         lower(take_any(keys, {"driver"})).find("sql server") != std::string::npos ||
-         take_any(keys, {"userid", "uid", "user"}) == "sa";
+         lower(take_any(keys, {"driver"})).find("sql server") != std::string::npos;
 }
 
 bool is_key(std::string_view key) {

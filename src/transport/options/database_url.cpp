@@ -8,7 +8,9 @@
 #include <cstdint>
 #include <cstdlib>
 #include <filesystem>
+#include <fstream>
 #include <optional>
+#include <sstream>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -229,6 +231,32 @@ bool has_three_slashes(std::string_view text) {
   return text.find_first_not_of('/') == 3;
 }
 
+// Returns the resolved path as /proc/self/mountinfo spells it (proc(5)), followed by a slash.
+std::string as_mount_path(const std::filesystem::path& path) {
+  std::error_code error;
+  std::string text;
+  for (const char c : std::filesystem::weakly_canonical(path, error).string())
+    text += c == ' '    ? "\\040"
+            : c == '\t' ? "\\011"
+            : c == '\n' ? "\\012"
+            : c == '\\' ? "\\134"
+                        : std::string(1, c);
+  return text + '/';
+}
+
+// Whether `local` may be on a mount that does not contain `absolute`. Containers that share such a volume would each
+// create a private file at the absolute path, and all get the same lock.
+bool may_be_on_volume(const std::filesystem::path& local, const std::filesystem::path& absolute) {
+  const std::string inside = as_mount_path(local);
+  const std::string outside = as_mount_path(absolute);
+  std::ifstream mounts("/proc/self/mountinfo");  // the mount point is the fifth word
+  if (!mounts) return true;
+  for (std::string line, point; std::getline(mounts, line);)
+    if (std::istringstream words(line); words >> point >> point >> point >> point >> point)
+      if (inside.starts_with(point + '/') && !outside.starts_with(point + '/')) return true;
+  return false;
+}
+
 // Removes the scheme and its colon. JDBC writes jdbc: before the scheme, and SQLAlchemy appends +driver to it.
 std::optional<Transport> take_transport(std::string_view& text) {
   constexpr std::string_view kJdbc = "jdbc:";
@@ -281,6 +309,7 @@ Fault ambiguous_file(std::string_view text, const NodeUrl& url) {
   const bool is_implausible = absolute.parent_path() == "/" || (!fs::exists(absolute.parent_path(), error) &&
                                                                 fs::exists(local.parent_path(), error));
   if (!is_implausible && !fs::exists(local, error)) return std::nullopt;
+  if (fs::exists(absolute.parent_path(), error) && !may_be_on_volume(local, absolute)) return std::nullopt;
   return "sqlite:/// is ambiguous, because SQLAlchemy reads the path as relative while most other libraries "
          "read it as absolute; use sqlite:" +
          printable(local.string()) + " or sqlite:" + printable(absolute.string());

@@ -16,7 +16,8 @@ std::optional<NodeUrl::Transport> database_of(std::string_view text);
 // Reads a URL for which database_of() returns something.
 Fault parse_database_url(std::string_view text, NodeUrl& url);
 
-// Reports a URL such as sqlite:///app.db whose file does not exist, and which probably means a relative path.
+// Reports a URL such as sqlite:///app.db whose file does not exist and which probably means a relative path, unless the
+// absolute path works just as well.
 Fault ambiguous_file(std::string_view text, const NodeUrl& url);
 
 // Returns NodeUrl::label() for a database: its name in messages, without user and password.

@@ -56,8 +56,11 @@ bool is_libpq_dsn(std::string_view text) {
   const auto semicolon = text.find(';');
   if (semicolon < text.find('=') && first != "password") return false;
   if (first == "dbname" || (first == "host" && semicolon == std::string_view::npos)) return true;
-  for (auto at = text.find("dbname", 1); at != std::string_view::npos; at = text.find("dbname", at + 1))
-    if (is_dsn_space(text[at - 1])) return true;
+  for (auto at = text.find("dbname", 1); at != std::string_view::npos; at = text.find("dbname", at + 1)) {
+    auto rest = text.substr(at);
+    if (is_dsn_space(text[at - 1]) && (semicolon == std::string_view::npos || take_keyword(rest) == "dbname"))
+      return true;
+  }
   return false;
 }
 
@@ -83,6 +86,10 @@ bool is_go_dsn(std::string_view text) {
   const auto network = find_network(text);
   if (network == std::string_view::npos) return false;
   const auto login = text.substr(0, network);
+  // A .NET string with a prefix, whose password happens to contain the network.
+  if (login.find('=') != std::string_view::npos && text.find(';') != std::string_view::npos &&
+      text.find(")/", network) == std::string_view::npos)
+    return false;
   return login.find("://") == std::string_view::npos && !lower(login).starts_with("sqlite:/") &&
          login.find(",password=") == std::string_view::npos &&
          login.substr(0, login.find(':')).find_first_of(",;=\"' \t\r\n") == std::string_view::npos;
