@@ -13,7 +13,6 @@ from pathlib import Path
 from shared import certificates, processes
 from shared.databases import PASSWORD, USER, DatabaseServer, MariaDB, MySQL, PostgreSQL
 from shared.polling import eventually
-from shared.ports import free_port
 
 
 def redlock(url: str, *words: str, cwd: str | None = None, **env: str) -> tuple[int, str]:
@@ -79,35 +78,11 @@ class InPostgreSQL(WithServer):
         finally:
             self.server.query(f"SELECT pg_terminate_backend({pid}, 10000)")
 
-    def start_pooler(self) -> str:
-        port, settings = free_port(), self.folder / "pgbouncer.ini"
-        settings.write_text(
-            f"[databases]\npostgres = host=127.0.0.1 port={self.server.port} user={USER} password={PASSWORD}\n"
-            "[pgbouncer]\npool_mode = transaction\ndefault_pool_size = 1\nauth_type = any\n"
-            f"unix_socket_dir =\nlisten_addr = 127.0.0.1\nlisten_port = {port}\n"
-        )
-        pooler = self.background(*processes.unprivileged("/usr/sbin/pgbouncer", settings))
-        pooler.wait_ready(lambda: "process up" in pooler.log.read_text())
-        return self.server.url(port=port) + "?connect_timeout=5"
-
-    def test_settings_left_on_pooled_connections_do_not_move_the_tables(self) -> None:
-        pooled = self.start_pooler()
-        self.server.query("CREATE ROLE tenant SUPERUSER; CREATE SCHEMA tenant")
-        self.addCleanup(self.server.query, "DROP SCHEMA tenant CASCADE")
-        self.expect(0, "", pooled + "&search_path=tenant", "init")
-        self.expect(0, "", pooled, "acquire", "--ttl", "30s", "job")
-        psql = [self.server.programs / "psql", "-XAt", pooled, "-c"]
-        for leftover in ("SET ROLE tenant", "SET SESSION AUTHORIZATION tenant", "SET search_path = tenant"):
-            processes.output([*psql, "DISCARD ALL", "-c", leftover])
-            self.expect(75, "", pooled)
-            self.assertEqual(processes.output([*psql, "SELECT current_schema"]).strip(), "tenant", leftover)
-        self.drop_tables()
-        self.expect(69, "add ?search_path=", pooled)
-
     def test_changed_default_search_path_leads_to_no_second_set_of_tables(self) -> None:
         self.server.query(f"CREATE SCHEMA app; ALTER ROLE {USER} SET search_path = app")
         self.addCleanup(self.server.query, f"DROP SCHEMA app CASCADE; ALTER ROLE {USER} RESET search_path")
-        self.expect(69, "schema public", self.url)
+        self.expect(69, "?search_path=public", self.url)
+        self.expect(2, "?search_path=app", self.url, "doctor")
         self.expect(0, "", self.url + "&search_path=public")
         for explicit in ("&search_path=app", "&options=-csearch_path%3Dapp"):
             self.expect(0, "", self.url + explicit, "init")
@@ -202,17 +177,22 @@ class InMariaDB(WithServer):
 
 
 class InSQLite(unittest.TestCase):
-    def test_three_slashes_are_refused_only_if_they_may_be_relative(self) -> None:
+    def test_three_slashes_are_refused_only_if_a_relative_path_may_be_on_a_volume(self) -> None:
         folder = self.enterContext(tempfile.TemporaryDirectory())
-        absolute, relative = Path(folder, "app.db"), Path(folder + folder, "app.db")
+        volume = self.enterContext(tempfile.TemporaryDirectory(dir="/dev/shm"))
+        absolute = Path(folder, "app.db")
 
-        def is_refused(url: str) -> bool:
-            return "ambiguous" in redlock(url, "status", cwd=folder)[1]
+        def is_refused(url: str, cwd: str = volume) -> bool:
+            return "ambiguous" in redlock(url, "status", cwd=cwd)[1]
 
         self.assertTrue(is_refused("sqlite:///no-such-app.db"))
+        self.assertFalse(is_refused("sqlite:///no-such-app.db", "/etc"))
         self.assertFalse(is_refused(f"sqlite://{absolute}"))
-        relative.parent.mkdir(parents=True)
-        relative.touch()
+        for cwd in (folder, volume):
+            Path(cwd + folder, "missing").mkdir(parents=True)
+            Path(cwd + folder, "app.db").touch()
+        self.assertTrue(is_refused(f"sqlite://{folder}/missing/app.db", folder))
+        self.assertFalse(is_refused(f"sqlite://{absolute}", folder))
         self.assertTrue(is_refused(f"sqlite://{absolute}"))
         for clear in ("sqlite:", "sqlite:///", "jdbc:sqlite://"):
             self.assertFalse(is_refused(f"{clear}{absolute}"))

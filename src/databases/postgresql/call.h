@@ -17,6 +17,7 @@ struct Call {
 
   unsigned prepared = 0;   // the number of the prepared statement, or 0
   bool preparing = false;  // the server's next result is that of the preparation
+  int until_choice = 0;    // the number of results up to that of choose_tables(), if it was sent
   bool failed = false;
   bool unsure = false;  // a synchronous replica did not confirm the commit
   sql::Outcome outcome{};

@@ -21,6 +21,7 @@
 #include "postgresql/errors.h"
 #include "postgresql/handles.h"
 #include "postgresql/parameters.h"
+#include "postgresql/pooled_tables.h"
 
 namespace redlock::postgresql {
 namespace {
@@ -114,10 +115,7 @@ class PgConnection final : public sql::Connection {
   void send_now(Call call) {
     bool fine = true;
     if (pooled_) {
-      Call first;
-      first.statement = &set_up_transaction(identity_);
-      first.parameters = {search_path_};
-      fine = send(db_, first);
+      fine = send_pooled_set_up(call);
     } else if (call.statement != nullptr) {
       unsigned& number = prepared_[call.statement];
       call.preparing = number == 0;
@@ -132,6 +130,26 @@ class PgConnection final : public sql::Connection {
     call.parameters.clear();
     sent_.push_back(std::move(call));
     if (!fine || !watch()) broken_.start(0);  // the caller expects no callback before this returns
+  }
+
+  bool send_pooled_set_up(Call& call) {
+    const auto with_path = [this](const sql::Statement& statement) {
+      return send(db_, Call{.statement = &statement, .parameters = {search_path_}});
+    };
+    if (defaults_confirmed_) return with_path(set_up_transaction(identity_));
+    call.until_choice = 4;
+    const auto& [set_path, remember] = examine_session();
+    return with_path(set_path) && send(db_, Call{.statement = &remember}) &&
+           with_path(set_up_transaction(identity_)) && with_path(choose_tables());
+  }
+
+  void take_result(Call& call, PGresult* result) {
+    call.take(result);
+    if (call.failed || call.until_choice == 0 || --call.until_choice > 0) return;
+    TableChoice choice = read_choice(call.outcome.rows.at(0));
+    defaults_confirmed_ = choice.defaults_confirmed;
+    call.failed = !choice.refusal.empty();
+    if (call.failed) call.outcome = {End::refused, Cause::other, std::move(choice.refusal)};
   }
 
   bool watch() {
@@ -163,7 +181,7 @@ class PgConnection final : public sql::Connection {
         finish_first();
         continue;
       }
-      if (!sent_.empty()) sent_.front().take(result);
+      if (!sent_.empty()) take_result(sent_.front(), result);
       PQclear(result);
     }
   }
@@ -244,6 +262,7 @@ class PgConnection final : public sql::Connection {
   unsigned last_prepared_ = 0;
   std::string fatal_;  // why the server ends the connection
   bool pooled_ = false;
+  bool defaults_confirmed_ = false;  // see TableChoice
   bool closing_ = false;
   bool ended_ = false;
   Connector connector_;

@@ -13,6 +13,7 @@
 #include <string>
 #include <string_view>
 
+#include "postgresql/pooled_tables.h"
 #include "sql/driver/statements.h"
 
 namespace redlock::postgresql {
@@ -196,8 +197,10 @@ void add_diagnosis(sql::Dialect& d) {
       " AND (application_name = 'pg_restore' OR application_name = 'psql'"
       " AND (query ~ '^(DROP|CREATE|ALTER|COMMENT) ' AND query_start > now() - interval '1 s'"
       " OR pid IN (SELECT pid FROM pg_locks WHERE mode = 'AccessExclusiveLock')))"
-      " UNION ALL SELECT 'its tables are in the schema ' || relnamespace::regnamespace ||"
-      " ', which is not on the default search_path; add ?search_path=SCHEMA to the URL' FROM pg_class c"
+      " UNION ALL SELECT concat('its tables are in the schema ', relnamespace::regnamespace,"
+      " ', which is not on the default search_path; add ?search_path=', relnamespace::regnamespace,"
+      " ' to the URL', ', or ?search_path=' || nullif(quote_ident(current_schema),"
+      " relnamespace::regnamespace::text) || ' to create separate tables') FROM pg_class c"
       " WHERE relname = 'redlock_locks' AND to_regclass('redlock_locks') IS NULL"
       " AND (current_setting('redlock.default_path', true) = 'true' OR has_table_privilege(c.oid, 'UPDATE')"
       " AND (SELECT source FROM pg_settings WHERE name = 'search_path') NOT IN ('client', 'session'))"
@@ -208,8 +211,11 @@ void add_diagnosis(sql::Dialect& d) {
   d.privileges.pop_back();  // no client deletes the guard's row
   sql::add_privileges(d, "redlock_notes", "expires");
   d.grantee = {
-      "SELECT relnamespace::regnamespace, quote_ident(current_user) FROM pg_class"
-      " WHERE oid = 'redlock_locks'::regclass"};
+      "SELECT relnamespace::regnamespace, quote_ident(current_user),"
+      " (SELECT min(c.relnamespace::regnamespace::text)" +
+      reachable_tables("current_user") +
+      " AND c.oid <> ours.oid AND current_setting('redlock.default_path', true) = 'true')"
+      " FROM pg_class ours WHERE oid = 'redlock_locks'::regclass"};
   d.write_probe = {"EXPLAIN UPDATE redlock_locks SET used = 0 WHERE false"};
   d.blocked_hint = "another session has locked redlock_locks; find it in pg_locks";
 }
@@ -275,7 +281,7 @@ Statement make_set_up(Identity identity) {
 }
 
 // Other clients of the pooler may have left settings in the session. The tables' location depends on search_path and,
-// through "$user", on the role. NULL restores the value with which the session began.
+// through "$user", on the role. NULL restores the value with which the session began. See also pooled_tables.h.
 Statement make_set_up_transaction(Identity identity) {
   return make("SELECT " + identify(identity, "true") +
               ", set_config('lock_timeout', '800', true), set_config('statement_timeout', '10000', true), "

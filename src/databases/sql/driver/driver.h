@@ -226,7 +226,9 @@ struct Dialect {
     Statement check;
   };
   std::vector<Privilege> privileges;
-  Statement grantee;  // returns the tables' schema and the user, both quoted for GRANT
+  // Returns the tables' schema and the user, both quoted for GRANT. An optional third column names another schema with
+  // lock tables, if a pooled connection's settings could select it.
+  Statement grantee;
   // Changes nothing, but waits while another session has locked the table against writes. May be empty.
   Statement write_probe;
   std::string blocked_hint;  // for messages: what usually blocks writes, and the remedy

@@ -201,6 +201,8 @@ class DatabaseAdmin final : public NodeAdmin {
 
   void missing_grants(Done<std::string> done) override { find_missing_grants(node_, std::move(done)); }
 
+  void table_conflict(Done<std::string> done) override { find_table_conflict(node_, std::move(done)); }
+
   void read_clock(Done<ClockAnswer> done) override {
     queries_.execute(node_.facts(), {},
                      [done = std::move(done), begin = Clock::now()](const Outcome& outcome) {

@@ -89,6 +89,22 @@ void find_missing_grants(sql::DatabaseNode& node, std::function<void(std::string
   });
 }
 
+void find_table_conflict(sql::DatabaseNode& node, std::function<void(std::string)> done) {
+  const bool missing = node.lacks_tables();
+  const auto statement = missing ? &sql::Dialect::creation_veto : &sql::Dialect::grantee;
+  if (!node.has_tables() || !node.driver().has(statement)) return done({});
+  node.query(node.dialect().*statement, {}, [missing, done = std::move(done)](const sql::Outcome& outcome) {
+    const auto cell = [&](std::size_t column) {
+      const bool exists = !outcome.rows.empty() && column < outcome.rows.front().size();
+      return exists ? printable(outcome.rows.front()[column].value_or("")) : "";
+    };
+    if (missing) return done(cell(0));
+    done(cell(2).empty() ? ""
+                         : "the pooled connection uses the lock tables in the schema " + cell(0) +
+                               ", but a search_path or role on another one could select those in " + cell(2));
+  });
+}
+
 std::string full_grant(const NodeUrl& url) {
   const std::string user = url.user.empty() ? "USER" : printable(url.user);
   const std::string grant = "GRANT SELECT, INSERT, UPDATE, DELETE ON ";

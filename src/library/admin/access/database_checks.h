@@ -22,6 +22,9 @@ void check_table_privileges(sql::DatabaseNode& node, CheckAs user, std::function
 // `done` gets the GRANT statements for the privileges that the user lacks, or an empty text.
 void find_missing_grants(sql::DatabaseNode& node, std::function<void(std::string)> done);
 
+// `done` gets the reason why missing tables would not be created, or why existing ones are ambiguous, or an empty text.
+void find_table_conflict(sql::DatabaseNode& node, std::function<void(std::string)> done);
+
 // Returns the GRANT statement for all privileges, for a user who cannot even read the tables.
 std::string full_grant(const NodeUrl& url);
 

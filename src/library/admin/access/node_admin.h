@@ -131,6 +131,8 @@ class NodeAdmin {
   virtual void probe(bool guarded, Done<NodeProbe> done) = 0;
   // Returns the GRANT statements that the user of a database still needs, or an empty text.
   virtual void missing_grants(Done<std::string> done) { done({}); }
+  // Returns why the database's missing tables would not be created, or why its tables are ambiguous, or an empty text.
+  virtual void table_conflict(Done<std::string> done) { done({}); }
   virtual void read_clock(Done<ClockAnswer> done) = 0;
   virtual void write_mark(const MarkOrder& order, Done<MarkAnswer> done) = 0;
   // write_voters() and settle_for_ever() work only on Redis servers. A database keeps no list of the nodes that vote.

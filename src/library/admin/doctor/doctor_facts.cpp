@@ -27,7 +27,11 @@ std::vector<NodeFacts> gather_facts(const ClientOptions& options, OneShot& shot,
         url.is_database() && url.transport != NodeUrl::Transport::sqlite && !url.session_locks;
     done(needs_grants && nodes[i].probe.cause == Cause::permission ? full_grant(url) : "");
   });
+  auto conflicts = shot.ask_all<std::string>([&](std::size_t i, auto done) {
+    known[i] ? shot.node(i).table_conflict(std::move(done)) : done(std::string());
+  });
   for (std::size_t i = 0; i < nodes.size(); ++i) {
+    nodes[i].table_conflict = std::move(conflicts[i]);
     nodes[i].missing_grants = std::move(grants[i]);
     nodes[i].clock = clocks[i];
     nodes[i].scan = std::move(scans[i]);

@@ -40,6 +40,7 @@ struct NodeFacts {
   std::optional<std::vector<std::string>> dangerous;
   std::string rights_refusal;
   std::string missing_grants;  // how to grant the privileges that the lock user lacks
+  std::string table_conflict;  // see NodeAdmin::table_conflict()
   bool open = false;           // the node serves clients without a password
   int connections = 0;
   int most_connections = 0;                    // 0: not known

@@ -13,7 +13,7 @@ using redis::parse_number;
 
 // Suggests a remedy for a node that answered with an error, or with incomplete information.
 std::string remedy_of_refusal(const NodeProbe& probe, bool guarded) {
-  if (probe.database) return "check that the database exists and that the user can access its tables";
+  if (probe.database) return "check the URL, and that the database exists and the user can access its tables";
   switch (probe.cause) {
     case Cause::max_clients:
       return "disconnect some clients, then raise maxclients or look for a connection leak (CLIENT LIST)";
@@ -89,6 +89,13 @@ void check_state(const NodeFacts& node, Findings& out) {
   if (!node.missing_grants.empty())
     out.add(Severity::error, "missing-privileges", node,
             "the user lacks the privileges required to acquire locks", node.missing_grants);
+  if (!node.table_conflict.empty()) {
+    if (probe.lacks_tables)
+      return out.add(Severity::error, "refused", node, node.table_conflict,
+                     remedy_of_refusal(probe, out.options.guard.enabled));
+    out.add(Severity::warning, "ambiguous-tables", node, node.table_conflict,
+            "add ?search_path=SCHEMA to the URL of every client");
+  }
   if (!probe.successor.empty() &&
       (probe.state == GuardState::not_listed || probe.state == GuardState::unreachable))
     return out.add(Severity::warning, "leaving", node, "the node is being replaced by " + probe.successor,
