@@ -13,7 +13,7 @@ using redis::parse_number;
 
 // Suggests a remedy for a node that answered with an error, or with incomplete information.
 std::string remedy_of_refusal(const NodeProbe& probe, bool guarded) {
-  if (probe.database) return "check that the database exists and that the user can access its tables";
+  if (probe.database) return "check the URL, and that the database exists and the user can access its tables";
   switch (probe.cause) {
     case Cause::max_clients:
       return "disconnect some clients, then raise maxclients or look for a connection leak (CLIENT LIST)";
@@ -93,6 +93,13 @@ void check_state(const NodeFacts& node, Findings& out) {
     out.add(Severity::note, "limited-user", node,
             "the user may access only some of the keys " + printable(node.limited_keys) + ", or none",
             "if locks are denied, check the key patterns in the user's permissions (ACL)");
+  if (!node.table_conflict.empty()) {
+    if (probe.lacks_tables)
+      return out.add(Severity::error, "refused", node, node.table_conflict,
+                     remedy_of_refusal(probe, out.options.guard.enabled));
+    out.add(Severity::warning, "ambiguous-tables", node, node.table_conflict,
+            "add ?search_path=SCHEMA to the URL of every client");
+  }
   if (!probe.successor.empty() &&
       (probe.state == GuardState::not_listed || probe.state == GuardState::unreachable))
     return out.add(Severity::warning, "leaving", node, "the node is being replaced by " + probe.successor,
