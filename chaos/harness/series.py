@@ -20,8 +20,10 @@ from .sentinels import SENTINEL_SCENARIOS
 from .scenarios import CONTROLS, LONG_ONLY, SCENARIOS
 from .settings import Settings
 from .side_by_side import checks, complaints, judged, read_history, table
+from .sites.node import GRACE_S, ReplicatedNode
+from .sites.scenarios import SITE_SCENARIOS
 
-EVERY_SCENARIO = {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS, **DATABASE_SCENARIOS,
+EVERY_SCENARIO = {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS, **DATABASE_SCENARIOS, **SITE_SCENARIOS,
                   **CLUSTER_SCENARIOS, **ISOLATION_SCENARIOS, **ROLLOUT_SCENARIOS, **RESTART_SCENARIOS}
 MEMORY = ["all-empty", "flushall", "rolling-fast", "restart-empty-two", "restart-old"]
 # Clients hold their locks for longer than usual, so that more leases are held when a node loses its data.
@@ -53,6 +55,7 @@ class Series:
     nodes: int = 5
     database: str = ""       # the only node is a database of this kind (database_servers.py)
     slots: int = 0           # the nodes are so many slots of a Redis Cluster; several must grant locks all the time
+    min_replicas: int = 0    # the only node has three replicas, Sentinels, and this min-replicas-to-write
     adapter: str = ""        # the folder in chaos/adapters of another client
     near: bool = False       # no network delay except that of the loopback interface
     sentinels: bool = False  # clients know only the Sentinels, not the masters
@@ -75,6 +78,10 @@ ALL = [
     Series("guarded", "guarded and fenced, every fault", "clean"),
     Series("sentinel", "guarded and fenced, every node a master behind Sentinels", "clean", list(SENTINEL_SCENARIOS),
            sentinels=True),
+    Series("sites", "a master with three replicas on two sites, and min-replicas-to-write 2", "clean", list(SITE_SCENARIOS),
+           min_replicas=2, grace_s=GRACE_S, workers=[(3, 0)] * 4, worker_options=HOLDING),
+    Series("sites-unsafe", "a master with three replicas on two sites, and min-replicas-to-write 1", "overlaps", ["sites-even"],
+           min_replicas=1, grace_s=GRACE_S, workers=[(3, 0)] * 4, worker_options=HOLDING),
     Series("names", "guarded and fenced, with a name server that hangs, fails and changes its answers", "clean",
            list(NAME_SCENARIOS), names=True),
     # With this max_ttl, clients verify a node several times while it settles, as they do with the default.
@@ -160,6 +167,8 @@ class Runner:
             c.use_nodes([await DatabaseNode.start(self.databases[series.id], self.programs, c.settings)])
         if series.slots:
             c.use_nodes(await start_slots(series.slots, not series.guard, c.settings, self.place))
+        if series.min_replicas:
+            c.use_nodes([await ReplicatedNode(series.min_replicas, c.settings, self.place).start()])
         used = c.nodes
         await self.fresh(series)
         c.poller.begin(c.events, series.guard, c.nodes)
@@ -178,7 +187,7 @@ class Runner:
         await self.look_for_keys(used)
         await c.workers.end_agents()
         await c.poller.stop()
-        if series.database:
+        if series.database or series.min_replicas:
             await used[0].end()
         if series.slots:
             stop_slots(used)

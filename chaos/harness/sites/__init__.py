@@ -1,0 +1,1 @@
+"""A node whose master, replicas and Sentinels are spread over two sites."""

@@ -1,0 +1,134 @@
+"""One node that consists of a master, three replicas and three Sentinels. They are plain processes, and reach each other
+only through the relays of cluster/network.py, so that the network can be cut between any of them."""
+
+import asyncio
+import tempfile
+from pathlib import Path
+from typing import Any
+
+from shared.polling import poll_async
+from shared.redis_cluster import HOST, Server
+from shared.redis_server import RedisServer
+
+from ..child import Broken
+from ..cluster.network import Network, user_of
+from ..resp import Redis
+
+REPLICAS, SENTINELS = 3, 3
+MASTER_NAME = "locks"
+MAX_LAG_S = 3
+GRACE_S = 8.0  # the manual's minimum, which covers that lag
+TIMEOUT_S = 90  # for Sentinels, which may need several elections
+
+
+class SiteServer(Server):
+    """A Redis server or a Sentinel with a public port, but outside any cluster."""
+
+    def __init__(self, folder: Path, is_sentinel: bool) -> None:
+        super().__init__("redis-server", folder, [], "")
+        self._is_sentinel = is_sentinel
+        self.redis = Redis(HOST, self.port)
+
+    def server_line(self) -> list[str]:
+        self.folder.mkdir(parents=True, exist_ok=True)
+        announce = "sentinel announce" if self._is_sentinel else "replica-announce"
+        lines = [f"bind {HOST}", f"port {self.port}", f'dir "{self.folder}"', *self.settings]
+        lines += [f"{announce}-ip {HOST}", f"{announce}-port {self.announced_port}"]
+        (self.folder / "redis.conf").write_text("\n".join(lines) + "\n", encoding="utf-8")
+        return [self._program, str(self.folder / "redis.conf"), *(["--sentinel"] if self._is_sentinel else [])]
+
+    def wait_up(self) -> None:
+        RedisServer.wait_up(self)
+
+    async def watched(self) -> dict[str, str]:
+        """Returns what this Sentinel knows about the master."""
+        facts = await self.redis.call("SENTINEL", "MASTER", MASTER_NAME)
+        return dict(zip(facts[::2], facts[1::2]))
+
+
+class ReplicatedNode:
+    """Has the methods of nodes/node.py that every series needs. `master` is the server that most Sentinels name."""
+
+    id, label = 0, "node 1"
+    servers = ()  # no fault sets their clocks
+
+    def __init__(self, min_replicas: int, settings: Any, place: Path) -> None:
+        folder = Path(tempfile.mkdtemp(prefix="sites-", dir=place))
+        self.min_replicas = min_replicas
+        self.group = [SiteServer(folder / f"server-{i + 1}", False) for i in range(REPLICAS + 1)]
+        self.sentinels = [SiteServer(folder / f"sentinel-{i + 1}", True) for i in range(SENTINELS)]
+        self.network = Network([*self.group, *self.sentinels], settings.doors, settings.usual_delay_us / 1e6)
+        self.master = self.group[0]
+        self.state = None
+
+    async def start(self) -> "ReplicatedNode":
+        address = f"{HOST} {self.master.announced_port}"
+        for server in self.group:
+            server.settings += ['save ""', "repl-diskless-sync-delay 0"]
+            server.settings += [f"min-replicas-to-write {self.min_replicas}", f"min-replicas-max-lag {MAX_LAG_S}"]
+            server.settings += [] if server is self.master else [f"replicaof {address}"]
+        for sentinel in self.sentinels:
+            sentinel.settings += [
+                f"sentinel monitor {MASTER_NAME} {address} {SENTINELS // 2 + 1}",
+                f"sentinel down-after-milliseconds {MASTER_NAME} 3000",
+                f"sentinel failover-timeout {MASTER_NAME} 5000",
+            ]
+        for server in (*self.group, *self.sentinels):
+            await self.network.route(server.name, server.announced_port, server.port)
+            server.start()
+            await asyncio.to_thread(server.wait_up)
+        await self.wait_healthy()
+        return self
+
+    async def end(self) -> None:
+        self.network.close()
+        for server in (*self.sentinels, *self.group):
+            server.redis.close()
+            server.kill()
+
+    async def follow(self, sentinels: list[SiteServer]) -> bool:
+        """Updates `master`, unless these Sentinels disagree. Returns whether they agree."""
+        ports = {int((await sentinel.watched())["port"]) for sentinel in sentinels}
+        if len(ports) == 1:
+            (self.master,) = (server for server in self.group if server.announced_port in ports)
+        return len(ports) == 1
+
+    async def wait_healthy(self) -> None:
+        if not await poll_async(self._is_healthy, TIMEOUT_S, interval=0.2):
+            raise Broken(f"the servers and Sentinels of {self.label} did not agree on a master within {TIMEOUT_S} s")
+
+    async def _is_healthy(self) -> bool:
+        try:
+            if not await self.follow(self.sentinels):
+                return False
+            for sentinel in self.sentinels:
+                facts = await sentinel.watched()
+                known = int(facts["num-slaves"]), int(facts["num-other-sentinels"])
+                if facts["flags"] != "master" or known != (REPLICAS, SENTINELS - 1):
+                    return False
+            return (await self.master.redis.info("replication")).get("min_slaves_good_slaves") == str(REPLICAS)
+        except OSError:  # a Sentinel disconnects the clients of a server that it reconfigures
+            return False
+
+    def url(self, door: int) -> str:
+        user, hosts = user_of(door), ",".join(sentinel.address for sentinel in self.sentinels)
+        return f"redis+sentinel://{user}:any@{hosts}/{MASTER_NAME}?sentinel_user={user}&sentinel_password=any"
+
+    async def keys(self) -> list[str]:
+        return list(await self.master.redis.call("KEYS", "lock:*"))
+
+    async def make_new(self) -> None:
+        """Does nothing: each series has new servers."""
+
+    async def tell(self, command: str) -> None:
+        """Does nothing: the network has the usual delay from the start."""
+
+    async def look(self, guard: bool) -> tuple[str, str]:
+        try:
+            facts = await self.master.redis.info("replication")
+            mark, settling = await self.master.redis.call("MGET", "redlock:guard", "redlock:settling")
+        except OSError:
+            return "down", "master"
+        if int(facts.get("min_slaves_good_slaves", 0)) < self.min_replicas:
+            return "cut", "master"
+        return "settling" if settling or facts["master_replid"][:32] not in (mark or "") else "up", "master"
