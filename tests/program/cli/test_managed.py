@@ -91,6 +91,24 @@ class Supported(ServiceTest):
         self.node.command("provider-config", "SET", "maxmemory-policy", "noeviction")
         self.assert_works()
 
+    def test_elasticache_warns_until_its_replicas_are_provably_safe(self) -> None:
+        skip_without(Feature.VOLATILE_LRU)
+        self.use(services.ELASTICACHE)
+        self.node.command("provider-config", "SET", "repl-diskless-sync-delay", 0)
+        self.expect(self.redlock("init"), 0)
+
+        def warnings_with(replicas: int) -> str:
+            while len(self.cluster.nodes) <= replicas:
+                self.cluster.nodes.append(Node(self.folder, "--replicaof", self.node.host, self.node.port))
+                online = len(self.cluster.nodes) - 1
+                eventually(lambda: self.node.command("INFO", "replication").count("=online") == online, "the replica follows")
+            return str(self.expect(self.redlock("run", "job", "--", "true"), 0).stderr)
+
+        self.assert_mentions(warnings_with(2), "min-replicas-to-write 1")
+        self.node.command("provider-config", "SET", "min-replicas-to-write", 1)
+        self.assertEqual(warnings_with(2), "")
+        self.assert_mentions(warnings_with(3), "min-replicas-to-write 2")
+
     def test_memorydb(self) -> None:
         self.use_cluster("noeviction")
         self.assert_works()

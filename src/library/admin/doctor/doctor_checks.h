@@ -58,9 +58,11 @@ class Findings {
 void check_state(const NodeFacts& node, Findings& out);
 void check_eviction(const NodeFacts& node, Findings& out);
 void check_hidden_replication(const NodeFacts& node, Findings& out);
-void check_replicas(const NodeFacts& node, Findings& out);
 void check_backlog(const NodeFacts& node, Findings& out);
 void check_persistence(const NodeFacts& node, Findings& out);
+
+// In doctor_replicas.cpp: can a failover cause split brain?
+void check_replicas(const NodeFacts& node, Findings& out);
 
 // In doctor_environment.cpp: clocks, round trips, access rights, and keys.
 void check_clocks(const std::vector<NodeFacts>& nodes, Findings& out);

@@ -7,6 +7,7 @@
 #include "admin/access/node_admin.h"
 #include "admin/access/write_check.h"
 #include "admin/doctor/redis_facts.h"
+#include "admin/doctor/replica_facts.h"
 
 namespace redlock::admin {
 
@@ -33,6 +34,7 @@ std::vector<NodeFacts> gather_facts(const ClientOptions& options, OneShot& shot,
     nodes[i].scan = std::move(scans[i]);
   }
   add_redis_facts(options, shot, call, nodes);
+  add_replica_facts(options, shot, nodes);
   check_writes(shot, options, core::NodeSet::first(static_cast<int>(probes.size())), probes);
   for (std::size_t i = 0; i < nodes.size(); ++i) nodes[i].probe = std::move(probes[i]);
   return nodes;

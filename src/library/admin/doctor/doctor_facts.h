@@ -26,12 +26,26 @@ struct KeyLife {
   bool of_agent = false;  // so it may be a long lock
 };
 
+using ServerConfig = std::map<std::string, std::string, std::less<>>;  // from CONFIG GET
+
+struct ReplicaFacts {
+  std::string address;
+  std::string replication;  // the reply to INFO replication
+  ServerConfig config;
+};
+
 struct NodeFacts {
   NodeProbe probe;
   std::optional<NodeClock> clock;
   Scan scan;
   std::vector<KeyLife> lives;
-  std::map<std::string, std::string, std::less<>> config;
+  ServerConfig config;
+
+  int known_replicas = 0;  // according to Sentinel or the cluster, including those that are down
+  std::vector<ReplicaFacts> replicas;
+  std::vector<std::string> unread_replicas;  // their addresses
+  std::string sentinel_refusal;              // why no Sentinel listed the replicas
+
   bool skips_transactions = false;  // when it loads its append-only file
   std::string config_refusal;       // why CONFIG GET was refused
   std::string user;                 // the Redis user whose rights were checked

@@ -8,7 +8,6 @@
 namespace redlock::admin {
 namespace {
 
-using redis::info_field;
 using redis::parse_number;
 
 // Suggests a remedy for a node that answered with an error, or with incomplete information.
@@ -172,48 +171,6 @@ void check_hidden_replication(const NodeFacts& node, Findings& out) {
           "failovers to another process are still detected. However, data loss goes undetected if the server "
           "is demoted, receives older data and is promoted again before any client notices",
           "use three or five independent instances, or a database");
-}
-
-void check_replicas(const NodeFacts& node, Findings& out) {
-  const std::string_view info = node.probe.replication;
-  const int replicas = parse_number<int>(info_field(info, "connected_slaves")).value_or(0);
-  if (replicas == 0 || node.probe.found.reading.ownership) return;  // in a cluster, the other masters tell
-  const auto grace = out.options.guard.grace;
-  if (!node.config.empty()) {
-    const auto least = parse_number<int>(node.setting("min-replicas-to-write")).value_or(0);
-    const auto lag = parse_number<int>(node.setting("min-replicas-max-lag")).value_or(0);
-    if (least == 0 || lag == 0)
-      out.add(Severity::warning, "replicas-unbound", node,
-              "the master accepts writes even when cut off from its replicas: during a partition, both this "
-              "master and a "
-              "promoted replica can grant locks (split brain)",
-              "set min-replicas-to-write 1 and min-replicas-max-lag 10, or remove the replicas");
-    else if (std::chrono::seconds{lag + 2} > grace)
-      out.add(Severity::warning, "grace-short", node,
-              "min-replicas-max-lag is " + std::to_string(lag) +
-                  "s, so a master that is cut off from its replicas may keep granting locks for " +
-                  std::to_string(lag + 2) + "s, but --guard-grace is only " + format_duration(grace),
-              "set --guard-grace to " + std::to_string(lag + 2) +
-                  "s on all clients, or lower min-replicas-max-lag on the server");
-  }
-  const Product& product = node.probe.product;
-  if (product.name == "redis" && read_version(product.version) < Version{{6, 2, 7}})
-    out.add(
-        Severity::warning, "replicas-unbound", node,
-        product.label() +
-            " does not enforce min-replicas-to-write for scripts: during a partition, the old master keeps "
-            "extending locks after a replica is promoted (split brain)",
-        "upgrade to 6.2.7 or later, or remove the replicas");
-  for (int i = 0; i < replicas; ++i) {
-    const auto line = info_field(info, "slave" + std::to_string(i));
-    const auto at = line.find("lag=");
-    if (at == std::string_view::npos) continue;
-    const auto digits = line.substr(at + 4, line.find_first_not_of("0123456789", at + 4) - at - 4);
-    if (std::chrono::seconds{parse_number<int>(digits).value_or(0)} > grace)
-      out.add(Severity::warning, "replica-lag", node,
-              "a replica lags by more than the --guard-grace period of " + format_duration(grace),
-              "do not promote that replica; find the cause of the lag");
-  }
 }
 
 void check_backlog(const NodeFacts& node, Findings& out) {

@@ -38,7 +38,7 @@ void MasterLocator::locate(Done done) {
   if (!has_sentinels()) return done(std::nullopt);
   address_.host.clear();
   asked_at_ = transport_clock();
-  query_.ask(asked_at_ + shared_.connect_timeout, [this, done = std::move(done)](MasterAddress found) {
+  query_.ask(asked_at_ + shared_.connect_timeout, [this, done = std::move(done)](SentinelAnswer found) {
     if (!found.master) {
       const bool definite = found.cause == Cause::authentication || found.cause == Cause::permission;
       const auto kind = definite ? ReplyKind::failed : ReplyKind::unknown;
@@ -115,7 +115,7 @@ void MasterLocator::expire(Micros now) {
 void MasterLocator::ask_again(Micros now) {
   asked_at_ = now;
   ask_at_ = now + shared_.ask_again;
-  query_.ask(now + shared_.connect_timeout, [this](const MasterAddress& found) {
+  query_.ask(now + shared_.connect_timeout, [this](const SentinelAnswer& found) {
     log_.worry(found.master ? "" : kNobodyKnows + found.error + "; keeping the current connection");
     if (!found.master || *found.master == NodeUrl::Endpoint{address_.host, address_.port})
       return events_.moved();

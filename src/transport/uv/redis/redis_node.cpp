@@ -33,10 +33,12 @@ void check_other_databases(HostContext& shared, Connection& connection, core::Se
 }  // namespace
 
 RedisNode::RedisNode(HostContext& shared, const NodeUrl& url, Events events, ClusterSurvey* survey)
-    : events_(std::move(events)),
+    : shared_(shared),
+      events_(std::move(events)),
       slot_(survey != nullptr ? std::make_unique<Slot>(*survey, url.tag) : nullptr),
       subscription_(url.label(), subscription_events(shared)),
       notices_(url.label(), subscription_events(shared)),
+      replica_check_(replica_check_events()),
       connection_(shared, url, connection_events(shared, url), slot_.get()) {}
 
 Connection::Events RedisNode::connection_events(HostContext& shared, const NodeUrl& url) {
@@ -72,6 +74,8 @@ void RedisNode::watch_verifications(std::uint32_t database) {
     if (slot_) {
       slot_->watch.complete(found);
       doubt(found.reading);
+    } else if (shared_.log) {
+      replica_check_.on_verified(found);  // in a cluster, the other masters prevent split brain
     }
     if (found.reading.failed == Cause::none) receipt_ = found.needed_receipt();
     if (receipt_) connection_.verified_at({});  // for requests that the connection has queued, or repeats
@@ -120,6 +124,20 @@ Subscription::Events RedisNode::subscription_events(const HostContext& shared) {
   };
   events.changed = [this](bool subscribed) { events_.subscribed(subscribed); };
   events.log = shared.log;
+  return events;
+}
+
+redis::ReplicaCheck::Events RedisNode::replica_check_events() {
+  redis::ReplicaCheck::Events events;
+  events.ask = [this](const std::string& resp, int replies, redis::ReplicaCheck::OnReplies done) {
+    raw(resp, replies, shared_.connect_timeout, [done = std::move(done)](const RawAnswer& answer) {
+      done(answer.cause == Cause::none ? &answer.values : nullptr);
+    });
+  };
+  // Mutual exclusion is at stake, so this has the level that the CLI and the agent show by default.
+  events.warn = [this](const std::string& text) {
+    shared_.log(LogLevel::error, "node " + connection_.url().label() + ": " + text);
+  };
   return events;
 }
 

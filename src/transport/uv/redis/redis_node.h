@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "redis/replication/replica_check.h"
 #include "redlock/node_url.h"
 #include "uv/link/node_link.h"
 #include "uv/redis/connection.h"
@@ -22,6 +23,7 @@ class RedisNode final : public NodeLink {
 
   // Null unless the node is a slot of a cluster.
   [[nodiscard]] Slot* slot() { return slot_.get(); }
+  [[nodiscard]] HostContext& context() { return shared_; }
 
   void start() override { connection_.start(); }
   void send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
@@ -56,11 +58,13 @@ class RedisNode final : public NodeLink {
  private:
   Connection::Events connection_events(HostContext& shared, const NodeUrl& url);
   Subscription::Events subscription_events(const HostContext& shared);
+  redis::ReplicaCheck::Events replica_check_events();
 
   void watch_verifications(std::uint32_t database);
   void watch_slot();
   void doubt(const core::Reading& reading);
 
+  HostContext& shared_;
   Events events_;
   std::unique_ptr<Slot> slot_;
   bool closed_ = false;
@@ -72,6 +76,7 @@ class RedisNode final : public NodeLink {
   Subscription notices_;
   std::string notice_channel_;
   int unanswered_notices_ = 0;
+  redis::ReplicaCheck replica_check_;
   Connection connection_;
 };
 

@@ -41,6 +41,7 @@ std::string SentinelDialogue::question(std::string_view user) {
   sent_user_ = !user.empty();
   lacks_users_ = false;
   master_ = {};
+  replicas_.clear();
   cause_ = Cause::none;
   why_.clear();
   std::string out;
@@ -48,14 +49,15 @@ std::string SentinelDialogue::question(std::string_view user) {
     redis::append_command(out, {"AUTH", user, url_.sentinel_password});
   else if (url_.has_sentinel_password)
     redis::append_command(out, {"AUTH", url_.sentinel_password});
-  redis::append_command(out, {"SENTINEL", "get-master-addr-by-name", url_.master});
+  redis::append_command(
+      out, {"SENTINEL", topic_ == Topic::master ? "get-master-addr-by-name" : "replicas", url_.master});
   return out;
 }
 
 SentinelDialogue::Step SentinelDialogue::on_value(const redis::Value& value) {
   const bool in_login = at_++ == 0 && url_.has_sentinel_password;
   if (value.type == Type::error) return on_error(value.text, in_login);
-  if (!in_login) return on_address(value);
+  if (!in_login) return topic_ == Topic::master ? on_address(value) : on_replicas(value);
   return value.type == Type::status ? Step::more : fail(Cause::protocol, "sent an invalid reply to AUTH");
 }
 
@@ -89,6 +91,21 @@ SentinelDialogue::Step SentinelDialogue::on_address(const redis::Value& value) {
   if (is_host(master_.host) && master_.port != 0) return Step::found;
   return fail(Cause::protocol, "returned an invalid address: \"" + redis::clean_text(value.items[0].text) +
                                    "\", port \"" + redis::clean_text(value.items[1].text) + "\"");
+}
+
+SentinelDialogue::Step SentinelDialogue::on_replicas(const redis::Value& value) {
+  if (value.type != Type::array) return fail(Cause::protocol, "returned no list of replicas");
+  for (const redis::Value& entry : value.items) {
+    SentinelReplica& replica = replicas_.emplace_back();
+    for (std::size_t i = 0; i + 1 < entry.items.size(); i += 2) {
+      const std::string &name = entry.items[i].text, &text = entry.items[i + 1].text;
+      if (name == "ip") replica.address.host = text;
+      if (name == "port") replica.address.port = port_of(text);
+      if (name == "flags") replica.is_up = text == "slave";  // without "s_down" or "disconnected"
+    }
+    if (!is_host(replica.address.host)) return fail(Cause::protocol, "returned a replica without an address");
+  }
+  return Step::found;
 }
 
 SentinelDialogue::Step SentinelDialogue::fail(Cause cause, std::string why) {

@@ -7,7 +7,6 @@
 
 #include "uv/loop/clocks.h"
 #include "uv/net/tls.h"
-#include "uv/redis/sentinel_dialogue.h"
 
 namespace redlock::uv {
 
@@ -42,10 +41,10 @@ int weight(Cause cause) {
 
 struct SentinelQuery::Call {
   Call(HostContext& shared, const NodeUrl& url, const NodeUrl::Endpoint& endpoint,
-       std::function<void()> moved)
+       std::function<void()> moved, SentinelDialogue::Topic topic)
       : sentinel(endpoint),
         dialer(shared.loop, *shared.lifetime, shared.read_buffer, address_of(endpoint), std::move(moved)),
-        dialogue(url) {}
+        dialogue(url, topic) {}
 
   const NodeUrl::Endpoint sentinel;
   Dialer dialer;
@@ -58,10 +57,12 @@ struct SentinelQuery::Call {
   std::string why;
 };
 
-SentinelQuery::SentinelQuery(HostContext& shared, const NodeUrl& url, std::function<void()> moved)
+SentinelQuery::SentinelQuery(HostContext& shared, const NodeUrl& url, std::function<void()> moved,
+                             SentinelDialogue::Topic topic)
     : shared_(shared), moved_(std::move(moved)), tls_(url.tls) {
   for (const auto& sentinel : url.sentinels)
-    calls_.push_back(std::make_unique<Call>(shared, url, sentinel, [this] { moved_(); }));
+    calls_.push_back(std::make_unique<Call>(
+        shared, url, sentinel, [this] { moved_(); }, topic));
 }
 
 SentinelQuery::~SentinelQuery() = default;
@@ -149,8 +150,9 @@ void SentinelQuery::on_ended(Call& call, int status) {
 }
 
 void SentinelQuery::on_found(Call& call) {
-  MasterAddress found;
+  SentinelAnswer found;
   found.master = call.dialogue.master();
+  found.replicas = call.dialogue.replicas();
   const auto at =
       std::find_if(calls_.begin(), calls_.end(), [&call](const auto& other) { return other.get() == &call; });
   std::rotate(calls_.begin(), at, at + 1);
@@ -167,7 +169,7 @@ void SentinelQuery::fail(Call& call, Cause cause, std::string why) {
 }
 
 void SentinelQuery::give_up() {
-  MasterAddress found;
+  SentinelAnswer found;
   found.cause = Cause::not_connected;
   for (const auto& call : calls_) {
     (found.error += found.error.empty() ? "" : "; ") += call->sentinel.label() + " " + call->why;
@@ -176,7 +178,7 @@ void SentinelQuery::give_up() {
   finish(std::move(found));
 }
 
-void SentinelQuery::finish(MasterAddress found) {
+void SentinelQuery::finish(SentinelAnswer found) {
   const auto done = std::exchange(done_, nullptr);
   cancel();
   done(std::move(found));

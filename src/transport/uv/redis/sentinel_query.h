@@ -1,7 +1,7 @@
-// Asks the Sentinels of a master for its address, within a time limit. They are asked in order. The next one
-// is asked when one fails, or has used up its share of the time. So a dead machine at the head of the list
-// costs only a part of the limit. A slow Sentinel may still answer after its share. The next query begins
-// with the Sentinel that answered this one.
+// Asks the Sentinels of a master for its address or its replicas, within a time limit. They are asked in
+// order. The next one is asked when one fails, or has used up its share of the time. So a dead machine at the
+// head of the list costs only a part of the limit. A slow Sentinel may still answer after its share. The next
+// query begins with the Sentinel that answered this one.
 #pragma once
 
 #include <functional>
@@ -16,21 +16,24 @@
 #include "redlock/node_url.h"
 #include "uv/link/host_context.h"
 #include "uv/net/dialer.h"
+#include "uv/redis/sentinel_dialogue.h"
 
 namespace redlock::uv {
 
-struct MasterAddress {
-  std::optional<NodeUrl::Endpoint> master;
-  Cause cause = Cause::none;  // why there is no address
-  std::string error;          // what each Sentinel answered, for logs and errors
+struct SentinelAnswer {
+  std::optional<NodeUrl::Endpoint> master;  // for Topic::master
+  std::vector<SentinelReplica> replicas;    // for Topic::replicas
+  Cause cause = Cause::none;                // why there is no answer
+  std::string error;                        // what each Sentinel answered, for logs and errors
 };
 
 class SentinelQuery {
  public:
-  using Done = std::function<void(MasterAddress)>;
+  using Done = std::function<void(SentinelAnswer)>;
 
   // `moved` is called when deadline() may have become earlier, so that the owner can set its timer again.
-  SentinelQuery(HostContext& shared, const NodeUrl& url, std::function<void()> moved);
+  SentinelQuery(HostContext& shared, const NodeUrl& url, std::function<void()> moved,
+                SentinelDialogue::Topic topic = SentinelDialogue::Topic::master);
   ~SentinelQuery();
   SentinelQuery(const SentinelQuery&) = delete;
   SentinelQuery& operator=(const SentinelQuery&) = delete;
@@ -54,7 +57,7 @@ class SentinelQuery {
   void on_found(Call& call);
   void fail(Call& call, Cause cause, std::string why);
   void give_up();
-  void finish(MasterAddress found);
+  void finish(SentinelAnswer found);
 
   HostContext& shared_;
   std::function<void()> moved_;

@@ -1,0 +1,215 @@
+"""Clients and `doctor` report replica settings that allow split brain, and stay silent about safe ones."""
+
+import json
+import re
+import time
+import unittest
+from pathlib import Path
+from typing import Any
+
+import support
+from server_features import Feature, skip_without
+from support import Node, eventually
+from test_sentinel import Sentinel
+
+from shared.redis_cluster import Cluster
+
+ACL_PAGE = Path(__file__).resolve().parents[3] / "docs/operate/acl.md"
+OPTIONS = ("--repl-diskless-sync-delay", "0")
+
+
+class ReplicaTest(support.OwnNodesTest):
+    count = 1
+    options = OPTIONS
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.master = self.cluster.nodes[0]
+        if [int(part) for part in self.master.versions()[0].split(".")] < [6, 2, 7]:
+            raise unittest.SkipTest("before Redis 6.2.7, no replica settings are safe")
+        self.replicas: list[Node] = []
+
+    def attach(self, count: int, chained_to: Node | None = None) -> None:
+        source: Node = chained_to or self.master
+        wanted = source.command("INFO", "replication").count("state=online") + count
+        for _ in range(count):
+            own_file = ("--dbfilename", f"{len(self.replicas)}.rdb")
+            self.replicas.append(Node(self.folder, *OPTIONS, *own_file, "--replicaof", source.host, source.port))
+            self.addCleanup(self.replicas[-1].kill)
+        eventually(lambda: source.command("INFO", "replication").count("state=online") == wanted, "the replicas follow")
+
+    def configure(self, name: str, value: int, *servers: Node) -> None:
+        for server in servers or (self.master, *self.replicas):
+            self.assertEqual(server.command("CONFIG", "SET", name, value), "+OK")
+
+    def add_user(self, name: str, *more: str) -> str:
+        """Creates the manual's user on all servers, and returns the login for a URL."""
+        variants = re.findall(rf"^user {name} (.*)", ACL_PAGE.read_text(encoding="utf-8"), re.MULTILINE)
+        for server in (self.master, *self.replicas):
+            self.assertIn("+OK", (server.command("ACL", "SETUSER", name, *rules.split(), ">s3cret", *more) for rules in variants))
+        return f"{name}:s3cret@"
+
+    def findings(self, url: str) -> list[dict[str, Any]]:
+        found = json.loads(self.redlock("--nodes", url, "--json", "doctor").stdout)["findings"]
+        return [finding for finding in found if finding["id"].startswith(("replica", "grace"))]
+
+    def assert_finding(self, url: str, kind: str, severity: str, *facts: str) -> None:
+        (finding,) = self.findings(url)
+        self.assertEqual((finding["id"], finding["severity"]), (kind, severity))
+        self.assert_mentions(json.dumps(finding), *facts)
+
+
+class Clients(ReplicaTest):
+    def lock(self, login: str = "") -> Any:
+        return self.redlock("--nodes", self.master.url(login), "run", "--try", self.name, "--", "true")
+
+    def assert_silent(self, login: str = "") -> None:
+        self.assertEqual(self.expect(self.lock(login), 0).stderr, "")
+
+    def test_up_to_two_replicas_are_checked_without_a_denied_command(self) -> None:
+        locker = self.add_user("locker")
+        self.assert_silent(locker)
+        self.attach(2)
+        self.expect(self.lock(locker), 0, f"127.0.0.1:{self.master.port}", "2 replicas", "min-replicas-to-write 1")
+        self.configure("min-replicas-to-write", 1)
+        self.assert_silent(locker)
+        self.configure("min-replicas-max-lag", 0)
+        self.expect(self.lock(locker), 0, "min-replicas-max-lag 10")
+        self.assertNotIn("config", str(self.master.command("ACL", "LOG")))
+
+    def test_three_replicas_are_silent_only_if_the_client_can_read_a_safe_value(self) -> None:
+        self.attach(3)
+        locker = self.add_user("locker")
+        for value in (1, 2):
+            self.configure("min-replicas-to-write", value)
+            self.expect(self.lock(locker), 0, "3 replicas", "min-replicas-to-write 2", "CONFIG GET")
+        self.add_user("locker", "+config|get")
+        self.assert_silent(locker)
+        self.configure("min-replicas-to-write", 1)
+        self.expect(self.lock(locker), 0, "3 replicas", "min-replicas-to-write 2")
+
+    def test_a_running_agent_warns_once_when_a_third_replica_arrives(self) -> None:
+        self.attach(2)
+        self.configure("min-replicas-to-write", 1)
+        log = Path(self.path("log"))
+        with log.open("w", encoding="utf-8") as file:
+            self.start("agent", "--listen", f"127.0.0.1:{(port := support.free_port())}", stderr=file)
+        self.content(log)
+        agent = support.RedisServer(self.folder, port=port)
+
+        def warnings() -> list[str]:
+            agent.call("SET", "busy", "x", "PX", 5000)  # an idle client does not look at its nodes
+            return [line for line in log.read_text(encoding="utf-8").splitlines() if "min-replicas-to-write" in line]
+
+        self.assertEqual(warnings(), [])
+        self.attach(1)
+        self.assert_mentions(eventually(warnings, "the agent warns")[0], "3 replicas", "min-replicas-to-write 2")
+        self.attach(1)
+        verified_again = time.monotonic() + 2  # a busy client verifies its nodes every second
+        eventually(lambda: warnings() and time.monotonic() > verified_again, "the agent keeps locking", interval=0.1)
+        self.assertEqual(len(warnings()), 1)
+
+    def test_safe_replicas_are_checked_once_per_server_and_not_per_lock(self) -> None:
+        self.attach(3)
+        self.configure("min-replicas-to-write", 2)
+        before = self.master.calls(r"config(?:\|get)?")
+        result = self.expect(self.redlock("run", "--ttl", "1s", self.name, "--", "sleep", "2.5"), 0)
+        self.assertEqual((result.stderr, self.master.calls(r"config(?:\|get)?") - before), ("", 1))
+
+    def test_a_single_promoted_replica_votes_only_after_the_old_master_has_returned(self) -> None:
+        self.attach(1)
+        self.configure("min-replicas-to-write", 1)
+        (promoted,) = self.replicas
+        self.master.command("FLUSHALL")
+        eventually(lambda: promoted.command("DBSIZE") == 0, "the mark with the default max_ttl is gone")
+        promoted.command("REPLICAOF", "NO", "ONE")
+        words = ("--nodes", promoted.url(), "--max-ttl", "1s", "--guard-grace", "100ms", "acquire", "--ttl", "1s", self.name)
+        self.assert_mentions(self.expect(self.redlock(*words, "--wait", "2s"), 69).stderr, "NOREPLICAS")
+        self.master.command("REPLICAOF", promoted.host, promoted.port)
+        self.expect(self.redlock(*words, "--wait", "30s"), 0)
+
+
+class Doctor(ReplicaTest):
+    def sentinel(self, replicas: int) -> tuple[Sentinel, str]:
+        """Starts a Sentinel. Returns it with the node's URL for the manual's `doctor` user."""
+        sentinel = Sentinel(self.folder, {"locks": self.master})
+        self.addCleanup(sentinel.kill)
+        eventually(lambda: self.flags(sentinel) == ["slave"] * replicas, "the Sentinel has reached the replicas")
+        return sentinel, f"redis+sentinel://{self.add_user('doctor')}127.0.0.1:{sentinel.port}/locks"
+
+    @staticmethod
+    def flags(sentinel: Sentinel) -> list[str]:
+        return [fields[fields.index("flags") + 1] for fields in sentinel.command("SENTINEL", "REPLICAS", "locks")]
+
+    def test_the_minimum_must_fit_the_number_of_replicas(self) -> None:
+        self.attach(3)
+        self.configure("min-replicas-to-write", 1)
+        self.assert_finding(self.master.url(), "replicas-unbound", "warning", "3 replicas", "min-replicas-to-write 2")
+        self.configure("min-replicas-to-write", 2)
+        self.assertEqual(self.findings(self.master.url()), [])
+        self.assert_finding(self.master.url(self.add_user("locker")), "replicas-unbound", "warning", "CONFIG GET")
+
+    def test_a_missing_minimum_shows_without_config(self) -> None:
+        self.attach(1)
+        url = self.master.url(self.add_user("locker"))
+        self.assert_finding(url, "replicas-unbound", "warning", "min-replicas-to-write 1")
+        self.configure("min-replicas-to-write", 1)
+        self.assertEqual(self.findings(url), [])
+
+    def test_a_replica_that_is_down_counts(self) -> None:
+        self.attach(3)
+        self.configure("min-replicas-to-write", 1)
+        sentinel, url = self.sentinel(3)
+        self.replicas[0].kill()
+        eventually(lambda: self.flags(sentinel).count("slave") == 2, "the Sentinel has lost the replica")
+        self.assertEqual(self.findings(self.master.url()), [])
+        unbound, unknown = self.findings(url)
+        self.assertEqual((unbound["id"], unknown["id"]), ("replicas-unbound", "replicas-unknown"))
+        self.assert_mentions(json.dumps(unbound), "3 replicas", "min-replicas-to-write 2", "SENTINEL RESET")
+        self.assert_mentions(json.dumps(unknown), f"127.0.0.1:{self.replicas[0].port}")
+
+    def test_a_chained_replica_counts(self) -> None:
+        self.attach(2)
+        self.attach(1, chained_to=self.replicas[0])
+        self.configure("min-replicas-to-write", 1)
+        self.assert_finding(self.sentinel(2)[1], "replicas-unbound", "warning", "3 replicas", "min-replicas-to-write 2")
+
+    def test_replicas_that_can_be_promoted_need_the_settings_too(self) -> None:
+        self.attach(2)
+        self.configure("min-replicas-to-write", 1)
+        url = self.sentinel(2)[1]
+        self.configure("requirepass", 1, self.replicas[0])  # so that doctor has to log in
+        self.assertEqual(self.findings(url), [])
+        odd = self.replicas[1]
+        self.configure("min-replicas-max-lag", 20, odd)
+        self.assert_finding(url, "grace-short", "warning", f"127.0.0.1:{odd.port}", "22s")
+        self.configure("min-replicas-to-write", 0, odd)
+        self.assert_finding(url, "replicas-unbound", "warning", f"127.0.0.1:{odd.port}", "min-replicas-to-write 1")
+        self.configure("replica-priority", 0, odd)
+        self.assertEqual(self.findings(url), [])
+
+    def test_a_sentinel_user_without_the_permission_gets_a_note(self) -> None:
+        sentinel, url = self.sentinel(0)
+        self.assertEqual(self.findings(url), [])
+        self.assertEqual(sentinel.command("ACL", "SETUSER", "default", "-@all", "+sentinel|get-master-addr-by-name"), "+OK")
+        self.assert_finding(url, "replicas-unknown", "note", "NOPERM", "+sentinel|replicas")
+
+
+class InACluster(ReplicaTest):
+    def test_clients_need_no_minimum_but_doctor_notes_one_that_is_too_low(self) -> None:
+        skip_without(Feature.CLUSTER)
+        redis = self.enterContext(Cluster(masters=2, replicas=3))
+        url, owner = redis.url("locks"), redis.owner("locks")
+        self.expect(self.redlock("--nodes", url, "init"), 0)
+        self.assertEqual(self.expect(self.redlock("--nodes", url, "run", self.name, "--", "true"), 0).stderr, "")
+        self.assertEqual(self.findings(url), [])
+        redis.replica_of(owner).kill()
+        eventually(lambda: owner.facts("INFO", "replication")["connected_slaves"] == "2", "the master has lost a replica")
+        owner.call("CONFIG", "SET", "min-replicas-to-write", 1)
+        self.assert_finding(url, "replicas-unbound", "note", "3 replicas", "min-replicas-to-write 2")
+        owner.call("CONFIG", "SET", "min-replicas-to-write", 2)
+        self.assertEqual(self.findings(url), [])
+
+
+if __name__ == "__main__":
+    support.main()
