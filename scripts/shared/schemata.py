@@ -26,6 +26,10 @@ class Mutation:
     line: int
     name: str  # "FUNCTION: EXPRESSION -> CHANGE", and " #2" for the second one with that text
 
+    @property
+    def function(self) -> str:
+        return self.name.partition(":")[0]
+
 
 def find(tokens: Tokens, *texts: str) -> int:
     """The index of the first of these tokens, or the length."""
