@@ -84,9 +84,7 @@ void ClusterMembers::choose_contacts() {
   std::vector<Address> wanted;
   const auto add_masters = [&wanted](const Roster& roster) {
     for (const Roster::Master& master : roster.masters)
-      if (!master.is_down && !master.address.host.empty() &&
-          std::ranges::find(wanted, master.address) == wanted.end())
-        wanted.push_back(master.address);
+      if (!master.is_down && !master.address.host.empty()) wanted.push_back(master.address);
   };
   add_masters(latest_->roster);  // outlasts a time in which no member answers
   for (const Contact& contact : contacts_)
@@ -131,11 +129,12 @@ std::optional<ClusterMembers::Address> ClusterMembers::address_of(ServerId membe
   bool is_pending = false;
   for (const Contact& other : contacts_) {
     if (other.status != Status::member || is_it(other)) continue;
-    const auto listed = std::ranges::find(other.roster.masters, member, &Roster::Master::id);
-    const Contact* there = listed != other.roster.masters.end() ? find(listed->address) : nullptr;
-    if (there == nullptr) continue;
-    if (is_it(*there)) return there->address;
-    is_pending = is_pending || there->status == Status::pending;
+    for (const Roster::Master& listed : other.roster.masters) {
+      const Contact* there = listed.id == member ? find(listed.address) : nullptr;
+      if (there == nullptr) continue;
+      if (is_it(*there)) return there->address;
+      is_pending = is_pending || there->status == Status::pending;
+    }
   }
   const auto any = std::ranges::find_if(contacts_, is_it);
   return is_pending || any == contacts_.end() ? std::nullopt : std::optional(any->address);
