@@ -93,6 +93,14 @@ TEST(ClusterMembers, OnlyMembersCountAndSupplyAddresses) {
       {"most seeds lead elsewhere", "abc", {"a=abc", "b=bac", "b=xy", "c=yx"}, "", "abc"},
       {"the old cluster still runs", "a", {"a=abc", "b=bac", "a=xyz"}, "", "abc"},
       {"the cluster was rebuilt", "a", {"a=abc", "b=bac", "a=xyz", "b-"}, "a", "ayz"},
+      {"a silent seed does not join it", "abc", {"a=abc", "c=zxy", "c-", "a=xyz", "b=yxz"}, "ab", "abcxyz"},
+      {"a reset seed does not back a stranger", "abc", {"a=abc", "b=bac", "a=x", "b=yxz"}, "", "abc"},
+      {"nor unite two", "abc", {"a=abc", "b=bac", "a=x", "b=yxz", "c=uxv"}, "", "abc"},
+      {"new clients never see a stranger that is no seed",
+       "a",
+       {"a=abc", "b=bac", "c=xyz", "a-"},
+       "b",
+       "abc"},
   };
   for (const auto& row : rows) {
     Surveyed survey(row.seeds);
@@ -113,6 +121,7 @@ TEST(ClusterMembers, OnlyTheClusterItselfCanRejectThePassword) {
       {"a stranger at a seed", {"a!", "b=bac"}, false},
       {"a stranger at a master's address, during an outage", {"a=abc", "c!", "a-", "b-"}, false},
       {"a stranger at a seed, during an outage", {"a=abc", "b!", "a-"}, false},
+      {"strangers at all seeds, while a member answers", {"a=abc", "c=cab", "a!", "b!"}, false},
   };
   for (const auto& row : rows) {
     Surveyed survey("ab");
@@ -158,6 +167,72 @@ TEST(ClusterMembers, AMemberIsOnlyWhereItsIdAnswers) {
   EXPECT_EQ(after({"a=abc"}), "a");
   EXPECT_EQ(after({"a=xyz"}), "s");
   EXPECT_EQ(after({"s=cab", "a!"}), "");
+}
+
+TEST(ClusterMembers, OnlyAMembersReportOfAnAddressThatWeAskIsWorthWaitingFor) {
+  Surveyed survey("sat");
+  const auto found = [&] {
+    return survey.members.address_of(Surveyed::id('a')).value_or(NodeUrl::Endpoint{}).host;
+  };
+  survey.play({"s=abc", "b=bcd", "t=xya"});
+  EXPECT_EQ(found(), "s");
+  Roster elsewhere = Surveyed::roster("cab");
+  elsewhere.masters[1] = {Surveyed::id('a'), Surveyed::host('o'), true};
+  survey.answer('c', elsewhere);
+  EXPECT_EQ(found(), "s") << "o is not asked";
+  elsewhere.masters[1].is_down = false;
+  survey.answer('c', elsewhere);
+  survey.play({"o-", "b=bac"});
+  EXPECT_EQ(found(), "") << "a has not answered yet";
+}
+
+TEST(ClusterMembers, AMemberThatJoinedAnotherClusterHasNoAddress) {
+  Surveyed survey("a");
+  survey.play({"a=abc", "c=cyz"});
+  EXPECT_FALSE(survey.members.address_of(Surveyed::id('c')));
+}
+
+TEST(ClusterMembers, AConflictNamesAMemberThatAnswersOrElseTheLastOne) {
+  Surveyed survey("ab");
+  survey.play({"a=abc", "c=cab", "c-", "b=xyz"});
+  EXPECT_EQ(survey.members.conflict().value().member, Surveyed::host('a'));
+  survey.play({"a-"});
+  EXPECT_EQ(survey.members.conflict().value().member, Surveyed::host('c'));
+  EXPECT_EQ(survey.members.conflict().value().seed, Surveyed::host('b'));
+}
+
+TEST(ClusterMembers, EachAddressHasTheStatusOfItsLatestResult) {
+  using Status = ClusterMembers::Status;
+  Surveyed survey("abcdef");
+  survey.play({"a=abc", "b=bac", "b=b", "c=xyz", "d!", "e-"});
+  char name = 'a';
+  for (const Status status : {Status::member, Status::unformed, Status::stranger, Status::denied,
+                              Status::unreachable, Status::pending, Status::unreachable})
+    EXPECT_EQ(survey.members.status(Surveyed::host(name++)), status);
+}
+
+TEST(ClusterMembers, ResultsFromAnAddressThatIsNotAskedAreIgnored) {
+  for (const char* seeds : {"a", ""}) {
+    Surveyed survey(seeds);
+    survey.play({"x=xyz", "x!"});
+    EXPECT_EQ(survey.asked(), seeds);
+    EXPECT_FALSE(survey.members.is_denied());
+  }
+}
+
+TEST(ClusterMembers, OnlyAFailedMasterWithAnAddressThatNobodyReachesIsSkipped) {
+  Surveyed survey("a");
+  EXPECT_TRUE(survey.members.skipped().empty());
+  Roster roster = Surveyed::roster("abcde");
+  roster.masters[2].is_down = roster.masters[3].is_down = true;
+  roster.masters[3].address = roster.masters[4].address = {};
+  survey.members.answered(Surveyed::host('a'), roster);
+  EXPECT_EQ(survey.members.skipped(), std::vector{Surveyed::host('c')}) << "b is only about to be asked";
+  survey.members.update();
+  EXPECT_EQ(survey.members.addresses(), (std::vector{Surveyed::host('a'), Surveyed::host('b')}));
+  survey.play({"b=bac"});
+  survey.answer('a', roster);
+  EXPECT_TRUE(survey.members.skipped().empty());
 }
 
 }  // namespace

@@ -15,7 +15,8 @@ TEST_F(GuardClockTest, OneNodesClockSteppedMakesItSettle) {
     EXPECT_EQ(check(2).cause, Cause::settling) << "the vote that it came with does not count";
     obey();
     EXPECT_TRUE(nodes[2].settling) << step.count();
-    EXPECT_EQ(stops, 0);
+    EXPECT_EQ(stops + found_fast, 0);
+    EXPECT_FALSE(guard.ever_doubted_own_clock());
     for (const int other : {0, 1, 3, 4}) EXPECT_EQ(check(other), kCounts) << other;
     nodes[2].settling = false;
     EXPECT_EQ(check(2), kCounts);
@@ -59,6 +60,32 @@ TEST_F(GuardClockTest, IfOurOwnClockStoodStillOnlyOurLeasesAreLost) {
   EXPECT_GT(verdict.time_left, settle_time(kMaxTtl, 0ms) - 4s);
   pass(settle_time(kMaxTtl, 0ms));
   EXPECT_EQ(check(0), kCounts);
+}
+
+TEST_F(GuardClockTest, OurClockIsDistrustedUntilEveryLeaseIsOver) {
+  start_over();
+  now = now + 1s;
+  for (auto& node : nodes) node.clock += 40s;
+  verify_all();
+  now = now + 1ms;
+  verify_all();
+  commands.clear();
+  EXPECT_EQ(check(0), (NodeVerdict{Cause::own_clock, 10102ms}));
+  EXPECT_EQ(take_commands(), "") << "only time helps";
+  EXPECT_EQ(guard.own_clock(now + 10102ms - 1us), (NodeVerdict{Cause::own_clock, 1ms}));
+  EXPECT_FALSE(guard.own_clock(now + 10102ms));
+  EXPECT_TRUE(guard.ever_doubted_own_clock());
+}
+
+// The inquiry may clear it within a round trip, so callers must not wait as if it settled.
+TEST_F(GuardClockTest, ANodeThatMovesAheadOfAnotherIsUnverified) {
+  start_over();
+  now = now + 1s;
+  nodes[2].clock += 6ms;
+  EXPECT_EQ(check(0), kCounts);
+  EXPECT_EQ(check(2), kUnverified);
+  nodes[2].settling = true;
+  EXPECT_EQ(check(2), kMustSettle);
 }
 
 TEST_F(GuardClockTest, WhatMastersSaidBeforeOurClockStoodStillCountsNoMore) {

@@ -4,7 +4,10 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <array>
+#include <optional>
+#include <string>
 #include <vector>
 
 #include "core/guard/guard.h"
@@ -25,6 +28,9 @@ using namespace std::chrono_literals;
 inline constexpr Millis kMaxTtl = 10s;
 inline constexpr DeploymentSettings kSettings{5, kMaxTtl, Deployment("default")};
 inline constexpr NodeVerdict kCounts{Cause::none, kNoTimeLeft};
+inline constexpr NodeVerdict kUnverified{Cause::unverified, kNoTimeLeft};
+inline constexpr NodeVerdict kMustSettle{Cause::settling, 10102ms};
+inline constexpr NodeVerdict kMustSettleWithGrace{Cause::settling, 22102ms};
 
 struct FakeNode {
   ServerId run_id;
@@ -38,6 +44,14 @@ struct FakeNode {
   MarkState mark_state = MarkState::missing;
   Mark mark;
   bool settling = false;
+  Millis settling_left = 3s;
+  Eviction eviction = Eviction::none;
+  bool has_receipt = false;
+  bool listed = false;
+  // With an epoch, the node is a slot of a cluster. The ages tell how long ago the masters named its owner.
+  std::optional<std::int64_t> epoch;
+  std::optional<Micros> majority_age = 0us;
+  std::optional<Micros> sole_age = 0us;
 };
 
 class GuardTest : public testing::Test {
@@ -63,18 +77,34 @@ class GuardTest : public testing::Test {
     reading.mark_state = it.mark_state;
     reading.mark = it.mark;
     reading.settling = it.settling;
-    reading.settling_left = 3s;
+    reading.settling_left = it.settling_left;
+    if (!it.epoch) return reading;
+    const auto ago = [&](std::optional<Micros> age) {
+      return age ? std::optional(now - *age) : std::nullopt;
+    };
+    reading.ownership = Ownership{ago(it.majority_age), ago(it.sole_age), *it.epoch, {3, 3}};
+    reading.lost = with_epoch(it.lost, *it.epoch);
     return reading;
   }
-  // The node answers a verification.
-  void verify(int node) {
-    ++verifications;
+  Verification verification(int node) const {
     const FakeNode& it = nodes[static_cast<std::size_t>(node)];
     Verification found;
     found.reading = reading(node);
     found.server = it.run_id;
     found.evicts = it.evicts;
-    guard.verified(node_at(node), found, now, commands);
+    found.eviction = it.eviction;
+    found.receipt = {7, it.lost};
+    if (it.has_receipt) found.receipted_spaces = {7};
+    return found;
+  }
+  // The node answers a verification.
+  void verify(int node) {
+    ++verifications;
+    guard.verified(node_at(node), verification(node), now, commands,
+                   nodes[static_cast<std::size_t>(node)].listed);
+  }
+  void verify_all() {
+    for (int i = 0; i < 5; ++i) verify(i);
   }
   void read_clock(int node) {
     ++clock_readings;
@@ -90,6 +120,26 @@ class GuardTest : public testing::Test {
     verify(node);
   }
   NodeVerdict check(int node) { return guard.checked(node_at(node), reading(node), now, commands); }
+
+  // Discards the commands, and returns them as a text such as "verify 0, mend 3".
+  std::string take_commands() {
+    static constexpr std::array kNames{"verify", "mend", "read_clock", "clock_stopped", "clock_fast"};
+    std::string text;
+    for (const GuardCommand& command : commands) {
+      if (!text.empty()) text += ", ";
+      text += std::string(kNames.at(static_cast<std::size_t>(command.kind))) + " " +
+              std::to_string(index(command.node));
+    }
+    commands.clear();
+    return text;
+  }
+  // Discards the commands, and returns the first order among them.
+  std::optional<GuardOrder> take_order() {
+    const auto found = std::ranges::find(commands, GuardCommand::Kind::mend, &GuardCommand::kind);
+    auto order = found == commands.end() ? std::nullopt : std::optional(found->order);
+    commands.clear();
+    return order;
+  }
 
   // Lets the nodes carry out all commands of the guard. Returns the orders among them, which make a node
   // settle or renew its mark.
@@ -112,6 +162,7 @@ class GuardTest : public testing::Test {
         orders.push_back(command.order);
         FakeNode& it = nodes[static_cast<std::size_t>(index(command.node))];
         if (command.order.settle) it.settling = true;
+        if (command.order.receipt) it.has_receipt = true;
         it.mark_state = MarkState::present;
         it.mark = command.order.mark;
         guard.mended(command.node, MendResult::done, now, commands);
@@ -127,6 +178,18 @@ class GuardTest : public testing::Test {
     pass(20s);
     for (int i = 0; i < 5; ++i) ASSERT_EQ(check(i), kCounts) << i;
     ASSERT_TRUE(commands.empty());
+  }
+  // Like all_ready(), but forgets what has happened so far. Each node is like `model`, and was verified just now.
+  void start_over(const FakeNode& model = {}) {
+    guard = Guard(guard.setup());
+    commands.clear();
+    for (std::size_t i = 0; i < 5; ++i) {
+      nodes[i] = model;
+      nodes[i].run_id = {1, i + 1};
+      nodes[i].history = {2, i + 1};
+    }
+    all_ready();
+    verify_all();
   }
   // Lets time pass. The nodes answer every verification that becomes due.
   void pass(Micros time) {

@@ -143,6 +143,116 @@ TEST_F(MarksTest, UnrelatedStrayMarksAreForgottenWithTheData) {  // I3
   EXPECT_TRUE(marks.may_mark_empty_nodes(kStart));
 }
 
+TEST_F(MarksTest, ARejectionNeedsEnoughMarksOfOneRealDeployment) {  // I1
+  Verification empty = ours(0), closed = stray(5, 1h, true);
+  empty.reading.mark_state = MarkState::missing;
+  closed.reading.mark.settings.deployment = Deployment(kBeingReconfigured);
+  const auto may_mark_after = [&](const Verification& found, int count) {
+    marks = Marks(kSettings);
+    for (int node = 0; node < count; ++node) marks.verified(node_at(node), found, false);
+    for (int node = 0; node < 5; ++node) marks.verified(node_at(node), empty, false);
+    return marks.may_mark_empty_nodes(kStart);
+  };
+  EXPECT_TRUE(may_mark_after(stray(5, 1h, true), 2));
+  EXPECT_FALSE(may_mark_after(stray(5, 1h, true), 3));
+  EXPECT_TRUE(may_mark_after(closed, 5));
+  EXPECT_TRUE(may_mark_after(ours(0), 5));
+}
+
+TEST_F(MarksTest, AReadingCountsForTwoSecondsOrUntilTheNodeIsForgotten) {  // I1
+  for (const int node : {0, 1, 2}) read(node);
+  EXPECT_TRUE(marks.may_mark_empty_nodes(kStart + 2s));
+  EXPECT_FALSE(marks.may_mark_empty_nodes(kStart + 2s + 1us));
+  Verification corrupt = ours(3);
+  corrupt.reading.mark_state = MarkState::garbled;
+  marks.verified(node_at(3), corrupt, false);
+  marks.verified(node_at(4), stray(3, 1s, false), false);
+  for (const int node : {2, 3, 4}) marks.forget(node_at(node));
+  EXPECT_FALSE(marks.may_mark_empty_nodes(kStart));
+  EXPECT_EQ(marks.conflicts() | marks.corrupt(), NodeSet());
+}
+
+TEST_F(MarksTest, OnlyANewForeignMarkNeedsAVerification) {
+  const auto is_new = [this](const Verification& found) { return marks.checked(kA, found.reading, false); };
+  EXPECT_FALSE(is_new(ours(0)));
+  EXPECT_TRUE(is_new(stray(1, 1s, false)));
+  EXPECT_FALSE(is_new(stray(1, 1s, false)));
+  EXPECT_TRUE(is_new(stray(1, 2s, false)));
+  marks.forget(kA);
+  EXPECT_TRUE(is_new(stray(1, 2s, false)));
+}
+
+TEST_F(MarksTest, ANewForeignMarkVoidsWhatWasKnownAboutTheOldOne) {  // I4
+  with_last(stray(5, 1s, true));
+  marks.checked(node_at(4), stray(5, 1s, true).reading, false);
+  EXPECT_TRUE(repairs()) << "it is the same mark";
+  marks.repair_failed(node_at(4));
+  marks.checked(node_at(4), stray(5, 2s, true).reading, false);
+  EXPECT_FALSE(repairs());
+  for (const bool is_extension : {false, true})
+    EXPECT_EQ(marks.decide(voters, is_extension), Decision::await_repair);
+}
+
+TEST_F(MarksTest, AFailedReadingChangesNothing) {
+  const Verification found = stray(1, 1s, false);
+  with_last(found);
+  Verification failed;
+  failed.reading.failed = Cause::timed_out;
+  EXPECT_FALSE(marks.checked(node_at(4), failed.reading, false));
+  marks.verified(node_at(4), failed, false);
+  EXPECT_EQ(marks.conflicts(), nodes({4}));
+  EXPECT_EQ(marks.found(node_at(4)), found);
+}
+
+TEST_F(MarksTest, AFailedRepairIsRepeatedAfterTheNextVerification) {
+  with_last(stray(1, 1s, false));
+  marks.repair_failed(node_at(4));
+  EXPECT_FALSE(repairs());
+  with_last(stray(1, 1s, false));
+  EXPECT_EQ(marks.to_repair(voters, kStart), nodes({4}));
+}
+
+TEST_F(MarksTest, CallsWaitUntilAMajorityHasShownItsList) {
+  marks.verified(node_at(4), stray(5, 1h, true), false);
+  for (const int node : {0, 1}) read(node);
+  EXPECT_EQ(marks.decide(voters, false), Decision::await_repair);
+  read(2);
+  EXPECT_EQ(marks.decide(voters, false), Decision::refuse);
+}
+
+TEST_F(MarksTest, AMarkWithOurListAndMaxTtlIsRepaired) {  // I4
+  Verification renamed = stray(5, kMaxTtl, true);
+  renamed.reading.mark.settings.deployment = Deployment("shop");
+  EXPECT_EQ(with_last(renamed), Decision::await_repair);
+}
+
+TEST_F(MarksTest, AnUnlistedNodeDoesNotBackARepair) {  // I4
+  list.nodes[0].names = {"elsewhere"};
+  with_last(stray(1, 1s, false));
+  read(1, false);
+  EXPECT_EQ(marks.decide(voters, false), Decision::await_repair) << "three votes are enough";
+  voters.forget(kA);
+  voters.read(kA, {9, 9}, "", true);
+  ASSERT_TRUE(voters.unlisted().has(kA));
+  EXPECT_FALSE(repairs());
+  EXPECT_EQ(marks.decide(voters, false), Decision::refuse);
+}
+
+TEST_F(MarksTest, CorruptMarksOnAMinorityStopNothing) {  // I3
+  Verification corrupt = ours(4);
+  corrupt.reading.mark_state = MarkState::garbled;
+  for (const int node : {3, 4}) marks.verified(node_at(node), corrupt, false);
+  EXPECT_EQ(marks.decide(voters, false), Decision::serve);
+}
+
+TEST_F(MarksTest, OnlyTheSameListSharesOurMajorities) {
+  VoterList other = list;
+  ++other.id;
+  EXPECT_TRUE(shares_majorities(ours(0), &list));
+  EXPECT_FALSE(shares_majorities(ours(0), &other));
+  EXPECT_FALSE(shares_majorities(ours(0), nullptr));
+}
+
 TEST_F(MarksTest, HealingWaitsForTheStrayClientsMaxTtl) {  // I5
   EXPECT_EQ(wait_before_healing(stray(1, 1s, false), kSettings, &list), longest_life(1s));
   EXPECT_EQ(wait_before_healing(stray(5, 1h, true), kSettings, &list), longest_life(1h));

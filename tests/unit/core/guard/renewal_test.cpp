@@ -1,6 +1,4 @@
-// When a node that settles may renew a holder's vote (S12, C6), when a slot's owner keeps voting under a new epoch (C7),
-// and when a node that may evict keys must settle (S13).
-#include "core/guard/succession.h"
+// When a node that settles may renew a holder's vote (S12).
 #include "core/vote/live_votes.h"
 #include "unit/core/guard/guard_driver.h"
 #include "unit/core/guard/voters_driver.h"
@@ -35,6 +33,60 @@ TEST_F(GuardRenewal, APromotedReplicaRenewsAfterTheGrace) {
   EXPECT_FALSE(renews());
   pass(1s);
   EXPECT_TRUE(renews());
+}
+
+TEST_F(GuardRenewal, APromotedDatabaseRenewsAfterTheGrace) {
+  nodes[0].settling_left = 10103ms;  // only the longer settling shows the promotion
+  reach_new_server();
+  pass(11s);
+  EXPECT_FALSE(renews());
+  pass(1s);
+  EXPECT_TRUE(renews());
+}
+
+TEST_F(GuardRenewal, ARestartedNodeDoesNotBeforeItHasBegunToSettle) {
+  nodes[0].run_id = {9, 9};
+  connect(0);
+  EXPECT_FALSE(renews());
+  obey();
+  EXPECT_TRUE(renews());
+}
+
+TEST_F(GuardRenewal, ANodeThatStillNeedsAnOrderToSettleDoesNot) {
+  reach_new_server();
+  for (const bool evicts : {true, false}) {
+    nodes[0].evicts = evicts;
+    verify(0);
+    EXPECT_FALSE(renews()) << evicts;
+  }
+}
+
+TEST_F(GuardRenewal, ANodeWhoseClockIsInDoubtDoesNot) {
+  reach_new_server();
+  nodes[0].clock -= 1h;
+  EXPECT_FALSE(renews());
+}
+
+TEST_F(GuardRenewal, ANodeWithoutARecentVerificationDoesNot) {
+  reach_new_server();
+  now = now + 2s;
+  EXPECT_TRUE(renews());
+  now = now + 1us;
+  EXPECT_FALSE(renews());
+}
+
+TEST_F(GuardRenewal, ADemotedNodeDoesNot) {
+  reach_new_server();
+  nodes[0].master = false;
+  EXPECT_FALSE(renews());
+}
+
+TEST_F(GuardRenewal, ANodeCountsAsReplacedBeyondTenTimesTheLongestSettling) {
+  nodes[0].settling = true;
+  nodes[0].settling_left = 221020ms;
+  EXPECT_TRUE(renews());
+  nodes[0].settling_left += 1ms;
+  EXPECT_FALSE(renews());
 }
 
 TEST_F(GuardRenewal, AReplicaOfTheOldServerMayHaveBeenPromotedElsewhere) {
@@ -104,69 +156,6 @@ TEST_F(VotersTest, AHolderRestoresTheListAlthoughItHasNeverReachedOneNode) {
   for (const std::string& name : reachable) empty(name);
   verify(holder, reachable);
   EXPECT_TRUE(holder.voters.allows_renewal(node_at(0)));
-}
-
-class SlotSuccession : public testing::Test {
- protected:
-  static constexpr Succession::Limits kLimits{30s, 12s, 10s};
-  static constexpr ServerId kOld{1, 1};
-  static constexpr ServerId kNew{2, 2};
-
-  SlotSuccession() { succession.voted(owner(kOld, 1, kStart)); }
-  static Reading owner(ServerId member, std::int64_t epoch, Instant named) {
-    Reading reading;
-    reading.history = reading.mark.server = member;
-    reading.mark.lost = with_epoch(0, 1);
-    reading.lost = with_epoch(0, epoch);
-    reading.ownership = {named, named, epoch, member};
-    return reading;
-  }
-  bool new_owner_renews(Micros after, ServerId ceded_by) {
-    Reading reading = owner(kNew, 2, kStart + after);
-    reading.ownership.value().ceded_by = ceded_by;
-    return succession.is_unrivalled(reading, true, kLimits, kStart + after);
-  }
-
-  Succession succession;
-};
-
-TEST_F(SlotSuccession, NoGraceIsNeededIfTheFormerOwnerNamesTheNewOne) {
-  EXPECT_TRUE(new_owner_renews(1s, kOld));
-}
-
-TEST_F(SlotSuccession, OtherwiseTheGraceMustPass) {
-  EXPECT_FALSE(new_owner_renews(1s, {}));
-  EXPECT_FALSE(new_owner_renews(12s, {}));
-  EXPECT_TRUE(new_owner_renews(13s, {}));
-}
-
-TEST_F(SlotSuccession, ALongGapMayHideAThirdOwner) {
-  EXPECT_FALSE(new_owner_renews(31s, kOld));
-}
-
-TEST_F(SlotSuccession, ANewEpochAloneNeedsNoSettlingIfItIsSeenInTime) {
-  Reading reading = owner(kOld, 2, kStart + 5s);
-  EXPECT_TRUE(succession.has_kept_slot(reading, kLimits, kStart + 5s));
-  EXPECT_FALSE(succession.has_kept_slot(reading, kLimits, kStart + 9s));
-  ++reading.lost;
-  EXPECT_FALSE(succession.has_kept_slot(reading, kLimits, kStart + 5s)) << "it has also migrated a key";
-}
-
-TEST(Evictions, AResetCountIsHarmlessOnlyOnANodeThatNeverEvicts) {
-  Verification found;
-  found.reading.mark.lost = 5;
-  EXPECT_FALSE(found.may_have_lost_keys());
-  found.eviction = Eviction::counted;
-  EXPECT_TRUE(found.may_have_lost_keys());
-}
-
-TEST(Evictions, TheReceiptOfAnotherDatabaseProvesNothing) {
-  Verification found;
-  found.eviction = Eviction::watched;
-  found.receipted_spaces = {1};
-  EXPECT_TRUE(found.may_have_lost_keys());
-  found.receipt.space = 1;
-  EXPECT_FALSE(found.may_have_lost_keys());
 }
 
 }  // namespace
