@@ -1,7 +1,7 @@
 # Tests that need no server. Each folder tests the folder of src with the same name.
 
 # The layers without input and output, with a program of their own: mutants of the core then compile nothing else.
-redlock_test(core_test GROUP quick LABELS computes FOLDERS core/* client record verify LINK redlock_client redlock_record redlock_verify)
+redlock_test(core_test GROUP quick LABELS computes FOLDERS core/* client client/nodes record verify LINK redlock_client redlock_record redlock_verify)
 
 redlock_test(keeper_test GROUP quick FOLDERS keeper LINK redlock_keeper)
 

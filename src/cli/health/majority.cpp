@@ -18,8 +18,7 @@ std::shared_ptr<Majority> Majority::observe(ClientOptions& client) {
   return majority;
 }
 
-Health Majority::health() const {
-  const auto now = std::chrono::steady_clock::now();
+Health Majority::health(std::chrono::steady_clock::time_point now) const {
   const auto voting = std::count_if(votes_until_.begin(), votes_until_.end(),
                                     [now](const auto& until) { return until.load() > now; });
   return majority_health(static_cast<int>(voting), votes_until_.size());

@@ -14,7 +14,7 @@
 
 namespace redlock::cli {
 
-// Returns a line such as "2 of 5 nodes vote, and 3 must".
+// Returns a line such as "2 of 5 nodes vote, 3 needed".
 Health majority_health(int voting, std::size_t nodes);
 
 class Majority final : public Observer {
@@ -24,7 +24,8 @@ class Majority final : public Observer {
   Majority(std::size_t nodes, std::shared_ptr<Observer> next) : votes_until_(nodes), next_(std::move(next)) {}
 
   // Any thread may call this. It takes no mutex, on which the client's thread might have to wait.
-  [[nodiscard]] Health health() const;
+  [[nodiscard]] Health health(
+      std::chrono::steady_clock::time_point now = std::chrono::steady_clock::now()) const;
 
   void on_node(const NodeEvent& event) override;
   void on_lock(const LockEvent& event) override {

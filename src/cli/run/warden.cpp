@@ -134,7 +134,7 @@ void Warden::watch(pid_t group, const Setup& setup) {
   };
   for (int looks = 0; line.fd >= 0 || (group_lives(group) && looks < kLooksAfterKill);) {
     if (::poll(events.data(), events.size(), line.fd >= 0 ? -1 : kGroupPollMs) < 0) continue;
-    if (line.fd < 0 && kill.fd < 0) ++looks;
+    if (kill.fd < 0) ++looks;
     if (kill.revents != 0) send(kill, SIGKILL);
     if (term.revents != 0 && kill.fd >= 0) send(term, SIGTERM);
     if (kill.fd < 0) term.fd = -1;

@@ -62,6 +62,11 @@ class Tls(ProgramTest):
         error = self.expect_json_error(self.tls("--json", "--tls-ca", self.strangers, *words), 69, "no_quorum")
         self.assertEqual(len(error["nodes"]), 3)
 
+    def test_a_ca_file_replaces_the_cas_of_the_system(self):
+        words = [*PATIENT, "--tls-cert", self.client[0], "--tls-key", self.client[1], "run", "--try", self.name, "--", "true"]
+        self.expect(self.tls(*words, SSL_CERT_FILE=self.ca), 0)
+        self.expect(self.tls("--tls-ca", self.strangers, *words, SSL_CERT_FILE=self.ca), 69, "unknown CA 'ours'")
+
     def test_the_name_can_be_given(self):
         words = [*self.with_certificate(), "--tls-server-name", "redis.example"]
         self.expect(self.tls(*words, "run", self.name, "--", "true"), 0)

@@ -29,6 +29,11 @@ TEST(EndPlan, AShorterHoldCountsInsteadOfTtl) {
   EXPECT_EQ(longer->grace, 1s);
 }
 
+TEST(EndPlan, TheKillMarginIsATwentiethWithinLimits) {
+  for (const auto& [ttl, margin] : {std::pair(100ms, 10ms), {220ms, 11ms}, {9980ms, 499ms}, {60000ms, 500ms}})
+    EXPECT_EQ(make_end_plan(ttl, {}, {}).value().kill_margin, margin);
+}
+
 TEST(EndPlan, FirstTermThenKill) {
   const EndPlan plan{.grace = 100ms, .kill_margin = 50ms};
   EXPECT_EQ(plan.due(1s), Due::nothing);
@@ -63,6 +68,7 @@ TEST(EndPlan, WhatCannotWorkIsRefused) {
   EXPECT_TRUE(mentions(make_end_plan(10s, 1s, 600ms).error(),
                        {"--grace", "600ms", "--max-hold 1s", "maximum", "450ms"}));
   EXPECT_TRUE(mentions(make_end_plan(99ms, {}, {}).error(), {"--ttl", "99ms", "minimum", "100ms"}));
+  EXPECT_TRUE(mentions(make_end_plan(99ms, 99ms, {}).error(), {"--ttl"}));
   EXPECT_TRUE(mentions(make_end_plan(1s, 0ms, {}).error(), {"--max-hold", "0s", "minimum", "100ms"}));
 }
 

@@ -122,28 +122,25 @@ class Planner {
     ReplacementStep step{StepKind::write};
     step.list = {list_.id, list_.changes};
     step.replaced = then == StepKind::done;
-    std::vector<bool> answers(size), has(size);
+    std::vector<bool> answers(size);
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
       const auto place = place_of(i);
       if (!nodes_[i].answers || (!place && !is_of_this_run(i))) continue;
       const std::string text = format_voters({nodes_[i].server, place, deployment_, list_});
       if (place) answers[*place] = true;
-      if (place && text == nodes_[i].voters) has[*place] = true;
       if (text != nodes_[i].voters) step.writes.push_back({i, {nodes_[i].voters, text}});
     }
     int answering = 0;
-    int having = 0;
     for (std::size_t at = 0; at < size; ++at) {
       const VoterNode& node = list_.nodes[at];
       if (node.leaving) continue;
       answering += answers[at] ? 1 : 0;
-      having += has[at] ? 1 : 0;
       if (!answers[at]) step.missing.push_back(node.label());
     }
     const int needed = quorum_of(static_cast<int>(size));
     if (answering < needed || (then == StepKind::done && !nodes_[new_].answers)) {
       step.kind = StepKind::nodes;
-    } else if (having >= needed && step.writes.empty()) {
+    } else if (step.writes.empty()) {
       step.kind = then;
     }
     return step;

@@ -78,7 +78,7 @@ ErrorCode Votes::reason() const {
   }
   const auto without = [&](int obstacles) {
     within_reach += obstacles;
-    return obstacles > 0 && within_reach >= q;
+    return within_reach >= q;
   };
   // The client's configuration is wrong, so waiting does not help.
   if (count(Cause::mismatch) > 0) return ErrorCode::invalid;

@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 namespace redlock::core {
 namespace {
 
@@ -72,6 +74,71 @@ TEST(VoterList, TheNewestCopyOfMostNodesCounts) {
   const std::array<const VoterRecord*, 2> other_order{&foreign, &old_copy};
   EXPECT_EQ(newest_list(tie), newest_list(other_order));
   EXPECT_EQ(newest_list({}), nullptr);
+}
+
+TEST(VoterList, EscapesExactlyTheCharactersOfItsFormat) {
+  VoterRecord odd = record();
+  odd.list.nodes = {{{"-a-b!~"}}, {{" ,%>\x7f\t"}, true, "-,"}};
+  EXPECT_TRUE(format_voters(odd).ends_with(" shop %2da-b!~ -%20%2c%25%3e%7f%09>%2d%2c"))
+      << format_voters(odd);
+  EXPECT_EQ(parse_voters(format_voters(odd)), odd);
+}
+
+TEST(VoterList, HasLimitsForNodesNamesAndLength) {
+  const auto is_readable = [](std::size_t nodes, std::size_t names, std::size_t length = 0) {
+    VoterRecord large = record();
+    large.place = nodes == 0 ? std::nullopt : std::optional(nodes - 1);
+    large.list.nodes.assign(nodes, {std::vector<std::string>(names, "n")});
+    if (length > 0) large.list.nodes[0].names[0].append(length - format_voters(large).size(), 'n');
+    return parse_voters(format_voters(large)) == large;
+  };
+  EXPECT_TRUE(is_readable(1, 1));
+  EXPECT_TRUE(is_readable(15, 8, 65536));
+  EXPECT_FALSE(is_readable(15, 8, 65537));
+  EXPECT_FALSE(is_readable(16, 8));
+  EXPECT_FALSE(is_readable(15, 9));
+  EXPECT_FALSE(is_readable(0, 1));
+  EXPECT_FALSE(is_readable(2, 0));
+}
+
+TEST(VoterList, RefusesEveryMalformedField) {
+  for (const auto& [right, wrong] : {std::pair("0abc0", "0abg0"),
+                                     {"07 2", "0g 2"},
+                                     {" 2 0", " x 0"},
+                                     {"1234", "123g"},
+                                     {" 2 5", " x 5"},
+                                     {" 2 5", " 02 5"},
+                                     {" 5 ", " 5x "},
+                                     {"shop", "sh/op"},
+                                     {"a:1", "a%zz"},
+                                     {"a:1", "a%2"},
+                                     {"d:4", "d%"},
+                                     {"-c:3", "-"}}) {
+    std::string text = format_voters(record());
+    text.replace(text.find(right), std::string_view(right).size(), wrong);
+    EXPECT_FALSE(parse_voters(text)) << text;
+  }
+}
+
+TEST(VoterList, EveryFormOfALoopbackAddressIsLocal) {
+  const std::vector<std::string> local{"ip6-loopback:1", "[::]:1", "[::ffff:127.0.0.1]:1", "r1@127.0.0.1:1"};
+  EXPECT_EQ(names_on_list(local, "h"),
+            (std::vector<std::string>{"h/ip6-loopback:1", "h/[::]:1", "h/[::ffff:127.0.0.1]:1",
+                                      "h/r1@127.0.0.1:1"}));
+  EXPECT_EQ(without_host("/run/a.sock", ""), "/run/a.sock");
+}
+
+TEST(VoterList, TheChoiceOfAListDoesNotDependOnTheOrderOfTheCopies) {
+  VoterRecord old_copy = record(), new_copy = record(), lower_id = record();
+  new_copy.list.additions = 6;
+  lower_id.list.id = 1;
+  std::array<const VoterRecord*, 4> copies{&old_copy, &new_copy, &lower_id, nullptr};
+  std::ranges::sort(copies);
+  do {
+    EXPECT_EQ(newest_list(copies), &new_copy.list);
+  } while (std::ranges::next_permutation(copies).found);
+  // Clients of all versions must break a tie in the same way.
+  EXPECT_EQ(newest_list(std::array<const VoterRecord*, 2>{&old_copy, &lower_id}), &lower_id.list);
 }
 
 }  // namespace
