@@ -103,7 +103,6 @@ Supervision::Actions Supervision::on_resumed(const Facts& facts) {
 Supervision::Actions Supervision::on_check(const Facts& facts) {
   Actions actions;
   if (facts.warden.term && !std::exchange(outcome_.told, true)) kill_at_ = facts.now + limits_.plan.grace;
-  outcome_.lost = outcome_.lost || facts.warden.kill;
   if (!outcome_.killed && (facts.warden.kill || !work_is_over(facts))) enforce_lease(facts, actions);
   if (work_is_over(facts)) {
     finish(facts, actions);
@@ -181,7 +180,7 @@ void Supervision::keep_lock(const Facts& facts, Actions& actions) {
 
 void Supervision::finish(const Facts& facts, Actions& actions) {
   finished_ = true;
-  outcome_.lost = outcome_.lost || terminating() || left(facts) == Millis{0};
+  outcome_.lost = terminating() || left(facts) == Millis{0};
   const bool abandons_descendants = limits_.background && facts.has_descendants && !terminating();
   if (abandons_descendants) outcome_.change.exit_code = kSignalBase + outcome_.asked_to_end;
   if (facts.foreground == Foreground::command) actions.push_back({Action::Kind::take_terminal});

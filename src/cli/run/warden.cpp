@@ -75,7 +75,7 @@ expected<std::unique_ptr<Warden>, int> Warden::start(pid_t group, const Setup& s
   if (warden->pid_ < 0) return unexpected<int>(errno);
   if (warden->pid_ == 0) {
     ::close(unwanted);
-    if (setup.listener >= 0) ::close(setup.listener);
+    ::close(setup.listener);
     warden->watch(group, setup);
   }
   // Give the warden a process group of its own, since `timeout` and shells signal the whole group of `run`.
@@ -85,8 +85,7 @@ expected<std::unique_ptr<Warden>, int> Warden::start(pid_t group, const Setup& s
 }
 
 Warden::~Warden() {
-  for (const Descriptor& end : fuse_)
-    if (end.valid()) ::fcntl(end.number(), F_SETFL, 0);
+  for (const Descriptor& end : fuse_) ::fcntl(end.number(), F_SETFL, 0);
   if (pid_ <= 0) return;
   ::kill(pid_, SIGKILL);
   while (::waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {

@@ -48,8 +48,7 @@ void NodeGuard::on_verified(core::Node node, const core::Verification* found) {
   const bool readable = config_.guard.on && reading.failed == Cause::none;
   if (readable) {
     const bool marked = reading.mark_state == core::MarkState::present;
-    strangers_.set(node,
-                   guard_.aliases().has(node) || (marked && reading.mark.settings != config_.guard.settings));
+    strangers_.set(node, marked && reading.mark.settings != config_.guard.settings);
     if (guard_.aliases().has(node)) {
       voters_.forget(node);
     } else if (strangers_.has(node)) {
@@ -77,7 +76,7 @@ void NodeGuard::act_on_marks(core::Instant now) {
   marks_.to_repair(voters_, now).each([&](core::Node node) {
     guard_.repair(node, marks_.found(node), commands_);
   });
-  if (deferred_.empty() || !marks_.may_mark_empty_nodes(now)) return;
+  // send_order() defers these again if it is still too early.
   for (const GuardCommand& command : std::exchange(deferred_, {})) commands_.push_back(command);
 }
 
@@ -98,7 +97,7 @@ void NodeGuard::on_voters(core::Node node, const std::string* stored) {
 
 bool NodeGuard::undecided() const {
   if (marks_.decide(voters_, false) == Decision::await_repair) return true;
-  if (voters_.undecided() || emptied_.empty()) return voters_.undecided();
+  if (emptied_.empty()) return voters_.undecided();
   return (voters_.fresh() - emptied_).count() < core::quorum_of(static_cast<int>(config_.node_labels.size()));
 }
 
@@ -108,13 +107,13 @@ void NodeGuard::write_lists() {
   if (closed_ || !marks_.conflicts().empty()) return;
   // A server with two addresses might be told that it is the wrong node.
   const core::NodeSet skipped = strangers_ | guard_.duplicates();
-  for (std::size_t i = 0; i < config_.node_labels.size(); ++i) {
-    const core::Node node = core::node_at(static_cast<int>(i));
-    const auto write = writing_[i] || skipped.has(node) ? std::nullopt : voters_.write(node);
-    if (!write || !may_write(node, voters_.server(node))) continue;
-    writing_[i] = write->text;
+  (all_nodes() - skipped).each([&](core::Node node) {
+    auto& writing = writing_[static_cast<std::size_t>(core::index(node))];
+    const auto write = writing ? std::nullopt : voters_.write(node);
+    if (!write || !may_write(node, voters_.server(node))) return;
+    writing = write->text;
     host_.write_voters(node, *write);
-  }
+  });
 }
 
 void NodeGuard::on_mended(core::Node node, core::MendResult result) {
@@ -152,9 +151,10 @@ void NodeGuard::on_timer(core::Instant now, bool in_use) {
 // Expires the copies of the list of voting nodes that were read too long ago, as after the client was idle or
 // paused. The verification that is sent with the next requests for votes reads them again.
 void NodeGuard::expire_lists(core::Instant now) {
-  for (std::size_t i = 0; i < config_.node_labels.size(); ++i)
-    if (core::elapsed(read_at_[i], now) > core::Guard::kVerifiedFor)
-      voters_.expire(core::node_at(static_cast<int>(i)));
+  all_nodes().each([&](core::Node node) {
+    const core::Instant read_at = read_at_[static_cast<std::size_t>(core::index(node))];
+    if (core::elapsed(read_at, now) > core::Guard::kVerifiedFor) voters_.expire(node);
+  });
 }
 
 // ---- which votes count -----------------------------------------------------------------------------------
@@ -259,7 +259,7 @@ std::string NodeGuard::why_uncounted(core::Node node, Cause cause) const {
   if (cause == Cause::not_listed) {
     const std::string& label = config_.node_labels[static_cast<std::size_t>(core::index(node))];
     for (const core::VoterNode& listed : voters_.list()->nodes)
-      if (listed.leaving && core::without_host(listed.successor, config_.machine) == label)
+      if (core::without_host(listed.successor, config_.machine) == label)
         return "it will vote once 'redlock replace' has finished";
     std::string ours;
     for (const std::string& each : config_.node_labels) (ours += ours.empty() ? "" : ", ") += each;

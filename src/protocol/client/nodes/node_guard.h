@@ -109,6 +109,9 @@ class NodeGuard {
   [[nodiscard]] bool may_write(core::Node node, core::ServerId server) const {
     return !hooks_.may_write || hooks_.may_write(node, server);
   }
+  [[nodiscard]] core::NodeSet all_nodes() const {
+    return core::NodeSet::first(static_cast<int>(config_.node_labels.size()));
+  }
   void expire_lists(core::Instant now);
   void write_lists();
   void log_unlisted();
@@ -129,9 +132,8 @@ class NodeGuard {
   core::Marks marks_;
   GuardLog log_;
   core::GuardCommands
-      deferred_;  // orders to mark empty nodes; they wait until other nodes confirm our settings
-  core::NodeSet
-      strangers_;  // aliases, and servers with foreign marks: their lists of nodes say nothing about this node
+      deferred_;             // orders to mark empty nodes; they wait until other nodes confirm our settings
+  core::NodeSet strangers_;  // servers with foreign marks: their lists of nodes say nothing about this node
   std::array<core::NodeVerdict, core::kMaxNodes> verdicts_{};  // the result of each node's latest check
   core::NodeSet renewing_;  // nodes whose latest check lets them renew votes
   core::GuardCommands commands_;

@@ -55,15 +55,13 @@ void Attempt::record_vote(Node node, Reply reply, Instant now) {
     raise_->record(node, reply, false, now);
 }
 
+// Records a refusal. If the node has stored the fencing token, confirm() turns that into a grant.
 void Attempt::record_raise(Node node, Reply reply, Instant now) {
-  const bool ours = reply.kind == ReplyKind::granted && reply.counted;
-  if (ours) counters_.confirmed(node, reply.fencing);
-  const bool enough = counters_.reached(counters_.token(votes_.tally().quorum())).has(node);
-  if (ours && !enough) {
-    reply.kind = ReplyKind::failed;
+  if (reply.kind == ReplyKind::granted && reply.counted) {
+    counters_.confirmed(node, reply.fencing);
     reply.cause = Cause::no_fencing;
   }
-  raise_->record(node, reply, ours && enough, now);
+  raise_->record(node, reply, false, now);
 }
 
 void Attempt::on_wake(Instant now) {

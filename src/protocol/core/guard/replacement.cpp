@@ -72,8 +72,7 @@ class Planner {
     // fails now.
     left.retire = left.kind == StepKind::wait && nodes_[old_].answers && !nodes_[old_].settles;
     if (left.retire) left.kind = StepKind::write;
-    if (left.kind == StepKind::nodes && nodes_[old_].settles)
-      left.kind = left.writes.empty() ? StepKind::wait : StepKind::write;
+    if (nodes_[old_].settles) left.kind = left.writes.empty() ? StepKind::wait : StepKind::write;
     if (left.kind != StepKind::wait || waited != left.list) return left;
     self = {{nodes_[new_].name}, false};
     ++list_.changes;

@@ -142,7 +142,7 @@ std::optional<VoterRecord> parse_voters(std::string_view text) {
   const auto deployment = cut(text, ' ');
   if (!high || !low || !place || !id || !changes || !additions || !Deployment::fits(deployment))
     return std::nullopt;
-  while (!text.empty() && record.list.nodes.size() <= kMaxNodes) {
+  while (!text.empty()) {
     auto node = parse_node(cut(text, ' '));
     if (!node) return std::nullopt;
     record.list.nodes.push_back(std::move(*node));

@@ -66,6 +66,7 @@ bool Voters::allows_renewal(Node node) const {
   });
 }
 
+// There is a list as soon as any copy has a record.
 bool Voters::has_list(const Copy& copy) const {
   return copy.record && copy.record->list.id == list_->id;
 }
@@ -105,9 +106,8 @@ void Voters::find_list() {
 std::optional<std::size_t> Voters::place(Node node) const {
   if (is_current(at(node))) return at(node).record->place;
   const auto found = place_after_restart(node);
-  const NodeSet others = where([&](const Copy& other) {
-    return &other != &at(node) && is_current(other) && other.record->place == found;
-  });
+  const NodeSet others =
+      where([&](const Copy& other) { return is_current(other) && other.record->place == found; });
   return others.empty() ? found : std::nullopt;
 }
 
@@ -155,7 +155,7 @@ bool Voters::has_other_names() const {
 
 std::optional<Voters::Write> Voters::write(Node node) const {
   const Copy& copy = at(node);
-  if (!copy.known || !copy.writable || copy.later) return std::nullopt;
+  if (!copy.writable || copy.later) return std::nullopt;
   if (!list_) return first_write(node);
   if (copy.record && !has_list(copy)) return std::nullopt;
   const auto here = place(node);
@@ -194,16 +194,17 @@ VoterList Voters::with_our_names() const {
 // spread. So everybody writes the nodes in the order of their server ids, and a client stops where it finds
 // another list. The first node that both clients have decides.
 std::optional<Voters::Write> Voters::first_write(Node node) const {
-  if (where([](const Copy& copy) { return copy.known; }) != all() || !in_turn(node)) return std::nullopt;
+  if (!in_turn(node)) return std::nullopt;
   VoterRecord record{at(node).server, static_cast<std::size_t>(index(node)), setup_.deployment, {}};
   record.list.id = at(node).server.high ^ at(node).server.low;  // random, like all ids of servers
   for (const std::string& name : setup_.names) record.list.nodes.push_back({{name}, false});
   return Write{at(node).text, format_voters(record)};
 }
 
-// True if all nodes before this one have the list, or if most nodes have it. See first_write().
+// True if all nodes before this one have the list, or if most nodes have it. A new list also waits until all nodes
+// were read. See first_write().
 bool Voters::in_turn(Node node) const {
-  const NodeSet have = where([&](const Copy& copy) { return list_ && has_list(copy); });
+  const NodeSet have = where([&](const Copy& copy) { return has_list(copy); });
   if (have.count() >= quorum_of(all().count())) return true;
   // A node that was never reached may come first. That must not keep a holder from restoring an established list.
   const bool is_new = !list_ || established_ != list_->id;

@@ -100,8 +100,7 @@ void HeldLease::on_reply(const Event& event, Instant now, Actions& out) {
   extension_.on_reply(event.node, event.round, reply, now);
   // An extension has no result if too few nodes answer in time. Late replies may still decide it, which
   // spares the nodes another request.
-  const bool late_news = before == Extend::Outcome::unknown && extension_.outcome() != before;
-  if (is_extending() || late_news) after_extension(now, out);
+  if (is_extending() || extension_.outcome() != before) after_extension(now, out);
 }
 
 void HeldLease::on_wake(Instant now, Actions& out) {

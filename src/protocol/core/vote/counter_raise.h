@@ -22,14 +22,10 @@ class CounterRaise {
   }
 
   // Ignores replies to earlier requests.
-  void on_reply(Node node, Round round, Reply reply, Instant now) {
+  void on_reply(Node node, Round round, const Reply& reply, Instant now) {
     if (round != votes_.round()) return;
-    bool confirmed = reply.kind == ReplyKind::granted && reply.counted;
-    if (confirmed && reply.fencing < fencing_) {  // the node's clock is too far behind the token
-      confirmed = false;
-      reply.kind = ReplyKind::failed;
-      reply.cause = Cause::no_fencing;
-    }
+    // A node returns a lower value if its clock is too far behind the token.
+    const bool confirmed = reply.kind == ReplyKind::granted && reply.counted && reply.fencing >= fencing_;
     votes_.record(node, reply, confirmed, now);
   }
 
