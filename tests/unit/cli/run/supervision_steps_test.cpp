@@ -140,7 +140,9 @@ TEST_F(SupervisionSteps, AProcessThatSurvivesSigkillKeepsTheLockWhileItCanBeExte
 TEST_F(SupervisionSteps, AGroupOfAnotherUserIsReportedWhenASignalFailsToReachIt) {
   facts.group = Group::another_user;
   EXPECT_EQ(check(16s), "");
+  facts.valid_for = 1ms;
   EXPECT_EQ(signal(SIGTERM), sends(SIGTERM) + ", report_another_user");
+  facts.valid_for = 16s;
   EXPECT_EQ(state.next_check(facts), 100ms);
 
   restart();
@@ -273,10 +275,60 @@ TEST_F(SupervisionSteps, AbandoningBackgroundProcessesGivesTheExitCodeOfTheSigna
   EXPECT_EQ(exit_code(true, 1s), 3);
 }
 
-TEST_F(SupervisionSteps, ASighupThatRunDidNotSendDoesNotMakeItWaitForTheGroup) {
-  exits(SIGHUP);
+TEST_F(SupervisionSteps, TheLockIsKeptForTheRestOfTheGroupOnlyIfItMayStillBeCleaningUp) {
+  struct Row {
+    int forwarded, died_of;
+    Group group;
+    bool finished;
+  };
+  for (const Row& row : {Row{0, 0, Group::alive, true}, Row{SIGTERM, 0, Group::alive, false},
+                         Row{SIGTERM, 0, Group::gone, true}, Row{0, 0, Group::gone, true},
+                         Row{SIGHUP, SIGHUP, Group::alive, false}, Row{SIGHUP, 0, Group::alive, true},
+                         Row{0, SIGHUP, Group::alive, true}, Row{0, 0, Group::another_user, true},
+                         Row{SIGUSR1, 0, Group::another_user, false}}) {
+    SCOPED_TRACE(testing::Message() << row.forwarded << ' ' << row.died_of << ' ' << int(row.group));
+    restart();
+    if (row.forwarded != 0) signal(row.forwarded);
+    exits(row.died_of);
+    facts.group = row.group;
+    EXPECT_EQ(check(16s), !row.finished && row.group == Group::another_user ? "report_another_user" : "");
+    EXPECT_EQ(state.finished(), row.finished);
+    EXPECT_EQ(state.outcome().asked_to_end != 0,
+              row.forwarded == SIGTERM || (row.died_of != 0 && row.forwarded != 0));
+  }
+}
+
+TEST_F(SupervisionSteps, BackgroundProcessesKeepTheLockUntilTheyExitOrRunMustEnd) {
+  limits.background = true;
+  const auto finishes_after = [&](auto event) {
+    restart();
+    event();
+    exits();
+    facts.group = Group::gone;
+    check(16s);
+    return state.finished();
+  };
+  EXPECT_FALSE(finishes_after([] {}));
+  EXPECT_TRUE(finishes_after([&] { facts.has_descendants = false; }));
+  EXPECT_TRUE(finishes_after([&] { signal(SIGINT); }));
+  EXPECT_TRUE(finishes_after([&] { check(1s); }));
+  EXPECT_TRUE(finishes_after([&] { check(0s); }));
+}
+
+TEST_F(SupervisionSteps, ACommandThatHasExitedHasLostItsLockOnlyIfTheLeaseIsOver) {
+  for (const Time valid_for : {1ms, 0ms}) {
+    restart();
+    facts.foreground = Terminal::command;
+    exits();
+    EXPECT_EQ(check(valid_for), "take_terminal");
+    EXPECT_EQ(state.outcome().lost, valid_for == 0ms);
+  }
+  limits.max_hold = 5s;
+  restart();
+  exits();
+  facts.now += 6s;
   check(16s);
-  EXPECT_TRUE(state.finished());
+  EXPECT_TRUE(state.outcome().lost);
 }
 
 }  // namespace

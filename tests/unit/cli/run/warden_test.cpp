@@ -20,6 +20,13 @@ namespace {
 
 std::map<int, int> timer_clocks;  // by descriptor
 std::vector<pid_t> signalled;
+bool groups_are_foreign = false;
+bool interrupts_wait = false;
+
+int fail_with(int error) {
+  errno = error;
+  return -1;
+}
 
 }  // namespace
 
@@ -35,7 +42,13 @@ extern "C" int timerfd_create(int clock, int flags) noexcept {
 extern "C" int kill(pid_t process, int signal) noexcept {
   if (process >= -1 && process <= 1) std::abort();
   signalled.push_back(process);
+  if (groups_are_foreign && process < 0) return fail_with(EPERM);
   return static_cast<int>(::syscall(SYS_kill, process, signal));
+}
+
+extern "C" pid_t waitpid(pid_t process, int* status, int options) {
+  if (std::exchange(interrupts_wait, false)) return fail_with(EINTR);
+  return ::wait4(process, status, options, nullptr);
 }
 
 namespace redlock::cli {
@@ -73,6 +86,7 @@ TEST(Warden, SendsEachSignalOnceWhenItIsDueAndReportsIt) {
   run.set(0s, 2h);
   EXPECT_EQ(run.signals(), kTerminated);
   EXPECT_TRUE(run.warden->sent().term && !run.warden->sent().kill);
+  EXPECT_GT(run.left_on(1), 1h) << "run lives, so it decides when SIGKILL is due";
   run.set(1h, 2h);
   run.hang_up();
   EXPECT_EQ(run.signals(), kNoSignal);
@@ -96,16 +110,17 @@ TEST(Warden, ADeadlineBeforeTheBootIsDueAtOnce) {
 TEST(Warden, SendsNoSigtermWithOrAfterSigkill) {
   WatchedCommand run({});
   ::kill(run.pid, SIGSTOP);
-  ASSERT_TRUE(comes_true([&] { return status_of(run.pid).state == 'T'; }));
+  wait_until("the warden is stopped", [&] { return status_of(run.pid).state == 'T'; });
   run.set(0s, 0s);
   ::kill(run.pid, SIGCONT);
   run.rest();
   EXPECT_EQ(run.signals(), kKilled);
   EXPECT_FALSE(run.warden->sent().term);
+  EXPECT_FALSE(run.has_exited());
 }
 
 TEST(Warden, WhenRunDiesSigtermIsSentAtOnceAndSigkillAfterTheGraceOrWithTheLease) {
-  for (const auto& [kill_in, expected] : {std::pair(3h, 2h), {1h, 1h}}) {
+  for (const auto& [kill_in, expected] : {std::pair(3h + 0ms, 2h), {2h + 900ms, 2h}, {1h, 1h}}) {
     WatchedCommand run({.grace = 2h});
     run.set(30min, kill_in);
     const auto before = run.now();
@@ -116,7 +131,10 @@ TEST(Warden, WhenRunDiesSigtermIsSentAtOnceAndSigkillAfterTheGraceOrWithTheLease
     EXPECT_GT(run.left_on(1), expected - (run.now() - before) - 1min);
     EXPECT_FALSE(run.has_exited());
     run.reap();
-    EXPECT_TRUE(comes_true([&] { return run.has_exited(); }));
+    wait_until("the warden exits", [&] { return run.has_exited(); });
+    siginfo_t exit{};
+    ::waitid(P_PID, static_cast<id_t>(run.pid), &exit, WEXITED | WNOWAIT);
+    EXPECT_EQ(exit.si_status, 0);
   }
 }
 
@@ -124,8 +142,35 @@ TEST(Warden, WhenRunDiesAfterItsOwnSigtermOnlySigkillFollows) {
   WatchedCommand run({.grace = 0s});
   run.set(std::nullopt, 1h);
   run.hang_up();
-  ASSERT_TRUE(comes_true([&] { return run.warden->sent().kill; }));
+  wait_until("SIGKILL is sent", [&] { return run.warden->sent().kill; });
   EXPECT_FALSE(run.warden->sent().term);
+}
+
+TEST(Warden, KeepsTheConnectionsOfAGroupThatItMayNotSignal) {
+  groups_are_foreign = true;
+  WatchedCommand run({.grace = 1h, .keeps_connections = true});
+  groups_are_foreign = false;  // only the warden keeps the old value
+  run.set(1h, 2h);
+  run.hang_up();
+  EXPECT_EQ(run.signals(), kNoSignal);
+  EXPECT_FALSE(run.has_exited());
+}
+
+TEST(Warden, SleepsUntilItIsDismissedWhileRunLives) {
+  WatchedCommand run({});
+  run.reap();
+  run.set(0s, 1h);
+  const auto wakeups = [&] {
+    std::ifstream status("/proc/" + std::to_string(run.pid) + "/status");
+    std::string line;
+    while (std::getline(status, line) && !line.starts_with("voluntary_ctxt_switches")) continue;
+    return line;
+  };
+  wait_until("the warden no longer wakes up", [&] {
+    const std::string before = wakeups();
+    std::this_thread::sleep_for(50ms);
+    return wakeups() == before && status_of(run.pid).state == 'S';
+  });
 }
 
 // A dead process stays in its group until it is reaped, and a stuck one may still use the lock.
@@ -136,7 +181,8 @@ TEST(Warden, OutlivesAKilledGroupThatNeverEmptiesByFiveSeconds) {
   std::this_thread::sleep_for(200ms);
   const auto before = killed.now();
   killed.hang_up();
-  EXPECT_TRUE(comes_true([&] { return killed.has_exited(); }));
+  wait_until(
+      "the warden gives up", [&] { return killed.has_exited(); }, 60s);
   EXPECT_GE(killed.now() - before, 5s);
   EXPECT_FALSE(patient.has_exited());
 }
@@ -165,7 +211,8 @@ TEST(Warden, KeepsOnlyItsOwnDescriptorsAndConnectionsThatHoldALock) {
   for (const bool keeps_connections : {false, true}) {
     const Descriptor low(::open("/dev/null", O_RDONLY)), unwanted(::dup(low.number())),
         listener(::dup(low.number()));
-    const Descriptor high(::fcntl(low.number(), F_DUPFD, 100));
+    // Leave a gap for the command's pipe and the warden's six descriptors.
+    const Descriptor high(::fcntl(low.number(), F_DUPFD, listener.number() + 8));
     const WatchedCommand run({0s, keeps_connections, listener.number()}, unwanted.number());
     const auto kept = descriptors_of(run.pid);
     for (const int closed : {0, 1, 2, unwanted.number(), listener.number(), run.opened.at("socket").at(0)})
@@ -182,8 +229,17 @@ TEST(Warden, IsDismissedWithoutHarmToTheGroup) {
   WatchedCommand run({});
   run.set(1h, 2h);
   run.warden->reaped(run.command);
+  interrupts_wait = true;
   run.warden.reset();
   EXPECT_EQ(status_of(run.pid).state, 0) << "it is reaped";
+  EXPECT_EQ(run.signals(), kNoSignal);
+}
+
+TEST(Warden, IsDismissedEvenIfTheKernelReapsIt) {
+  WatchedCommand run({});
+  const auto before = std::signal(SIGCHLD, SIG_IGN);
+  run.warden.reset();
+  std::signal(SIGCHLD, before);
   EXPECT_EQ(run.signals(), kNoSignal);
 }
 

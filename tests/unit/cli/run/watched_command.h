@@ -12,6 +12,7 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <stdexcept>
 #include <thread>
 
 #include "cli/run/warden.h"
@@ -42,12 +43,13 @@ inline ProcessStatus status_of(pid_t process) {
   return status;
 }
 
+// Throws, so that the first timeout ends the test and its processes.
 template <class Condition>
-bool comes_true(Condition condition) {
-  const auto limit = std::chrono::steady_clock::now() + 30s;
+void wait_until(const char* what, Condition condition, std::chrono::seconds timeout = 10s) {
+  const auto limit = std::chrono::steady_clock::now() + timeout;
   for (; !condition(); std::this_thread::sleep_for(1ms))
-    if (std::chrono::steady_clock::now() > limit) return false;
-  return true;
+    if (std::chrono::steady_clock::now() > limit)
+      throw std::runtime_error(std::string("timed out until ") + what);
 }
 
 // The test process plays `run`.
@@ -64,7 +66,7 @@ class WatchedCommand {
     warden = std::move(started.value());
     for (const auto& [number, target] : descriptors_of(test))
       if (!before.contains(number)) opened[target.substr(0, target.find(':'))].push_back(number);
-    EXPECT_TRUE(comes_true([&] { return find_warden(); }));
+    wait_until("the warden runs", [&] { return find_warden(); });
     rest();
   }
   WatchedCommand(const WatchedCommand&) = delete;
@@ -94,7 +96,7 @@ class WatchedCommand {
   }
   void await(std::size_t which) const {
     pollfd event{timer(which), POLLIN, 0};
-    ASSERT_EQ(::poll(&event, 1, 30000), 1);
+    wait_until("the timer fires", [&] { return ::poll(&event, 1, 0) == 1; });
   }
   // To the warden this looks like the death of `run`, but its reports can still be read.
   void hang_up() {
@@ -103,8 +105,8 @@ class WatchedCommand {
   }
   // Waits until the warden has handled all events.
   void rest() const {
-    EXPECT_TRUE(
-        comes_true([&] { return std::string_view("SZT").find(status_of(pid).state) != std::string::npos; }));
+    wait_until("the warden rests",
+               [&] { return std::string_view("SZT").find(status_of(pid).state) != std::string::npos; });
   }
   // The signals that the command got since the last call.
   std::vector<int> signals() {
@@ -136,8 +138,10 @@ class WatchedCommand {
     sigset_t all, before;
     ::sigfillset(&all);
     ::sigprocmask(SIG_BLOCK, &all, &before);
+    const pid_t test = ::getpid();
     if ((command = ::fork()) == 0) {
       ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+      if (::getppid() != test) ::_exit(1);
       for (char signal = 0; signal <= 0 || ::write(ends[1], &signal, 1) == 1;)
         signal = static_cast<char>(::sigwaitinfo(&all, nullptr));
       ::_exit(1);

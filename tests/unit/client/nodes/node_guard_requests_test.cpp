@@ -42,9 +42,10 @@ TEST_F(NodeGuardRequests, TheFirstListSpreadsAtOnceUnlessAnotherClientWroteFirst
 TEST_F(NodeGuardRequests, AListIsWrittenOnlyToMarkedMastersByAClientWithoutConflicts) {  // I1
   const auto writes_after = [&](auto change) {
     reset();
+    connect();
     report(kB).voters = "";
     change();
-    connect({kA, kC, kB});
+    for (const Node node : {kC, kB}) verify(node);
     return std::ranges::count(asked(), "write b") > 0;
   };
   EXPECT_TRUE(writes_after([] {}));
@@ -126,6 +127,7 @@ TEST_F(NodeGuardRequests, AnEmptyNodeIsMarkedOnlyAfterAMajorityWasRead) {  // I1
   EXPECT_EQ(logged.size(), 1U);
   verify(kB);
   EXPECT_EQ(asked(), Lines{});
+  EXPECT_FALSE(guard->has_commands());
   guard->on_mended(kA, core::MendResult::done);
   run_commands();
   EXPECT_EQ(asked(), Lines{"verify a"});
@@ -213,6 +215,11 @@ TEST_F(NodeGuardRequests, CallsWaitForARepairUntilItFailsOrTheOtherNodesStopVoti
   EXPECT_TRUE(waits_after([&] { guard->on_mended(kC, core::MendResult::done); }));
   EXPECT_FALSE(waits_after([&] { guard->on_mended(kC, core::MendResult::failed); }));
   EXPECT_TRUE(waits_after([&] { vote(kB); }));
+  EXPECT_TRUE(waits_after([&] {
+    report(kC).reading.mark.settings.max_ttl = 1s;
+    store(abc);
+    verify(kC);
+  })) << "even if extensions could go on";
   EXPECT_FALSE(waits_after([&] {
     settle(kB);
     vote(kB);

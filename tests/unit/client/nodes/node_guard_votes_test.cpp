@@ -184,6 +184,29 @@ TEST_F(NodeGuardVotes, AnAliasHasNoVoteAndItsMarkIsIgnored) {  // S6
   EXPECT_EQ(vote(kB), counts);
 }
 
+TEST_F(NodeGuardVotes, WhatWasReadAtAnAddressIsForgottenWhenItBecomesAnAlias) {
+  Cause latest = Cause::none;
+  guard->set_hooks(
+      {.on_verdict = [&](Node, const auto&, core::NodeVerdict verdict) { latest = verdict.cause; }});
+  store(abx);
+  connect();
+  EXPECT_EQ(latest, Cause::not_listed);
+  report(kC) = report(kA);
+  connect({kC});
+  EXPECT_EQ(latest, Cause::same_server);
+}
+
+TEST_F(NodeGuardVotes, WithoutTheGuardListsAndMarksAreIgnored) {
+  config.guard.on = false;
+  reset();
+  settle(kA);
+  report(kA).voters = "";
+  mark_foreign(kB);
+  connect({kA, kB});
+  EXPECT_FALSE(guard->undecided());
+  EXPECT_EQ(guard->withheld(kB), std::nullopt);
+}
+
 TEST_F(NodeGuardVotes, WithoutTheGuardOnlyAnAliasStopsVotes) {  // S6
   config.guard.on = false;
   reset();
@@ -243,6 +266,18 @@ TEST_F(NodeGuardVotes, AWrongClockOfTheClientWithholdsRequestsAndIsLogged) {  //
   }
 }
 
+TEST_F(NodeGuardVotes, OneNodeThatGainsTimeEndsLeasesButIsNoReasonToBlameTheClient) {
+  connect({kA});
+  for (int second = 0; second < 5; ++second) {
+    host.time = host.time + 1s;
+    clocks_ahead += 15ms;
+    verify(kA);
+  }
+  EXPECT_GT(std::ranges::count(asked(), "invalidate"), 0);
+  EXPECT_EQ(guard->withheld(kB), std::nullopt);
+  for (const std::string& line : logged) EXPECT_FALSE(mentions(line, {"slower"}));
+}
+
 TEST_F(NodeGuardVotes, AnErrorSaysWhyAVoteDoesNotCount) {
   store(abx);
   connect();
@@ -262,7 +297,7 @@ TEST_F(NodeGuardVotes, AnErrorSaysWhyAVoteDoesNotCount) {
   report(kB).reading.mark_state = core::MarkState::garbled;
   mark_foreign(kC);
   connect();
-  EXPECT_TRUE(mentions(guard->why_uncounted(kA, Cause::unverified), {"run_id"}));
+  EXPECT_TRUE(mentions(guard->why_uncounted(kA, Cause::unverified), {"run_id", "Valkey"}));
   EXPECT_EQ(guard->why_uncounted(kA, Cause::settling), "");
   EXPECT_TRUE(mentions(guard->why_uncounted(kB, Cause::unverified), {"redlock:guard"}));
   EXPECT_TRUE(mentions(guard->why_uncounted(kC, Cause::mismatch), {"1h", "30s"}));

@@ -79,6 +79,7 @@ TEST_F(AttemptVotes, OnlyACountedConfirmationOfTheTokenCompletesTheSecondRound) 
     EXPECT_EQ(attempt.verdict(), row.vote == Vote::granted ? Verdict::won : Verdict::pending);
     EXPECT_EQ(attempt.last_votes().vote(kB), row.vote);
     EXPECT_EQ(attempt.last_votes().answer(kB).cause, row.cause);
+    EXPECT_EQ(attempt.last_votes().answer(kA).elapsed, 1ms) << "it had the token after the first round";
   }
 }
 

@@ -65,6 +65,11 @@ TEST_F(ReplacementSteps, TheOldNodeRetiresOnlyAfterAMajorityKnowsThatItLeaves) {
   EXPECT_EQ(next(ListState{7, 1}).kind, Kind::nodes);
 }
 
+// Clients that do not read the list would count its votes again afterwards.
+TEST_F(ReplacementSteps, ARetiredNodeSettlesForMoreThanAYear) {
+  EXPECT_EQ(kSettlesForEver, std::chrono::hours(10000));
+}
+
 TEST_F(ReplacementSteps, ARetiredNodeProvesThatAMajorityKnew) {
   store(leaving);
   seen[kOld].settles = true;
@@ -92,7 +97,7 @@ TEST_F(ReplacementSteps, AFinishedReplacementNeedsNoAnswerFromTheOldNode) {
   seen[kOld].voters = copy(kOld, std::nullopt, after);
   EXPECT_EQ(next().kind, Kind::done);
   seen[kOld].voters = "";
-  EXPECT_EQ(next().kind, Kind::refused) << "a server that answers and never had the list is a typing error";
+  EXPECT_EQ(next().kind, Kind::refused) << "the operator has mistyped its address";
   silence(kOld);
   EXPECT_EQ(next().kind, Kind::done);
 }
@@ -133,6 +138,21 @@ TEST_F(ReplacementSteps, TwoNodesCannotReplaceOne) {
   const ReplacementStep step = next_step(kShop, seen, 1, 2, {});
   EXPECT_EQ(step.kind, Kind::refused);
   EXPECT_TRUE(redlock::test::mentions(step.why, {"two-node"}));
+}
+
+TEST_F(ReplacementSteps, TheFirstNodeCountsLikeAnyOther) {
+  store(before);
+  seen[0].voters = copy(0, 0, {7, 1, 0, {{{"a"}, true, "x"}, {{"b"}}, {{"c"}}}});
+  EXPECT_EQ(next().kind, Kind::refused) << "only its copy shows that x is replacing it already";
+  store({7, 2, 0, before.nodes});
+  seen[0] = {"other name", true, seen[0].server, copy(0, 0, before)};
+  EXPECT_EQ(next().kind, Kind::write);
+}
+
+TEST_F(ReplacementSteps, TheOldNodeCanLeaveBeforeTheNewOneAnswers) {
+  store(before);
+  silence(kNew);
+  EXPECT_EQ(next().kind, Kind::write);
 }
 
 }  // namespace

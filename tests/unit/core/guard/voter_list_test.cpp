@@ -141,5 +141,11 @@ TEST(VoterList, TheChoiceOfAListDoesNotDependOnTheOrderOfTheCopies) {
   EXPECT_EQ(newest_list(std::array<const VoterRecord*, 2>{&old_copy, &lower_id}), &lower_id.list);
 }
 
+TEST(VoterList, KeepsTheLargestNumbers) {
+  const VoterRecord large{
+      {UINT64_MAX, UINT64_MAX}, 0, Deployment("shop"), {UINT64_MAX, UINT32_MAX, UINT32_MAX, {{{"a"}}}}};
+  EXPECT_EQ(parse_voters(format_voters(large)), large);
+}
+
 }  // namespace
 }  // namespace redlock::core

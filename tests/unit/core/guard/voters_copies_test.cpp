@@ -151,6 +151,26 @@ TEST_F(VoterCopies, TheServersOwnCopyCountsBeforeItsAddressAndThatBeforeItsName)
   EXPECT_EQ(written(kB), copy(id(kB), 2, changed));
 }
 
+TEST_F(VoterCopies, AServerThatKnowsThatItIsNoNodeDoesNotVoteUnderTheNameOfOne) {
+  read_all(abc);
+  read(kC, copy(id(kC), std::nullopt, abc));
+  EXPECT_EQ(voters.unlisted(), nodes({2}));
+}
+
+TEST_F(VoterCopies, OnlyACurrentCopyShowsWhichNodeIsAtAnAddress) {
+  call_them({"1", "2", "3"});
+  read_all(abc, {kA});
+  read(kC, copy(kEarlierRun, 2, abc));
+  EXPECT_EQ(voters.unlisted(), nodes({}));
+  read_all({7, 0, 1, {{{"a", "1"}}, {{"b"}}, {{"c"}}}}, {kA});
+  EXPECT_EQ(voters.unlisted(), nodes({2}));
+
+  call_them({"1", "2", "3"});
+  read_all(abc);
+  read(kC, copy(kEarlierRun, 1, abc));
+  EXPECT_EQ(voters.unlisted(), nodes({})) << "it was merely started with the data of another node";
+}
+
 TEST_F(VoterCopies, AnEmptyServerDoesNotTakeThePlaceThatAnotherOneClaims) {
   read_all(abc, {kA});
   read(kB, copy(id(kB), 2, abc));

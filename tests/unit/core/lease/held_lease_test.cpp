@@ -265,13 +265,13 @@ TEST_F(HeldLeaseTest, EventsOfAWaitDoNotAffectIt) {
 }
 
 TEST_F(HeldLeaseTest, OnlyAReleaseAtOnceIgnoresTheMinimumHoldTime) {  // S8
-  setup.min_hold = 2s;
+  setup.min_hold = 1ms;
   for (const bool at_once : {false, true}) {
     hold();
-    now = 2s;
+    now = 1999us;
     step({.kind = EventKind::release, .at_once = at_once});
     ASSERT_EQ(out.size(), 1U);
-    EXPECT_EQ(out[0].end, at_once ? Instant{} : at(2001ms));
+    EXPECT_EQ(out[0].end, at_once ? Instant{} : at(2ms));
   }
 }
 

@@ -48,5 +48,11 @@ TEST(RenewableVotes, AMajorityLastsUntilTheEarliestOfItsVotes) {
   EXPECT_EQ(votes.majority_until(4, at(0s)), at(1s));
 }
 
+TEST(RenewableVotes, TheLargestDeploymentHasRoomForAllItsVotes) {
+  LiveVotes votes;
+  for (int i = 0; i < kMaxNodes; ++i) votes.record(node_at(i), granted(), at(1s * (i + 1)), at(0s));
+  EXPECT_EQ(votes.majority_until(kMaxNodes, at(0s)), at(8s));
+}
+
 }  // namespace
 }  // namespace redlock::core::test

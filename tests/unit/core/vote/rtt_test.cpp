@@ -60,5 +60,13 @@ TEST(Rtt, ASampleOfZeroCounts) {
   EXPECT_GE(rtt.smoothed(), Micros{0});
 }
 
+TEST(Rtt, ASampleIsLimitedToBetweenAMicrosecondAndASecond) {
+  for (const auto& [sample, counted] : {std::pair(0, 1), {1000001, 1000000}}) {
+    RttEstimator rtt;
+    rtt.sample(Micros{sample});
+    EXPECT_EQ(rtt.smoothed(), Micros{counted});
+  }
+}
+
 }  // namespace
 }  // namespace redlock::core

@@ -54,6 +54,13 @@ TEST_F(VoteObstacles, ARefusalThatDoesNotCountIsNoContention) {  // S7
   EXPECT_EQ(votes.time_left(), 0ms);
 }
 
+TEST_F(VoteObstacles, AGrantHasNoCause) {
+  Votes votes = of({});
+  votes.record(kA, failed(), true, at(0s));
+  EXPECT_EQ(votes.answer(kA).cause, Cause::none);
+  EXPECT_EQ(votes.answer(kA).elapsed, 0us);
+}
+
 TEST_F(VoteObstacles, ASecondRoundForgetsOnlyTheAnswersOfTheNodesThatAreAskedAgain) {
   const Votes second = of({held(1s), held(2s)}).again(nodes({0}), Round{2});
   Votes expected(5, Round{2}, at(0s));
