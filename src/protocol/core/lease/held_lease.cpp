@@ -100,7 +100,7 @@ void HeldLease::on_reply(const Event& event, Instant now, Actions& out) {
   extension_.on_reply(event.node, event.round, reply, now);
   // An extension has no result if too few nodes answer in time. Late replies may still decide it, which
   // spares the nodes another request.
-  if (is_extending() || extension_.outcome() != before) after_extension(now, out);
+  if (extension_.outcome() != before) after_extension(now, out);
 }
 
 void HeldLease::on_wake(Instant now, Actions& out) {

@@ -73,6 +73,7 @@ TEST_F(ReplacementSteps, ARetiredNodeSettlesForMoreThanAYear) {
 TEST_F(ReplacementSteps, ARetiredNodeProvesThatAMajorityKnew) {
   store(leaving);
   seen[kOld].settles = true;
+  EXPECT_FALSE(next().retire) << "once is enough";
   silence(1);
   EXPECT_EQ(next().kind, Kind::wait);
   seen[0].voters = "";

@@ -16,7 +16,7 @@ TEST(CounterRaise, NeedsAMajorityThatHasTheKeyAndStoredTheToken) {
     Verdict verdict;
     ErrorCode reason = ErrorCode::no_quorum;
   };
-  const Reply settling{.kind = ReplyKind::granted, .cause = Cause::settling, .counted = false};
+  const Reply settling{.kind = ReplyKind::granted, .cause = Cause::settling, .counted = false, .fencing = 50};
   for (const Row& row :
        {Row{counted(50), Round{4}, Verdict::won}, Row{counted(51), Round{4}, Verdict::won},
         Row{counted(49), Round{4}, Verdict::lost}, Row{counted(50), Round{3}, Verdict::pending},
