@@ -6,7 +6,9 @@ target_compile_definitions(redis_test PRIVATE REDLOCK_DOCS="${PROJECT_SOURCE_DIR
 target_link_options(redis_test PRIVATE LINKER:--wrap=uv_run) # api/lent_loop_test.cpp counts who runs the loop
 
 # The scripts on the nodes, and the simulator's model of them beside a real server.
-redlock_test(scripts_test GROUP main SECONDS 40 LABELS redis FOLDERS scripts LINK redlock_fixtures redlock_sim_world)
+redlock_test(scripts_test GROUP main SECONDS 40 LABELS redis FOLDERS scripts NEEDS clock_shim LINK redlock_fixtures redlock_sim_world)
+target_compile_definitions(scripts_test PRIVATE REDLOCK_TRANSCRIPTS="${CMAKE_CURRENT_SOURCE_DIR}/scripts/transcripts"
+  REDLOCK_CLOCK_SHIM="$<TARGET_FILE:clock_shim>")
 redlock_command_test(model_and_server_long GROUP seeds LABELS computes SECONDS 60 NEEDS scripts_test
   ENVIRONMENT REDLOCK_TRUTH_STEPS=40000 REDLOCK_TRUTH_SEED=2 COMMAND $<TARGET_FILE:scripts_test> --gtest_filter=ModelAndServer.*)
 

@@ -153,9 +153,18 @@ bool server_is_before(int major, int minor) {
 }
 
 void RedisServer::step_clock(std::chrono::microseconds offset) const {
-  const std::int64_t micros = offset.count();
+  write_clock(0, offset);
+}
+
+void RedisServer::stop_clock(std::chrono::microseconds at) const {
+  write_clock(2, at);
+}
+
+// shim/clock_shim.cpp describes the fields.
+void RedisServer::write_clock(int field, std::chrono::microseconds value) const {
+  const std::int64_t micros = value.count();
   const int fd = open((directory_ + "/clock").c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-  const bool written = pwrite(fd, &micros, sizeof micros, 0) == sizeof micros;
+  const bool written = pwrite(fd, &micros, sizeof micros, field * off_t{sizeof micros}) == sizeof micros;
   close(fd);
   if (!written) throw std::runtime_error("the clock's file cannot be written");
 }

@@ -53,6 +53,8 @@ class RedisServer {
 
   // Sets the offset of the server's wall clock from the machine's.
   void step_clock(std::chrono::microseconds offset) const;
+  // Stops the server's wall clock at this time since 1970.
+  void stop_clock(std::chrono::microseconds at) const;
 
   // Runs one command on a new connection, logged in with the password. Returns integers as digits, nil as
   // "(nil)", errors as their text, and arrays as lines.
@@ -62,6 +64,7 @@ class RedisServer {
 
  private:
   void write_configuration() const;
+  void write_clock(int field, std::chrono::microseconds value) const;
   bool try_start();
   [[nodiscard]] bool answers() const;
   void reap();

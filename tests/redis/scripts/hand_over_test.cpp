@@ -385,6 +385,7 @@ TEST(ServerHandOverRefused, AWaiterSubscribedAtAReplicaGetsNoMessage) {
   EXPECT_EQ(subscriber.count(), 0U);
   // The keys themselves are replicated as usual, including the wait queue.
   EXPECT_EQ(at_replica.command({"EXISTS", "redlock:line:lock:a"}).integer, 1);
+  EXPECT_EQ(at_replica.command({"EXISTS", "lock:a"}).integer, 0) << "a write after the message is replicated";
 }
 
 }  // namespace

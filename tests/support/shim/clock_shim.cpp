@@ -1,7 +1,8 @@
 // Moves the clocks of one process, for a test. Loaded before libc, it adds offsets to the system's time. They
 // are stored in the file that REDLOCK_CLOCK_FILE names, as 64-bit numbers of microseconds. The first is for
 // the wall clock, as if an administrator had set it. The second, if the file has one, is for CLOCK_BOOTTIME,
-// as if the machine had been suspended. Other clocks stay unchanged.
+// as if the machine had been suspended. A third, unless it is 0, is the time at which the wall clock stands
+// still. Other clocks stay unchanged.
 #include <fcntl.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
@@ -16,10 +17,10 @@
 
 namespace {
 
-// The two offsets. A shorter file is read as if zeros followed.
+// The three numbers. A shorter file is read as if zeros followed.
 const volatile std::int64_t* offsets() {
   static const volatile std::int64_t* const file = [] {
-    static const std::array<std::int64_t, 2> none{};
+    static const std::array<std::int64_t, 3> none{};
     const char* const path = std::getenv("REDLOCK_CLOCK_FILE");
     const int fd = path == nullptr ? -1 : open(path, O_RDONLY | O_CLOEXEC);
     if (fd < 0) return none.data();
@@ -38,7 +39,8 @@ std::int64_t micros_of(clockid_t clock, std::size_t offset) {
 }
 
 std::int64_t wall_micros() {
-  return micros_of(CLOCK_REALTIME, 0);
+  const std::int64_t stopped_at = offsets()[2];
+  return stopped_at != 0 ? stopped_at : micros_of(CLOCK_REALTIME, 0);
 }
 
 }  // namespace
