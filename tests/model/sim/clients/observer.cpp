@@ -90,21 +90,25 @@ void Observer::sent(Process& process, int node, client::RequestTag tag, const co
   if (begins) lease.clocks.push_back(process.clocks());
 }
 
-void Observer::voted(int node, Token token, const client::RequestTag& tag, core::Fencing kept,
-                     bool may_count) {
+void Observer::voted(int node, Token token, const client::RequestTag& tag, core::Share share,
+                     core::Fencing kept, bool may_count) {
   promises_.voted(id(token), id(tag), node, may_count);
   if (!may_count) return;
   kept_.kept(id(token), node, static_cast<std::uint64_t>(kept));
   if (const auto lease = leases_.find(token); lease != leases_.end()) {
-    Micros& end = lease->second.vote_ends[node];
+    Micros& end = lease->second.vote_ends[{node, share}];
     end = std::max(end, lease->second.round_ends[id(tag)]);
   }
 }
 
-bool Observer::may_renew(int node, Token token, const client::RequestTag& tag, Instant now) {
+// A vote for one permit does not keep the node from giving another permit to somebody else. A vote for the whole
+// lock does, so it covers every share.
+bool Observer::may_renew(int node, Token token, const client::RequestTag& tag, core::Share share,
+                         Instant now) {
   const auto lease = leases_.find(token);
-  return lease != leases_.end() && lease->second.extensions.contains(id(tag)) &&
-         now.raw < lease->second.vote_ends[node];
+  if (lease == leases_.end() || !lease->second.extensions.contains(id(tag))) return false;
+  auto& ends = lease->second.vote_ends;
+  return now.raw < std::max(ends[{node, share}], ends[{node, core::Share::whole}]);
 }
 
 void Observer::handed(int node, const core::HandOverMessage& hand_over, bool may_count) {
@@ -114,7 +118,7 @@ void Observer::handed(int node, const core::HandOverMessage& hand_over, bool may
   if (tag == lease->second.heartbeats.end())
     return fault("L5: a hand-over message answers a heartbeat that was never sent: " +
                  brief(hand_over.token));
-  voted(node, hand_over.token, tag->second, hand_over.fencing, may_count);
+  voted(node, hand_over.token, tag->second, hand_over.share, hand_over.fencing, may_count);
 }
 
 // Describes the end of a lease as the client reports it, for the checker in verify/promises.h. The client may

@@ -12,6 +12,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "client/client.h"
@@ -37,16 +38,18 @@ class Observer {
 
   // ---- what a process sends and receives. `may_count` is false if the node may have forgotten votes, so
   // that its vote must not count. `kept` is the node's fencing counter when it voted, if the node had the key
-  // of `token`.
+  // of `token`, and `share` is what it gave to the token.
   void sent(Process& process, int node, client::RequestTag tag, const core::Request& request,
             std::string_view key, core::Micros cap);
-  void voted(int node, Token token, const client::RequestTag& tag, core::Fencing kept, bool may_count);
+  void voted(int node, Token token, const client::RequestTag& tag, core::Share share, core::Fencing kept,
+             bool may_count);
   // Called when a hand-over message arrives. The message names a heartbeat of the new holder. It counts as
   // the node's vote for that heartbeat.
   void handed(int node, const core::HandOverMessage& hand_over, bool may_count);
 
-  // Whether a node that may have forgotten votes may still vote in this round (S12). `now` is the process's time.
-  [[nodiscard]] bool may_renew(int node, Token token, const client::RequestTag& tag, core::Instant now);
+  // Whether a node that may have forgotten votes may still vote for `share` in this round (S12). `now` is the process's time.
+  [[nodiscard]] bool may_renew(int node, Token token, const client::RequestTag& tag, core::Share share,
+                               core::Instant now);
 
   // ---- what the client reports to its caller
   void granted(Process& process, const std::string& name, const client::Granted& lease,
@@ -103,9 +106,9 @@ class Observer {
     // later, the copies run on. So the copies show when the lease truly ends.
     std::vector<ClockPair> clocks;
     std::map<core::Round, client::RequestTag> heartbeats;  // the heartbeats that were sent for its token
-    // By the process's raw clock: when the votes of each round end, and the latest one of each node.
+    // By the process's raw clock: when the votes of each round end, and the latest one of each node for each share.
     std::map<verify::Promises::RoundId, core::Micros> round_ends;
-    std::map<int, core::Micros> vote_ends;
+    std::map<std::pair<int, core::Share>, core::Micros> vote_ends;
     std::set<verify::Promises::RoundId> extensions;  // by a holder
     core::Micros true_end{0};
     std::optional<core::Micros> release_called;   // when the holder released it

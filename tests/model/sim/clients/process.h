@@ -142,8 +142,9 @@ class Process final : public client::Host, public Listener, public Subscriber {
     core::Micros first_deadline{0};
     core::Micros attempt_began{0};
     core::Instant hello{};
-    core::Instant verified_at{};  // when the last verification was sent
-    bool settles = false;         // as of that verification
+    core::Instant verified_at{};   // when the last verification was sent
+    bool settles = false;          // as of that verification
+    core::Instant list_read_at{};  // when the last verification that got an answer was sent
     std::vector<Vote> votes;
     std::optional<core::Micros> clock_read_at;
     std::size_t unsent = 0;  // how many requests at the end of `outstanding` are not sent yet
@@ -219,6 +220,7 @@ class Process final : public client::Host, public Listener, public Subscriber {
   void transmit(Link& link, const Outstanding& o, bool continues_batch = false);
   void on_vote(int node, const Outstanding& o, const Answer& answer);
   void on_check(int node, const Outstanding& o, const Answer& answer);
+  [[nodiscard]] bool shows_our_list(const core::Verification& found) const;
   void on_verification(int node, core::Verification found, core::Instant asked);
   void on_clock(int node, const core::Reading& found, core::Instant asked);
   [[nodiscard]] core::Micros timeout_of(const Link& link, const Outstanding& what) const;
@@ -255,6 +257,7 @@ class Process final : public client::Host, public Listener, public Subscriber {
   std::vector<SubscriptionState> subscriptions_;
   bool is_old_ = false;
   bool is_agent_ = false;
+  bool has_met_list_ = false;  // some node has shown this process the node list
   core::Waiter waiter_ = core::kNobody;
   bool subscribes_ = false;
   std::vector<Readable> readable_;

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/guard/voter_list.h"
 #include "model/sim/clients/process.h"
 
 namespace redlock::sim {
@@ -121,7 +122,7 @@ void Process::on_vote(int node, const Outstanding& o, const Answer& found) {
     return;
   }
   if (vote && !is_agent_ && found.reply.kind == ReplyKind::granted)
-    observer_.voted(node, token, o.tag, found.kept, true);
+    observer_.voted(node, token, o.tag, found.reply.share, found.kept, true);
   answer(node, o.tag, found.reply, found.text);
 }
 
@@ -138,16 +139,27 @@ void Process::on_check(int node, const Outstanding& o, const Answer& found) {
   if (reading.mark.server.known()) link.server = reading.mark.server;
   // S12 identifies a node by its address. A server that the client knows under no other address is its successor.
   const bool is_successor = links_[static_cast<std::size_t>(link.voter)].server != link.server;
+  // A renewal needs the node list as it is after the vote, unless the process has never met a list.
+  const bool knows_list = link.list_read_at == o.asked || !has_met_list_;
   for (const auto& vote : votes) {
     const auto renews = [&](int voter) {
-      return reading.master && observer_.may_renew(voter, vote.token, vote.tag, reading.received);
+      return reading.master && knows_list &&
+             observer_.may_renew(voter, vote.token, vote.tag, vote.reply.share, reading.received);
     };
     if (!is_agent_ && vote.reply.kind == ReplyKind::granted)
-      observer_.voted(link.voter, vote.token, vote.tag, vote.kept,
+      observer_.voted(link.voter, vote.token, vote.tag, vote.reply.share, vote.kept,
                       reading.failed == Cause::none &&
                           (found.may_vote || renews(link.voter) || (is_successor && renews(node))));
     answer(node, vote.tag, vote.reply, vote.text);
   }
+}
+
+// A client ignores what it reads through an alias, and the simulator does not know which address it takes for one.
+bool Process::shows_our_list(const core::Verification& found) const {
+  if (world_.swarm.trouble == Swarm::Trouble::alias || found.reading.failed != Cause::none) return false;
+  const auto stored = core::parse_voters(found.voters.value_or(""));
+  return stored && found.reading.mark.settings == settings && stored->deployment == settings.deployment &&
+         stored->list.nodes.size() == links_.size();
 }
 
 void Process::on_verification(int node, core::Verification found, core::Instant asked) {
@@ -155,6 +167,8 @@ void Process::on_verification(int node, core::Verification found, core::Instant 
   found.reading.received = read_clocks();
   links_[static_cast<std::size_t>(node)].settles = found.reading.settling;
   if (is_old_) found.voters.reset();
+  links_[static_cast<std::size_t>(node)].list_read_at = asked;
+  has_met_list_ = has_met_list_ || shows_our_list(found);
   if (auto& slot = links_[static_cast<std::size_t>(node)].slot) slot->complete(found);
   if (found.reading.failed == Cause::none)
     links_[static_cast<std::size_t>(node)].clock_read_at = world_.queue.now();

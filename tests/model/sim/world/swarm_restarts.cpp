@@ -44,6 +44,36 @@ Swarm with_restarts_alone(Dice& dice, const Swarm& drawn) {
   return s;
 }
 
+// Callers that ask at the same moment get different permits on different nodes. Only some of these votes may be renewed.
+void contend_for_shares(Dice& dice, Swarm& s) {
+  s.share_per_million = 900000;
+  s.permits = dice.chance(250000) ? 0 : static_cast<int>(dice.between(2, 4));
+  s.names = 1;
+  s.processes = static_cast<int>(dice.between(3, 6));
+  s.think_most = 2ms;
+}
+
+// No lock is granted while most nodes settle, or while an abandoned long lock blocks its name. With few grants, too
+// many would fall under the exemption for data loss. So these runs are longer, and locks change hands more often.
+void make_room_for_long_locks(Swarm& s) {
+  for (Micros* every : {&s.forget_every, &s.power_every, &s.evict_every, &s.demote_every, &s.step_every})
+    *every *= 5;
+  s.faults_stop *= 3;
+  s.calls_per_actor *= 3;
+  s.hold_most = 3s;
+  s.expire_per_million = 0;
+}
+
+void lose_data(Dice& dice, Swarm& s) {
+  s.forget_every = dice.between(Micros{300ms}, 4s);
+  if (dice.coin()) s.power_every = dice.between(Micros{1s}, 4s);
+  s.is_volatile = dice.chance(300000);
+  if (!s.is_volatile) return;
+  s.evict_every = dice.between(Micros{500ms}, 3s);
+  s.old_per_million = 0;  // they get no votes there
+  if (dice.coin()) s.forget_every = s.power_every = 0us;
+}
+
 }  // namespace
 
 void Swarm::use_restarts(std::uint64_t seed) {
@@ -51,9 +81,10 @@ void Swarm::use_restarts(std::uint64_t seed) {
   const bool has_plain_nodes = spares == 0 && masters == 0;
   if (has_plain_nodes && (!guard || creep_ppm != 0)) {
     *this = with_restarts_alone(dice, *this);
+    if (!agents && several == 0 && dice.chance(300000)) contend_for_shares(dice, *this);
     return;
   }
-  // Otherwise the exemptions for scripts, long locks and stalled agents would leave much unchecked.
+  // Otherwise the exemptions for scripts and stalled agents would leave much unchecked.
   scripts_per_million = 0;
   if (only_a_minority) return;
   faults_stop -= std::exchange(idle_first, 0us);
@@ -69,21 +100,14 @@ void Swarm::use_restarts(std::uint64_t seed) {
   watchdog_per_million = 900000;
   expire_per_million = 300000;
   leases_per_million = 500000;
-  long_per_million = 0;
   if (agents && dice.chance(750000)) {
     pause_every = freeze_every = timer_late_most = 0us;
     preempt_per_million = timer_lost_per_million = 0;
   }
   if (dice.coin()) outage_most = std::min<Micros>(outage_most, 300ms);
   nodes_in_step = nodes_in_step || fenced_per_million > 0;
-  if (!has_plain_nodes) return;
-  forget_every = dice.between(Micros{300ms}, 4s);
-  if (dice.coin()) power_every = dice.between(Micros{1s}, 4s);
-  is_volatile = dice.chance(300000);
-  if (!is_volatile) return;
-  evict_every = dice.between(Micros{500ms}, 3s);
-  old_per_million = 0;  // they get no votes there
-  if (dice.coin()) forget_every = power_every = 0us;
+  if (has_plain_nodes) lose_data(dice, *this);
+  if (long_per_million > 0) make_room_for_long_locks(*this);
 }
 
 }  // namespace redlock::sim
