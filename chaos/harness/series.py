@@ -13,6 +13,7 @@ from .cluster.slots import ONLY_TAG, start_slots, stop_slots
 from .nodes.database_node import DatabaseNode
 from .faults.database import DATABASE_SCENARIOS, OF_A_FILE, OF_A_SERVER
 from .names import NAME_SCENARIOS
+from .operations.replacement import REPLACEMENT_SCENARIOS
 from .operations.restarts import RESTART_SCENARIOS
 from .operations.rollout import ROLLOUT_SCENARIOS
 from .operations.scenarios import ISOLATION_SCENARIOS
@@ -22,7 +23,7 @@ from .settings import Settings
 from .side_by_side import checks, complaints, judged, read_history, table
 
 EVERY_SCENARIO = {**SCENARIOS, **SENTINEL_SCENARIOS, **AGENT_SCENARIOS, **NAME_SCENARIOS, **DATABASE_SCENARIOS,
-                  **CLUSTER_SCENARIOS, **ISOLATION_SCENARIOS, **ROLLOUT_SCENARIOS, **RESTART_SCENARIOS}
+                  **CLUSTER_SCENARIOS, **ISOLATION_SCENARIOS, **ROLLOUT_SCENARIOS, **RESTART_SCENARIOS, **REPLACEMENT_SCENARIOS}
 MEMORY = ["all-empty", "flushall", "rolling-fast", "restart-empty-two", "restart-old"]
 # Clients hold their locks for longer than usual, so that more leases are held when a node loses its data.
 HOLDING = ["--hold-max", "300ms", "--long-percent", "10"]
@@ -93,6 +94,8 @@ ALL = [
     *(Series(f"rollout-{word}", f"a rolling restart of {word} hosts, whose agents hold ten-minute locks", "clean",
              ["rollout-empty", other], nodes=count, max_ttl_s=12.0, workers=[(1, 100)])
       for word, count, other in (("three", 3, "rollout-kept"), ("five", 5, "rollout-one-down"))),
+    Series("replacement", "ten-minute locks outlive two of three nodes", "clean", ["replace-twice"],
+           nodes=3, max_ttl_s=12.0, workers=[(1, 100)]),
     Series("restarts", "default settings: holders keep their leases while all nodes restart empty, twenty times", "clean",
            ["holders-all-empty"], rounds=5, **DEFAULTS_WITH_WAITERS),
     Series("restarts-database", "holders keep their leases while PostgreSQL crashes and is restored", "clean",

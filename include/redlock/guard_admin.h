@@ -96,7 +96,8 @@ struct Init {
 // these nodes. Each must answer, be a master, not be `evicting`, and be a separate server.
 //
 // Without options, no node may have a mark yet, as in a new deployment. `force` and `force_nodes` also accept
-// marks of this deployment, and `reconfigure` accepts any mark.
+// marks of this deployment, and `reconfigure` accepts any mark. These three are refused if a long lock of an agent
+// may be held, but would not be on a majority of the nodes.
 //
 // It is safe to run two such calls at the same time. Error: invalid.
 REDLOCK_API expected<Init, Error> init(const ClientOptions& options, const InitOptions& call = {});
@@ -110,21 +111,66 @@ struct ReconfigureOptions {
 // Like init() with InitOptions::reconfigure. Error: invalid.
 REDLOCK_API expected<Init, Error> reconfigure(const ClientOptions& options, const ReconfigureOptions& call);
 
-// Gives these nodes, by URL or label, the settings of `options`, and makes them settle. Use it for a corrupt mark, or if a
-// client with other settings has marked an emptied node and no other client repaired that in time. That client may hold a
-// lease there, so the call first closes the node and blocks for that client's max_ttl. The other nodes stay as they are.
-//
-// Nothing is written unless each of these nodes is `mismatched` and belongs to the deployment, and a majority of all nodes
-// has the settings of `options`. Error: invalid.
-REDLOCK_API expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes);
+struct HealOptions;
+
+namespace detail {
+
+REDLOCK_API expected<Init, Error> heal_nodes(const ClientOptions& options,
+                                             const std::vector<std::string>& nodes, const HealOptions& call);
+
+// An overloaded function cannot be passed to std::async or stored in an `auto` variable, but this object can. It converts
+// to a pointer to either signature, and the conversion also serves calls with three arguments.
+struct HealFunction {
+  using Plain = expected<Init, Error>(const ClientOptions&, const std::vector<std::string>&);
+  using WithOptions = decltype(heal_nodes);
+
+  static Plain call;
+  expected<Init, Error> operator()(const ClientOptions& options,
+                                   const std::vector<std::string>& nodes) const {
+    return call(options, nodes);
+  }
+  // NOLINTBEGIN(google-explicit-constructor, google-runtime-operator): it stands in for a function
+  constexpr operator Plain*() const { return call; }
+  constexpr operator WithOptions*() const { return heal_nodes; }
+  constexpr HealFunction operator&() const { return {}; }
+  constexpr HealFunction operator*() const { return {}; }
+  // NOLINTEND(google-explicit-constructor, google-runtime-operator)
+};
+
+}  // namespace detail
 
 // The options of heal().
 struct HealOptions {
   // Called before heal() blocks, with the expected duration.
   std::function<void(std::chrono::milliseconds)> on_wait{};
+
+  // Argument-dependent lookup finds only functions.
+  friend expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes,
+                                    const HealOptions& call) {
+    return detail::heal_nodes(options, nodes, call);
+  }
 };
-REDLOCK_API expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes,
-                                       const HealOptions& call);
+
+inline expected<Init, Error> detail::HealFunction::call(const ClientOptions& options,
+                                                        const std::vector<std::string>& nodes) {
+  return heal_nodes(options, nodes, {});
+}
+
+inline namespace functions {  // so that the name does not clash with the friend above
+
+//   expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes);
+//   expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes, const HealOptions&);
+//
+// Gives these nodes, by URL or label, the settings of `options`, and makes them settle. Use it for a corrupt mark, or if a
+// client with other settings has marked an emptied node and no other client repaired that in time. That client may hold a
+// lease there, so the call first closes the node and blocks for that client's max_ttl. If it may hold a long lock, the
+// call fails and leaves the node closed. The other nodes stay as they are.
+//
+// Nothing is written unless each of these nodes is `mismatched` and belongs to the deployment, and a majority of all nodes
+// has the settings of `options`. Error: invalid.
+inline constexpr detail::HealFunction heal{};
+
+}  // namespace functions
 
 // The tables in which a database keeps locks.
 struct NodeTables {
@@ -157,6 +203,8 @@ struct NodeStatus {
   Cause cause = Cause::none;  // for refused and unreachable; not_listed for a mismatched outsider
   std::string text;           // the server's message, or for mismatched: which settings differ
   std::string product;        // "redis", "valkey", "dragonfly", "postgresql", "mariadb", "sqlite", ...
+  // How many long locks of agents this node lacks. Until agents have repaired them, do not restart another node.
+  std::size_t missing_long_locks = 0;
 };
 
 // The state of all nodes, and whether clients can get locks.
@@ -178,8 +226,8 @@ REDLOCK_API expected<Status, Error> status(const ClientOptions& options);
 
 // The options of status().
 struct StatusOptions {
-  // Count the locks on each node. That reads up to 20 000 keys there, so leave it out if you call status()
-  // often.
+  // Count the locks on each node, and the long locks that it lacks. That reads up to 20 000 keys and all long
+  // locks, so leave it out if you call status() often.
   bool count_locks = true;
 };
 REDLOCK_API expected<Status, Error> status(const ClientOptions& options, const StatusOptions& call);

@@ -166,8 +166,8 @@ class REDLOCK_API LockManager {
   std::optional<Error> refuse(std::string_view name, const AcquireOptions& options) const;
   [[nodiscard]] std::shared_ptr<detail::Held> new_lease(const std::string& name,
                                                         const AcquireOptions& options) const;
-  expected<Lease, Error> acquire(std::string_view name, AcquireOptions options, bool shared,
-                                 std::optional<int> permits);
+  expected<Lease, Error> acquire_as(std::string_view name, AcquireOptions options, bool shared,
+                                    std::optional<int> permits);
 
   std::shared_ptr<detail::Model> model_;
   // Identifies this manager, since the World also has calls and leases of other managers.

@@ -39,6 +39,7 @@ foreach(mode agents cluster lists several)
   redlock_simulation(sim_restarts_${mode} main 60 --restarts --${mode})
   redlock_simulation(sim_restarts_${mode}_long seeds 300 --restarts --${mode} --from 61)
 endforeach()
+redlock_simulation(sim_lists_agents main 60 --lists --agents)
 redlock_command_test(sim_few_seeds GROUP quick LABELS computes NEEDS sim_run COMMAND $<TARGET_FILE:sim_run> --count 200)
 
 # The simulator for locks in a table. It replaces libuv's loop and the clocks (tables/virtual_loop.h).

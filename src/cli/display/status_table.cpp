@@ -78,6 +78,8 @@ std::string locks_text(const NodeStatus& node) {
 
 // Returns the server's own error text if there is one, because it says more than the name of the cause.
 std::string error_text(const NodeStatus& node) {
+  if (const auto missing = node.missing_long_locks; missing > 0)
+    return fmt::format("{} long {} missing", missing, missing == 1 ? "lock is" : "locks are");
   if (!node.text.empty() || node.cause == Cause::none) return node.text;
   std::string words(to_string(node.cause));
   std::replace(words.begin(), words.end(), '_', ' ');
@@ -94,6 +96,10 @@ std::string summary(const admin::Status& status, bool colored) {
                              : fmt::format("; {} is being replaced by {}", status.leaving, status.joining);
   const auto counts = fmt::format("{} of {} nodes vote, {} needed{}", status.voting, status.nodes.size(),
                                   status.quorum, leaving);
+  const auto lacks_locks = [](const NodeStatus& node) { return node.missing_long_locks > 0; };
+  if (status.ready && std::ranges::any_of(status.nodes, lacks_locks))
+    return fmt::format("{}: {}; do not restart a node until agents have repaired the missing long locks",
+                       painted("ready", Paint::yellow, colored), counts);
   if (status.ready) return fmt::format("{}: {}", painted("ready", Paint::green, colored), counts);
   const std::string not_ready = painted("not ready", Paint::red, colored);
   if (status.ready_in)

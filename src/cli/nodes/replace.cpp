@@ -26,6 +26,9 @@ std::string line_of(const ReplaceArguments& arguments, const admin::ReplaceProgr
     for (const std::string& name : progress.missing) (names += names.empty() ? "" : ", ") += name;
     return fmt::format("waiting for a response from {}", names);
   }
+  if (progress.long_locks > 0)
+    return fmt::format("waiting for an agent to repair the long locks that depend on {}: {} left",
+                       label_of(arguments.old_node), progress.long_locks);
   switch (progress.stage) {
     case Stage::leaving:
       return fmt::format("removing {} from the voting nodes", label_of(arguments.old_node));
@@ -43,8 +46,14 @@ std::string text_of(const ReplaceArguments& arguments, const admin::Replaced& re
   if (!replaced.changed)
     return fmt::format("Nothing to do: {} already votes, and {} does not.\n", new_node, old_node);
   const bool is_slot = arguments.old_node.find("+cluster://") != std::string::npos;
-  return fmt::format("{} has replaced {}.\nUpdate the node list on all hosts, in any order{}.\n", new_node,
-                     old_node, is_slot ? "" : ", and shut " + old_node + " down");
+  const std::string repair = fmt::format(
+      "Agents with the new list will copy the long locks to {0}. Before you restart or\nreplace another "
+      "node, "
+      "wait for that: redlock probe {0} --wait 10m\n",
+      new_node);
+  return fmt::format("{} has replaced {}.\nUpdate the node list on all hosts, in any order{}.\n{}", new_node,
+                     old_node, is_slot ? "" : ", and shut " + old_node + " down",
+                     replaced.has_long_locks ? repair : "");
 }
 
 // Returns a URL for tag@host:port, if the nodes have slots with that member. It only serves to show the name.
@@ -75,7 +84,8 @@ class Latest {
   std::optional<admin::ReplaceProgress> progress_;
 };
 
-// Shows progress in a line that is overwritten. Where that is not possible, prints each new stage once.
+// Shows progress in a line that is overwritten. Where that is not possible, prints each new stage once, and
+// the number of long locks whenever it has halved.
 class Reporter {
  public:
   Reporter(const ReplaceArguments& arguments, Output& output)
@@ -84,9 +94,12 @@ class Reporter {
   void report(const admin::ReplaceProgress& now) {
     const std::string line = line_of(arguments_, now);
     if (progress_.seen()) return progress_.show(line + " (^C pauses)");
-    const bool news = !last_ || last_->stage != now.stage || last_->missing != now.missing;
+    const bool news = !last_ || last_->stage != now.stage || last_->missing != now.missing ||
+                      (last_->long_locks == 0) != (now.long_locks == 0) ||
+                      now.long_locks < last_->long_locks / 2;
+    if (!news) return;
     last_ = now;
-    if (news && !output_.json) output_.note(line);
+    if (!output_.json) output_.note(line);
   }
 
  private:

@@ -44,6 +44,7 @@ std::string status_json(const admin::StatusWithMasters& found) {
          {"error", text_or_null(why(node.state == admin::GuardState::mismatched ? Cause::none : node.cause,
                                     node.text))},
          {"product", text_or_null(node.product)}});
+    if (node.missing_long_locks > 0) nodes.back()["missing_long_locks"] = node.missing_long_locks;
   }
   for (std::size_t i = 0; i < found.masters.size(); ++i)
     if (!found.masters[i].empty()) nodes[i]["master"] = found.masters[i];

@@ -70,11 +70,13 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "--max-ttl, because the leases that OLD granted must expire before NEW can vote. You can update each "
             "client's node list either before or after you run this command. If the command is interrupted, run it "
             "again to resume."
+            "\n\nIf an agent's lock that outlasts --max-ttl needs OLD for its majority, the command waits for an agent "
+            "to copy the lock to the other nodes, and fails if none does."
             "\n\n  redlock replace 10.0.0.5:6379 10.0.0.6:6379",
    .below = "OLD and NEW can each be a URL (see --nodes) or a plain host:port. With host:port, redlock reuses the credentials of the other nodes. Shut down OLD when the command has finished."},
   {.name = "status", .task = Task::monitoring, .arguments = "", .summary = "show node states and quorum",
    .above = "Shows each node's version, state, latency, clock offset and number of locks. Exits with 0 if a quorum "
-            "can vote, and with 69 otherwise."
+            "can vote, and with 69 otherwise. Also reports nodes that are missing an agent's long locks."
             "\n\n  ready          can vote on lock requests"
             "\n  settling       quarantined until any locks it may have lost have expired"
             "\n  unmarked       new (run 'redlock init') or emptied; will be quarantined"
@@ -143,7 +145,7 @@ inline constexpr auto kCommands = std::to_array<CommandText>({
             "tables, have an administrator run the output of --print-sql."
             "\n\nNever run init at boot: a node that lost its locks in a crash would vote immediately, and two "
             "clients could hold the same lock.",
-   .below = "With --force, --force-node, --heal or --reconfigure, redlock asks for confirmation first."},
+   .below = "With --force, --force-node, --heal or --reconfigure, redlock asks for confirmation first. It refuses to proceed if an agent's lock that outlasts --max-ttl would lose its majority."},
   {.name = "config", .task = Task::setup, .arguments = "", .summary = "show the effective configuration",
    .above = "Shows each setting and its source: the command line, the environment, a line of the configuration file, "
             "or the default. Passwords are shown as ***."},

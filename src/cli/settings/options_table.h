@@ -265,7 +265,7 @@ inline constexpr auto kOptions = std::to_array<Option>({
    .field = "admin::InitOptions::force_nodes",
    .help = "like --force, but for one node; may be repeated. NODE is a URL or a node name shown by 'redlock status'"},
   {.name = "reconfigure", .commands = "init", .field = "admin::InitOptions::reconfigure",
-   .help = "change the node count, --max-ttl or --deployment stored on the nodes. This invalidates all locks",
+   .help = "change the node count, --max-ttl or --deployment stored on the nodes. This invalidates all locks, except an agent's long locks",
    .more = "After the change, the nodes are quarantined for the old or new --max-ttl, whichever is longer. This ensures that clients with the old settings lose their locks before any new lock is granted."},
   {.name = "old-is-off", .commands = "init",
    .help = "with --reconfigure, confirm that the removed nodes are permanently shut down",

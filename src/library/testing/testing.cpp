@@ -175,20 +175,20 @@ expected<Lease, Error> LockManager::try_acquire(std::string_view name, AcquireOp
 }
 
 expected<Lease, Error> LockManager::acquire(std::string_view name, AcquireOptions options) {
-  return acquire(name, std::move(options), false, std::nullopt);
+  return acquire_as(name, std::move(options), false, std::nullopt);
 }
 
 expected<Lease, Error> LockManager::acquire_shared(std::string_view name, AcquireOptions options) {
-  return acquire(name, std::move(options), true, std::nullopt);
+  return acquire_as(name, std::move(options), true, std::nullopt);
 }
 
 expected<Lease, Error> LockManager::acquire_permit(std::string_view name, int permits,
                                                    AcquireOptions options) {
-  return acquire(name, std::move(options), false, permits);
+  return acquire_as(name, std::move(options), false, permits);
 }
 
-expected<Lease, Error> LockManager::acquire(std::string_view name, AcquireOptions options, bool shared,
-                                            std::optional<int> permits) {
+expected<Lease, Error> LockManager::acquire_as(std::string_view name, AcquireOptions options, bool shared,
+                                               std::optional<int> permits) {
   core::adapt_options(options, options_);
   if (auto why = refuse(name, options)) return unexpected<Error>(std::move(*why));
   const auto sharing = core::sharing_of(shared, permits);

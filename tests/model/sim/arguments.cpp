@@ -17,7 +17,7 @@ constexpr std::string_view kUsage =
                [--keep-going]                          runs many seeds; stops at the first fault, or lists all
                [--expect KIND | --expect-two-holders | --expect-fault]
                                                        fails unless a seed has such a fault
-       always: [--unguarded] [--turns] [--several | --ring] [--lists | --agents | --libraries]
+       always: [--unguarded] [--turns] [--several | --ring] [--lists] [--agents | --libraries]
                [--cluster | --isolation] [--restarts] [--settle-percent N] [--apart-percent N]
        to shorten a history: [--without A,B,...] [--only crash.0,cut.3,... | none] [--nodes N]
                [--processes N] [--actors N] [--names N] [--calls N] [--until MS]

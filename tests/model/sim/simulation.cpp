@@ -247,7 +247,7 @@ class Simulation {
   std::vector<std::unique_ptr<Workload>> workloads_;
   std::vector<std::unique_ptr<MultiWorkload>> multi_workloads_;
   AgentHistory agent_history_;
-  GroundTruth truth_{world_, servers_};
+  GroundTruth truth_{world_, servers_, changes_};
   std::vector<std::unique_ptr<AgentWorkload>> agents_;
   Faults faults_{world_, servers_, processes_, [this] { add_process(); }};
 };

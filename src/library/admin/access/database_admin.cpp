@@ -197,6 +197,14 @@ class DatabaseAdmin final : public NodeAdmin {
 
   void find_keys(const std::string& pattern, const std::string& from, Done<KeyPage> done) override;
 
+  void read_index(core::IndexRange range, Done<IndexAnswer> done) override {
+    const core::ValueRequest request{.step = core::ValueRequest::Step::index, .range = range};
+    locks_.execute(queries_, request, "", [done = std::move(done)](const sql::Answer& answer) {
+      if (answer.reply.kind == core::ReplyKind::granted) return done(IndexAnswer::of(answer.text));
+      done({{}, answer.reply.cause, printable(answer.text)});
+    });
+  }
+
   void probe(bool guarded, Done<NodeProbe> done) override;
 
   void missing_grants(Done<std::string> done) override { find_missing_grants(node_, std::move(done)); }

@@ -10,12 +10,15 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "admin/access/node_probe.h"
 #include "core/base/time.h"
 #include "core/guard/guard_facts.h"
 #include "core/guard/voters.h"
+#include "core/lease/long_index.h"
 #include "redlock/admin.h"
 #include "redlock/token.h"
 
@@ -52,6 +55,20 @@ struct KeyPage {
   std::vector<std::string> keys{};
   std::string next{};  // pass this as `from` to get the next page; empty after the last page
 };
+
+struct IndexAnswer {
+  static IndexAnswer of(std::string_view text) {
+    auto read = core::read_index(text);
+    const Cause cause = read ? Cause::none : Cause::protocol;
+    return {std::move(read), cause};
+  }
+
+  std::optional<core::IndexPage> page{};
+  Cause cause = Cause::none;  // why there is no page
+  std::string text{};
+};
+// A page can keep a busy server occupied for longer than a vote.
+inline constexpr core::Millis kIndexTimeout{2000};
 
 struct ClockAnswer {
   std::optional<core::Micros> time;  // the node's clock, since 1970; not set if the node did not tell
@@ -123,6 +140,8 @@ class NodeAdmin {
   // Reads about kKeysPerPage keys, and returns those that match, except redlock's internal keys. A search begins with
   // an empty `from`, and goes on with KeyPage::next. A key may be returned twice.
   virtual void find_keys(const std::string& pattern, const std::string& from, Done<KeyPage> done) = 0;
+  // Reads a page of the index of long locks, with the locks of all prefixes.
+  virtual void read_index(core::IndexRange range, Done<IndexAnswer> done) = 0;
 
   // ---- the node itself
   // Reads the node's state. Leaves NodeProbe::node to the caller, and sets `state` only if the node cannot be read.

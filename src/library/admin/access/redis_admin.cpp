@@ -12,6 +12,7 @@
 
 #include "admin/access/ask.h"
 #include "admin/access/key_probe.h"
+#include "admin/access/redis_index.h"
 #include "admin/access/redis_probe.h"
 #include "admin/base/verdict.h"
 #include "core/guard/replacement.h"
@@ -222,6 +223,10 @@ class RedisAdmin final : public NodeAdmin {
     send(question, [slot = slot_, done = std::move(done)](const uv::RawAnswer& answer) {
       done(read_page(answer, slot != nullptr));
     });
+  }
+
+  void read_index(core::IndexRange range, Done<IndexAnswer> done) override {
+    read_redis_index(host_, node_, range, std::max(timeout_, kIndexTimeout), std::move(done));
   }
 
   void probe(bool guarded, Done<NodeProbe> done) override {

@@ -7,6 +7,7 @@
 
 #include "admin/doctor/known_faults.h"
 #include "admin/doctor/lock_space.h"
+#include "admin/locks/long_locks.h"
 #include "redis/info.h"
 #include "redlock/name.h"
 #include "redlock/node_url.h"
@@ -43,6 +44,18 @@ void check_faults(const NodeFacts& node, Way way, const std::string& what, Findi
           ", unless the fix was backported (Debian and Ubuntu backport fixes without changing the version)",
       "check for the fix on that host: cd /usr/share/doc/" + product.name + "-server && zgrep " +
           std::string(faults.back()) + " changelog.Debian.gz");
+}
+
+// A node that settles while an agent runs is being repaired, as after any restart.
+void check_long_locks(const NodeFacts& node, Findings& out) {
+  if (node.missing_long_locks == 0) return;
+  const bool is_routine = node.has_agent && node.probe.state == GuardState::settling;
+  out.add(
+      is_routine ? Severity::note : Severity::warning, "missing-long-locks", node,
+      "the node is missing " + long_locks_text(node.missing_long_locks) +
+          ", which could be granted twice if another node loses its data",
+      std::string(node.has_agent ? "make sure that an agent has this node in its list" : "start an agent") +
+          ", and wait for 'redlock probe' to succeed before you restart or replace another node");
 }
 
 }  // namespace
@@ -155,6 +168,7 @@ std::vector<Finding> run_checks(const ClientOptions& options, const std::vector<
                              check_backlog, check_persistence, check_distance, check_connections,
                              check_certificate, check_access, check_keys, check_version, check_unknown})
       check(node, out);
+  for (const NodeFacts& node : nodes) check_long_locks(node, out);
   check_clocks(nodes, out);
   check_hosts(nodes, out);
   check_slots(nodes, out);

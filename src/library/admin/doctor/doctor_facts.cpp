@@ -7,6 +7,7 @@
 #include "admin/access/node_admin.h"
 #include "admin/access/write_check.h"
 #include "admin/doctor/redis_facts.h"
+#include "admin/locks/long_locks.h"
 
 namespace redlock::admin {
 
@@ -34,7 +35,12 @@ std::vector<NodeFacts> gather_facts(const ClientOptions& options, OneShot& shot,
   }
   add_redis_facts(options, shot, call, nodes);
   check_writes(shot, options, core::NodeSet::first(static_cast<int>(probes.size())), probes);
-  for (std::size_t i = 0; i < nodes.size(); ++i) nodes[i].probe = std::move(probes[i]);
+  const MissingCopies missing = count_missing_copies(shot, probes, options.max_ttl);
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    nodes[i].probe = std::move(probes[i]);
+    nodes[i].missing_long_locks = missing.locks[i];
+    nodes[i].has_agent = missing.has_agent;
+  }
   return nodes;
 }
 

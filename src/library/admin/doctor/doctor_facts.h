@@ -31,6 +31,8 @@ struct NodeFacts {
   std::optional<NodeClock> clock;
   Scan scan;
   std::vector<KeyLife> lives;
+  std::size_t missing_long_locks = 0;
+  bool has_agent = false;  // an agent has audited long locks lately
   std::map<std::string, std::string, std::less<>> config;
   bool skips_transactions = false;  // when it loads its append-only file
   std::string config_refusal;       // why CONFIG GET was refused

@@ -1,7 +1,7 @@
 // The library's part of `redlock init --heal`: gives single nodes the settings of the majority. A client with the other
 // settings may hold a lease there (rule I5 in docs/internals/protocol.md), so there are three steps:
 // 1. Close the node with a mark that fits no client. That lease can no longer be extended, and our clients still refuse.
-// 2. Wait until the lease must be over.
+// 2. Wait until the lease must be over. A long lock would outlast the wait, so the call stops if it finds one.
 // 3. Write our mark. The node is then like one that restarted empty: it settles, and clients store their list on it.
 // If clients could still repair the node, there is no such lease, and the call repairs it in the same way.
 #include <algorithm>
@@ -12,6 +12,7 @@
 #include "admin/access/node_admin.h"
 #include "admin/access/node_probe.h"
 #include "admin/access/one_shot.h"
+#include "admin/locks/long_locks.h"
 #include "core/guard/settings_change.h"
 #include "redlock/guard_admin.h"
 
@@ -64,7 +65,7 @@ class HealCall {
     }
     if (wait == core::Millis{0} || all_repairable) return true;
     const core::DeploymentSettings closed = core::closed_settings(ours_, strays);
-    if (!mark(closed) || !are_marked(closed)) return false;
+    if (!mark(closed) || !are_marked(closed) || !keeps_long_locks(wait)) return false;
     if (call_.on_wait) call_.on_wait(wait);
     // This machine's clock may be fast, so the nodes' clocks must show the time, too.
     const std::vector<NodeProbe> start = probes_;
@@ -77,6 +78,18 @@ class HealCall {
       }
     }
     return true;
+  }
+
+  bool keeps_long_locks(core::Millis wait) {
+    core::NodeSet healed;
+    for (std::size_t i = 0; i < named_.size(); ++i) healed.set(core::node_at(static_cast<int>(i)), named_[i]);
+    const core::NodeChange change = core::change_by_healing(static_cast<int>(named_.size()), healed, wait);
+    const std::string why =
+        find_endangered_locks(shot_, change, options_.max_ttl).objection(options_.prefix, "");
+    if (why.empty()) return true;
+    for (std::size_t i = 0; i < named_.size(); ++i)
+      if (named_[i]) result_.nodes[i].text = why + ", then run 'redlock init --heal' for this node again";
+    return false;
   }
 
   // Reads the nodes again. Returns whether all named ones have these settings.
@@ -146,12 +159,8 @@ class HealCall {
 
 }  // namespace
 
-expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes) {
-  return heal(options, nodes, HealOptions{});
-}
-
-expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes,
-                           const HealOptions& call) {
+expected<Init, Error> detail::heal_nodes(const ClientOptions& options, const std::vector<std::string>& nodes,
+                                         const HealOptions& call) {
   if (!options.guard.enabled)
     return invalid("data-loss detection (the guard) is disabled, so the nodes need no initialization");
   if (nodes.empty()) return invalid("no node was specified");

@@ -12,6 +12,7 @@
 #include "admin/access/node_admin.h"
 #include "admin/access/node_probe.h"
 #include "admin/access/one_shot.h"
+#include "admin/locks/long_locks.h"
 #include "core/base/duration_text.h"
 #include "core/guard/marks.h"
 #include "core/guard/settings_change.h"
@@ -43,7 +44,9 @@ class InitCall {
       node.outcome = InitOutcome::refused;
       refused = true;
     }
-    if (!refused && (!call_.reconfigure || may_drop_nodes(shot.engine()))) write(shot);
+    if (refused || (call_.reconfigure && !may_drop_nodes(shot.engine()))) return std::move(result_);
+    change_ = planned_change(shot.engine());
+    if (keeps_long_locks(shot, InitOutcome::refused)) write(shot);
     return std::move(result_);
   }
 
@@ -53,6 +56,8 @@ class InitCall {
   [[nodiscard]] std::string objection_to_mark(const NodeProbe& probe) const;
   [[nodiscard]] std::vector<core::Verification> found() const;
   bool may_drop_nodes(const uv::Engine& engine);
+  [[nodiscard]] std::optional<core::NodeChange> planned_change(const uv::Engine& engine) const;
+  bool keeps_long_locks(OneShot& shot, InitOutcome otherwise);
   [[nodiscard]] MarkOrder order(std::size_t i) const;
   [[nodiscard]] std::string list_for(std::size_t i) const;
   void store_lists(OneShot& shot);
@@ -65,8 +70,9 @@ class InitCall {
   std::vector<bool> meant_;
   bool old_is_off_;
   std::vector<NodeProbe> probes_;
-  std::vector<core::Millis> settling_;  // with reconfigure: how long each node settles
-  core::VoterList list_;                // the list of the nodes that vote, which this call stores
+  std::vector<core::Millis> settling_;      // with reconfigure: how long each node settles
+  core::VoterList list_;                    // the list of the nodes that vote, which this call stores
+  std::optional<core::NodeChange> change_;  // if the call could free long locks
   Init result_;
 };
 
@@ -139,7 +145,7 @@ bool InitCall::may_drop_nodes(const uv::Engine& engine) {
   if (!old_is_off_ && std::all_of(probes_.begin(), probes_.end(), is_empty))
     result_.notes.emplace_back(
         "none of these nodes has a record of the old settings; if you removed any nodes from the list, shut "
-        "them down now so that they stop granting locks");
+        "them down now so that they stop granting locks, and stop the holders of their long locks");
   if (dropped.count == 0 || old_is_off_) return true;
   std::string names;
   for (const std::string& name : dropped.names) (names += names.empty() ? "" : ", ") += name;
@@ -155,6 +161,35 @@ bool InitCall::may_drop_nodes(const uv::Engine& engine) {
     node.text = left_out +
                 ", which would keep granting locks to clients with the old settings; shut those nodes down "
                 "permanently, then retry with --old-is-off";
+  }
+  return false;
+}
+
+std::optional<core::NodeChange> InitCall::planned_change(const uv::Engine& engine) const {
+  if (call_.reconfigure)
+    return core::change_by_reconfiguration(found(), core::names_on_list(engine.labels(), engine.machine()),
+                                           core::closed_settings(settings_of(options_), found()).max_ttl);
+  if (!forced()) return std::nullopt;
+  core::NodeSet ready, silent;
+  for (std::size_t i = 0; i < probes_.size(); ++i) {
+    ready.set(core::node_at(static_cast<int>(i)), probes_[i].state == GuardState::ready);
+    silent.set(core::node_at(static_cast<int>(i)), !probes_[i].known());
+  }
+  return core::change_by_force(static_cast<int>(probes_.size()), ready, silent);
+}
+
+bool InitCall::keeps_long_locks(OneShot& shot, InitOutcome otherwise) {
+  if (!change_) return true;
+  EndangeredLocks endangered = find_endangered_locks(shot, *change_, options_.max_ttl);
+  // Forced nodes have lost data, so no scan can be complete. They vote after their quarantine in any case.
+  endangered.is_complete = endangered.is_complete || forced();
+  const std::string why = endangered.objection(
+      options_.prefix, forced() ? "" : "wait until each such lock is released or expires, or ");
+  if (why.empty()) return true;
+  for (std::size_t i = 0; i < probes_.size(); ++i) {
+    if (!meant_[i]) continue;
+    result_.nodes[i].outcome = otherwise;
+    result_.nodes[i].text = why + ", then run the same command again";
   }
   return false;
 }
@@ -227,7 +262,8 @@ bool InitCall::close(OneShot& shot) {
 }
 
 void InitCall::write(OneShot& shot) {
-  if (call_.reconfigure && !close(shot)) return;
+  // An agent that is still running may have granted a long lock just before the nodes were closed.
+  if (call_.reconfigure && (!close(shot) || !keeps_long_locks(shot, InitOutcome::failed))) return;
   const auto answers = shot.ask_all<MarkAnswer>([&](std::size_t i, auto done) {
     if (!meant_[i]) return done({});
     shot.node(i).write_mark(order(i), std::move(done));

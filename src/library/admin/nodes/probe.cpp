@@ -10,6 +10,7 @@
 #include "admin/access/node_admin.h"
 #include "admin/access/one_shot.h"
 #include "admin/access/write_check.h"
+#include "admin/locks/long_locks.h"
 #include "admin/nodes/probe_objection.h"
 #include "admin/nodes/repair_watch.h"
 #include "core/guard/voter_list.h"
@@ -35,7 +36,11 @@ constexpr milliseconds kStopNoticedIn{100};
 class NodeWatch {
  public:
   NodeWatch(OneShot shot, std::size_t ours, const ClientOptions& options, const ProbeOptions& call)
-      : options_(options), call_(call), ours_(ours), repairs_(call.stay), shot_(std::move(shot)) {
+      : options_(options),
+        call_(call),
+        ours_(ours),
+        repairs_(call.stay, options.max_ttl),
+        shot_(std::move(shot)) {
     shot_.engine().client().set_guard_hooks(
         {[this](core::Node to, core::ServerId server) {
            const bool allowed = addresses_.has(to) && approved_ == server;
@@ -82,8 +87,7 @@ class NodeWatch {
   Probed with_repairs(Probed found) {
     if (!found.votes) repairs_.reset();
     const auto backlog = found.votes ? repairs_.check(shot_, node()) : RepairWatch::Backlog{};
-    const std::string locks =
-        std::to_string(backlog.locks) + (backlog.locks == 1 ? " long lock" : " long locks");
+    const std::string locks = long_locks_text(backlog.locks);
     if (!backlog.is_complete) {
       found.why = "too few nodes responded to the scan for long locks (locks that outlast max_ttl)";
     } else if (backlog.locks == 0) {

@@ -3,12 +3,9 @@
 #include <iterator>
 #include <utility>
 
-#include "client/client.h"
-
 namespace redlock::admin {
 namespace {
 
-constexpr core::Millis kPageTimeout{2000};
 // How long to wait for the answers of a majority if the probe may go on without them.
 constexpr core::Millis kMajorityTimeout{200};
 constexpr core::Millis kStragglerTimeout{20};
@@ -17,7 +14,6 @@ constexpr core::Millis kStragglerTimeout{20};
 
 RepairWatch::Backlog RepairWatch::check(OneShot& shot, core::Node node) {
   if (shot.size() == 1) return {};
-  if (!hosting_) hosting_.emplace(shot.engine().client().admit(*this));
   if (!pending_) backlog_ = compare(shot, node);
   if (!pending_) return backlog_;
   if (pending_->empty()) return {};
@@ -40,7 +36,7 @@ RepairWatch::Backlog RepairWatch::compare(OneShot& shot, core::Node node) {
       backlog.is_checked = false;
     }
     for (const auto& page : pages_) backlog.has_agent = backlog.has_agent || (page && page->has_agent);
-    for (const core::Defect& defect : core::find_defects(pages_, hosting_->config.max_ttl))
+    for (const core::Defect& defect : core::find_defects(pages_, max_ttl_))
       if (defect.nodes.has(node) && (!pending_ || pending_->contains(defect.token)))
         found.insert(defect.token);
   } while (!cursor.advance(pages_));
@@ -64,33 +60,32 @@ bool RepairWatch::may_go_unchecked() const {
 
 // Waits for the probed node and a majority, so a node that hangs causes little delay.
 void RepairWatch::read_page(OneShot& shot, core::IndexRange range, core::Node own) {
-  const client::Hosting& hosting = hosting_.value();
-  const core::ValueRequest request{
-      .step = core::ValueRequest::Step::index, .range = range, .max_ttl = hosting.config.max_ttl};
-  const client::RequestTag tag{++request_, 0, kNoVote, client::Machine::guest};
+  ++request_;
   pages_.assign(shot.size(), std::nullopt);
   listed_ = denied_ = {};
   open_ = core::NodeSet::first(static_cast<int>(shot.size()));
-  open_.each(
-      [&](core::Node node) { hosting.host.send(node, tag, request, hosting.config.prefix, kPageTimeout); });
+  open_.each([&](core::Node node) {
+    const auto done = [this, node, request = request_](IndexAnswer answer) {
+      if (request == request_) on_page(node, std::move(answer));
+    };
+    shot.node(static_cast<std::size_t>(core::index(node))).read_index(range, done);
+  });
   const auto wait_for = [&](const auto& condition, core::Millis timeout) {
     if (!open_.empty() && !condition())
       shot.engine().run_until([&] { return open_.empty() || condition(); }, timeout);
   };
-  wait_for([&] { return !open_.has(own); }, kPageTimeout);
+  wait_for([&] { return !open_.has(own); }, kIndexTimeout);
   wait_for([&] { return has_majority(); }, kMajorityTimeout);
-  wait_for([&] { return has_majority() || may_go_unchecked(); }, kPageTimeout);
+  wait_for([&] { return has_majority() || may_go_unchecked(); }, kIndexTimeout);
   wait_for([&] { return !has_locks_; }, kStragglerTimeout);
 }
 
-void RepairWatch::on_reply(core::Node node, client::RequestTag tag, const core::Reply& reply,
-                           std::string_view text) {
-  if (tag.slot != request_ || !reply.final()) return;
+void RepairWatch::on_page(core::Node node, IndexAnswer answer) {
   open_.remove(node);
   auto& page = pages_[static_cast<std::size_t>(core::index(node))];
-  if (reply.kind == core::ReplyKind::granted) page = core::read_index(text);
+  page = std::move(answer.page);
   listed_.set(node, page.has_value());
-  denied_.set(node, reply.cause == Cause::permission);
+  denied_.set(node, answer.cause == Cause::permission);
   has_locks_ = has_locks_ || (page && (page->overflows || !page->entries.empty()));
 }
 

@@ -7,13 +7,13 @@
 #include <optional>
 #include <set>
 
+#include "admin/access/node_admin.h"
 #include "admin/access/one_shot.h"
-#include "client/interface/guest.h"
 #include "core/lease/long_index.h"
 
 namespace redlock::admin {
 
-class RepairWatch final : public client::Guest {
+class RepairWatch {
  public:
   struct Backlog {
     std::size_t locks = 0;
@@ -22,7 +22,7 @@ class RepairWatch final : public client::Guest {
     bool is_checked = true;   // false: too few nodes can be asked, so more locks may be missing
   };
 
-  explicit RepairWatch(bool probe_stays) : is_spot_check_(!probe_stays) {}
+  RepairWatch(bool probe_stays, core::Millis max_ttl) : max_ttl_(max_ttl), is_spot_check_(!probe_stays) {}
 
   // This object must outlive `shot`, which must be the same in each call. A lock counts only if it has needed a repair
   // ever since the first call, so locks that clients are just changing delay nothing.
@@ -44,14 +44,11 @@ class RepairWatch final : public client::Guest {
   void read_page(OneShot& shot, core::IndexRange range, core::Node own);
   [[nodiscard]] bool has_majority() const;
   [[nodiscard]] bool may_go_unchecked() const;
-  void on_reply(core::Node node, client::RequestTag tag, const core::Reply& reply,
-                std::string_view text) override;
-  void on_timer(std::uint32_t /*slot*/) override {}
-  void on_clock_stopped() override {}
+  void on_page(core::Node node, IndexAnswer answer);
 
+  const core::Millis max_ttl_;
   bool is_spot_check_;  // the probe ends with its answer, and has seen no sign of a restart
   core::NodeSet present_;
-  std::optional<client::Hosting> hosting_;
   std::optional<std::set<Token>> pending_;
   Backlog backlog_;
   Clock::time_point next_comparison_{};

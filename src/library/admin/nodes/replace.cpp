@@ -10,6 +10,7 @@
 #include "admin/access/node_probe.h"
 #include "admin/access/one_shot.h"
 #include "admin/nodes/listed_nodes.h"
+#include "admin/nodes/repair_wait.h"
 #include "core/guard/replacement.h"
 #include "options/text/setting_name.h"
 #include "redlock/name.h"
@@ -42,7 +43,16 @@ class ReplaceCall {
       if (step.kind == Kind::refused) return invalid(shown(step.why));
       if (auto why = step.replaced ? std::nullopt : objection_to_old()) return invalid(std::move(*why));
       if (step.kind == Kind::done && probes_[new_].state == GuardState::ready)
-        return Replaced{voters(), begun_};
+        return Replaced{voters(), begun_, has_long_locks_};
+      if (!keeps_long_locks(step)) {
+        if (!repairs_->objection().empty())
+          return invalid("cannot replace " + label(old_) + " yet: " + repairs_->objection());
+        if (call_.progress)
+          call_.progress(
+              {.stage = step.replaced ? Stage::joining : Stage::leaving, .long_locks = repairs_->pending()});
+        shot_.run_for(kPause);
+        continue;
+      }
       mark_new();
       if (!begun_ && !refusals_[new_].empty())
         return invalid("node " + label(new_) + ": the server rejects writes: " + refusals_[new_]);
@@ -174,6 +184,23 @@ class ReplaceCall {
     return true;
   }
 
+  bool keeps_long_locks(const core::ReplacementStep& step) {
+    if (const auto change = core::change_by_replacement(step, seen_, old_, new_, options_.max_ttl)) {
+      if (!repairs_) repairs_.emplace(options_, current_nodes(), seen_[old_].answers && !step.replaced);
+      if (!repairs_->is_over(shot_, *change)) return false;
+      has_long_locks_ = repairs_->has_seen_locks();
+    }
+    repairs_.reset();
+    return true;
+  }
+
+  [[nodiscard]] std::string current_nodes() const {
+    std::string names;
+    for (std::size_t i = 0; i < probes_.size(); ++i)
+      if (i != new_) (names += names.empty() ? "" : ",") += label(i);
+    return names;
+  }
+
   // Writes the step's lists to the nodes in parallel. Then, if the step says so, makes the old node settle for ever.
   void carry_out(const core::ReplacementStep& step) {
     begun_ = true;
@@ -253,7 +280,9 @@ class ReplaceCall {
   core::ListState left_with_;             // the state of the list of nodes at `left_at_`
   std::vector<std::string> refusals_;     // why nodes did not write, if they answered with an error
   std::set<std::size_t> aliases_;         // remembered, since the old name leaves the list
+  std::optional<RepairWait> repairs_;
   int rounds_ = 0;
+  bool has_long_locks_ = false;
   bool begun_ = false;
 };
 

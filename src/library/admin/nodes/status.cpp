@@ -7,6 +7,7 @@
 #include "admin/access/node_probe.h"
 #include "admin/access/scan.h"
 #include "admin/access/write_check.h"
+#include "admin/locks/long_locks.h"
 #include "redlock/guard_admin.h"
 #include "redlock/slots.h"
 
@@ -81,6 +82,8 @@ expected<StatusWithMasters, Error> status_with_masters(const ClientOptions& opti
   const auto scans =
       scan_locks(*shot, options, call.count_locks ? known : std::vector<bool>(known.size(), false));
   check_writes(*shot, options, core::NodeSet::first(static_cast<int>(probes.size())), probes);
+  const auto missing =
+      call.count_locks ? count_missing_copies(*shot, probes, options.max_ttl) : MissingCopies{};
   StatusWithMasters found;
   Status& result = found.status;
   for (std::size_t i = 0; i < probes.size(); ++i) {
@@ -94,6 +97,7 @@ expected<StatusWithMasters, Error> status_with_masters(const ClientOptions& opti
     }
     if (scans[i].permitted || (call.count_locks && probes[i].lacks_tables)) node.locks = scans[i].keys.size();
     node.more_locks = scans[i].permitted && scans[i].cut;
+    if (call.count_locks) node.missing_long_locks = missing.locks[i];
   }
   if (!probes.empty()) {
     result.leaving = probes.front().leaving;

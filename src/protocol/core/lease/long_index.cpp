@@ -2,14 +2,13 @@
 #include "core/lease/long_index.h"
 
 #include <algorithm>
-#include <array>
 #include <bit>
 #include <charconv>
-#include <map>
 #include <utility>
 
 #include "core/base/hex.h"
 #include "core/guard/guard_facts.h"
+#include "core/lease/long_copies.h"
 #include "core/vote/quorum.h"
 
 namespace redlock::core {
@@ -46,27 +45,13 @@ std::optional<std::string> unescape_key(std::string_view text) {
   return key;
 }
 
-using Copies = std::array<const IndexEntry*, kMaxNodes>;
-
-std::optional<Defect> compare_copies(const Copies& copies, NodeSet answered, int nodes, Millis max_ttl) {
-  const auto at = [&](Node node) { return copies.at(static_cast<std::size_t>(index(node))); };
-  const NodeSet listing = answered.where([&](Node node) { return at(node) != nullptr; });
-  const NodeSet holders = listing.where([&](Node node) { return at(node)->ttl > Millis{0}; });
-  const IndexEntry& best = **std::ranges::max_element(copies, {}, [](const IndexEntry* copy) {
-    return copy != nullptr ? std::pair(std::string_view(copy->version), copy->ttl)
-                           : std::pair(std::string_view(), Millis::min());
-  });
-  if (nodes - (answered - holders).count() < quorum_of(nodes))
-    return Defect{best.token, best.key, Defect::Kind::leftover, listing};
-  const NodeSet intact = holders.where([&](Node node) {
-    const IndexEntry& copy = *at(node);
-    // A key ends much earlier than the others if its node's clock was stepped.
-    return copy.version == best.version && copy.ttl + max_ttl / 4 >= best.ttl &&
-           !is_cut_short(copy.ttl, copy.expected_ttl, max_ttl);
-  });
-  if (intact == answered) return std::nullopt;
-  const auto kind = holders.count() < quorum_of(nodes) ? Defect::Kind::undecided : Defect::Kind::incomplete;
-  return Defect{best.token, best.key, kind, answered - intact};
+std::optional<Defect> defect_of(const LockCopies& lock, int nodes) {
+  if (!lock.may_be_held(nodes))
+    return Defect{lock.token, std::string(lock.key), Defect::Kind::leftover, lock.listing};
+  if (lock.intact == lock.answered) return std::nullopt;
+  const auto kind =
+      lock.holders.count() < quorum_of(nodes) ? Defect::Kind::undecided : Defect::Kind::incomplete;
+  return Defect{lock.token, std::string(lock.key), kind, lock.answered - lock.intact};
 }
 
 }  // namespace
@@ -113,18 +98,9 @@ bool is_cut_short(Millis ttl, Millis expected_ttl, Millis max_ttl) {
 }
 
 std::vector<Defect> find_defects(const IndexPages& pages, Millis max_ttl) {
-  NodeSet answered;
-  std::map<Token, Copies> locks;
-  for (std::size_t i = 0; i < pages.size(); ++i) {
-    const auto& page = pages[i];
-    if (!page || page->overflows) continue;
-    answered.add(node_at(static_cast<int>(i)));
-    for (const IndexEntry& entry : page->entries) locks[entry.token].at(i) = &entry;
-  }
   std::vector<Defect> defects;
-  for (const auto& [token, copies] : locks)
-    if (auto defect = compare_copies(copies, answered, static_cast<int>(pages.size()), max_ttl))
-      defects.push_back(std::move(*defect));
+  for (const LockCopies& lock : compare_indexes(pages, max_ttl))
+    if (auto defect = defect_of(lock, static_cast<int>(pages.size()))) defects.push_back(std::move(*defect));
   return defects;
 }
 

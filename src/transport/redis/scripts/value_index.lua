@@ -7,6 +7,7 @@
 -- ARGV[4]  the size in bytes from which a page overflows. A single bucket is cut off at twice that size instead
 -- ARGV[5]  empty: nothing is changed. Otherwise expired entries are dropped, and if the page has entries, the node
 --          notes for so many ms that an agent is running
+-- ARGV[6]  optional: so many bytes at the end of KEYS[1] are not part of the prefix. An ACL may forbid an empty key
 --
 -- Returns {1, 0, clock, text of core::IndexPage}.
 local clock = redis.call('TIME')
@@ -20,7 +21,7 @@ local buckets = redis.call('MGET', unpack(names))
 for _, lines in ipairs(buckets) do size = size + (lines and #lines or 0) end
 if size > limit and count > 1 then return {1, 0, clock, '01\n'} end
 local function unescape(digits) return string.char(tonumber(digits, 16)) end
-local page = {}
+local page, prefix = {}, string.sub(KEYS[1], 1, -1 - (ARGV[6] or 0))
 for i, lines in ipairs(buckets) do
   local at, kept, from = 1, '', 1
   while lines and at < #lines and at < 2 * limit do
@@ -30,8 +31,10 @@ for i, lines in ipairs(buckets) do
     elseif string.sub(lines, at + 88, at + 87 + #ARGV[1]) == ARGV[1] then
       local name = string.sub(lines, at + 88 + #ARGV[1], ends - 1)
       if string.find(name, '%', 1, true) then name = string.gsub(name, '%%(%x%x)', unescape) end
-      local key = KEYS[1] .. name
+      local key = prefix .. name
       local ttl = redis.pcall('GET', key) == string.sub(lines, at + 14, at + 45) and redis.call('PTTL', key) or 0
+      -- The entry of a key that this user may not read is taken at its word.
+      if ttl == 0 and type(redis.pcall('PTTL', key)) == 'table' then ttl = expected end
       page[#page + 1] = string.format('%.0f %.0f', math.max(ttl, 0), expected) .. string.sub(lines, at + 13, ends)
     end
     at = ends + 1

@@ -17,8 +17,9 @@ bool works(Server& server) {
 
 }  // namespace
 
-GroundTruth::GroundTruth(World& world, const std::vector<std::unique_ptr<Server>>& servers)
-    : world_(world), servers_(servers) {
+GroundTruth::GroundTruth(World& world, const std::vector<std::unique_ptr<Server>>& servers,
+                         const NodeChanges& changes)
+    : world_(world), servers_(servers), changes_(changes) {
   if (!world.swarm.agents) return;
   world.on_request = [this](int node, int process, const std::string& key) {
     if (key != kPrefix) on_request(static_cast<std::size_t>(node), process, key);
@@ -85,9 +86,12 @@ GroundTruth::Circumstances GroundTruth::since(core::Micros sent, int process, co
 
 // With `intact`, only undamaged keys of this or a later version count.
 int GroundTruth::count_copies(const LockFacts& lock, const Copy& like, bool intact) const {
-  return static_cast<int>(std::ranges::count_if(lock.copies, [&](const Copy& copy) {
-    return copy.token == like.token && (!intact || (copy.version >= like.version && !copy.is_damaged));
-  }));
+  int count = 0;
+  for (int server = 0; const Copy& copy : lock.copies)
+    if (changes_.is_member(server++) && copy.token == like.token &&
+        (!intact || (copy.version >= like.version && !copy.is_damaged)))
+      ++count;
+  return count;
 }
 
 void GroundTruth::on_data_loss(std::size_t node) {

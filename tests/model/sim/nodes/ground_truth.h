@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "model/sim/nodes/node_changes.h"
 #include "model/sim/nodes/server.h"
 #include "model/sim/world/world.h"
 
@@ -32,7 +33,7 @@ class GroundTruth {
     bool few_voters = false;  // a majority of the nodes did not work
   };
 
-  GroundTruth(World& world, const std::vector<std::unique_ptr<Server>>& servers);
+  GroundTruth(World& world, const std::vector<std::unique_ptr<Server>>& servers, const NodeChanges& changes);
   GroundTruth(const GroundTruth&) = delete;
   GroundTruth& operator=(const GroundTruth&) = delete;
 
@@ -68,6 +69,7 @@ class GroundTruth {
 
   World& world_;
   const std::vector<std::unique_ptr<Server>>& servers_;
+  const NodeChanges& changes_;
   std::map<std::string, LockFacts> locks_;  // by key
   std::set<int> dead_;
   std::vector<DataLoss> data_losses_;

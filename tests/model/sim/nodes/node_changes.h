@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/guard/replacement.h"
+#include "core/lease/node_change.h"
 #include "model/sim/nodes/server.h"
 #include "model/sim/world/world.h"
 
@@ -30,6 +31,8 @@ class NodeChanges {
   void finish(const std::function<void(core::Micros)>& run_until);
   // Whether a client with this list can get a majority now.
   [[nodiscard]] bool enough_in(const std::vector<int>& list) const;
+  // Whether the keys on this server count towards the majority of a long lock.
+  [[nodiscard]] bool is_member(int server) const;
 
  private:
   struct Replacement {
@@ -37,11 +40,14 @@ class NodeChanges {
     int to = 0;
     std::optional<core::Micros> left{};  // since when the old node has left
     core::ListState list{};              // the list at that time
+    bool is_swapped = false;             // the list with the new node may have been written
   };
 
   void begin();
   void step(bool may_stop);
   [[nodiscard]] std::vector<core::SeenNode> look(const std::vector<int>& who);
+  [[nodiscard]] bool keeps_long_locks(const core::NodeChange& change, const std::vector<int>& who);
+  void break_lock(const std::string& key);
   void done();
 
   World& world_;

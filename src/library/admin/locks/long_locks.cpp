@@ -1,0 +1,110 @@
+#include "admin/locks/long_locks.h"
+
+#include <algorithm>
+#include <functional>
+#include <utility>
+
+#include "admin/access/node_admin.h"
+#include "redlock/name.h"
+
+namespace redlock::admin {
+namespace {
+
+// A write that is under way has reached all healthy nodes after this time.
+constexpr core::Millis kPauseBeforeRecount{250};
+
+// A node that fails is not asked for further pages, so a hanging one costs a single timeout.
+IndexScan scan_indexes(OneShot& shot, core::NodeSet nodes, core::Millis max_ttl,
+                       const std::function<void(const core::LockCopies&)>& visit) {
+  IndexScan scan;
+  scan.answered = nodes;
+  core::IndexCursor cursor;
+  core::IndexPages pages(shot.size());
+  do {
+    auto answers = shot.ask_all<IndexAnswer>([&](std::size_t i, auto done) {
+      if (!scan.answered.has(core::node_at(static_cast<int>(i)))) return done({});
+      shot.node(i).read_index(cursor.range(), std::move(done));
+    });
+    for (std::size_t i = 0; i < answers.size(); ++i) {
+      pages[i] = std::move(answers[i].page);
+      scan.answered.set(core::node_at(static_cast<int>(i)), pages[i].has_value());
+      scan.has_agent = scan.has_agent || (pages[i] && pages[i]->has_agent);
+      if (answers[i].cause != Cause::none)
+        scan.failure = shot.engine().labels()[i] + ": " + message_of(answers[i].cause, answers[i].text);
+    }
+    // After an overflow, the cursor starts again with smaller pages.
+    if (std::ranges::any_of(pages, [](const auto& page) { return page && page->overflows; })) continue;
+    for (const core::LockCopies& lock : core::compare_indexes(pages, max_ttl)) {
+      scan.locks += lock.holders.empty() ? 0 : 1;
+      visit(lock);
+    }
+  } while (!cursor.advance(pages));
+  return scan;
+}
+
+bool should_have_locks(GuardState state) {
+  return state == GuardState::ready || state == GuardState::off || state == GuardState::settling ||
+         state == GuardState::unmarked || state == GuardState::changed;
+}
+
+}  // namespace
+
+std::string long_locks_text(std::size_t count) {
+  return std::to_string(count) + (count == 1 ? " long lock" : " long locks");
+}
+
+std::string EndangeredLocks::description(const std::string& prefix) const {
+  const std::string& key = keys.begin()->second;
+  const std::string name = key.starts_with(prefix) ? "'" + printable(key.substr(prefix.size())) + "'"
+                                                   : "'" + printable(key) + "' (which has another prefix)";
+  return keys.size() == 1 ? "the long lock " + name
+                          : long_locks_text(keys.size()) + ", including " + name + ",";
+}
+
+std::string EndangeredLocks::objection(const std::string& prefix, std::string_view remedy) const {
+  if (!is_complete)
+    return "cannot check for long locks, because the keys redlock:index1:* could not be read from " +
+           (scan.failure.empty() ? "enough nodes" : scan.failure);
+  if (keys.empty()) return {};
+  return description(prefix) + " would not be on a majority of the nodes and could be granted twice; " +
+         std::string(remedy) + "stop each holder and free its lock with 'redlock break'";
+}
+
+EndangeredLocks find_endangered_locks(OneShot& shot, const core::NodeChange& change, core::Millis max_ttl) {
+  EndangeredLocks found;
+  found.scan = scan_indexes(shot, (change.witnesses | change.voters) - change.trusted, max_ttl,
+                            [&](const core::LockCopies& lock) {
+                              if (change.endangers(lock)) found.keys.emplace(lock.token, lock.key);
+                            });
+  found.is_complete = change.is_covered_by(found.scan.answered);
+  return found;
+}
+
+MissingCopies count_missing_copies(OneShot& shot, const std::vector<NodeProbe>& probes,
+                                   core::Millis max_ttl) {
+  const int size = static_cast<int>(probes.size());
+  const core::NodeSet nodes = core::NodeSet::first(size).where([&](core::Node node) {
+    const NodeProbe& probe = probes[static_cast<std::size_t>(core::index(node))];
+    return should_have_locks(probe.state) && !probe.unguarded;
+  });
+  MissingCopies missing{std::vector<std::size_t>(probes.size())};
+  if (nodes.count() < 2) return missing;
+  const auto find_lacking = [&] {
+    std::map<Token, core::NodeSet> lacking;
+    missing.has_agent = scan_indexes(shot, nodes, max_ttl, [&](const core::LockCopies& lock) {
+                          if (lock.ttl > max_ttl && lock.may_be_held(size) && lock.intact != lock.answered)
+                            lacking[lock.token] = lock.answered - lock.intact;
+                        }).has_agent;
+    return lacking;
+  };
+  auto before = find_lacking();
+  if (before.empty()) return missing;
+  shot.run_for(kPauseBeforeRecount);
+  for (const auto& [token, lacking] : find_lacking())
+    (lacking & before[token]).each([&](core::Node node) {
+      ++missing.locks[static_cast<std::size_t>(core::index(node))];
+    });
+  return missing;
+}
+
+}  // namespace redlock::admin
