@@ -93,6 +93,15 @@ class Replace(NodeChangeTest):
         self.use(3, 4, 2)
         self.assert_still_held()
 
+    def test_repair_waits_for_a_distant_node(self) -> None:
+        self.leave_lock()
+        drop_copies(self.nodes[2])
+        for node in self.nodes:
+            node.command("DEL", *(f"redlock:long1:{bucket}" for bucket in range(64)))  # so that only an audit finds it
+        distant = self.distant_nodes(0.04)[0]
+        self.agent("--nodes", f"127.0.0.1:{distant.port},{self.nodes[1].url()},{self.nodes[2].url()}")
+        eventually(lambda: self.nodes[2].command("PTTL", "lock:" + self.name) > HOUR_MS / 2, "the lock is repaired")
+
     def test_agent_with_the_old_list_is_not_awaited_for_ever(self) -> None:
         self.leave_lock()
         self.agent()

@@ -49,6 +49,8 @@ void Job::judge() {
     nodes_.sample(took);
     last_at_ = now + std::clamp(took, kMinGrace, kMaxGrace) * (1 + retries_ / 2);
   }
+  if (has_quorum && core::passed(*last_at_, now) && needs_slow_nodes(*round))
+    last_at_ = round->t0 + kRoundTimeout;
   const bool last = has_quorum && (round->silent.empty() || core::passed(*last_at_, now));
   if (const Judge decides = judge_; decides(*round, last)) return;
   REDLOCK_ASSERT(!last);

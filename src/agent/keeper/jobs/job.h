@@ -41,6 +41,8 @@ class Job : public std::enable_shared_from_this<Job> {
   // Called if too few answers count because nodes are unverified for the moment, as while the guard finds out whose
   // clock jumped. Returns true if the job will ask again. Otherwise it fails.
   virtual bool ask_again() = 0;
+  // Whether a round that the majority has not decided is worth waiting for the slow nodes, up to their timeouts.
+  [[nodiscard]] virtual bool needs_slow_nodes(const Round& /*round*/) const { return false; }
   // Ends the job. `error` is the text of the error reply for the client.
   virtual void fail(std::string error) = 0;
   // Lets the next job begin, and calls `report`.

@@ -80,6 +80,14 @@ void RepairJob::on_interrupted(const Round& round) {
   PaxosJob::on_interrupted(round);
 }
 
+// If the emptied node is among the fastest, only a distant node can complete the majority that has the key. Giving up
+// on it would fail every audit in the same way.
+bool RepairJob::needs_slow_nodes(const Round& round) const {
+  const NodeSet holders = round.owned_by(token_);
+  return aim_ == Aim::restore && round.request.step == core::ValueRequest::Step::promise &&
+         !round.is_quorum(holders) && round.is_quorum(holders | round.silent);
+}
+
 // The other repairs are started again anyway.
 bool RepairJob::ask_again() {
   if (aim_ == Aim::lengthen) promise_after_a_pause();

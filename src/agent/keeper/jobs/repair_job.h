@@ -31,6 +31,7 @@ class RepairJob final : public PaxosJob {
   void on_undecided() override;
   void on_interrupted(const Round& round) override;
   bool ask_again() override;
+  [[nodiscard]] bool needs_slow_nodes(const Round& round) const override;
   void remove_leftover(const Round& promise);
 
   const Aim aim_;
