@@ -62,6 +62,7 @@ class Simulation {
     world_.queue.run_until(world_.queue.now() + world_.swarm.delay_most * 2);
     observer_.check_leftovers(servers_);
     observer_.check_history();
+    for (const std::string& fault : changes_.faults()) observer_.fault(fault);
     for (auto& fault : agent_history_.faults(world_.swarm, truth_, observer_.history()))
       observer_.fault(std::move(fault));
     return outcome();

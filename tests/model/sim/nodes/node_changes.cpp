@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
+#include <set>
 #include <utility>
 
 #include "core/vote/quorum.h"
@@ -76,7 +78,7 @@ void NodeChanges::step(bool may_stop) {
   if (next.kind == Kind::done) return done();
   const auto change = core::change_by_replacement(next, seen, old_node, who.size() - 1, world_.swarm.max_ttl);
   if (change && !keeps_long_locks(*change, who)) return again(200ms);
-  now_->is_swapped = now_->is_swapped || next.replaced;
+  if (next.replaced && !std::exchange(now_->is_swapped, true)) check_long_locks();
   if (!waited && (next.kind != Kind::wait || silent)) now_->left.reset();
   if (!waited && next.kind == Kind::wait && !silent && !now_->left) {
     now_->left = now;
@@ -111,6 +113,25 @@ bool NodeChanges::keeps_long_locks(const core::NodeChange& change, const std::ve
     if (world_.queue.now() > world_.swarm.faults_stop + 30s) break_lock(std::string(lock.key));
   }
   return is_safe;
+}
+
+// Rule A1, by the keys themselves: no long lock may need the old node for its majority. The clients' history would show
+// that only if another client happened to ask for the lock.
+void NodeChanges::check_long_locks() {
+  const Micros now = world_.queue.now();
+  std::map<std::pair<std::string, Token>, std::set<int>> holders;
+  for (const int server : nodes_) {
+    const RedisModel& redis = servers_[static_cast<std::size_t>(server)]->redis();
+    for (const auto& [key, entry] : redis.data.keys) {
+      const auto value = redis.data.values.find(entry.owner);
+      if (value != redis.data.values.end() && value->second.record.is_long() &&
+          entry.expires - redis.clock.read(now) > 2 * world_.swarm.max_ttl)
+        holders[{key, entry.owner}].insert(server);
+    }
+  }
+  for (const auto& [lock, servers] : holders)
+    if (servers.contains(now_->from) && std::ssize(servers) == core::quorum_of(world_.swarm.nodes))
+      faults_.push_back("A1: a replacement leaves " + lock.first + " without a majority");
 }
 
 // What the runbook advises if no agent can repair a lock. The checker treats it like a loss of data.

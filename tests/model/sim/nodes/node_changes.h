@@ -33,6 +33,7 @@ class NodeChanges {
   [[nodiscard]] bool enough_in(const std::vector<int>& list) const;
   // Whether the keys on this server count towards the majority of a long lock.
   [[nodiscard]] bool is_member(int server) const;
+  [[nodiscard]] const std::vector<std::string>& faults() const { return faults_; }
 
  private:
   struct Replacement {
@@ -47,6 +48,7 @@ class NodeChanges {
   void step(bool may_stop);
   [[nodiscard]] std::vector<core::SeenNode> look(const std::vector<int>& who);
   [[nodiscard]] bool keeps_long_locks(const core::NodeChange& change, const std::vector<int>& who);
+  void check_long_locks();
   void break_lock(const std::string& key);
   void done();
 
@@ -57,6 +59,7 @@ class NodeChanges {
   std::vector<std::vector<int>> earlier_;  // all lists that were right at some time
   std::vector<int> spare_;
   std::optional<Replacement> now_;
+  std::vector<std::string> faults_;
 };
 
 }  // namespace redlock::sim

@@ -37,7 +37,7 @@ class PlannedReplacement {
 
   // Carries out a step, or only its first write, and returns what had to be checked before it.
   std::optional<NodeChange> step(bool is_interrupted = false) {
-    const ReplacementStep next = next_step(Deployment(), nodes_, 0, new_, waited_);
+    const ReplacementStep next = next_step(Deployment("d"), nodes_, 0, new_, waited_);
     const auto change = change_by_replacement(next, nodes_, 0, new_, 30s);
     for (const auto& [i, write] : next.writes) {
       nodes_[i].voters = write.text;
@@ -98,7 +98,7 @@ TEST(NodeChange, ScanMustMeetEveryMajority) {
 
 // The first `kept` of `size` nodes belong to a deployment of `old_size` nodes. The others are new.
 std::optional<NodeChange> reconfiguration(int old_size, int kept, int size,
-                                          std::string_view deployment = "") {
+                                          std::string_view deployment = "d") {
   std::vector<Verification> nodes(static_cast<std::size_t>(size));
   for (Verification& node : std::span(nodes).first(static_cast<std::size_t>(kept))) {
     node.reading.mark_state = MarkState::present;
