@@ -62,6 +62,7 @@ class Simulation {
     world_.queue.run_until(world_.queue.now() + world_.swarm.delay_most * 2);
     observer_.check_leftovers(servers_);
     observer_.check_history();
+    for (const std::string& fault : changes_.faults()) observer_.fault(fault);
     for (auto& fault : agent_history_.faults(world_.swarm, truth_, observer_.history()))
       observer_.fault(std::move(fault));
     return outcome();
@@ -247,7 +248,7 @@ class Simulation {
   std::vector<std::unique_ptr<Workload>> workloads_;
   std::vector<std::unique_ptr<MultiWorkload>> multi_workloads_;
   AgentHistory agent_history_;
-  GroundTruth truth_{world_, servers_};
+  GroundTruth truth_{world_, servers_, changes_};
   std::vector<std::unique_ptr<AgentWorkload>> agents_;
   Faults faults_{world_, servers_, processes_, [this] { add_process(); }};
 };

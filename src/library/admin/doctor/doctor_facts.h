@@ -46,6 +46,9 @@ struct NodeFacts {
   std::vector<std::string> unread_replicas;  // their addresses
   std::string sentinel_refusal;              // why no Sentinel listed the replicas
 
+  std::size_t missing_long_locks = 0;
+  bool has_agent = false;  // an agent has audited long locks lately
+
   bool skips_transactions = false;  // when it loads its append-only file
   std::string config_refusal;       // why CONFIG GET was refused
   std::string user;                 // the Redis user whose rights were checked
