@@ -72,6 +72,8 @@ class WatchedCommand {
   WatchedCommand(const WatchedCommand&) = delete;
   ~WatchedCommand() {
     warden.reset();
+    if (::waitpid(pid, nullptr, WNOHANG) == 0)
+      ::kill(pid, SIGKILL);  // a faulty warden must not outlive the test
     reap();
   }
 
