@@ -113,10 +113,11 @@ REDLOCK_API expected<Init, Error> reconfigure(const ClientOptions& options, cons
 
 struct HealOptions;
 
-namespace detail {
-
+// heal() as a plain function.
 REDLOCK_API expected<Init, Error> heal_nodes(const ClientOptions& options,
                                              const std::vector<std::string>& nodes, const HealOptions& call);
+
+namespace detail {
 
 // An overloaded function cannot be passed to std::async or stored in an `auto` variable, but this object can. It converts
 // to a pointer to either signature, and the conversion also serves calls with three arguments.
@@ -147,7 +148,7 @@ struct HealOptions {
   // Argument-dependent lookup finds only functions.
   friend expected<Init, Error> heal(const ClientOptions& options, const std::vector<std::string>& nodes,
                                     const HealOptions& call) {
-    return detail::heal_nodes(options, nodes, call);
+    return heal_nodes(options, nodes, call);
   }
 };
 

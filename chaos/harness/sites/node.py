@@ -106,7 +106,7 @@ class ReplicatedNode:
                 known = int(facts["num-slaves"]), int(facts["num-other-sentinels"])
                 if facts["flags"] != "master" or known != (REPLICAS, SENTINELS - 1):
                     return False
-            return (await self.master.redis.info("replication")).get("min_slaves_good_slaves") == str(REPLICAS)
+            return bool((await self.master.redis.info("replication")).get("min_slaves_good_slaves") == str(REPLICAS))
         except OSError:  # a Sentinel disconnects the clients of a server that it reconfigures
             return False
 

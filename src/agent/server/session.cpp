@@ -70,11 +70,14 @@ void Session::execute(Words words, Answer answer) {
 }
 
 void Session::execute_own(const std::string& name, const Words& words, Answer answer) {
-  const std::uint64_t number = OwnCommands::waits(words) ? *waiting_.insert(++waits_).first : 0;
+  const bool counts = name == "INCR" && words.size() == 2;
+  const std::uint64_t number = counts || OwnCommands::waits(words) ? *waiting_.insert(++waits_).first : 0;
+  if (counts) counting_.emplace(number, words[1]);
   const auto answered = [weak = weak_from_this(), number, answer = std::move(answer)](Reply reply) {
     answer(std::move(reply), {});
     const auto self = weak.lock();
     if (!self || self->waiting_.erase(number) == 0) return;
+    self->counting_.erase(number);
     auto& deferred = self->deferred_;
     for (; !deferred.empty() && self->waiting_.begin() == self->waiting_.upper_bound(deferred.front().behind);
          deferred.pop_front())
@@ -103,7 +106,8 @@ void Session::on_program_ended(std::uint64_t number) {
 
 // Answers are sent in order. So if an earlier command still waits for a lock, a lock taken now could expire before
 // the client gets the answer. Therefore postpone a program that would take a lock, and all later programs on its
-// keys. Programs that extend or release other locks run at once.
+// keys. Programs that extend or release other locks run at once. A program on the key of an earlier INCR is postponed
+// too, since it must find the counter.
 void Session::run(Program program, Answer answer) {
   running_.insert(++programs_);
   answer = [weak = weak_from_this(), number = programs_, inner = std::move(answer)](Reply reply,
@@ -114,8 +118,11 @@ void Session::run(Program program, Answer answer) {
   const auto shares_a_key = [&](const Deferred& other) {
     return std::ranges::find_first_of(program.keys, other.program.keys) != program.keys.end();
   };
-  if (!waiting_.empty() &&
-      (std::ranges::any_of(deferred_, shares_a_key) || shared_.operations.would_take(program)))
+  const auto is_counted = [&](const auto& count) {
+    return std::ranges::find(program.keys, count.second) != program.keys.end();
+  };
+  if (std::ranges::any_of(deferred_, shares_a_key) || std::ranges::any_of(counting_, is_counted) ||
+      (waiting_.size() > counting_.size() && shared_.operations.would_take(program)))
     return deferred_.push_back({waits_, std::move(program), std::move(answer)});
   shared_.operations.start(std::move(program), std::move(answer));
 }

@@ -117,8 +117,9 @@ class Session : public std::enable_shared_from_this<Session> {
   bool watch_is_broken_ = false;
   std::uint32_t watched_database_ = 0;
   std::size_t watched_bytes_ = 0;
-  std::uint64_t waits_ = 0;          // numbers the commands that wait for a lock
-  std::set<std::uint64_t> waiting_;  // those without an answer
+  std::uint64_t waits_ = 0;                        // numbers the commands that wait for a lock
+  std::set<std::uint64_t> waiting_;                // those without an answer
+  std::map<std::uint64_t, std::string> counting_;  // the INCR commands among those, with their keys
   std::list<Deferred> deferred_;
   std::uint64_t programs_ = 0;       // numbers the programs
   std::set<std::uint64_t> running_;  // those without an answer

@@ -107,5 +107,7 @@ const Script& value_write_script();
 const Script& value_release_script();
 const Script& value_overdue_script();
 const Script& value_index_script();
+// Exists while an agent audits long locks. It is the KEYS[1] of the scripts that concern all of them.
+inline constexpr std::string_view kAgentKey = "redlock:agent";
 
 }  // namespace redlock::redis

@@ -256,6 +256,25 @@ class Reports(NodeChangeTest):
         for login in ((), self.add_user("doctor")):
             self.assertEqual(self.missing(*login), [0, 0, 1000])
 
+    def limited_user(self, *patterns: str) -> tuple[str, ...]:
+        login = self.add_user("locker")
+        for node in self.nodes:
+            node.command("ACL", "SETUSER", "locker", "resetkeys", f"~lock:{self.name}", *patterns)
+        return login
+
+    def test_agent_that_is_limited_to_some_names_repairs_them(self) -> None:
+        self.leave_lock()
+        drop_copies(self.nodes[1])
+        for node in self.nodes:  # so that only the audit can find the lock
+            node.command("DEL", *(f"redlock:long1:{number}" for number in range(64)))
+        self.agent(*self.limited_user("~redlock:*"))
+        eventually(lambda: self.missing() == [0, 0, 0], "the lock is repaired")
+
+    def test_probe_names_the_keys_that_its_user_may_not_read(self) -> None:
+        login = self.limited_user("~redlock:guard", "~redlock:settling", "~redlock:voters")
+        result = self.expect(self.redlock(*login, "probe", self.nodes[1].url()), 0)
+        self.assert_mentions(result.stdout + result.stderr, "redlock:index1:*")
+
     def test_probe_waits_for_locks_of_other_prefixes(self) -> None:
         self.leave_lock(prefix="other:")
         drop_copies(self.nodes[1])

@@ -182,6 +182,14 @@ class Counters(AgentTest):
                 self.assert_mentions(writer.ask(*words).text, self.name, "INCR", "REDLOCK.ACQUIRE")
         self.assertEqual([writer.ask("EXISTS", self.name), writer.ask("EXISTS", self.name + ":writer")], [1, 0])
 
+    def test_pipelined_commands_find_the_counter(self) -> None:
+        client = self.connect(self.agent()[1])
+        for key in (f"{self.name}:{i}" for i in range(10)):
+            lines = (("INCR", key), ("EXISTS", key), ("EXPIRE", key, "100"), ("INCR", key), ("DEL", key))
+            client.socket.sendall(b"".join(command(*words) for words in lines))
+            first, exists, expires, second, deleted = (client.read() for _ in lines)
+            self.assertEqual([exists, expires, second > first, deleted], [1, 1, True, 1])
+
     def test_a_counter_expires_when_its_client_says(self) -> None:
         reader, writer = self.counted()
         self.assertEqual(reader.ask("PEXPIRE", self.name, "100"), 1)

@@ -36,7 +36,7 @@ std::optional<IndexAnswer> index_failure(const uv::RawAnswer& answer) {
 Question ask_for_buckets(int first, int count) {
   std::vector<std::string> words{"MGET"};
   for (int i = 0; i < count; ++i) words.push_back(bucket_key(first + i));
-  return Question().add({words.begin(), words.end()}).add({"TIME"}).add({"PTTL", "redlock:agent"});
+  return Question().add({words.begin(), words.end()}).add({"TIME"}).add({"PTTL", redis::kAgentKey});
 }
 
 // Converts the stored lines, "END TOKEN VERSION KEY", to the text of a page.
@@ -64,11 +64,9 @@ struct IndexRead {
   NodeAdmin::Done<IndexAnswer> done;
 
   void by_script() const {
-    const std::string key = bucket_key(range.first);
-    const Question question =
-        Question().add({"EVAL", redis::value_index_script().text(), "1", key, "", std::to_string(range.first),
-                        std::to_string(range.count), std::to_string(core::IndexPage::kMaxBytes), "",
-                        std::to_string(key.size())});
+    const Question question = Question().add(
+        {"EVAL", redis::value_index_script().text(), "1", redis::kAgentKey, "", std::to_string(range.first),
+         std::to_string(range.count), std::to_string(core::IndexPage::kMaxBytes), ""});
     host.raw(node, question.resp, question.replies, timeout, [self = *this](const uv::RawAnswer& answer) {
       auto failure = index_failure(answer);
       if (failure && failure->cause == Cause::permission)

@@ -55,8 +55,10 @@ std::string long_locks_text(std::size_t count) {
 
 std::string EndangeredLocks::description(const std::string& prefix) const {
   const std::string& key = keys.begin()->second;
-  const std::string name = key.starts_with(prefix) ? "'" + printable(key.substr(prefix.size())) + "'"
-                                                   : "'" + printable(key) + "' (which has another prefix)";
+  const std::string name =
+      key.starts_with(prefix)
+          ? "'" + printable(key.substr(prefix.size())) + "'"
+          : "'" + printable(key) + "' (a key with another prefix, which 'break' needs as --prefix)";
   return keys.size() == 1 ? "the long lock " + name
                           : long_locks_text(keys.size()) + ", including " + name + ",";
 }

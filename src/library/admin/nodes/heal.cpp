@@ -159,8 +159,8 @@ class HealCall {
 
 }  // namespace
 
-expected<Init, Error> detail::heal_nodes(const ClientOptions& options, const std::vector<std::string>& nodes,
-                                         const HealOptions& call) {
+expected<Init, Error> heal_nodes(const ClientOptions& options, const std::vector<std::string>& nodes,
+                                 const HealOptions& call) {
   if (!options.guard.enabled)
     return invalid("data-loss detection (the guard) is disabled, so the nodes need no initialization");
   if (nodes.empty()) return invalid("no node was specified");

@@ -91,7 +91,11 @@ class NodeWatch {
     if (!backlog.is_complete) {
       found.why = "too few nodes responded to the scan for long locks (locks that outlast max_ttl)";
     } else if (backlog.locks == 0) {
-      if (!backlog.is_checked)
+      if (backlog.is_denied)
+        found.why =
+            "long locks were not checked, because the user may not read redlock:index1:*; if agents "
+            "use these nodes, allow ~redlock:* before you restart another node";
+      else if (!backlog.is_checked)
         found.why =
             "too few nodes are available to check whether this node is missing any locks that outlast "
             "max_ttl";

@@ -34,6 +34,7 @@ RepairWatch::Backlog RepairWatch::compare(OneShot& shot, core::Node node) {
     if (!listed_.has(node) || !has_majority()) {
       if (!(listed_ | denied_).has(node) || !may_go_unchecked()) return {.is_complete = false};
       backlog.is_checked = false;
+      backlog.is_denied = denied_.has(node);
     }
     for (const auto& page : pages_) backlog.has_agent = backlog.has_agent || (page && page->has_agent);
     for (const core::Defect& defect : core::find_defects(pages_, max_ttl_))

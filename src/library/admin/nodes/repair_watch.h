@@ -20,6 +20,7 @@ class RepairWatch {
     bool has_agent = false;   // an agent has run lately, so waiting will help
     bool is_complete = true;  // false: too few nodes answered in time
     bool is_checked = true;   // false: too few nodes can be asked, so more locks may be missing
+    bool is_denied = false;   // the user may not read the probed node's index
   };
 
   RepairWatch(bool probe_stays, core::Millis max_ttl) : max_ttl_(max_ttl), is_spot_check_(!probe_stays) {}

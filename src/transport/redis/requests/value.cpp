@@ -7,6 +7,7 @@
 #include "core/lease/long_index.h"
 #include "redis/requests/reading.h"
 #include "redis/requests/request_codec.h"
+#include "redis/scripts.h"
 
 namespace redlock::redis {
 namespace {
@@ -34,6 +35,7 @@ void append(const core::ValueRequest& request, const Target& to) {
   const TokenDigits token(request.token);
   const std::string version = core::version_text(request.version);
   const Digits stay(core::longest_life(request.max_ttl));
+  const Target any_lock{to.out, kAgentKey, to.by_text};
   switch (request.step) {
     case ValueStep::read:
       return append_script(to, script, request.token == Token{} ? Text() : Text(token), Text(), stay);
@@ -54,11 +56,11 @@ void append(const core::ValueRequest& request, const Target& to) {
                            Text(request.hand_over == core::HandOver::ours ? "2" : "0"), version,
                            request.tombstone ? Text(request.texts->body) : Text(), stay, bucket_of(request));
     case ValueStep::index:
-      return append_script(to, script, core::escape_key(to.key), std::to_string(request.range.first),
+      return append_script(any_lock, script, core::escape_key(to.key), std::to_string(request.range.first),
                            std::to_string(request.range.count), std::to_string(core::IndexPage::kMaxBytes),
                            request.announces ? Text(Digits(core::agent_timeout(request.max_ttl))) : Text());
     case ValueStep::overdue:
-      return append_script(to, script, stay);
+      return append_script(any_lock, script, stay);
   }
 }
 

@@ -1,13 +1,12 @@
 -- Reads a page of the index of long locks (parts/value_list.lua), and the TTL of each key on it.
 --
--- KEYS[1]  the prefix of the locks, with the tag of a cluster's slot. Locks with another prefix are left out
--- ARGV[1]  the prefix alone, escaped like the keys in the index
+-- KEYS[1]  redlock:agent, after the tag of a cluster's slot. The prefix is no key, because an ACL may forbid it
+-- ARGV[1]  the prefix of the locks, escaped like the keys in the index. Locks with another prefix are left out
 -- ARGV[2]  the first bucket
 -- ARGV[3]  the number of buckets
 -- ARGV[4]  the size in bytes from which a page overflows. A single bucket is cut off at twice that size instead
 -- ARGV[5]  empty: nothing is changed. Otherwise expired entries are dropped, and if the page has entries, the node
 --          notes for so many ms that an agent is running
--- ARGV[6]  optional: so many bytes at the end of KEYS[1] are not part of the prefix. An ACL may forbid an empty key
 --
 -- Returns {1, 0, clock, text of core::IndexPage}.
 local clock = redis.call('TIME')
@@ -21,7 +20,7 @@ local buckets = redis.call('MGET', unpack(names))
 for _, lines in ipairs(buckets) do size = size + (lines and #lines or 0) end
 if size > limit and count > 1 then return {1, 0, clock, '01\n'} end
 local function unescape(digits) return string.char(tonumber(digits, 16)) end
-local page, prefix = {}, string.sub(KEYS[1], 1, -1 - (ARGV[6] or 0))
+local page, slot = {}, string.match(KEYS[1], '^{.-}') or ''
 for i, lines in ipairs(buckets) do
   local at, kept, from = 1, '', 1
   while lines and at < #lines and at < 2 * limit do
@@ -29,9 +28,9 @@ for i, lines in ipairs(buckets) do
     if expected <= 0 then
       kept, from = kept .. string.sub(lines, from, at - 1), ends + 1
     elseif string.sub(lines, at + 88, at + 87 + #ARGV[1]) == ARGV[1] then
-      local name = string.sub(lines, at + 88 + #ARGV[1], ends - 1)
+      local name = string.sub(lines, at + 88, ends - 1)
       if string.find(name, '%', 1, true) then name = string.gsub(name, '%%(%x%x)', unescape) end
-      local key = prefix .. name
+      local key = slot .. name
       local ttl = redis.pcall('GET', key) == string.sub(lines, at + 14, at + 45) and redis.call('PTTL', key) or 0
       -- The entry of a key that this user may not read is taken at its word.
       if ttl == 0 and type(redis.pcall('PTTL', key)) == 'table' then ttl = expected end
@@ -44,6 +43,6 @@ for i, lines in ipairs(buckets) do
     if kept == '' then redis.pcall('DEL', names[i]) else redis.pcall('SET', names[i], kept, 'KEEPTTL') end
   end
 end
-if #page > 0 and ARGV[5] ~= '' then redis.pcall('SET', 'redlock:agent', '1', 'PX', ARGV[5]) end
-local has_agent = #page > 0 and redis.call('PTTL', 'redlock:agent') > 0
+if #page > 0 and ARGV[5] ~= '' then redis.pcall('SET', KEYS[1], '1', 'PX', ARGV[5]) end
+local has_agent = #page > 0 and redis.call('PTTL', KEYS[1]) > 0
 return {1, 0, clock, (has_agent and '10\n' or '00\n') .. table.concat(page)}
