@@ -79,12 +79,7 @@ const char* consequence(const NodeProbe& probe) {
   return probe.stops_clients ? "; no client can acquire locks" : "; its vote does not count";
 }
 
-}  // namespace
-
-// ---- does the node vote? ---------------------------------------------------------------------------------
-
-void check_state(const NodeFacts& node, Findings& out) {
-  const NodeProbe& probe = node.probe;
+void check_lock_permissions(const NodeFacts& node, Findings& out) {
   if (!node.missing_grants.empty())
     out.add(Severity::error, "missing-privileges", node,
             "the user lacks the privileges required to acquire locks", node.missing_grants);
@@ -92,6 +87,15 @@ void check_state(const NodeFacts& node, Findings& out) {
     out.add(Severity::note, "limited-user", node,
             "the user may access only some of the keys " + printable(node.limited_keys) + ", or none",
             "if locks are denied, check the key patterns in the user's permissions (ACL)");
+}
+
+}  // namespace
+
+// ---- does the node vote? ---------------------------------------------------------------------------------
+
+void check_state(const NodeFacts& node, Findings& out) {
+  const NodeProbe& probe = node.probe;
+  check_lock_permissions(node, out);
   if (!node.table_conflict.empty()) {
     if (probe.lacks_tables)
       return out.add(Severity::error, "refused", node, node.table_conflict,
