@@ -59,7 +59,9 @@ def prepare() -> None:
 
 def start_upstream_dns(engine: int) -> None:
     """Gives the engine's host a DNS server that knows another machine named node1."""
-    server = NameServer("127.0.0.77")
+    # Not a loopback address: with `dns_opt`, older engines would look for that inside the container, and resolve nothing.
+    run("ip", "address", "add", "192.0.2.77/32", "dev", "lo")
+    server = NameServer("192.0.2.77")
     for name in ("node1", "node1.office.test"):
         server.set(name, "127.0.0.78")
     file = server.settings(Path(TOP.name), search="office.test")["/etc/resolv.conf"]
