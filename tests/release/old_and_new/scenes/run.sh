@@ -21,7 +21,7 @@ redlock run --ttl 20s a -- sh -c 'redlock break --yes --now a >/dev/null' # its 
 redlock run --ttl 2s a -- sleep 3
 redlock run --ttl 1s --max-hold 2s a -- sleep 20
 redlock run --ttl 2s --max-hold 3s --grace 300ms a -- sh -c 'trap "" TERM; sleep 20; sleep 20'
-SEND=TERM redlock run --ttl 20s a -- sleep 20
+SEND=TERM AFTER_OUTPUT=1 redlock run --ttl 20s a -- sh -c 'echo started; exec sleep 20'
 
 quietly redlock acquire --ttl 30s held
 everywhere held
