@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "blocking/wakeups.h"
 #include "floor_worker.h"
+#include "lock/api/blocking/wakeups.h"
 #include "loop.h"
 #include "loop_peer.h"
 #include "worker_threads.h"

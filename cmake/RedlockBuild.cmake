@@ -68,35 +68,30 @@ function(redlock_reuse_standard_headers)
   endif()
 endfunction()
 
-# An include starts with the name of a layer, as in "core/session.h", whichever group of src has that layer.
-set(redlock_include_roots src/protocol src/transport src/databases src/library src/agent src)
-list(TRANSFORM redlock_include_roots PREPEND "${PROJECT_SOURCE_DIR}/")
-
 # A project that adds this one compiles only the libraries that it links or installs.
 set(redlock_only_if_linked "")
 if(NOT PROJECT_IS_TOP_LEVEL)
   set(redlock_only_if_linked EXCLUDE_FROM_ALL)
 endif()
 
-# redlock_layer(name directory [COLD] [LINK target...]) adds the static library of one folder of src. It contains all .cpp files of
-# the folder and one level below. It can include only the folders that it links; scripts/checks/layers checks that as well.
+# redlock_layer(name directory [COLD] [LINK target...]) adds the static library of one directory of src. It contains all .cpp
+# files of the directory and one level below. It may include only the layers that it links; scripts/checks/layers checks that as well.
 function(redlock_layer name directory)
   cmake_parse_arguments(ARG COLD "" "LINK" ${ARGN})
-  file(GLOB sources CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/${directory}/*.cpp"
-    "${CMAKE_CURRENT_SOURCE_DIR}/${directory}/*/*.cpp")
+  get_filename_component(directory "${directory}" ABSOLUTE)
+  file(GLOB sources CONFIGURE_DEPENDS "${directory}/*.cpp" "${directory}/*/*.cpp")
   add_library(redlock_${name} STATIC ${redlock_only_if_linked} ${sources})
   redlock_reuse_standard_headers(redlock_${name})
   if(ARG_COLD)
     target_compile_options(redlock_${name} PRIVATE ${redlock_cold_code_options})
   endif()
-  # A project that adds this one sees only the public headers. Otherwise our core/base/time.h could hide a file of the same name
-  # there.
+  # A project that adds this one sees only the public headers. Otherwise our admin/admin.h could hide a file of the same name there.
   set(inside PRIVATE)
   if(PROJECT_IS_TOP_LEVEL)
     set(inside PUBLIC)
   endif()
   target_include_directories(redlock_${name} PUBLIC "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>"
-    ${inside} "$<BUILD_INTERFACE:${redlock_include_roots}>")
+    ${inside} "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/src>")
   target_link_libraries(redlock_${name} PUBLIC ${ARG_LINK} PRIVATE $<BUILD_INTERFACE:redlock_flags>)
   target_compile_features(redlock_${name} PUBLIC cxx_std_20)
 endfunction()

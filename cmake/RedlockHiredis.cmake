@@ -2,7 +2,7 @@
 #
 # hiredis 0.14 and 1.x have the same symbols but incompatible ABIs, and an application may link either. So the library
 # contains a private copy of the reader, taken from the system's libhiredis.a and renamed. Without a usable archive it
-# links the shared hiredis, and checks the loaded version at run time (src/transport/redis/hiredis_reader.h).
+# links the shared hiredis, and checks the loaded version at run time (src/lock/redis/hiredis_reader.h).
 #
 # Results:
 #   redlock_hiredis           the target for sources that call hiredis

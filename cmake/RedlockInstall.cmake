@@ -2,8 +2,10 @@
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 
-redlock_library(static)
-foreach(kind shared static)
+redlock_library(redlock_static STATIC ${redlock_all_layers})
+redlock_library(redlock_lock_only STATIC ${redlock_lock_layers})
+set_target_properties(redlock_lock_only PROPERTIES OUTPUT_NAME redlock-lock EXPORT_NAME lock)
+foreach(kind shared static lock_only)
   install(TARGETS redlock_${kind} EXPORT redlock-${kind}
     LIBRARY COMPONENT runtime NAMELINK_COMPONENT development
     ARCHIVE COMPONENT development
@@ -25,7 +27,7 @@ endif()
 
 # Files for find_package(redlock). The public headers need tl::expected. Only the static library needs the other packages.
 set(package_dir "${CMAKE_INSTALL_LIBDIR}/cmake/redlock")
-foreach(set shared static ${redlock_parts})
+foreach(set shared static lock_only ${redlock_parts})
   install(EXPORT redlock-${set} NAMESPACE redlock:: DESTINATION "${package_dir}" FILE redlock-${set}.cmake COMPONENT development)
 endforeach()
 configure_package_config_file(cmake/redlock-config.cmake.in redlock-config.cmake INSTALL_DESTINATION "${package_dir}")

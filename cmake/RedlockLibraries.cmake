@@ -15,17 +15,16 @@ foreach(driver IN LISTS redlock_drivers)
 endforeach()
 list(APPEND redlock_mariadb_needs OpenSSL::Crypto)
 
-function(redlock_library kind) # shared, static
-  set(shipped ${redlock_hiredis_object})
-  foreach(layer core options client record redis process uv sql blocking async admin)
-    list(APPEND shipped "$<TARGET_OBJECTS:redlock_${layer}>")
-  endforeach()
-  string(TOUPPER ${kind} kind_of_library)
-  add_library(redlock_${kind} ${kind_of_library} ${shipped})
-  set_target_properties(redlock_${kind} PROPERTIES OUTPUT_NAME redlock EXPORT_NAME redlock LINKER_LANGUAGE CXX)
-  target_compile_features(redlock_${kind} INTERFACE cxx_std_20)
-  target_include_directories(redlock_${kind} INTERFACE "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>")
-  target_link_libraries(redlock_${kind} INTERFACE tl::expected
+set(redlock_lock_layers core config client redis os net api)
+set(redlock_all_layers ${redlock_lock_layers} record sql admin)
+
+function(redlock_library target kind) # SHARED or STATIC, then the layers
+  list(TRANSFORM ARGN REPLACE ".+" "$<TARGET_OBJECTS:redlock_\\0>" OUTPUT_VARIABLE objects)
+  add_library(${target} ${kind} ${redlock_hiredis_object} ${objects})
+  set_target_properties(${target} PROPERTIES OUTPUT_NAME redlock EXPORT_NAME redlock LINKER_LANGUAGE CXX)
+  target_compile_features(${target} INTERFACE cxx_std_20)
+  target_include_directories(${target} INTERFACE "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>")
+  target_link_libraries(${target} INTERFACE tl::expected
     PRIVATE ${redlock_hiredis_library} PkgConfig::libuv OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
 endfunction()
 
@@ -36,7 +35,7 @@ if(BUILD_SHARED_LIBS AND NOT PROJECT_IS_TOP_LEVEL)
 endif()
 
 if(REDLOCK_INSTALL OR redlock_as_shared)
-  redlock_library(shared)
+  redlock_library(redlock_shared SHARED ${redlock_all_layers})
   configure_file(cmake/libredlock.map.in cmake/libredlock.map @ONLY)
   set_target_properties(redlock_shared PROPERTIES VERSION ${PROJECT_VERSION} SOVERSION ${redlock_abi}
     LINK_DEPENDS "${PROJECT_BINARY_DIR}/cmake/libredlock.map")

@@ -22,7 +22,7 @@ foreach(library uv_a lua5.1 lua5.1-cjson ssl crypto)
 endforeach()
 
 add_library(redlock_main OBJECT EXCLUDE_FROM_ALL src/cli/main.cpp)
-target_include_directories(redlock_main PUBLIC include ${redlock_include_roots})
+target_include_directories(redlock_main PUBLIC include "${PROJECT_SOURCE_DIR}/src")
 target_link_libraries(redlock_main PUBLIC redlock_flags)
 
 # Builds NAME/redlock. LAYER is the target that contains the DRIVERS.

@@ -1,10 +1,17 @@
-# The folders are named for what their tests need; cmake/RedlockTests.cmake has the functions that add tests.
+# cmake/RedlockTests.cmake has the functions that add tests.
 add_subdirectory(support)
-add_subdirectory(unit)
-add_subdirectory(model)
-add_subdirectory(redis)
+
+# Each of these tests the product in the directory of src with the same name.
+add_subdirectory(lock)
+add_subdirectory(admin)
 add_subdirectory(databases)
-add_subdirectory(program)
+add_subdirectory(agent)
+add_subdirectory(cli)
+add_subdirectory(prometheus)
+redlock_test(testing_test GROUP quick LABELS threads FOLDERS testing LINK redlock::testing redlock::lock)
+
+# These test several products together.
+add_subdirectory(model)
 add_subdirectory(outside)
 add_subdirectory(release)
 add_subdirectory(deploy)

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "counting.h"
-#include "redis/codec.h"
-#include "redis/guard_wire.h"
+#include "lock/redis/codec.h"
+#include "lock/redis/guard_wire.h"
 
 namespace redlock::bench {
 

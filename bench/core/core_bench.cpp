@@ -1,10 +1,10 @@
-// Times the state machines of src/protocol/core alone, that is, the cost of a decision without any network.
+// Times the state machines of src/lock/core alone, that is, the cost of a decision without any network.
 #include <benchmark/benchmark.h>
 
-#include "core/acquire/attempt.h"
-#include "core/session.h"
-#include "core/vote/votes.h"
 #include "counting.h"
+#include "lock/core/acquire/attempt.h"
+#include "lock/core/session.h"
+#include "lock/core/vote/votes.h"
 
 namespace redlock::bench {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "redlock/result.h"
-#include "support/verify/one_redis.h"
+#include "tests/support/verify/one_redis.h"
 
 namespace redlock::chaos {
 

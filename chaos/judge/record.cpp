@@ -10,7 +10,7 @@
 #include <iterator>
 #include <utility>
 
-#include "support/verify/validity.h"
+#include "tests/support/verify/validity.h"
 
 namespace redlock::chaos {
 namespace {

@@ -17,9 +17,9 @@
 
 #include "event.h"
 #include "redlock/result.h"
-#include "support/verify/history.h"
-#include "support/verify/one_redis.h"
-#include "support/verify/spans.h"
+#include "tests/support/verify/history.h"
+#include "tests/support/verify/one_redis.h"
+#include "tests/support/verify/spans.h"
 
 namespace redlock::chaos {
 

@@ -7,8 +7,8 @@
 #include <map>
 #include <utility>
 
-#include "support/verify/registers.h"
-#include "support/verify/validity.h"
+#include "tests/support/verify/registers.h"
+#include "tests/support/verify/validity.h"
 
 namespace redlock::chaos {
 namespace {

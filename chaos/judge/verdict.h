@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "record.h"
-#include "support/verify/fencing_order.h"
-#include "support/verify/mutual_exclusion.h"
-#include "support/verify/stalls.h"
+#include "tests/support/verify/fencing_order.h"
+#include "tests/support/verify/mutual_exclusion.h"
+#include "tests/support/verify/stalls.h"
 #include "waits.h"
 
 namespace redlock::chaos {

@@ -6,7 +6,7 @@
 #include <map>
 #include <string_view>
 
-#include "support/verify/validity.h"
+#include "tests/support/verify/validity.h"
 
 namespace redlock::chaos {
 namespace {

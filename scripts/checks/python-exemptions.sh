@@ -17,19 +17,19 @@ unchecked=(
   scripts/shared/{headless,metrics,relink,standalone}
   tests/model/sim/replays tests/outside/monitoring/{dashboard,picture,prometheus_server,real_run,test_dashboard,test_rules}
   tests/outside/order_service/{test_page,test_run}
-  tests/program/cli/{support,test_bench,test_break,test_commands,test_completion,test_config,test_connection_strings,test_errors}
-  tests/program/cli/{test_exporter,test_fixtures,test_guard,test_list,test_lock_space,test_pages,test_password_command}
-  tests/program/cli/{test_registry,test_replace,test_schema,test_secrets,test_sentinel,test_story,test_tls,test_units,test_usage}
-  tests/program/run/{test_at_least,test_holder,test_lost,test_metrics_file,test_run,test_several,test_shared,test_terminal}
-  tests/program/run/test_timed tests/release/cost/{compare,compare_observer}
+  tests/cli/commands/{support,test_bench,test_break,test_commands,test_completion,test_config,test_connection_strings,test_errors}
+  tests/cli/commands/{test_exporter,test_fixtures,test_guard,test_list,test_lock_space,test_pages,test_password_command}
+  tests/cli/commands/{test_registry,test_replace,test_schema,test_secrets,test_sentinel,test_story,test_tls,test_units,test_usage}
+  tests/cli/run/{test_at_least,test_holder,test_lost,test_metrics_file,test_run,test_several,test_shared,test_terminal}
+  tests/cli/run/test_timed tests/release/cost/{compare,compare_observer}
   tests/release/old_and_new/{abi,adaptations,agents,clients,commands,compare,crowd,databases,differences,mistakes,programs,record}
   tests/release/old_and_new/{released_tests,stalls,test_old_and_new,versions}
-  tests/release/package/{test_added,test_package,test_symbols,test_versions,use_installed} tests/unit/prometheus/test_text
+  tests/release/package/{test_added,test_package,test_symbols,test_versions,use_installed} tests/prometheus/test_text
 )
 # Exempt from the type check only.
 untyped=(
-  chaos/harness/names tests/outside/clients/{replayed,test_frameworks} tests/program/agent/{test_kills,test_own_commands}
-  tests/program/cli/{test_health,test_probe} tests/program/run/{test_names,test_warden}
+  chaos/harness/names tests/outside/clients/{replayed,test_frameworks} tests/agent/commands/{test_kills,test_own_commands}
+  tests/cli/commands/{test_health,test_probe} tests/cli/run/{test_names,test_warden}
   tests/release/{test_portable,test_refusals}
 )
 # Exempt from the format check only.

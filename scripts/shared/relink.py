@@ -9,7 +9,7 @@ import subprocess
 from pathlib import Path
 
 FOLDERS = ("src", "include")
-SCRIPTS = "src/transport/redis/scripts"
+SCRIPTS = "src/lock/redis/scripts"
 INCLUDES = "-include random -include thread"  # so that a change may delay something by chance
 
 
@@ -45,7 +45,7 @@ def patched_program(root: Path, build: Path, target: str, texts: dict[str, str],
     for name, text in texts.items():
         (work / name).write_text(text, encoding="utf-8")
     changed = [root / (f"{SCRIPTS}.cpp" if name.endswith(".lua") else name) for name in texts]
-    header = (work / SCRIPTS).with_name("redis") / "script_texts.h"  # where scripts.cpp looks first
+    header = (work / SCRIPTS).with_name("script_texts.h")  # the include path has the sources before the build directory
     output(["cmake", f"-DFOLDER={work / SCRIPTS}", f"-DHEADER={header}", "-P", "cmake/EmbedLua.cmake"], root)
 
     *steps, link = output(["ninja", "-t", "commands", target], build).splitlines()

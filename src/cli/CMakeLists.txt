@@ -33,7 +33,7 @@ foreach(source IN LISTS sources exporter agent)
   endif()
   set_source_files_properties("${source}" PROPERTIES UNITY_GROUP ${unit})
 endforeach()
-target_include_directories(redlock_cli PUBLIC "$<BUILD_INTERFACE:${redlock_include_roots}>")
+target_include_directories(redlock_cli PUBLIC "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/src>")
 target_link_libraries(redlock_cli PUBLIC redlock CLI11::CLI11 fmt::fmt nlohmann_json::nlohmann_json
                                   PRIVATE $<BUILD_INTERFACE:redlock_flags>)
 if(redlock_with_prometheus)
@@ -57,7 +57,7 @@ set_target_properties(redlock_program PROPERTIES OUTPUT_NAME redlock)
 target_link_libraries(redlock_program PRIVATE redlock_cli redlock_flags)
 redlock_reuse_standard_headers(redlock_cli)
 
-# Writes the table of options into the pages under docs/; tests/program/cli checks that they are up to date.
+# Writes the table of options into the pages under docs/; tests/cli/commands checks that they are up to date.
 if(REDLOCK_BUILD_TESTS)
   file(GLOB pages CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/pages/*.cpp")
   add_executable(redlock_pages ${pages})

@@ -18,9 +18,9 @@
 #include "cli/settings/option_names.h"
 #include "cli/settings/secrets.h"
 #include "cli/system/standard_error.h"
-#include "options/text/setting_name.h"
-#include "process/descriptors.h"
-#include "process/thread.h"
+#include "lock/config/text/setting_name.h"
+#include "lock/os/descriptors.h"
+#include "lock/os/thread.h"
 #include "redlock/name.h"
 
 namespace redlock::cli {
@@ -107,7 +107,7 @@ int start(const std::vector<std::string>& words, Output& output) {
 Failure failure_of(const std::exception& error) {
   const auto* system = dynamic_cast<const std::system_error*>(&error);
   if (system != nullptr && system->code() == std::errc::resource_unavailable_try_again)
-    return internal(fmt::format("cannot start a thread: {}", process::kThreadLimit));
+    return internal(fmt::format("cannot start a thread: {}", os::kThreadLimit));
   const bool full = system != nullptr && system->code() == std::errc::too_many_files_open;
   return internal(std::string(error.what()) + (full ? "; raise the open file limit (ulimit -n)" : ""));
 }
@@ -131,7 +131,7 @@ int main(int argc, char** argv) {
   Output output;
   int code = number(Exit::internal);
   try {
-    redlock::process::occupy_standard_descriptors();
+    redlock::os::occupy_standard_descriptors();
     std::set_terminate(on_terminate);
     redlock::options::program_setting_name = option_for;
     const std::vector<std::string> words(argv + std::min(argc, 1), argv + argc);

@@ -3,13 +3,16 @@
 redlock_test(scenarios_test GROUP quick FOLDERS scenarios LINK redlock_client)
 target_compile_definitions(scenarios_test PRIVATE REDLOCK_SCENARIOS="${CMAKE_CURRENT_SOURCE_DIR}/scenarios")
 
+# The checkers of recorded histories.
+redlock_test(verify_test GROUP quick LABELS computes FOLDERS verify LINK redlock_verify)
+
 # The simulator.
 file(GLOB_RECURSE world_sources CONFIGURE_DEPENDS sim/*.cpp)
 file(GLOB sim_tests CONFIGURE_DEPENDS sim/*_test.cpp)
 set(run_source "${CMAKE_CURRENT_SOURCE_DIR}/sim/sim_run.cpp")
 list(REMOVE_ITEM world_sources ${sim_tests} "${run_source}")
 add_library(redlock_sim_world STATIC ${world_sources})
-target_include_directories(redlock_sim_world PUBLIC "${PROJECT_SOURCE_DIR}/tests")
+target_include_directories(redlock_sim_world PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(redlock_sim_world PUBLIC redlock_keeper redlock_record redlock_verify PRIVATE redlock_flags)
 add_executable(sim_run "${run_source}")
 target_link_libraries(sim_run PRIVATE redlock_sim_world redlock_flags)
@@ -53,7 +56,7 @@ redlock_command_test(sim_tables_contention GROUP main LABELS computes NEEDS sim_
 file(GLOB search_sources CONFIGURE_DEPENDS search/*.cpp)
 add_executable(search_run ${search_sources})
 set_target_properties(search_run PROPERTIES RUNTIME_OUTPUT_DIRECTORY search OUTPUT_NAME search)
-target_include_directories(search_run PRIVATE "${PROJECT_SOURCE_DIR}/tests")
+target_include_directories(search_run PRIVATE "${PROJECT_SOURCE_DIR}")
 target_link_libraries(search_run PRIVATE redlock_core redlock_flags)
 redlock_command_test(search_quick GROUP main LABELS computes SECONDS 15 NEEDS search_run COMMAND $<TARGET_FILE:search_run> --quick)
 if(NOT REDLOCK_SANITIZE)

@@ -20,7 +20,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path += [str(ROOT / "scripts"), str(ROOT / "tests/program/cli")]
+sys.path += [str(ROOT / "scripts"), str(ROOT / "tests/cli/commands")]
 sys.dont_write_bytecode = True
 os.environ["REDLOCK_PROGRAM"] = ""  # the fixtures only start nodes here
 

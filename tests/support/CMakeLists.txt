@@ -3,16 +3,19 @@
 # Checkers of recorded histories. They use only the standard library, and serve the simulator and the tests on real nodes.
 file(GLOB sources CONFIGURE_DEPENDS verify/*.cpp)
 add_library(redlock_verify STATIC ${sources})
-target_include_directories(redlock_verify PUBLIC "${PROJECT_SOURCE_DIR}/tests")
+target_include_directories(redlock_verify PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(redlock_verify PRIVATE redlock_flags)
 
 # Real and scripted servers, and what lies between them and a client.
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 add_library(redlock_fixtures STATIC ${sources})
-target_include_directories(redlock_fixtures PUBLIC "${PROJECT_SOURCE_DIR}/tests")
+target_include_directories(redlock_fixtures PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_options(redlock_fixtures PRIVATE -O0)
 target_link_libraries(redlock_fixtures PUBLIC redlock::redlock PkgConfig::hiredis Threads::Threads OpenSSL::SSL OpenSSL::Crypto
   GTest::gtest PRIVATE redlock_flags)
+
+add_executable(as_root programs/as_root.cpp)
+target_link_libraries(as_root PRIVATE redlock_flags)
 
 add_executable(static_end programs/static_end.cpp)
 target_link_libraries(static_end PRIVATE redlock::redlock redlock_flags)

@@ -1,6 +1,6 @@
 // The keys use elliptic curves, because such keys are made quickly. Each call that can fail is checked: an incomplete
 // certificate would make a test fail, or pass, for the wrong reason.
-#include "support/certificates.h"
+#include "tests/support/certificates.h"
 
 #include <openssl/evp.h>
 #include <openssl/pem.h>

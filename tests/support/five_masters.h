@@ -11,7 +11,7 @@
 #include <thread>
 
 #include "redlock/lock_manager.h"
-#include "support/redis_server.h"
+#include "tests/support/redis_server.h"
 
 namespace redlock::test {
 

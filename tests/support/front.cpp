@@ -1,5 +1,5 @@
 // All clients of the proxy share one connection to the server, logged in as the default user.
-#include "support/front.h"
+#include "tests/support/front.h"
 
 #include <stdexcept>
 #include <thread>

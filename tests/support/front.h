@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
-#include "support/fake_server.h"
-#include "support/redis_server.h"
+#include "tests/support/fake_server.h"
+#include "tests/support/redis_server.h"
 
 namespace redlock::test {
 

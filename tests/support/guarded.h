@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "redlock/lock_manager.h"
-#include "support/five_masters.h"
-#include "support/redis_server.h"
-#include "support/relay.h"
+#include "tests/support/five_masters.h"
+#include "tests/support/redis_server.h"
+#include "tests/support/relay.h"
 
 namespace redlock::test {
 

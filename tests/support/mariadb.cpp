@@ -1,4 +1,4 @@
-#include "support/mariadb.h"
+#include "tests/support/mariadb.h"
 
 #include <pwd.h>
 #include <unistd.h>
@@ -7,8 +7,8 @@
 #include <stdexcept>
 #include <utility>
 
-#include "support/five_masters.h"
-#include "support/redis_server.h"
+#include "tests/support/five_masters.h"
+#include "tests/support/redis_server.h"
 
 namespace redlock::test {
 namespace {

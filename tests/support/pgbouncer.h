@@ -9,8 +9,8 @@
 #include <fstream>
 #include <string>
 
-#include "support/postgres.h"
-#include "support/redis_server.h"
+#include "tests/support/postgres.h"
+#include "tests/support/redis_server.h"
 
 namespace redlock::test {
 

@@ -1,6 +1,6 @@
 // Starts and ends a PostgreSQL server for a test. The server does not sync its data to disk, because the test
 // deletes it anyway.
-#include "support/postgres.h"
+#include "tests/support/postgres.h"
 
 #include <fcntl.h>
 #include <glob.h>
@@ -21,8 +21,8 @@
 #include <thread>
 #include <utility>
 
-#include "support/program.h"
-#include "support/redis_server.h"
+#include "tests/support/program.h"
+#include "tests/support/redis_server.h"
 
 namespace redlock::test {
 namespace {

@@ -1,6 +1,6 @@
 // The program writes to a file and not to a pipe. So the test need not read while the program runs, and the output of a
 // killed program is complete.
-#include "support/program.h"
+#include "tests/support/program.h"
 
 #include <fcntl.h>
 #include <signal.h>
@@ -14,7 +14,7 @@
 #include <sstream>
 #include <stdexcept>
 
-#include "support/five_masters.h"
+#include "tests/support/five_masters.h"
 
 namespace redlock::test {
 namespace {

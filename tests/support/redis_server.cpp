@@ -1,6 +1,6 @@
 // Another program may take a free port before the server does. So a server that does not start is tried on another
 // port.
-#include "support/redis_server.h"
+#include "tests/support/redis_server.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>

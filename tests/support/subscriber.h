@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "support/transport.h"
-#include "uv/redis/subscription.h"
+#include "lock/net/redis/subscription.h"
+#include "tests/support/transport.h"
 
 namespace redlock::test {
 
@@ -57,10 +57,10 @@ class Subscriber {
   std::vector<redis::HeardHandOver> heard;
 
  private:
-  uv::Subscription::Events events() {
-    uv::Subscription::Events events;
+  net::Subscription::Events events() {
+    net::Subscription::Events events;
     events.ask = [this](const std::string& resp, core::Micros timeout,
-                        std::function<void(uv::RawAnswer)> done) {
+                        std::function<void(net::RawAnswer)> done) {
       transport.connection->raw(resp, 1, timeout, std::move(done));
     };
     events.hand_over = [this](redis::HeardHandOver hand_over) {
@@ -76,7 +76,7 @@ class Subscriber {
     return events;
   }
 
-  uv::Subscription subscription_;
+  net::Subscription subscription_;
   bool inside_want_ = false;
 };
 

@@ -1,4 +1,4 @@
-#include "support/timed.h"
+#include "tests/support/timed.h"
 
 #include <sched.h>
 

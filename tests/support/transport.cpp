@@ -1,5 +1,5 @@
 // At the end of each loop iteration, Transport delivers replies and writes requests, as UvHost does in a real client.
-#include "support/transport.h"
+#include "tests/support/transport.h"
 
 #include <thread>
 #include <utility>
@@ -40,11 +40,11 @@ Transport::Transport(NodeUrl url, TransportOptions options)
   shared_.iteration_end = &iteration_end_;
   shared_.connect_timeout = options.connect_timeout;
   shared_.min_node_timeout = options.min_node_timeout;
-  shared_.tls = uv::TlsContext(options.tls);
+  shared_.tls = net::TlsContext(options.tls);
   shared_.password_file = options.password_file;
   shared_.ask_again = options.ask_again;
   shared_.log = [this](LogLevel, std::string_view line) { log.emplace_back(line); };
-  uv::Connection::Events events;
+  net::Connection::Events events;
   events.reply = [this](const client::RequestTag& tag, const core::Reply& reply, std::string_view text) {
     EXPECT_FALSE(inside_send) << "a reply from inside send()";
     replies.push_back({tag.slot, reply, std::string(text)});
@@ -59,7 +59,7 @@ Transport::Transport(NodeUrl url, TransportOptions options)
     if (on_down) on_down();
   };
   events.heard = [this](const redis::Value& value) { return on_push && on_push(value); };
-  connection = std::make_unique<uv::Connection>(shared_, url, std::move(events));
+  connection = std::make_unique<net::Connection>(shared_, url, std::move(events));
 }
 
 Transport::~Transport() {
@@ -94,7 +94,7 @@ void Transport::raw(const std::vector<std::string_view>& words, core::Micros tim
   std::string resp;
   redis::append_command(resp, words);
   inside_send = true;
-  connection->raw(resp, 1, timeout, [this](uv::RawAnswer answer) {
+  connection->raw(resp, 1, timeout, [this](net::RawAnswer answer) {
     EXPECT_FALSE(inside_send) << "an answer from inside raw()";
     answers.push_back(std::move(answer));
   });

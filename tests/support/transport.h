@@ -1,4 +1,4 @@
-// One connection of src/transport/uv on a loop of its own, without a client. It records what the connection reports.
+// One connection of src/lock/net on a loop of its own, without a client. It records what the connection reports.
 // The destructor checks that no handle is left.
 #pragma once
 
@@ -13,8 +13,8 @@
 #include <string_view>
 #include <vector>
 
-#include "core/messages/request.h"
-#include "uv/redis/connection.h"
+#include "lock/core/messages/request.h"
+#include "lock/net/redis/connection.h"
 
 namespace redlock::test {
 
@@ -66,7 +66,7 @@ class Transport {
 
   uv_loop_t loop{};
   std::vector<Got> replies;
-  std::vector<uv::RawAnswer> answers;
+  std::vector<net::RawAnswer> answers;
   std::vector<std::string> log;
   int ups = 0;
   std::size_t replies_at_last_up = 0;
@@ -79,14 +79,14 @@ class Transport {
  private:
   void end_iteration(bool after_poll);
 
-  uv::Lifetime lifetime_;
-  uv::IterationEnd iteration_end_;
-  uv::HostContext shared_;
+  net::Lifetime lifetime_;
+  net::IterationEnd iteration_end_;
+  net::HostContext shared_;
   std::uint32_t next_slot_ = 0;
   bool closed_ = false;
 
  public:
-  std::unique_ptr<uv::Connection> connection;
+  std::unique_ptr<net::Connection> connection;
 };
 
 core::AcquireRequest acquire_request(std::uint64_t token = 1, core::Millis ttl = core::Millis{30000});

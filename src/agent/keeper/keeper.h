@@ -7,9 +7,9 @@
 #include <string>
 #include <utility>
 
-#include "keeper/locks/leases.h"
-#include "keeper/locks/locks.h"
-#include "keeper/nodes/nodes.h"
+#include "agent/keeper/locks/leases.h"
+#include "agent/keeper/locks/locks.h"
+#include "agent/keeper/nodes/nodes.h"
 
 namespace redlock::keeper {
 

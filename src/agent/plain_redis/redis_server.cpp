@@ -1,13 +1,13 @@
-#include "plain_redis/redis_server.h"
+#include "agent/plain_redis/redis_server.h"
 
 #include <optional>
 #include <string_view>
 #include <utility>
 
-#include "redis/codec.h"
-#include "redis/info.h"
-#include "uv/configure.h"
-#include "uv/hosted_client.h"
+#include "lock/net/configure.h"
+#include "lock/net/hosted_client.h"
+#include "lock/redis/codec.h"
+#include "lock/redis/info.h"
 
 namespace redlock::plain {
 namespace {
@@ -23,17 +23,17 @@ Answer answer_of(redis::Value& value) {
 auto configure(ClientOptions options) {
   options.guard.enabled = false;  // the guard would store its mark on this server
   options.waiting_line = false;
-  return uv::configure(options);
+  return net::configure(options);
 }
 
 }  // namespace
 
 struct RedisServer::Impl {
-  Impl(uv_loop_t* loop, uv::Configuration configuration)
+  Impl(uv_loop_t* loop, net::Configuration configuration)
       : label(configuration.client.node_labels.front()), hosted(loop, std::move(configuration)) {}
 
   // Each error begins with the server's address, so that it is not mistaken for an error of a lock node.
-  [[nodiscard]] expected<std::vector<Answer>, std::string> read(uv::RawAnswer raw) const {
+  [[nodiscard]] expected<std::vector<Answer>, std::string> read(net::RawAnswer raw) const {
     if (raw.cause != Cause::none)
       return unexpected<std::string>(label + ": " +
                                      (raw.text.empty() ? std::string(to_string(raw.cause)) : raw.text));
@@ -46,7 +46,7 @@ struct RedisServer::Impl {
   }
 
   std::string label;
-  uv::HostedClient hosted;
+  net::HostedClient hosted;
 };
 
 expected<std::unique_ptr<RedisServer>, Error> RedisServer::connect(uv_loop_t* loop,
@@ -68,7 +68,7 @@ void RedisServer::ask(const std::vector<Command>& commands, std::chrono::millise
     redis::append_command(bytes, std::vector<std::string_view>(command.begin(), command.end()));
   impl_->hosted.host().raw(
       core::node_at(0), bytes, static_cast<int>(commands.size()), timeout,
-      [this, answered = std::move(answered)](uv::RawAnswer raw) { answered(impl_->read(std::move(raw))); });
+      [this, answered = std::move(answered)](net::RawAnswer raw) { answered(impl_->read(std::move(raw))); });
 }
 
 void RedisServer::close() {
@@ -81,12 +81,12 @@ bool is_cluster_member(const ClientOptions& options) {
   if (!configuration || uv_loop_init(&loop) != 0) return false;
   configuration->host.allows_cluster_members = true;
   const auto timeout = configuration->host.connect_timeout;
-  uv::HostedClient hosted(&loop, std::move(*configuration));
+  net::HostedClient hosted(&loop, std::move(*configuration));
   hosted.host().start();
   std::string command;
   redis::append_command(command, {"INFO", "server"});
   std::optional<bool> is_member;
-  hosted.host().raw(core::node_at(0), command, 1, timeout, [&is_member](const uv::RawAnswer& info) {
+  hosted.host().raw(core::node_at(0), command, 1, timeout, [&is_member](const net::RawAnswer& info) {
     is_member = info.cause == Cause::none && redis::server_mode(info.values.front().text) == "cluster";
   });
   while (!is_member) uv_run(&loop, UV_RUN_ONCE);

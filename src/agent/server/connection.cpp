@@ -1,8 +1,8 @@
-#include "server/connection.h"
+#include "agent/server/connection.h"
 
 #include <utility>
 
-#include "server/server.h"
+#include "agent/server/server.h"
 
 namespace redlock::agent {
 

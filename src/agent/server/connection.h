@@ -10,8 +10,8 @@
 #include <optional>
 #include <string>
 
-#include "server/request_parser.h"
-#include "server/session.h"
+#include "agent/server/request_parser.h"
+#include "agent/server/session.h"
 
 namespace redlock::agent {
 

@@ -1,10 +1,10 @@
-#include "server/key_policy.h"
+#include "agent/server/key_policy.h"
 
 #include <algorithm>
 
 #include "admin/base/pattern.h"
+#include "agent/server/own_commands.h"
 #include "redlock/name.h"
-#include "server/own_commands.h"
 
 namespace redlock::agent {
 namespace {

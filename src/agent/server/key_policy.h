@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "server/base/journal.h"
-#include "server/base/names.h"
+#include "agent/server/base/journal.h"
+#include "agent/server/base/names.h"
 
 namespace redlock::agent {
 

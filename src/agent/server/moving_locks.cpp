@@ -1,8 +1,8 @@
-#include "server/moving_locks.h"
+#include "agent/server/moving_locks.h"
 
 #include <utility>
 
-#include "keeper/state/contents.h"
+#include "agent/keeper/state/contents.h"
 
 namespace redlock::agent {
 

@@ -8,8 +8,8 @@
 #include <memory>
 #include <string>
 
-#include "keeper/keeper.h"
-#include "server/old_server.h"
+#include "agent/keeper/keeper.h"
+#include "agent/server/old_server.h"
 
 namespace redlock::agent {
 

@@ -1,4 +1,4 @@
-#include "server/old_server.h"
+#include "agent/server/old_server.h"
 
 #include <algorithm>
 #include <utility>

@@ -11,11 +11,11 @@
 #include <string_view>
 #include <vector>
 
-#include "plain_redis/redis_server.h"
+#include "agent/plain_redis/redis_server.h"
+#include "agent/server/base/names.h"
 #include "redlock/error.h"
 #include "redlock/options.h"
 #include "redlock/result.h"
-#include "server/base/names.h"
 
 namespace redlock::agent {
 

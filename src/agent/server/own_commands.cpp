@@ -1,13 +1,13 @@
-#include "server/own_commands.h"
+#include "agent/server/own_commands.h"
 
 #include <algorithm>
 #include <chrono>
 #include <optional>
 #include <utility>
 
-#include "core/api/lock_names.h"
-#include "core/base/sharing.h"
-#include "core/messages/holder_note.h"
+#include "lock/core/api/lock_names.h"
+#include "lock/core/base/sharing.h"
+#include "lock/core/messages/holder_note.h"
 
 namespace redlock::agent {
 namespace {

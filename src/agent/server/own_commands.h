@@ -12,9 +12,9 @@
 #include <functional>
 #include <string>
 
-#include "keeper/keeper.h"
+#include "agent/keeper/keeper.h"
+#include "agent/server/base/names.h"
 #include "redlock/options.h"
-#include "server/base/names.h"
 
 namespace redlock::agent {
 

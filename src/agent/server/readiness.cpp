@@ -1,11 +1,11 @@
-#include "server/readiness.h"
+#include "agent/server/readiness.h"
 
 #include <algorithm>
 #include <map>
 #include <utility>
 
 #include "admin/access/write_check.h"
-#include "core/vote/quorum.h"
+#include "lock/core/vote/quorum.h"
 #include "redlock/node_url.h"
 
 namespace redlock::agent {
@@ -46,7 +46,7 @@ std::string explain_verdict(Cause verdict, const core::Verification& found, cons
 
 }  // namespace
 
-Readiness::Readiness(uv_loop_t* loop, uv::UvHost& host, ClientOptions client, Report report)
+Readiness::Readiness(uv_loop_t* loop, net::UvHost& host, ClientOptions client, Report report)
     : host_(host), client_(std::move(client)), report_(std::move(report)) {
   for (const std::string& url : client_.nodes) nodes_.push_back({parse_node_url(url)->label()});
   uv_timer_init(loop, &timer_);

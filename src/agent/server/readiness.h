@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "core/guard/guard.h"
+#include "lock/core/guard/guard.h"
+#include "lock/net/uv_host.h"
 #include "redlock/options.h"
-#include "uv/uv_host.h"
 
 namespace redlock::agent {
 
@@ -22,7 +22,7 @@ class Readiness {
   using Report = std::function<void(int voting, const std::string& reasons)>;
 
   // The guard verifies the nodes of an idle client only if that client has an observer.
-  Readiness(uv_loop_t* loop, uv::UvHost& host, ClientOptions client, Report report);
+  Readiness(uv_loop_t* loop, net::UvHost& host, ClientOptions client, Report report);
   Readiness(const Readiness&) = delete;
   Readiness& operator=(const Readiness&) = delete;
 
@@ -48,7 +48,7 @@ class Readiness {
   void publish();
   void log_outage(const std::string& reasons);
 
-  uv::UvHost& host_;
+  net::UvHost& host_;
   const ClientOptions client_;
   Report report_;  // empty after close()
   std::vector<NodeState> nodes_;

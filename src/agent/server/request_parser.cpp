@@ -1,4 +1,4 @@
-#include "server/request_parser.h"
+#include "agent/server/request_parser.h"
 
 #include <algorithm>
 #include <charconv>

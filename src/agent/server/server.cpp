@@ -1,4 +1,4 @@
-#include "server/server.h"
+#include "agent/server/server.h"
 
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -9,13 +9,13 @@
 #include <system_error>
 #include <utility>
 
-#include "core/base/hex.h"
+#include "agent/server/base/digest.h"
+#include "agent/server/base/settling_watch.h"
+#include "agent/server/connection.h"
+#include "lock/core/base/hex.h"
+#include "lock/net/link/node_link.h"
 #include "redlock/duration.h"
 #include "redlock/node_url.h"
-#include "server/base/digest.h"
-#include "server/base/settling_watch.h"
-#include "server/connection.h"
-#include "uv/link/node_link.h"
 
 namespace redlock::agent {
 
@@ -118,7 +118,7 @@ bool is_cluster_member(const ClientOptions& client, const std::string& url) {
 expected<std::unique_ptr<Server>, std::string> Server::start(uv_loop_t* loop, const ServerOptions& options,
                                                              const ClientOptions& client,
                                                              Statistics& statistics) {
-  auto configuration = uv::configure(client);
+  auto configuration = net::configure(client);
   if (!configuration) return unexpected<std::string>(configuration.error().message());
   if (configuration->client.session_locks)
     return unexpected<std::string>(
@@ -138,7 +138,7 @@ expected<std::unique_ptr<Server>, std::string> Server::start(uv_loop_t* loop, co
 }
 
 Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOptions& client,
-               uv::Configuration configuration, std::unique_ptr<OldServer> old, Statistics& statistics)
+               net::Configuration configuration, std::unique_ptr<OldServer> old, Statistics& statistics)
     : loop_(loop),
       most_clients_(options.most_clients),
       journal_(statistics, client.log),

@@ -12,13 +12,13 @@
 #include <unordered_map>
 #include <vector>
 
+#include "agent/server/base/statistics.h"
+#include "agent/server/moving_locks.h"
+#include "agent/server/readiness.h"
+#include "agent/server/session.h"
+#include "lock/net/hosted_client.h"
 #include "redlock/options.h"
 #include "redlock/result.h"
-#include "server/base/statistics.h"
-#include "server/moving_locks.h"
-#include "server/readiness.h"
-#include "server/session.h"
-#include "uv/hosted_client.h"
 
 namespace redlock::agent {
 
@@ -73,7 +73,7 @@ class Server {
   static constexpr std::size_t kMostBuffered = 160U << 20U;
 
   Server(uv_loop_t* loop, const ServerOptions& options, const ClientOptions& client,
-         uv::Configuration configuration, std::unique_ptr<OldServer> old, Statistics& statistics);
+         net::Configuration configuration, std::unique_ptr<OldServer> old, Statistics& statistics);
   [[nodiscard]] bool is_short() const { return buffered_ > kMostBuffered; }
   [[nodiscard]] core::Instant now() const { return keeper_.nodes.now(); }
   Channels::Events channel_events();
@@ -90,7 +90,7 @@ class Server {
   std::size_t buffered_ = 0;              // bytes that all connections hold
   std::array<char, 32U << 10U> input_{};  // all connections read into it
   Journal journal_;
-  uv::HostedClient client_;
+  net::HostedClient client_;
   keeper::Keeper keeper_;
   std::unique_ptr<MovingLocks> moving_;  // null without --also
   keeper::Operations operations_;

@@ -1,4 +1,4 @@
-#include "server/session.h"
+#include "agent/server/session.h"
 
 #include <algorithm>
 #include <string_view>

@@ -13,13 +13,13 @@
 #include <string>
 #include <vector>
 
-#include "server/base/journal.h"
-#include "server/base/names.h"
-#include "server/key_policy.h"
-#include "server/lua/scripts.h"
-#include "server/messages/channels.h"
-#include "server/messages/signal_waits.h"
-#include "server/own_commands.h"
+#include "agent/server/base/journal.h"
+#include "agent/server/base/names.h"
+#include "agent/server/key_policy.h"
+#include "agent/server/lua/scripts.h"
+#include "agent/server/messages/channels.h"
+#include "agent/server/messages/signal_waits.h"
+#include "agent/server/own_commands.h"
 
 namespace redlock::agent {
 

@@ -4,8 +4,8 @@
 #include <span>
 #include <utility>
 
-#include "server/base/digest.h"
-#include "server/session.h"
+#include "agent/server/base/digest.h"
+#include "agent/server/session.h"
 
 namespace redlock::agent {
 namespace {

@@ -9,6 +9,7 @@
 #include <string>
 #include <utility>
 
+#include "agent/server/server.h"
 #include "cli/agent/metrics.h"
 #include "cli/agent/own_node.h"
 #include "cli/health/latest.h"
@@ -16,7 +17,6 @@
 #include "cli/output/commands.h"
 #include "cli/system/service_manager.h"
 #include "cli/take/waiting.h"
-#include "server/server.h"
 
 namespace redlock::cli {
 

@@ -4,9 +4,9 @@
 #include <memory>
 #include <string>
 
+#include "agent/server/base/statistics.h"
 #include "cli/health/http_server.h"
 #include "redlock/result.h"
-#include "server/base/statistics.h"
 
 namespace redlock::cli {
 

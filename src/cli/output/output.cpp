@@ -19,8 +19,8 @@
 #include "cli/password/password_command.h"
 #include "cli/settings/secrets.h"
 #include "cli/system/standard_error.h"
-#include "options/check.h"
-#include "process/thread.h"
+#include "lock/config/check.h"
+#include "lock/os/thread.h"
 
 namespace redlock::cli {
 
@@ -55,10 +55,10 @@ int write_out(std::string_view text) {
 // Whether the library could not start a thread. The public Error has no field for that, so this looks for the constant
 // that both sides share, and only in errors that cannot contain a lock's name or note.
 bool lacks_threads(const Error& error) {
-  if (error.code == ErrorCode::overloaded) return error.detail.ends_with(process::kThreadLimit);
+  if (error.code == ErrorCode::overloaded) return error.detail.ends_with(os::kThreadLimit);
   return error.code == ErrorCode::no_quorum && std::ranges::any_of(error.nodes, [](const NodeReport& node) {
            return (node.cause == Cause::not_connected || node.cause == Cause::authentication) &&
-                  node.text.find(process::kThreadLimit) != std::string::npos;
+                  node.text.find(os::kThreadLimit) != std::string::npos;
          });
 }
 

@@ -15,7 +15,7 @@
 #include "cli/settings/node_list.h"
 #include "cli/settings/secrets.h"
 #include "cli/system/text.h"
-#include "options/redis_string.h"
+#include "lock/config/redis_string.h"
 #include "redlock/duration.h"
 #include "redlock/node_url.h"
 #include "redlock/token.h"

@@ -26,7 +26,7 @@
 #include "cli/settings/secrets.h"
 #include "cli/settings/settings.h"
 #include "cli/settings/values.h"
-#include "options/check.h"
+#include "lock/config/check.h"
 #include "redlock/node_url.h"
 #include "redlock/version.h"
 

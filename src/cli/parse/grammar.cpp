@@ -12,7 +12,7 @@
 #include "cli/settings/commands_table.h"
 #include "cli/settings/option_text.h"
 #include "cli/system/suggest.h"
-#include "options/redis_string.h"
+#include "lock/config/redis_string.h"
 #include "redlock/name.h"
 #include "redlock/version.h"
 

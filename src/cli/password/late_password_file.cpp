@@ -3,7 +3,7 @@
 #include <string>
 
 #include "cli/settings/settings.h"
-#include "options/password_file.h"
+#include "lock/config/password_file.h"
 
 namespace redlock::cli {
 

@@ -10,7 +10,7 @@
 
 #include "cli/password/password_output.h"
 #include "cli/system/hidden_command.h"
-#include "options/text_file.h"
+#include "lock/config/text_file.h"
 #include "redlock/name.h"
 
 namespace redlock::cli {

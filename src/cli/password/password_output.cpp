@@ -9,8 +9,8 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
-#include "options/text_file.h"
-#include "options/token_expiry.h"
+#include "lock/config/text_file.h"
+#include "lock/config/token_expiry.h"
 
 namespace redlock::cli {
 

@@ -4,7 +4,7 @@
 #include <initializer_list>
 #include <vector>
 
-#include "core/api/lock_names.h"
+#include "lock/core/api/lock_names.h"
 #include "redlock/slots.h"
 
 namespace redlock::cli {

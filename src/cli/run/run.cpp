@@ -28,7 +28,7 @@
 #include "cli/take/outer_locks.h"
 #include "cli/take/take_lock.h"
 #include "cli/take/waiting.h"
-#include "process/thread.h"
+#include "lock/os/thread.h"
 #include "redlock/duration.h"
 #include "redlock/lock_manager.h"
 
@@ -196,7 +196,7 @@ int run_under(const ClientOptions& client, const RunArguments& arguments, MultiL
   auto child = Child::prepare(arguments.command, environment, signals, warden);
   if (!child) {
     lease.release_now();
-    const char* const why = child.error() == EAGAIN ? process::kThreadLimit : std::strerror(child.error());
+    const char* const why = child.error() == EAGAIN ? os::kThreadLimit : std::strerror(child.error());
     return output.fail(internal(fmt::format("cannot start a process: {}", why)));
   }
   // Check for signals once more. After this point, the program passes signals on to the command.

@@ -15,7 +15,7 @@
 #include <csignal>
 
 #include "cli/system/fork.h"
-#include "process/thread.h"
+#include "lock/os/thread.h"
 
 namespace redlock::cli {
 
@@ -70,7 +70,7 @@ expected<std::unique_ptr<Warden>, int> Warden::start(pid_t group, const Setup& s
     ::fcntl(ends[end], F_SETSIG, SIGKILL);
     ::fcntl(ends[end], F_SETFL, O_ASYNC);
   }
-  const process::SignalsBlocked blocked;
+  const os::SignalsBlocked blocked;
   warden->pid_ = fork_at_once();
   if (warden->pid_ < 0) return unexpected<int>(errno);
   if (warden->pid_ == 0) {

@@ -17,7 +17,7 @@
 #include "cli/system/descriptor.h"
 #include "cli/system/suggest.h"
 #include "cli/system/text.h"
-#include "options/list_pieces.h"
+#include "lock/config/list_pieces.h"
 #include "redlock/name.h"
 
 namespace redlock::cli {

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <system_error>
 
-#include "on_demand/library.h"
-#include "options/check.h"
+#include "databases/on_demand/library.h"
+#include "lock/config/check.h"
 
 namespace redlock::cli {
 namespace {

@@ -7,10 +7,10 @@
 #include <cctype>
 
 #include "cli/settings/secrets.h"
-#include "options/connection_string.h"
-#include "options/node_url_list.h"
-#include "options/redis_string.h"
-#include "options/text/url_parts.h"
+#include "lock/config/connection_string.h"
+#include "lock/config/node_url_list.h"
+#include "lock/config/redis_string.h"
+#include "lock/config/text/url_parts.h"
 #include "redlock/node_url.h"
 
 namespace redlock::cli {

@@ -1,4 +1,4 @@
-// The program's names for the fields of the library's options (options/text/setting_name.h).
+// The program's names for the fields of the library's options (lock/config/text/setting_name.h).
 #pragma once
 
 #include <string>

@@ -8,10 +8,10 @@
 #include <cstring>
 #include <vector>
 
-#include "options/password_file.h"
-#include "options/redis_parameters.h"
-#include "options/text/url_parts.h"
-#include "options/text_file.h"
+#include "lock/config/password_file.h"
+#include "lock/config/redis_parameters.h"
+#include "lock/config/text/url_parts.h"
+#include "lock/config/text_file.h"
 
 namespace redlock::cli {
 

@@ -25,7 +25,7 @@
 #include <system_error>
 
 #include "cli/system/descriptor.h"
-#include "process/thread.h"
+#include "lock/os/thread.h"
 #include "redlock/duration.h"
 
 namespace redlock::cli {
@@ -170,7 +170,7 @@ expected<int, std::string> collect_output(int from, int status_from, std::chrono
 }
 
 std::string failure_of_shell(int status) {
-  if (status == -1) return process::kThreadLimit;
+  if (status == -1) return os::kThreadLimit;
   if (WIFSIGNALED(status)) return fmt::format("it was killed by signal {}", WTERMSIG(status));
   const int code = WEXITSTATUS(status);
   return fmt::format("exit code {}{}", code,
@@ -190,9 +190,8 @@ expected<std::string, std::string> run_hidden(const std::string& command,
                                               std::vector<std::string> environment,
                                               std::chrono::milliseconds timeout) {
   const auto not_started = [] {
-    return unexpected<std::string>("cannot start it: " + (errno == EAGAIN
-                                                              ? process::kThreadLimit
-                                                              : std::generic_category().message(errno)));
+    return unexpected<std::string>(
+        "cannot start it: " + (errno == EAGAIN ? os::kThreadLimit : std::generic_category().message(errno)));
   };
   std::array<std::array<Descriptor, 2>, 2> pipes;
   for (auto& pipe : pipes) {
@@ -211,7 +210,7 @@ expected<std::string, std::string> run_hidden(const std::string& command,
   for (std::string& entry : environment) setup.environment.push_back(entry.data());
   setup.environment.push_back(nullptr);
 
-  const process::SignalsBlocked blocked;
+  const os::SignalsBlocked blocked;
   const pid_t keeper = clone_process(0);
   if (keeper < 0) return not_started();
   if (keeper == 0) keep_shell(setup);

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <utility>
 
-#include "process/thread.h"
+#include "lock/os/thread.h"
 
 namespace redlock::cli {
 
@@ -44,7 +44,7 @@ class Writer {
  public:
   void add(std::string text) {
     const std::lock_guard lock(mutex_);
-    started_ = started_ || process::start_thread("redlock-stderr", [this] { run(); });
+    started_ = started_ || os::start_thread("redlock-stderr", [this] { run(); });
     if (!started_) {
       // Without a thread, write directly. After a successful poll(), up to PIPE_BUF bytes do not block.
       if (takes_text(0)) write_whole(std::string_view(text).substr(0, PIPE_BUF));

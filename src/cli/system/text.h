@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "options/text/visible_text.h"
-#include "options/text_file.h"
+#include "lock/config/text/visible_text.h"
+#include "lock/config/text_file.h"
 
 namespace redlock::cli {
 

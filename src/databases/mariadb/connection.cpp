@@ -1,4 +1,4 @@
-#include "mariadb/connection.h"
+#include "databases/mariadb/connection.h"
 
 #include <sys/socket.h>
 
@@ -7,10 +7,10 @@
 #include <unordered_map>
 #include <utility>
 
-#include "mariadb/connector.h"
-#include "mariadb/errors.h"
-#include "mariadb/prepared.h"
-#include "mariadb/session.h"
+#include "databases/mariadb/connector.h"
+#include "databases/mariadb/errors.h"
+#include "databases/mariadb/prepared.h"
+#include "databases/mariadb/session.h"
 
 namespace redlock::mariadb {
 namespace {

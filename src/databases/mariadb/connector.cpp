@@ -1,7 +1,7 @@
 // The client library calls back into this file while it connects:
 //   - on_wait() waits for the socket on the library's behalf (MARIADB_OPT_IO_WAIT), so that cancel() can interrupt it.
 //   - on_transfer() gives the library the name that the server's certificate must have. It knows only an IP address.
-#include "mariadb/connector.h"
+#include "databases/mariadb/connector.h"
 
 #include <fcntl.h>
 #include <openssl/crypto.h>
@@ -16,8 +16,8 @@
 #include <cstring>
 #include <utility>
 
-#include "mariadb/dialect.h"
-#include "process/thread.h"
+#include "databases/mariadb/dialect.h"
+#include "lock/os/thread.h"
 
 // The client library exports this function for plugins that trace connections, but its headers do not declare it. The
 // callback gets all bytes that any connection of the process has sent (mode 1) or received.
@@ -64,11 +64,11 @@ void Connector::start(uv_loop_t* loop, Done done) {
     found_.addresses.emplace_back();  // a Unix socket
     return start_thread(loop);
   }
-  const auto looked_up = [this](process::Found found) {
+  const auto looked_up = [this](os::Found found) {
     found_ = std::move(found);
     lookup_.reset();
   };
-  lookup_ = process::look_up(loop, to_.host, looked_up, [this, loop] {
+  lookup_ = os::look_up(loop, to_.host, looked_up, [this, loop] {
     if (!found_.addresses.empty()) return start_thread(loop);
     fail(Cause::not_connected, found_.error);
     finish();
@@ -76,13 +76,13 @@ void Connector::start(uv_loop_t* loop, Done done) {
 }
 
 void Connector::start_thread(uv_loop_t* loop) {
-  bell_ = process::make_bell(loop, [this] { bell_->close([this] { finish(); }); });
+  bell_ = os::make_bell(loop, [this] { bell_->close([this] { finish(); }); });
   const auto work = [this, bell = bell_] {
     connect();
     bell->ring();
   };
-  if (process::start_thread("redlock-connect", work)) return;
-  fail(Cause::not_connected, process::kThreadLimit);
+  if (os::start_thread("redlock-connect", work)) return;
+  fail(Cause::not_connected, os::kThreadLimit);
   bell_->ring();
 }
 

@@ -11,12 +11,12 @@
 #include <string_view>
 #include <vector>
 
-#include "mariadb/errors.h"
-#include "mariadb/parameters.h"
-#include "mariadb/product.h"
-#include "mariadb/session.h"
-#include "process/bell.h"
-#include "process/lookup.h"
+#include "databases/mariadb/errors.h"
+#include "databases/mariadb/parameters.h"
+#include "databases/mariadb/product.h"
+#include "databases/mariadb/session.h"
+#include "lock/os/bell.h"
+#include "lock/os/lookup.h"
 #include "redlock/node_url.h"
 #include "redlock/options.h"
 
@@ -64,9 +64,9 @@ class Connector {
   NodeUrl url_;
   Parameters to_;
   sql::Access access_;
-  std::unique_ptr<process::Lookup> lookup_;
-  process::Found found_;
-  std::shared_ptr<process::Bell> bell_;  // rings when the thread has done its work
+  std::unique_ptr<os::Lookup> lookup_;
+  os::Found found_;
+  std::shared_ptr<os::Bell> bell_;  // rings when the thread has done its work
   Done done_;
   int cancelled_;  // an eventfd, readable after cancel()
   Connected result_;

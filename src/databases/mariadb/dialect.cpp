@@ -11,11 +11,11 @@
 //
 // All times are those at which the server received the statement. If the statement then waits for a row that
 // another one changes, they are in the past: a lock counts as held for longer, and never as free too early.
-#include "mariadb/dialect.h"
+#include "databases/mariadb/dialect.h"
 
 #include <utility>
 
-#include "sql/driver/statements.h"
+#include "databases/sql/driver/statements.h"
 
 namespace redlock::mariadb {
 namespace {

@@ -1,4 +1,4 @@
-// The statements for lock nodes in MariaDB and MySQL (sql/driver/driver.h says what each of them does).
+// The statements for lock nodes in MariaDB and MySQL (databases/sql/driver/driver.h says what each of them does).
 //
 // Both products share the texts. What is only for MariaDB is enclosed in /*M! */, and what is only for MySQL in
 // /*!80000 */. MySQL returns no rows from a statement that writes. So there, the client takes or extends a lock by
@@ -15,8 +15,8 @@
 
 #include <string>
 
-#include "mariadb/product.h"
-#include "sql/driver/driver.h"
+#include "databases/mariadb/product.h"
+#include "databases/sql/driver/driver.h"
 
 namespace redlock::mariadb {
 

@@ -1,7 +1,7 @@
 // Makes MariaDB known to the library when the program starts.
-#include "sql/driver/driver.h"
-#include "mariadb/connection.h"
-#include "mariadb/dialect.h"
+#include "databases/sql/driver/driver.h"
+#include "databases/mariadb/connection.h"
+#include "databases/mariadb/dialect.h"
 
 namespace redlock::mariadb {
 namespace {

@@ -1,4 +1,4 @@
-#include "mariadb/errors.h"
+#include "databases/mariadb/errors.h"
 
 #include <errmsg.h>
 #include <mysqld_error.h>

@@ -4,8 +4,8 @@
 
 #include <string>
 
+#include "databases/sql/driver/driver.h"
 #include "redlock/error.h"
-#include "sql/driver/driver.h"
 
 namespace redlock::mariadb {
 

@@ -1,5 +1,5 @@
-// src/transport/options has checked the parameters of the URL, and has translated their names to those of the client `mariadb`.
-#include "mariadb/parameters.h"
+// src/lock/config has checked the parameters of the URL, and has translated their names to those of the client `mariadb`.
+#include "databases/mariadb/parameters.h"
 
 namespace redlock::mariadb {
 

@@ -1,4 +1,4 @@
-#include "mariadb/prepared.h"
+#include "databases/mariadb/prepared.h"
 
 #include <algorithm>
 #include <cstdint>

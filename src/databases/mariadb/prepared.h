@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
-#include "mariadb/product.h"
-#include "sql/driver/driver.h"
+#include "databases/mariadb/product.h"
+#include "databases/sql/driver/driver.h"
 
 namespace redlock::mariadb {
 

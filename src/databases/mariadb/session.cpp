@@ -1,4 +1,4 @@
-#include "mariadb/session.h"
+#include "databases/mariadb/session.h"
 
 #include <ctime>
 #include <mutex>

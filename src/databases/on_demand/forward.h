@@ -6,7 +6,7 @@
 #include <cstddef>
 #include <tuple>
 
-#include "on_demand/library.h"
+#include "databases/on_demand/library.h"
 
 namespace redlock::on_demand {
 

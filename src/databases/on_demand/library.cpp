@@ -1,4 +1,4 @@
-#include "on_demand/library.h"
+#include "databases/on_demand/library.h"
 
 #include <dlfcn.h>
 #include <openssl/crypto.h>

@@ -1,7 +1,7 @@
 // The functions of libmariadb that src/databases/mariadb calls. If one is missing here, the program does not link.
 #include <mysql.h>
 
-#include "on_demand/forward.h"
+#include "databases/on_demand/forward.h"
 
 // The library exports this function, but its headers do not declare it.
 extern "C" int ma_pvio_register_callback(my_bool, void (*)(int, MYSQL*, const unsigned char*, size_t));

@@ -1,7 +1,7 @@
 // The functions of libpq that src/databases/postgresql calls. If one is missing here, the program does not link.
 #include <libpq-fe.h>
 
-#include "on_demand/forward.h"
+#include "databases/on_demand/forward.h"
 
 REDLOCK_FORWARD(libpq, PQbackendPID, 1)
 REDLOCK_FORWARD(libpq, PQclear, 1)

@@ -3,7 +3,7 @@
 
 #include <cstdarg>
 
-#include "on_demand/forward.h"
+#include "databases/on_demand/forward.h"
 
 REDLOCK_FORWARD(libsqlite3, sqlite3_bind_blob64, 5)
 REDLOCK_FORWARD(libsqlite3, sqlite3_bind_int64, 3)

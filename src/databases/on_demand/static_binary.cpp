@@ -1,5 +1,5 @@
 // Replaces library.cpp and the forwarding functions in the static binary, which contains SQLite and cannot load shared libraries.
-#include "on_demand/library.h"
+#include "databases/on_demand/library.h"
 
 namespace redlock::on_demand {
 

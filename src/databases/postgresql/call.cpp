@@ -1,11 +1,11 @@
-#include "postgresql/call.h"
+#include "databases/postgresql/call.h"
 
 #include <array>
 #include <cstdlib>
 #include <string_view>
 #include <utility>
 
-#include "postgresql/errors.h"
+#include "databases/postgresql/errors.h"
 
 namespace redlock::postgresql {
 namespace {

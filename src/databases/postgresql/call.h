@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "sql/driver/driver.h"
+#include "databases/sql/driver/driver.h"
 
 namespace redlock::postgresql {
 

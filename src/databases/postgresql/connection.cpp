@@ -5,7 +5,7 @@
 // A pooler, such as pgbouncer, may run each transaction in another session. So prepared statements, settings of the
 // session and LISTEN do not work there. The process id reveals a pooler: the one that it reports while connecting is
 // invented, and differs from pg_backend_pid().
-#include "postgresql/connection.h"
+#include "databases/postgresql/connection.h"
 
 #include <libpq-fe.h>
 
@@ -15,13 +15,13 @@
 #include <unordered_map>
 #include <utility>
 
-#include "postgresql/call.h"
-#include "postgresql/connector.h"
-#include "postgresql/dialect.h"
-#include "postgresql/errors.h"
-#include "postgresql/handles.h"
-#include "postgresql/parameters.h"
-#include "postgresql/pooled_tables.h"
+#include "databases/postgresql/call.h"
+#include "databases/postgresql/connector.h"
+#include "databases/postgresql/dialect.h"
+#include "databases/postgresql/errors.h"
+#include "databases/postgresql/handles.h"
+#include "databases/postgresql/parameters.h"
+#include "databases/postgresql/pooled_tables.h"
 
 namespace redlock::postgresql {
 namespace {

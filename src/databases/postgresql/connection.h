@@ -5,7 +5,7 @@
 
 #include <memory>
 
-#include "sql/driver/driver.h"
+#include "databases/sql/driver/driver.h"
 
 namespace redlock::postgresql {
 

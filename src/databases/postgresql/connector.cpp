@@ -1,4 +1,4 @@
-#include "postgresql/connector.h"
+#include "databases/postgresql/connector.h"
 
 #include <utility>
 
@@ -24,12 +24,12 @@ Connector::Connector(uv_loop_t* loop, Handles& handles, Socket& socket, Paramete
 void Connector::begin() {
   if (parameters_.is_directory) return looked_up({{""}, {}});
   handles_.opened();
-  lookup_ = process::look_up(
-      loop_, parameters_.host, [this](process::Found found) { looked_up(std::move(found)); },
+  lookup_ = os::look_up(
+      loop_, parameters_.host, [this](os::Found found) { looked_up(std::move(found)); },
       [&handles = handles_] { handles.closed(); });
 }
 
-void Connector::looked_up(process::Found found) {
+void Connector::looked_up(os::Found found) {
   lookup_.reset();
   addresses_ = std::move(found.addresses);
   failure_ = {Cause::not_connected, std::move(found.error)};

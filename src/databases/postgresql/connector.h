@@ -11,10 +11,10 @@
 #include <string>
 #include <vector>
 
-#include "postgresql/errors.h"
-#include "postgresql/handles.h"
-#include "postgresql/parameters.h"
-#include "process/lookup.h"
+#include "databases/postgresql/errors.h"
+#include "databases/postgresql/handles.h"
+#include "databases/postgresql/parameters.h"
+#include "lock/os/lookup.h"
 
 namespace redlock::postgresql {
 
@@ -31,7 +31,7 @@ class Connector {
 
  private:
   void begin();
-  void looked_up(process::Found found);
+  void looked_up(os::Found found);
   void try_next();
   void abandon();
   void finish(PGconn* connection);
@@ -42,7 +42,7 @@ class Connector {
   Parameters parameters_;
   Done done_;
   Timer timer_;
-  std::unique_ptr<process::Lookup> lookup_;
+  std::unique_ptr<os::Lookup> lookup_;
   std::vector<std::string> addresses_;
   std::size_t next_ = 0;
   PGconn* connection_ = nullptr;

@@ -6,15 +6,15 @@
 // Writes take their times from now(), the time at which the server received the statement. If the statement then waits
 // for a row that another one changes, now() is in the past: a lock counts as held for longer, and never as free
 // too early. The new holder counts its lease from an even earlier time.
-#include "postgresql/dialect.h"
+#include "databases/postgresql/dialect.h"
 
 #include <array>
 #include <cstddef>
 #include <string>
 #include <string_view>
 
-#include "postgresql/pooled_tables.h"
-#include "sql/driver/statements.h"
+#include "databases/postgresql/pooled_tables.h"
+#include "databases/sql/driver/statements.h"
 
 namespace redlock::postgresql {
 namespace {

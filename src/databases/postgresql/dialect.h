@@ -1,10 +1,10 @@
-// The statements for lock nodes in PostgreSQL (sql/driver/driver.h says what each of them does).
+// The statements for lock nodes in PostgreSQL (databases/sql/driver/driver.h says what each of them does).
 #pragma once
 
 #include <array>
 #include <cstdint>
 
-#include "sql/driver/driver.h"
+#include "databases/sql/driver/driver.h"
 
 namespace redlock::postgresql {
 

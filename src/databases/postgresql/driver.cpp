@@ -1,7 +1,7 @@
 // Makes PostgreSQL known to the library when the program starts.
-#include "sql/driver/driver.h"
-#include "postgresql/connection.h"
-#include "postgresql/dialect.h"
+#include "databases/sql/driver/driver.h"
+#include "databases/postgresql/connection.h"
+#include "databases/postgresql/dialect.h"
 
 namespace redlock::postgresql {
 namespace {

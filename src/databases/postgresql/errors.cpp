@@ -1,4 +1,4 @@
-#include "postgresql/errors.h"
+#include "databases/postgresql/errors.h"
 
 #include <algorithm>
 #include <cctype>

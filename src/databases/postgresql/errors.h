@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "databases/sql/driver/driver.h"
 #include "redlock/error.h"
-#include "sql/driver/driver.h"
 
 namespace redlock::postgresql {
 

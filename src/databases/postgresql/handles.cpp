@@ -1,4 +1,4 @@
-#include "postgresql/handles.h"
+#include "databases/postgresql/handles.h"
 
 #include <utility>
 

@@ -1,5 +1,5 @@
-// src/transport/options has checked the parameters of the URL, and has translated their names to those of libpq.
-#include "postgresql/parameters.h"
+// src/lock/config has checked the parameters of the URL, and has translated their names to those of libpq.
+#include "databases/postgresql/parameters.h"
 
 #include <libpq-fe.h>
 #include <uv.h>

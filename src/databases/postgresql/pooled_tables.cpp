@@ -1,6 +1,6 @@
-#include "postgresql/pooled_tables.h"
+#include "databases/postgresql/pooled_tables.h"
 
-#include "sql/driver/statements.h"
+#include "databases/sql/driver/statements.h"
 
 namespace redlock::postgresql {
 namespace {

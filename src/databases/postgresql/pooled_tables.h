@@ -11,7 +11,7 @@
 #include <array>
 #include <string>
 
-#include "sql/driver/driver.h"
+#include "databases/sql/driver/driver.h"
 
 namespace redlock::postgresql {
 

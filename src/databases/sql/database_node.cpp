@@ -1,14 +1,14 @@
-#include "sql/database_node.h"
+#include "databases/sql/database_node.h"
 
 #include <algorithm>
 #include <chrono>
 #include <utility>
 
-#include "core/messages/needless.h"
-#include "sql/access/facts.h"
-#include "sql/table/lock_table.h"
-#include "uv/link/failure.h"
-#include "uv/loop/clocks.h"
+#include "databases/sql/access/facts.h"
+#include "databases/sql/table/lock_table.h"
+#include "lock/core/messages/needless.h"
+#include "lock/net/link/failure.h"
+#include "lock/net/loop/clocks.h"
 
 namespace redlock::sql {
 
@@ -37,7 +37,7 @@ bool asks_for_lock(const core::Request& request) {
 
 }  // namespace
 
-DatabaseNode::DatabaseNode(uv::HostContext& shared, const NodeUrl& url, Events events, const Driver& driver)
+DatabaseNode::DatabaseNode(net::HostContext& shared, const NodeUrl& url, Events events, const Driver& driver)
     : shared_(shared),
       events_(std::move(events)),
       driver_(driver),
@@ -110,7 +110,7 @@ void DatabaseNode::on_up(const core::Verification& facts) {
   // Requests that have waited for the first connection get their whole timeout from now on.
   for (auto& [key, queue] : requests_) {
     for (const auto& request : queue) {
-      request->deadline = uv::transport_clock() + request->timeout;
+      request->deadline = net::transport_clock() + request->timeout;
       arm(request->deadline);
     }
     start(queue.front());
@@ -120,7 +120,7 @@ void DatabaseNode::on_up(const core::Verification& facts) {
 
 void DatabaseNode::on_down(Cause cause, const std::string& text, bool was_up) {
   hand_overs_.on_down();
-  core::Reply not_sent = uv::unknown(was_up ? Cause::not_connected : cause);
+  core::Reply not_sent = net::unknown(was_up ? Cause::not_connected : cause);
   not_sent.nothing_sent = true;
   fail_all(not_sent, text);
   down_reply_ = not_sent;
@@ -133,7 +133,7 @@ void DatabaseNode::on_down(Cause cause, const std::string& text, bool was_up) {
 void DatabaseNode::fail_all(const core::Reply& not_sent, const std::string& text) {
   for (const auto& [key, queue] : std::exchange(requests_, {}))
     for (const auto& request : queue)
-      answer(*request, request->started ? uv::unknown(Cause::disconnected) : not_sent, text);
+      answer(*request, request->started ? net::unknown(Cause::disconnected) : not_sent, text);
   pending_ = 0;
   const Outcome outcome{End::unknown, not_sent.cause, text};
   fail_queries(outcome);
@@ -161,12 +161,12 @@ void DatabaseNode::send(const client::RequestTag& tag, const core::Request& requ
   if (closed_) return;
   if (link_.connection() == nullptr && link_.tried()) return answer(tag, down_reply_, down_text_);
   if (pending_ >= (core::is_cleanup(request) ? 2 * kBacklog : kBacklog))
-    return answer(tag, uv::unknown(Cause::backlog), {});
+    return answer(tag, net::unknown(Cause::backlog), {});
   Micros timeout = std::max(kLeastTimeout, shared_.min_node_timeout);
   if (sessions_ && asks_for_lock(request))
     timeout += link_.connections().timeout();  // it may have to connect
   timeout = std::min(timeout, timeout_cap);
-  Request added{tag, request, std::string(key), timeout, uv::transport_clock() + timeout};
+  Request added{tag, request, std::string(key), timeout, net::transport_clock() + timeout};
   hand_overs_.on_request(added.key, added.request);
   arm(added.deadline);
   add(std::move(added));
@@ -215,7 +215,7 @@ void DatabaseNode::finish(const Request& request, const Answer& answer) {
   for (; !queue->second.empty(); queue->second.pop_front(), --pending_) {
     const Request& next = *queue->second.front();
     if (!next.timed_out || !asks_for_lock(next.request)) break;
-    core::Reply skipped = uv::unknown(Cause::backlog);
+    core::Reply skipped = net::unknown(Cause::backlog);
     skipped.nothing_sent = true;
     this->answer(next, skipped, {});
   }
@@ -239,7 +239,7 @@ void DatabaseNode::drop_needless() {
     for (const auto& waiting : queue) requests.push_back(&waiting->request);
     if (!core::is_needless(requests)) return;
   }
-  core::Reply reply = uv::unknown(Cause::not_connected);
+  core::Reply reply = net::unknown(Cause::not_connected);
   reply.nothing_sent = true;
   fail_all(reply, "the client was closed before the node replied");
 }
@@ -272,7 +272,7 @@ void DatabaseNode::start(Query query) {
 void DatabaseNode::await_queries() {
   queries_end_.reset();
   if (!queries_.empty())
-    queries_end_ = uv::transport_clock() + std::max(kLeastTimeout, link_.connections().timeout());
+    queries_end_ = net::transport_clock() + std::max(kLeastTimeout, link_.connections().timeout());
   arm(queries_end_);
 }
 
@@ -288,7 +288,7 @@ void DatabaseNode::fail_queries(const Outcome& outcome) {
 void DatabaseNode::arm(std::optional<Micros> at) {
   if (!at || (armed_for_ && *armed_for_ <= *at)) return;
   armed_for_ = at;
-  timer_.set(uv::read_clocks() + (*at - uv::transport_clock()));
+  timer_.set(net::read_clocks() + (*at - net::transport_clock()));
 }
 
 // A client cannot tell a locked table from a slow server, since its only connection is busy.
@@ -303,7 +303,7 @@ std::string DatabaseNode::delay() const {
 
 void DatabaseNode::check_timers() {
   if (closed_ || !std::exchange(timer_due_, false)) return;
-  const Micros now = uv::transport_clock();
+  const Micros now = net::transport_clock();
   link_.expire(now);
   if (!link_.tried()) return arm(link_.deadline());  // only the connect timeout runs
   if (queries_end_ && now >= *queries_end_) fail_queries({End::unknown, Cause::timed_out});
@@ -313,7 +313,7 @@ void DatabaseNode::check_timers() {
         return link_.cut("the connection stopped responding");
       if (now < request->deadline || request->timed_out) continue;
       request->timed_out = is_stalled_ = true;
-      answer(*request, uv::unknown(Cause::timed_out), timeout_hint());
+      answer(*request, net::unknown(Cause::timed_out), timeout_hint());
     }
   }
   for (auto& [key, heartbeat] : hand_overs_.inquire(now))
@@ -339,11 +339,11 @@ void DatabaseNode::check(const core::Verification& facts) {
 
 void DatabaseNode::verify() {
   if (link_.connection() == nullptr) return later([this] { events_.verified(nullptr); });
-  const core::Instant sent = uv::read_clocks();
+  const core::Instant sent = net::read_clocks();
   verified_at_ = sent;
   link_.connection()->execute(facts(), {}, [this, sent](const Outcome& outcome) {
     const auto found = outcome.end == End::done && !outcome.rows.empty()
-                           ? read_facts(outcome.rows.front(), sent, uv::read_clocks())
+                           ? read_facts(outcome.rows.front(), sent, net::read_clocks())
                            : std::nullopt;
     if (found && found->server != server_) return link_.cut(kReplaced);
     if (found && !found->reading.master && link_.leave_standby()) return;

@@ -13,21 +13,21 @@
 #include <utility>
 #include <vector>
 
-#include "sql/access/link.h"
-#include "sql/access/locks.h"
-#include "sql/driver/driver.h"
-#include "sql/session/session_locks.h"
-#include "sql/table/cleaner.h"
-#include "sql/table/hand_overs.h"
-#include "sql/table/lock_table.h"
-#include "uv/link/node_link.h"
-#include "uv/loop/wake_timer.h"
+#include "databases/sql/access/link.h"
+#include "databases/sql/access/locks.h"
+#include "databases/sql/driver/driver.h"
+#include "databases/sql/session/session_locks.h"
+#include "databases/sql/table/cleaner.h"
+#include "databases/sql/table/hand_overs.h"
+#include "databases/sql/table/lock_table.h"
+#include "lock/net/link/node_link.h"
+#include "lock/net/loop/wake_timer.h"
 
 namespace redlock::sql {
 
-class DatabaseNode final : public uv::NodeLink {
+class DatabaseNode final : public net::NodeLink {
  public:
-  DatabaseNode(uv::HostContext& shared, const NodeUrl& url, Events events, const Driver& driver);
+  DatabaseNode(net::HostContext& shared, const NodeUrl& url, Events events, const Driver& driver);
 
   void start() override { link_.start(); }
   void send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
@@ -102,13 +102,13 @@ class DatabaseNode final : public uv::NodeLink {
   void later(std::function<void()> event);
   void arm(std::optional<core::Micros> at);
 
-  uv::HostContext& shared_;
+  net::HostContext& shared_;
   Events events_;
   const Driver& driver_;
   const bool tables_;  // otherwise the locks belong to connections
   LockTable table_;
   std::unique_ptr<SessionLocks> sessions_;  // null if the locks are in the table
-  uv::WakeTimer timer_;
+  net::WakeTimer timer_;
   Link link_;
   HandOvers hand_overs_;
   Cleaner cleaner_;

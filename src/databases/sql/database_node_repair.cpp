@@ -1,6 +1,6 @@
 // The part of DatabaseNode that carries out the guard's orders: it stores a new mark, or makes the node settle.
-#include "sql/access/facts.h"
-#include "sql/database_node.h"
+#include "databases/sql/access/facts.h"
+#include "databases/sql/database_node.h"
 
 namespace redlock::sql {
 

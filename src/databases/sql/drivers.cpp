@@ -3,15 +3,15 @@
 // Components add their drivers while static objects are initialised, in any order. So the table here is constant
 // initialised: it exists before the first of them. It is never destroyed, since a lock manager in a static object
 // may still use a driver when the program ends.
-#include "sql/driver/driver.h"
+#include "databases/sql/driver/driver.h"
 
 #include <algorithm>
 #include <array>
 #include <cstddef>
 #include <mutex>
 
-#include "sql/database_node.h"
-#include "uv/link/components.h"
+#include "databases/sql/database_node.h"
+#include "lock/net/link/components.h"
 
 namespace redlock::sql {
 namespace {
@@ -29,8 +29,8 @@ struct Drivers {
   }
 };
 
-std::unique_ptr<uv::NodeLink> make_node(uv::HostContext& shared, const NodeUrl& url,
-                                        uv::NodeLink::Events events) {
+std::unique_ptr<net::NodeLink> make_node(net::HostContext& shared, const NodeUrl& url,
+                                         net::NodeLink::Events events) {
   const Driver* driver = find_driver(url.transport);  // configure() has checked that there is one
   return std::make_unique<DatabaseNode>(shared, url, std::move(events), *driver);
 }
@@ -53,7 +53,7 @@ void add_driver(const Driver& driver) {
   // Never replace a registered driver, since clients may be using it.
   if (drivers.find(driver.transport) != nullptr || drivers.count == drivers.list.size()) return;
   drivers.list[drivers.count++] = driver;
-  uv::add_component(driver.transport, make_node);
+  net::add_component(driver.transport, make_node);
 }
 
 const Driver* find_driver(NodeUrl::Transport transport) {

@@ -1,4 +1,4 @@
-#include "sqlite/connection.h"
+#include "databases/sqlite/connection.h"
 
 #include <thread>
 #include <utility>
@@ -16,7 +16,7 @@ constexpr std::uint64_t kLongestCloseMs = 2000;
 Connection::Connection(uv_loop_t* loop, const std::string& path, Events events, bool only_looks)
     : loop_(loop),
       events_(std::move(events)),
-      bell_(process::make_bell(loop, [this] { deliver(); })),
+      bell_(os::make_bell(loop, [this] { deliver(); })),
       worker_(Worker::start(path, only_looks, bell_)) {
   awake_.data = patience_.data = this;
   uv_idle_init(loop, &awake_);

@@ -13,10 +13,10 @@
 #include <string_view>
 #include <vector>
 
-#include "process/bell.h"
-#include "sql/driver/driver.h"
-#include "sqlite/messages.h"
-#include "sqlite/worker.h"
+#include "databases/sql/driver/driver.h"
+#include "databases/sqlite/messages.h"
+#include "databases/sqlite/worker.h"
+#include "lock/os/bell.h"
 
 namespace redlock::sqlite {
 
@@ -49,7 +49,7 @@ class Connection final : public sql::Connection {
   std::deque<Done> unanswered_;
   std::vector<Done> listening_;  // the callbacks of listen(), until the loop calls them
 
-  std::shared_ptr<process::Bell> bell_;
+  std::shared_ptr<os::Bell> bell_;
   std::shared_ptr<Worker> worker_;
   uv_idle_t awake_{};              // while this handle is active, the loop does not sleep
   std::uint64_t awake_until_ = 0;  // in ns, by uv_hrtime()

@@ -1,4 +1,4 @@
-#include "sqlite/database.h"
+#include "databases/sqlite/database.h"
 
 #include <algorithm>
 #include <array>
@@ -9,11 +9,11 @@
 #include <utility>
 #include <vector>
 
-#include "sqlite/dialect.h"
-#include "sqlite/epoch.h"
-#include "sqlite/inherited.h"
-#include "sqlite/messages.h"
-#include "sqlite/schema_note.h"
+#include "databases/sqlite/dialect.h"
+#include "databases/sqlite/epoch.h"
+#include "databases/sqlite/inherited.h"
+#include "databases/sqlite/messages.h"
+#include "databases/sqlite/schema_note.h"
 
 namespace redlock::sqlite {
 namespace {

@@ -1,5 +1,5 @@
 // An open SQLite file in which locks are kept. Every call may block, and is made on the thread of
-// sqlite/worker.h.
+// databases/sqlite/worker.h.
 //
 // Durability: a commit is in the page cache of the kernel, so it survives the end of any process. After a power
 // failure, the last commits may be missing (PRAGMA synchronous = NORMAL). By then, no process on this machine has a
@@ -15,10 +15,10 @@
 #include <string>
 #include <unordered_map>
 
-#include "sql/driver/driver.h"
-#include "sqlite/file.h"
-#include "sqlite/prepared.h"
-#include "sqlite/watch.h"
+#include "databases/sql/driver/driver.h"
+#include "databases/sqlite/file.h"
+#include "databases/sqlite/prepared.h"
+#include "databases/sqlite/watch.h"
 
 namespace redlock::sqlite {
 

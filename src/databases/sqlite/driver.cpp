@@ -1,11 +1,11 @@
 // Makes SQLite known to the library when the program starts.
-#include "sql/driver/driver.h"
+#include "databases/sql/driver/driver.h"
 
 #include <memory>
 #include <utility>
 
-#include "sqlite/connection.h"
-#include "sqlite/dialect.h"
+#include "databases/sqlite/connection.h"
+#include "databases/sqlite/dialect.h"
 
 namespace redlock::sqlite {
 namespace {

@@ -1,4 +1,4 @@
-#include "sqlite/epoch.h"
+#include "databases/sqlite/epoch.h"
 
 #include <algorithm>
 #include <charconv>

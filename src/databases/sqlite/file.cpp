@@ -1,4 +1,4 @@
-#include "sqlite/file.h"
+#include "databases/sqlite/file.h"
 
 #include <fcntl.h>
 #include <linux/magic.h>

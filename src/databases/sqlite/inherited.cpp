@@ -1,4 +1,4 @@
-#include "sqlite/inherited.h"
+#include "databases/sqlite/inherited.h"
 
 #include <pthread.h>
 

@@ -1,4 +1,4 @@
-#include "sqlite/messages.h"
+#include "databases/sqlite/messages.h"
 
 #include <sys/socket.h>
 #include <sys/un.h>

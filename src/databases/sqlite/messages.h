@@ -19,7 +19,7 @@
 namespace redlock::sqlite {
 
 // Sends each payload to its channel, without waiting for anybody. `file` identifies the database. `messages` is a
-// JSON array of [channel, payload], as sql/driver/driver.h specifies it.
+// JSON array of [channel, payload], as databases/sql/driver/driver.h specifies it.
 void send_messages(const std::string& file, std::string_view messages);
 
 // Receives the messages of one channel. Lives on the loop's thread.

@@ -1,4 +1,4 @@
-#include "sqlite/prepared.h"
+#include "databases/sqlite/prepared.h"
 
 #include <charconv>
 #include <cstring>

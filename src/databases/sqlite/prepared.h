@@ -1,7 +1,7 @@
 // A statement of the dialect that SQLite has prepared. A text may have several statements with semicolons between
 // them, which are one transaction.
 //
-// There is no destructor: in a forked child, a copy must not touch what its parent uses (sqlite/inherited.h).
+// There is no destructor: in a forked child, a copy must not touch what its parent uses (databases/sqlite/inherited.h).
 #pragma once
 
 #include <sqlite3.h>
@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "sql/driver/driver.h"
+#include "databases/sql/driver/driver.h"
 
 namespace redlock::sqlite {
 

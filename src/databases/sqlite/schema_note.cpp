@@ -1,4 +1,4 @@
-#include "sqlite/schema_note.h"
+#include "databases/sqlite/schema_note.h"
 
 #include <algorithm>
 #include <cstdint>

@@ -1,4 +1,4 @@
-#include "sqlite/watch.h"
+#include "databases/sqlite/watch.h"
 
 #include <fcntl.h>
 #include <unistd.h>

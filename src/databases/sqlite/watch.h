@@ -10,7 +10,7 @@
 #include <cstdint>
 #include <string>
 
-#include "sqlite/file.h"
+#include "databases/sqlite/file.h"
 
 namespace redlock::sqlite {
 

@@ -1,4 +1,4 @@
-#include "sqlite/worker.h"
+#include "databases/sqlite/worker.h"
 
 #include <algorithm>
 #include <array>
@@ -8,7 +8,7 @@
 #include <thread>
 #include <utility>
 
-#include "process/thread.h"
+#include "lock/os/thread.h"
 
 namespace redlock::sqlite {
 namespace {
@@ -33,17 +33,17 @@ bool several_processors() {
   return several;
 }
 
-Worker::Worker(const std::string& path, bool only_looks, std::shared_ptr<process::Bell> bell)
+Worker::Worker(const std::string& path, bool only_looks, std::shared_ptr<os::Bell> bell)
     : bell_(std::move(bell)), hanging_(hanging_in(path)), database_(path, only_looks) {}
 
 std::shared_ptr<Worker> Worker::start(const std::string& path, bool only_looks,
-                                      std::shared_ptr<process::Bell> bell) {
+                                      std::shared_ptr<os::Bell> bell) {
   auto worker = std::make_shared<Worker>(path, only_looks, std::move(bell));
   const bool hangs = worker->hanging_ >= kMostHanging;
-  if (hangs || !process::start_thread("redlock-sqlite", [worker] { worker->run(); }))
+  if (hangs || !os::start_thread("redlock-sqlite", [worker] { worker->run(); }))
     worker->tell([&](News& news) {
       news.fault =
-          Fault{Cause::not_connected, hangs ? "the file system is not responding" : process::kThreadLimit};
+          Fault{Cause::not_connected, hangs ? "the file system is not responding" : os::kThreadLimit};
       news.closed = true;
     });
   return worker;

@@ -14,9 +14,9 @@
 #include <string>
 #include <vector>
 
-#include "process/bell.h"
-#include "sql/driver/driver.h"
-#include "sqlite/database.h"
+#include "databases/sql/driver/driver.h"
+#include "databases/sqlite/database.h"
+#include "lock/os/bell.h"
 
 namespace redlock::sqlite {
 
@@ -39,8 +39,8 @@ class Worker {
 
   // Opens the file. Rings `bell` whenever there is news.
   static std::shared_ptr<Worker> start(const std::string& path, bool only_looks,
-                                       std::shared_ptr<process::Bell> bell);
-  Worker(const std::string& path, bool only_looks, std::shared_ptr<process::Bell> bell);
+                                       std::shared_ptr<os::Bell> bell);
+  Worker(const std::string& path, bool only_looks, std::shared_ptr<os::Bell> bell);
 
   // ---- on the loop's thread
   void add(Job job);
@@ -61,7 +61,7 @@ class Worker {
   template <class Change>
   void tell(Change&& change);
 
-  const std::shared_ptr<process::Bell> bell_;
+  const std::shared_ptr<os::Bell> bell_;
   std::atomic<int>& hanging_;  // how many abandoned threads there are for this file
   Database database_;
 

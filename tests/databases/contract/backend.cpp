@@ -1,13 +1,13 @@
-#include "databases/contract/backend.h"
+#include "tests/databases/contract/backend.h"
 
 #include <unistd.h>
 
 #include <filesystem>
 #include <stdexcept>
 
-#include "support/mariadb.h"
-#include "support/postgres.h"
-#include "support/redis_server.h"
+#include "tests/support/mariadb.h"
+#include "tests/support/postgres.h"
+#include "tests/support/redis_server.h"
 
 namespace redlock::test {
 namespace {

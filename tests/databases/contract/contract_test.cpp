@@ -11,11 +11,11 @@
 #include <utility>
 #include <vector>
 
-#include "databases/contract/backend.h"
 #include "redlock/admin.h"
 #include "redlock/lock_manager.h"
 #include "redlock/testing.h"
-#include "support/five_masters.h"
+#include "tests/databases/contract/backend.h"
+#include "tests/support/five_masters.h"
 
 namespace redlock::test {
 namespace {

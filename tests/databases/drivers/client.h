@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "sql/driver/driver.h"
+#include "databases/sql/driver/driver.h"
 
 namespace redlock::test {
 

@@ -1,4 +1,4 @@
-#include "databases/drivers/dialect_contract.h"
+#include "tests/databases/drivers/dialect_contract.h"
 
 #include <algorithm>
 #include <array>

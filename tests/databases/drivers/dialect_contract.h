@@ -1,4 +1,4 @@
-// The tests that the dialect of every database must pass: what sql/driver/driver.h says about each statement. To run them,
+// The tests that the dialect of every database must pass: what databases/sql/driver/driver.h says about each statement. To run them,
 // add dialect_contract.cpp to the sources of a test, and write there:
 //
 //   const Backend& my_database() {
@@ -20,8 +20,8 @@
 #include <string_view>
 #include <vector>
 
-#include "databases/drivers/client.h"
-#include "sql/driver/driver.h"
+#include "databases/sql/driver/driver.h"
+#include "tests/databases/drivers/client.h"
 
 namespace redlock::test {
 

@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "databases/drivers/dialect_contract.h"
-#include "sql/table/sweep.h"
+#include "databases/sql/table/sweep.h"
+#include "tests/databases/drivers/dialect_contract.h"
 
 namespace redlock::test {
 namespace {

@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "databases/drivers/dialect_contract.h"
-#include "sql/table/row_update.h"
+#include "databases/sql/table/row_update.h"
+#include "tests/databases/drivers/dialect_contract.h"
 
 namespace redlock::test {
 namespace {

@@ -9,11 +9,11 @@
 #include <filesystem>
 #include <string>
 
-#include "databases/drivers/mariadb_server.h"
-#include "mariadb/dialect.h"
-#include "support/certificates.h"
-#include "support/five_masters.h"
-#include "support/mentions.h"
+#include "databases/mariadb/dialect.h"
+#include "tests/databases/drivers/mariadb_server.h"
+#include "tests/support/certificates.h"
+#include "tests/support/five_masters.h"
+#include "tests/support/mentions.h"
 
 namespace redlock::test {
 namespace {

@@ -4,9 +4,9 @@
 #include <string>
 #include <utility>
 
-#include "databases/drivers/client.h"
-#include "mariadb/connection.h"
-#include "support/mariadb.h"
+#include "databases/mariadb/connection.h"
+#include "tests/databases/drivers/client.h"
+#include "tests/support/mariadb.h"
 
 namespace redlock::test {
 

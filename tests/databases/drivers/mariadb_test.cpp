@@ -4,11 +4,11 @@
 #include <string>
 #include <thread>
 
-#include "databases/drivers/dialect_contract.h"
-#include "databases/drivers/mariadb_server.h"
-#include "mariadb/dialect.h"
-#include "mariadb/prepared.h"
-#include "support/five_masters.h"
+#include "databases/mariadb/dialect.h"
+#include "databases/mariadb/prepared.h"
+#include "tests/databases/drivers/dialect_contract.h"
+#include "tests/databases/drivers/mariadb_server.h"
+#include "tests/support/five_masters.h"
 
 namespace redlock::test {
 namespace {

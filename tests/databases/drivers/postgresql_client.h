@@ -11,11 +11,11 @@
 #include <utility>
 #include <vector>
 
-#include "postgresql/connection.h"
-#include "postgresql/dialect.h"
-#include "sql/driver/driver.h"
-#include "support/own_loop.h"
-#include "support/postgres.h"
+#include "databases/postgresql/connection.h"
+#include "databases/postgresql/dialect.h"
+#include "databases/sql/driver/driver.h"
+#include "tests/support/own_loop.h"
+#include "tests/support/postgres.h"
 
 namespace redlock::test {
 

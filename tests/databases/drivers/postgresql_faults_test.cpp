@@ -10,8 +10,8 @@
 #include <thread>
 #include <vector>
 
-#include "databases/drivers/postgresql_client.h"
-#include "support/redis_server.h"
+#include "tests/databases/drivers/postgresql_client.h"
+#include "tests/support/redis_server.h"
 
 namespace redlock::test {
 namespace {

@@ -6,8 +6,8 @@
 #include <memory>
 #include <string>
 
-#include "databases/drivers/postgresql_client.h"
-#include "sql/table/row.h"
+#include "databases/sql/table/row.h"
+#include "tests/databases/drivers/postgresql_client.h"
 
 namespace redlock::test {
 namespace {

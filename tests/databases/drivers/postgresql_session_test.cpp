@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "databases/drivers/postgresql_client.h"
-#include "support/pgbouncer.h"
+#include "tests/databases/drivers/postgresql_client.h"
+#include "tests/support/pgbouncer.h"
 
 namespace redlock::test {
 namespace {

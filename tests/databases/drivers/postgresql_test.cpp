@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "databases/drivers/dialect_contract.h"
-#include "databases/drivers/postgresql_client.h"
+#include "tests/databases/drivers/dialect_contract.h"
+#include "tests/databases/drivers/postgresql_client.h"
 
 namespace redlock::test {
 namespace {

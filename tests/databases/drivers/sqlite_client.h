@@ -5,8 +5,8 @@
 #include <string>
 #include <utility>
 
-#include "databases/drivers/client.h"
-#include "sqlite/connection.h"
+#include "databases/sqlite/connection.h"
+#include "tests/databases/drivers/client.h"
 
 namespace redlock::test {
 

@@ -15,13 +15,13 @@
 #include <string>
 #include <utility>
 
-#include "databases/drivers/client.h"
-#include "databases/drivers/sqlite_client.h"
-#include "sqlite/connection.h"
-#include "sqlite/dialect.h"
-#include "sqlite/file.h"
-#include "support/folder.h"
-#include "support/mentions.h"
+#include "databases/sqlite/connection.h"
+#include "databases/sqlite/dialect.h"
+#include "databases/sqlite/file.h"
+#include "tests/databases/drivers/client.h"
+#include "tests/databases/drivers/sqlite_client.h"
+#include "tests/support/folder.h"
+#include "tests/support/mentions.h"
 
 namespace redlock::test {
 namespace {

@@ -11,12 +11,12 @@
 #include <utility>
 #include <vector>
 
-#include "databases/drivers/client.h"
-#include "databases/drivers/sqlite_client.h"
-#include "sqlite/connection.h"
-#include "sqlite/dialect.h"
-#include "sqlite/messages.h"
-#include "support/folder.h"
+#include "databases/sqlite/connection.h"
+#include "databases/sqlite/dialect.h"
+#include "databases/sqlite/messages.h"
+#include "tests/databases/drivers/client.h"
+#include "tests/databases/drivers/sqlite_client.h"
+#include "tests/support/folder.h"
 
 namespace redlock::test {
 namespace {

@@ -14,9 +14,9 @@
 #include <utility>
 #include <vector>
 
-#include "sql/table/sweep.h"
-#include "sqlite/dialect.h"
-#include "sqlite/prepared.h"
+#include "databases/sql/table/sweep.h"
+#include "databases/sqlite/dialect.h"
+#include "databases/sqlite/prepared.h"
 
 namespace redlock::test {
 namespace {

@@ -16,11 +16,11 @@
 #include <utility>
 #include <vector>
 
-#include "databases/drivers/dialect_contract.h"
-#include "databases/drivers/sqlite_client.h"
-#include "sqlite/connection.h"
-#include "sqlite/dialect.h"
-#include "support/folder.h"
+#include "databases/sqlite/connection.h"
+#include "databases/sqlite/dialect.h"
+#include "tests/databases/drivers/dialect_contract.h"
+#include "tests/databases/drivers/sqlite_client.h"
+#include "tests/support/folder.h"
 
 namespace redlock::test {
 namespace {

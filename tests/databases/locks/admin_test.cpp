@@ -14,11 +14,11 @@
 #include "redlock/guard_admin.h"
 #include "redlock/lock_manager.h"
 #include "redlock/probe.h"
-#include "support/five_masters.h"
-#include "support/folder.h"
-#include "support/mariadb.h"
-#include "support/mentions.h"
-#include "support/postgres.h"
+#include "tests/support/five_masters.h"
+#include "tests/support/folder.h"
+#include "tests/support/mariadb.h"
+#include "tests/support/mentions.h"
+#include "tests/support/postgres.h"
 
 namespace redlock::test {
 namespace {

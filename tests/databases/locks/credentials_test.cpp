@@ -8,10 +8,10 @@
 #include <thread>
 #include <vector>
 
-#include "databases/locks/lock_server.h"
-#include "support/five_masters.h"
-#include "support/mariadb.h"
-#include "support/postgres.h"
+#include "tests/databases/locks/lock_server.h"
+#include "tests/support/five_masters.h"
+#include "tests/support/mariadb.h"
+#include "tests/support/postgres.h"
 
 namespace redlock::test {
 namespace {

@@ -20,9 +20,9 @@
 #include <utility>
 #include <vector>
 
-#include "databases/locks/lock_server.h"
-#include "support/five_masters.h"
-#include "support/folder.h"
+#include "tests/databases/locks/lock_server.h"
+#include "tests/support/five_masters.h"
+#include "tests/support/folder.h"
 
 namespace redlock::test {
 namespace {

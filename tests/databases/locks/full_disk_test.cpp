@@ -7,10 +7,10 @@
 #include <optional>
 #include <string>
 
-#include "databases/locks/lock_server.h"
-#include "support/five_masters.h"
-#include "support/folder.h"
-#include "support/program.h"
+#include "tests/databases/locks/lock_server.h"
+#include "tests/support/five_masters.h"
+#include "tests/support/folder.h"
+#include "tests/support/program.h"
 
 namespace redlock::test {
 namespace {

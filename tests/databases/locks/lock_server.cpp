@@ -1,11 +1,11 @@
-#include "databases/locks/lock_server.h"
+#include "tests/databases/locks/lock_server.h"
 
 #include <stdexcept>
 #include <utility>
 
-#include "support/folder.h"
-#include "support/mariadb.h"
-#include "support/postgres.h"
+#include "tests/support/folder.h"
+#include "tests/support/mariadb.h"
+#include "tests/support/postgres.h"
 
 namespace redlock::test {
 namespace {

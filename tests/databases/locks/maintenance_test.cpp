@@ -6,9 +6,9 @@
 #include <string_view>
 #include <thread>
 
-#include "databases/locks/lock_server.h"
 #include "redlock/guard_admin.h"
-#include "support/five_masters.h"
+#include "tests/databases/locks/lock_server.h"
+#include "tests/support/five_masters.h"
 
 namespace redlock::test {
 namespace {

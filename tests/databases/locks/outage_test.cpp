@@ -7,10 +7,10 @@
 #include <optional>
 #include <string>
 
-#include "databases/locks/lock_server.h"
-#include "databases/locks/server_clock.h"
-#include "support/five_masters.h"
-#include "support/relay.h"
+#include "tests/databases/locks/lock_server.h"
+#include "tests/databases/locks/server_clock.h"
+#include "tests/support/five_masters.h"
+#include "tests/support/relay.h"
 
 namespace redlock::test {
 namespace {

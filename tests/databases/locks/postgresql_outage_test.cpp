@@ -11,11 +11,11 @@
 #include <thread>
 #include <vector>
 
-#include "databases/locks/lock_server.h"
-#include "support/five_masters.h"
-#include "support/pgbouncer.h"
-#include "support/postgres.h"
-#include "support/relay.h"
+#include "tests/databases/locks/lock_server.h"
+#include "tests/support/five_masters.h"
+#include "tests/support/pgbouncer.h"
+#include "tests/support/postgres.h"
+#include "tests/support/relay.h"
 
 namespace redlock::test {
 namespace {

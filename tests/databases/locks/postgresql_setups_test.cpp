@@ -6,14 +6,14 @@
 #include <string>
 #include <vector>
 
-#include "databases/locks/lock_server.h"
 #include "redlock/guard_admin.h"
-#include "support/certificates.h"
-#include "support/five_masters.h"
-#include "support/mentions.h"
-#include "support/pgbouncer.h"
-#include "support/postgres.h"
-#include "support/program.h"
+#include "tests/databases/locks/lock_server.h"
+#include "tests/support/certificates.h"
+#include "tests/support/five_masters.h"
+#include "tests/support/mentions.h"
+#include "tests/support/pgbouncer.h"
+#include "tests/support/postgres.h"
+#include "tests/support/program.h"
 
 namespace redlock::test {
 namespace {

@@ -12,7 +12,7 @@
 #include <stdexcept>
 #include <string>
 
-#include "support/folder.h"
+#include "tests/support/folder.h"
 
 namespace redlock::test {
 

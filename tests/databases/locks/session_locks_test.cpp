@@ -11,11 +11,11 @@
 #include <vector>
 
 #include "redlock/lock_manager.h"
-#include "support/five_masters.h"
-#include "support/mariadb.h"
-#include "support/pgbouncer.h"
-#include "support/postgres.h"
-#include "support/program.h"
+#include "tests/support/five_masters.h"
+#include "tests/support/mariadb.h"
+#include "tests/support/pgbouncer.h"
+#include "tests/support/postgres.h"
+#include "tests/support/program.h"
 
 namespace redlock::test {
 namespace {

@@ -1,5 +1,5 @@
 // Tests that MariaDB or MySQL refuses the late write of a former lock holder, with the SQL statements of docs/concepts/fencing.md.
-#include "support/mariadb.h"
+#include "tests/support/mariadb.h"
 
 #include <gtest/gtest.h>
 
@@ -7,8 +7,8 @@
 #include <string>
 #include <thread>
 
-#include "databases/resources/statements.h"
-#include "support/five_masters.h"
+#include "tests/databases/resources/statements.h"
+#include "tests/support/five_masters.h"
 
 namespace redlock::test {
 namespace {

@@ -1,6 +1,6 @@
 // Tests that PostgreSQL refuses the late write of a former lock holder, with the SQL statements of
 // docs/concepts/fencing.md. SQLite has the same test; this one adds two concurrent writers.
-#include "support/postgres.h"
+#include "tests/support/postgres.h"
 
 #include <gtest/gtest.h>
 
@@ -9,8 +9,8 @@
 #include <string>
 #include <thread>
 
-#include "databases/resources/statements.h"
 #include "redlock/fencing.h"
+#include "tests/databases/resources/statements.h"
 
 namespace redlock::test {
 namespace {

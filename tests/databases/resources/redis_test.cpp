@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "redlock/fencing.h"
-#include "support/redis_server.h"
+#include "tests/support/redis_server.h"
 
 namespace redlock::test {
 namespace {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "databases/resources/statements.h"
 #include "redlock/fencing.h"
+#include "tests/databases/resources/statements.h"
 
 namespace redlock::test {
 namespace {

@@ -1,11 +1,11 @@
-#include "model/agents/histories.h"
+#include "tests/model/agents/histories.h"
 
 #include <algorithm>
 #include <cstdio>
 #include <iterator>
 #include <map>
 
-#include "model/agents/script.h"
+#include "tests/model/agents/script.h"
 
 namespace redlock::agents {
 namespace {

@@ -1,6 +1,6 @@
 // Histories in which clients in the wait queue get a minority of the votes.
-#include "model/agents/histories.h"
-#include "model/agents/script.h"
+#include "tests/model/agents/histories.h"
+#include "tests/model/agents/script.h"
 
 namespace redlock::agents {
 namespace {

@@ -1,4 +1,4 @@
-#include "model/agents/script.h"
+#include "tests/model/agents/script.h"
 
 #include <algorithm>
 #include <utility>

@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "keeper/commands/operations.h"
-#include "keeper/keeper.h"
-#include "model/sim/clients/process.h"
+#include "agent/keeper/commands/operations.h"
+#include "agent/keeper/keeper.h"
+#include "tests/model/sim/clients/process.h"
 
 namespace redlock::agents {
 

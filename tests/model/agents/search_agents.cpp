@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "keeper/state/number.h"
-#include "model/agents/histories.h"
-#include "model/agents/stage.h"
+#include "agent/keeper/state/number.h"
+#include "tests/model/agents/histories.h"
+#include "tests/model/agents/stage.h"
 
 namespace redlock::agents {
 namespace {

@@ -1,12 +1,12 @@
-#include "model/agents/stage.h"
+#include "tests/model/agents/stage.h"
 
 #include <algorithm>
 #include <deque>
 #include <memory>
 #include <utility>
 
-#include "model/sim/clients/agent_workload.h"
-#include "model/sim/nodes/redis_model.h"
+#include "tests/model/sim/clients/agent_workload.h"
+#include "tests/model/sim/nodes/redis_model.h"
 
 namespace redlock::agents {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "support/verify/one_redis.h"
+#include "tests/support/verify/one_redis.h"
 
 namespace redlock::agents {
 

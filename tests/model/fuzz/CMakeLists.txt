@@ -13,7 +13,7 @@ if(TARGET redlock_program) # one source of the program, so that the others need 
   list(APPEND target_sources "${PROJECT_SOURCE_DIR}/src/cli/password/password_output.cpp")
 endif()
 
-redlock_test(fuzz_replay_test GROUP quick SOURCES replay_test.cpp ${target_sources} LINK redlock_options redlock_record redlock_redis redlock_sql)
+redlock_test(fuzz_replay_test GROUP quick SOURCES replay_test.cpp ${target_sources} LINK redlock_config redlock_record redlock_redis redlock_sql)
 target_compile_definitions(fuzz_replay_test PRIVATE REDLOCK_FUZZ_CORPUS="${CMAKE_CURRENT_SOURCE_DIR}/corpus")
 if(redlock_with_agent)
   target_link_libraries(fuzz_replay_test PRIVATE redlock_agent)
@@ -36,7 +36,7 @@ set(REDLOCK_FUZZ_SECONDS 10 CACHE STRING "How long ctest lets each fuzzer run")
 # libFuzzer is guided by instrumentation in the tested code. So compile that code again, with the instrumentation.
 set(sanitizers address,undefined)
 get_target_property(core_sources redlock_core SOURCES)
-get_target_property(options_sources redlock_options SOURCES)
+get_target_property(options_sources redlock_config SOURCES)
 get_target_property(record_sources redlock_record SOURCES)
 get_target_property(redis_sources redlock_redis SOURCES)
 add_library(redlock_fuzzed STATIC ${core_sources} ${options_sources} ${record_sources} ${redis_sources}
@@ -58,8 +58,7 @@ endif()
 if(TARGET redlock_program)
   target_link_libraries(redlock_fuzzed PUBLIC nlohmann_json::nlohmann_json)
 endif()
-target_include_directories(redlock_fuzzed PUBLIC "${PROJECT_SOURCE_DIR}/include" ${redlock_include_roots}
-  "${PROJECT_SOURCE_DIR}/tests")
+target_include_directories(redlock_fuzzed PUBLIC "${PROJECT_SOURCE_DIR}/include" "${PROJECT_SOURCE_DIR}/src" "${PROJECT_SOURCE_DIR}")
 # The compiled sources include headers that the build generates.
 target_include_directories(redlock_fuzzed PRIVATE "$<TARGET_PROPERTY:redlock_redis,INCLUDE_DIRECTORIES>")
 target_compile_options(redlock_fuzzed PRIVATE -fsanitize=fuzzer-no-link,${sanitizers} -fno-sanitize-recover=all)

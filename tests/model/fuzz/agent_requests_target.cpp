@@ -4,12 +4,12 @@
 #include <string>
 #include <vector>
 
-#include "core/messages/value.h"
-#include "keeper/commands/transaction.h"
-#include "keeper/state/value.h"
-#include "model/fuzz/check.h"
-#include "model/fuzz/targets.h"
-#include "server/request_parser.h"
+#include "agent/keeper/commands/transaction.h"
+#include "agent/keeper/state/value.h"
+#include "agent/server/request_parser.h"
+#include "lock/core/messages/value.h"
+#include "tests/model/fuzz/check.h"
+#include "tests/model/fuzz/targets.h"
 
 namespace redlock::fuzz {
 namespace {

@@ -3,9 +3,9 @@
 #include <string>
 #include <utility>
 
-#include "model/fuzz/check.h"
-#include "model/fuzz/targets.h"
-#include "server/lua/script.h"
+#include "agent/server/lua/script.h"
+#include "tests/model/fuzz/check.h"
+#include "tests/model/fuzz/targets.h"
 
 namespace redlock::fuzz {
 

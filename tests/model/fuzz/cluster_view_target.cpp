@@ -1,7 +1,7 @@
 // Reads the reply to CLUSTER NODES. Whatever a member says, it is no majority alone, and its addresses can be printed.
-#include "model/fuzz/check.h"
-#include "model/fuzz/targets.h"
-#include "redis/cluster/cluster_view.h"
+#include "lock/redis/cluster/cluster_view.h"
+#include "tests/model/fuzz/check.h"
+#include "tests/model/fuzz/targets.h"
 
 namespace redlock::fuzz {
 

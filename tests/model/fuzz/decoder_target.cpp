@@ -4,11 +4,11 @@
 #include <string>
 #include <vector>
 
-#include "core/vote/fencing.h"
-#include "model/fuzz/check.h"
-#include "model/fuzz/targets.h"
-#include "redis/codec.h"
-#include "redis/release_batch.h"
+#include "lock/core/vote/fencing.h"
+#include "lock/redis/codec.h"
+#include "lock/redis/release_batch.h"
+#include "tests/model/fuzz/check.h"
+#include "tests/model/fuzz/targets.h"
 
 namespace redlock::fuzz {
 namespace {

@@ -4,9 +4,9 @@
 
 #include <string>
 
-#include "model/fuzz/check.h"
-#include "model/fuzz/targets.h"
 #include "redlock/name.h"
+#include "tests/model/fuzz/check.h"
+#include "tests/model/fuzz/targets.h"
 
 namespace redlock::fuzz {
 namespace {

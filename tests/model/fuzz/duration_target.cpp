@@ -2,8 +2,8 @@
 // again. An error message is one line.
 #include "redlock/duration.h"
 
-#include "model/fuzz/check.h"
-#include "model/fuzz/targets.h"
+#include "tests/model/fuzz/check.h"
+#include "tests/model/fuzz/targets.h"
 
 namespace redlock::fuzz {
 

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "model/fuzz/check.h"
-#include "model/fuzz/targets.h"
-#include "redis/guard_wire.h"
+#include "lock/redis/guard_wire.h"
+#include "tests/model/fuzz/check.h"
+#include "tests/model/fuzz/targets.h"
 
 namespace redlock::fuzz {
 

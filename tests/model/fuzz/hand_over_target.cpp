@@ -1,10 +1,10 @@
 // Parses the input as a hand-over message: any client may publish any bytes on a waiter's channel.
 #include <string>
 
-#include "core/vote/fencing.h"
-#include "model/fuzz/check.h"
-#include "model/fuzz/targets.h"
-#include "redis/hand_over_message.h"
+#include "lock/core/vote/fencing.h"
+#include "lock/redis/hand_over_message.h"
+#include "tests/model/fuzz/check.h"
+#include "tests/model/fuzz/targets.h"
 
 namespace redlock::fuzz {
 

@@ -3,8 +3,8 @@
 #include <string>
 
 #include "cli/health/http.h"
-#include "model/fuzz/check.h"
-#include "model/fuzz/targets.h"
+#include "tests/model/fuzz/check.h"
+#include "tests/model/fuzz/targets.h"
 
 namespace redlock::fuzz {
 

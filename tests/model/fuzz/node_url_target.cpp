@@ -2,11 +2,11 @@
 // messages are one line of printable text without the password.
 #include <string>
 
-#include "model/fuzz/check.h"
-#include "model/fuzz/targets.h"
-#include "options/redis_string.h"
+#include "lock/config/redis_string.h"
 #include "redlock/node_url.h"
 #include "redlock/options.h"
+#include "tests/model/fuzz/check.h"
+#include "tests/model/fuzz/targets.h"
 
 namespace redlock::fuzz {
 namespace {

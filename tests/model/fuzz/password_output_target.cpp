@@ -5,9 +5,9 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "model/fuzz/check.h"
-#include "model/fuzz/targets.h"
-#include "options/token_expiry.h"
+#include "lock/config/token_expiry.h"
+#include "tests/model/fuzz/check.h"
+#include "tests/model/fuzz/targets.h"
 
 namespace redlock::fuzz {
 

@@ -1,13 +1,13 @@
 // Reads the text of a lock's record, which anyone may have changed who can write to the database. If it is
 // accepted, it stays the same when it is written again. Requests then work with the record, and leave one
 // that can be read again.
-#include "record/record_text.h"
+#include "databases/record/record_text.h"
 
 #include <algorithm>
 #include <string>
 
-#include "model/fuzz/check.h"
-#include "model/fuzz/targets.h"
+#include "tests/model/fuzz/check.h"
+#include "tests/model/fuzz/targets.h"
 
 namespace redlock::fuzz {
 namespace {

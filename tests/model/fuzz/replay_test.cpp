@@ -7,7 +7,7 @@
 #include <iterator>
 #include <string>
 
-#include "model/fuzz/targets.h"
+#include "tests/model/fuzz/targets.h"
 
 namespace redlock::fuzz {
 namespace {

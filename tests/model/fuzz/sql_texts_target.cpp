@@ -3,10 +3,10 @@
 // leading zeros and the case of hexadecimal digits.
 #include <string>
 
-#include "model/fuzz/check.h"
-#include "model/fuzz/targets.h"
-#include "sql/access/facts.h"
-#include "sql/table/hand_over_text.h"
+#include "databases/sql/access/facts.h"
+#include "databases/sql/table/hand_over_text.h"
+#include "tests/model/fuzz/check.h"
+#include "tests/model/fuzz/targets.h"
 
 namespace redlock::fuzz {
 

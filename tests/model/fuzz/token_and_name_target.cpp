@@ -1,11 +1,11 @@
 // Parses tokens and lock names, and escapes bytes for messages.
 #include <string>
 
-#include "model/fuzz/check.h"
-#include "model/fuzz/targets.h"
-#include "redis/codec.h"
+#include "lock/redis/codec.h"
 #include "redlock/name.h"
 #include "redlock/token.h"
+#include "tests/model/fuzz/check.h"
+#include "tests/model/fuzz/targets.h"
 
 namespace redlock::fuzz {
 

@@ -1,6 +1,6 @@
 # The mutants of *.toml that name a finder are all in one copy of the pure layers, which is compiled once.
 # `--break NAME` activates one. scripts/mutants builds each mutant alone, and also asks the unit tests.
-set(layers protocol agent/keeper databases/sql)
+set(layers lock/core lock/client databases/record agent/keeper databases/sql)
 set(copy "${CMAKE_CURRENT_BINARY_DIR}/mutated")
 set(generator "${PROJECT_SOURCE_DIR}/scripts/shared/mutants.py")
 list(TRANSFORM layers REPLACE ".+" "${PROJECT_SOURCE_DIR}/src/\\0/*" OUTPUT_VARIABLE patterns)
@@ -17,8 +17,7 @@ list(FILTER sql_sources INCLUDE REGEX "/src/databases/sql/")
 list(REMOVE_ITEM sources ${sql_sources})
 add_library(redlock_mutated_core STATIC ${sources})
 target_compile_options(redlock_mutated_core PUBLIC "SHELL:-include ${CMAKE_CURRENT_SOURCE_DIR}/mutant.h")
-target_include_directories(redlock_mutated_core PUBLIC "${copy}" "${copy}/src/protocol" "${copy}/src/agent"
-  "${PROJECT_SOURCE_DIR}/include")
+target_include_directories(redlock_mutated_core PUBLIC "${copy}" "${copy}/src" "${PROJECT_SOURCE_DIR}/include")
 target_link_libraries(redlock_mutated_core PUBLIC tl::expected PRIVATE redlock_flags)
 
 add_library(redlock_mutated_world OBJECT ${world_sources})
@@ -34,7 +33,7 @@ endforeach()
 add_library(redlock_mutated_sql STATIC ${sql_sources})
 target_compile_options(redlock_mutated_sql PUBLIC "SHELL:-include ${CMAKE_CURRENT_SOURCE_DIR}/mutant.h")
 target_include_directories(redlock_mutated_sql PUBLIC "${copy}")
-target_link_libraries(redlock_mutated_sql PUBLIC redlock_uv redlock_record PRIVATE redlock_flags)
+target_link_libraries(redlock_mutated_sql PUBLIC redlock_net redlock_record PRIVATE redlock_flags)
 add_executable(sim_tables_mutants ${tables_sources})
 target_compile_definitions(sim_tables_mutants PRIVATE REDLOCK_SIM_BREAKS)
 target_link_libraries(sim_tables_mutants PRIVATE redlock_mutated_sql redlock_verify redlock_flags -Wl,--wrap=clock_gettime)

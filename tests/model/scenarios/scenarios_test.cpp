@@ -8,8 +8,8 @@
 #include <fstream>
 #include <set>
 
-#include "model/scenarios/script.h"
-#include "model/scenarios/stage.h"
+#include "tests/model/scenarios/script.h"
+#include "tests/model/scenarios/stage.h"
 
 namespace redlock::scenarios {
 namespace {

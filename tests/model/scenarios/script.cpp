@@ -1,4 +1,4 @@
-#include "model/scenarios/script.h"
+#include "tests/model/scenarios/script.h"
 
 #include <fstream>
 #include <set>

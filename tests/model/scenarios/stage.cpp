@@ -1,4 +1,4 @@
-#include "model/scenarios/stage.h"
+#include "tests/model/scenarios/stage.h"
 
 #include <array>
 #include <charconv>

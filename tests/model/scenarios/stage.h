@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "model/scenarios/script.h"
-#include "unit/client/fake_host.h"
+#include "tests/lock/client/fake_host.h"
+#include "tests/model/scenarios/script.h"
 
 namespace redlock::scenarios {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <type_traits>
 
-#include "model/search/model.h"
+#include "tests/model/search/model.h"
 
 namespace redlock::search {
 

@@ -1,6 +1,6 @@
 // Finds the steps that are possible in a state, and applies them to the nodes. `reduced` stands for client C, which is
 // simplified to keep the search small.
-#include "model/search/model.h"
+#include "tests/model/search/model.h"
 
 #include <algorithm>
 

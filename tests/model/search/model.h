@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-#include "model/search/state.h"
+#include "tests/model/search/state.h"
 
 namespace redlock::search {
 

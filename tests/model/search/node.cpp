@@ -1,4 +1,4 @@
-#include "model/search/node.h"
+#include "tests/model/search/node.h"
 
 #include <algorithm>
 

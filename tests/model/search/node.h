@@ -10,9 +10,9 @@
 #include <array>
 #include <cstdint>
 
-#include "core/guard/guard.h"
-#include "core/messages/request.h"
-#include "model/search/bounds.h"
+#include "lock/core/guard/guard.h"
+#include "lock/core/messages/request.h"
+#include "tests/model/search/bounds.h"
 
 namespace redlock::search {
 

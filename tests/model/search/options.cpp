@@ -1,5 +1,5 @@
 // Each numeric bound is a row of a table, with its option, its field, its maximum and its help text.
-#include "model/search/options.h"
+#include "tests/model/search/options.h"
 
 #include <cstdio>
 #include <cstdlib>
@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/base/assert.h"
+#include "lock/core/base/assert.h"
 
 namespace redlock::search {
 namespace {

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "model/search/bounds.h"
+#include "tests/model/search/bounds.h"
 
 namespace redlock::search {
 

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <string>
 
-#include "model/search/model.h"
+#include "tests/model/search/model.h"
 
 namespace redlock::search {
 

@@ -1,12 +1,12 @@
 // A state takes some kilobytes, and there are millions of states. So for each state, the search stores only the
 // previous state and the step that led from it to this one. When a state is needed again, it is computed by repeating
 // the steps. Neighbouring states share most of these steps.
-#include "model/search/search.h"
+#include "tests/model/search/search.h"
 
 #include <algorithm>
 #include <memory>
 
-#include "model/search/model.h"
+#include "tests/model/search/model.h"
 
 namespace redlock::search {
 namespace {

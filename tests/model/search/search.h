@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "model/search/bounds.h"
+#include "tests/model/search/bounds.h"
 
 namespace redlock::search {
 

@@ -5,9 +5,9 @@
 #include <cstdio>
 #include <string>
 
-#include "model/search/options.h"
-#include "model/search/search.h"
-#include "model/search/spaces.h"
+#include "tests/model/search/options.h"
+#include "tests/model/search/search.h"
+#include "tests/model/search/spaces.h"
 
 namespace {
 

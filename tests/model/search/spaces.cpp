@@ -1,6 +1,6 @@
 // The comment of each space says what happens in it. Unless it says otherwise, there are three nodes and the clients A
 // and B, each of which calls once for the same lock.
-#include "model/search/spaces.h"
+#include "tests/model/search/spaces.h"
 
 namespace redlock::search {
 

@@ -6,11 +6,11 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "core/base/assert.h"
-#include "core/guard/guard.h"
-#include "core/lease/release.h"
-#include "core/session.h"
-#include "model/search/node.h"
+#include "lock/core/base/assert.h"
+#include "lock/core/guard/guard.h"
+#include "lock/core/lease/release.h"
+#include "lock/core/session.h"
+#include "tests/model/search/node.h"
 
 namespace redlock::search {
 

@@ -1,7 +1,7 @@
-// Connects the clients' guards to the model, as src/protocol/client/nodes/node_guard.cpp connects them to real nodes. A
+// Connects the clients' guards to the model, as src/lock/client/nodes/node_guard.cpp connects them to real nodes. A
 // guard is the real core::Guard. It gets what its client reads from the nodes, and decides whether their
 // votes count. It can also send commands to a node: to say whether it may have forgotten votes, or to settle.
-#include "model/search/model.h"
+#include "tests/model/search/model.h"
 
 namespace redlock::search {
 

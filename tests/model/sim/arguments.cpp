@@ -1,4 +1,4 @@
-#include "model/sim/arguments.h"
+#include "tests/model/sim/arguments.h"
 
 #include <charconv>
 #include <chrono>

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "model/sim/shrink.h"
+#include "tests/model/sim/shrink.h"
 
 namespace redlock::sim {
 

@@ -1,5 +1,5 @@
 // Faults against which even the guard cannot protect are not simulated. docs/internals/simulation.md lists them.
-#include "model/sim/faults.h"
+#include "tests/model/sim/faults.h"
 
 #include <algorithm>
 #include <string_view>

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "model/sim/clients/process.h"
-#include "model/sim/nodes/server.h"
-#include "model/sim/world/world.h"
+#include "tests/model/sim/clients/process.h"
+#include "tests/model/sim/nodes/server.h"
+#include "tests/model/sim/world/world.h"
 
 namespace redlock::sim {
 

@@ -5,11 +5,11 @@
 #include <set>
 #include <vector>
 
-#include "model/sim/nodes/redis_model.h"
-#include "model/sim/world/clock.h"
-#include "model/sim/world/event_queue.h"
-#include "model/sim/world/random.h"
-#include "model/sim/world/world.h"
+#include "tests/model/sim/nodes/redis_model.h"
+#include "tests/model/sim/world/clock.h"
+#include "tests/model/sim/world/event_queue.h"
+#include "tests/model/sim/world/random.h"
+#include "tests/model/sim/world/world.h"
 
 namespace redlock::sim {
 namespace {

@@ -5,7 +5,7 @@
 #include <set>
 #include <vector>
 
-#include "model/sim/nodes/redis_model.h"
+#include "tests/model/sim/nodes/redis_model.h"
 
 namespace redlock::sim {
 namespace {

@@ -1,6 +1,6 @@
 // Searches for the parts of a run that can be left out while the same rule is still broken. A part that could be left
 // out once stays left out. Large parts are tried first, because that makes all later runs shorter.
-#include "model/sim/shrink.h"
+#include "tests/model/sim/shrink.h"
 
 #include <algorithm>
 #include <utility>

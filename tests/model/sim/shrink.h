@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
-#include "model/sim/simulation.h"
-#include "model/sim/world/swarm.h"
+#include "tests/model/sim/simulation.h"
+#include "tests/model/sim/world/swarm.h"
 
 namespace redlock::sim {
 

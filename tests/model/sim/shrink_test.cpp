@@ -3,7 +3,7 @@
 //
 // The tests need runs that break a rule. So they switch off the guard: then nodes that lose data lead to two
 // holders.
-#include "model/sim/shrink.h"
+#include "tests/model/sim/shrink.h"
 
 #include <gtest/gtest.h>
 
@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "model/sim/arguments.h"
+#include "tests/model/sim/arguments.h"
 
 namespace redlock::sim {
 namespace {

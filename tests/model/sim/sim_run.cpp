@@ -8,8 +8,8 @@
 #include <string>
 #include <string_view>
 
-#include "model/sim/arguments.h"
-#include "model/sim/simulation.h"
+#include "tests/model/sim/arguments.h"
+#include "tests/model/sim/simulation.h"
 
 namespace {
 

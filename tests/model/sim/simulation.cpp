@@ -1,21 +1,21 @@
 // Runs a seed: first with injected faults, then without, until all work has ended.
-#include "model/sim/simulation.h"
+#include "tests/model/sim/simulation.h"
 
 #include <algorithm>
 #include <functional>
 #include <memory>
 #include <optional>
 
-#include "model/sim/clients/agent_workload.h"
-#include "model/sim/clients/multi_workload.h"
-#include "model/sim/clients/observer.h"
-#include "model/sim/clients/process.h"
-#include "model/sim/clients/workload.h"
-#include "model/sim/faults.h"
-#include "model/sim/isolation/troublemakers.h"
-#include "model/sim/nodes/node_changes.h"
-#include "model/sim/nodes/server.h"
-#include "model/sim/world/world.h"
+#include "tests/model/sim/clients/agent_workload.h"
+#include "tests/model/sim/clients/multi_workload.h"
+#include "tests/model/sim/clients/observer.h"
+#include "tests/model/sim/clients/process.h"
+#include "tests/model/sim/clients/workload.h"
+#include "tests/model/sim/faults.h"
+#include "tests/model/sim/isolation/troublemakers.h"
+#include "tests/model/sim/nodes/node_changes.h"
+#include "tests/model/sim/nodes/server.h"
+#include "tests/model/sim/world/world.h"
 
 namespace redlock::sim {
 

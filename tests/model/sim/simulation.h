@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "model/sim/world/exemptions.h"
-#include "model/sim/world/swarm.h"
+#include "tests/model/sim/world/exemptions.h"
+#include "tests/model/sim/world/swarm.h"
 
 namespace redlock::sim {
 

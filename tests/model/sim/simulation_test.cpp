@@ -1,6 +1,6 @@
 // Runs many seeds, each with its own mixture of faults. If a rule is broken, the test prints the command that
 // replays the seed. The seeds are always the same; scripts/sweep tries new ones.
-#include "model/sim/simulation.h"
+#include "tests/model/sim/simulation.h"
 
 #include <gtest/gtest.h>
 
@@ -8,7 +8,7 @@
 #include <cstdlib>
 #include <string>
 
-#include "model/sim/shrink.h"
+#include "tests/model/sim/shrink.h"
 
 namespace redlock::sim {
 namespace {

@@ -1,11 +1,11 @@
-#include "model/tables/database.h"
+#include "tests/model/tables/database.h"
 
 #include <algorithm>
 #include <iostream>
 #include <utility>
 
-#include "record/record_text.h"
-#include "support/verify/history.h"
+#include "databases/record/record_text.h"
+#include "tests/support/verify/history.h"
 
 namespace redlock::sim {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "model/tables/tables.h"
-#include "model/tables/virtual_loop.h"
+#include "tests/model/tables/tables.h"
+#include "tests/model/tables/virtual_loop.h"
 
 namespace redlock::sim {
 

@@ -7,11 +7,11 @@
 #include <string>
 #include <vector>
 
-#include "model/tables/worker.h"
-#include "sql/access/facts.h"
-#include "sql/access/words.h"
-#include "support/verify/fencing_order.h"
-#include "support/verify/mutual_exclusion.h"
+#include "databases/sql/access/facts.h"
+#include "databases/sql/access/words.h"
+#include "tests/model/tables/worker.h"
+#include "tests/support/verify/fencing_order.h"
+#include "tests/support/verify/mutual_exclusion.h"
 
 namespace redlock::sim {
 namespace {

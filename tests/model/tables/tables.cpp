@@ -1,4 +1,4 @@
-#include "model/tables/tables.h"
+#include "tests/model/tables/tables.h"
 
 #include <algorithm>
 #include <array>

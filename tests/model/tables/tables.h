@@ -1,4 +1,4 @@
-// The tables of a simulated database. Each statement does what sql/driver/driver.h specifies, which the dialect contract
+// The tables of a simulated database. Each statement does what databases/sql/driver/driver.h specifies, which the dialect contract
 // in tests/databases/drivers checks for real servers. Notes are not stored.
 #pragma once
 
@@ -6,8 +6,8 @@
 #include <map>
 #include <string>
 
-#include "core/base/time.h"
-#include "sql/driver/driver.h"
+#include "databases/sql/driver/driver.h"
+#include "lock/core/base/time.h"
 
 namespace redlock::sim {
 

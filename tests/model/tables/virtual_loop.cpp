@@ -1,4 +1,4 @@
-#include "model/tables/virtual_loop.h"
+#include "tests/model/tables/virtual_loop.h"
 
 #include <algorithm>
 #include <cstring>

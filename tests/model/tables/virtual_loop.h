@@ -9,9 +9,9 @@
 #include <functional>
 #include <vector>
 
-#include "model/sim/world/clock.h"
-#include "model/sim/world/event_queue.h"
-#include "model/sim/world/random.h"
+#include "tests/model/sim/world/clock.h"
+#include "tests/model/sim/world/event_queue.h"
+#include "tests/model/sim/world/random.h"
 
 namespace redlock::sim {
 

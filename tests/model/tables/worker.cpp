@@ -1,8 +1,8 @@
-#include "model/tables/worker.h"
+#include "tests/model/tables/worker.h"
 
 #include <utility>
 
-#include "record/record_text.h"
+#include "databases/record/record_text.h"
 
 namespace redlock::sim {
 
@@ -12,7 +12,7 @@ Worker::Worker(Database& database, Workload& workload, NodeUrl::Transport driver
       name_(std::move(name)),
       loop_(database.events, database.dice) {
   loop_.clock.ppm = database.dice.between(-200, 200);
-  uv::HostConfig host;
+  net::HostConfig host;
   host.nodes.emplace_back().transport = driver;
   host.guarded = true;
   client::ClientConfig client;

@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "client/client.h"
-#include "model/tables/database.h"
-#include "support/verify/history.h"
-#include "uv/uv_host.h"
+#include "lock/client/client.h"
+#include "lock/net/uv_host.h"
+#include "tests/model/tables/database.h"
+#include "tests/support/verify/history.h"
 
 namespace redlock::sim {
 
@@ -53,7 +53,7 @@ class Worker {
   Workload& workload_;
   const std::string name_;
   VirtualLoop loop_;
-  std::optional<uv::UvHost> host_;
+  std::optional<net::UvHost> host_;
   std::unique_ptr<client::Client> client_;
   Job job_;
   Token token_;

@@ -20,7 +20,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/guard/replacement.h"
+#include "lock/core/guard/replacement.h"
 
 namespace redlock::core {
 namespace {

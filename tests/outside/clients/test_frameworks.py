@@ -5,7 +5,7 @@ import sys
 import unittest
 from pathlib import Path
 
-sys.path[:0] = [str(Path(__file__).resolve().parents[2] / "program" / "agent")]
+sys.path[:0] = [str(Path(__file__).resolve().parents[2] / "agent" / "commands")]
 
 from agent_client import AgentTest, support  # noqa: E402
 from installed import CLIENTS, left_out  # noqa: E402

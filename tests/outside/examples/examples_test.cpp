@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
-#include "outside/examples/ready_masters.h"
-#include "support/certificates.h"
-#include "support/program.h"
-#include "support/timed.h"
+#include "tests/outside/examples/ready_masters.h"
+#include "tests/support/certificates.h"
+#include "tests/support/program.h"
+#include "tests/support/timed.h"
 
 namespace redlock::test {
 namespace {

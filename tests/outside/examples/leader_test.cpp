@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "outside/examples/ready_masters.h"
-#include "support/program.h"
-#include "support/verify/mutual_exclusion.h"
+#include "tests/outside/examples/ready_masters.h"
+#include "tests/support/program.h"
+#include "tests/support/verify/mutual_exclusion.h"
 
 namespace redlock::test {
 namespace {

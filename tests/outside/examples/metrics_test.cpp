@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "outside/examples/ready_masters.h"
-#include "support/program.h"
+#include "tests/outside/examples/ready_masters.h"
+#include "tests/support/program.h"
 
 namespace redlock::test {
 namespace {

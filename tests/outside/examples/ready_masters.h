@@ -5,7 +5,7 @@
 #include <stdexcept>
 
 #include "redlock/guard_admin.h"
-#include "support/five_masters.h"
+#include "tests/support/five_masters.h"
 
 namespace redlock::test {
 

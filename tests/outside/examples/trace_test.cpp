@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "examples/otlp_spans.h"
-#include "outside/examples/ready_masters.h"
-#include "support/certificates.h"
-#include "support/program.h"
+#include "tests/outside/examples/ready_masters.h"
+#include "tests/support/certificates.h"
+#include "tests/support/program.h"
 
 namespace redlock::test {
 namespace {

@@ -6,8 +6,8 @@
 #include <optional>
 #include <thread>
 
-#include "outside/order_service/shop_test.h"
-#include "support/relay.h"
+#include "tests/outside/order_service/shop_test.h"
+#include "tests/support/relay.h"
 
 namespace redlock::test {
 namespace {

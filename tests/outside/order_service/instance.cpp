@@ -3,7 +3,7 @@
 #include <stdexcept>
 #include <string_view>
 
-#include "support/five_masters.h"
+#include "tests/support/five_masters.h"
 
 namespace redlock::test {
 namespace {

@@ -4,8 +4,8 @@
 #include <atomic>
 #include <thread>
 
-#include "outside/order_service/shop_test.h"
-#include "support/timed.h"
+#include "tests/outside/order_service/shop_test.h"
+#include "tests/support/timed.h"
 
 namespace redlock::test {
 namespace {

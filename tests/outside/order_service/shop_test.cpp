@@ -3,9 +3,9 @@
 #include <cstdlib>
 
 #include "database/database.h"
-#include "support/certificates.h"
-#include "support/mariadb.h"
-#include "support/postgres.h"
+#include "tests/support/certificates.h"
+#include "tests/support/mariadb.h"
+#include "tests/support/postgres.h"
 
 namespace redlock::test {
 namespace {

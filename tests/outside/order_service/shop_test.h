@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "instance.h"
-#include "outside/examples/ready_masters.h"
+#include "tests/outside/examples/ready_masters.h"
 
 namespace redlock::test {
 

@@ -1,7 +1,7 @@
 # Counts what the hot path costs, and compares it with recorded.json.
 add_executable(hot_path counters.cpp hot_path.cpp loopback.cpp)
-target_link_libraries(hot_path PRIVATE redlock_uv redlock_flags)
-target_include_directories(hot_path PRIVATE "${PROJECT_SOURCE_DIR}/tests")
+target_link_libraries(hot_path PRIVATE redlock_net redlock_flags)
+target_include_directories(hot_path PRIVATE "${PROJECT_SOURCE_DIR}")
 # The functions of counters.cpp replace functions of libc, so their symbols must be visible.
 set_source_files_properties(counters.cpp PROPERTIES COMPILE_OPTIONS -fvisibility=default)
 target_link_options(hot_path PRIVATE -Wl,--wrap=clock_gettime)

@@ -1,4 +1,4 @@
-#include "release/cost/counters.h"
+#include "tests/release/cost/counters.h"
 
 #include <malloc.h>
 #include <time.h>

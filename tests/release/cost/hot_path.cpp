@@ -15,8 +15,8 @@
 #include <string_view>
 #include <vector>
 
-#include "release/cost/counters.h"
-#include "release/cost/loopback.h"
+#include "tests/release/cost/counters.h"
+#include "tests/release/cost/loopback.h"
 
 namespace redlock::cost {
 namespace {

@@ -1,12 +1,12 @@
-#include "release/cost/loopback.h"
+#include "tests/release/cost/loopback.h"
 
 #include <array>
 #include <charconv>
 #include <utility>
 
-#include "redis/guard_wire.h"
-#include "release/cost/counters.h"
-#include "uv/uv_host.h"
+#include "lock/net/uv_host.h"
+#include "lock/redis/guard_wire.h"
+#include "tests/release/cost/counters.h"
 
 namespace redlock::cost {
 namespace {
@@ -92,9 +92,9 @@ Loopback::Loopback(int nodes, bool guarded) : guarded_(guarded), peers_(static_c
   for (int i = 0; i < nodes; ++i) {
     Peer& peer = peers_[static_cast<std::size_t>(i)];
     const core::Node node = core::node_at(i);
-    uv::Pipeline::OnCheck on_check;
+    net::Pipeline::OnCheck on_check;
     if (guarded) on_check = [this, node](const core::Reading& reading) { client_->on_check(node, reading); };
-    peer.pipeline = std::make_unique<uv::Pipeline>(
+    peer.pipeline = std::make_unique<net::Pipeline>(
         encoder_, kNodeTimeout,
         [this, node](const client::RequestTag& tag, const core::Reply& reply, std::string_view text) {
           client_->on_reply(node, tag, reply, text);
@@ -110,7 +110,7 @@ Loopback::Loopback(int nodes, bool guarded) : guarded_(guarded), peers_(static_c
 }
 
 core::Instant Loopback::now() {
-  return uv::read_clocks();
+  return net::read_clocks();
 }
 
 core::Micros Loopback::wall() {

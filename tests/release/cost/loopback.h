@@ -9,10 +9,10 @@
 #include <string_view>
 #include <vector>
 
-#include "client/client.h"
-#include "client/interface/host.h"
-#include "redis/codec.h"
-#include "uv/redis/pipeline.h"
+#include "lock/client/client.h"
+#include "lock/client/interface/host.h"
+#include "lock/net/redis/pipeline.h"
+#include "lock/redis/codec.h"
 
 namespace redlock::cost {
 
@@ -44,7 +44,7 @@ class Loopback final : public client::Host {
 
  private:
   struct Peer {
-    std::unique_ptr<uv::Pipeline> pipeline;
+    std::unique_ptr<net::Pipeline> pipeline;
     redis::Decoder decoder;
     std::string answers;
     bool asked_for_votes = false;

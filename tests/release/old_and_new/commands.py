@@ -38,9 +38,9 @@ SHARED = 'source "$COMMON"\n'
 PATIENT = "node-timeout = 5s\nconnect-timeout = 20s\n"
 LIMIT = 300  # seconds for a scene; only one that hangs takes that long
 
-# support.py from tests/program/cli starts the masters. It requires this variable, but nothing in this file uses its value.
+# support.py from tests/cli/commands starts the masters. It requires this variable, but nothing in this file uses its value.
 os.environ.setdefault("REDLOCK_PROGRAM", "redlock")
-sys.path.insert(0, str(HERE.parents[1] / "program" / "cli"))
+sys.path.insert(0, str(HERE.parents[1] / "cli" / "commands"))
 from support import Cluster, environment  # noqa: E402  # pylint: disable=wrong-import-position
 
 

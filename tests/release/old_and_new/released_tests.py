@@ -77,7 +77,7 @@ def in_some_round(body: Callable[[], Any]) -> Any:
 
 def run_module(file: Path, options: argparse.Namespace) -> int:
     """Runs one file of tests in this process. Its last line of output names the failed tests."""
-    sys.path[:0] = [str(file.parent), str(among_tests(options.released, "cli/support.py").parent), str(options.released / "scripts")]
+    sys.path[:0] = [str(file.parent), str(among_tests(options.released, "test_usage.py").parent), str(options.released / "scripts")]
     del sys.modules["versions"]  # the released tests have their own, which points to the released source
     setattr(importlib.import_module("support"), "in_some_round", in_some_round)
     known = list(known_objects(json.loads((options.released / "docs/redlock.schema.json").read_text(encoding="utf-8"))))
@@ -112,7 +112,7 @@ def failures(file: Path, options: argparse.Namespace, only: Sequence[str]) -> li
         words = [*OWN_NETWORK, *words]
     with tempfile.TemporaryDirectory(prefix="redlock-clients-") as unused:
         env = {**os.environ, "REDLOCK_PROGRAM": str(options.new / "src/cli/redlock"), "REDLOCK_CLIENTS_DIR": unused,
-               "REDLOCK_TEST_AS_ROOT": str(options.new / "tests/program/as_root"),
+               "REDLOCK_TEST_AS_ROOT": str(options.new / "tests/support/as_root"),
                "REDLOCK_TEST_IN_A_PROCESS": str(options.new / "tests/support/in_a_process"), "REDLOCK_TEST_SANITIZER": "",
                "REDLOCK_TEST_CLOCK_SHIM": str(options.new / "tests/support/libclock_shim.so")}
         try:
@@ -142,7 +142,7 @@ def main() -> int:
 
     # Imported late: the released tests must find their own package `shared`, not today's.
     from stalls import run_all  # pylint: disable=import-outside-toplevel
-    files = [file for folder in ("cli", "run", "agent") for file in sorted((options.released / "tests").rglob(f"{folder}/test_*.py"))]
+    files = [file for folder in ("cli", "run", "agent", "commands") for file in sorted((options.released / "tests").rglob(f"{folder}/test_*.py"))]
     jobs = {f"{file.parent.name}/{file.stem}": functools.partial(failures, file, options)
             for file in files if file.stem not in LEFT_OUT}
     if unknown := set(options.names) - set(jobs):

@@ -13,7 +13,7 @@ import unittest
 from shared import manual
 
 SOURCE = pathlib.Path(sys.argv.pop()).resolve()
-MAIN = """#include <core/base/time.h>
+MAIN = """#include <lock/core/base/time.h>
 #include <redlock/redlock.h>
 int main() { return own_time() + (redlock::parse_duration("1s") ? 0 : 1); }
 """
@@ -31,9 +31,9 @@ class Added(unittest.TestCase):
 
     def add_to_a_project(self, *settings: str) -> None:
         lines = manual.FETCH_CONTENT.block().code
-        (self.place / "own/core/base").mkdir(parents=True, exist_ok=True)
-        # The library has a file core/base/time.h of its own. If main.cpp includes core/base/time.h, it must get this one.
-        (self.place / "own/core/base/time.h").write_text("inline int own_time() { return 0; }\n", encoding="utf-8")
+        (self.place / "own/lock/core/base").mkdir(parents=True, exist_ok=True)
+        # The library has a file lock/core/base/time.h of its own. If main.cpp includes lock/core/base/time.h, it must get this one.
+        (self.place / "own/lock/core/base/time.h").write_text("inline int own_time() { return 0; }\n", encoding="utf-8")
         (self.place / "main.cpp").write_text(MAIN, encoding="utf-8")
         (self.place / "CMakeLists.txt").write_text(
             "cmake_minimum_required(VERSION 3.25)\nproject(mine LANGUAGES CXX)\nadd_executable(my_program main.cpp)\n" + lines +

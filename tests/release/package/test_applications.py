@@ -88,7 +88,7 @@ class Applications(unittest.TestCase):
             code, output = link(compiler, library, "-Wl,--gc-sections")
             self.assertNotEqual(code, 0)
             self.assertIn("rebuild_redlock_with_GLIBCXX_DEBUG", output)
-        marker = compiled(compiler, ROOT / "src/protocol/core/api/debug_containers.cpp")
+        marker = compiled(compiler, ROOT / "src/lock/core/api/debug_containers.cpp")
         self.assertEqual(link(compiler, marker, SHARED), (0, ""))
 
     def test_thread_sanitizer_reports_nothing(self) -> None:

@@ -1,4 +1,4 @@
-// Programs with the library that fork, fill libuv's pool, or end, for tests/program/run/test_names.py and test_process.py.
+// Programs with the library that fork, fill libuv's pool, or end, for tests/cli/run/test_names.py and test_process.py.
 // The first argument chooses one, and the others are the nodes. Each exits with 0 if it got its lock.
 #include <sys/wait.h>
 #include <unistd.h>

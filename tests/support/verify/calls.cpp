@@ -1,4 +1,4 @@
-#include "support/verify/calls.h"
+#include "tests/support/verify/calls.h"
 
 #include <iterator>
 #include <utility>

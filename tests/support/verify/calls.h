@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "support/verify/history.h"
+#include "tests/support/verify/history.h"
 
 namespace redlock::verify {
 

@@ -1,4 +1,4 @@
-#include "support/verify/crossings.h"
+#include "tests/support/verify/crossings.h"
 
 #include <algorithm>
 #include <utility>

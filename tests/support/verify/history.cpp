@@ -1,5 +1,5 @@
 // Records who had which lock and when, as the holders report it, and formats these records.
-#include "support/verify/history.h"
+#include "tests/support/verify/history.h"
 
 #include <algorithm>
 #include <array>

@@ -1,4 +1,4 @@
-#include "support/verify/kept_tokens.h"
+#include "tests/support/verify/kept_tokens.h"
 
 #include <algorithm>
 

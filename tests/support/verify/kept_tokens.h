@@ -16,7 +16,7 @@
 #include <optional>
 #include <string>
 
-#include "support/verify/promises.h"
+#include "tests/support/verify/promises.h"
 
 namespace redlock::verify {
 

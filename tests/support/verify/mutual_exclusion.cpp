@@ -1,6 +1,6 @@
 // Goes through the holds of each lock in the order of their grants, and remembers those that have not ended. A hold is
 // the time for which one client had the lock.
-#include "support/verify/mutual_exclusion.h"
+#include "tests/support/verify/mutual_exclusion.h"
 
 #include <algorithm>
 #include <map>

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "support/verify/history.h"
+#include "tests/support/verify/history.h"
 
 namespace redlock::verify {
 

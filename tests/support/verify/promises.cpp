@@ -1,11 +1,11 @@
 // For each lease, this file keeps its rounds: one request to every node, and the votes. A heartbeat, which a waiting
 // client sends every second, is also a round.
-#include "support/verify/promises.h"
+#include "tests/support/verify/promises.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "support/verify/validity.h"
+#include "tests/support/verify/validity.h"
 
 namespace redlock::verify {
 namespace {

@@ -30,7 +30,7 @@
 #include <utility>
 #include <vector>
 
-#include "support/verify/history.h"
+#include "tests/support/verify/history.h"
 
 namespace redlock::verify {
 

@@ -1,4 +1,4 @@
-#include "support/verify/registers.h"
+#include "tests/support/verify/registers.h"
 
 namespace redlock::verify {
 

@@ -11,7 +11,7 @@
 #include <optional>
 #include <vector>
 
-#include "support/verify/history.h"
+#include "tests/support/verify/history.h"
 
 namespace redlock::verify {
 

@@ -1,4 +1,4 @@
-#include "support/verify/rest.h"
+#include "tests/support/verify/rest.h"
 
 namespace redlock::verify {
 

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "support/verify/promises.h"
+#include "tests/support/verify/promises.h"
 
 namespace redlock::verify {
 

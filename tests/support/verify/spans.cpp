@@ -1,5 +1,5 @@
 // common() and without() go through both sorted sets at once, so they take linear time.
-#include "support/verify/spans.h"
+#include "tests/support/verify/spans.h"
 
 #include <algorithm>
 

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "support/verify/history.h"
+#include "tests/support/verify/history.h"
 
 namespace redlock::verify {
 

@@ -1,6 +1,6 @@
 // Takes the time in which clients wait, and removes all spans in which the lock could not be granted. What remains are
 // the stalls.
-#include "support/verify/stalls.h"
+#include "tests/support/verify/stalls.h"
 
 #include <algorithm>
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "support/verify/spans.h"
+#include "tests/support/verify/spans.h"
 
 namespace redlock::verify {
 

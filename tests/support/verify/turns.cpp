@@ -1,4 +1,4 @@
-#include "support/verify/turns.h"
+#include "tests/support/verify/turns.h"
 
 #include <algorithm>
 

@@ -4,7 +4,7 @@
 // violation, but never reports a correct lease.
 #pragma once
 
-#include "support/verify/history.h"
+#include "tests/support/verify/history.h"
 
 namespace redlock::verify {
 

@@ -6,7 +6,7 @@
 #include <span>
 #include <string_view>
 
-#include "keeper/commands/transaction.h"
+#include "agent/keeper/commands/transaction.h"
 
 namespace redlock::keeper {
 

@@ -3,8 +3,8 @@
 #include <cstdint>
 #include <string>
 
-#include "keeper/commands/command_table.h"
-#include "keeper/state/number.h"
+#include "agent/keeper/commands/command_table.h"
+#include "agent/keeper/state/number.h"
 
 namespace redlock::keeper {
 namespace {
@@ -112,7 +112,7 @@ Reply publish(Transaction& keys, const Words& words) {
   return keys.publish({words[1], words[2]});
 }
 
-// Outside of programs, the agent answers INCR with a fencing token (keeper/locks/leases.h).
+// Outside of programs, the agent answers INCR with a fencing token (agent/keeper/locks/leases.h).
 Reply count(Transaction& keys, const Words& /*words*/) {
   return keys.fail(
       "ERR 'INCR' is not supported in scripts or transactions; use REDLOCK.FENCE to get a fencing token");

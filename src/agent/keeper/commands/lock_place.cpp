@@ -1,9 +1,9 @@
-#include "keeper/commands/lock_place.h"
+#include "agent/keeper/commands/lock_place.h"
 
 #include <cstddef>
 #include <optional>
 
-#include "keeper/state/number.h"
+#include "agent/keeper/state/number.h"
 
 namespace redlock::keeper {
 namespace {

@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
-#include "keeper/commands/command_table.h"
-#include "keeper/state/number.h"
+#include "agent/keeper/commands/command_table.h"
+#include "agent/keeper/state/number.h"
 #include "redlock/name.h"
 
 namespace redlock::keeper {

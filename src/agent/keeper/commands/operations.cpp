@@ -1,14 +1,14 @@
-#include "keeper/commands/operations.h"
+#include "agent/keeper/commands/operations.h"
 
 #include <algorithm>
 #include <map>
 #include <set>
 #include <utility>
 
-#include "core/api/lock_names.h"
-#include "core/guard/guard_facts.h"
-#include "keeper/state/drift.h"
-#include "keeper/state/value.h"
+#include "agent/keeper/state/drift.h"
+#include "agent/keeper/state/value.h"
+#include "lock/core/api/lock_names.h"
+#include "lock/core/guard/guard_facts.h"
 #include "redlock/duration.h"
 
 namespace redlock::keeper {

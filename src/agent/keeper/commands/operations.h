@@ -22,9 +22,9 @@
 #include <unordered_map>
 #include <vector>
 
-#include "keeper/commands/reply.h"
-#include "keeper/commands/transaction.h"
-#include "keeper/nodes/nodes.h"
+#include "agent/keeper/commands/reply.h"
+#include "agent/keeper/commands/transaction.h"
+#include "agent/keeper/nodes/nodes.h"
 
 namespace redlock::keeper {
 

@@ -1,4 +1,4 @@
-#include "keeper/commands/reply.h"
+#include "agent/keeper/commands/reply.h"
 
 #include <algorithm>
 

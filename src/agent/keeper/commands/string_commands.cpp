@@ -5,9 +5,9 @@
 #include <string>
 #include <utility>
 
-#include "keeper/commands/command_table.h"
-#include "keeper/state/number.h"
-#include "keeper/state/value.h"
+#include "agent/keeper/commands/command_table.h"
+#include "agent/keeper/state/number.h"
+#include "agent/keeper/state/value.h"
 
 namespace redlock::keeper {
 namespace {

@@ -1,4 +1,4 @@
-#include "keeper/commands/transaction.h"
+#include "agent/keeper/commands/transaction.h"
 
 #include <algorithm>
 #include <chrono>
@@ -7,9 +7,9 @@
 #include <unordered_map>
 #include <utility>
 
-#include "keeper/commands/command_table.h"
-#include "keeper/state/number.h"
-#include "keeper/state/value.h"
+#include "agent/keeper/commands/command_table.h"
+#include "agent/keeper/state/number.h"
+#include "agent/keeper/state/value.h"
 #include "redlock/name.h"
 
 namespace redlock::keeper {

@@ -14,10 +14,10 @@
 #include <utility>
 #include <vector>
 
-#include "keeper/commands/lock_place.h"
-#include "keeper/commands/reply.h"
-#include "keeper/state/contents.h"
-#include "keeper/state/key_state.h"
+#include "agent/keeper/commands/lock_place.h"
+#include "agent/keeper/commands/reply.h"
+#include "agent/keeper/state/contents.h"
+#include "agent/keeper/state/key_state.h"
 
 namespace redlock::keeper {
 

@@ -1,9 +1,9 @@
-#include "keeper/jobs/acquire_job.h"
+#include "agent/keeper/jobs/acquire_job.h"
 
 #include <utility>
 
-#include "core/vote/validity.h"
-#include "keeper/jobs/repair_job.h"
+#include "agent/keeper/jobs/repair_job.h"
+#include "lock/core/vote/validity.h"
 
 namespace redlock::keeper {
 namespace {

@@ -9,8 +9,8 @@
 #include <memory>
 #include <string>
 
-#include "keeper/jobs/job.h"
-#include "keeper/jobs/removal.h"
+#include "agent/keeper/jobs/job.h"
+#include "agent/keeper/jobs/removal.h"
 
 namespace redlock::keeper {
 

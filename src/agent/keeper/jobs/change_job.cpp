@@ -1,9 +1,9 @@
-#include "keeper/jobs/change_job.h"
+#include "agent/keeper/jobs/change_job.h"
 
 #include <algorithm>
 #include <chrono>
 
-#include "keeper/jobs/removal.h"
+#include "agent/keeper/jobs/removal.h"
 #include "redlock/name.h"
 
 namespace redlock::keeper {

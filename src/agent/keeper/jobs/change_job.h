@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "keeper/jobs/paxos_job.h"
+#include "agent/keeper/jobs/paxos_job.h"
 
 namespace redlock::keeper {
 

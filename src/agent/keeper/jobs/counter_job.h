@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "keeper/jobs/job.h"
+#include "agent/keeper/jobs/job.h"
 
 namespace redlock::keeper {
 

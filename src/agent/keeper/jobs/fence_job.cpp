@@ -1,6 +1,6 @@
-#include "keeper/jobs/fence_job.h"
+#include "agent/keeper/jobs/fence_job.h"
 
-#include "core/vote/fencing.h"
+#include "lock/core/vote/fencing.h"
 
 namespace redlock::keeper {
 

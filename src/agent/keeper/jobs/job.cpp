@@ -1,4 +1,4 @@
-#include "keeper/jobs/job.h"
+#include "agent/keeper/jobs/job.h"
 
 #include <algorithm>
 #include <chrono>

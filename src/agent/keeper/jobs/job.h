@@ -8,8 +8,8 @@
 #include <optional>
 #include <string>
 
-#include "keeper/jobs/lock.h"
-#include "keeper/state/drift.h"
+#include "agent/keeper/jobs/lock.h"
+#include "agent/keeper/state/drift.h"
 
 namespace redlock::keeper {
 

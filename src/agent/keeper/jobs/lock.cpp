@@ -1,11 +1,11 @@
-#include "keeper/jobs/lock.h"
+#include "agent/keeper/jobs/lock.h"
 
 #include <algorithm>
 #include <chrono>
 #include <utility>
 
-#include "core/messages/holder_note.h"
-#include "keeper/jobs/repair_job.h"
+#include "agent/keeper/jobs/repair_job.h"
+#include "lock/core/messages/holder_note.h"
 
 namespace redlock::keeper {
 namespace {

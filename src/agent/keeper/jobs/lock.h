@@ -13,8 +13,8 @@
 #include <string>
 #include <string_view>
 
-#include "keeper/nodes/nodes.h"
-#include "keeper/state/value.h"
+#include "agent/keeper/nodes/nodes.h"
+#include "agent/keeper/state/value.h"
 
 namespace redlock::keeper {
 

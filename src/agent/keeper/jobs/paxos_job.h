@@ -17,8 +17,8 @@
 #include <string>
 #include <utility>
 
-#include "keeper/jobs/job.h"
-#include "keeper/nodes/verdicts.h"
+#include "agent/keeper/jobs/job.h"
+#include "agent/keeper/nodes/verdicts.h"
 
 namespace redlock::keeper {
 

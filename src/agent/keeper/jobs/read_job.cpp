@@ -1,10 +1,10 @@
-#include "keeper/jobs/read_job.h"
+#include "agent/keeper/jobs/read_job.h"
 
 #include <algorithm>
 #include <memory>
 #include <utility>
 
-#include "core/messages/holder_note.h"
+#include "lock/core/messages/holder_note.h"
 #include "redlock/name.h"
 
 namespace redlock::keeper {

@@ -6,7 +6,7 @@
 #include <functional>
 #include <string>
 
-#include "keeper/jobs/repair_job.h"
+#include "agent/keeper/jobs/repair_job.h"
 
 namespace redlock::keeper {
 
@@ -16,7 +16,7 @@ struct Seen {
   bool is_long = false;
   bool is_due = false;        // the time for the renewal of this long lock has passed
   std::uint32_t waiting = 0;  // clients in the queue
-  std::string note;           // the holder note (core/messages/holder_note.h)
+  std::string note;           // the holder note (lock/core/messages/holder_note.h)
 };
 
 class ReadJob final : public Job {

@@ -1,9 +1,9 @@
-#include "keeper/jobs/removal.h"
+#include "agent/keeper/jobs/removal.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "core/vote/fencing.h"
+#include "lock/core/vote/fencing.h"
 
 namespace redlock::keeper {
 

@@ -6,7 +6,7 @@
 
 #include <memory>
 
-#include "keeper/jobs/lock.h"
+#include "agent/keeper/jobs/lock.h"
 
 namespace redlock::keeper {
 

@@ -1,9 +1,9 @@
-#include "keeper/jobs/repair_job.h"
+#include "agent/keeper/jobs/repair_job.h"
 
 #include <chrono>
 #include <memory>
 
-#include "keeper/jobs/removal.h"
+#include "agent/keeper/jobs/removal.h"
 
 namespace redlock::keeper {
 

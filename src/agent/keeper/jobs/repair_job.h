@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <utility>
 
-#include "keeper/jobs/paxos_job.h"
+#include "agent/keeper/jobs/paxos_job.h"
 
 namespace redlock::keeper {
 

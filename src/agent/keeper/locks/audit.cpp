@@ -1,4 +1,4 @@
-#include "keeper/locks/audit.h"
+#include "agent/keeper/locks/audit.h"
 
 #include <algorithm>
 #include <memory>

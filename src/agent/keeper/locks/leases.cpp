@@ -1,10 +1,10 @@
-#include "keeper/locks/leases.h"
+#include "agent/keeper/locks/leases.h"
 
 #include <algorithm>
 #include <memory>
 #include <utility>
 
-#include "core/vote/validity.h"
+#include "lock/core/vote/validity.h"
 
 namespace redlock::keeper {
 namespace {

@@ -17,8 +17,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "keeper/locks/locks.h"
-#include "keeper/locks/renewal.h"
+#include "agent/keeper/locks/locks.h"
+#include "agent/keeper/locks/renewal.h"
 
 namespace redlock::keeper {
 

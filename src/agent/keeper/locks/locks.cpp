@@ -1,4 +1,4 @@
-#include "keeper/locks/locks.h"
+#include "agent/keeper/locks/locks.h"
 
 #include <algorithm>
 #include <chrono>
@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "keeper/jobs/acquire_job.h"
-#include "keeper/jobs/change_job.h"
-#include "keeper/state/contents.h"
+#include "agent/keeper/jobs/acquire_job.h"
+#include "agent/keeper/jobs/change_job.h"
+#include "agent/keeper/state/contents.h"
 #include "redlock/name.h"
 
 namespace redlock::keeper {

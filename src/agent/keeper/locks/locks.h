@@ -8,14 +8,14 @@
 #include <string>
 #include <unordered_map>
 
-#include "keeper/jobs/counter_job.h"
-#include "keeper/jobs/fence_job.h"
-#include "keeper/jobs/lock.h"
-#include "keeper/jobs/read_job.h"
-#include "keeper/locks/audit.h"
-#include "keeper/locks/losses.h"
-#include "keeper/locks/overdue_search.h"
-#include "keeper/locks/polling.h"
+#include "agent/keeper/jobs/counter_job.h"
+#include "agent/keeper/jobs/fence_job.h"
+#include "agent/keeper/jobs/lock.h"
+#include "agent/keeper/jobs/read_job.h"
+#include "agent/keeper/locks/audit.h"
+#include "agent/keeper/locks/losses.h"
+#include "agent/keeper/locks/overdue_search.h"
+#include "agent/keeper/locks/polling.h"
 
 namespace redlock::keeper {
 

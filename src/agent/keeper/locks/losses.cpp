@@ -1,10 +1,10 @@
-#include "keeper/locks/losses.h"
+#include "agent/keeper/locks/losses.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "keeper/state/contents.h"
-#include "keeper/state/drift.h"
+#include "agent/keeper/state/contents.h"
+#include "agent/keeper/state/drift.h"
 
 namespace redlock::keeper {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 #include <unordered_map>
 
-#include "keeper/jobs/read_job.h"
+#include "agent/keeper/jobs/read_job.h"
 
 namespace redlock::keeper {
 

@@ -1,10 +1,10 @@
-#include "keeper/locks/overdue_search.h"
+#include "agent/keeper/locks/overdue_search.h"
 
 #include <memory>
 #include <utility>
 #include <vector>
 
-#include "core/base/hex.h"
+#include "lock/core/base/hex.h"
 
 namespace redlock::keeper {
 namespace {

@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "keeper/locks/repair_batch.h"
-#include "keeper/nodes/nodes.h"
+#include "agent/keeper/locks/repair_batch.h"
+#include "agent/keeper/nodes/nodes.h"
 
 namespace redlock::keeper {
 

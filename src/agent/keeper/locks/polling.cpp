@@ -1,4 +1,4 @@
-#include "keeper/locks/polling.h"
+#include "agent/keeper/locks/polling.h"
 
 #include <algorithm>
 #include <memory>

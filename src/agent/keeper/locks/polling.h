@@ -8,7 +8,7 @@
 #include <string>
 #include <unordered_map>
 
-#include "keeper/nodes/nodes.h"
+#include "agent/keeper/nodes/nodes.h"
 
 namespace redlock::keeper {
 

@@ -1,4 +1,4 @@
-#include "keeper/locks/renewal.h"
+#include "agent/keeper/locks/renewal.h"
 
 #include <algorithm>
 #include <utility>

@@ -6,8 +6,8 @@
 #include <memory>
 #include <string>
 
-#include "core/vote/live_votes.h"
-#include "keeper/nodes/nodes.h"
+#include "agent/keeper/nodes/nodes.h"
+#include "lock/core/vote/live_votes.h"
 
 namespace redlock::keeper {
 

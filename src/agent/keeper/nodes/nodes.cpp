@@ -1,14 +1,14 @@
-#include "keeper/nodes/nodes.h"
+#include "agent/keeper/nodes/nodes.h"
 
 #include <algorithm>
 #include <chrono>
 #include <utility>
 
-#include "client/loop/scheduler.h"
-#include "client/nodes/reporter.h"
-#include "core/guard/guard_facts.h"
-#include "core/vote/validity.h"
-#include "keeper/state/drift.h"
+#include "agent/keeper/state/drift.h"
+#include "lock/client/loop/scheduler.h"
+#include "lock/client/nodes/reporter.h"
+#include "lock/core/guard/guard_facts.h"
+#include "lock/core/vote/validity.h"
 
 namespace redlock::keeper {
 namespace {

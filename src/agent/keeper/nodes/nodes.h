@@ -1,5 +1,5 @@
 // Gives the agent access to the nodes, to clocks and to timers. It uses the connections and the guard of a
-// client::Client, as its guest (client/interface/guest.h).
+// client::Client, as its guest (lock/client/interface/guest.h).
 #pragma once
 
 #include <array>
@@ -10,9 +10,9 @@
 #include <optional>
 #include <string>
 
-#include "client/client.h"
-#include "client/loop/slots.h"
-#include "keeper/nodes/round.h"
+#include "agent/keeper/nodes/round.h"
+#include "lock/client/client.h"
+#include "lock/client/loop/slots.h"
 
 namespace redlock::keeper {
 

@@ -1,10 +1,10 @@
-#include "keeper/nodes/round.h"
+#include "agent/keeper/nodes/round.h"
 
 #include <algorithm>
 #include <array>
 
-#include "core/lease/long_index.h"
-#include "core/vote/validity.h"
+#include "lock/core/lease/long_index.h"
+#include "lock/core/vote/validity.h"
 
 namespace redlock::keeper {
 

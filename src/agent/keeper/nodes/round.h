@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "core/messages/request.h"
-#include "core/vote/quorum.h"
-#include "keeper/state/value.h"
+#include "agent/keeper/state/value.h"
+#include "lock/core/messages/request.h"
+#include "lock/core/vote/quorum.h"
 
 namespace redlock::keeper {
 

@@ -1,4 +1,4 @@
-#include "keeper/nodes/verdicts.h"
+#include "agent/keeper/nodes/verdicts.h"
 
 namespace redlock::keeper {
 namespace {

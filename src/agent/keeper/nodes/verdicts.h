@@ -11,7 +11,7 @@
 #include <optional>
 #include <string_view>
 
-#include "keeper/nodes/round.h"
+#include "agent/keeper/nodes/round.h"
 
 namespace redlock::keeper {
 

@@ -1,9 +1,9 @@
-#include "keeper/state/contents.h"
+#include "agent/keeper/state/contents.h"
 
 #include <cstddef>
 #include <optional>
 
-#include "keeper/state/number.h"
+#include "agent/keeper/state/number.h"
 
 namespace redlock::keeper {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <chrono>
 
-#include "core/vote/validity.h"
+#include "lock/core/vote/validity.h"
 
 namespace redlock::keeper {
 

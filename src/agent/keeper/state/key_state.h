@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "core/base/time.h"
+#include "lock/core/base/time.h"
 #include "redlock/name.h"
 #include "redlock/result.h"
 #include "redlock/token.h"

@@ -1,9 +1,9 @@
-#include "keeper/state/value.h"
+#include "agent/keeper/state/value.h"
 
 #include <algorithm>
 
-#include "keeper/state/drift.h"
-#include "keeper/state/number.h"
+#include "agent/keeper/state/drift.h"
+#include "agent/keeper/state/number.h"
 
 namespace redlock::keeper {
 

@@ -1,4 +1,4 @@
-// What agents store with a lock: the body of its record (core/messages/value.h). The format is one line of fields,
+// What agents store with a lock: the body of its record (lock/core/messages/value.h). The format is one line of fields,
 // followed by the client's value:
 //
 //   KIND REST SLACK SINCE CHANGES ID...\nVALUE
@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "keeper/state/key_state.h"
+#include "agent/keeper/state/key_state.h"
 
 namespace redlock::keeper {
 

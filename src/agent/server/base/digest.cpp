@@ -1,4 +1,4 @@
-#include "server/base/digest.h"
+#include "agent/server/base/digest.h"
 
 #include <array>
 

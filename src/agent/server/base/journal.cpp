@@ -1,4 +1,4 @@
-#include "server/base/journal.h"
+#include "agent/server/base/journal.h"
 
 #include <utility>
 

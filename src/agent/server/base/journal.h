@@ -10,9 +10,9 @@
 #include <string>
 #include <string_view>
 
+#include "agent/server/base/names.h"
+#include "agent/server/base/statistics.h"
 #include "redlock/options.h"
-#include "server/base/names.h"
-#include "server/base/statistics.h"
 
 namespace redlock::agent {
 

@@ -1,8 +1,8 @@
 // Imports the types and functions of src/agent/keeper that the whole agent uses.
 #pragma once
 
-#include "keeper/commands/operations.h"
-#include "keeper/state/number.h"
+#include "agent/keeper/commands/operations.h"
+#include "agent/keeper/state/number.h"
 
 namespace redlock::agent {
 

@@ -1,4 +1,4 @@
-#include "server/lua/json.h"
+#include "agent/server/lua/json.h"
 
 extern "C" int luaopen_cjson(lua_State* state);  // the library itself ships no header
 

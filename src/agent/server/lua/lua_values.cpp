@@ -1,4 +1,4 @@
-#include "server/lua/lua_values.h"
+#include "agent/server/lua/lua_values.h"
 
 #include <cmath>
 #include <cstddef>

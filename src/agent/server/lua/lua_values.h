@@ -6,7 +6,7 @@
 
 #include <lua.hpp>
 
-#include "server/base/names.h"
+#include "agent/server/base/names.h"
 
 namespace redlock::agent {
 

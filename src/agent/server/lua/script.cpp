@@ -1,6 +1,6 @@
 // Lua raises errors with longjmp(), which runs no destructors. So the functions that Lua calls keep their C++ objects
 // in the struct Input, not in local variables.
-#include "server/lua/script.h"
+#include "agent/server/lua/script.h"
 
 #include <time.h>
 
@@ -14,9 +14,9 @@
 #include <string_view>
 #include <utility>
 
-#include "server/base/digest.h"
-#include "server/lua/json.h"
-#include "server/lua/lua_values.h"
+#include "agent/server/base/digest.h"
+#include "agent/server/lua/json.h"
+#include "agent/server/lua/lua_values.h"
 
 namespace redlock::agent {
 

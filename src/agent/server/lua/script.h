@@ -10,8 +10,8 @@
 #include <span>
 #include <string>
 
+#include "agent/server/base/names.h"
 #include "redlock/result.h"
-#include "server/base/names.h"
 
 struct lua_State;
 

@@ -1,11 +1,11 @@
-#include "server/lua/scripts.h"
+#include "agent/server/lua/scripts.h"
 
 #include <openssl/evp.h>
 
 #include <algorithm>
 #include <utility>
 
-#include "server/base/digest.h"
+#include "agent/server/base/digest.h"
 
 namespace redlock::agent {
 

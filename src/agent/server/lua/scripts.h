@@ -7,8 +7,8 @@
 #include <string>
 #include <unordered_map>
 
+#include "agent/server/lua/script.h"
 #include "redlock/result.h"
-#include "server/lua/script.h"
 
 namespace redlock::agent {
 

@@ -1,4 +1,4 @@
-#include "server/messages/channels.h"
+#include "agent/server/messages/channels.h"
 
 #include <algorithm>
 #include <array>

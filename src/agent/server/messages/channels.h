@@ -14,8 +14,8 @@
 #include <unordered_map>
 #include <utility>
 
-#include "server/base/names.h"
-#include "server/messages/notice_order.h"
+#include "agent/server/base/names.h"
+#include "agent/server/messages/notice_order.h"
 
 namespace redlock::agent {
 

@@ -1,4 +1,4 @@
-#include "server/messages/notice_order.h"
+#include "agent/server/messages/notice_order.h"
 
 namespace redlock::agent {
 

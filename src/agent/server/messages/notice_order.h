@@ -14,7 +14,7 @@
 #include <unordered_map>
 #include <utility>
 
-#include "core/base/time.h"
+#include "lock/core/base/time.h"
 
 namespace redlock::agent {
 

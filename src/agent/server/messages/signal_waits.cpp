@@ -1,4 +1,4 @@
-#include "server/messages/signal_waits.h"
+#include "agent/server/messages/signal_waits.h"
 
 #include <chrono>
 #include <cmath>

@@ -1,5 +1,5 @@
 // BLPOP and BRPOP: wait for a *signal*, the list with one element by which a lock library announces a release. The
-// signal is on the nodes (keeper/commands/operations.h). This class tries to take it when an agent says that it is
+// signal is on the nodes (agent/keeper/commands/operations.h). This class tries to take it when an agent says that it is
 // there, and now and then in case that notice was lost.
 #pragma once
 
@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "server/base/names.h"
+#include "agent/server/base/names.h"
 
 namespace redlock::agent {
 

@@ -1,16 +1,16 @@
-#include "sql/access/connections.h"
+#include "databases/sql/access/connections.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "options/database_parameters.h"
-#include "options/password_file.h"
-#include "process/descriptors.h"
-#include "sql/access/provided_login.h"
+#include "databases/sql/access/provided_login.h"
+#include "lock/config/database_parameters.h"
+#include "lock/config/password_file.h"
+#include "lock/os/descriptors.h"
 
 namespace redlock::sql {
 
-Connections::Connections(uv::HostContext& shared, const NodeUrl& url, const Driver& driver)
+Connections::Connections(net::HostContext& shared, const NodeUrl& url, const Driver& driver)
     : shared_(shared),
       url_(url),
       driver_(driver),
@@ -30,7 +30,7 @@ void Connections::use_next_host() {
 }
 
 bool Connections::has_provider() const {
-  return uv::NodeCredentials::are_needed(shared_, url_);
+  return net::NodeCredentials::are_needed(shared_, url_);
 }
 
 expected<std::unique_ptr<Connection>, std::string> Connections::open(Connection::Events events, Waits waits) {
@@ -49,7 +49,7 @@ expected<std::unique_ptr<Connection>, std::string> Connections::open(Connection:
 }
 
 std::unique_ptr<Connection> Connections::connect(const NodeUrl& url, Connection::Events events) {
-  process::occupy_standard_descriptors();
+  os::occupy_standard_descriptors();
   const Access access = shared_.only_looks ? Access::read_only : Access::read_write;
   auto connection = driver_.connect(shared_.loop, url, shared_.tls.options(), std::move(events), access);
   shared_.lifetime->add();

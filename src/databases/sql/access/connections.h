@@ -7,16 +7,16 @@
 #include <string>
 #include <vector>
 
+#include "databases/sql/driver/driver.h"
+#include "lock/net/link/host_context.h"
 #include "redlock/node_url.h"
 #include "redlock/result.h"
-#include "sql/driver/driver.h"
-#include "uv/link/host_context.h"
 
 namespace redlock::sql {
 
 class Connections {
  public:
-  Connections(uv::HostContext& shared, const NodeUrl& url, const Driver& driver);
+  Connections(net::HostContext& shared, const NodeUrl& url, const Driver& driver);
 
   // Called when a connection stops waiting for a credentials provider, or begins to wait again.
   using Waits = std::function<void(bool waits)>;
@@ -44,7 +44,7 @@ class Connections {
     bool closed = false;
   };
 
-  uv::HostContext& shared_;
+  net::HostContext& shared_;
   NodeUrl url_;
   const Driver& driver_;
   std::vector<NodeUrl::Endpoint> hosts_;  // open() uses the first one

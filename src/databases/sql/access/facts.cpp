@@ -1,9 +1,9 @@
-#include "sql/access/facts.h"
+#include "databases/sql/access/facts.h"
 
 #include <chrono>
 
+#include "databases/sql/access/words.h"
 #include "redlock/token.h"
-#include "sql/access/words.h"
 
 namespace redlock::sql {
 namespace {

@@ -1,5 +1,5 @@
 // The *facts*: what a database reports about itself for the guard. They are the first columns that most statements
-// return; sql/driver/driver.h lists them. This file also converts the guard's mark to and from text.
+// return; databases/sql/driver/driver.h lists them. This file also converts the guard's mark to and from text.
 #pragma once
 
 #include <cstddef>
@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
-#include "core/base/time.h"
-#include "core/guard/guard_facts.h"
-#include "sql/driver/driver.h"
+#include "databases/sql/driver/driver.h"
+#include "lock/core/base/time.h"
+#include "lock/core/guard/guard_facts.h"
 
 namespace redlock::sql {
 

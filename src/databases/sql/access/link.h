@@ -10,14 +10,14 @@
 #include <string>
 #include <string_view>
 
-#include "core/base/time.h"
-#include "core/guard/guard_facts.h"
+#include "databases/sql/access/connections.h"
+#include "databases/sql/driver/driver.h"
+#include "lock/core/base/time.h"
+#include "lock/core/guard/guard_facts.h"
+#include "lock/net/link/host_context.h"
+#include "lock/net/link/node_log.h"
+#include "lock/net/link/reconnect.h"
 #include "redlock/node_url.h"
-#include "sql/access/connections.h"
-#include "sql/driver/driver.h"
-#include "uv/link/host_context.h"
-#include "uv/link/node_log.h"
-#include "uv/link/reconnect.h"
 
 namespace redlock::sql {
 
@@ -31,7 +31,7 @@ class Link {
     std::function<void()> moved;  // deadline() has changed
   };
 
-  Link(uv::HostContext& shared, const NodeUrl& url, const Driver& driver, Events events);
+  Link(net::HostContext& shared, const NodeUrl& url, const Driver& driver, Events events);
 
   void start() { attempt(); }
   void close();
@@ -51,7 +51,7 @@ class Link {
   Connections& connections() { return connections_; }
   // Whether the first attempt to connect has ended.
   [[nodiscard]] bool tried() const { return tried_; }
-  // See uv::NodeLink::delay().
+  // See net::NodeLink::delay().
   [[nodiscard]] std::string delay() const;
   // When to call expire(), on the transport clock.
   [[nodiscard]] std::optional<core::Micros> deadline() const { return deadline_; }
@@ -69,11 +69,11 @@ class Link {
   void go_down(Cause cause, const std::string& text);
   void drop_connection();
 
-  uv::HostContext& shared_;
+  net::HostContext& shared_;
   const Driver& driver_;
   Events events_;
-  uv::NodeLog log_;
-  uv::Reconnect reconnect_;
+  net::NodeLog log_;
+  net::Reconnect reconnect_;
   Connections connections_;
   std::unique_ptr<Connection> connection_;
   std::optional<core::Micros> deadline_;

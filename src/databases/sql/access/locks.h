@@ -6,9 +6,9 @@
 #include <optional>
 #include <string>
 
-#include "core/guard/guard_facts.h"
-#include "core/messages/request.h"
-#include "sql/driver/driver.h"
+#include "databases/sql/driver/driver.h"
+#include "lock/core/guard/guard_facts.h"
+#include "lock/core/messages/request.h"
 
 namespace redlock::sql {
 

@@ -1,29 +1,29 @@
 // An event may close this object, which may then be destroyed at once. So each event is the last statement, and is called
 // through a copy.
-#include "sql/access/provided_login.h"
+#include "databases/sql/access/provided_login.h"
 
-#include "options/password_file.h"
+#include "lock/config/password_file.h"
 
 namespace redlock::sql {
 
-ProvidedLogin::ProvidedLogin(uv::HostContext& shared, Connections& connections, Events events,
+ProvidedLogin::ProvidedLogin(net::HostContext& shared, Connections& connections, Events events,
                              Connections::Waits waits)
     : connections_(connections),
       url_(connections.url()),
       events_(std::move(events)),
       waits_(std::move(waits)),
-      credentials_(std::make_unique<uv::NodeCredentials>(shared, url_, nullptr)) {
+      credentials_(std::make_unique<net::NodeCredentials>(shared, url_, nullptr)) {
   credentials_->get(url_, connect_with_credentials());
 }
 
-uv::NodeCredentials::Done ProvidedLogin::connect_with_credentials() {
-  return [this, ended = events_.ended](const std::optional<uv::Failure>& failure) {
+net::NodeCredentials::Done ProvidedLogin::connect_with_credentials() {
+  return [this, ended = events_.ended](const std::optional<net::Failure>& failure) {
     failure ? ended(failure->reply.cause, failure->text) : connect();
   };
 }
 
 void ProvidedLogin::connect() {
-  const uv::Login login = credentials_->latest();
+  const net::Login login = credentials_->latest();
   url_.user = login->user;
   url_.has_password = login->password != options::kNoPassword;
   url_.password = url_.has_password ? login->password : std::string();
@@ -38,7 +38,7 @@ void ProvidedLogin::connect() {
   if (waits_) waits_(false);
 }
 
-void ProvidedLogin::on_ended(const uv::Login& login, Cause cause, std::string text) {
+void ProvidedLogin::on_ended(const net::Login& login, Cause cause, std::string text) {
   if (!ready_ && cause == Cause::authentication &&
       credentials_->get_others(login, connect_with_credentials())) {
     connections_.close(std::move(inner_));

@@ -7,15 +7,15 @@
 #include <string_view>
 #include <utility>
 
-#include "sql/access/connections.h"
-#include "sql/driver/driver.h"
-#include "uv/link/node_credentials.h"
+#include "databases/sql/access/connections.h"
+#include "databases/sql/driver/driver.h"
+#include "lock/net/link/node_credentials.h"
 
 namespace redlock::sql {
 
 class ProvidedLogin final : public Connection {
  public:
-  ProvidedLogin(uv::HostContext& shared, Connections& connections, Events events, Connections::Waits waits);
+  ProvidedLogin(net::HostContext& shared, Connections& connections, Events events, Connections::Waits waits);
 
   void execute(const Statement& statement, Parameters parameters, Done done) override {
     inner_->execute(statement, std::move(parameters), std::move(done));
@@ -28,15 +28,15 @@ class ProvidedLogin final : public Connection {
   [[nodiscard]] bool hears_all() const override { return !inner_ || inner_->hears_all(); }
 
  private:
-  uv::NodeCredentials::Done connect_with_credentials();
+  net::NodeCredentials::Done connect_with_credentials();
   void connect();
-  void on_ended(const uv::Login& login, Cause cause, std::string text);
+  void on_ended(const net::Login& login, Cause cause, std::string text);
 
   Connections& connections_;
   NodeUrl url_;
   Events events_;
   Connections::Waits waits_;
-  std::unique_ptr<uv::NodeCredentials> credentials_;
+  std::unique_ptr<net::NodeCredentials> credentials_;
   std::unique_ptr<Connection> inner_;
   bool ready_ = false;
 };

@@ -1,4 +1,4 @@
-#include "sql/access/tables.h"
+#include "databases/sql/access/tables.h"
 
 #include <cstddef>
 #include <utility>

@@ -3,7 +3,7 @@
 
 #include <functional>
 
-#include "sql/driver/driver.h"
+#include "databases/sql/driver/driver.h"
 
 namespace redlock::sql {
 

@@ -3,7 +3,7 @@
 // drivers share. Neither src/databases/sql nor a driver may block the loop's thread.
 //
 // A driver is linked statically, and may meet a later shared library. So this interface has a version, and uses nothing
-// but the standard library, libuv and public types. The functions that src/transport/process exports are also part of it.
+// but the standard library, libuv and public types. The functions that src/lock/os exports are also part of it.
 #pragma once
 
 #include <uv.h>
@@ -92,7 +92,7 @@ class Connection {
 
 // The statements for lock nodes that keep locks in a table, in the language of one database.
 //
-// Most of them return *facts* first, which the guard needs (core/guard/guard_facts.h):
+// Most of them return *facts* first, which the guard needs (lock/core/guard/guard_facts.h):
 //
 //   clock      the server's wall clock, in microseconds since 1970
 //   server     a text that identifies the server's data; another server, or another copy, has another one.
@@ -175,7 +175,7 @@ struct Dialect {
   Statement list;
   Statement about;  // returns the product, such as PostgreSQL, and its version
 
-  // ---- for the agent, which stores its records (core/messages/value.h) as notes
+  // ---- for the agent, which stores its records (lock/core/messages/value.h) as notes
   // $1 key, $2 token, or NULL for the token of the lock's owner, $3 name of a note. Returns the columns of `read`, and four
   // more: the text of the note value1:TOKEN, any value if the note value1:OWNER exists, the text of the note OWNER, and the
   // TTL in ms of the note $3. Each is NULL if its note is missing or has expired.
@@ -200,7 +200,7 @@ struct Dialect {
   Statement renew;
 
   // ---- the queue
-  // The next three statements change some lines of `more` (record/record_text.h), whatever other clients have done to
+  // The next three statements change some lines of `more` (databases/record/record_text.h), whatever other clients have done to
   // the rest. They are empty for a database without network latency, where `write` seldom loses a race.
   //
   // $1 key, $2 a waiter's line, $3 its new line or an empty text, $4 the queue's minimum expiry, $5 what to add to the

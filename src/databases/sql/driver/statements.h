@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "sql/driver/driver.h"
+#include "databases/sql/driver/driver.h"
 
 namespace redlock::sql {
 

@@ -1,4 +1,4 @@
-#include "sql/session/lock_connection.h"
+#include "databases/sql/session/lock_connection.h"
 
 #include <utility>
 

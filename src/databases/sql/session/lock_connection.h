@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "core/base/time.h"
-#include "sql/access/connections.h"
-#include "sql/driver/driver.h"
+#include "databases/sql/access/connections.h"
+#include "databases/sql/driver/driver.h"
+#include "lock/core/base/time.h"
 
 namespace redlock::sql {
 

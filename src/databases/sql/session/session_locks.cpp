@@ -1,6 +1,6 @@
 // A callback of a connection gets its lock by reference. That is safe, since the connection is closed when the lock is
 // destroyed, and calls back no more.
-#include "sql/session/session_locks.h"
+#include "databases/sql/session/session_locks.h"
 
 #include <algorithm>
 #include <chrono>
@@ -8,9 +8,9 @@
 #include <utility>
 #include <variant>
 
-#include "sql/access/facts.h"
-#include "sql/access/tables.h"
-#include "uv/loop/clocks.h"
+#include "databases/sql/access/facts.h"
+#include "databases/sql/access/tables.h"
+#include "lock/net/loop/clocks.h"
 
 namespace redlock::sql {
 namespace {
@@ -55,7 +55,7 @@ Answer refused(std::string text) {
 
 }  // namespace
 
-SessionLocks::SessionLocks(uv::HostContext& shared, const NodeUrl& url, const Driver& driver, Events events)
+SessionLocks::SessionLocks(net::HostContext& shared, const NodeUrl& url, const Driver& driver, Events events)
     : events_(std::move(events)),
       driver_(driver),
       dialect_(*driver.sessions),
@@ -108,7 +108,7 @@ void SessionLocks::begin(Lock wanted, Answered done) {
   auto lock = std::make_unique<Lock>(std::move(wanted));
   if (auto fault = connect(*lock)) return answer_later(done, refused(std::move(*fault)));
   lock->done = std::move(done);
-  lock->until = uv::read_clocks() + answer_time_;
+  lock->until = net::read_clocks() + answer_time_;
   take(*locks_.emplace_back(std::move(lock)));
   set_timer();
 }
@@ -152,7 +152,7 @@ void SessionLocks::on_taken(Lock& lock, const Outcome& outcome) {
 
 void SessionLocks::wait(Lock& lock) {
   lock.state = State::waiting;
-  lock.until = uv::read_clocks() + lock.enter->stay;
+  lock.until = net::read_clocks() + lock.enter->stay;
   lock.connection->execute(dialect_.wait, {Bytes{lock.key}, kLongestWait.count()},
                            [this, &lock](const Outcome& outcome) { on_waited(lock, outcome); });
   set_timer();
@@ -165,7 +165,7 @@ void SessionLocks::on_waited(Lock& lock, const Outcome& outcome) {
   if (outcome.end != End::done) return drop(lock, failure(outcome));
   if (!says(outcome, "1")) return wait(lock);
   lock.state = State::counting;
-  lock.until = uv::read_clocks() + answer_time_;
+  lock.until = net::read_clocks() + answer_time_;
   confirm(lock, lock.ttl, [this, &lock] { count(lock, true); });
   set_timer();
 }
@@ -208,7 +208,7 @@ void SessionLocks::count(Lock& lock, bool may_create) {
 
 void SessionLocks::won(Lock& lock) {
   lock.state = State::held;
-  lock.until = uv::read_clocks() + lock.ttl;
+  lock.until = net::read_clocks() + lock.ttl;
   set_timer();
   if (const Answered done = std::exchange(lock.done, nullptr)) {
     core::Reply reply{ReplyKind::granted};
@@ -223,7 +223,7 @@ void SessionLocks::renew(Lock& lock, const core::EnterRequest& enter, Answered d
   if (lock.state == State::waiting) {
     lock.enter = enter;
     lock.proposal = enter.proposal;
-    lock.until = uv::read_clocks() + enter.stay;
+    lock.until = net::read_clocks() + enter.stay;
     set_timer();
   }
   answer_later(done, held());
@@ -233,10 +233,10 @@ void SessionLocks::renew(Lock& lock, const core::EnterRequest& enter, Answered d
 
 void SessionLocks::extend(Lock& lock, Millis ttl, Answered done) {
   // An extension never shortens a lease, so the server's idle timeout must cover the rest of the present lease.
-  const auto left = std::chrono::ceil<Millis>(core::remaining(lock.until, uv::read_clocks()));
+  const auto left = std::chrono::ceil<Millis>(core::remaining(lock.until, net::read_clocks()));
   lock.done = std::move(done);
   confirm(lock, std::max(ttl, left), [this, &lock, ttl] {
-    const core::Instant now = uv::read_clocks();
+    const core::Instant now = net::read_clocks();
     lock.until = core::later(lock.until, now + ttl, now);
     set_timer();
     core::Reply reply{ReplyKind::granted};
@@ -265,7 +265,7 @@ void SessionLocks::raise(Lock& lock, const core::RaiseRequest& request, Answered
 void SessionLocks::give(Lock& lock, Answered done) {
   lock.state = State::leaving;
   lock.done = std::move(done);
-  lock.until = uv::read_clocks() + answer_time_;
+  lock.until = net::read_clocks() + answer_time_;
   set_timer();
   lock.connection->execute(dialect_.give, {Bytes{lock.key}}, [this, &lock](const Outcome& outcome) {
     if (!says(outcome, "1")) return drop(lock, missing());
@@ -319,7 +319,7 @@ void SessionLocks::keep(const Lock& lock) {
   connection->when_ended([this, raw = connection.get()](Cause, const std::string&) {
     std::erase_if(idle_, [raw](const Idle& idle) { return idle.connection.get() == raw; });
   });
-  idle_.push_back({std::move(connection), uv::read_clocks() + kIdle});
+  idle_.push_back({std::move(connection), net::read_clocks() + kIdle});
   set_timer();
 }
 
@@ -328,7 +328,7 @@ void SessionLocks::answer_later(const Answered& done, Answer answer) {
 }
 
 void SessionLocks::set_timer() {
-  const core::Instant now = uv::read_clocks();
+  const core::Instant now = net::read_clocks();
   std::optional<core::Instant> first;
   const auto also = [&](core::Instant at) { first = first ? core::sooner(*first, at, now) : at; };
   for (const auto& lock : locks_) also(lock->until);
@@ -340,7 +340,7 @@ void SessionLocks::set_timer() {
 // answer.
 void SessionLocks::on_timer() {
   connections_.tidy();
-  const core::Instant now = uv::read_clocks();
+  const core::Instant now = net::read_clocks();
   const auto is_over = [now](const auto& lock) { return core::passed(lock->until, now); };
   for (auto over = std::find_if(locks_.begin(), locks_.end(), is_over); over != locks_.end();
        over = std::find_if(locks_.begin(), locks_.end(), is_over))

@@ -18,15 +18,15 @@
 #include <string>
 #include <vector>
 
-#include "core/base/time.h"
-#include "core/messages/request.h"
-#include "sql/access/connections.h"
-#include "sql/access/locks.h"
-#include "sql/driver/driver.h"
-#include "sql/session/lock_connection.h"
-#include "sql/table/lock_table.h"
-#include "uv/link/host_context.h"
-#include "uv/loop/wake_timer.h"
+#include "databases/sql/access/connections.h"
+#include "databases/sql/access/locks.h"
+#include "databases/sql/driver/driver.h"
+#include "databases/sql/session/lock_connection.h"
+#include "databases/sql/table/lock_table.h"
+#include "lock/core/base/time.h"
+#include "lock/core/messages/request.h"
+#include "lock/net/link/host_context.h"
+#include "lock/net/loop/wake_timer.h"
 
 namespace redlock::sql {
 
@@ -41,7 +41,7 @@ class SessionLocks {
     std::function<void(const std::string& key, Token, const std::string& why)> lost;
   };
 
-  SessionLocks(uv::HostContext& shared, const NodeUrl& url, const Driver& driver, Events events);
+  SessionLocks(net::HostContext& shared, const NodeUrl& url, const Driver& driver, Events events);
 
   // Calls `done` once, never from inside the call. After close() it is not called.
   void execute(const core::Request& request, const std::string& key, Answered done);
@@ -105,7 +105,7 @@ class SessionLocks {
   LockTable table_;         // has the fencing counters
   Connections connections_;
   const core::Millis answer_time_;  // how long a statement may take that does not wait for a lock
-  uv::WakeTimer timer_;
+  net::WakeTimer timer_;
   std::vector<std::unique_ptr<Lock>> locks_;
   std::vector<Idle> idle_;
 };

@@ -1,10 +1,10 @@
-#include "sql/table/cleaner.h"
+#include "databases/sql/table/cleaner.h"
 
 #include <string>
 #include <utility>
 #include <variant>
 
-#include "uv/loop/clocks.h"
+#include "lock/net/loop/clocks.h"
 
 namespace redlock::sql {
 namespace {
@@ -24,7 +24,7 @@ bool may_add_rows(const core::Request& request, const core::Reply& reply, bool h
   return takes && (has_tables || reply.fencing != core::kNoFencing);
 }
 
-Cleaner::Cleaner(uv::HostContext& shared, Link& link, const Driver& driver)
+Cleaner::Cleaner(net::HostContext& shared, Link& link, const Driver& driver)
     : link_(link),
       driver_(driver),
       debt_(shared.random.bits()),
@@ -57,12 +57,12 @@ void Cleaner::begin() {
   auto opened = link_.connections().open(std::move(events));
   if (!opened) return debt_.forgive();
   connection_ = std::move(*opened);
-  timer_.set(uv::read_clocks() + kLongestPage);
+  timer_.set(net::read_clocks() + kLongestPage);
 }
 
 void Cleaner::next_page() {
   if (!debt_.is_due()) return end();
-  timer_.set(uv::read_clocks() + kLongestPage);
+  timer_.set(net::read_clocks() + kLongestPage);
   const auto done = [this](Swept swept) {
     if (swept != Swept::page) debt_.forgive();
     next_page();
@@ -73,7 +73,7 @@ void Cleaner::next_page() {
 void Cleaner::end() {
   if (connection_) link_.connections().close(std::move(connection_));
   pauses_ = true;
-  timer_.set(uv::read_clocks() + kCleanerPause);
+  timer_.set(net::read_clocks() + kCleanerPause);
 }
 
 void Cleaner::close() {

@@ -4,14 +4,14 @@
 
 #include <memory>
 
-#include "core/base/time.h"
-#include "core/messages/reply.h"
-#include "core/messages/request.h"
-#include "sql/access/link.h"
-#include "sql/driver/driver.h"
-#include "sql/table/sweep.h"
-#include "uv/link/host_context.h"
-#include "uv/loop/wake_timer.h"
+#include "databases/sql/access/link.h"
+#include "databases/sql/driver/driver.h"
+#include "databases/sql/table/sweep.h"
+#include "lock/core/base/time.h"
+#include "lock/core/messages/reply.h"
+#include "lock/core/messages/request.h"
+#include "lock/net/link/host_context.h"
+#include "lock/net/loop/wake_timer.h"
 
 namespace redlock::sql {
 
@@ -20,7 +20,7 @@ bool may_add_rows(const core::Request& request, const core::Reply& reply, bool h
 
 class Cleaner {
  public:
-  Cleaner(uv::HostContext& shared, Link& link, const Driver& driver);
+  Cleaner(net::HostContext& shared, Link& link, const Driver& driver);
 
   void on_new_row();
   // Call this when the client ends: it starts the work that is due without waiting for the pause.
@@ -37,7 +37,7 @@ class Cleaner {
   Link& link_;
   const Driver& driver_;
   SweepDebt debt_;
-  uv::WakeTimer timer_;  // ends the pause, or a page that takes too long
+  net::WakeTimer timer_;  // ends the pause, or a page that takes too long
   std::unique_ptr<Connection> connection_;
   bool pauses_ = false;
 };

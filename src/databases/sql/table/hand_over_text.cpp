@@ -1,10 +1,10 @@
-#include "sql/table/hand_over_text.h"
+#include "databases/sql/table/hand_over_text.h"
 
 #include <cstdint>
 
-#include "core/base/hex.h"
+#include "databases/sql/access/words.h"
+#include "lock/core/base/hex.h"
 #include "redlock/token.h"
-#include "sql/access/words.h"
 
 namespace redlock::sql {
 std::string channel_of(core::Waiter waiter) {

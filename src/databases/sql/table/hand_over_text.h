@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/messages/request.h"
+#include "lock/core/messages/request.h"
 
 namespace redlock::sql {
 

@@ -9,13 +9,13 @@
 #include <utility>
 #include <vector>
 
-#include "core/base/time.h"
-#include "core/guard/guard_facts.h"
-#include "core/messages/request.h"
-#include "sql/access/link.h"
-#include "sql/access/locks.h"
-#include "sql/table/inquiries.h"
-#include "sql/table/lock_table.h"
+#include "databases/sql/access/link.h"
+#include "databases/sql/access/locks.h"
+#include "databases/sql/table/inquiries.h"
+#include "databases/sql/table/lock_table.h"
+#include "lock/core/base/time.h"
+#include "lock/core/guard/guard_facts.h"
+#include "lock/core/messages/request.h"
 
 namespace redlock::sql {
 

@@ -1,4 +1,4 @@
-#include "sql/table/inquiries.h"
+#include "databases/sql/table/inquiries.h"
 
 #include <algorithm>
 #include <variant>

@@ -16,9 +16,9 @@
 #include <utility>
 #include <vector>
 
-#include "core/base/time.h"
-#include "core/messages/reply.h"
-#include "core/messages/request.h"
+#include "lock/core/base/time.h"
+#include "lock/core/messages/reply.h"
+#include "lock/core/messages/request.h"
 
 namespace redlock::sql {
 

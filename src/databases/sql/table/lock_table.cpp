@@ -1,4 +1,4 @@
-#include "sql/table/lock_table.h"
+#include "databases/sql/table/lock_table.h"
 
 #include <algorithm>
 #include <chrono>
@@ -7,15 +7,15 @@
 #include <utility>
 #include <variant>
 
-#include "core/base/hex.h"
-#include "core/messages/value.h"
-#include "record/lock_record.h"
-#include "sql/access/facts.h"
-#include "sql/table/hand_over_text.h"
-#include "sql/table/row.h"
-#include "sql/table/row_update.h"
-#include "sql/table/value_call.h"
-#include "uv/loop/clocks.h"
+#include "databases/record/lock_record.h"
+#include "databases/sql/access/facts.h"
+#include "databases/sql/table/hand_over_text.h"
+#include "databases/sql/table/row.h"
+#include "databases/sql/table/row_update.h"
+#include "databases/sql/table/value_call.h"
+#include "lock/core/base/hex.h"
+#include "lock/core/messages/value.h"
+#include "lock/net/loop/clocks.h"
 
 namespace redlock::sql {
 namespace {
@@ -109,7 +109,7 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
   using Next = void (Call::*)(const Outcome&);
 
   void execute(const Statement& statement, Parameters parameters, Next next) {
-    sent_ = uv::read_clocks();
+    sent_ = net::read_clocks();
     connection_.execute(statement, std::move(parameters), [self = shared_from_this(), next](Outcome outcome) {
       if (outcome.end == End::done) return (*self.*next)(outcome);
       if (outcome.end == End::conflict && ++self->tries_ < kMostTries) return self->read();
@@ -130,7 +130,7 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
     if (outcome.rows.empty()) return read();
     const Row& row = outcome.rows.front();
     Answer answer{{ReplyKind::granted}};
-    answer.facts = read_facts(row, sent_, uv::read_clocks());
+    answer.facts = read_facts(row, sent_, net::read_clocks());
     if (!answer.facts) return done_(strange());
     const auto* acquire = std::get_if<core::AcquireRequest>(&request_);
     if (acquire != nullptr && acquire->proposal != core::kNoFencing)
@@ -155,7 +155,7 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
 
   void on_read(const Outcome& outcome) {
     if (outcome.rows.empty()) return done_(strange());
-    answer_.facts = read_facts(outcome.rows.front(), sent_, uv::read_clocks());
+    answer_.facts = read_facts(outcome.rows.front(), sent_, net::read_clocks());
     if (!answer_.facts) return done_(strange());
     if (table_.server_ && answer_.facts->server != *table_.server_)
       return done_({{ReplyKind::failed, Cause::unverified}, {}, answer_.facts});
@@ -166,7 +166,7 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
     if (!update) return finish();
     // Give up storing the queue entry. The next heartbeat stores it, at the same position in the queue.
     if (only_waits_ && tries_ > 0 && update->statement == &dialect_.write &&
-        core::elapsed(began_, uv::read_clocks()) > kWaiterYields)
+        core::elapsed(began_, net::read_clocks()) > kWaiterYields)
       return finish();
     execute(*update->statement, std::move(update->parameters), &Call::on_written);
   }
@@ -225,7 +225,7 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
   const std::string key_;
   const Done done_;
   core::Instant sent_;  // when the latest statement was sent
-  const core::Instant began_ = uv::read_clocks();
+  const core::Instant began_ = net::read_clocks();
   int tries_ = 0;
   bool only_waits_ = false;
   Answer answer_;    // valid once the row is written
@@ -260,11 +260,11 @@ void LockTable::execute(Connection& connection, const core::Request& request, co
 
 void LockTable::read_hand_over(Connection& connection, const std::string& key,
                                const core::HandOverMessage& message, Done done) {
-  const core::Instant sent = uv::read_clocks();
+  const core::Instant sent = net::read_clocks();
   connection.execute(dialect_.read, {Bytes{key}}, [=, this, done = std::move(done)](const Outcome& outcome) {
     if (outcome.end != End::done || outcome.rows.empty()) return done(failure(outcome));
     Answer answer{{ReplyKind::held, Cause::held}};
-    answer.facts = read_facts(outcome.rows.front(), sent, uv::read_clocks());
+    answer.facts = read_facts(outcome.rows.front(), sent, net::read_clocks());
     if (!answer.facts) return done(failure(outcome));
     const auto now = std::chrono::floor<core::Millis>(answer.facts->reading.node_time);
     auto row = read_row(outcome.rows.front(), now);

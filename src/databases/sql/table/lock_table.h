@@ -1,7 +1,7 @@
 // Executes the requests of a client on locks that a database keeps in a table, one row for each lock.
 //
 // Most locks are free or have a single holder, and nobody waits. One statement then does everything. Otherwise a
-// request takes two statements: the first reads the row, src/protocol/record computes what becomes of it, and the second
+// request takes two statements: the first reads the row, src/databases/record computes what becomes of it, and the second
 // writes it, but only if nobody has changed the parts on which the result depends (row_update.h). If somebody has, the
 // request starts again. A release soon after a hand-over skips the first statement, since the row has just been read.
 //
@@ -14,11 +14,11 @@
 #include <string>
 #include <unordered_map>
 
-#include "core/base/time.h"
-#include "core/messages/request.h"
-#include "sql/access/locks.h"
-#include "sql/driver/driver.h"
-#include "sql/table/row.h"
+#include "databases/sql/access/locks.h"
+#include "databases/sql/driver/driver.h"
+#include "databases/sql/table/row.h"
+#include "lock/core/base/time.h"
+#include "lock/core/messages/request.h"
 
 namespace redlock::sql {
 

@@ -1,11 +1,11 @@
-#include "sql/table/row.h"
+#include "databases/sql/table/row.h"
 
 #include <chrono>
 #include <utility>
 
-#include "record/record_text.h"
+#include "databases/record/record_text.h"
+#include "databases/sql/access/facts.h"
 #include "redlock/token.h"
-#include "sql/access/facts.h"
 
 namespace redlock::sql {
 

@@ -1,13 +1,13 @@
-// Converts between a lock's row in the database (driver.h) and its record (record/lock_record.h).
+// Converts between a lock's row in the database (driver.h) and its record (databases/record/lock_record.h).
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <string>
 
-#include "core/base/time.h"
-#include "record/lock_record.h"
-#include "sql/driver/driver.h"
+#include "databases/record/lock_record.h"
+#include "databases/sql/driver/driver.h"
+#include "lock/core/base/time.h"
 
 namespace redlock::sql {
 

@@ -1,4 +1,4 @@
-#include "sql/table/row_update.h"
+#include "databases/sql/table/row_update.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "record/record_text.h"
+#include "databases/record/record_text.h"
 
 namespace redlock::sql {
 namespace {

@@ -11,9 +11,9 @@
 
 #include <string>
 
-#include "record/lock_record.h"
-#include "sql/driver/driver.h"
-#include "sql/table/row.h"
+#include "databases/record/lock_record.h"
+#include "databases/sql/driver/driver.h"
+#include "databases/sql/table/row.h"
 
 namespace redlock::sql {
 

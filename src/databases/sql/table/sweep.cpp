@@ -1,4 +1,4 @@
-#include "sql/table/sweep.h"
+#include "databases/sql/table/sweep.h"
 
 #include <algorithm>
 #include <array>
@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "core/base/hex.h"
-#include "sql/access/words.h"
+#include "databases/sql/access/words.h"
+#include "lock/core/base/hex.h"
 
 namespace redlock::sql {
 namespace {

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <functional>
 
-#include "sql/driver/driver.h"
+#include "databases/sql/driver/driver.h"
 
 namespace redlock::sql {
 

@@ -1,4 +1,4 @@
-#include "sql/table/value_call.h"
+#include "databases/sql/table/value_call.h"
 
 #include <algorithm>
 #include <chrono>
@@ -6,14 +6,14 @@
 #include <utility>
 #include <vector>
 
-#include "core/base/hex.h"
-#include "core/lease/long_index.h"
-#include "record/values.h"
-#include "sql/access/facts.h"
-#include "sql/table/hand_over_text.h"
-#include "sql/table/row.h"
-#include "sql/table/row_update.h"
-#include "uv/loop/clocks.h"
+#include "databases/record/values.h"
+#include "databases/sql/access/facts.h"
+#include "databases/sql/table/hand_over_text.h"
+#include "databases/sql/table/row.h"
+#include "databases/sql/table/row_update.h"
+#include "lock/core/base/hex.h"
+#include "lock/core/lease/long_index.h"
+#include "lock/net/loop/clocks.h"
 
 namespace redlock::sql {
 namespace {
@@ -69,7 +69,7 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
                      {index_prefix(request_.range.first),
                       index_prefix(request_.range.first + request_.range.count), kMaxIndexRows},
                      &ValueCall::on_index);
-    sent_ = uv::read_clocks();
+    sent_ = net::read_clocks();
     execute(
         dialect_.read_value,
         {Bytes{key_}, request_.token == Token{} ? Parameter(nullptr) : Parameter(token_), counter_note(key_)},
@@ -127,7 +127,7 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
   void on_read(const Outcome& outcome) {
     Row cells = outcome.rows.empty() ? Row() : outcome.rows.front();
     answer_.facts =
-        cells.size() > kFacts + kColumnsBeside ? read_facts(cells, sent_, uv::read_clocks()) : std::nullopt;
+        cells.size() > kFacts + kColumnsBeside ? read_facts(cells, sent_, net::read_clocks()) : std::nullopt;
     if (!answer_.facts)
       return done_({{core::ReplyKind::unknown, Cause::protocol},
                     "the query result does not include the server status"});

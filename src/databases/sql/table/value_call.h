@@ -1,13 +1,13 @@
-// Executes a core::ValueRequest on a database. The agent's record for a lock (core/messages/value.h) is stored as a
+// Executes a core::ValueRequest on a database. The agent's record for a lock (lock/core/messages/value.h) is stored as a
 // note. It changes only together with the lock's row, in one statement, and only if that row has not changed since
 // both were read.
 #pragma once
 
 #include <string>
 
-#include "core/messages/request.h"
-#include "sql/access/locks.h"
-#include "sql/driver/driver.h"
+#include "databases/sql/access/locks.h"
+#include "databases/sql/driver/driver.h"
+#include "lock/core/messages/request.h"
 
 namespace redlock::sql {
 

@@ -1,11 +1,11 @@
-#include "model/sim/clients/agent_history.h"
+#include "tests/model/sim/clients/agent_history.h"
 
 #include <algorithm>
 #include <optional>
 #include <utility>
 
-#include "keeper/state/contents.h"
-#include "keeper/state/value.h"
+#include "agent/keeper/state/contents.h"
+#include "agent/keeper/state/value.h"
 
 namespace redlock::sim {
 namespace {

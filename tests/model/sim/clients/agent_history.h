@@ -5,12 +5,12 @@
 #include <string>
 #include <vector>
 
-#include "model/sim/clients/library_history.h"
-#include "model/sim/nodes/ground_truth.h"
-#include "model/sim/world/exemptions.h"
-#include "model/sim/world/world.h"
-#include "support/verify/history.h"
-#include "support/verify/one_redis.h"
+#include "tests/model/sim/clients/library_history.h"
+#include "tests/model/sim/nodes/ground_truth.h"
+#include "tests/model/sim/world/exemptions.h"
+#include "tests/model/sim/world/world.h"
+#include "tests/support/verify/history.h"
+#include "tests/support/verify/one_redis.h"
 
 namespace redlock::sim {
 

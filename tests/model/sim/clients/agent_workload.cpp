@@ -1,4 +1,4 @@
-#include "model/sim/clients/agent_workload.h"
+#include "tests/model/sim/clients/agent_workload.h"
 
 #include <algorithm>
 #include <utility>

@@ -10,12 +10,12 @@
 #include <string>
 #include <vector>
 
-#include "keeper/commands/operations.h"
-#include "keeper/keeper.h"
-#include "model/sim/clients/agent_history.h"
-#include "model/sim/clients/library_workload.h"
-#include "model/sim/clients/process.h"
-#include "model/sim/nodes/ground_truth.h"
+#include "agent/keeper/commands/operations.h"
+#include "agent/keeper/keeper.h"
+#include "tests/model/sim/clients/agent_history.h"
+#include "tests/model/sim/clients/library_workload.h"
+#include "tests/model/sim/clients/process.h"
+#include "tests/model/sim/nodes/ground_truth.h"
 
 namespace redlock::sim {
 

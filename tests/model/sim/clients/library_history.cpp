@@ -1,8 +1,8 @@
-#include "model/sim/clients/library_history.h"
+#include "tests/model/sim/clients/library_history.h"
 
 #include <algorithm>
 
-#include "support/verify/history.h"
+#include "tests/support/verify/history.h"
 
 namespace redlock::sim {
 

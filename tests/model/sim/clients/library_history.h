@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "core/base/time.h"
-#include "core/messages/reply.h"
+#include "lock/core/base/time.h"
+#include "lock/core/messages/reply.h"
 
 namespace redlock::sim {
 

@@ -1,9 +1,9 @@
-#include "model/sim/clients/library_workload.h"
+#include "tests/model/sim/clients/library_workload.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "core/vote/validity.h"
+#include "lock/core/vote/validity.h"
 
 namespace redlock::sim {
 

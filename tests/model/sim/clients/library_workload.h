@@ -7,11 +7,11 @@
 #include <functional>
 #include <string>
 
-#include "keeper/commands/operations.h"
-#include "keeper/keeper.h"
-#include "model/sim/clients/library_history.h"
-#include "model/sim/clients/process.h"
-#include "support/verify/one_redis.h"
+#include "agent/keeper/commands/operations.h"
+#include "agent/keeper/keeper.h"
+#include "tests/model/sim/clients/library_history.h"
+#include "tests/model/sim/clients/process.h"
+#include "tests/support/verify/one_redis.h"
 
 namespace redlock::sim {
 

@@ -1,11 +1,11 @@
 // The connections of a simulated process: connecting, sending in order, timeouts, and the end of a
-// connection. They follow the contract of client::Host (client/interface/host.h), through which the client under test
+// connection. They follow the contract of client::Host (lock/client/interface/host.h), through which the client under test
 // sends its requests.
 #include <algorithm>
 #include <utility>
 
-#include "core/messages/batch.h"
-#include "model/sim/clients/process.h"
+#include "lock/core/messages/batch.h"
+#include "tests/model/sim/clients/process.h"
 
 namespace redlock::sim {
 

@@ -1,5 +1,5 @@
 // In a ring, each caller takes two neighbouring locks again and again.
-#include "model/sim/clients/multi_workload.h"
+#include "tests/model/sim/clients/multi_workload.h"
 
 #include <algorithm>
 #include <utility>

@@ -2,16 +2,16 @@
 //
 // If a lock has a minimum hold, it stays taken for that time, even if the holder releases it earlier. The
 // release then asks the nodes to keep the key for the remaining time.
-#include "model/sim/clients/observer.h"
+#include "tests/model/sim/clients/observer.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "core/vote/validity.h"
-#include "model/sim/clients/process.h"
-#include "model/sim/nodes/server.h"
-#include "support/verify/fencing_order.h"
-#include "support/verify/mutual_exclusion.h"
+#include "lock/core/vote/validity.h"
+#include "tests/model/sim/clients/process.h"
+#include "tests/model/sim/nodes/server.h"
+#include "tests/support/verify/fencing_order.h"
+#include "tests/support/verify/mutual_exclusion.h"
 
 namespace redlock::sim {
 

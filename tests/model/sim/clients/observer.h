@@ -15,17 +15,17 @@
 #include <utility>
 #include <vector>
 
-#include "client/client.h"
-#include "client/interface/host.h"
-#include "model/sim/world/clock.h"
-#include "model/sim/world/world.h"
-#include "support/verify/calls.h"
-#include "support/verify/crossings.h"
-#include "support/verify/history.h"
-#include "support/verify/kept_tokens.h"
-#include "support/verify/promises.h"
-#include "support/verify/rest.h"
-#include "support/verify/turns.h"
+#include "lock/client/client.h"
+#include "lock/client/interface/host.h"
+#include "tests/model/sim/world/clock.h"
+#include "tests/model/sim/world/world.h"
+#include "tests/support/verify/calls.h"
+#include "tests/support/verify/crossings.h"
+#include "tests/support/verify/history.h"
+#include "tests/support/verify/kept_tokens.h"
+#include "tests/support/verify/promises.h"
+#include "tests/support/verify/rest.h"
+#include "tests/support/verify/turns.h"
 
 namespace redlock::sim {
 

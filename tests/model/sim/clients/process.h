@@ -18,16 +18,16 @@
 #include <string_view>
 #include <vector>
 
-#include "client/client.h"
-#include "client/interface/host.h"
-#include "client/nodes/silence.h"
-#include "core/vote/rtt.h"
-#include "model/sim/clients/observer.h"
-#include "model/sim/nodes/cluster.h"
-#include "model/sim/nodes/server.h"
-#include "model/sim/nodes/subscription.h"
-#include "model/sim/world/clock.h"
-#include "model/sim/world/world.h"
+#include "lock/client/client.h"
+#include "lock/client/interface/host.h"
+#include "lock/client/nodes/silence.h"
+#include "lock/core/vote/rtt.h"
+#include "tests/model/sim/clients/observer.h"
+#include "tests/model/sim/nodes/cluster.h"
+#include "tests/model/sim/nodes/server.h"
+#include "tests/model/sim/nodes/subscription.h"
+#include "tests/model/sim/world/clock.h"
+#include "tests/model/sim/world/world.h"
 
 namespace redlock::sim {
 

@@ -4,12 +4,12 @@
 //
 // Every second, the guard asks for a verification: a check that also reads the server's run id, and whether
 // the server may evict keys. The guard may then ask for a script that makes the node settle or replaces the
-// guard's mark. client/interface/host.h describes these functions.
+// guard's mark. lock/client/interface/host.h describes these functions.
 #include <algorithm>
 #include <utility>
 
-#include "core/guard/voter_list.h"
-#include "model/sim/clients/process.h"
+#include "lock/core/guard/voter_list.h"
+#include "tests/model/sim/clients/process.h"
 
 namespace redlock::sim {
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "model/sim/clients/process.h"
+#include "tests/model/sim/clients/process.h"
 
 namespace redlock::sim {
 

@@ -1,10 +1,10 @@
 // What a simulated process does for a client in a wait queue. It subscribes to the hand-over messages of
-// every server, subscribes again when a subscription ends, and delivers the messages. client/interface/host.h describes
+// every server, subscribes again when a subscription ends, and delivers the messages. lock/client/interface/host.h describes
 // these functions.
 #include <algorithm>
 #include <utility>
 
-#include "model/sim/clients/process.h"
+#include "tests/model/sim/clients/process.h"
 
 namespace redlock::sim {
 

@@ -1,4 +1,4 @@
-#include "model/sim/clients/workload.h"
+#include "tests/model/sim/clients/workload.h"
 
 #include <algorithm>
 #include <utility>

@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
-#include "client/client.h"
-#include "model/sim/clients/observer.h"
-#include "model/sim/clients/process.h"
-#include "model/sim/world/world.h"
+#include "lock/client/client.h"
+#include "tests/model/sim/clients/observer.h"
+#include "tests/model/sim/clients/process.h"
+#include "tests/model/sim/world/world.h"
 
 namespace redlock::sim {
 

@@ -1,4 +1,4 @@
-#include "model/sim/isolation/caller.h"
+#include "tests/model/sim/isolation/caller.h"
 
 #include <algorithm>
 #include <utility>

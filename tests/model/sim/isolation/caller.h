@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "model/sim/clients/process.h"
+#include "tests/model/sim/clients/process.h"
 
 namespace redlock::sim {
 

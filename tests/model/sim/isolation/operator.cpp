@@ -1,11 +1,11 @@
-#include "model/sim/isolation/operator.h"
+#include "tests/model/sim/isolation/operator.h"
 
 #include <algorithm>
 #include <chrono>
 #include <utility>
 
-#include "core/guard/settings_change.h"
-#include "core/vote/validity.h"
+#include "lock/core/guard/settings_change.h"
+#include "lock/core/vote/validity.h"
 
 namespace redlock::sim {
 

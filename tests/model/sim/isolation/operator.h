@@ -1,5 +1,5 @@
 // The person who runs `redlock init --heal`, `init --reconfigure` and `break`; node_changes.h plays `replace`. The decisions
-// of `init` are the real ones, from core/guard/settings_change.h. Time passes between the steps, and a command that meets a
+// of `init` are the real ones, from lock/core/guard/settings_change.h. Time passes between the steps, and a command that meets a
 // node that is down stops halfway, as the real one does.
 #pragma once
 
@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "model/sim/nodes/server.h"
+#include "tests/model/sim/nodes/server.h"
 
 namespace redlock::sim {
 

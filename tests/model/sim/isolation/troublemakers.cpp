@@ -1,4 +1,4 @@
-#include "model/sim/isolation/troublemakers.h"
+#include "tests/model/sim/isolation/troublemakers.h"
 
 #include <algorithm>
 #include <chrono>

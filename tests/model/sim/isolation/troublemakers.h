@@ -12,8 +12,8 @@
 #include <memory>
 #include <vector>
 
-#include "model/sim/isolation/caller.h"
-#include "model/sim/isolation/operator.h"
+#include "tests/model/sim/isolation/caller.h"
+#include "tests/model/sim/isolation/operator.h"
 
 namespace redlock::sim {
 

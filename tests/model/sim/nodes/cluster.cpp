@@ -1,4 +1,4 @@
-#include "model/sim/nodes/cluster.h"
+#include "tests/model/sim/nodes/cluster.h"
 
 #include <algorithm>
 

@@ -9,10 +9,10 @@
 #include <memory>
 #include <vector>
 
-#include "core/guard/cluster_members.h"
-#include "core/guard/slot_watch.h"
-#include "model/sim/nodes/server.h"
-#include "model/sim/world/world.h"
+#include "lock/core/guard/cluster_members.h"
+#include "lock/core/guard/slot_watch.h"
+#include "tests/model/sim/nodes/server.h"
+#include "tests/model/sim/world/world.h"
 
 namespace redlock::sim {
 

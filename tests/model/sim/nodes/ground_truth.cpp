@@ -1,10 +1,10 @@
-#include "model/sim/nodes/ground_truth.h"
+#include "tests/model/sim/nodes/ground_truth.h"
 
 #include <algorithm>
 #include <string_view>
 #include <utility>
 
-#include "core/vote/quorum.h"
+#include "lock/core/vote/quorum.h"
 
 namespace redlock::sim {
 namespace {

@@ -9,7 +9,7 @@
 #include <algorithm>
 #include <chrono>
 
-#include "model/sim/nodes/redis_model.h"
+#include "tests/model/sim/nodes/redis_model.h"
 
 namespace redlock::sim {
 

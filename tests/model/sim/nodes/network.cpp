@@ -1,9 +1,9 @@
-#include "model/sim/nodes/network.h"
+#include "tests/model/sim/nodes/network.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "model/sim/nodes/server.h"
+#include "tests/model/sim/nodes/server.h"
 
 namespace redlock::sim {
 

@@ -11,11 +11,11 @@
 #include <optional>
 #include <string>
 
-#include "core/guard/guard.h"
-#include "core/guard/voters.h"
-#include "core/messages/request.h"
-#include "model/sim/nodes/redis_model.h"
-#include "model/sim/world/world.h"
+#include "lock/core/guard/guard.h"
+#include "lock/core/guard/voters.h"
+#include "lock/core/messages/request.h"
+#include "tests/model/sim/nodes/redis_model.h"
+#include "tests/model/sim/world/world.h"
 
 namespace redlock::sim {
 

@@ -1,4 +1,4 @@
-#include "model/sim/nodes/node_changes.h"
+#include "tests/model/sim/nodes/node_changes.h"
 
 #include <algorithm>
 #include <chrono>
@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "core/vote/quorum.h"
+#include "lock/core/vote/quorum.h"
 
 namespace redlock::sim {
 

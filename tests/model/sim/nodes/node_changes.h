@@ -1,5 +1,5 @@
 // Clients with different lists of nodes, and nodes that are replaced while locks are in use (rule S11). Plays the
-// person who runs `redlock replace`: takes the steps of core/guard/replacement.h, and may stop after any of them. Also
+// person who runs `redlock replace`: takes the steps of lock/core/guard/replacement.h, and may stop after any of them. Also
 // gives each new process its list: the present nodes, those of an earlier time, or a list with a wrong server.
 #pragma once
 
@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
-#include "core/guard/replacement.h"
-#include "core/lease/node_change.h"
-#include "model/sim/nodes/server.h"
-#include "model/sim/world/world.h"
+#include "lock/core/guard/replacement.h"
+#include "lock/core/lease/node_change.h"
+#include "tests/model/sim/nodes/server.h"
+#include "tests/model/sim/world/world.h"
 
 namespace redlock::sim {
 

@@ -1,12 +1,12 @@
 // The model of a node, in place of a real Redis server: where the data of the locks are, and who has which
 // lock.
-#include "model/sim/nodes/redis_model.h"
+#include "tests/model/sim/nodes/redis_model.h"
 
 #include <algorithm>
 #include <chrono>
 #include <functional>
 
-#include "core/base/hex.h"
+#include "lock/core/base/hex.h"
 
 namespace redlock::sim {
 namespace {

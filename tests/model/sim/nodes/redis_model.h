@@ -1,6 +1,6 @@
 // The model of one Redis master: its data and its clock. The data are the locks' keys, the wait queues, the
 // fencing counters and the guard's two keys. The guard's mark describes the server that was last ready to
-// vote. The guard's other key says until when the node settles. src/protocol/record decides how requests change the
+// vote. The guard's other key says until when the node settles. src/databases/record decides how requests change the
 // data of a lock, and server_faults.cpp when a node loses data.
 //
 // All times named `truth` are the simulation's own time, from which the node's clock may differ.
@@ -14,13 +14,13 @@
 #include <utility>
 #include <vector>
 
-#include "core/guard/guard.h"
-#include "core/guard/voters.h"
-#include "core/lease/long_index.h"
-#include "core/messages/request.h"
-#include "model/sim/world/clock.h"
-#include "record/lock_record.h"
-#include "record/values.h"
+#include "databases/record/lock_record.h"
+#include "databases/record/values.h"
+#include "lock/core/guard/guard.h"
+#include "lock/core/guard/voters.h"
+#include "lock/core/lease/long_index.h"
+#include "lock/core/messages/request.h"
+#include "tests/model/sim/world/clock.h"
 
 namespace redlock::sim {
 

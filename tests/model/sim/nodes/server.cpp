@@ -1,4 +1,4 @@
-#include "model/sim/nodes/server.h"
+#include "tests/model/sim/nodes/server.h"
 
 #include <algorithm>
 #include <utility>

@@ -14,10 +14,10 @@
 #include <string_view>
 #include <vector>
 
-#include "model/sim/nodes/network.h"
-#include "model/sim/nodes/redis_model.h"
-#include "model/sim/nodes/subscription.h"
-#include "model/sim/world/world.h"
+#include "tests/model/sim/nodes/network.h"
+#include "tests/model/sim/nodes/redis_model.h"
+#include "tests/model/sim/nodes/subscription.h"
+#include "tests/model/sim/world/world.h"
 
 namespace redlock::sim {
 

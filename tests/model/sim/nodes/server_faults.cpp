@@ -3,8 +3,8 @@
 // cannot see these records.
 #include <utility>
 
-#include "core/guard/replacement.h"
-#include "model/sim/nodes/server.h"
+#include "lock/core/guard/replacement.h"
+#include "tests/model/sim/nodes/server.h"
 
 namespace redlock::sim {
 

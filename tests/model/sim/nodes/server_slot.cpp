@@ -1,5 +1,5 @@
 // How a simulated member of a cluster gets and loses its slot. See cluster.h.
-#include "model/sim/nodes/server.h"
+#include "tests/model/sim/nodes/server.h"
 
 namespace redlock::sim {
 

@@ -1,4 +1,4 @@
-#include "model/sim/nodes/subscription.h"
+#include "tests/model/sim/nodes/subscription.h"
 
 #include <algorithm>
 #include <utility>

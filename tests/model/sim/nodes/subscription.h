@@ -9,9 +9,9 @@
 #include <cstdint>
 #include <memory>
 
-#include "model/sim/nodes/network.h"
-#include "model/sim/nodes/redis_model.h"
-#include "model/sim/world/world.h"
+#include "tests/model/sim/nodes/network.h"
+#include "tests/model/sim/nodes/redis_model.h"
+#include "tests/model/sim/world/world.h"
 
 namespace redlock::sim {
 

@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/base/time.h"
+#include "lock/core/base/time.h"
 
 namespace redlock::sim {
 

@@ -1,4 +1,4 @@
-#include "model/sim/world/exemptions.h"
+#include "tests/model/sim/world/exemptions.h"
 
 #include <cstdio>
 

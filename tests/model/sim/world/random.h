@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "core/base/time.h"
+#include "lock/core/base/time.h"
 
 namespace redlock::sim {
 

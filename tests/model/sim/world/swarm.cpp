@@ -1,10 +1,10 @@
 // Draws the properties of a seed, from which a simulated run follows. The ranges are wide on purpose. Comments give the
 // reasons for their limits.
-#include "model/sim/world/swarm.h"
+#include "tests/model/sim/world/swarm.h"
 
 #include <sstream>
 
-#include "model/sim/world/random.h"
+#include "tests/model/sim/world/random.h"
 
 namespace redlock::sim {
 

@@ -12,9 +12,9 @@
 #include <string>
 #include <vector>
 
-#include "core/base/time.h"
-#include "core/guard/guard_facts.h"
-#include "record/lock_record.h"
+#include "databases/record/lock_record.h"
+#include "lock/core/base/time.h"
+#include "lock/core/guard/guard_facts.h"
 
 namespace redlock::sim {
 

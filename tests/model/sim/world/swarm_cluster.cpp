@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "model/sim/world/random.h"
-#include "model/sim/world/swarm.h"
+#include "tests/model/sim/world/random.h"
+#include "tests/model/sim/world/swarm.h"
 
 namespace redlock::sim {
 

@@ -1,8 +1,8 @@
 // The properties of runs with misconfigured clients, a bad node and an operator. See isolation/troublemakers.h.
 #include <algorithm>
 
-#include "model/sim/world/random.h"
-#include "model/sim/world/swarm.h"
+#include "tests/model/sim/world/random.h"
+#include "tests/model/sim/world/swarm.h"
 
 namespace redlock::sim {
 

@@ -10,8 +10,8 @@
 #include <type_traits>
 #include <vector>
 
-#include "core/base/time.h"
-#include "support/verify/history.h"
+#include "lock/core/base/time.h"
+#include "tests/support/verify/history.h"
 
 namespace redlock::sim {
 

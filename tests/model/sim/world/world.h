@@ -7,11 +7,11 @@
 #include <set>
 #include <string>
 
-#include "model/sim/world/event_queue.h"
-#include "model/sim/world/random.h"
-#include "model/sim/world/swarm.h"
-#include "model/sim/world/trace.h"
 #include "redlock/token.h"
+#include "tests/model/sim/world/event_queue.h"
+#include "tests/model/sim/world/random.h"
+#include "tests/model/sim/world/swarm.h"
+#include "tests/model/sim/world/trace.h"
 
 namespace redlock::sim {
 

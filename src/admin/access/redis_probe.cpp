@@ -1,0 +1,68 @@
+#include "admin/access/redis_probe.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <string_view>
+
+#include "lock/redis/guard_wire.h"
+#include "lock/redis/info.h"
+#include "redlock/name.h"
+
+namespace redlock::admin {
+namespace {
+
+using redis::info_field;
+
+// Returns why the node has no memory for a new lock; empty if it has enough. Counts memory as the server does
+// when it refuses a write: without the buffers for replicas and for the append-only file.
+WriteError memory_shortage(std::string_view info) {
+  const auto bytes = [&](std::string_view name) {
+    return redis::parse_number<std::int64_t>(info_field(info, name)).value_or(0);
+  };
+  const std::int64_t most = bytes("maxmemory");
+  const std::int64_t used = bytes("used_memory") - bytes("mem_not_counted_for_evict");
+  if (most == 0 || used <= most || info_field(info, "maxmemory_policy") != "noeviction") return {};
+  return {Cause::out_of_memory, "the node is out of memory and cannot grant locks (maxmemory " +
+                                    std::to_string(most >> 10U) + " KiB, used " +
+                                    std::to_string(used >> 10U) + " KiB)"};
+}
+
+void read(const net::RawAnswer& answer, bool guarded, NodeProbe& probe) {
+  if (answer.cause != Cause::none) return probe.fail(answer.cause, redis::clean_text(answer.text));
+  probe.answered = true;
+  const auto& values = answer.values;
+  const auto found = redis::read_verification(values.data());
+  if (!found) return probe.fail(Cause::protocol, "");
+  probe.missing = found->missing;
+  if (found->reading.failed != Cause::none && (guarded || probe.missing.empty())) {
+    const auto error = std::find_if(values.begin(), values.end(), [](const redis::Value& value) {
+      return value.type == redis::Value::Type::error;
+    });
+    probe.fail(found->reading.failed, error == values.end() ? "" : redis::clean_text(error->text));
+    if (!probe.missing.empty())
+      probe.text = core::missing_in_words(probe.missing) + "; " + std::string(core::kMissingRemedy);
+    return;
+  }
+  probe.found = *found;
+  probe.mark = values[0].items[0].text;
+  probe.mark_name = "key " + std::string(redis::kGuardKey);
+  probe.replication = values[2].text;
+  probe.server = values[redis::kCheckReplies].text;
+  probe.run_id = printable(std::string(info_field(probe.server, "run_id").substr(0, 40)));
+  if (const auto seconds = redis::parse_number<std::int64_t>(info_field(probe.server, "uptime_in_seconds")))
+    probe.uptime = std::chrono::seconds{*seconds};
+  probe.product = read_product(probe.server);
+  probe.write_error = memory_shortage(values[redis::kCheckReplies + 1].text);
+  if (!probe.missing.has(core::InfoLine::role))
+    probe.role = probe.found.reading.master ? "master" : "replica";
+}
+
+}  // namespace
+
+NodeProbe read_probe(const net::RawAnswer& answer, bool guarded) {
+  NodeProbe probe;
+  read(answer, guarded, probe);
+  return probe;
+}
+
+}  // namespace redlock::admin

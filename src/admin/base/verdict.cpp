@@ -1,0 +1,236 @@
+// Finds out who holds a lock, and which faults its keys have. Only a quorum of all configured nodes can tell
+// who holds the lock: silent nodes may store any key.
+//
+// A fault is a state that no client leaves behind:
+// - a key that never expires
+// - a key of another type than a lock's
+// - votes that are split so that nobody has the lock
+//
+// It is no fault if a minority of the nodes has the key of another owner. The key may come from a failed
+// attempt, and will be removed soon.
+#include "admin/base/verdict.h"
+
+#include <algorithm>
+#include <limits>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "lock/redis/shared_lock.h"
+#include "redlock/name.h"
+
+namespace redlock::admin {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr milliseconds kForever = milliseconds::max();
+
+bool holds_vote(const NodeKey& key) {
+  return key.state == KeyState::held || key.state == KeyState::no_expiry;
+}
+
+bool silent(const NodeKey& key) {
+  return key.state == KeyState::unreachable || key.state == KeyState::refused;
+}
+
+void refuse(NodeKey& key, Cause cause, const std::string& text) {
+  key.state = KeyState::refused;
+  key.cause = cause;
+  key.text = text;
+}
+
+// For each owner: how long its key or share still lives on each node that has it, the longest life first.
+// Owners are told apart by token and by the number of their permit, which is 0 if they have none.
+using Votes = std::map<std::pair<std::string, int>, std::vector<milliseconds>>;
+
+Votes count_shares(const std::vector<NodeKey>& nodes) {
+  Votes votes;
+  for (const auto& key : nodes)
+    for (const Holder& holder : key.holders) votes[{holder.token, holder.permit}].push_back(holder.time_left);
+  for (auto& [owner, lives] : votes) std::sort(lives.rbegin(), lives.rend());
+  return votes;
+}
+
+Votes count(const std::vector<NodeKey>& nodes) {
+  Votes votes = count_shares(nodes);
+  for (const auto& key : nodes)
+    if (holds_vote(key) && key.holders.empty())
+      votes[{key.owner, 0}].push_back(key.time_left.value_or(kForever));
+  for (auto& [owner, lives] : votes) std::sort(lives.rbegin(), lives.rend());
+  return votes;
+}
+
+void name_faults_of_nodes(Inspection& inspection) {
+  for (const auto& key : inspection.nodes) {
+    if (key.state == KeyState::no_expiry)
+      inspection.faults.push_back(key.node +
+                                  ": the key never expires (PTTL -1), so it was not set by a lock client; "
+                                  "this node cannot grant the lock until the key is deleted");
+    if (key.state == KeyState::wrong_type)
+      inspection.faults.push_back(
+          key.node + ": the key is of type " + key.type +
+          ", so it is not a lock; this node cannot grant the lock until the key is deleted");
+  }
+}
+
+void name_split(Inspection& inspection, const Votes& votes, std::size_t free) {
+  std::string line = "split votes:";
+  for (const auto& [owner, lives] : votes)
+    line += " " + std::to_string(lives.size()) + " for " + printable(owner.first) + ",";
+  inspection.faults.push_back(line + " " + std::to_string(free) + " free; nobody holds the lock");
+}
+
+std::string all_tokens(const std::vector<Holder>& holders) {
+  std::string text;
+  for (const Holder& holder : holders) text += (text.empty() ? "" : " ") + holder.token;
+  return text;
+}
+
+// Lists the clients that hold a shared lock on a majority of the nodes. Their `time_left` says how long each
+// one still has that majority.
+void set_holders(Inspection& inspection, std::size_t quorum) {
+  for (const auto& [who, lives] : count_shares(inspection.nodes))
+    if (lives.size() >= quorum) inspection.holders.push_back({who.first, who.second, lives[quorum - 1]});
+  std::stable_sort(inspection.holders.begin(), inspection.holders.end(),
+                   [](const Holder& a, const Holder& b) { return a.time_left > b.time_left; });
+}
+
+}  // namespace
+
+void set_shares(NodeKey& key, std::vector<Holder> holders) {
+  std::sort(holders.begin(), holders.end(),
+            [](const Holder& a, const Holder& b) { return a.token < b.token; });
+  key.owner = all_tokens(holders);
+  key.holders = std::move(holders);
+}
+
+// The key of a shared lock stores for each holder when its share ends, by the node's clock. This program does
+// not know that clock. But it knows how long the key still lives, and the key expires together with the last
+// share. So a share that ends 2 s before the last one lives 2 s less than the key.
+void read_holders(NodeKey& key, std::int64_t life) {
+  const auto records = redis::read_shared_lock(key.owner);
+  if (records.empty()) return;
+  std::vector<Holder> holders;
+  milliseconds latest{0};
+  for (const auto& record : records) latest = std::max(latest, record.ends);
+  for (const auto& record : records) {
+    const milliseconds left = record.ends - latest + milliseconds{life};
+    const int permit = record.share == core::Share::reader ? 0 : static_cast<int>(record.share);
+    if (left > milliseconds{0}) holders.push_back({record.token.to_string(), permit, left});
+  }
+  set_shares(key, std::move(holders));
+}
+
+void read_key(const std::vector<redis::Value>& values, NodeKey& key) {
+  using Type = redis::Value::Type;
+  if (values.size() != kInspectReplies) return refuse(key, Cause::protocol, "unexpected reply");
+  const redis::Value& type = values[0];
+  const redis::Value& owner = values[1];
+  const redis::Value& life = values[2];
+  for (const auto* value : {&type, &life}) {
+    if (value->type == Type::error)
+      return refuse(key, redis::cause_of_error(value->text), redis::clean_text(value->text));
+  }
+  if (type.type != Type::status || life.type != Type::integer)
+    return refuse(key, Cause::protocol, "unexpected reply");
+  // The node ran PTTL after TYPE and GET. If PTTL found no key, the lock is free now, whatever the other two
+  // returned.
+  if (life.integer == -2) {
+    key.state = KeyState::free;
+    return;
+  }
+  if (owner.type == Type::error && redis::cause_of_error(owner.text) != Cause::wrong_type)
+    return refuse(key, redis::cause_of_error(owner.text), redis::clean_text(owner.text));
+  if (owner.type != Type::bulk) {
+    key.state = owner.type == Type::error ? KeyState::wrong_type : KeyState::free;
+    if (key.state == KeyState::wrong_type) key.type = redis::clean_text(type.text);
+    return;
+  }
+  key.owner = owner.text;
+  read_holders(key, life.integer);
+  key.state = life.integer < 0 ? KeyState::no_expiry : KeyState::held;
+  if (key.state == KeyState::held) key.time_left = milliseconds{life.integer};
+}
+
+bool expected_owner(const NodeKey& key, const std::vector<std::string>& owners) {
+  if (key.holders.empty()) return std::find(owners.begin(), owners.end(), key.owner) != owners.end();
+  return std::all_of(key.holders.begin(), key.holders.end(), [&](const Holder& holder) {
+    return std::any_of(owners.begin(), owners.end(), [&](const std::string& owner) {
+      return owner.find(holder.token) != std::string::npos;
+    });
+  });
+}
+
+void set_verdict(Inspection& inspection) {
+  const auto& nodes = inspection.nodes;
+  const std::size_t quorum = nodes.size() / 2 + 1;
+  const auto number_of = [&](auto&& what) {
+    return static_cast<std::size_t>(std::count_if(nodes.begin(), nodes.end(), what));
+  };
+  const std::size_t free = number_of([](const NodeKey& key) { return key.state == KeyState::free; });
+  const std::size_t unheard = number_of(silent);
+  const Votes votes = count(nodes);
+
+  name_faults_of_nodes(inspection);
+  set_holders(inspection, quorum);
+  if (!inspection.holders.empty()) {
+    inspection.verdict = Verdict::held;
+    inspection.owner = inspection.holders.front().token;
+    inspection.time_left = inspection.holders.front().time_left;
+    return;
+  }
+  std::size_t most = 0;
+  for (const auto& [owner, lives] : votes) {
+    most = std::max(most, lives.size());
+    if (lives.size() < quorum) continue;
+    inspection.verdict = Verdict::held;
+    inspection.owner = owner.first;
+    // `lives` is sorted, the longest life first. So the owner has a quorum until entry number `quorum`
+    // expires.
+    if (const auto until = lives[quorum - 1]; until != kForever) inspection.time_left = until;
+    return;
+  }
+  if (free >= quorum) {
+    inspection.verdict = Verdict::free;
+  } else if (free + unheard < nodes.size() && most + unheard < quorum) {
+    inspection.verdict = Verdict::split;
+    name_split(inspection, votes, free);
+  } else {
+    inspection.verdict = Verdict::uncertain;
+  }
+}
+
+std::string_view to_string(KeyState state) {
+  switch (state) {
+    case KeyState::free:
+      return "free";
+    case KeyState::held:
+      return "held";
+    case KeyState::no_expiry:
+      return "no expiry";
+    case KeyState::wrong_type:
+      return "wrong type";
+    case KeyState::unreachable:
+      return "unreachable";
+    case KeyState::refused:
+      return "refused";
+  }
+  return "?";
+}
+
+std::string_view to_string(Verdict verdict) {
+  switch (verdict) {
+    case Verdict::free:
+      return "free";
+    case Verdict::held:
+      return "held";
+    case Verdict::split:
+      return "split";
+    case Verdict::uncertain:
+      return "uncertain";
+  }
+  return "?";
+}
+
+}  // namespace redlock::admin

@@ -1,0 +1,36 @@
+// Derives the state of a lock from its keys on the nodes, without I/O.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "lock/redis/codec.h"
+#include "redlock/admin.h"
+
+namespace redlock::admin {
+
+// ---- for Redis servers
+// The number of replies from one node when a lock is inspected: to TYPE, GET and PTTL, in this order.
+inline constexpr int kInspectReplies = 3;
+
+// Sets the key's state, owner, type and time left, or its error, from the replies of one node.
+void read_key(const std::vector<redis::Value>& values, NodeKey& key);
+
+// If `key` belongs to a shared lock, fills `key.holders`, and sets `key.owner` to the tokens of all holders.
+// `life` is the remaining life of the key in ms.
+void read_holders(NodeKey& key, std::int64_t life);
+
+// ---- for any node
+// Sets the holders of a shared lock, and the key's owner to all their tokens.
+void set_shares(NodeKey& key, std::vector<Holder> holders);
+
+// Returns whether the caller knows the owner of this key. `owners` are the owners that the caller saw before
+// it decided to break the lock. The key of a shared lock has the tokens of all holders, and changes when a
+// holder leaves. So each token of such a key is compared by itself.
+bool expected_owner(const NodeKey& key, const std::vector<std::string>& owners);
+
+// Sets the verdict, owner, time left and faults from `inspection.nodes`.
+void set_verdict(Inspection& inspection);
+
+}  // namespace redlock::admin

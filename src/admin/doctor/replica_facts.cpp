@@ -1,0 +1,116 @@
+// Only replicas that a Sentinel can reach are contacted. Clients would send them the password after a failover anyway,
+// whereas an address from a master's INFO may belong to a stranger in our own network.
+#include "admin/doctor/replica_facts.h"
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "admin/access/ask.h"
+#include "lock/net/loop/clocks.h"
+#include "lock/net/redis/redis_node.h"
+#include "lock/net/redis/sentinel_query.h"
+#include "lock/redis/replication/replica_layout.h"
+#include "redlock/node_url.h"
+
+namespace redlock::admin {
+namespace {
+
+constexpr std::array<std::string_view, 2> kReplicaSettings = {"min-replicas-to-write",
+                                                              "min-replicas-max-lag"};
+
+net::SentinelAnswer ask_sentinels(OneShot& shot, std::size_t node) {
+  constexpr core::Millis kTick{20};
+  net::Engine& engine = shot.engine();
+  net::HostContext& context =
+      dynamic_cast<net::RedisNode&>(engine.host().link(core::node_at(static_cast<int>(node)))).context();
+  net::SentinelQuery query(
+      context, engine.urls()[node], [] {}, net::SentinelDialogue::Topic::replicas);
+  net::SentinelAnswer answer;
+  query.ask(net::transport_clock() + context.connect_timeout,
+            [&answer](net::SentinelAnswer found) { answer = std::move(found); });
+  while (!engine.run_until([&query] { return !query.is_asking(); }, kTick))
+    query.expire(net::transport_clock());
+  return answer;
+}
+
+// Logs in as to the master at `url`.
+std::optional<ReplicaFacts> read_replica(const ClientOptions& options, const NodeUrl& url,
+                                         const NodeUrl::Endpoint& replica) {
+  ClientOptions direct = options;
+  direct.nodes = {(url.tls ? "rediss://" : "redis://") + replica.label()};
+  direct.log = nullptr;
+  if (!url.tls) direct.tls = {};
+  direct.user = url.user.empty() ? std::nullopt : std::optional(url.user);
+  if (url.has_password) {
+    direct.password = url.password;
+    direct.password_file.reset();
+    direct.credentials = {};
+  }
+  auto shot = OneShot::open_to_look(direct);
+  if (!shot) return std::nullopt;
+  Question question;
+  for (const auto name : kReplicaSettings) question.add({"CONFIG", "GET", name});
+  const Answer answer =
+      ask_all(*shot, question.add({"INFO", "replication"}), options.connect_timeout).front();
+  if (!answer.whole() || answer.raw.values.back().type != redis::Value::Type::bulk) return std::nullopt;
+  ReplicaFacts facts{replica.label(), answer.raw.values.back().text, {}};
+  for (const redis::Value& reply : answer.raw.values)
+    if (reply.items.size() == 2) facts.config[reply.items[0].text] = reply.items[1].text;
+  return facts;
+}
+
+void add_sentinel_replicas(const ClientOptions& options, OneShot& shot, std::size_t index, NodeFacts& node) {
+  const net::SentinelAnswer answer = ask_sentinels(shot, index);
+  if (answer.cause != Cause::none) {
+    node.sentinel_refusal = answer.error;
+    return;
+  }
+  std::set<std::string> known;
+  for (const auto& [address, is_up] : answer.replicas) {
+    known.insert(address.host + ':' + std::to_string(address.port));
+    auto facts = is_up ? read_replica(options, shot.engine().urls()[index], address) : std::nullopt;
+    if (!facts) {
+      node.unread_replicas.push_back(address.label());
+      continue;
+    }
+    for (std::string& chained : redis::replica_addresses(facts->replication))
+      known.insert(std::move(chained));
+    node.replicas.push_back(std::move(*facts));
+  }
+  node.known_replicas = static_cast<int>(known.size());
+}
+
+// In the reply to CLUSTER NODES, each line begins with a member's ID, and a replica's line also has its master's.
+int count_cluster_replicas(std::string_view members) {
+  const auto myself = members.find(" myself,");
+  if (myself == std::string_view::npos) return 0;
+  const auto line = members.substr(members.rfind('\n', myself) + 1);
+  const std::string master = ' ' + std::string(line.substr(0, line.find(' '))) + ' ';
+  int count = 0;
+  for (auto at = members.find(master); at != std::string_view::npos; at = members.find(master, at + 1))
+    ++count;
+  return count;
+}
+
+}  // namespace
+
+void add_replica_facts(const ClientOptions& options, OneShot& shot, std::vector<NodeFacts>& nodes) {
+  std::vector<Question> questions(nodes.size());
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    if (!nodes[i].probe.known()) continue;
+    const auto transport = shot.engine().urls()[i].transport;
+    if (transport == NodeUrl::Transport::sentinel) add_sentinel_replicas(options, shot, i, nodes[i]);
+    if (transport == NodeUrl::Transport::cluster) questions[i].add({"CLUSTER", "NODES"});
+  }
+  const auto answers = ask(shot, questions, options.connect_timeout);
+  for (std::size_t i = 0; i < nodes.size(); ++i)
+    if (questions[i].replies > 0 && answers[i].whole())
+      nodes[i].known_replicas = count_cluster_replicas(answers[i].raw.values.front().text);
+}
+
+}  // namespace redlock::admin

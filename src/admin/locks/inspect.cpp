@@ -1,0 +1,111 @@
+// Finds out who holds locks. Many locks are read in steps, so that the nodes serve other clients in between.
+//
+// All steps use the same connections, since a TLS handshake costs a node more than a step does. A silent node would
+// delay each step by the timeout. So it is left out until it answers again.
+#include <algorithm>
+#include <iterator>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "admin/access/key_probe.h"
+#include "admin/access/node_admin.h"
+#include "admin/access/one_shot.h"
+#include "admin/locks/holders.h"
+#include "lock/core/vote/quorum.h"
+#include "redlock/admin.h"
+
+namespace redlock::admin {
+namespace {
+
+// A node gets a few commands for each lock, so the requests of a step stay below 100 KB.
+constexpr std::size_t kLocksPerStep = 250;
+// A step in which no quorum answers tells nothing about its locks. The next step then reconnects and asks all nodes
+// again. This is the limit for such reconnects in a row.
+constexpr int kFreshStarts = 3;
+
+class Inspector {
+ public:
+  explicit Inspector(const ClientOptions& options) : options_(options) {}
+
+  expected<void, Error> connect() {
+    shot_.reset();
+    left_out_.assign(options_.nodes.size(), std::nullopt);
+    asked_.assign(options_.nodes.size(), false);
+    auto shot = OneShot::open_to_look(options_);
+    if (!shot) return unexpected<Error>(std::move(shot.error()));
+    shot_.emplace(std::move(*shot));
+    return {};
+  }
+
+  expected<std::vector<Inspection>, Error> step(std::span<const LockName> names) {
+    if (steps_without_quorum_ > 0 && steps_without_quorum_ <= kFreshStarts)
+      if (auto connected = connect(); !connected) return unexpected<Error>(std::move(connected.error()));
+    ask_silent_nodes(options_.prefix + names.front().str());
+    const LeftOut before = left_out_;  // a node may come back during the step
+    auto inspections = probe_keys(*shot_, options_, names, before);
+    note_silent_nodes(inspections.back(), before);
+    describe_holders(*shot_, options_.prefix, inspections);
+    return inspections;
+  }
+
+ private:
+  // Sends a request to each node that is left out, without waiting for the answer. A node that answers is included
+  // again.
+  void ask_silent_nodes(const std::string& key) {
+    for (std::size_t n = 0; n < left_out_.size(); ++n) {
+      if (!left_out_[n] || asked_[n]) continue;
+      asked_[n] = true;
+      shot_->node(n).read_key(key, [this, n](const NodeKey& found) {
+        asked_[n] = false;
+        if (found.state != KeyState::unreachable) left_out_[n].reset();
+      });
+    }
+    shot_->engine().run_now();  // if all nodes are left out, nothing else runs the loop
+  }
+
+  void note_silent_nodes(const Inspection& last, const LeftOut& not_asked) {
+    int answers = 0;
+    for (std::size_t n = 0; n < last.nodes.size(); ++n) {
+      if (last.nodes[n].state != KeyState::unreachable)
+        ++answers;
+      else if (!not_asked[n])
+        left_out_[n] = last.nodes[n];
+    }
+    const bool quorum = answers >= core::quorum_of(static_cast<int>(last.nodes.size()));
+    steps_without_quorum_ = quorum ? 0 : steps_without_quorum_ + 1;
+  }
+
+  const ClientOptions options_;
+  LeftOut left_out_;
+  std::vector<bool> asked_;  // for each node: a request of ask_silent_nodes() has no answer yet
+  int steps_without_quorum_ = 0;
+  std::optional<OneShot> shot_;
+};
+
+}  // namespace
+
+expected<void, Error> inspect_in_steps(const ClientOptions& options, std::span<const LockName> names,
+                                       const std::function<bool(std::vector<Inspection>)>& take) {
+  Inspector inspector(options);
+  if (auto connected = inspector.connect(); !connected) return connected;
+  for (std::size_t at = 0; at < names.size(); at += kLocksPerStep) {
+    auto some = inspector.step(names.subspan(at, std::min(kLocksPerStep, names.size() - at)));
+    if (!some) return unexpected<Error>(std::move(some.error()));
+    if (!take(std::move(*some))) break;
+  }
+  return {};
+}
+
+expected<std::vector<Inspection>, Error> inspect(const ClientOptions& options,
+                                                 const std::vector<LockName>& names) {
+  std::vector<Inspection> all;
+  auto done = inspect_in_steps(options, names, [&all](std::vector<Inspection> some) {
+    all.insert(all.end(), std::make_move_iterator(some.begin()), std::make_move_iterator(some.end()));
+    return true;
+  });
+  if (!done) return unexpected<Error>(std::move(done.error()));
+  return all;
+}
+
+}  // namespace redlock::admin

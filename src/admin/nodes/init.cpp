@@ -1,0 +1,357 @@
+// The library's part of `redlock init`: marks nodes as ready at once, without settling. The operator asserts
+// that these nodes have forgotten no lock. All nodes are checked before anything is written. If another
+// client changes the mark of a node after this check, the script that writes the new mark leaves that node
+// alone.
+#include <algorithm>
+#include <cstddef>
+#include <numeric>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "admin/access/node_admin.h"
+#include "admin/access/node_probe.h"
+#include "admin/access/one_shot.h"
+#include "admin/locks/long_locks.h"
+#include "lock/core/base/duration_text.h"
+#include "lock/core/guard/marks.h"
+#include "lock/core/guard/settings_change.h"
+#include "lock/core/guard/voter_list.h"
+#include "redlock/guard_admin.h"
+
+namespace redlock::admin {
+namespace {
+
+class InitCall {
+ public:
+  InitCall(const ClientOptions& options, const InitOptions& call, std::vector<bool> meant, bool old_is_off)
+      : options_(options), call_(call), meant_(std::move(meant)), old_is_off_(old_is_off) {}
+
+  Init run(OneShot& shot) {
+    probes_ = probe_nodes(shot, options_);
+    list_.id = shot.engine().host().random().token.low;
+    for (const std::string& name : core::names_on_list(shot.engine().labels(), shot.engine().machine()))
+      list_.nodes.push_back({{name}, false});
+    result_.nodes.resize(probes_.size());
+    bool refused = false;
+    for (std::size_t i = 0; i < probes_.size(); ++i) {
+      NodeInit& node = result_.nodes[i];
+      node.node = probes_[i].node;
+      node.found = probes_[i].state;
+      node.cause = probes_[i].cause;
+      node.text = objection(i);
+      if (node.text.empty()) continue;
+      node.outcome = InitOutcome::refused;
+      refused = true;
+    }
+    if (refused || (call_.reconfigure && !may_drop_nodes(shot.engine()))) return std::move(result_);
+    change_ = planned_change(shot.engine());
+    if (keeps_long_locks(shot, InitOutcome::refused)) write(shot);
+    return std::move(result_);
+  }
+
+ private:
+  [[nodiscard]] bool forced() const { return call_.force || !call_.force_nodes.empty(); }
+  [[nodiscard]] std::string objection(std::size_t i) const;
+  [[nodiscard]] std::string objection_to_mark(const NodeProbe& probe) const;
+  [[nodiscard]] std::vector<core::Verification> found() const;
+  bool may_drop_nodes(const net::Engine& engine);
+  [[nodiscard]] std::optional<core::NodeChange> planned_change(const net::Engine& engine) const;
+  bool keeps_long_locks(OneShot& shot, InitOutcome otherwise);
+  [[nodiscard]] MarkOrder order(std::size_t i) const;
+  [[nodiscard]] std::string list_for(std::size_t i) const;
+  void store_lists(OneShot& shot);
+  bool close(OneShot& shot);
+  void write(OneShot& shot);
+  void read(std::size_t i, const MarkAnswer& answer);
+
+  const ClientOptions& options_;
+  const InitOptions& call_;
+  std::vector<bool> meant_;
+  bool old_is_off_;
+  std::vector<NodeProbe> probes_;
+  std::vector<core::Millis> settling_;      // with reconfigure: how long each node settles
+  core::VoterList list_;                    // the list of the nodes that vote, which this call stores
+  std::optional<core::NodeChange> change_;  // if the call could free long locks
+  Init result_;
+};
+
+// Returns why node `i` is not fit for this call, or an empty text if it is. If one node is not fit, init
+// writes to none.
+std::string InitCall::objection(std::size_t i) const {
+  const NodeProbe& probe = probes_[i];
+  if (!probe.known()) {
+    if (!meant_[i]) return {};
+    if (!probe.missing.empty()) return probe.text;
+    return message_of(probe.cause, probe.text) +
+           (probe.cause == Cause::loading ? "; wait until it finishes, then run 'redlock init' again"
+                                          : "; a node must be reachable to be initialized");
+  }
+  if (!probe.same_as.empty())
+    return "this address points to the same server as " + probe.same_as + "; list each server only once";
+  if (meant_[i] && probe.state == GuardState::not_listed && !call_.reconfigure)
+    return "the node does not vote: " + probe.text + "; to replace a node, use redlock replace";
+  if (probe.unguarded) return "the node uses session locks (lock=session), which need no initialization";
+  if (!meant_[i])
+    return probe.state == GuardState::mismatched ? mismatch_text(probe, settings_of(options_))
+                                                 : std::string();
+  if (probe.state == GuardState::replica)
+    return probe.database
+               ? "the node is a replica or is read-only, so it cannot vote; use the primary server"
+               : "the node is a replica; only masters vote (to promote this node, run REPLICAOF NO ONE)";
+  if (probe.write_error.cause == Cause::out_of_memory)
+    return probe.write_error.text + "; raise maxmemory first";
+  if (probe.found.evicts)
+    return "the node may silently evict locks; set maxmemory-policy to noeviction first";
+  return call_.reconfigure ? std::string() : objection_to_mark(probe);
+}
+
+std::string InitCall::objection_to_mark(const NodeProbe& probe) const {
+  const core::DeploymentSettings ours = settings_of(options_);
+  switch (probe.state) {
+    case GuardState::mismatched:
+      return mismatch_text(probe, ours) +
+             (is_healable(probe, probes_)
+                  ? "; most nodes have this client's settings, so repair this node with --heal"
+                  : "; to change the settings, reconfigure all nodes (--reconfigure)");
+    case GuardState::ready:
+      return forced() ? "" : "the node is already initialized and ready; no action needed";
+    case GuardState::settling:
+      return forced()
+                 ? ""
+                 : "the node is already initialized and will be settling for another " +
+                       core::duration_text(probe.found.reading.settling_left) + "; wait until it is ready";
+    case GuardState::changed:
+      return forced() ? ""
+                      : "the node is already initialized, but it was restarted or promoted, so it must be "
+                        "quarantined before it can vote";
+    default:
+      return {};
+  }
+}
+
+std::vector<core::Verification> InitCall::found() const {
+  std::vector<core::Verification> all;
+  for (const NodeProbe& probe : probes_) all.push_back(probe.found);
+  return all;
+}
+
+// Nodes that the new settings leave out keep serving clients with the old ones. This call does not close them: their
+// addresses come from a server, and after a typo they would be those of another deployment.
+bool InitCall::may_drop_nodes(const net::Engine& engine) {
+  const core::DroppedNodes dropped =
+      core::dropped_nodes(found(), core::names_on_list(engine.labels(), engine.machine()));
+  const auto is_empty = [](const NodeProbe& probe) { return probe.state == GuardState::unmarked; };
+  if (!old_is_off_ && std::all_of(probes_.begin(), probes_.end(), is_empty))
+    result_.notes.emplace_back(
+        "none of these nodes has a record of the old settings; if you removed any nodes from the list, shut "
+        "them down now so that they stop granting locks, and stop the holders of their long locks");
+  if (dropped.count == 0 || old_is_off_) return true;
+  std::string names;
+  for (const std::string& name : dropped.names) (names += names.empty() ? "" : ", ") += name;
+  const std::string left_out =
+      "the new settings leave out " + (names.empty() ? std::to_string(dropped.count) + " of the old nodes"
+                                                     : core::without_host(names, engine.machine()));
+  if (!dropped.are_majority) {
+    result_.notes.push_back(left_out + "; shut down any node that you removed");
+    return true;
+  }
+  for (NodeInit& node : result_.nodes) {
+    node.outcome = InitOutcome::refused;
+    node.text = left_out +
+                ", which would keep granting locks to clients with the old settings; shut those nodes down "
+                "permanently, then retry with --old-is-off";
+  }
+  return false;
+}
+
+std::optional<core::NodeChange> InitCall::planned_change(const net::Engine& engine) const {
+  if (call_.reconfigure)
+    return core::change_by_reconfiguration(found(), core::names_on_list(engine.labels(), engine.machine()),
+                                           core::closed_settings(settings_of(options_), found()).max_ttl);
+  if (!forced()) return std::nullopt;
+  core::NodeSet ready, silent;
+  for (std::size_t i = 0; i < probes_.size(); ++i) {
+    ready.set(core::node_at(static_cast<int>(i)), probes_[i].state == GuardState::ready);
+    silent.set(core::node_at(static_cast<int>(i)), !probes_[i].known());
+  }
+  return core::change_by_force(static_cast<int>(probes_.size()), ready, silent);
+}
+
+bool InitCall::keeps_long_locks(OneShot& shot, InitOutcome otherwise) {
+  if (!change_) return true;
+  EndangeredLocks endangered = find_endangered_locks(shot, *change_, options_.max_ttl);
+  // Forced nodes have lost data, so no scan can be complete. They vote after their quarantine in any case.
+  endangered.is_complete = endangered.is_complete || forced();
+  const std::string why = endangered.objection(
+      options_.prefix, forced() ? "" : "wait until each such lock is released or expires, or ");
+  if (why.empty()) return true;
+  for (std::size_t i = 0; i < probes_.size(); ++i) {
+    if (!meant_[i]) continue;
+    result_.nodes[i].outcome = otherwise;
+    result_.nodes[i].text = why + ", then run the same command again";
+  }
+  return false;
+}
+
+MarkOrder InitCall::order(std::size_t i) const {
+  MarkOrder order = mark_order(probes_[i], options_);
+  order.reconfigure = call_.reconfigure;
+  if (call_.reconfigure) order.voters = list_for(i);
+  return order;
+}
+
+// The copy of the list of nodes that this node gets (lock/core/guard/voter_list.h).
+std::string InitCall::list_for(std::size_t i) const {
+  return core::format_voters(
+      {probes_[i].found.server, i, core::Deployment(options_.guard.deployment), list_});
+}
+
+// Stores the list of the nodes that vote on each node of a new deployment, so that no client uses one of them for
+// another deployment. Clients may be storing a list at the same moment. So write to one node at a time, in the order
+// of the server ids as clients do (core::Voters::first_write), and stop if a client was faster.
+void InitCall::store_lists(OneShot& shot) {
+  const auto is_new = [](const NodeProbe& probe) { return probe.known() && probe.found.voters == ""; };
+  if (probes_.size() < 2 || !std::all_of(probes_.begin(), probes_.end(), is_new)) return;
+  std::vector<std::size_t> order(probes_.size());
+  std::iota(order.begin(), order.end(), std::size_t{0});
+  std::sort(order.begin(), order.end(),
+            [&](std::size_t a, std::size_t b) { return probes_[a].found.server < probes_[b].found.server; });
+  for (const std::size_t next : order) {
+    const auto written = shot.ask_all<Written>([&](std::size_t i, auto done) {
+      if (i != next) return done({});
+      shot.node(i).write_voters({"", list_for(i)}, std::move(done));
+    });
+    if (!written[next].done) return;
+  }
+}
+
+// The first step of reconfigure: gives all nodes a mark that fits no client. Returns whether all have it.
+// Without this step, a call that stops half-way would leave old marks. A client that was idle for hours could
+// find a majority of them, and another client a majority of the new ones.
+bool InitCall::close(OneShot& shot) {
+  const core::DeploymentSettings settings = core::closed_settings(settings_of(options_), found());
+  for (std::size_t i = 0; i < probes_.size(); ++i)
+    settling_.push_back(std::max(order(i).settling, core::settle_time(settings.max_ttl, order(i).grace)));
+  const auto answers = shot.ask_all<MarkAnswer>([&](std::size_t i, auto done) {
+    MarkOrder closed = order(i);
+    closed.mark.settings = settings;
+    shot.node(i).write_mark(closed, std::move(done));
+  });
+  bool all = true;
+  for (std::size_t i = 0; i < probes_.size(); ++i) {
+    read(i, answers[i]);
+    all = all && result_.nodes[i].outcome == InitOutcome::marked;
+  }
+  if (all) {
+    for (NodeInit& node : result_.nodes) node.outcome = InitOutcome::untouched;
+    probes_ = probe_nodes(shot, options_);
+    return true;
+  }
+  for (NodeInit& node : result_.nodes) {
+    if (node.outcome == InitOutcome::failed) continue;
+    node.text =
+        node.outcome == InitOutcome::marked
+            ? "this node will reject all clients until the other nodes have been reconfigured; run the "
+              "same command again"
+            : "the node was modified concurrently; check 'redlock status'";
+    node.outcome = InitOutcome::failed;
+  }
+  result_.done = false;
+  return false;
+}
+
+void InitCall::write(OneShot& shot) {
+  // An agent that is still running may have granted a long lock just before the nodes were closed.
+  if (call_.reconfigure && (!close(shot) || !keeps_long_locks(shot, InitOutcome::failed))) return;
+  const auto answers = shot.ask_all<MarkAnswer>([&](std::size_t i, auto done) {
+    if (!meant_[i]) return done({});
+    shot.node(i).write_mark(order(i), std::move(done));
+  });
+  result_.done = true;
+  for (std::size_t i = 0; i < probes_.size(); ++i)
+    if (meant_[i]) read(i, answers[i]);
+  if (!call_.reconfigure) store_lists(shot);
+  // If a node that this call should mark is still `untouched`, another client changed its mark after the
+  // check. Then this call wrote nothing there. The other client may have written the mark that this call
+  // wanted. So read the marks again.
+  const auto unneeded = [](const NodeInit& node) { return node.outcome == InitOutcome::untouched; };
+  const bool look_again = std::any_of(result_.nodes.begin(), result_.nodes.end(), unneeded);
+  const auto again = look_again ? probe_nodes(shot, options_) : std::vector<NodeProbe>();
+  for (std::size_t i = 0; i < probes_.size(); ++i) {
+    NodeInit& node = result_.nodes[i];
+    if (!meant_[i] || !unneeded(node)) continue;
+    if (again[i].state == GuardState::ready) {
+      node.outcome = InitOutcome::marked;
+      continue;
+    }
+    node.outcome = InitOutcome::failed;
+    node.text = "the node was modified concurrently; check 'redlock status'";
+    result_.done = false;
+  }
+}
+
+void InitCall::read(std::size_t i, const MarkAnswer& answer) {
+  NodeInit& node = result_.nodes[i];
+  if (answer.result == core::MendResult::done) {
+    node.outcome = InitOutcome::marked;
+    if (call_.reconfigure) node.settling = settling_[i];
+    result_.written = true;
+    return;
+  }
+  if (answer.result) return;  // somebody else changed the node; write() checks it again
+  node.outcome = InitOutcome::failed;
+  result_.done = false;
+  node.cause = answer.cause;
+  node.text =
+      message_of(node.cause, answer.text) +
+      (answer.answered ? "" : ", so the node may or may not have been initialized") +
+      (call_.reconfigure ? "; fix the problem, then reconfigure all nodes again"
+                         : "; fix the problem, then check 'redlock status'. If the node is uninitialized, "
+                           "wait for its quarantine to end or initialize it with --force-node " +
+                               node.node);
+}
+
+expected<Init, Error> run_init(const ClientOptions& options, const InitOptions& call, bool old_is_off) {
+  if (!options.guard.enabled)
+    return invalid("data-loss detection (the guard) is disabled, so the nodes need no initialization");
+  if (call.reconfigure && (call.force || !call.force_nodes.empty()))
+    return invalid(
+        "the options 'reconfigure' and 'force' cannot be combined: reconfigured nodes cannot skip their "
+        "quarantine");
+  if (options.guard.deployment == core::kBeingReconfigured)
+    return invalid("'" + options.guard.deployment +
+                   "' is reserved for nodes that are being reconfigured; choose another deployment name");
+  auto shot = OneShot::open(without_guard(options));
+  if (!shot) return unexpected<Error>(std::move(shot.error()));
+  const bool all = call.force || call.force_nodes.empty();
+  auto meant = find_nodes(all ? std::vector<std::string>{} : call.force_nodes, shot->engine().labels());
+  if (!meant) return unexpected<Error>(std::move(meant.error()));
+  return InitCall(options, call, std::move(*meant), old_is_off).run(*shot);
+}
+
+}  // namespace
+
+expected<Init, Error> init(const ClientOptions& options, const InitOptions& call) {
+  return run_init(options, call, false);
+}
+
+expected<Init, Error> reconfigure(const ClientOptions& options, const ReconfigureOptions& call) {
+  return run_init(options, {.reconfigure = true}, call.old_is_off);
+}
+
+std::string_view to_string(InitOutcome outcome) {
+  switch (outcome) {
+    case InitOutcome::marked:
+      return "marked";
+    case InitOutcome::untouched:
+      return "untouched";
+    case InitOutcome::refused:
+      return "refused";
+    case InitOutcome::failed:
+      return "failed";
+  }
+  return "?";
+}
+
+}  // namespace redlock::admin

@@ -1,0 +1,271 @@
+// The library's part of `redlock probe`. An ordinary client runs, and its guard makes the node settle and decides
+// whether it votes. But this client may write to one server only, and only after a *survey* of all nodes has found
+// no objection. The survey is that of `redlock status`, and also explains why a node does not vote.
+#include "redlock/probe.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "admin/access/node_admin.h"
+#include "admin/access/one_shot.h"
+#include "admin/access/write_check.h"
+#include "admin/locks/long_locks.h"
+#include "admin/nodes/probe_objection.h"
+#include "admin/nodes/repair_watch.h"
+#include "lock/core/guard/voter_list.h"
+#include "lock/net/link/node_link.h"
+#include "redlock/node_url.h"
+#include "redlock/observer.h"
+
+namespace redlock::admin {
+namespace {
+
+using std::chrono::milliseconds;
+using std::chrono::steady_clock;
+
+// If the probed node has a mark: how long to wait for the answers of a majority, and then for those of the rest.
+constexpr milliseconds kMajorityAnswersIn{200};
+constexpr milliseconds kStragglers{50};
+constexpr milliseconds kLongestVerification{1000};
+constexpr milliseconds kPauseBetweenSurveys{1000};
+// The pause while the node does not answer. Its settling cannot begin before the next survey.
+constexpr milliseconds kShortPause{200};
+constexpr milliseconds kStopNoticedIn{100};
+
+class NodeWatch {
+ public:
+  NodeWatch(OneShot shot, std::size_t ours, const ClientOptions& options, const ProbeOptions& call)
+      : options_(options),
+        call_(call),
+        ours_(ours),
+        repairs_(call.stay, options.max_ttl),
+        shot_(std::move(shot)) {
+    shot_.engine().client().set_guard_hooks(
+        {[this](core::Node to, core::ServerId server) {
+           const bool allowed = addresses_.has(to) && approved_ == server;
+           wrote_ = wrote_ || allowed;
+           return allowed;
+         },
+         [this](core::Node from, const core::Verification& found, core::NodeVerdict verdict) {
+           if (addresses_.has(from) && verdict.cause != Cause::same_server) latest_ = {found, verdict};
+         }});
+  }
+  NodeWatch(const NodeWatch&) = delete;
+  NodeWatch& operator=(const NodeWatch&) = delete;
+
+  Probed look() {
+    Probed result = survey();
+    if (!result.why.empty() || result.state == GuardState::off) return result;
+    wrote_ = false;
+    ask_guard();
+    if (wrote_) result = survey();
+    if (!result.why.empty()) return result;
+    const bool current = latest_ && approved_ == latest_->found.server;
+    const core::NodeVerdict verdict = current ? latest_->verdict : core::NodeVerdict{};
+    if (result.state == GuardState::evicting) {
+      result.why = "the node may silently evict locks; set maxmemory-policy noeviction";
+    } else if (result.state == GuardState::unmarked || result.state == GuardState::changed) {
+      result.why =
+          "the client could not write to the node to start the quarantine; check the "
+          "user's permissions";
+    } else if (verdict.cause == Cause::settling || verdict.cause == Cause::own_clock) {
+      result.votes_in = verdict.time_left;
+      result.why =
+          verdict.cause == Cause::settling ? "the node is settling" : "this machine's clock was paused";
+    } else if (verdict.cause != Cause::none) {
+      result.why = message_of(verdict.cause, "");
+    } else {
+      result.votes = true;
+      result.state = GuardState::ready;  // it may have settled since the survey
+    }
+    return result;
+  }
+
+  // A node that votes is ready only when it has its long locks again. A probe that stays has no deadline, so without an
+  // agent it only warns: it would block a rollout for ever.
+  Probed with_repairs(Probed found) {
+    if (!found.votes) repairs_.reset();
+    const auto backlog = found.votes ? repairs_.check(shot_, node()) : RepairWatch::Backlog{};
+    const std::string locks = long_locks_text(backlog.locks);
+    if (!backlog.is_complete) {
+      found.why = "too few nodes responded to the scan for long locks (locks that outlast max_ttl)";
+    } else if (backlog.locks == 0) {
+      if (backlog.is_denied)
+        found.why =
+            "long locks were not checked, because the user may not read redlock:index1:*; if agents "
+            "use these nodes, allow ~redlock:* before you restart another node";
+      else if (!backlog.is_checked)
+        found.why =
+            "too few nodes are available to check whether this node is missing any locks that outlast "
+            "max_ttl";
+      return found;
+    } else if (backlog.has_agent) {
+      found.why = "waiting for an agent to repair " + locks + " on this node";
+    } else {
+      found.why = "no agent is running to repair " + locks +
+                  " on this node; start an agent before you restart another node";
+      if (call_.stay) return found;
+    }
+    found.votes = false;
+    found.votes_in = milliseconds{0};
+    return found;
+  }
+
+  // Whether a name may have led to the wrong server. A connection stays with its server, so only a new client would
+  // see that the name has got another address.
+  [[nodiscard]] bool doubts_addresses() const { return doubts_addresses_; }
+
+  // A connection outlives its certificate. Only a new one shows whether the node has a renewed certificate.
+  [[nodiscard]] bool has_expired_certificate() const {
+    return options_.tls.verify && certificate_expiry_ &&
+           *certificate_expiry_ < std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
+  }
+
+  void pause(milliseconds time) {
+    const auto end = steady_clock::now() + time;
+    while (!call_.stop.stop_requested() && steady_clock::now() < end)
+      shot_.run_for(std::clamp(std::chrono::ceil<milliseconds>(end - steady_clock::now()), milliseconds{1},
+                               kStopNoticedIn));
+  }
+
+ private:
+  struct Verified {
+    core::Verification found;
+    core::NodeVerdict verdict;
+  };
+
+  [[nodiscard]] core::Node node() const { return core::node_at(static_cast<int>(ours_)); }
+
+  // Reads all nodes. Those that answer too late count as unreachable.
+  std::vector<NodeProbe> read_nodes() {
+    using Answer = std::optional<NodeProbe>;
+    const auto answers = std::make_shared<std::vector<Answer>>(shot_.size());
+    for (std::size_t i = 0; i < shot_.size(); ++i)
+      shot_.node(i).probe(options_.guard.enabled,
+                          [answers, i](NodeProbe probe) { (*answers)[i] = std::move(probe); });
+    const Answer& own = (*answers)[ours_];
+    const auto has_mark = [](const Answer& one) {
+      return one && one->known() && one->found.reading.mark_state != core::MarkState::missing;
+    };
+    const auto all_done = [&] {
+      return std::find(answers->begin(), answers->end(), std::nullopt) == answers->end();
+    };
+    shot_.run_until([&] { return own.has_value(); });
+    const auto most_done = [&] {
+      const auto marked = std::count_if(answers->begin(), answers->end(), has_mark);
+      return all_done() || static_cast<std::size_t>(marked) > shot_.size() / 2;
+    };
+    // Only the other nodes can tell which settings an empty node must get, so then wait until they time out.
+    const bool empty = own->known() && !has_mark(own) && options_.guard.enabled;
+    shot_.engine().run_until(most_done, empty ? std::nullopt : std::optional(kMajorityAnswersIn));
+    shot_.engine().run_until(all_done, kStragglers);
+    std::vector<NodeProbe> probes(answers->size());
+    for (std::size_t i = 0; i < probes.size(); ++i)
+      (*answers)[i] ? void(probes[i] = *(*answers)[i]) : probes[i].fail(Cause::timed_out, {});
+    set_states(probes, options_, shot_.engine());
+    return probes;
+  }
+
+  // Allows the client to write to the node unless the result has a reason in `why`.
+  Probed survey() {
+    approved_.reset();
+    auto probes = read_nodes();
+    core::NodeSet probed;
+    probed.add(node());
+    check_writes(shot_, options_, probed, probes);
+    certificate_expiry_ = probes[ours_].certificate_expiry;
+    for (std::size_t i = 0; i < probes.size(); ++i)
+      if (probes[i].cause != Cause::not_connected) repairs_.note_present(core::node_at(static_cast<int>(i)));
+    const NodeProbe& own = probes[ours_];
+    addresses_ = core::NodeSet::first(static_cast<int>(probes.size())).where([&](core::Node other) {
+      return other == node() ||
+             (!own.same_as.empty() &&
+              probes[static_cast<std::size_t>(core::index(other))].found.server == own.found.server);
+    });
+    Probed result{own.node, false, own.state};
+    if (own.known() && call_.local && !shot_.engine().host().link(node()).is_local())
+      result.why = "the node's address points to a server on another machine";
+    if (result.why.empty()) result.why = objection_to_state(probes, ours_, options_);
+    if (result.why.empty() && !call_.local)
+      result.why =
+          objection_to_identity(probes, ours_, core::name_on_list(own.node, shot_.engine().machine()));
+    doubts_addresses_ = !result.why.empty() && (own.known() || own.answered);
+    const bool unmarked =
+        own.state != GuardState::off && own.found.reading.mark_state == core::MarkState::missing;
+    if (result.why.empty() && unmarked && probes.size() == 1 && !call_.single) {
+      result.needs_single = true;
+      result.why =
+          "the node is new or empty and no other nodes are configured, so probing it would create a "
+          "single-node deployment; list all nodes";
+    }
+    if (result.why.empty()) approved_ = own.found.server;
+    result.votes = result.why.empty() && own.state == GuardState::off;
+    return result;
+  }
+
+  // Lets the guard verify the node now. If it writes a mark then, waits until it has verified that, too.
+  void ask_guard() {
+    latest_.reset();
+    addresses_.each([this](core::Node address) { shot_.engine().host().verify(address); });
+    shot_.engine().run_until([this] { return latest_.has_value(); }, kLongestVerification);
+    if (!wrote_) return;
+    shot_.engine().run_until(
+        [this] {
+          return latest_ && (latest_->found.reading.settling || latest_->verdict.cause != Cause::settling);
+        },
+        kLongestVerification);
+  }
+
+  const ClientOptions& options_;
+  const ProbeOptions& call_;
+  const std::size_t ours_;
+  core::NodeSet addresses_;  // of the node, with its aliases: the guard uses whichever connected first
+  std::optional<core::ServerId> approved_;  // the only server to which the client may write
+  std::optional<Verified> latest_;
+  std::optional<std::chrono::sys_seconds> certificate_expiry_;
+  bool wrote_ = false;
+  bool doubts_addresses_ = false;
+  RepairWatch repairs_;
+  OneShot shot_;  // the last member, since its hooks use the others
+};
+
+expected<std::unique_ptr<NodeWatch>, Error> watch_node(const ClientOptions& options,
+                                                       const ProbeOptions& call) {
+  ClientOptions watching = options;
+  // With an observer, the guard verifies all nodes every second although the client takes no lock.
+  if (!watching.observer) watching.observer = std::make_shared<Observer>();
+  auto shot = OneShot::open(watching);
+  if (!shot) return unexpected<Error>(std::move(shot.error()));
+  auto ours = find_node(call.node, shot->engine().labels());
+  if (!ours) return unexpected<Error>(std::move(ours.error()));
+  if (call.local && parse_node_url(options.nodes[*ours])->is_database())
+    return invalid("only a Redis server can be probed as a local node");
+  return std::make_unique<NodeWatch>(std::move(*shot), *ours, options, call);
+}
+
+}  // namespace
+
+expected<Probed, Error> probe(const ClientOptions& options, const ProbeOptions& call) {
+  const auto start = steady_clock::now();
+  std::unique_ptr<NodeWatch> watch;
+  while (true) {
+    if (!watch) {
+      auto made = watch_node(options, call);
+      if (!made) return unexpected<Error>(std::move(made.error()));
+      watch = std::move(*made);
+    }
+    const Probed found = watch->with_repairs(watch->look());
+    if (call.progress) call.progress(found);
+    const milliseconds left = call.wait - std::chrono::ceil<milliseconds>(steady_clock::now() - start);
+    if (!call.stay && (found.votes || found.needs_single || left <= milliseconds{0})) return found;
+    milliseconds pause = found.state == GuardState::unreachable ? kShortPause : kPauseBetweenSurveys;
+    if (found.votes_in && !found.awaits_repair())
+      pause = std::min(pause, std::max(*found.votes_in, milliseconds{0}) + milliseconds{5});
+    watch->pause(call.stay ? pause : std::min(pause, left));
+    if (call.stop.stop_requested()) return found;
+    if (watch->doubts_addresses() || watch->has_expired_certificate()) watch.reset();
+  }
+}
+
+}  // namespace redlock::admin

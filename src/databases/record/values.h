@@ -1,0 +1,39 @@
+// How a core::ValueRequest changes a lock and the agent's record for it (lock/core/messages/value.h). Redis does the
+// same in the scripts src/lock/redis/scripts/value_*.lua.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "databases/record/lock_record.h"
+#include "lock/core/messages/request.h"
+#include "lock/core/messages/value.h"
+
+namespace redlock::record {
+
+// The data outside the LockRecord that a ValueRequest needs. The node reads them before it calls execute().
+struct Beside {
+  // The record of the request's token. If that token is {}, the record of the token that has the lock.
+  std::optional<core::ValueRecord> record{};
+  bool owner_has_record = false;
+  std::string note{};  // the holder note of the token that has the lock
+  bool settling = false;
+  core::Millis counter_ttl{0};  // of the marker that the name is a counter; 0: there is none
+};
+
+struct ValueResult {
+  core::Reply reply{};
+  std::string text{};  // the result of core::found_text(); empty if the request was granted
+  // `Beside::record` has changed. The node must store it together with the lock, and keep it for `record_ttl`.
+  bool stores = false;
+  // A write or a release was accepted. The node must then also update the holder note and its directories of long locks.
+  bool applied = false;
+  core::Millis record_ttl{0};   // also that of the holder note
+  bool stores_counter = false;  // `Beside::counter_ttl` has changed
+};
+
+// Executes any step but a listing, at the time `now` of the node's clock.
+ValueResult execute(LockRecord& lock, Beside& beside, const core::ValueRequest& request, core::Micros now,
+                    const Publish& publish = {}, Scripts scripts = {});
+
+}  // namespace redlock::record

@@ -1,0 +1,165 @@
+// Starts and ends the loop thread, which talks to the nodes. All signals are blocked in that thread, so that
+// the program's signal handlers run on the program's own threads.
+#include "lock/api/blocking/manager_core.h"
+
+#include <pthread.h>
+#include <signal.h>
+
+#include <cerrno>
+#include <cstring>
+#include <functional>
+#include <initializer_list>
+#include <string>
+#include <system_error>
+#include <utility>
+
+#include "lock/api/blocking/lease_state.h"
+#include "lock/api/blocking/loop_side.h"
+#include "lock/api/blocking/observer_thread.h"
+#include "lock/net/engine.h"
+#include "lock/net/loop/process_id.h"
+
+namespace redlock::detail {
+namespace {
+
+Error cannot_start(const char* what, const char* why) {
+  return Error{ErrorCode::overloaded, std::string(what) + ": " + why, {}, {}};
+}
+
+// A thread of the program blocks signals while it runs the loop. A handler could deadlock there: it may call exit(),
+// which waits for the loop, or allocate memory while the loop does. The handlers for these signals, which are for
+// crashes and profilers, do neither.
+constexpr std::initializer_list<int> kNeverBlocked = {SIGSEGV, SIGBUS,  SIGFPE, SIGILL,
+                                                      SIGTRAP, SIGABRT, SIGSYS, SIGPROF};
+
+// Returns a function that calls `log` on the loop thread, whichever thread runs the loop.
+std::function<void(LogLevel, std::string_view)> on_loop_thread(
+    const std::function<void(LogLevel, std::string_view)>& log, LoopTurns& turns, Wakeups& wakeups) {
+  if (!log) return {};
+  return [log = std::make_shared<const std::function<void(LogLevel, std::string_view)>>(log), &turns,
+          &wakeups](LogLevel level, std::string_view line) {
+    if (turns.on_own_thread()) {
+      wakeups.wake();  // a waiting thread may have locked what `log` needs
+      return (*log)(level, line);
+    }
+    turns.run_on_own_thread([log, level, line = std::string(line)] {
+      try {
+        (*log)(level, line);
+      } catch (...) {  // NOLINT(bugprone-empty-catch): it would end the process, and with it all locks
+      }
+    });
+  };
+}
+
+// Creates the loop and the client. Their events reach the user's observer on a thread of its own.
+expected<std::unique_ptr<net::Engine>, Error> make_engine(ClientOptions options, LoopTurns& turns,
+                                                          Wakeups& wakeups) {
+  options.log = on_loop_thread(options.log, turns, wakeups);
+  if (!options.observer) return net::Engine::create(options);
+  try {
+    const SignalsBlocked blocked;
+    options.observer = on_own_thread(std::move(options.observer));
+  } catch (const std::system_error&) {
+    return unexpected<Error>(cannot_start("cannot start the observer thread", os::kThreadLimit));
+  }
+  return net::Engine::create(options);
+}
+
+}  // namespace
+
+ManagerCore::ManagerCore(ClientOptions options) : options_(std::move(options)), process_(net::process_id()) {
+  shut_down_.kind = Command::Kind::shut_down;
+}
+
+expected<std::shared_ptr<ManagerCore>, Error> ManagerCore::start(ClientOptions options) {
+  auto core = std::make_shared<ManagerCore>(std::move(options));
+  auto engine = make_engine(core->options_, core->turns_, core->wakeups_);
+  if (!engine) return unexpected<Error>(std::move(engine.error()));
+  if (const int status = core->mailbox_.open(); status != 0)
+    return unexpected<Error>(cannot_start("cannot create an eventfd", std::strerror(status)));
+  auto side = std::make_unique<LoopSide>(std::move(*engine), core->mailbox_, core->wakeups_, core->turns_,
+                                         core->options_);
+  core->side_ = side.get();
+  if (const int status = side->watch_mailbox(); status != 0)
+    return unexpected<Error>(cannot_start("cannot poll the eventfd", uv_strerror(status)));
+  try {
+    const SignalsBlocked blocked;
+    // The loop thread keeps a reference to the core, because the manager may be destroyed on this thread. The
+    // core must then exist until the loop has ended.
+    core->thread_ = std::thread([core, side = std::move(side)]() mutable noexcept {
+      pthread_setname_np(pthread_self(), "redlock");
+      side->run();
+      side.reset();
+    });
+  } catch (const std::system_error&) {
+    return unexpected<Error>(cannot_start("cannot start the event loop thread", os::kThreadLimit));
+  }
+  core->loop_thread_id_ = core->thread_.get_id();
+  return core;
+}
+
+bool ManagerCore::in_own_process() const {
+  return net::process_id() == process_;
+}
+
+std::optional<Error> ManagerCore::ask(Call& call, const std::stop_token& stop) {
+  if (!in_own_process()) return closed_error();
+  if (on_loop_thread())
+    return Error{ErrorCode::wrong_thread, "this would deadlock; use a different thread", {}, {}};
+  const NotCancelled here;
+  // An extension is always left to the loop thread. If it finds that the lease is lost, the holder's callbacks must run
+  // before the lock is freed. This thread could not wait for them, since it may have locked what they need.
+  std::optional<SignalsBlocked> signals;
+  const bool runs_loop = call.command.kind != Command::Kind::extend && start_here(call.command, signals);
+  if (!runs_loop && !push(call.command)) return closed_error();
+  // The loop executes commands in order: first the acquire, then its cancel. The cancel command is a part of
+  // the lease, because the loop may execute it after this function has returned.
+  const auto cancel = [this, &lease = call.command.lease] {
+    lease->cancel.lease = lease;
+    if (!push(lease->cancel)) lease->cancel.lease.reset();
+  };
+  std::optional<std::stop_callback<decltype(cancel)>> on_stop;
+  if (stop.stop_possible()) on_stop.emplace(stop, cancel);
+  const bool answered = runs_loop && side_->answer_here();
+  signals.reset();
+  if (!answered) wakeups_.wait(call.answered);
+  return std::nullopt;
+}
+
+bool ManagerCore::post(Command& command) noexcept {
+  const NotCancelled here;
+  const int error = errno;  // a destructor must not change it
+  std::optional<SignalsBlocked> signals;
+  const bool sends = start_here(command, signals);
+  if (sends) side_->send_here();
+  signals.reset();
+  const bool posted = sends || push(command);
+  errno = error;
+  return posted;
+}
+
+bool ManagerCore::start_here(Command& command, std::optional<SignalsBlocked>& signals) noexcept {
+  if (!turns_.is_free() || on_loop_thread() || !has_stack_for_loop()) return false;
+  signals.emplace(kNeverBlocked);
+  if (turns_.try_take() && side_->start_here(command)) return true;
+  signals.reset();
+  return false;
+}
+
+bool ManagerCore::push(Command& command) noexcept {
+  if (!mailbox_.push(command)) return false;
+  turns_.recall_if_idle();
+  return true;
+}
+
+void ManagerCore::shut_down() {
+  if (!in_own_process()) return;
+  push(shut_down_);
+  if (on_loop_thread()) {
+    thread_.detach();
+  } else {
+    thread_.join();
+  }
+}
+
+}  // namespace redlock::detail

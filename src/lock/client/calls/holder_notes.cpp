@@ -1,0 +1,56 @@
+#include "lock/client/calls/holder_notes.h"
+
+namespace redlock::client {
+
+void HolderNotes::on_attempt(SessionSlot& slot, core::Instant now) {
+  if (slot.value.empty()) return;
+  slot.granted_at = now.boot;
+  store(slot, now, core::holder_note_life(slot.session.setup().ttl));
+}
+
+void HolderNotes::on_granted(SessionSlot& slot, core::Instant now) {
+  if (is_everywhere(slot)) return;
+  if (!slot.value.empty() || early_ == config_.early_notes) return on_attempt(slot, now);
+  ++early_;
+  store(slot, now, core::holder_note_life(slot.session.setup().ttl));
+}
+
+void HolderNotes::on_extended(SessionSlot& slot, core::Instant now) {
+  const core::Millis life = core::holder_note_life(slot.session.setup().ttl);
+  if (is_everywhere(slot) && now.boot - slot.noted_at < life / 3) return;
+  store(slot, now, life);
+}
+
+void HolderNotes::on_ended(SessionSlot& slot) {
+  if (slot.noted_at == core::Micros{0}) return;
+  slot.noted_at = core::Micros{0};
+  remove(slot.session.token());
+}
+
+void HolderNotes::prolong(Token token, core::Millis ttl) {
+  send({token, {}, core::holder_note_life(ttl)});
+}
+
+void HolderNotes::remove(Token token) {
+  send({token, {}, core::Millis{0}});
+}
+
+void HolderNotes::store(SessionSlot& slot, core::Instant now, core::Millis life) {
+  if (config_.holder.empty()) return;
+  slot.noted_at = now.boot;
+  slot.noted_on = connected_;
+  const core::Micros since = host_.wall() - (now.boot - slot.granted_at);
+  const std::string text = core::holder_text(config_.holder, since, slot.note, slot.value);
+  send({slot.session.token(), text, life});
+}
+
+bool HolderNotes::is_everywhere(const SessionSlot& slot) const {
+  return slot.noted_at != core::Micros{0} && (connected_ - slot.noted_on).empty();
+}
+
+void HolderNotes::send(const core::HolderNote& note) {
+  if (config_.holder.empty()) return;
+  connected_.each([&](core::Node node) { host_.note_holder(node, note); });
+}
+
+}  // namespace redlock::client

@@ -1,0 +1,54 @@
+// Stores the notes that tell other people who holds a lock (lock/core/messages/holder_note.h). It sends them only to nodes
+// that are connected, and ignores the answers.
+#pragma once
+
+#include <string>
+
+#include "lock/client/calls/session_slot.h"
+#include "lock/client/interface/host.h"
+#include "lock/client/interface/types.h"
+#include "lock/core/base/node.h"
+#include "lock/core/base/time.h"
+#include "lock/core/messages/holder_note.h"
+
+namespace redlock::client {
+
+class HolderNotes {
+ public:
+  // `config` must outlive this object.
+  HolderNotes(Host& host, const ClientConfig& config) : host_(host), config_(config) {}
+
+  void on_node_up(core::Node node) { connected_.add(node); }
+  void on_node_down(core::Node node) { connected_.remove(node); }
+
+  // If the call has a value (AcquireOptions::value), stores the note together with the request for the lock. So the
+  // value can be read as soon as the lock is held.
+  void on_attempt(SessionSlot& slot, core::Instant now);
+  // Stores the note if a connected node lacks it, and the call has a value or is within ClientConfig::early_notes.
+  // The note is missing after a hand-over, because the call made no attempt, and on nodes that connected after the
+  // attempt.
+  void on_granted(SessionSlot& slot, core::Instant now);
+  // Call this when a lease was extended. Stores the note of the lease, unless the stored one still lasts long
+  // enough.
+  void on_extended(SessionSlot& slot, core::Instant now);
+  // Stores the note of a lease, so that it lasts for `life`. Call this when the holder gives up the lease, but
+  // its lock stays on the nodes.
+  void store(SessionSlot& slot, core::Instant now, core::Millis life);
+  // Deletes the note of a lease that ends, if it has one.
+  void on_ended(SessionSlot& slot);
+
+  // For callers that know only the token of a lock.
+  void prolong(Token token, core::Millis ttl);
+  void remove(Token token);
+
+ private:
+  [[nodiscard]] bool is_everywhere(const SessionSlot& slot) const;
+  void send(const core::HolderNote& note);
+
+  Host& host_;
+  const ClientConfig& config_;
+  core::NodeSet connected_;
+  int early_ = 0;  // how many of ClientConfig::early_notes are used up
+};
+
+}  // namespace redlock::client

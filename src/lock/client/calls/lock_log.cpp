@@ -1,0 +1,87 @@
+#include "lock/client/calls/lock_log.h"
+
+#include <algorithm>
+#include <chrono>
+#include <string_view>
+
+#include "lock/core/base/duration_text.h"
+
+namespace redlock::client {
+
+using core::ActionKind;
+using Phase = core::Session::Phase;
+
+namespace {
+
+// Failures are logged as an outage only if they last this long, in microseconds. During a shorter one, such
+// as the restart of a node, an operator has nothing to do.
+constexpr core::Micros kShortestOutage{1000000};
+// How long the same kind of problem is not logged again.
+constexpr core::Micros kRepeat{60000000};
+// If no call has failed for this long, the next failure counts as a new outage. Waiting calls retry more
+// often than this, so an outage that continues is not counted twice.
+constexpr core::Micros kOutageOver{5000000};
+
+}  // namespace
+
+std::string LockLog::name_of(const SessionSlot& slot) const {
+  return "lock " + printable(std::string_view(slot.key).substr(config_.prefix.size()));
+}
+
+void LockLog::trace(const SessionSlot& slot, const core::Action& action) const {
+  if (config_.log_level > LogLevel::trace) return;
+  if (action.kind == ActionKind::clean && slot.session.phase() == Phase::backing_off)
+    config_.log(LogLevel::trace,
+                name_of(slot) + ": " + std::string(to_string(slot.session.last_error())) + ", retrying");
+}
+
+void LockLog::check(const SessionSlot& slot, core::Instant now) {
+  check_outage(slot, now);
+  check_danger(slot, now);
+}
+
+void LockLog::check_outage(const SessionSlot& slot, core::Instant now) {
+  const core::Session& session = slot.session;
+  const ErrorCode why = session.last_error();
+  const bool queued_in_vain =
+      session.phase() == Phase::queued && session.votes().tally().verdict() == core::Verdict::lost;
+  if (session.phase() != Phase::backing_off && !queued_in_vain) return;
+  if (why != ErrorCode::no_quorum && why != ErrorCode::settling) return;
+  if (!outage_ || core::passed(outage_->seen + kOutageOver, now)) outage_ = {now, now + kShortestOutage};
+  outage_->seen = now;
+  if (!core::passed(outage_->log_at, now)) return;
+  outage_->log_at = now + kRepeat;
+  std::string line = "calls are waiting because no lock can be acquired: ";
+  Error error = reporter_.error(why, session.votes(), slot.messages);
+  // At a first start all nodes settle, so their names would only hide what the line says.
+  const auto settles = [](const NodeReport& node) {
+    return node.vote == Vote::pending || node.cause == Cause::settling;
+  };
+  if (why == ErrorCode::settling && std::all_of(error.nodes.begin(), error.nodes.end(), settles))
+    error.nodes.clear();
+  line += error.message();
+  if (why == ErrorCode::settling)
+    line += "; to skip this wait on new nodes, run 'redlock init' before the first client connects";
+  config_.log(LogLevel::error, line);
+}
+
+// Warns when the watchdog could not extend a lease, and at most half of the ttl is left. The lease is then
+// still valid, so an operator has time to act.
+void LockLog::check_danger(const SessionSlot& slot, core::Instant now) {
+  const core::Session& session = slot.session;
+  if (session.phase() != Phase::held || !session.setup().watchdog) return;
+  const core::Extend& round = session.extension();
+  if (round.outcome() != core::Extend::Outcome::unknown || round.round() <= session.first_round()) return;
+  const core::Micros left = core::remaining(session.valid_until(), now);
+  if (left > core::Micros{session.setup().ttl} / 2) return;
+  if (silent_until_ && !core::passed(*silent_until_, now)) return;
+  silent_until_ = now + kRepeat;
+  const core::Millis at_least =  // rounded down, so that the log never names more time than is left
+      left < std::chrono::seconds(1) ? std::chrono::floor<core::Millis>(left)
+                                     : std::chrono::floor<std::chrono::seconds>(left);
+  config_.log(LogLevel::error, name_of(slot) + " cannot be extended and expires in " +
+                                   core::duration_text(at_least) + ": " +
+                                   reporter_.error(round.reason(), round.votes(), slot.messages).message());
+}
+
+}  // namespace redlock::client

@@ -1,0 +1,128 @@
+// The logic of a redlock client, without input and output. One object serves many callers. A Host (host.h)
+// sends its requests and passes events to it. Only the host's thread may use it.
+//
+// The callback for the result of a call runs exactly once, after the call has returned, and never inside
+// another call. If a call returns an error, its callback does not run. If a callback makes a call, the
+// requests of that new call are sent at the end of this loop iteration or the next (rule L2 in
+// docs/internals/protocol.md).
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "lock/client/interface/guard_hooks.h"
+#include "lock/client/interface/guest.h"
+#include "lock/client/interface/host.h"
+#include "lock/client/interface/types.h"
+#include "lock/core/vote/live_votes.h"
+
+namespace redlock::client {
+
+class Client {
+ public:
+  Client(Host& host, ClientConfig config);
+  ~Client();
+  Client(const Client&) = delete;
+  Client& operator=(const Client&) = delete;
+
+  // ---- calls ----
+  // Acquires a lock. The caller must have validated `options`, and every ttl must be longer than its drift
+  // and at most max_ttl (asserted). The client does not watch options.stop: the caller does, and calls
+  // cancel(). A `patient` call waits without limit while another client has the lock. options.wait then
+  // limits only how long nodes may be missing or too slow.
+  expected<CallId, Error> acquire(LockName name, const AcquireOptions& options, AcquireCallback done,
+                                  LeaseEvents events, core::Sharing sharing = core::Sharing::exclusive,
+                                  bool patient = false);
+  // Acquires all of these locks or none; multi_calls.h says how. The names must differ. The returned id works
+  // in all other functions, like that of a call for one lock.
+  expected<CallId, Error> acquire_all(std::vector<LockName> names, const AcquireOptions& options,
+                                      MultiCallback done, LeaseEvents events);
+  // Takes over a lease that another process detached, by extending its keys once on all nodes. The lease then
+  // works like any other, and keeps its fencing token. The call does not queue behind other callers of the
+  // same lock, because the lease already has the lock. Errors passed to the callback: lost, denied, too_slow,
+  // no_quorum, cancelled.
+  expected<CallId, Error> adopt(LockName name, Token token, core::Fencing fencing,
+                                const AcquireOptions& options, AcquireCallback done, LeaseEvents events);
+  // Ends a call that has not got its lock yet: it fails with `cancelled`. Has no effect on a lease or an
+  // invalid id.
+  void cancel(CallId call);
+  expected<void, Error> extend(CallId lease, std::optional<core::Millis> ttl, ExtendCallback done);
+  // Ends the lease. `done` may be empty. Its result is already_gone if the lease was lost before. If min_hold
+  // is not over yet, the lock stays taken until it is. With `at_once`, the lock becomes free now.
+  void release(CallId lease, ReleaseCallback done, bool at_once = false);
+  // Forgets the lease but leaves its keys on the nodes, so that another process can adopt it. If the lease
+  // has a watchdog, the keys are first extended to a full ttl. From this call on, no loss removes them.
+  void detach(CallId lease);
+  // Extends a lock once, for a caller that knows only the token. Does not restore keys that nodes have lost,
+  // and does not create a lease. Errors: lost, denied, too_slow, no_quorum.
+  void extend_by_token(LockName name, Token token, core::Millis ttl, TokenExtendCallback done);
+  void release_by_token(LockName name, Token token, ReleaseCallback done);
+  // Ends every waiting call with the error `closed`, and releases every lease. The client continues to remove
+  // keys as long as the host passes events to it. quiet() returns true when nothing is left to do.
+  void close();
+  [[nodiscard]] bool quiet() const;
+  // How often a node has confirmed that it removed a key of this client, or has none.
+  [[nodiscard]] std::uint64_t confirmed_removals() const;
+  // Call this before the host passes the first event.
+  void set_guard_hooks(GuardHooks hooks);
+
+  // ---- for a guest (guest.h) ----
+  // Registers the guest. There can be only one, and it must exist as long as the host passes events.
+  Hosting admit(Guest& guest);
+  // Call this if a lock remains on the nodes for `time` although this client has no lease for it. Until then, the
+  // guard keeps verifying the nodes as if the client were in use.
+  void stay_in_use(core::Millis time);
+  // Call this right after acquire() if the agent makes the call on behalf of a client that polls. The call's tokens
+  // then get core::kPollerMark (lock/core/messages/value.h).
+  void mark_for_poller(CallId call);
+  // Forgets a lease at once, and leaves its keys to the guest. Call this only from inside an event.
+  // Returns its votes, or nothing if the lease is lost.
+  [[nodiscard]] std::optional<core::LiveVotes> abandon(CallId lease);
+  // Shortens the life of a key if this reply shows that it is longer than any client asks for.
+  void trim(core::Node node, const std::string& key, const core::Reply& reply);
+
+  // ---- events, from the host ----
+  // Returns the reply to a request that must not be sent, because this client could not count the vote and its key would
+  // only get in the way of others (rule I1).
+  [[nodiscard]] std::optional<core::Reply> withheld(core::Node node, const core::Request& request) const;
+  void on_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text);
+  void on_identified(core::Node node, core::ServerId server);
+  // Delivers the answer to Host::verify(). `found` is null if the node did not answer.
+  void on_verified(core::Node node, const core::Verification* found);
+  void on_mended(core::Node node, core::MendResult result);
+  // Delivers the answer to Host::write_voters(): the list that the node has now. It is null if the node did not
+  // answer, or refused.
+  void on_voters(core::Node node, const std::string* stored);
+  // Delivers the answer to Host::read_clock(): only the times are set. It is null if the node did not answer.
+  void on_clock_read(core::Node node, const core::Reading* reading);
+  void on_check(core::Node node, const core::Reading& reading);
+  // Handles a hand-over message: another client released `key`, and the node gave it to a call of this
+  // client. `reading` is the guard check (what the node reports about itself) that came with the message, or
+  // null. Its field `sent` is not set, because the message answers no request. The message may overtake
+  // replies that the node sent earlier. It may also arrive late, twice or never.
+  void on_hand_over(core::Node node, std::string_view key, const core::HandOverMessage& hand_over,
+                    const core::Reading* reading);
+  // Reports whether the client is now subscribed to hand-over messages of this node.
+  void on_subscribed(core::Node node, bool listening);
+  // Reports that a deployment's only node has freed a lock early, as a database with lock=session does when the
+  // connection ends. If the client holds this lock, the lease is lost. `why` becomes part of the user's error.
+  void on_lost(core::Node node, std::string_view key, Token token, std::string_view why);
+  void on_node_up(core::Node node);
+  void on_node_down(core::Node node);
+  void on_wake();
+  // The host calls this at the end of a loop iteration if the client asked for it with
+  // wake_at_iteration_end().
+  void on_iteration_end();
+
+ private:
+  void on_guest_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text);
+  void deliver_early_votes(bool counted);
+
+  struct Impl;
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace redlock::client

@@ -1,0 +1,232 @@
+// How a call for several locks gets them. Each of these locks is a *part* of the call, and has a session of its own.
+#include "lock/client/multi/multi_calls.h"
+
+#include <string>
+#include <utility>
+
+#include "lock/core/api/lock_names.h"
+
+namespace redlock::client {
+
+expected<CallId, Error> MultiCalls::acquire(std::vector<LockName> names, const AcquireOptions& options,
+                                            MultiCallback done, LeaseEvents events) {
+  for (const LockName& name : names)
+    if (auto why = sessions_.refusal(name)) return unexpected<Error>(std::move(*why));
+  CallEntry& entry = calls_.add();
+  Call& call = entry.value;
+  call.parts.resize(names.size());
+  call.names = std::move(names);
+  call.options = options;
+  call.options.stop = {};
+  call.done = std::move(done);
+  call.events = std::move(events);
+  call.began = scheduler_.now();
+  call.order = sessions_.next_order();
+  core::MultiAcquisition::Setup setup;
+  setup.names = static_cast<int>(call.names.size());
+  setup.once = options.wait && options.wait->count() == 0;
+  if (options.wait && !setup.once) call.give_up_at = call.began + core::Micros{*options.wait};
+  setup.give_up_at = call.give_up_at;
+  setup.has_queue = config_.waiter != core::kNobody;
+  setup.jitter = host_.random().jitter;
+  call.machine = core::MultiAcquisition(setup);
+  call.machine.begin(call.began, actions_);
+  run(entry);
+  return CallId{entry.slot | kMulti, entry.generation};
+}
+
+void MultiCalls::cancel(CallId id) {
+  scheduler_.begin_later([this, id] {
+    CallEntry* entry = find(id);
+    if (entry == nullptr || entry->value.held) return;
+    entry->value.error = {};
+    fail(*entry, ErrorCode::cancelled);
+  });
+}
+
+// ---- actions of a call's state machine -------------------------------------------------------------------
+
+// Carries out actions_, and also the actions that are added to the list meanwhile.
+void MultiCalls::run(CallEntry& entry) {
+  using Kind = core::MultiAction::Kind;
+  for (std::size_t i = 0; i < actions_.size(); ++i) {
+    const core::MultiAction action = actions_[i];
+    switch (action.kind) {
+      case Kind::attempt:
+      case Kind::wait:
+        start(entry, action);
+        break;
+      case Kind::give_up:
+        give_up(entry.value, action.name);
+        break;
+      case Kind::look:
+        look(entry.value);
+        break;
+      case Kind::finish:
+        finish(entry);
+        break;
+      case Kind::grant:
+        actions_.clear();
+        return grant(entry);
+      case Kind::fail:
+        actions_.clear();
+        return fail(entry, action.error);
+    }
+  }
+  actions_.clear();
+  scheduler_.set_timer({Machine::multi, entry.slot}, entry.value.machine.deadline(scheduler_.now()));
+  scheduler_.arm();
+}
+
+void MultiCalls::start(CallEntry& entry, const core::MultiAction& action) {
+  Call& call = entry.value;
+  const bool attempts = action.kind == core::MultiAction::Kind::attempt;
+  const bool once = call.options.wait && call.options.wait->count() == 0;
+  // Wait queues are sorted by time of arrival. Use one time for all locks of the call. Otherwise two such
+  // calls could each be first for one lock, and wait for each other.
+  if (call.arrival == core::kNoArrival && (once || !attempts))
+    call.arrival = sessions_.arrival_at(call.began);
+
+  PartEntry& part = parts_.add();
+  const PartId id{part.slot, part.generation};
+  call.parts[static_cast<std::size_t>(action.name)] = id;
+  part.value.call = entry.slot;
+  part.value.name = action.name;
+
+  // A part may get its lock long before the call has all others. So each part has a watchdog, which extends
+  // its lock meanwhile. The user's options min_hold and max_hold apply only to the common lease.
+  AcquireOptions options = call.options;
+  options.watchdog = true;
+  options.max_hold.reset();
+  options.min_hold = core::Millis{0};
+  options.wait.reset();
+  if (attempts) options.wait = core::Millis{0};
+  Sessions::Part how;
+  how.id = id;
+  how.order = call.order;
+  how.arrival = call.arrival;
+  how.give_up_at = call.give_up_at;
+  how.attempt_only = attempts && !once;
+  how.contended = action.contended;
+  const LockName& name = call.names[static_cast<std::size_t>(action.name)];
+  part.value.session = sessions_.acquire_part(
+      name, options, how, [this, id](expected<Granted, Error> result) { on_answer(id, std::move(result)); },
+      {[this, id](core::Instant end) { on_extended(id, end); },
+       [this, id](Error why) { on_lost(id, std::move(why)); }, call.events.watchdog});
+  if (attempts) return;
+  // Our call now waits for this lock. Another call of this client may hold it, and wait for further locks. If
+  // that call began later than ours, tell it to give the lock up. Otherwise both could wait for ever. It
+  // cannot find our call on the nodes, because ours waits only in the local queue.
+  if (const auto holder = sessions_.admission().later_part_before(part.value.session))
+    scheduler_.begin_later([this, later = *holder] {
+      if (PartEntry* held = find(later); held && held->value.held) make_way(call_of(*held));
+    });
+}
+
+void MultiCalls::give_up(Call& call, int name) {
+  PartEntry* part = find(call.parts[static_cast<std::size_t>(name)]);
+  if (part == nullptr) return;
+  sessions_.give_up(part->value.session);
+  drop_part(*part);
+}
+
+void MultiCalls::drop_part(PartEntry& part) {
+  call_of(part).value.parts[static_cast<std::size_t>(part.value.name)] = {};
+  parts_.remove(part);
+}
+
+void MultiCalls::end_parts(Call& call) {
+  for (std::size_t name = 0; name < call.parts.size(); ++name) give_up(call, static_cast<int>(name));
+}
+
+// Adds to the error which of the locks it is about.
+void MultiCalls::name_lock(Error& error, const Call& call, int name) {
+  error.detail = core::detail_for_lock(call.names[static_cast<std::size_t>(name)].str(), error.detail);
+}
+
+void MultiCalls::fail(CallEntry& entry, ErrorCode why) {
+  Call& call = entry.value;
+  end_parts(call);
+  call.error.code = why;
+  scheduler_.call_back([done = std::move(call.done), error = std::move(call.error)]() mutable {
+    done(unexpected<Error>(std::move(error)));
+  });
+  scheduler_.clear_timer({Machine::multi, entry.slot});
+  calls_.remove(entry);
+}
+
+// ---- events ----------------------------------------------------------------------------------------------
+
+void MultiCalls::on_answer(PartId id, expected<Granted, Error> result) {
+  PartEntry* part = find(id);
+  if (part == nullptr) return;
+  CallEntry& entry = call_of(*part);
+  Call& call = entry.value;
+  const core::Instant now = scheduler_.now();
+  const int name = part->value.name;
+  if (!result) {
+    drop_part(*part);
+    call.error = std::move(result.error());
+    name_lock(call.error, call, name);
+    call.machine.on_refused(name, call.error.code, now, actions_);
+    return run(entry);
+  }
+  if (name == 0) call.nodes = std::move(result->nodes);
+  part->value.held = true;
+  part->value.token = result->token;
+  part->value.valid_until = result->valid_until;
+  part->value.fencing = result->fencing;
+  call.machine.on_granted(name, now, actions_);
+  if (sessions_.admission().earlier_waits(part->value.session)) call.machine.on_earlier_waiter(now, actions_);
+  run(entry);
+}
+
+void MultiCalls::on_timer(std::uint32_t slot) {
+  calls_.each_at(slot, [&](CallEntry& entry) {
+    entry.value.machine.on_wake(scheduler_.now(), actions_);
+    run(entry);
+  });
+}
+
+// Asks all nodes which clients wait for the locks that this call holds. If a client that came earlier waits
+// for one of them, this call may have to give its locks up. Otherwise both could wait for ever, each for a
+// lock that the other one holds.
+void MultiCalls::look(Call& call) {
+  each_part(call, [&](PartEntry& part) {
+    const SessionSlot* held = part.value.held ? sessions_.held(part.value.session) : nullptr;
+    if (held == nullptr) return;
+    part.value.round = core::next(part.value.round);
+    requests_.send(core::send_action(core::NodeSet::first(requests_.nodes()), part.value.round,
+                                     core::LookRequest{part.value.token}, call.options.ttl),
+                   held->key, {part.slot, part.generation, {}, Machine::multi}, core::kNobody);
+  });
+}
+
+void MultiCalls::on_reply(core::Node node, RequestTag tag, const core::Reply& reply) {
+  PartEntry* part = find(PartId{tag.slot, tag.generation});
+  if (part == nullptr) return;
+  CallEntry& entry = call_of(*part);
+  core::CounterRaise& raise = part->value.raise;
+  if (tag.round == raise.round()) {
+    if (raise.verdict() != core::Verdict::pending) return;
+    raise.on_reply(node, tag.round, reply, scheduler_.now());
+    if (raise.verdict() == core::Verdict::lost) return after_round(entry, raise.reason());
+    if (raise.verdict() == core::Verdict::won) after_round(entry, std::nullopt);
+    return;
+  }
+  const core::Arrival ours = entry.value.arrival;
+  if (reply.kind != core::ReplyKind::granted || reply.arrival == core::kNoArrival || reply.arrival >= ours)
+    return;
+  // Give way only if the earlier client waits on a majority of the nodes. On fewer nodes, it could not get
+  // the lock.
+  part->value.has_earlier.add(node);
+  if (part->value.has_earlier.count() >= core::quorum_of(requests_.nodes())) make_way(entry);
+}
+
+// Call this if an earlier client waits for a lock that this call holds. The call may then give up its locks.
+void MultiCalls::make_way(CallEntry& entry) {
+  entry.value.machine.on_earlier_waiter(scheduler_.now(), actions_);
+  run(entry);
+}
+
+}  // namespace redlock::client

@@ -1,0 +1,325 @@
+#include "lock/client/nodes/node_guard.h"
+
+#include <string_view>
+#include <utility>
+
+#include "lock/core/vote/quorum.h"
+
+namespace redlock::client {
+
+using core::GuardCommand;
+using core::ReplyKind;
+using Decision = core::Marks::Decision;
+
+namespace {
+
+constexpr core::NodeVerdict kCounts{Cause::none, core::kNoTimeLeft};
+constexpr core::NodeVerdict kNotListed{Cause::not_listed, core::kNoTimeLeft};
+constexpr core::NodeVerdict kUnverified{Cause::unverified, core::kNoTimeLeft};
+
+core::Reply with_verdict(core::Reply reply, const core::NodeVerdict& verdict) {
+  if (verdict.cause == Cause::none) return reply;
+  reply.counted = false;
+  reply.cause = verdict.cause;
+  reply.time_left = verdict.time_left;
+  return reply;
+}
+
+}  // namespace
+
+// ---- events from the host --------------------------------------------------------------------------------
+
+void NodeGuard::on_identified(core::Node node, core::ServerId server) {
+  guard_.connected(node, server, scheduler_.now());
+}
+
+void NodeGuard::on_node_down(core::Node node) {
+  drop_order(node);
+  marks_.forget(node);
+  guard_.disconnected(node, scheduler_.now());
+  set_timer();
+}
+
+void NodeGuard::on_verified(core::Node node, const core::Verification* found) {
+  const core::Instant now = scheduler_.now();
+  rereads_.remove(node);
+  if (found == nullptr) return guard_.not_verified(node, now);
+  const core::Reading& reading = found->reading;
+  const bool readable = config_.guard.on && reading.failed == Cause::none;
+  if (readable) {
+    const bool marked = reading.mark_state == core::MarkState::present;
+    strangers_.set(node, marked && reading.mark.settings != config_.guard.settings);
+    if (guard_.aliases().has(node)) {
+      voters_.forget(node);
+    } else if (strangers_.has(node)) {
+      voters_.expire(node);
+    } else {
+      voters_.read(node, found->server, found->voters, reading.master && marked);
+    }
+    read_at_[static_cast<std::size_t>(core::index(node))] = reading.sent;
+    found->voters == "" && reading.settling ? emptied_.add(node) : emptied_.remove(node);
+    expire_lists(now);
+  }
+  const bool listed = voters_.list() != nullptr && !voters_.undecided() && !voters_.unlisted().has(node);
+  drop_order(node);
+  guard_.verified(node, *found, now, commands_, listed);
+  if (config_.guard.on && !guard_.aliases().has(node)) {
+    marks_.verified(node, *found, guard_.judge(node, reading, now).cause == Cause::none);
+    act_on_marks(now);
+  }
+  log_.unusable(guard_.aliases(), marks_.corrupt());
+  if (readable) write_lists();
+  if (hooks_.on_verdict) hooks_.on_verdict(node, *found, verdict(node, reading));
+}
+
+void NodeGuard::act_on_marks(core::Instant now) {
+  marks_.to_repair(voters_, now).each([&](core::Node node) {
+    guard_.repair(node, marks_.found(node), commands_);
+  });
+  // send_order() defers these again if it is still too early.
+  for (const GuardCommand& command : std::exchange(deferred_, {})) commands_.push_back(command);
+}
+
+// Gives up the node's deferred order, if it has one. To the guard it looks like an order that got no answer.
+void NodeGuard::drop_order(core::Node node) {
+  if (std::erase_if(deferred_, [node](const GuardCommand& command) { return command.node == node; }) > 0)
+    on_mended(node, core::MendResult::failed);
+}
+
+void NodeGuard::on_voters(core::Node node, const std::string* stored) {
+  const auto wanted = std::exchange(writing_[static_cast<std::size_t>(core::index(node))], std::nullopt);
+  if (stored == nullptr) return;
+  voters_.written(node, *stored);
+  // If the node has another list than we sent, another client wrote first. Then write again only after the next
+  // verification, so that two clients cannot overwrite each other in a tight loop.
+  if (wanted == *stored) write_lists();
+}
+
+bool NodeGuard::undecided() const {
+  if (marks_.decide(voters_, false) == Decision::await_repair) return true;
+  if (emptied_.empty()) return voters_.undecided();
+  return (voters_.fresh() - emptied_).count() < core::quorum_of(static_cast<int>(config_.node_labels.size()));
+}
+
+void NodeGuard::write_lists() {
+  if (voters_.undecided()) return;
+  log_unlisted();
+  if (closed_ || !marks_.conflicts().empty()) return;
+  // A server with two addresses might be told that it is the wrong node.
+  const core::NodeSet skipped = strangers_ | guard_.duplicates();
+  (all_nodes() - skipped).each([&](core::Node node) {
+    auto& writing = writing_[static_cast<std::size_t>(core::index(node))];
+    const auto write = writing ? std::nullopt : voters_.write(node);
+    if (!write || !may_write(node, voters_.server(node))) return;
+    writing = write->text;
+    host_.write_voters(node, *write);
+  });
+}
+
+void NodeGuard::on_mended(core::Node node, core::MendResult result) {
+  if (result == core::MendResult::failed) marks_.repair_failed(node);
+  guard_.mended(node, result, scheduler_.now(), commands_);
+}
+
+void NodeGuard::on_check(core::Node node, const core::Reading& reading) {
+  const core::Instant now = scheduler_.now();
+  expire_lists(now);
+  const core::NodeVerdict verdict = guard_.checked(node, reading, now, commands_);
+  verdicts_[static_cast<std::size_t>(core::index(node))] = verdict;
+  // A renewed vote outlasts the settling, so it needs a list of nodes that was read behind it.
+  const bool has_read_list = read_at_[static_cast<std::size_t>(core::index(node))] == reading.sent;
+  renewing_.set(node, guard_.renews(node) && (has_read_list || voters_.list() == nullptr));
+  if (!guard_.aliases().has(node) && marks_.checked(node, reading, verdict.cause == Cause::none))
+    guard_.verify(node, commands_);
+  if (emptied_.has(node) && !reading.settling && !rereads_.has(node)) {
+    rereads_.add(node);
+    commands_.push_back({.kind = GuardCommand::Kind::verify, .node = node});
+  }
+}
+
+void NodeGuard::on_clock_read(core::Node node, const core::Reading* reading) {
+  if (reading != nullptr) guard_.clock_read(node, *reading, scheduler_.now(), commands_);
+}
+
+// An observer gets the state of each node every second, from its verification. So with an observer, the client
+// always counts as in use. So does a client that knows of a conflict: it sends no lock requests to that node, so only a
+// verification can show that the node was healed.
+void NodeGuard::on_timer(core::Instant now, bool in_use) {
+  guard_.on_wake(now, in_use || config_.observer != nullptr || !marks_.conflicts().empty(), commands_);
+}
+
+// Expires the copies of the list of voting nodes that were read too long ago, as after the client was idle or
+// paused. The verification that is sent with the next requests for votes reads them again.
+void NodeGuard::expire_lists(core::Instant now) {
+  all_nodes().each([&](core::Node node) {
+    const core::Instant read_at = read_at_[static_cast<std::size_t>(core::index(node))];
+    if (core::elapsed(read_at, now) > core::Guard::kVerifiedFor) voters_.expire(node);
+  });
+}
+
+// ---- which votes count -----------------------------------------------------------------------------------
+
+bool NodeGuard::is_vote(const core::Reply& reply) {
+  return reply.kind == ReplyKind::granted || reply.kind == ReplyKind::held ||
+         reply.kind == ReplyKind::missing;
+}
+
+core::NodeVerdict NodeGuard::verdict(core::Node node, const core::Reading& reading) const {
+  return voters_.unlisted().has(node)
+             ? kNotListed
+             : with_marks(node, guard_.judge(node, reading, scheduler_.now()), false);
+}
+
+// Combines the guard's verdict on one node with what the marks of all nodes say. Only a refusal is reported as
+// `mismatch`, since that cause ends a call at once.
+core::NodeVerdict NodeGuard::with_marks(core::Node node, core::NodeVerdict own, bool is_extension) const {
+  if (marks_.decide(voters_, is_extension) == Decision::refuse) return {Cause::mismatch, core::kNoTimeLeft};
+  if (own.cause != Cause::mismatch && !marks_.conflicts().has(node)) return own;
+  return {Cause::settling, core::longest_life(config_.max_ttl)};
+}
+
+std::optional<core::Reply> NodeGuard::withheld(core::Node node) const {
+  std::optional<core::NodeVerdict> verdict;
+  if (config_.guard.on && guard_.aliases().has(node)) {
+    verdict = second_vote(node);
+  } else if (marks_.conflicts().has(node)) {
+    verdict = with_marks(node, kCounts, false);
+  } else if (guard_.ever_doubted_own_clock()) {
+    verdict = guard_.own_clock(scheduler_.now());
+  }
+  if (!verdict) return std::nullopt;
+  return with_verdict({.nothing_sent = true}, *verdict);
+}
+
+// Marks a vote as not counted if the node may have forgotten locks. The same is done if two configured nodes
+// may be one server, which must not vote twice.
+core::Reply NodeGuard::check_vote(core::Node node, const core::Reply& reply, bool is_extension) const {
+  if (!is_vote(reply)) return reply;
+  if (const auto verdict = second_vote(node)) return with_verdict(reply, *verdict);
+  if (!config_.guard.on) return reply;
+  const core::NodeVerdict verdict =
+      with_marks(node, verdicts_[static_cast<std::size_t>(core::index(node))], is_extension);
+  if (undecided() || !voters_.unlisted().has(node)) {
+    core::Reply checked = with_verdict(reply, verdict);
+    checked.renews = !checked.counted && renews(node);
+    return checked;
+  }
+  // The node is not on the list as far as this client can tell. But a node that lost its data has lost its copy of
+  // the list, too, and another client may restore the copy while the node settles. So report `settling`, unless the
+  // node settles for ever because it was replaced.
+  const bool waits =
+      verdict.cause == Cause::settling && verdict.time_left <= 10 * core::longest_life(config_.max_ttl);
+  return with_verdict(reply, waits ? verdict : kNotListed);
+}
+
+bool NodeGuard::renews(core::Node node) const {
+  return renewing_.has(node) && voters_.allows_renewal(node) &&
+         marks_.decide(voters_, true) == Decision::serve;
+}
+
+// The guard needs to know when a check was sent. But the check in a hand-over message answers no request. Use
+// `t0` instead: when the call sent the heartbeat that the message names. The node had that heartbeat before
+// it made the check, so the verdict is safe. Only the estimate of the node's clock is less exact.
+core::Reply NodeGuard::check_hand_over(core::Node node, const core::HandOverMessage& message,
+                                       const core::Reading* reading, std::optional<core::Instant> t0) {
+  core::Reply vote{ReplyKind::granted};
+  vote.fencing = message.fencing;
+  vote.share = message.share;
+  core::NodeVerdict verdict = second_vote(node).value_or(kCounts);
+  if (config_.guard.on) {
+    verdict.cause = Cause::unverified;
+    const core::Instant now = scheduler_.now();
+    expire_lists(now);
+    // If it is not known yet which nodes vote, this vote does not count. The reply to the next heartbeat brings a
+    // new one.
+    if (reading != nullptr && t0 && !undecided()) {
+      core::Reading checked = *reading;
+      checked.sent = *t0;
+      verdict = with_marks(node, guard_.checked(node, checked, now, commands_), false);
+    }
+    // If the node's copy of the list has expired, it may be out of date. Report `unverified` then, so that the call
+    // asks again instead of failing.
+    if (voters_.unlisted().has(node)) verdict = voters_.fresh().has(node) ? kNotListed : kUnverified;
+  }
+  return with_verdict(vote, verdict);
+}
+
+std::optional<core::NodeVerdict> NodeGuard::second_vote(core::Node node) const {
+  return guard_.suspects_second_votes() ? guard_.second_vote(node, scheduler_.now()) : std::nullopt;
+}
+
+std::string NodeGuard::why_uncounted(core::Node node, Cause cause) const {
+  if (cause == Cause::permission) return "the guard requires MGET, TIME and INFO";
+  if (cause == Cause::no_owner) return "too few cluster masters confirm the owner; see 'redlock status'";
+  if (cause == Cause::other)
+    return "the guard requires MGET, TIME and INFO to detect data loss, but this server lacks at least one "
+           "of these commands";
+  if (cause == Cause::unverified && !guard_.missing(node).empty())
+    return core::missing_in_words(guard_.missing(node)) + "; " + std::string(core::kMissingRemedy);
+  if (cause == Cause::not_listed) {
+    const std::string& label = config_.node_labels[static_cast<std::size_t>(core::index(node))];
+    for (const core::VoterNode& listed : voters_.list()->nodes)
+      if (core::without_host(listed.successor, config_.machine) == label)
+        return "it will vote once 'redlock replace' has finished";
+    std::string ours;
+    for (const std::string& each : config_.node_labels) (ours += ours.empty() ? "" : ", ") += each;
+    return "the voting nodes are " + core::without_host(core::names_of(*voters_.list()), config_.machine) +
+           ", but this client is configured with " + ours + "; update the client's node list";
+  }
+  if (marks_.corrupt().has(node))
+    return "the node's stored state is corrupt: the key redlock:guard has an invalid value";
+  return cause == Cause::mismatch ? explain_mismatch(config_, marks_, node) : std::string();
+}
+
+// If a node's clock was set back, a key may live longer than max_ttl allows. Calls would wait too long for
+// this lock, so shorten the life of its key.
+void NodeGuard::trim(core::Node node, const std::string& key, const core::Reply& reply) {
+  if (!config_.guard.on || reply.kind != ReplyKind::held || !reply.counted) return;
+  if (reply.time_left > core::longest_life(config_.max_ttl)) host_.trim(node, key, config_.guard.settings);
+}
+
+// ---- the guard's commands --------------------------------------------------------------------------------
+
+void NodeGuard::run(const GuardCommand& command) {
+  switch (command.kind) {
+    case GuardCommand::Kind::verify:
+      return host_.verify(command.node);
+    case GuardCommand::Kind::read_clock:
+      return host_.read_clock(command.node);
+    case GuardCommand::Kind::mend:
+      return send_order(command);
+    case GuardCommand::Kind::clock_stopped:
+    case GuardCommand::Kind::clock_fast:
+      if (!guard_.own_clock(scheduler_.now())) return;
+      return log_.own_clock(command.kind == GuardCommand::Kind::clock_fast, scheduler_.now());
+  }
+}
+
+void NodeGuard::send_order(const GuardCommand& command) {
+  // A failed order adds no command, so the caller may go on iterating over them.
+  if (!may_write(command.node, command.order.mark.server))
+    return guard_.mended(command.node, core::MendResult::failed, scheduler_.now(), commands_);
+  // An owner that filters the writes has asked the other nodes itself.
+  const bool is_first_mark = command.order.expected == core::Mark{} && !hooks_.may_write;
+  const core::Instant now = scheduler_.now();
+  if (is_first_mark && !marks_.may_mark_empty_nodes(now)) return deferred_.push_back(command);
+  log_.order(command.node, command.order, now);
+  host_.mend(command.node, command.order);
+}
+
+void NodeGuard::log_unlisted() {
+  const core::NodeSet fresh = voters_.unlisted() - reported_;
+  reported_ = voters_.unlisted();
+  if (!config_.log) return;
+  fresh.each([&](core::Node node) {
+    config_.log(LogLevel::warning, "node " +
+                                       config_.node_labels[static_cast<std::size_t>(core::index(node))] +
+                                       " does not vote: " + why_uncounted(node, Cause::not_listed));
+  });
+}
+
+void NodeGuard::set_timer() {
+  scheduler_.set_timer({Machine::guard, 0}, closed_ ? std::nullopt : guard_.deadline(scheduler_.now()));
+}
+
+}  // namespace redlock::client

@@ -1,0 +1,150 @@
+// Decides whether a node's votes count, by the rules of lock/core/guard/guard.h. When the client asks a node for votes,
+// it also reads a *check*: what the node reports about itself. This class passes checks and other events to
+// the guard, and applies the guard's verdicts to votes. It also carries out the guard's commands: to read all
+// facts about a node, or to make it settle. It also ignores votes of servers that are not on the list of nodes
+// (lock/core/guard/voters.h), and deals with nodes that have other settings (lock/core/guard/marks.h). It knows
+// nothing about calls and leases.
+#pragma once
+
+#include <array>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "lock/client/interface/guard_hooks.h"
+#include "lock/client/interface/host.h"
+#include "lock/client/interface/types.h"
+#include "lock/client/loop/scheduler.h"
+#include "lock/client/nodes/guard_log.h"
+#include "lock/core/base/time.h"
+#include "lock/core/guard/guard.h"
+#include "lock/core/guard/marks.h"
+#include "lock/core/guard/voters.h"
+#include "lock/core/messages/request.h"
+
+namespace redlock::client {
+
+class NodeGuard {
+ public:
+  // `config` must outlive this object. Its guard settings must include the number of nodes and max_ttl.
+  NodeGuard(Host& host, Scheduler& scheduler, const ClientConfig& config)
+      : host_(host),
+        scheduler_(scheduler),
+        config_(config),
+        guard_(config.guard),
+        marks_(config.guard.settings),
+        log_(config) {
+    if (config.guard.on)
+      voters_ = core::Voters(
+          {config.guard.settings.deployment, core::names_on_list(config.node_labels, config.machine)});
+  }
+
+  void set_hooks(GuardHooks hooks) { hooks_ = std::move(hooks); }
+
+  // ---- events from the host; see client.h
+  // After on_verified(), on_mended(), on_check(), on_clock_read() and on_timer(), call run_commands().
+  void on_identified(core::Node node, core::ServerId server);
+  void on_node_down(core::Node node);
+  void on_verified(core::Node node, const core::Verification* found);
+  void on_mended(core::Node node, core::MendResult result);
+  void on_check(core::Node node, const core::Reading& reading);
+  // `reading` has only times, or is null if the node did not answer.
+  void on_clock_read(core::Node node, const core::Reading* reading);
+  // `stored` is the list of nodes that the node has now, or null if it did not answer.
+  void on_voters(core::Node node, const std::string* stored);
+  void on_timer(core::Instant now, bool in_use);
+  // Call this when the client may be in use again. If the guard rests, it resumes verifying the nodes.
+  void end_rest() {
+    if (!guard_.rests()) return;
+    guard_.end_rest(scheduler_.now());
+    set_timer();
+  }
+
+  // ---- verdicts
+  // Whether the node's votes would count if they had been requested together with this reading.
+  [[nodiscard]] bool votes(core::Node node, const core::Reading& reading) const {
+    return verdict(node, reading).cause == Cause::none;
+  }
+  // True if it is not known yet whether this reply counts, because too few nodes have reported the list of voting
+  // nodes, or because a node is being repaired.
+  [[nodiscard]] bool must_wait(const core::Reply& reply) const {
+    return !closed_ && reply.counted && is_vote(reply) && undecided();
+  }
+  [[nodiscard]] bool undecided() const;
+  // Returns `reply`. If it is a vote and the latest check of the node failed, the reply is marked as not
+  // counted (rule S7 in docs/internals/protocol.md).
+  [[nodiscard]] core::Reply check_vote(core::Node node, const core::Reply& reply,
+                                       bool is_extension = false) const;
+  // See Client::withheld().
+  [[nodiscard]] std::optional<core::Reply> withheld(core::Node node) const;
+  // Returns the vote that a hand-over message stands for: the node gave its key to a waiting call. `reading`
+  // is the check that came with the message, or null. The message names the last heartbeat that the node got
+  // from the call. `t0` is when the call sent this heartbeat, or none if that is no longer known.
+  [[nodiscard]] core::Reply check_hand_over(core::Node node, const core::HandOverMessage& message,
+                                            const core::Reading* reading, std::optional<core::Instant> t0);
+  // Returns a text for error messages that says why a vote does not count. Empty if `cause` says enough.
+  [[nodiscard]] std::string why_uncounted(core::Node node, Cause cause) const;
+  // Shortens the life of a key if it is longer than any client requests.
+  void trim(core::Node node, const std::string& key, const core::Reply& reply);
+
+  // ---- commands
+  [[nodiscard]] bool has_commands() const { return !commands_.empty(); }
+  // Carries out the guard's commands. Calls `invalidate_leases` if this machine's clock stood still, as in a
+  // paused virtual machine. Every lease may then be over.
+  template <class Fn>
+  void run_commands(Fn&& invalidate_leases) {
+    for (const core::GuardCommand& command : commands_) {
+      run(command);
+      if (command.kind == core::GuardCommand::Kind::clock_stopped) invalidate_leases();
+    }
+    commands_.clear();
+    set_timer();
+  }
+  // Stops the regular verification of nodes, so that a closed client can finish.
+  void close() { closed_ = true; }
+
+ private:
+  [[nodiscard]] static bool is_vote(const core::Reply& reply);
+  [[nodiscard]] core::NodeVerdict verdict(core::Node node, const core::Reading& reading) const;
+  [[nodiscard]] bool may_write(core::Node node, core::ServerId server) const {
+    return !hooks_.may_write || hooks_.may_write(node, server);
+  }
+  [[nodiscard]] core::NodeSet all_nodes() const {
+    return core::NodeSet::first(static_cast<int>(config_.node_labels.size()));
+  }
+  void expire_lists(core::Instant now);
+  void write_lists();
+  void log_unlisted();
+  void run(const core::GuardCommand& command);
+  void send_order(const core::GuardCommand& command);
+  void drop_order(core::Node node);
+  void act_on_marks(core::Instant now);
+  [[nodiscard]] core::NodeVerdict with_marks(core::Node node, core::NodeVerdict own, bool is_extension) const;
+  [[nodiscard]] bool renews(core::Node node) const;
+  [[nodiscard]] std::optional<core::NodeVerdict> second_vote(core::Node node) const;
+  void set_timer();
+
+  Host& host_;
+  Scheduler& scheduler_;
+  const ClientConfig& config_;
+  GuardHooks hooks_;
+  core::Guard guard_;
+  core::Marks marks_;
+  GuardLog log_;
+  core::GuardCommands
+      deferred_;             // orders to mark empty nodes; they wait until other nodes confirm our settings
+  core::NodeSet strangers_;  // servers with foreign marks: their lists of nodes say nothing about this node
+  std::array<core::NodeVerdict, core::kMaxNodes> verdicts_{};  // the result of each node's latest check
+  core::NodeSet renewing_;  // nodes whose latest check lets them renew votes
+  core::GuardCommands commands_;
+  core::Voters voters_;
+  // For each node, the list that was sent to it and is not confirmed yet.
+  std::array<std::optional<std::string>, core::kMaxNodes> writing_;
+  std::array<core::Instant, core::kMaxNodes> read_at_{};  // when each node's list was asked for
+  core::NodeSet emptied_;   // settling nodes without a list; another client may still restore it
+  core::NodeSet rereads_;   // those of them whose settling is over, and whose list is being read again
+  core::NodeSet reported_;  // nodes that were already logged as not being on the list
+  bool closed_ = false;
+};
+
+}  // namespace redlock::client

@@ -1,0 +1,44 @@
+#include "lock/client/nodes/reporter.h"
+
+#include <chrono>
+
+#include "lock/core/base/duration_text.h"
+
+namespace redlock::client {
+
+Error Reporter::error(ErrorCode code, const core::Votes& votes, const Messages& messages) const {
+  Error error;
+  error.code = code;
+  if (votes.tally().nodes() == 0) return error;
+  error.nodes = reports(votes, messages).list();
+  for (int i = 0; NodeReport & report : error.nodes) {
+    const core::Node node = core::node_at(i++);
+    if (report.vote == Vote::pending && report.text.empty()) report.text = host_.delay(node);
+  }
+  if (code == ErrorCode::contended && votes.time_left() >= core::Millis{0})
+    error.time_left = votes.time_left();
+  if (code == ErrorCode::settling && votes.settles_in() >= core::Millis{0})
+    error.time_left = votes.settles_in();
+  return error;
+}
+
+Error Reporter::clock_loss() const {
+  Error error{ErrorCode::lost, {}, {}, {}};
+  for (const std::string& label : *labels_)
+    error.nodes.push_back({label, Vote::unknown, Cause::own_clock, {}, {}, {}});
+  return error;
+}
+
+// If the lease expired while the machine was suspended, do not list the nodes' answers: they are not the
+// reason.
+Error Reporter::loss(const core::Session& session, const Messages& messages, core::Instant now) const {
+  const core::Micros slept = session.suspended(now);
+  if (slept == core::Micros{0}) return error(ErrorCode::lost, session.extension().votes(), messages);
+  return {ErrorCode::lost,
+          "this machine was suspended for " + core::duration_text(std::chrono::floor<core::Millis>(slept)) +
+              ", and the lock expired during that time",
+          {},
+          {}};
+}
+
+}  // namespace redlock::client

@@ -1,0 +1,34 @@
+// Creates the errors and reports that users get. They list each node by its label, with its answer.
+#pragma once
+
+#include <memory>
+
+#include "lock/client/interface/host.h"
+#include "lock/client/interface/reports.h"
+#include "lock/core/base/time.h"
+#include "lock/core/session.h"
+#include "lock/core/vote/votes.h"
+#include "redlock/error.h"
+
+namespace redlock::client {
+
+class Reporter {
+ public:
+  Reporter(Host& host, const Labels& labels) : host_(host), labels_(std::make_shared<const Labels>(labels)) {}
+
+  [[nodiscard]] Reports reports(const core::Votes& votes, const Messages& messages) const {
+    return {labels_, votes, messages};
+  }
+  // If no node was asked, the error lists none.
+  [[nodiscard]] Error error(ErrorCode code, const core::Votes& votes, const Messages& messages) const;
+  // Explains why a lease was lost. `session` is its state machine.
+  [[nodiscard]] Error loss(const core::Session& session, const Messages& messages, core::Instant now) const;
+  // Explains the loss of a lease that was given up because this machine's clock fell behind.
+  [[nodiscard]] Error clock_loss() const;
+
+ private:
+  Host& host_;
+  std::shared_ptr<const Labels> labels_;
+};
+
+}  // namespace redlock::client

@@ -1,0 +1,33 @@
+#include "lock/config/text/prefix.h"
+
+#include <algorithm>
+#include <array>
+
+#include "lock/config/text/visible_text.h"
+
+namespace redlock::options {
+namespace {
+
+// What word processors and input methods put in place of ' and ".
+constexpr std::array<std::string_view, 14> kTypographicQuotes = {"‘", "’", "‚", "‛", "“", "”",  "„",
+                                                                 "‟", "«", "»", "‹", "›", "＂", "＇"};
+
+}  // namespace
+
+std::optional<std::string> prefix_problem(std::string_view prefix) {
+  const std::string shown = visible(prefix);
+  const bool has_quotes = std::ranges::any_of(kTypographicQuotes, [prefix](std::string_view quote) {
+    return prefix.find(quote) != std::string_view::npos;
+  });
+  if (!has_quotes && shown == prefix) return std::nullopt;
+  return "the prefix '" + shown + "' contains " +
+         (has_quotes ? "typographic quotes" : "invisible characters") +
+         ", so this client does not share locks with clients whose prefix does not contain them";
+}
+
+std::optional<std::string> prefix_warning(std::string_view prefix) {
+  const auto problem = prefix_problem(prefix);
+  return problem ? std::optional(*problem + "; " + std::string(kPrefixRemedy)) : std::nullopt;
+}
+
+}  // namespace redlock::options

@@ -1,0 +1,136 @@
+// One attempt to take a free lock. In a first round of requests, the client asks every node for the lock. If the caller
+// wants a fencing token, a majority of the nodes must have stored it in their counters. If the replies do not show
+// that, a second round raises the lower counters. It is specified in docs/internals/protocol.md: "Acquire", steps 1 to
+// 3; "Fencing tokens"; rules S2, S5, S6 and L1.
+#include "lock/core/acquire/attempt.h"
+
+#include "lock/core/vote/grant.h"
+
+namespace redlock::core {
+
+Attempt::Attempt(const Setup& setup, Token token, Round round, Instant t0, Actions& out)
+    : setup_(setup), token_(token), votes_(setup.nodes, round, t0) {
+  REDLOCK_ASSERT(setup.nodes >= 1 && setup.nodes <= kMaxNodes);
+  REDLOCK_ASSERT(Micros{setup.ttl} > drift(setup.ttl));
+  REDLOCK_ASSERT(!fenced() || (usable(setup.fencing) && setup.max_ttl > Millis{0}));
+  Request request;
+  const Millis max_ttl = fenced() || has_permits(setup.sharing) ? setup.max_ttl : Millis{0};
+  if (setup.sharing == Sharing::exclusive) {
+    request = AcquireRequest{token, setup.ttl, setup.want_time_left, setup.fencing, max_ttl};
+  } else {
+    request = JoinRequest{token, setup.ttl, setup.sharing, setup.fencing, max_ttl};
+  }
+  out.push_back(send_action(NodeSet::first(setup.nodes), round, request, setup.ttl));
+}
+
+Instant Attempt::deadline() const {
+  return vote_end(votes_.t0(), setup_.ttl);
+}
+
+void Attempt::on_reply(Node node, Round round, const Reply& reply, Instant now, Actions& out) {
+  if (verdict_ != Verdict::pending) return;
+  if (round == votes_.round()) {
+    record_vote(node, reply, now);
+  } else if (raised_in(round)) {
+    record_raise(node, reply, now);
+  } else {
+    return;
+  }
+  decide(now, out);
+}
+
+// If the caller wants a fencing token, a grant counts only with the node's counter value. Without this value,
+// the client could choose a token that is smaller than an earlier holder's.
+void Attempt::record_vote(Node node, Reply reply, Instant now) {
+  if (reply.kind == ReplyKind::granted && reply.counted && fenced() && !usable(reply.fencing)) {
+    reply.counted = false;
+    reply.cause = Cause::no_fencing;
+  }
+  const bool grant = reply.kind == ReplyKind::granted && reply.counted;
+  if (grant && fenced()) counters_.counted(node, reply.fencing);
+  votes_.record(node, reply, grant, now);
+  // The second round may be running already. A node that did not set our key in the first round refuses the
+  // second one, too. So record that refusal now, without waiting for another reply.
+  if (raising() && (reply.kind == ReplyKind::held || reply.kind == ReplyKind::failed))
+    raise_->record(node, reply, false, now);
+}
+
+// Records a refusal. If the node has stored the fencing token, confirm() turns that into a grant.
+void Attempt::record_raise(Node node, Reply reply, Instant now) {
+  if (reply.kind == ReplyKind::granted && reply.counted) {
+    counters_.confirmed(node, reply.fencing);
+    reply.cause = Cause::no_fencing;
+  }
+  raise_->record(node, reply, false, now);
+}
+
+void Attempt::on_wake(Instant now) {
+  if (verdict_ == Verdict::pending && passed(deadline(), now)) {
+    too_late_ = true;
+    verdict_ = Verdict::lost;
+  }
+}
+
+// The nodes in `stored` have stored the fencing token. Some did so in the first round, so the second round
+// did not ask them. Record all of them as grants of the second round.
+void Attempt::confirm(NodeSet stored, Instant now) {
+  (stored - raise_->tally().granted()).each([&](Node node) {
+    raise_->record(node, Reply{ReplyKind::granted}, true, now);
+  });
+}
+
+// Starts the second round, which raises the fencing counters. It asks only nodes that have our key or may
+// have it, because the others would refuse.
+void Attempt::begin_raise(Actions& out) {
+  const Tally& tally = votes_.tally();
+  NodeSet asked = (tally.granted() - counters_.reached(fencing_)) | tally.pending();
+  tally.unknown().each([&](Node node) {
+    if (votes_.answer(node).cause == Cause::timed_out) asked.add(node);
+  });
+  raise_ = votes_.again(asked, next(votes_.round()));
+  const RaiseRequest request{token_, fencing_, setup_.max_ttl};
+  out.push_back(send_action(asked, raise_->round(), request, setup_.ttl));
+}
+
+void Attempt::decide(Instant now, Actions& out) {
+  const Instant end = deadline();  // all votes of an attempt end at the same time
+  const Counters* counters = fenced() ? &counters_ : nullptr;
+  const Tally& tally = votes_.tally();
+  Shares::Group counted{tally.granted()};
+  if (setup_.sharing != Sharing::exclusive) counted = votes_.alike();
+  const Grant grant =
+      check_grant({setup_.nodes, counted.nodes, end, nullptr, counters}, setup_.min_validity, now);
+  if (grant.state == Grant::State::too_few_votes) {
+    permits_split_ =
+        tally.verdict() == Verdict::won && counted.nodes.count() + tally.pending().count() < tally.quorum();
+    if (tally.verdict() == Verdict::lost || permits_split_) verdict_ = Verdict::lost;
+    return;
+  }
+  share_ = kept_share(setup_.sharing, counted.share);
+  fencing_ = grant.fencing;
+  if (raising()) confirm(grant.stored, now);
+  switch (grant.state) {
+    case Grant::State::not_stored:
+      if (!raising()) {
+        begin_raise(out);
+      } else if (raise_->tally().verdict() == Verdict::lost) {
+        verdict_ = Verdict::lost;
+      }
+      return;
+    case Grant::State::too_short:
+      too_late_ = true;
+      verdict_ = Verdict::lost;
+      return;
+    default:
+      valid_until_ = grant.valid_until;
+      verdict_ = Verdict::won;
+  }
+}
+
+ErrorCode Attempt::reason() const {
+  REDLOCK_ASSERT(verdict_ != Verdict::won);
+  if (permits_split_) return ErrorCode::contended;
+  return too_late_ ? ErrorCode::too_slow : last_votes().reason();
+}
+
+}  // namespace redlock::core

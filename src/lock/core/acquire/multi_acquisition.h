@@ -1,0 +1,124 @@
+// Decides how one call gets the locks of several names: all of them or none (rules S9 and L6 in
+// docs/internals/protocol.md). It sees a name as its index in the list. Its driver (lock/client/multi/multi_calls.h)
+// carries out the actions. The nodes see several single locks, each with its own token.
+//
+// *Patience* is how long the call keeps locks idle while it waits for the others.
+//
+//   state      | event                                  | next state | what it does
+//   idle       | begin                                  | trying     | attempts all locks at the same time
+//   trying     | one is refused                         | waiting    | gives up the rest, waits for this one
+//   waiting    | the lock is granted                    | collecting | waits for all others, and keeps it
+//   collecting | an earlier client waits for our lock   | waiting    | gives up all, waits for a missing one
+//   collecting | patience is over                       | waiting    | the same
+//   any        | all are granted                        | finishing  | prepares the common lease
+//   finishing  | that worked                            | won        |
+//   finishing  | that failed                            | pausing    | gives up all
+//   pausing    | the pause is over                      | waiting    |
+//   any        | a lock is lost                         | waiting    | gives up all, waits for this one
+//   any        | the deadline, or waiting cannot help   | failed     | gives up all
+//
+// Three simpler ways fail. If nobody gives a lock back, callers that name the same locks in different orders
+// wait for each other for ever. If callers give their locks back and try again at once, two of them may swap
+// their locks for ever. If all callers take the locks in the same order, they keep the first ones idle for as
+// long as somebody else has the last one.
+//
+// With this machine, the client that came first is first in every queue. So it gets each lock at the next
+// release. It gives its locks up only when its patience ends. Patience is about a third of the time that the
+// client has waited so far. So it grows, and at last it is longer than others hold their locks.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "lock/core/acquire/backoff.h"
+#include "lock/core/base/time.h"
+#include "redlock/error.h"
+
+namespace redlock::core {
+
+struct MultiAction {
+  enum class Kind : std::uint8_t {
+    attempt,  // try to get the lock `name` now
+    wait,     // wait for the lock `name`; `contended`: another client is known to have it
+    give_up,  // release the lock `name`, or end the wait for it
+    look,     // find out whether an earlier client waits for a lock that we hold
+    finish,   // all locks are held: prepare the common lease, and report the result
+    grant,    // the lease begins
+    fail      // the call failed with `error`; what it holds or waits for must be given up
+  };
+  Kind kind = Kind::fail;
+  int name = 0;
+  bool contended = false;
+  ErrorCode error = ErrorCode::contended;
+  friend bool operator==(const MultiAction&, const MultiAction&) = default;
+};
+using MultiActions = std::vector<MultiAction>;
+
+class MultiAcquisition {
+ public:
+  struct Setup {
+    int names = 0;
+    bool once = false;                    // do not wait for other holders
+    std::optional<Instant> give_up_at{};  // when the call stops waiting
+    std::uint64_t jitter = 0;             // random bits, so that callers lose patience at different times
+    bool has_queue = true;
+  };
+  enum class State : std::uint8_t { idle, trying, waiting, collecting, finishing, pausing, won, failed };
+
+  MultiAcquisition() = default;
+  explicit MultiAcquisition(const Setup& setup)
+      : setup_(setup), locks_(static_cast<std::size_t>(setup.names), Lock::none) {}
+
+  void begin(Instant now, MultiActions& out);
+  void on_granted(int name, Instant now, MultiActions& out);
+  // The attempt or the wait for the lock `name` has failed. After a failed attempt, the call waits for this
+  // lock, if it may wait and that can help. Otherwise the call fails.
+  void on_refused(int name, ErrorCode why, Instant now, MultiActions& out);
+  // A lock that was granted is lost.
+  void on_lost(int name, Instant now, MultiActions& out);
+  // A client that came earlier waits for a lock that this call holds.
+  void on_earlier_waiter(Instant now, MultiActions& out);
+  // The driver has prepared the common lease, which was the action `finish`.
+  void on_finished(MultiActions& out);
+  // The driver could not prepare the common lease.
+  void on_unfinished(ErrorCode why, Instant now, MultiActions& out);
+  void on_wake(Instant now, MultiActions& out);
+  // The latest time at which the driver must call on_wake().
+  [[nodiscard]] std::optional<Instant> deadline(Instant now) const;
+
+  [[nodiscard]] State state() const { return state_; }
+  // True if the call had to wait. Its locks were then granted at different times, so some are valid for less
+  // time than others.
+  [[nodiscard]] bool waited() const { return waited_; }
+
+ private:
+  enum class Lock : std::uint8_t { none, pending, held };
+
+  [[nodiscard]] Lock& at(int name) { return locks_[static_cast<std::size_t>(name)]; }
+  void give_up_all(std::optional<int> except, MultiActions& out);
+  void wait_for(int name, bool contended, MultiActions& out);
+  void retreat(int name, bool contended, MultiActions& out);
+  void collect(Instant now, MultiActions& out);
+  void fail(ErrorCode why, MultiActions& out);
+  [[nodiscard]] int next_missing() const;
+  [[nodiscard]] bool too_late(Instant now) const {
+    return setup_.give_up_at && passed(*setup_.give_up_at, now);
+  }
+
+  Setup setup_;
+  State state_ = State::idle;
+  std::vector<Lock> locks_;
+  int waits_for_ = 0;  // the index of the lock, in state `waiting`
+  bool waited_ = false;
+  Instant began_;
+  Micros round_trip_{0};   // how long the first answer took
+  Instant patience_ends_;  // in state `collecting`: when the call gives up its locks
+  Instant look_at_;        // in state `collecting`: when to ask again whether an earlier client waits
+  Micros look_every_{0};
+  Instant retry_at_;  // in state `pausing`: when the pause ends
+  Backoff backoff_;
+  ErrorCode last_error_ = ErrorCode::contended;
+};
+
+}  // namespace redlock::core

@@ -1,0 +1,57 @@
+#include "lock/core/guard/succession.h"
+
+#include <algorithm>
+
+namespace redlock::core {
+
+Succession::Tenure Succession::tenure_of(const Reading& reading, bool voted) {
+  Tenure tenure{{reading.mark.server, reading.history}, {}, {}, reading.needs_grace(), voted};
+  if (reading.ownership) {
+    tenure.identity.epoch = reading.ownership->epoch;
+    tenure.member = reading.ownership->member;
+    tenure.named = reading.ownership->majority.value_or(Instant{});
+  }
+  return tenure;
+}
+
+bool Succession::is_unrivalled(const Reading& reading, bool is_sole, const Limits& limits, Instant now) {
+  if (!last_.identity.server.known()) return false;
+  const Tenure tenure = tenure_of(reading, false);
+  if (tenure.identity != last_.identity) {
+    if (!is_sole) return false;
+    if (successor_ != tenure.identity) successor_since_ = now;
+    successor_ = tenure.identity;
+    // has_kept_slot() relies on the second condition: a slot's owner must have been named for a while.
+    const bool grace_is_over =
+        passed(successor_since_ + limits.grace, now) &&
+        (!reading.ownership || passed(successor_since_ + limits.named_for, tenure.named));
+    if (!grace_is_over && needs_grace(reading, limits, now)) return false;
+  }
+  // The owner of a slot may not have to settle at all, so keep what has_kept_slot() needs.
+  if (reading.settling || !has_kept_slot(reading, limits, now)) last_ = tenure;
+  successor_ = {};
+  return true;
+}
+
+bool Succession::needs_grace(const Reading& reading, const Limits& limits, Instant now) const {
+  // A promoted database shows only by the grace that was added to its settling.
+  if (!reading.ownership)
+    return last_.needs_grace || reading.needs_grace() || reading.settling_left > longest_life(limits.max_ttl);
+  const bool is_handed_over =
+      last_.member == reading.ownership->member || last_.member == reading.ownership->ceded_by;
+  // Any owner in between began to settle after `named`. Within max_ttl, it loses its majority before its first vote.
+  return !is_handed_over || elapsed(last_.named, now) > limits.max_ttl;
+}
+
+// Another owner in between would have been confirmed after `named`, and last been named before now. That is too short
+// for it to finish settling, or to renew a vote.
+bool Succession::has_kept_slot(const Reading& reading, const Limits& limits, Instant now) const {
+  if (!reading.ownership || !last_.voted) return false;
+  const Mark& mark = reading.mark;
+  const bool is_as_it_voted = last_.identity.server == mark.server &&
+                              last_.identity.history == reading.history &&
+                              with_epoch(reading.lost, last_.identity.epoch) == mark.lost;
+  return is_as_it_voted && elapsed(last_.named, now) <= std::min(limits.named_for * 4 / 5, limits.max_ttl);
+}
+
+}  // namespace redlock::core

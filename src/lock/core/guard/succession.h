@@ -1,0 +1,56 @@
+// Follows which server is behind one node, and decides whether another server may still grant locks in its place: a
+// former master after a failover, or a former owner of a cluster's slot. Rules S12, C6 and C7 depend on that.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "lock/core/guard/guard_facts.h"
+
+namespace redlock::core {
+
+class Succession {
+ public:
+  struct Limits {
+    Millis max_ttl{0};
+    Millis grace{0};
+    Millis named_for{0};
+  };
+
+  // Call this for each reading whose votes count.
+  void voted(const Reading& reading) { last_ = tenure_of(reading, true); }
+  // Call this for each reading of a server that only lacks settling. Returns whether no other server can vote as this
+  // node any more. `is_sole` says that the masters of its cluster, if it has one, leave no majority to a former owner.
+  bool is_unrivalled(const Reading& reading, bool is_sole, const Limits& limits, Instant now);
+  // Whether the owner of a slot differs from its mark only by a new epoch, and cannot have lost the slot in between.
+  // The cluster must have confirmed it as the sole owner.
+  [[nodiscard]] bool has_kept_slot(const Reading& reading, const Limits& limits, Instant now) const;
+
+  friend bool operator==(const Succession&, const Succession&) = default;
+
+ private:
+  // Changes with every restart, failover and move of the slot.
+  struct Identity {
+    ServerId server;
+    ServerId history;
+    std::int64_t epoch = 0;
+    friend bool operator==(const Identity&, const Identity&) = default;
+  };
+  struct Tenure {
+    Identity identity;
+    ServerId member;
+    Instant named;  // when a majority of the cluster's masters last named it
+    bool needs_grace = false;
+    bool voted = false;
+    friend bool operator==(const Tenure&, const Tenure&) = default;
+  };
+
+  static Tenure tenure_of(const Reading& reading, bool voted);
+  [[nodiscard]] bool needs_grace(const Reading& reading, const Limits& limits, Instant now) const;
+
+  Tenure last_;  // the latest one without a rival
+  Identity successor_;
+  Instant successor_since_;
+};
+
+}  // namespace redlock::core

@@ -1,0 +1,210 @@
+// The format is one line of words:
+//
+//   voters1 SERVER PLACE ID CHANGES ADDITIONS DEPLOYMENT NODE...
+//
+// SERVER and ID are hexadecimal digits, and PLACE counts from 1 (0: the server is none of the nodes). A NODE is its
+// names, with commas between them. If the node is leaving, it begins with "-" and ends with ">" and the name of its
+// successor. In a name, "%" and two digits stand for a character that would break this format.
+#include "lock/core/guard/voter_list.h"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <utility>
+
+#include "redlock/name.h"
+
+namespace redlock::core {
+namespace {
+
+constexpr std::string_view kVotersFormat = "voters1";
+constexpr std::size_t kMostText = 65536;
+
+std::string hex_digits(std::uint64_t value) {
+  std::array<char, 16> digits{};
+  const auto end = std::to_chars(digits.data(), digits.data() + digits.size(), value, 16).ptr;
+  const std::string text(digits.data(), end);
+  return std::string(digits.size() - text.size(), '0') + text;
+}
+
+template <class Number>
+std::optional<Number> read_number(std::string_view digits, int base = 10) {
+  Number value = 0;
+  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), value, base);
+  if (error != std::errc{} || end != digits.data() + digits.size()) return std::nullopt;
+  return value;
+}
+
+bool is_plain(char c) {
+  return c > ' ' && c != ',' && c != '%' && c != '>' && c != 0x7f;
+}
+
+std::string encode(std::string_view name) {
+  std::string text;
+  for (const char c : name) {
+    if (is_plain(c) && (c != '-' || !text.empty())) {
+      text += c;
+    } else {
+      text += '%' + hex_digits(static_cast<unsigned char>(c)).substr(14);
+    }
+  }
+  return text;
+}
+
+std::optional<std::string> decode(std::string_view text) {
+  std::string name;
+  while (!text.empty()) {
+    if (text.front() != '%') {
+      name += text.front();
+      text.remove_prefix(1);
+      continue;
+    }
+    const auto code = text.size() < 3 ? std::nullopt : read_number<std::uint8_t>(text.substr(1, 2), 16);
+    if (!code) return std::nullopt;
+    name += static_cast<char>(*code);
+    text.remove_prefix(3);
+  }
+  return name;
+}
+
+// Removes the text before the first `separator` from `text`, and returns it.
+std::string_view cut(std::string_view& text, char separator) {
+  const auto end = std::min(text.find(separator), text.size());
+  const auto first = text.substr(0, end);
+  text.remove_prefix(std::min(end + 1, text.size()));
+  return first;
+}
+
+std::optional<VoterNode> parse_node(std::string_view word) {
+  VoterNode node;
+  node.leaving = word.starts_with('-');
+  if (node.leaving) {
+    word.remove_prefix(1);
+    const auto names = cut(word, '>');
+    auto successor = decode(std::exchange(word, names));
+    if (!successor) return std::nullopt;
+    node.successor = std::move(*successor);
+  }
+  while (!word.empty()) {
+    auto name = decode(cut(word, ','));
+    if (!name) return std::nullopt;
+    node.names.push_back(std::move(*name));
+  }
+  if (node.names.empty() || node.names.size() > VoterList::kMostNames) return std::nullopt;
+  return node;
+}
+
+}  // namespace
+
+bool VoterNode::has(std::string_view name) const {
+  return std::find(names.begin(), names.end(), name) != names.end();
+}
+
+std::string VoterNode::label() const {
+  return printable(names.front());
+}
+
+std::optional<std::size_t> VoterList::find(std::string_view name) const {
+  for (std::size_t i = 0; i < nodes.size(); ++i)
+    if (nodes[i].has(name)) return i;
+  return std::nullopt;
+}
+
+std::string format_voters(const VoterRecord& record) {
+  std::string text(kVotersFormat);
+  const auto add = [&](std::string_view word) { (text += ' ') += word; };
+  add(hex_digits(record.server.high) + hex_digits(record.server.low));
+  add(std::to_string(record.place ? *record.place + 1 : 0));
+  add(hex_digits(record.list.id));
+  add(std::to_string(record.list.changes));
+  add(std::to_string(record.list.additions));
+  add(record.deployment.view());
+  for (const VoterNode& node : record.list.nodes) {
+    std::string word;
+    for (const std::string& name : node.names) (word += word.empty() ? "" : ",") += encode(name);
+    add(node.leaving ? "-" + word + ">" + encode(node.successor) : word);
+  }
+  return text;
+}
+
+std::optional<VoterRecord> parse_voters(std::string_view text) {
+  const std::string_view whole = text;
+  if (text.size() > kMostText || cut(text, ' ') != kVotersFormat) return std::nullopt;
+  VoterRecord record;
+  const auto server = cut(text, ' ');
+  if (server.size() != 32) return std::nullopt;
+  const auto high = read_number<std::uint64_t>(server.substr(0, 16), 16);
+  const auto low = read_number<std::uint64_t>(server.substr(16), 16);
+  const auto place = read_number<std::uint8_t>(cut(text, ' '));
+  const auto id = read_number<std::uint64_t>(cut(text, ' '), 16);
+  const auto changes = read_number<std::uint32_t>(cut(text, ' '));
+  const auto additions = read_number<std::uint32_t>(cut(text, ' '));
+  const auto deployment = cut(text, ' ');
+  if (!high || !low || !place || !id || !changes || !additions || !Deployment::fits(deployment))
+    return std::nullopt;
+  while (!text.empty()) {
+    auto node = parse_node(cut(text, ' '));
+    if (!node) return std::nullopt;
+    record.list.nodes.push_back(std::move(*node));
+  }
+  const auto nodes = record.list.nodes.size();
+  if (nodes == 0 || nodes > kMaxNodes || *place > nodes) return std::nullopt;
+  record.server = {*high, *low};
+  if (*place > 0) record.place = *place - 1;
+  record.deployment = Deployment(deployment);
+  record.list.id = *id;
+  record.list.changes = *changes;
+  record.list.additions = *additions;
+  if (format_voters(record) != whole) return std::nullopt;  // no client writes a record in this form
+  return record;
+}
+
+const VoterList* newest_list(std::span<const VoterRecord* const> copies) {
+  const auto count = [&](std::uint64_t id) {
+    return std::count_if(copies.begin(), copies.end(),
+                         [&](const VoterRecord* copy) { return copy != nullptr && copy->list.id == id; });
+  };
+  const VoterList* best = nullptr;
+  for (const VoterRecord* copy : copies) {
+    if (copy == nullptr) continue;
+    const VoterList& list = copy->list;
+    const auto more = best == nullptr ? 1 : count(list.id) - count(best->id);
+    // If two lists are on equally many nodes, all clients must choose the same one.
+    const bool better = more == 0 && (list.id == best->id ? list > *best : list.id < best->id);
+    if (more > 0 || better) best = &list;
+  }
+  return best;
+}
+
+std::string name_on_list(std::string_view address, std::string_view host) {
+  const std::string_view server = address.substr(address.find('@') + 1);  // "master@host:port" with Sentinels
+  const bool local = server.starts_with('/') || server.find("localhost") != std::string_view::npos ||
+                     server.starts_with("ip6-loopback") || server.starts_with("127.") ||
+                     server.starts_with("0.0.0.0:") || server.starts_with("[::1]") ||
+                     server.starts_with("[::]") || server.starts_with("[::ffff:127.");
+  return local && !host.empty() ? std::string(host) + '/' + std::string(address) : std::string(address);
+}
+
+std::vector<std::string> names_on_list(std::span<const std::string> addresses, std::string_view host) {
+  std::vector<std::string> names;
+  for (const std::string& address : addresses) names.push_back(name_on_list(address, host));
+  return names;
+}
+
+std::string names_of(const VoterList& list) {
+  std::string text;
+  for (const VoterNode& node : list.nodes)
+    (text += text.empty() ? "" : ", ") += node.leaving ? printable(node.successor) : node.label();
+  return text;
+}
+
+std::string without_host(std::string text, std::string_view host) {
+  const std::string prefix = std::string(host) + '/';
+  for (std::size_t at = 0; !host.empty() && (at = text.find(prefix, at)) != std::string::npos;) {
+    const bool begins = at == 0 || text[at - 1] == ' ' || text[at - 1] == '\'';
+    begins ? void(text.erase(at, prefix.size())) : void(++at);
+  }
+  return text;
+}
+
+}  // namespace redlock::core

@@ -1,0 +1,86 @@
+// Extends a lease by a *round*: one request to every node. It succeeds if a majority grants it before the
+// current lease ends. The new end is the later of the current end and the end of this round's votes. So an
+// extension never shortens a lease, and never revives an expired one (rule S3 in docs/internals/protocol.md). If too
+// few nodes answer, the lease is not lost: the holder may try again while the lease is valid.
+#pragma once
+
+#include <optional>
+
+#include "lock/core/messages/action.h"
+#include "lock/core/vote/validity.h"
+#include "lock/core/vote/votes.h"
+
+namespace redlock::core {
+
+// What the nodes store for a lease besides its token. `share` is Share::any if the client does not know its
+// share. Each extension also stores the fencing token again, in case a node has lost its counter. If a node
+// cannot do that, its vote for the extension still counts.
+struct Kept {
+  Share share = Share::whole;
+  Fencing fencing = kNoFencing;
+  Millis max_ttl{0};
+};
+
+class Extend {
+ public:
+  enum class Outcome : std::uint8_t { pending, extended, unknown, lost };
+
+  Extend() = default;
+  // `old_end` is the current end of the lease. A client that adopts the lease does not know its end, and
+  // passes none. It cannot tell whether a missing key has expired or was lost in a restart. So it does not
+  // set missing keys again, and counts them as if another client had them.
+  Extend(int nodes, Token token, Millis ttl, std::optional<Instant> old_end, Round round, Instant t0,
+         Actions& out, const Kept& kept = {});
+
+  // Also accepts replies after the outcome `unknown`. Late replies may still extend the lease or show that it
+  // is lost, which spares busy nodes another request.
+  void on_reply(Node node, Round round, const Reply& reply, Instant now);
+  // Sets the outcome `unknown` once the votes of this round, or the lease itself, have expired. HeldLease
+  // notices by itself that the lease is over.
+  void on_wake(Instant now);
+  // Sets the outcome `unknown` if the time of give_up_at() has come.
+  void give_up_if_due(Instant now);
+
+  [[nodiscard]] Outcome outcome() const { return outcome_; }
+  [[nodiscard]] Instant deadline(Instant now) const;
+  // When the holder should stop waiting for this round and begin a new one, which asks the failed nodes again.
+  // Without this limit the round could be pending until the lease is over, because requests to a node that is being
+  // connected for the first time have no node timeout. None if no node has failed, since a new round would wait for
+  // the same nodes.
+  [[nodiscard]] std::optional<Instant> give_up_at() const;
+  [[nodiscard]] Instant valid_until() const { return valid_until_; }  // only if extended
+  [[nodiscard]] ErrorCode reason() const;                             // only if unknown or lost
+  // The share of the lock that the token has. Only if extended.
+  [[nodiscard]] Share share() const { return share_ == Share::any ? votes_.alike().share : share_; }
+  [[nodiscard]] const Votes& votes() const { return votes_; }
+  [[nodiscard]] Round round() const { return votes_.round(); }
+  [[nodiscard]] Instant t0() const { return votes_.t0(); }
+  [[nodiscard]] Millis ttl() const { return ttl_; }
+
+  template <class V>
+  void visit(V&& v) {
+    votes_.visit(v);
+    v(ttl_);
+    v(outcome_);
+    if (share_ != Share::whole) v(share_);
+    if (old_end_) v(*old_end_);
+    if (outcome_ == Outcome::extended) v(valid_until_);
+  }
+
+  friend bool operator==(const Extend&, const Extend&) = default;
+
+ private:
+  void decide(Instant now);
+  [[nodiscard]] bool taken(int more = 0) const;
+  [[nodiscard]] bool too_late(Instant now) const;
+
+  Millis ttl_{0};
+  Share share_ = Share::whole;
+  std::optional<Instant> old_end_;
+  Votes votes_;
+  Outcome outcome_ = Outcome::pending;
+  bool too_late_ = false;
+  Instant valid_until_;
+};
+
+}  // namespace redlock::core

@@ -1,0 +1,205 @@
+// Extends, ends and releases a lease. It is specified in docs/internals/protocol.md: "Hold"; rules S2, S3, S8, S12 and L4.
+#include "lock/core/lease/held_lease.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace redlock::core {
+namespace {
+
+// The pause after an extension that too few nodes answered. It is short, so that the client soon tries again.
+// With an even shorter pause, nodes that hang would get hundreds of requests.
+Micros retry_after(Millis ttl) {
+  return std::clamp(Micros{ttl} / 20, Micros{5000}, Micros{500000});
+}
+
+}  // namespace
+
+HeldLease::HeldLease(const SessionSetup& setup, Claim claim, const LeaseTerm& term, const Votes& votes,
+                     const Extend& extension, Instant now, const LiveVotes& live_votes)
+    : setup_(setup),
+      claim_(std::move(claim)),
+      term_(term),
+      votes_(votes),
+      extension_(extension),
+      live_votes_(live_votes) {
+  if (setup.min_hold > Millis{0}) keep_until_ = now + Micros{setup.min_hold};
+}
+
+void HeldLease::step(const Event& event, Instant now, Actions& out) {
+  if (event.kind == EventKind::reply) claim_.answered(event.node, event.round, event.reply);
+  // If the process was stopped for a while, the lease may have ended meanwhile. So check that first, whatever
+  // the event is.
+  if (state_ != State::ended && is_over(now)) lose(out);
+  if (state_ == State::ended) {
+    if (event.kind == EventKind::extend)
+      out.push_back({.kind = ActionKind::extend_failed, .error = ErrorCode::lost});
+    return;
+  }
+  switch (event.kind) {
+    case EventKind::reply:
+      return on_reply(event, now, out);
+    case EventKind::wake:
+      return on_wake(now, out);
+    case EventKind::extend:
+      return on_extend(event.ttl, now, out);
+    case EventKind::release:
+      if (event.at_once) keep_until_ = now;
+      return release(now, out);
+    case EventKind::invalidate:
+      return lose(out);
+    case EventKind::hand_over:
+      if (event.token == claim_.token) record_vote(event, event.reply, now);
+      return;
+    case EventKind::subscribed:
+    case EventKind::cancel:
+    case EventKind::precede:
+      return;
+    case EventKind::begin:
+    case EventKind::adopt:
+    case EventKind::attempt:
+      REDLOCK_ASSERT(!"a session cannot start an acquisition while it holds a lease");
+  }
+}
+
+void HeldLease::join(const CommonLease& common, Instant now) {
+  setup_.watchdog = common.watchdog;
+  setup_.max_hold = common.max_hold;
+  setup_.min_hold = common.min_hold;
+  claim_.fencing = common.fencing;
+  keep_until_ = now + Micros{common.min_hold};
+  if (common.max_hold) term_.max_until = now + Micros{*common.max_hold};
+  term_.limit();
+}
+
+// When the votes of a round expire. None if the round asked for no votes, or is too old to be known.
+std::optional<Instant> HeldLease::end_of_votes(Round round) const {
+  if (round < claim_.first) return std::nullopt;
+  if (round == extension_.round()) return vote_end(extension_.t0(), extension_.ttl());
+  if (claim_.queued) {
+    const auto t0 = claim_.wait->t0_of(round);
+    return t0 ? std::optional(vote_end(*t0, claim_.wait->key_life())) : std::nullopt;
+  }
+  return round == claim_.first && !claim_.adopted ? std::optional(vote_end(votes_.t0(), setup_.ttl))
+                                                  : std::nullopt;
+}
+
+// Votes that arrive after their round was decided can be renewed, too.
+void HeldLease::record_vote(const Event& event, const Reply& vote, Instant now) {
+  const bool is_for_our_share = vote.share == claim_.share || vote.share == Share::whole;
+  if (const auto end = end_of_votes(event.round); end && is_for_our_share)
+    live_votes_.record(event.node, vote, *end, now);
+}
+
+void HeldLease::on_reply(const Event& event, Instant now, Actions& out) {
+  const bool extends = event.round == extension_.round() && event.round > claim_.first;
+  const Reply reply = extends ? live_votes_.with_renewal(event.node, event.reply, now) : event.reply;
+  record_vote(event, reply, now);
+  if (event.round <= claim_.first) return;
+  const Extend::Outcome before = extension_.outcome();
+  extension_.on_reply(event.node, event.round, reply, now);
+  // An extension has no result if too few nodes answer in time. Late replies may still decide it, which
+  // spares the nodes another request.
+  if (extension_.outcome() != before) after_extension(now, out);
+}
+
+void HeldLease::on_wake(Instant now, Actions& out) {
+  if (is_extending()) {
+    extension_.on_wake(now);
+    extension_.give_up_if_due(now);
+    after_extension(now, out);
+  }
+  if (state_ == State::holding && watches() && passed(term_.extend_at, now))
+    begin_extension(setup_.ttl, State::renewing, now, out);
+}
+
+void HeldLease::on_extend(Millis ttl, Instant now, Actions& out) {
+  if (state_ == State::holding) return begin_extension(ttl, State::extending, now, out);
+  REDLOCK_ASSERT(state_ == State::renewing && !waiting_extension_);
+  waiting_extension_ = ttl;
+}
+
+void HeldLease::begin_extension(Millis ttl, State state, Instant now, Actions& out) {
+  state_ = state;
+  claim_.last = next(claim_.last);
+  extension_ = Extend(setup_.nodes, claim_.token, ttl, term_.valid_until, claim_.last, now, out,
+                      {claim_.share, claim_.fencing, setup_.max_ttl});
+  claim_.sent(setup_.nodes, ttl, now);
+}
+
+void HeldLease::after_extension(Instant now, Actions& out) {
+  const bool by_caller = state_ == State::extending;
+  switch (extension_.outcome()) {
+    case Extend::Outcome::pending:
+      return;
+    case Extend::Outcome::lost:
+      return lose(out);
+    case Extend::Outcome::unknown:
+      if (by_caller) out.push_back({.kind = ActionKind::extend_failed, .error = extension_.reason()});
+      term_.extend_at = now + retry_after(setup_.ttl);
+      break;
+    case Extend::Outcome::extended:
+      term_.valid_until = extension_.valid_until();
+      term_.limit();
+      // The caller may have extended the lease by less than the watchdog does. So the smaller ttl decides
+      // when the watchdog extends it next.
+      term_.extend_at = extension_.t0() + Micros{std::min(setup_.ttl, extension_.ttl())} / 3;
+      out.push_back(
+          {.kind = by_caller ? ActionKind::extended : ActionKind::renewed, .end = term_.valid_until});
+      break;
+  }
+  state_ = State::holding;
+  if (const auto ttl = std::exchange(waiting_extension_, std::nullopt))
+    begin_extension(*ttl, State::extending, now, out);
+}
+
+void HeldLease::lose(Actions& out) {
+  end(out);
+  out.push_back({.kind = ActionKind::lost, .error = ErrorCode::lost});
+  // Hand the keys over, so that the next client in the queue need not wait until they expire.
+  claim_.clean(setup_.queue ? HandOver::ours : HandOver::not_queued, setup_.ttl, out);
+}
+
+void HeldLease::release(Instant now, Actions& out) {
+  end(out);
+  claim_.clean(HandOver::ours_or_free, setup_.ttl, out);
+  if (setup_.min_hold > Millis{0} && !passed(keep_until_, now)) out.back().end = keep_until_;
+}
+
+// Ends the lease, and with it any extension in progress. The keys are removed next, so no extension may
+// prolong them.
+void HeldLease::end(Actions& out) {
+  if (state_ == State::extending || waiting_extension_)
+    out.push_back({.kind = ActionKind::extend_failed, .error = ErrorCode::lost});
+  waiting_extension_.reset();
+  state_ = State::ended;
+}
+
+bool HeldLease::is_over(Instant now) const {
+  return remaining(term_.valid_until, now) <= kSignalMargin;
+}
+
+// True if the watchdog extends this lease. `max_hold` limits the whole duration of a lease. Once the lease
+// ends at this limit, no extension can move its end, so the watchdog stops.
+bool HeldLease::watches() const {
+  return setup_.watchdog && !(term_.max_until && term_.valid_until == *term_.max_until);
+}
+
+// Returns how long the machine was suspended since the last extension. The boot clock counts that time, and
+// the raw clock does not (time.h). So the result is how much the difference between the two clocks has grown.
+// `extend_at` still has the difference at the last extension. `valid_until` may not: with max_hold, its two
+// clock values may come from different instants.
+Micros HeldLease::suspended(Instant now) const {
+  constexpr Micros kLeast{1000000};  // a smaller difference may come from the adjustment of one clock
+  const Micros time = core::suspended(term_.extend_at, now);
+  return is_over(now) && time >= kLeast ? time : Micros{0};
+}
+
+std::optional<Instant> HeldLease::deadline(Instant now) const {
+  if (state_ == State::ended) return std::nullopt;
+  const Instant end = term_.valid_until - kSignalMargin;
+  if (is_extending()) return sooner(end, extension_.give_up_at().value_or(extension_.deadline(now)), now);
+  return watches() ? sooner(end, term_.extend_at, now) : end;
+}
+
+}  // namespace redlock::core

@@ -1,0 +1,66 @@
+// A node's reply to a request of request.h. "We" means the client that sent the request, and "the key" is the
+// key of the lock.
+#pragma once
+
+#include <cstdint>
+
+#include "lock/core/base/share.h"
+#include "lock/core/base/time.h"
+#include "redlock/error.h"
+
+namespace redlock::core {
+
+// When a client joined a wait queue, in microseconds by the nodes' wall clocks. Used only to order the queue.
+using Arrival = std::int64_t;
+inline constexpr Arrival kNoArrival = 0;
+
+// A value of a lock's fencing counter. It is a wall clock time in microseconds, or slightly larger, because
+// each new value must exceed the last one.
+using Fencing = std::int64_t;
+inline constexpr Fencing kNoFencing = 0;
+
+enum class ReplyKind : std::uint8_t {
+  granted,  // the key has our token and the requested ttl. RemoveRequest: it had our token, and is deleted
+  held,     // the key has another token. EnterRequest: our queue entry is stored
+  missing,  // there is no key. EnterRequest: our queue entry is stored, but we may not take the lock yet
+  failed,   // the server refused and did nothing; `cause` says why
+  unknown   // no usable reply; `cause` says why. After `timed_out` a late reply may follow
+};
+
+inline constexpr Millis kNoTimeLeft{-1};
+
+inline constexpr std::uint64_t kHolderBits = (std::uint64_t{1} << 52U) - 1;
+
+struct Reply {
+  ReplyKind kind = ReplyKind::unknown;
+  Cause cause = Cause::none;
+  Millis time_left = kNoTimeLeft;  // held: how long the other key still lives, if the request asked for it
+  bool nothing_sent = false;       // the request never left the client, so no node can execute it later
+  // False: the node did what the reply says, but its vote does not count, because the guard's check of the
+  // node failed. `cause` gives the reason. If that is `settling`, time_left says how long the node settles.
+  bool counted = true;
+  Fencing fencing = kNoFencing;  // the value of the fencing counter, if granted and asked for
+  Share share = Share::whole;    // granted: the share of the lock that the node has given to the token
+  // ---- only in replies to an EnterRequest that did not get the lock; the first two also for a LookRequest
+  // The time in our queue entry, which is when we joined the queue. In the reply to a LookRequest: the time
+  // in the first entry, if there is one.
+  Arrival arrival = kNoArrival;
+  // The number of queue entries before ours. In the reply to a LookRequest: the number of all entries.
+  std::uint16_t rank = 0;
+  bool after = false;        // the key was handed to a client that joined the queue before us
+  std::uint64_t holder = 0;  // held: 52 bits of the other token, enough to tell holders apart
+  Micros node_time{0};       // the node's wall clock
+  // Only if not counted: the node merely settles, so it may renew a vote that is still valid (vote/live_votes.h).
+  bool renews = false;
+
+  // True if no other reply to the same request can follow.
+  [[nodiscard]] constexpr bool final() const { return cause != Cause::timed_out; }
+  // True if the node certainly did not receive this request, so the request left nothing to remove.
+  [[nodiscard]] constexpr bool never_sent() const {
+    return nothing_sent || cause == Cause::not_connected || cause == Cause::backlog ||
+           cause == Cause::connecting;
+  }
+  friend constexpr bool operator==(const Reply&, const Reply&) = default;
+};
+
+}  // namespace redlock::core

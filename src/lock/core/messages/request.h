@@ -1,0 +1,256 @@
+// The requests that the core sends to nodes, one structure for each kind. src/lock/redis turns them into commands
+// and scripts (redis/requests/). No other part of the library knows those commands.
+//
+// In this file, "we" means the client that sends the request, and "the key" is the key of the lock. A *round*
+// is one request to every node, with the answers. A *heartbeat* renews our entry in the wait queue.
+// docs/internals/protocol.md has the rules, such as S3.
+//
+// To add a kind of request, add its structure to `Request`. The compiler then reports most places that must
+// handle it.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <variant>
+
+#include "lock/core/base/node.h"
+#include "lock/core/base/time.h"
+#include "lock/core/messages/reply.h"
+#include "lock/core/messages/value.h"
+#include "redlock/token.h"
+
+namespace redlock::core {
+
+// The number of a round. Each request has the number of its round, and so has its reply. A late reply
+// therefore does not count as a vote in a later round.
+enum class Round : std::uint32_t {};
+constexpr Round next(Round round) {
+  return static_cast<Round>(static_cast<std::uint32_t>(round) + 1U);
+}
+
+// A random number that identifies a client in the wait queues. In each queue the client has at most one
+// entry. Nodes publish hand-over messages for it on a channel that is named after this number.
+enum class Waiter : std::uint64_t {};
+inline constexpr Waiter kNobody{0};
+
+// A Redis node stores the first 64 entries of a wait queue in one key, and the *later* entries in other keys
+// (lock/redis/scripts/parts/later_waiters.lua). Clients of older versions do not know those keys, and all bits of their
+// numbers are random. A client that knows them shows this by a number whose first 16 bits are 0.
+constexpr Waiter waiter_of(std::uint64_t random) {
+  return Waiter{random >> 16U | 1U};
+}
+constexpr bool may_be_later(Waiter waiter) {
+  return static_cast<std::uint64_t>(waiter) >> 48U == 0;
+}
+
+// Which client gets the lock when a node removes our key.
+enum class HandOver : std::uint8_t {
+  ours_or_free,  // to the first client in the wait queue, even if there was no key
+  ours,          // to the first client in the queue, but only if the key was ours. If there is no key, the
+                 // node may have lost another holder's in a restart, and that holder will set it again
+  nobody,        // to nobody, because another client has the lock; deletes our queue entry, too
+  not_queued     // to nobody; our token has no queue entry, so a simpler script is enough
+};
+
+// In all requests below, `max_ttl` is the deployment setting. A node needs it to keep a lock's fencing
+// counter close to its own clock.
+
+// Takes the lock: sets the key to our token if there is no key.
+struct AcquireRequest {
+  Token token{};
+  Millis ttl{0};
+  bool want_time_left = false;    // if another client has the lock, report how long its key lives
+  Fencing proposal = kNoFencing;  // if set, also raise the lock's fencing counter
+  Millis max_ttl{0};
+
+  friend constexpr bool operator==(const AcquireRequest&, const AcquireRequest&) = default;
+};
+
+// Takes a share of the lock: as a reader, or with a permit. Fails if the shares of other clients do not allow
+// it, or if a client in the wait queue goes first.
+struct JoinRequest {
+  Token token{};
+  Millis ttl{0};
+  Sharing sharing = Sharing::readers;
+  Fencing proposal = kNoFencing;  // if set, also raise the lock's fencing counter
+  Millis max_ttl{0};
+
+  friend constexpr bool operator==(const JoinRequest&, const JoinRequest&) = default;
+};
+
+// Only raises the fencing counter. The client sends this if an AcquireRequest has set the key, but could not
+// raise the counter, because the server did not have the script for it.
+struct CountRequest {
+  Token token{};
+  Fencing proposal = kNoFencing;
+  Millis max_ttl{0};
+
+  friend constexpr bool operator==(const CountRequest&, const CountRequest&) = default;
+};
+
+// Extends the key's life to `ttl` if the key has our token. Never shortens it (S3).
+struct ExtendRequest {
+  Token token{};
+  Millis ttl{0};
+  bool heal = false;             // set the key again if it is missing
+  Fencing fencing = kNoFencing;  // if set, raise the fencing counter to this value
+  Millis max_ttl{0};
+  // If the key would outlive max_ttl, shorten its life. Only a node whose clock was set back has such keys.
+  bool cut_life = false;
+  // The share of the lock to extend. If the token has another share on this node, that one is removed.
+  Share share = Share::whole;
+
+  friend constexpr bool operator==(const ExtendRequest&, const ExtendRequest&) = default;
+};
+
+// Raises the fencing counter to `fencing` if the key has our token. Never lowers the counter.
+struct RaiseRequest {
+  Token token{};
+  Fencing fencing = kNoFencing;
+  Millis max_ttl{0};
+
+  friend constexpr bool operator==(const RaiseRequest&, const RaiseRequest&) = default;
+};
+
+// Adds our entry to the wait queue, or renews it. Gives us the lock if the key is free and we are first in
+// the queue.
+struct EnterRequest {
+  Token token{};
+  Millis ttl{0};  // how long the key lives once it is handed to us
+  Waiter waiter = kNobody;
+  Round heartbeat{};  // the round of this request; hand-over messages name it
+  Millis stay{0};     // how long the queue entry lasts without another heartbeat
+  // When we joined the queue. kNoArrival: the node keeps the time in our entry, or uses its own clock.
+  Arrival arrival = kNoArrival;
+  Fencing proposal = kNoFencing;  // if set, also raise the lock's fencing counter
+  Millis max_ttl{0};
+  bool with_check = false;  // add the guard's check of the node to the hand-over message
+  bool polls = false;       // we get no messages from this node, so it need not send one
+  bool take_free = true;    // false: leave a free key alone, since its holder may set it again
+  Sharing sharing = Sharing::exclusive;
+
+  friend constexpr bool operator==(const EnterRequest&, const EnterRequest&) = default;
+};
+
+// Deletes our queue entry, and the key if it has our token.
+struct RemoveRequest {
+  Token token{};
+  HandOver hand_over = HandOver::ours_or_free;
+  Waiter waiter = kNobody;        // this client, so that the node does not hand the lock back to it
+  Fencing proposal = kNoFencing;  // the proposed fencing token for the client that gets the lock
+  Millis max_ttl{0};
+
+  friend constexpr bool operator==(const RemoveRequest&, const RemoveRequest&) = default;
+};
+
+// Releases a lease whose min_hold is not over. If the key has our token, it expires after `life`, and no
+// other client gets the lock before that. Also deletes our queue entry.
+struct KeepRequest {
+  Token token{};
+  Millis life{0};
+
+  friend constexpr bool operator==(const KeepRequest&, const KeepRequest&) = default;
+};
+
+// Reads the first entry in the wait queue of a lock that we hold. Changes nothing.
+struct LookRequest {
+  Token token{};  // ours; it only identifies the request
+
+  friend constexpr bool operator==(const LookRequest&, const LookRequest&) = default;
+};
+
+// The strings that a ValueRequest points to. They must exist until each node has given its final reply.
+struct ValueTexts {
+  std::string body{};  // the body of the record (value.h)
+  std::string note{};  // the holder's note; empty: the stored one stays
+};
+
+// Reads or changes a lock together with the agent's record for it (value.h). The reply is `granted` only for a
+// write that the node has stored, and for a release that has deleted the key. If the node answers `held` or
+// `missing`, a text comes with the reply and describes what the node has: `Found` in value.h.
+struct ValueRequest {
+  enum class Step : std::uint8_t {
+    read,     // reads the token's record; if the token is {}, the record of whoever has the lock
+    promise,  // reads, and refuses smaller epochs than that of `version` from now on
+    write,    // stores the record and sets the key's life, unless the record refuses `version`
+    release,  // deletes the key, unless the record refuses `version`
+    // Marks the name as a counter (Found::is_counter) for `ttl`, and reads. With `shortens` and no `ttl`, removes the marker.
+    mark_counter,
+    // Lists the long locks (value.h) whose renewal is overdue. The text of the reply has their keys in hexadecimal
+    // digits, one per line.
+    overdue,
+    index  // reads a page of the index of long locks (long_index.h); the request's key is the prefix of the locks
+  };
+  // Whether the node adds the lock to its list of renewed locks, or removes it from that list. Unless this is `none`,
+  // the node also updates its index: that has the lock after a write with a `rest`, and otherwise does not.
+  enum class Listing : std::uint8_t { none, add, remove };
+
+  Token token{};
+  Step step = Step::read;
+  Listing listing = Listing::none;
+  HandOver hand_over = HandOver::ours;  // release: `ours` or `nobody`
+  bool shortens = false;                // write, mark_counter: the TTL may become shorter
+  bool sets_key = false;                // write: a missing key is set
+  // For a write that no majority has confirmed yet: a node that settles refuses to lengthen the key's life.
+  bool unconfirmed = false;
+  bool tombstone = false;  // release: the record stays, and refuses earlier writes
+  bool announces = false;  // index: the node notes that an agent is running, and drops expired entries
+  Version version{};
+  IndexRange range{};  // index
+  Millis ttl{0};
+  Millis rest{
+      0};  // write: the part of `ttl` that lies after the record's `key_end`; 0 unless the lock is long
+  Millis sets_until{0};           // write: no key is set after this time of the node's clock; 0: no limit
+  Fencing proposal = kNoFencing;  // release: as in RemoveRequest
+  Millis max_ttl{0};
+  const ValueTexts* texts = nullptr;  // for write and release
+
+  // True if the request is about all long locks, and so is no vote.
+  [[nodiscard]] constexpr bool is_listing() const { return step == Step::overdue || step == Step::index; }
+  friend constexpr bool operator==(const ValueRequest&, const ValueRequest&) = default;
+};
+
+using Request = std::variant<AcquireRequest, CountRequest, ExtendRequest, RaiseRequest, EnterRequest,
+                             RemoveRequest, KeepRequest, JoinRequest, LookRequest, ValueRequest>;
+
+// Combines several lambdas into one visitor for `Request`.
+template <class... Fns>
+struct Overloaded : Fns... {
+  using Fns::operator()...;
+};
+template <class... Fns>
+Overloaded(Fns...) -> Overloaded<Fns...>;
+
+constexpr Token token_of(const Request& request) {
+  return std::visit([](const auto& one) { return one.token; }, request);
+}
+
+// True for requests that only give up the lock or our queue entry.
+constexpr bool is_cleanup(const Request& request) {
+  return std::visit(
+      Overloaded{[](const AcquireRequest&) { return false; }, [](const CountRequest&) { return false; },
+                 [](const ExtendRequest&) { return false; }, [](const RaiseRequest&) { return false; },
+                 [](const EnterRequest&) { return false; }, [](const RemoveRequest&) { return true; },
+                 [](const KeepRequest&) { return true; }, [](const JoinRequest&) { return false; },
+                 [](const LookRequest&) { return false; },
+                 [](const ValueRequest& one) { return one.step == ValueRequest::Step::release; }},
+      request);
+}
+// True for requests that ask for a vote. The client sends the guard's check of the node behind them, which
+// decides whether the vote counts.
+constexpr bool is_vote(const Request& request) {
+  if (const auto* value = std::get_if<ValueRequest>(&request)) return !value->is_listing();
+  return !is_cleanup(request) && !std::holds_alternative<LookRequest>(request);
+}
+
+// The message that tells a client that it was handed a lock. It counts as a vote of the node that sent it.
+// The message may contain a guard check, which decides whether the vote counts.
+struct HandOverMessage {
+  Token token{};
+  Round heartbeat{};  // the latest heartbeat that the node had received; the vote counts as a reply to it
+  Fencing fencing = kNoFencing;
+  Share share = Share::whole;  // the share of the lock that the client was given
+  friend constexpr bool operator==(const HandOverMessage&, const HandOverMessage&) = default;
+};
+
+}  // namespace redlock::core

@@ -1,0 +1,94 @@
+// Chooses the fencing token of a lock, which must be larger than that of every former holder (rule S5 in
+// docs/internals/protocol.md). Every node keeps a counter for the lock's name. When it grants the lock, it raises the
+// counter and returns the new value.
+//
+// The client needs the votes of a quorum, which is q nodes. The fencing token is the q-th smallest value that
+// they returned. It is larger than all former tokens, because any two majorities have a node in common. The
+// lock is won only when q nodes have stored at least this token. So the next holder's token will be larger
+// again.
+//
+// With exactly q answers, the token is the largest value. With more answers, a node whose clock is far ahead
+// does not raise the token.
+#pragma once
+
+#include <algorithm>
+#include <array>
+
+#include "lock/core/base/assert.h"
+#include "lock/core/messages/request.h"
+
+namespace redlock::core {
+
+// The largest fencing token. The nodes' scripts calculate in doubles, which are exact up to this value.
+// Tokens are microseconds since 1970, so they stay below it until the year 2255.
+inline constexpr Fencing kMostFencing = (Fencing{1} << 53) - 1;
+
+constexpr bool usable(Fencing value) {
+  return value > kNoFencing && value <= kMostFencing;
+}
+
+// The value that a client proposes for the counters: its wall clock. The nodes limit it to about their own
+// time, so a wrong client clock does no harm.
+constexpr Fencing proposal(Micros wall) {
+  return std::clamp(Fencing{wall.count()}, Fencing{1}, kMostFencing);
+}
+
+class Counters {
+ public:
+  // Records that the node granted the lock, and that its counter now has this value.
+  constexpr void counted(Node node, Fencing value) {
+    REDLOCK_ASSERT(usable(value));
+    counted_.add(node);
+    values_[at(node)] = value;
+    stored_[at(node)] = std::max(stored_[at(node)], value);
+  }
+  // Records that the node has our key, and that its counter has at least this value.
+  constexpr void confirmed(Node node, Fencing value) {
+    stored_[at(node)] = std::max(stored_[at(node)], value);
+  }
+  // Forgets the values of a node whose vote no longer counts: the node may have lost its counter.
+  constexpr void forget(Node node) {
+    counted_.remove(node);
+    values_[at(node)] = stored_[at(node)] = kNoFencing;
+  }
+
+  // The lock's fencing token: the q-th smallest counter value. Further grants can only lower it.
+  [[nodiscard]] constexpr Fencing token(int q) const {
+    REDLOCK_ASSERT(q >= 1 && counted_.count() >= q);
+    std::array<Fencing, kMaxNodes> sorted{};
+    std::size_t n = 0;
+    counted_.each([&](Node node) { sorted[n++] = values_[at(node)]; });
+    std::sort(sorted.begin(), sorted.begin() + static_cast<std::ptrdiff_t>(n));
+    return sorted[static_cast<std::size_t>(q - 1)];
+  }
+  // The nodes that are known to have stored a value of at least `token`.
+  [[nodiscard]] constexpr NodeSet reached(Fencing token) const {
+    NodeSet nodes;
+    NodeSet::first(kMaxNodes).each([&](Node node) {
+      if (stored_[at(node)] >= token) nodes.add(node);
+    });
+    return nodes;
+  }
+
+  template <class V>
+  constexpr void visit(V&& v) {
+    v(counted_);
+    NodeSet::first(kMaxNodes).each([&](Node node) {
+      visit_node(v, node, [&] {
+        v(values_[at(node)]);
+        v(stored_[at(node)]);
+      });
+    });
+  }
+
+  friend constexpr bool operator==(const Counters&, const Counters&) = default;
+
+ private:
+  static constexpr std::size_t at(Node node) { return static_cast<std::size_t>(index(node)); }
+
+  NodeSet counted_;
+  std::array<Fencing, kMaxNodes> values_{};
+  std::array<Fencing, kMaxNodes> stored_{};
+};
+
+}  // namespace redlock::core

@@ -1,0 +1,69 @@
+// Computes how long a vote is valid, and how long a lease is valid that is based on several votes.
+// docs/internals/protocol.md has the rules, S2 and L4.
+#pragma once
+
+#include <algorithm>
+#include <array>
+
+#include "lock/core/base/assert.h"
+#include "lock/core/base/time.h"
+#include "lock/core/messages/request.h"
+
+namespace redlock::core {
+
+// How far the clocks of holder and node may drift apart during one ttl: one percent of the ttl, plus 2 ms for
+// the rounding of expiry times in Redis and for the precision of timers. It is subtracted once from the ttl.
+constexpr Micros drift(Millis ttl) {
+  return Micros{ttl} / 100 + Micros{2000};
+}
+
+// The holder gives up a lease this long before its end, so that the caller learns of the loss before the
+// validity ends (L4). The time covers the precision of timers, about 1 ms, and the callback.
+inline constexpr Micros kSignalMargin{2000};
+
+// The longest time that the client waits for a node's reply to a request with this ttl.
+constexpr Micros longest_node_timeout(Millis ttl) {
+  return Micros{ttl} / 4;
+}
+
+// When a vote expires. `t0` was read before the request for the vote was sent, so the node's key expires
+// later than the vote.
+constexpr Instant vote_end(Instant t0, Millis ttl) {
+  return t0 + (Micros{ttl} - drift(ttl));
+}
+
+// When each node's vote expires. With the quorum q, a lease is valid until the q-th largest of these times,
+// because until then at least q nodes have the key.
+class VoteEnds {
+ public:
+  constexpr VoteEnds() = default;
+  // For votes that answer the same request. They all expire at the same time.
+  constexpr explicit VoteEnds(Instant end) { ends_.fill(end); }
+
+  constexpr void set(Node node, Instant end) { ends_[static_cast<std::size_t>(index(node))] = end; }
+  [[nodiscard]] constexpr Instant of(Node node) const { return ends_[static_cast<std::size_t>(index(node))]; }
+
+  [[nodiscard]] constexpr Instant kth_largest(NodeSet counted, int k, Instant now) const {
+    REDLOCK_ASSERT(k >= 1 && counted.count() >= k);
+    std::array<Instant, kMaxNodes> sorted{};
+    std::size_t n = 0;
+    counted.each([&](Node node) { sorted[n++] = of(node); });
+    std::sort(sorted.begin(), sorted.begin() + static_cast<std::ptrdiff_t>(n),
+              [&](Instant a, Instant b) { return remaining(a, now) > remaining(b, now); });
+    return sorted[static_cast<std::size_t>(k - 1)];
+  }
+
+  // Visits only the entries of `nodes`. The other entries are not used.
+  template <class V>
+  constexpr void visit(NodeSet nodes, V&& v) {
+    nodes.each(
+        [&](Node node) { visit_node(v, node, [&] { v(ends_[static_cast<std::size_t>(index(node))]); }); });
+  }
+
+  friend constexpr bool operator==(const VoteEnds&, const VoteEnds&) = default;
+
+ private:
+  std::array<Instant, kMaxNodes> ends_{};
+};
+
+}  // namespace redlock::core

@@ -1,0 +1,94 @@
+// The votes of one *round*, which is one request to every node. They consist of each node's answer, with the
+// details that error messages need, and of the tally that decides the round. The caller makes sure that a
+// reply belongs to the round.
+#pragma once
+
+#include <array>
+#include <chrono>
+#include <cstdint>
+
+#include "lock/core/base/time.h"
+#include "lock/core/messages/request.h"
+#include "lock/core/vote/quorum.h"
+#include "redlock/error.h"
+
+namespace redlock::core {
+
+struct NodeAnswer {
+  Cause cause = Cause::none;
+  Millis time_left = kNoTimeLeft;
+  Micros elapsed{0};
+};
+
+class Votes {
+ public:
+  Votes() = default;
+  Votes(int nodes, Round round, Instant t0) : tally_(nodes), round_(round), t0_(t0) {}
+
+  [[nodiscard]] Round round() const { return round_; }
+  [[nodiscard]] Instant t0() const { return t0_; }
+  [[nodiscard]] const Tally& tally() const { return tally_; }
+  // The largest group of granted votes for the same share of the lock. Only votes for the same share count
+  // together.
+  [[nodiscard]] Shares::Group alike() const { return shares_.largest(tally_.granted()); }
+  [[nodiscard]] NodeAnswer answer(Node node) const {
+    return {causes_[at(node)], time_left_[at(node)], elapsed_[at(node)]};
+  }
+
+  // Counts a reply. `is_grant` says whether the caller accepts it as a grant.
+  void record(Node node, const Reply& reply, bool is_grant, Instant now);
+
+  // Returns the votes for a second round under the same token. The nodes in `nodes` are asked again; the
+  // other nodes keep their answers.
+  [[nodiscard]] Votes again(NodeSet nodes, Round round) const;
+
+  // The number of nodes that answered with this cause.
+  [[nodiscard]] int count(Cause cause) const;
+  // The shortest remaining life of another client's key, among the nodes that refused. kNoTimeLeft if none
+  // reported it.
+  [[nodiscard]] Millis time_left() const;
+  // The time until enough nodes have settled to form a majority. kNoTimeLeft if it is unknown.
+  [[nodiscard]] Millis settles_in() const;
+  // Why the round was lost, or why it failed if it was given up while pending. If several reasons apply, the
+  // order in redlock/error.h decides. Nodes that have not answered count as possible grants.
+  [[nodiscard]] ErrorCode reason() const;
+  [[nodiscard]] Vote vote(Node node) const;
+
+  template <class V>
+  void visit(V&& v) {
+    v(tally_);
+    v(round_);
+    v(t0_);
+    NodeSet::first(tally_.nodes()).each([&](Node node) {
+      visit_node(v, node, [&] {
+        v(causes_[at(node)]);
+        v(time_left_[at(node)]);
+      });
+    });
+    shares_.visit(tally_.granted(), v);
+  }
+
+  friend bool operator==(const Votes&, const Votes&) = default;
+
+ private:
+  using TimeLeft = std::chrono::duration<std::int32_t, std::milli>;
+  using Elapsed = std::chrono::duration<std::uint32_t, std::micro>;
+  static constexpr std::size_t at(Node node) { return static_cast<std::size_t>(index(node)); }
+  static constexpr std::array<TimeLeft, kMaxNodes> unknown_times() {
+    std::array<TimeLeft, kMaxNodes> times{};
+    times.fill(TimeLeft{kNoTimeLeft});
+    return times;
+  }
+
+  Tally tally_;
+  Round round_{};
+  Instant t0_;
+  Shares shares_;
+  // Separate arrays of small types save memory: every lease stores two rounds of votes for 15 nodes. A value
+  // that is too large for its type is stored as the largest possible one.
+  std::array<Cause, kMaxNodes> causes_{};
+  std::array<TimeLeft, kMaxNodes> time_left_ = unknown_times();
+  std::array<Elapsed, kMaxNodes> elapsed_{};
+};
+
+}  // namespace redlock::core

@@ -1,0 +1,39 @@
+#include "lock/net/loop/process_id.h"
+
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include <atomic>
+#include <new>
+
+namespace redlock::net {
+namespace {
+
+// Returns a page of memory that the kernel clears in every forked child. So a child finds 0 there, and not
+// the id of its parent. Returns null if the kernel has no MADV_WIPEONFORK (before Linux 4.14). The page is
+// never unmapped, since destructors of static objects also need the process id.
+std::atomic<pid_t>* wiped_in_children() noexcept {
+  const auto size = static_cast<std::size_t>(sysconf(_SC_PAGESIZE));
+  void* const page = mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  if (page == MAP_FAILED) return nullptr;
+  if (madvise(page, size, MADV_WIPEONFORK) != 0) {
+    munmap(page, size);
+    return nullptr;
+  }
+  return ::new (page) std::atomic<pid_t>(0);
+}
+
+}  // namespace
+
+pid_t process_id() noexcept {
+  static std::atomic<pid_t>* const known = wiped_in_children();
+  if (known == nullptr) return ::getpid();
+  pid_t id = known->load(std::memory_order_relaxed);
+  if (id == 0) {
+    id = ::getpid();
+    known->store(id, std::memory_order_relaxed);
+  }
+  return id;
+}
+
+}  // namespace redlock::net

@@ -1,0 +1,216 @@
+#include "lock/net/redis/cluster_survey.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "lock/net/loop/clocks.h"
+#include "lock/net/redis/connection.h"
+
+namespace redlock::net {
+namespace {
+
+using MemberStatus = core::ClusterMembers::Status;
+
+// Two surveys fit into core::kNamedFor, so one may fail.
+constexpr core::Millis kSurveyEvery{4000};
+constexpr core::Millis kHurriedSurvey{250};
+// libuv is done with a closed connection one loop iteration later, unless it still looks up a name.
+constexpr core::Millis kKeepDismissed = std::chrono::minutes(10);
+
+}  // namespace
+
+struct ClusterSurvey::Witness {
+  NodeUrl::Endpoint address;
+  std::unique_ptr<Connection> connection{};
+  bool is_asked = false;
+  std::optional<redis::ClusterView> view{};
+  core::Micros heard_at{0};  // of the view; for a dismissed witness, when that was
+  std::optional<Failure> failure{};
+  std::optional<core::Instant> unpublished{};  // when the view was requested, until the listeners have got it
+};
+
+ClusterSurvey::ClusterSurvey(HostContext& shared, const NodeUrl& url)
+    : shared_(shared), url_(url), members_(url.members) {
+  url_.tag.clear();
+}
+
+ClusterSurvey::~ClusterSurvey() = default;
+
+bool ClusterSurvey::serves(const NodeUrl& url) const {
+  NodeUrl untagged = url;
+  untagged.tag.clear();
+  return untagged == url_;
+}
+
+void ClusterSurvey::hurry() {
+  due_ = std::min(due_, asked_at_ + kHurriedSurvey);
+}
+
+void ClusterSurvey::expire(core::Micros now) {
+  if (first_until_ && now >= *first_until_) first_until_.reset();
+  if (closed_ || now < due_) return;
+  if (witnesses_.empty()) first_until_ = now + shared_.connect_timeout / 4;
+  asked_at_ = now;
+  due_ = now + kSurveyEvery;
+  if (witnesses_.empty()) return choose_witnesses();
+  for (const auto& witness : witnesses_) ask(*witness);
+}
+
+void ClusterSurvey::choose_witnesses() {
+  members_.update();
+  std::vector<NodeUrl::Endpoint> wanted = members_.addresses();
+  const core::Micros now = transport_clock();
+  std::erase_if(dismissed_, [now](const auto& old) { return old->heard_at + kKeepDismissed < now; });
+  for (auto& witness : witnesses_) {
+    if (std::erase(wanted, witness->address) > 0) continue;
+    witness->connection->close();
+    witness->heard_at = now;
+    dismissed_.push_back(std::move(witness));
+  }
+  std::erase(witnesses_, nullptr);
+  for (const NodeUrl::Endpoint& address : wanted) {
+    Witness& witness = *witnesses_.emplace_back(std::make_unique<Witness>(Witness{address}));
+    NodeUrl url = url_;
+    url.host = address.host;
+    url.port = address.port;
+    Connection::Events events;
+    events.up = [this, &witness](core::ServerId, const core::Verification*) { ask(witness); };
+    witness.connection = std::make_unique<Connection>(shared_, url, std::move(events));
+    witness.connection->start();
+    ask(witness);
+  }
+}
+
+void ClusterSurvey::ask(Witness& witness) {
+  if (std::exchange(witness.is_asked, true)) return;
+  std::string resp;
+  redis::append_command(resp, {"CLUSTER", "NODES"});
+  witness.connection->raw(resp, 1, std::max(shared_.connect_timeout, kSurveyEvery),
+                          [this, &witness, asked = read_clocks()](const RawAnswer& answer) {
+                            on_answer(witness, asked, answer);
+                          });
+}
+
+void ClusterSurvey::on_answer(Witness& witness, core::Instant asked, const RawAnswer& answer) {
+  witness.is_asked = false;
+  shared_.iteration_end->request();
+  has_news_ = true;
+  if (answer.cause != Cause::none)
+    return on_failure(witness, answer.cause, answer.text.empty() ? "no response" : answer.text);
+  const redis::Value& value = answer.values.front();
+  if (value.type == redis::Value::Type::error)
+    return on_failure(witness, redis::cause_of_error(value.text),
+                      "CLUSTER NODES: " + redis::clean_text(value.text));
+  witness.view = redis::read_cluster_view(value.text);
+  if (!witness.view) return on_failure(witness, Cause::protocol, "unexpected reply to CLUSTER NODES");
+  witness.failure.reset();
+  witness.heard_at = transport_clock();
+  witness.unpublished = asked;
+  members_.answered(witness.address, witness.view->roster());
+}
+
+void ClusterSurvey::on_failure(Witness& witness, Cause cause, const std::string& text) {
+  witness.view.reset();
+  witness.failure.emplace(unknown(cause), text);
+  members_.failed(witness.address, cause == Cause::authentication || cause == Cause::permission);
+}
+
+void ClusterSurvey::publish() {
+  for (const auto& witness : witnesses_) {
+    if (!witness->unpublished || !witness->view || !members_.counts(witness->address)) continue;
+    for (const Listener& listener : listeners_) listener(*witness->view, *witness->unpublished);
+    witness->unpublished.reset();
+  }
+}
+
+std::optional<NodeUrl::Endpoint> ClusterSurvey::address_of(core::ServerId member, core::Micros since) const {
+  const auto address = members_.address_of(member);
+  for (const auto& witness : witnesses_)
+    if (witness->address == address && witness->heard_at >= since) return witness->address;
+  return std::nullopt;
+}
+
+bool ClusterSurvey::is_usable() const {
+  return !first_until_ && !members_.conflict();
+}
+
+std::string ClusterSurvey::failed_witnesses() const {
+  constexpr int kMostNamed = 3;
+  std::string text;
+  int failed = 0;
+  const auto add = [&](const NodeUrl::Endpoint& address, const std::string& why) {
+    if (++failed <= kMostNamed) text += (failed == 1 ? "" : "; ") + address.label() + ": " + why;
+  };
+  for (const auto& witness : witnesses_) {
+    if (witness->failure) add(witness->address, witness->failure->text);
+    if (members_.status(witness->address) == MemberStatus::stranger)
+      add(witness->address, "it belongs to another cluster");
+  }
+  for (const auto& address : members_.skipped()) add(address, "the cluster reports it as failed");
+  return failed > kMostNamed ? text + "; and " + std::to_string(failed - kMostNamed) + " more" : text;
+}
+
+bool ClusterSurvey::is_complete() const {
+  return !has_news_ && !witnesses_.empty() &&
+         std::ranges::none_of(witnesses_, [](const auto& witness) { return witness->is_asked; });
+}
+
+std::string ClusterSurvey::delay() const {
+  for (const auto& witness : witnesses_)
+    if (auto why = witness->connection->delay(); witness->is_asked && !why.empty()) return why;
+  return {};
+}
+
+Failure ClusterSurvey::failure(std::uint16_t slot) const {
+  if (const auto& conflict = members_.conflict())
+    return {unknown(Cause::other),
+            conflict->member == conflict->seed
+                ? conflict->seed.label() +
+                      " now belongs to another cluster; if that is intended, restart this client"
+                : conflict->member.label() + " and " + conflict->seed.label() +
+                      " belong to different clusters; all hosts in the URL must be in the same cluster"};
+  const std::string silent = failed_witnesses();
+  const redis::ClusterView* view = nullptr;
+  Cause cause = Cause::connecting;
+  for (const auto& witness : witnesses_) {
+    const MemberStatus status = members_.status(witness->address);
+    if (witness->view &&
+        (status == MemberStatus::member || (status == MemberStatus::unformed && view == nullptr)))
+      view = &*witness->view;
+    if (!witness->failure) continue;
+    if (status != MemberStatus::denied)
+      cause = witness->failure->reply.cause;
+    else if (members_.is_denied())
+      return {{core::ReplyKind::failed, witness->failure->reply.cause, core::kNoTimeLeft}, silent};
+  }
+  if (view == nullptr) return {unknown(cause), silent.empty() ? "no cluster member is responding" : silent};
+  if (view->masters.size() == 1)
+    return {unknown(Cause::other),
+            "the cluster has only one master, but redlock needs at least two masters to detect a failover"};
+  const std::string what = view->owner_of(slot) == nullptr ? "no master owns slot "
+                                                           : "too few masters agree on the owner of slot ";
+  return {unknown(Cause::no_owner),
+          what + std::to_string(slot) + (silent.empty() ? "" : " (" + silent + ")")};
+}
+
+void ClusterSurvey::check_timers() {
+  for (const auto& witness : witnesses_) witness->connection->check_timers();
+}
+
+void ClusterSurvey::deliver() {
+  for (const auto& witness : witnesses_) witness->connection->deliver();
+  if (!closed_ && std::exchange(has_news_, false)) choose_witnesses();
+  if (first_until_ && is_complete()) first_until_.reset();
+  if (!first_until_) publish();  // the first seed to answer may be a stranger
+}
+
+void ClusterSurvey::flush() {
+  for (const auto& witness : witnesses_) witness->connection->flush();
+}
+
+void ClusterSurvey::close() {
+  closed_ = true;
+  for (const auto& witness : witnesses_) witness->connection->close();
+}
+
+}  // namespace redlock::net

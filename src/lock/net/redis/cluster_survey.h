@@ -1,0 +1,82 @@
+// Asks the members of one Redis Cluster who owns which slot: every master, and the members that the URL names. Each is
+// a *witness*, with a connection of its own. All slots of a client that name the same members share one survey.
+// core::ClusterMembers decides whom to ask, and whose answers count.
+#pragma once
+
+#include <algorithm>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "lock/core/guard/cluster_members.h"
+#include "lock/net/link/failure.h"
+#include "lock/net/link/host_context.h"
+#include "lock/net/link/raw_answer.h"
+#include "lock/redis/cluster/cluster_view.h"
+#include "redlock/node_url.h"
+
+namespace redlock::net {
+
+class ClusterSurvey {
+ public:
+  // Gets each answer that counts, and when the witness was asked.
+  using Listener = std::function<void(const redis::ClusterView&, core::Instant asked)>;
+
+  ClusterSurvey(HostContext& shared, const NodeUrl& url);
+  ~ClusterSurvey();
+  ClusterSurvey(const ClusterSurvey&) = delete;
+  ClusterSurvey& operator=(const ClusterSurvey&) = delete;
+
+  [[nodiscard]] bool serves(const NodeUrl& url) const;
+  void listen(Listener listener) { listeners_.push_back(std::move(listener)); }
+
+  // Asks again soon, because the slots seem to have changed.
+  void hurry();
+  // One of the listeners must call expire() at due(), a time of transport_clock().
+  [[nodiscard]] core::Micros due() const { return std::min(due_, first_until_.value_or(due_)); }
+  void expire(core::Micros now);
+
+  // Where this member is, if it has answered there at `since` or later.
+  [[nodiscard]] std::optional<NodeUrl::Endpoint> address_of(core::ServerId member, core::Micros since) const;
+  // Whether every witness has answered or failed, since it was asked last.
+  [[nodiscard]] bool is_complete() const;
+  // See NodeLink::delay(). Counts only witnesses that have not answered or failed yet.
+  [[nodiscard]] std::string delay() const;
+  // False while the first survey waits for more answers, and while it is unclear which cluster the URL means.
+  [[nodiscard]] bool is_usable() const;
+  // Names the witnesses that have failed, and says why; empty if none has.
+  [[nodiscard]] std::string failed_witnesses() const;
+  // Why no majority names an owner of this slot.
+  [[nodiscard]] Failure failure(std::uint16_t slot) const;
+
+  // As those of Connection.
+  void check_timers();
+  void deliver();
+  void flush();
+  void close();
+
+ private:
+  struct Witness;
+
+  void choose_witnesses();
+  void publish();
+  void ask(Witness& witness);
+  void on_answer(Witness& witness, core::Instant asked, const RawAnswer& answer);
+  void on_failure(Witness& witness, Cause cause, const std::string& text);
+
+  HostContext& shared_;
+  NodeUrl url_;  // without a tag
+  core::ClusterMembers members_;
+  std::vector<Listener> listeners_;
+  std::vector<std::unique_ptr<Witness>> witnesses_;
+  std::vector<std::unique_ptr<Witness>> dismissed_;  // libuv may still use their memory
+  bool has_news_ = false;
+  bool closed_ = false;
+  core::Micros asked_at_{0};
+  core::Micros due_{0};
+  std::optional<core::Micros> first_until_;  // how long the first survey waits for all witnesses
+};
+
+}  // namespace redlock::net

@@ -1,0 +1,365 @@
+// All failures end in go_down(), so that one place gives requests their final answers and plans the next attempt.
+#include "lock/net/redis/connection.h"
+
+#include <utility>
+
+#include "lock/net/loop/clocks.h"
+#include "lock/net/redis/slot.h"
+#include "lock/redis/guard_wire.h"
+
+namespace redlock::net {
+
+using core::Micros;
+using core::Reply;
+
+namespace {
+
+// After a failed write, the client reads for this long. The server may have sent the reason before it closed
+// the connection.
+constexpr core::Millis kReadAfterFailure{100};
+
+// Returns true for a push message that answers no request, such as a hand-over message. The reply to
+// SUBSCRIBE is a push message, too, but it answers a request.
+bool is_unsolicited(const redis::Value& value) {
+  return value.type == redis::Value::Type::push &&
+         (value.items.empty() ||
+          (value.items.front().text != "subscribe" && value.items.front().text != "ssubscribe"));
+}
+
+// The slots of a cluster report the failures of its witnesses (cluster_survey.h), if these matter.
+bool is_witness(const NodeUrl& url) {
+  return url.transport == NodeUrl::Transport::cluster && url.tag.empty();
+}
+const NodeLog::Log& no_log() {
+  static const auto& none = *new NodeLog::Log;
+  return none;
+}
+
+std::string status_text(int status) {
+  return status == UV_EOF ? "closed by the server" : uv_strerror(status);
+}
+
+}  // namespace
+
+Connection::Connection(HostContext& shared, const NodeUrl& url, Events events, Slot* slot)
+    : shared_(shared),
+      events_(std::move(events)),
+      url_(url),
+      slot_(slot),
+      log_(is_witness(url) ? no_log() : shared.log, url.label()),
+      locator_(shared, url, slot, log_, locator_events()),
+      dialer_(shared.loop, *shared.lifetime, shared.read_buffer, url, [this] { arm(dialer_.deadline()); }),
+      probe_(shared, url, [this] { arm(probe_.deadline()); }),
+      handshake_(url, static_cast<bool>(events_.check)),
+      pipeline_(shared.encoder, shared.min_node_timeout, locator_.watched(events_.reply),
+                locator_.watched(events_.check), events_.verified),
+      login_(shared, url_, [this] { renew_login(); }) {
+  if (locator_.has_sentinels()) handshake_.want_master();
+  if (shared.allows_cluster_members) handshake_.allow_cluster_member();
+  if (slot == nullptr) pipeline_.skip_migrations();
+  uv_timer_init(shared_.loop, &timer_);
+  timer_.data = this;
+  shared_.lifetime->add();
+}
+
+MasterLocator::Events Connection::locator_events() {
+  return {.moved = [this] { arm(locator_.deadline()); },
+          .leave = [this](Failure failure) { go_down(std::move(failure)); }};
+}
+
+// ---- requests --------------------------------------------------------------------------------------------
+
+bool Connection::keeps_requests() const {
+  return state_ == State::up || !tried_;
+}
+
+void Connection::answer_later(Answer answer) {
+  answers_.push_back(std::move(answer));
+  shared_.iteration_end->request();
+}
+
+void Connection::send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
+                      Micros timeout_cap) {
+  if (state_ == State::closed) return;
+  if (!keeps_requests()) {
+    if (state_ == State::waiting && hurried_retry_at_ < retry_at_) arm(retry_at_ = hurried_retry_at_);
+    return answer_later({tag, down_reply_, down_text_, nullptr});
+  }
+  if (!pipeline_.has_room(request)) return answer_later({tag, unknown(Cause::backlog), {}, nullptr});
+  pipeline_.push(tag, request, key, timeout_cap);
+  if (state_ == State::up) shared_.iteration_end->request();
+}
+
+void Connection::raw(std::string_view resp, int replies, Micros timeout,
+                     std::function<void(RawAnswer)> done) {
+  if (state_ == State::closed) return;
+  auto call = std::make_unique<RawCall>(RawCall{{}, std::move(done)});
+  if (!keeps_requests()) return answer_later({{}, down_reply_, down_text_, std::move(call)});
+  if (!pipeline_.has_room_for_raw()) return answer_later({{}, unknown(Cause::backlog), {}, std::move(call)});
+  pipeline_.push_raw(resp, replies, timeout, std::move(call));
+  if (state_ == State::up) shared_.iteration_end->request();
+}
+
+void Connection::drop_needless() {
+  if (tried_ || unanswered() == 0 || !pipeline_.is_needless()) return;
+  const core::Reply reply = unknown(Cause::not_connected);
+  pipeline_.fail_all(reply, reply, std::nullopt, "the client was closed before the node replied", answers_);
+  shared_.iteration_end->request();
+}
+
+// ---- the end of a loop iteration -------------------------------------------------------------------------
+
+void Connection::check_timers() {
+  if (!timer_due_ || state_ == State::closed) return;
+  timer_due_ = false;
+  const Micros now = transport_clock();
+  switch (state_) {
+    case State::locating:
+      locator_.expire(now);
+      if (state_ == State::locating) arm(locator_.deadline());
+      break;
+    case State::dialing:
+      dialer_.expire(now);
+      if (state_ == State::dialing) arm(dialer_.deadline());
+      break;
+    case State::handshaking:
+      if (now < attempt_limit_) return arm(attempt_limit_);
+      return on_silence();
+    case State::waiting:
+      if (now < retry_at_) return arm(retry_at_);
+      return attempt();
+    case State::up:
+      if (write_failed_ && now >= *write_failed_ + kReadAfterFailure) return on_ended(stream_->write_error());
+      pipeline_.expire(now);
+      if (state_ != State::up) return;
+      locator_.expire(now);
+      if (state_ != State::up) return;
+      arm(locator_.deadline());
+      check_silence(now);
+      if (state_ != State::up) return;
+      if (write_failed_) arm(*write_failed_ + kReadAfterFailure);
+      arm(pipeline_.next_deadline());
+      break;
+    case State::idle:
+    case State::awaiting_credentials:
+    case State::closed:
+      break;
+  }
+}
+
+void Connection::deliver() {
+  locator_.end_iteration();
+  if (std::exchange(down_event_due_, false) && events_.down) events_.down();
+  delivering_.swap(answers_);  // answers that callbacks add are delivered in the next iteration
+  for (auto& answer : delivering_) {
+    if (state_ == State::closed) break;
+    if (!answer.raw) {
+      events_.reply(answer.tag, answer.reply, answer.text);
+      continue;
+    }
+    answer.raw->answer.cause = answer.reply.cause;
+    answer.raw->answer.text = std::move(answer.text);
+    const auto done = std::exchange(answer.raw->done, nullptr);
+    done(std::move(answer.raw->answer));
+  }
+  delivering_.clear();
+  if (std::exchange(up_event_due_, false))
+    events_.up(redis::parse_server_id(handshake_.identity().run_id),
+               events_.check ? &verification_ : nullptr);
+}
+
+void Connection::flush() {
+  if (state_ != State::up) return;
+  if (!pipeline_.out().empty()) {
+    // Start the timeouts even if the kernel cannot accept the bytes yet. A node that does not read must time
+    // out like a node that does not answer.
+    pipeline_.sent(transport_clock());
+    write(pipeline_.out());
+    arm(pipeline_.next_deadline());
+  }
+  if (stream_->write_error() == 0 || write_failed_) return;
+  write_failed_ = transport_clock();
+  arm(*write_failed_ + kReadAfterFailure);
+}
+
+void Connection::write(std::string& out) {
+  if (stream_->busy()) return;
+  ++writes_;
+  if (slot_ == nullptr) return stream_->write(out);
+  slot_->tagged.rewrite(out, tagged_);
+  out.clear();
+  stream_->write(tagged_);
+}
+
+// ---- life ------------------------------------------------------------------------------------------------
+
+// Makes the timer fire at `at` or earlier. Does nothing if `at` is empty.
+void Connection::arm(std::optional<Micros> at) {
+  // If the timer is already set to an earlier time, leave it. When it fires, check_timers() does what is due,
+  // if anything, and calls arm() for the next time.
+  if (!at || (armed_for_ && *armed_for_ <= *at)) return;
+  armed_for_ = at;
+  const auto on_timer = [](uv_timer_t* timer) noexcept {
+    auto& self = *static_cast<Connection*>(timer->data);
+    self.armed_for_.reset();
+    self.timer_due_ = true;
+    self.shared_.iteration_end->request_after_poll();
+  };
+  uv_timer_start(&timer_, on_timer, timer_ms(*at - transport_clock()), 0);
+}
+
+void Connection::start() {
+  if (state_ == State::idle) attempt();
+}
+
+void Connection::on_bytes(std::string_view bytes) {
+  decoder_.feed(bytes);
+  const Micros now = transport_clock();
+  silence_.heard(now);
+  while (state_ == State::handshaking || state_ == State::up) {
+    redis::Value& value = state_ == State::handshaking ? value_ : pipeline_.slot();
+    switch (decoder_.next(value)) {
+      case redis::Decoder::Status::need_more:
+        if (!pipeline_.out().empty())
+          shared_.iteration_end->request();  // the server lacks a script, and out() now has its full text
+        return;
+      case redis::Decoder::Status::broken:
+        return on_protocol_error(decoder_.problem());
+      case redis::Decoder::Status::value:
+        if (state_ == State::up) login_.on_reply(value);
+        if (state_ == State::handshaking) {
+          on_handshake(value);
+        } else if (is_unsolicited(value)) {
+          if (!events_.heard || !events_.heard(value)) return on_protocol_error("unsolicited message");
+        } else if (!pipeline_.accept(now) && state_ == State::up) {
+          return on_protocol_error(pipeline_.problem());
+        }
+    }
+  }
+}
+
+void Connection::on_ended(int status) {
+  if (state_ == State::handshaking && handshake_.turned_away()) return on_handshake_failed();
+  if (const auto problem = stream_->tls_problem(); !problem.empty()) {
+    const Cause cause = stream_->tls_cause();
+    return go_down({unknown(cause), problem, (cause == Cause::tls ? "TLS: " : "refused: ") + problem});
+  }
+  std::string why = status_text(status);
+  // A server that expects TLS closes an unencrypted connection without an answer. So the message suggests
+  // TLS.
+  if (state_ == State::handshaking && handshake_.heard_nothing() && !url_.tls &&
+      !locator_.address().host.empty())
+    why += " before any reply arrived; if the server uses TLS on this port, use rediss://";
+  if (state_ == State::handshaking)
+    return go_down({unknown(Cause::not_connected), why, "connection lost during the handshake: " + why});
+  go_down({unknown(Cause::not_connected), why, "connection lost: " + why});
+}
+
+void Connection::on_silence() {
+  reconnect_.handshake_unanswered();
+  const std::string what = stream_->is_securing()
+                               ? "the TLS handshake timed out; if this is not a TLS port, use redis://"
+                               : "the handshake timed out";
+  go_down({unknown(Cause::connecting), what, what});
+}
+
+// Called while requests wait for replies. If nothing arrives for too long, either the server hangs, or the
+// connection is broken although neither side has closed it. A probe on a second connection shows which.
+void Connection::check_silence(Micros now) {
+  probe_.expire(now);
+  if (probe_.is_asking()) arm(probe_.deadline());
+  if (!pipeline_.awaits_answers()) return;
+  const Micros since = pipeline_.awaits_since();
+  const Micros timeout = pipeline_.rtt().timeout(shared_.min_node_timeout, Micros::max());
+  switch (silence_.next(now, since, timeout)) {
+    case client::Silence::Step::wait:
+      break;
+    case client::Silence::Step::ask:
+      if (login_.provider()) probe_.use_login(login_.provider()->latest());
+      probe_.ask(locator_.address(), now + shared_.connect_timeout,
+                 silence_.probe_time(shared_.connect_timeout), [this](bool answers) {
+                   const Micros then = transport_clock();
+                   answers ? silence_.answered(then) : silence_.unanswered(then, shared_.random.bits());
+                   timer_due_ = true;
+                   shared_.iteration_end->request_after_poll();
+                 });
+      break;
+    case client::Silence::Step::replace:
+      return on_dead();
+  }
+  arm(probe_.is_asking() ? probe_.deadline() : silence_.due(since, timeout));
+}
+
+void Connection::on_dead() {
+  const std::string what =
+      "this connection stopped responding although other connections to the server still work; a proxy, load "
+      "balancer or router probably dropped it";
+  stream_->end_by_reset();
+  go_down({unknown(Cause::not_connected), what, "connection lost: " + what});
+}
+
+void Connection::on_protocol_error(const std::string& problem) {
+  Failure failure(unknown(Cause::protocol), problem, "protocol error: " + problem);
+  failure.protocol_error = true;
+  go_down(std::move(failure));
+}
+
+void Connection::go_down(Failure failure) {
+  const Micros now = transport_clock();
+  const bool was_up = state_ == State::up;
+  if (was_up && pipeline_.awaits_answers() && handshake_.identity().client_id != 0)
+    leftover_ = handshake_.identity();
+  // Keep an event that is still due: another attempt may fail before it is delivered.
+  down_event_due_ = down_event_due_ || (was_up && !up_event_due_);
+  if (const auto where = locator_.named(); !where.empty()) {
+    failure.text.insert(0, where + ": ");
+    failure.log_line.insert(0, where + ": ");
+  }
+  state_ = State::waiting;
+  tried_ = true;
+  stream_.reset();
+  locator_.cancel();
+  dialer_.stop();
+  probe_.cancel();
+  if (login_.provider()) login_.provider()->cancel();
+  decoder_ = redis::Decoder();
+  write_failed_.reset();
+  up_event_due_ = false;
+
+  Reply when_not_sent = was_up ? unknown(Cause::not_connected) : failure.reply;
+  when_not_sent.nothing_sent = true;
+  const auto front = failure.protocol_error ? std::optional(unknown(Cause::protocol)) : std::nullopt;
+  pipeline_.fail_all(unknown(Cause::disconnected), when_not_sent, front, failure.text, answers_);
+  shared_.iteration_end->request();
+  down_reply_ = failure.reply;
+  down_reply_.nothing_sent = true;
+  if (down_reply_.cause == Cause::connecting) down_reply_.cause = Cause::not_connected;
+  down_text_ = std::move(failure.text);
+
+  const bool lost = was_up && !failure.protocol_error;
+  const std::uint64_t jitter = shared_.random.bits();
+  const core::Millis wait =
+      lost ? reconnect_.after_loss(now - up_since_, jitter) : reconnect_.after_failure(jitter);
+  retry_at_ = now + wait;
+  hurried_retry_at_ = now + Reconnect::hurried(wait);
+  arm(retry_at_);
+  log_.down(failure.log_line, wait, now);
+}
+
+void Connection::close() {
+  if (state_ == State::closed) return;
+  state_ = State::closed;
+  stream_.reset();
+  locator_.cancel();
+  dialer_.stop();
+  probe_.cancel();
+  login_.close();
+  pipeline_.clear();
+  answers_.clear();
+  up_event_due_ = false;
+  uv_close(reinterpret_cast<uv_handle_t*>(&timer_), [](uv_handle_t* handle) noexcept {
+    static_cast<Connection*>(handle->data)->shared_.lifetime->drop();
+  });
+}
+
+}  // namespace redlock::net

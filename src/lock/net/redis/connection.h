@@ -1,0 +1,180 @@
+// The connection to one node. It connects, logs in and carries requests. When it breaks, it connects again,
+// with growing pauses, until its host (uv_host.h) closes it.
+//
+//   idle --start--> locating --> dialing --open--> handshaking --ready--> up
+//                    ^ |            |                   |                 |
+//                    | +------------+-----failed--------+------lost-------+
+//                    |                                  v
+//                    +------------backoff----------- waiting         (closed, from everywhere, for good)
+//
+// MasterLocator finds the address, from the URL or from Sentinels. The connection is also replaced if nothing
+// arrives on it while the server answers on a new one (lock/client/nodes/silence.h).
+//
+// If a provider gives the credentials, the connection awaits them between locating and dialing.
+//
+// Until the first attempt to connect has ended, requests are kept. After that, requests are sent if the
+// connection is up. If it is down, they fail at once with the reason, and nothing is queued.
+#pragma once
+
+#include <uv.h>
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "lock/client/nodes/silence.h"
+#include "lock/net/link/failure.h"
+#include "lock/net/link/host_context.h"
+#include "lock/net/link/node_log.h"
+#include "lock/net/link/reconnect.h"
+#include "lock/net/redis/handshake.h"
+#include "lock/net/redis/login.h"
+#include "lock/net/redis/master_locator.h"
+#include "lock/net/redis/pipeline.h"
+#include "lock/net/redis/probe.h"
+#include "lock/net/socket/dialer.h"
+#include "lock/net/socket/stream.h"
+#include "redlock/node_url.h"
+
+namespace redlock::net {
+
+class Connection {
+ public:
+  struct Events {
+    Pipeline::OnReply reply;        // never called from inside send()
+    Pipeline::OnCheck check;        // gets the results of the guard's checks; empty if the guard is off
+    Pipeline::OnVerified verified;  // gets the results of those checks that were full verifications
+    // Called when the connection is up. All requests of the previous connection have got their answers
+    // before. `run_id` identifies the running server. The second argument is what the node reported for the
+    // guard, or null if the guard is off.
+    std::function<void(core::ServerId run_id, const core::Verification*)> up;
+    std::function<void()> down;
+    // Called for each push message that is not a reply, such as a hand-over message. A connection gets them
+    // only after it has subscribed. If this function is empty or returns false, the message is a protocol
+    // error, and the connection ends.
+    std::function<bool(const redis::Value&)> heard;
+  };
+
+  // `slot` is set if the node is a slot of a cluster, and must outlive this object.
+  Connection(HostContext& shared, const NodeUrl& url, Events events, Slot* slot = nullptr);
+  Connection(const Connection&) = delete;
+  Connection& operator=(const Connection&) = delete;
+
+  void start();
+  void send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
+            core::Micros timeout_cap);
+  void raw(std::string_view resp, int replies, core::Micros timeout, std::function<void(RawAnswer)> done);
+  // Call this when a verification is sent by raw(), so that the next checks need not repeat it.
+  void verified_at(core::Instant sent) { pipeline_.verified_at(sent); }
+  // Call this when the server reports that it is a replica. If Sentinels name the master, the client then
+  // looks for the new one. You may call this inside a callback of this connection, since the connection lasts
+  // until the end of the loop iteration.
+  void on_replica() { locator_.on_replica(); }
+  void doubt_owner() { locator_.doubt_owner(); }
+  // Call this when the client ends. Requests may still wait for the first connection. They are dropped if
+  // together they would leave the node unchanged: a request for a lock and its release, for instance.
+  void drop_needless();
+  void withdraw(const NodeLink::RequestFilter& remove) { pipeline_.withdraw(remove); }
+  // After this call, none of the Events is called. libuv still uses the memory of this object, so keep it
+  // until the host's Lifetime (lifetime.h) is over.
+  void close();
+
+  // The host calls these three functions at the end of each loop iteration, in this order. It leaves out
+  // check_timers() if libuv has not read the sockets in this iteration. If this process was paused, replies
+  // may still be in the sockets, and their requests must not time out.
+  void check_timers();
+  void deliver();
+  void flush();
+
+  [[nodiscard]] const NodeUrl& url() const { return url_; }
+  [[nodiscard]] bool is_up() const { return state_ == State::up; }
+  [[nodiscard]] bool is_local() const { return is_up() && stream_->is_local(); }
+  [[nodiscard]] std::optional<std::chrono::sys_seconds> certificate_expiry() const {
+    return is_up() ? stream_->certificate_expiry() : std::nullopt;
+  }
+  [[nodiscard]] std::size_t unanswered() const { return pipeline_.size(); }
+  [[nodiscard]] std::uint64_t writes() const { return writes_; }
+  [[nodiscard]] std::string delay() const;  // see NodeLink::delay()
+
+ private:
+  enum class State : std::uint8_t {
+    idle,
+    locating,
+    awaiting_credentials,
+    dialing,
+    handshaking,
+    up,
+    waiting,
+    closed
+  };
+
+  [[nodiscard]] bool keeps_requests() const;
+  void answer_later(Answer answer);
+  MasterLocator::Events locator_events();
+  void attempt();
+  void dial();
+  void on_dialed(Dialed dialed);
+  bool secure();
+  void log_in();
+  void on_credentials(std::optional<Failure> failure);
+  void renew_login();
+  void on_bytes(std::string_view bytes);
+  void on_handshake(const redis::Value& value);
+  void on_ready();
+  void on_ended(int status);
+  void on_protocol_error(const std::string& problem);
+  void on_handshake_failed();
+  void on_silence();
+  void check_silence(core::Micros now);
+  void on_dead();
+  void go_down(Failure failure);
+  void arm(std::optional<core::Micros> at);
+  void write(std::string& out);
+
+  HostContext& shared_;
+  Events events_;
+  const NodeUrl url_;
+  Slot* slot_;
+  std::string tagged_;  // for a slot: the bytes to write next
+  NodeLog log_;
+  State state_ = State::idle;
+  bool tried_ = false;  // the first attempt to connect has ended
+  MasterLocator locator_;
+  Dialer dialer_;
+  Probe probe_;
+  client::Silence silence_;
+  Handshake handshake_;
+  Pipeline pipeline_;
+  Reconnect reconnect_;
+  redis::Decoder decoder_;
+  redis::Value value_;  // the current reply in the handshake
+  StreamPtr stream_;
+  Authenticator login_;
+
+  uv_timer_t timer_{};
+  std::optional<core::Micros> armed_for_;
+  bool timer_due_ = false;
+  core::Micros attempt_limit_{0};
+  core::Micros handshake_sent_{0};
+  core::Micros up_since_{0};
+  core::Micros retry_at_{0};
+  core::Micros hurried_retry_at_{0};  // replaces retry_at_ if a call needs the node meanwhile
+  std::optional<core::Micros> write_failed_;
+
+  bool up_event_due_ = false;
+  bool down_event_due_ = false;
+  core::Instant hello_sent_;
+  core::Verification verification_;
+  std::vector<Answer> answers_;
+  std::vector<Answer> delivering_;
+  core::Reply down_reply_;
+  std::string down_text_;
+  std::optional<Identity> leftover_;  // the previous connection, if it must be killed on the server
+  std::uint64_t writes_ = 0;
+};
+
+}  // namespace redlock::net

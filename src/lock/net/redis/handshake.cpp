@@ -1,0 +1,224 @@
+// AUTH and SELECT must succeed. The other commands may fail, since an ACL may forbid them, and managed servers may lack
+// them. The client then uses the connection all the same, and logs what the server lacks.
+//
+// But the handshake ends with `refused` if a reply shows that locks cannot work on this server. Reasons are a
+// failed login, too many clients, a server without scripts, and a server of another kind than its URL says.
+#include "lock/net/redis/handshake.h"
+
+#include <algorithm>
+#include <cctype>
+
+#include "lock/config/password_file.h"
+#include "lock/redis/info.h"
+
+namespace redlock::net {
+namespace {
+
+constexpr std::string_view kClientName = "redlock";
+// No script has this hash. EVALSHA with it has no effect, but the error shows whether the server supports
+// scripts.
+constexpr std::string_view kNoScript = "0000000000000000000000000000000000000000";
+
+// Returns whether the error says that the server does not know the command. Redis, its forks, and proxies in
+// front of them use different words for it.
+bool is_unknown_command(std::string text) {
+  std::transform(text.begin(), text.end(), text.begin(), [](unsigned char c) { return std::tolower(c); });
+  return text.find("unknown") != std::string::npos || text.find("unsupported") != std::string::npos ||
+         text.find("not supported") != std::string::npos || text.find("disabled") != std::string::npos;
+}
+
+// ElastiCache answers AUTH with one of these errors while IAM is throttled or down, and expects a retry.
+bool is_temporary_login_error(std::string_view text) {
+  return text.find("service is not available") != std::string_view::npos ||
+         text.find("Exceeded limit of IAM Authentication requests") != std::string_view::npos;
+}
+
+bool fits(redis::Value::Type type, redis::Value::Type wanted) {
+  return type == wanted || type == redis::Value::Type::error;
+}
+
+}  // namespace
+
+std::string Handshake::begin() {
+  expected_.clear();
+  at_ = 0;
+  identity_ = {};
+  cause_ = Cause::none;
+  complaint_.clear();
+  shortcomings_.clear();
+  std::string out;
+  const auto say = [&](Command command, const std::vector<std::string_view>& words) {
+    expected_.push_back(command);
+    redis::append_command(out, words);
+  };
+  if (!url_.user.empty())
+    say(Command::auth, {"AUTH", url_.user, url_.password});
+  else if (url_.has_password)
+    say(Command::auth, {"AUTH", url_.password});
+  if (url_.database != 0) say(Command::select, {"SELECT", std::to_string(url_.database)});
+  say(Command::client_id, {"CLIENT", "ID"});
+  say(Command::set_name, {"CLIENT", "SETNAME", kClientName});
+  say(Command::info, {"INFO", "server"});
+  if (wants_master_) say(Command::replication, {"INFO", "replication"});
+  if (!url_.tag.empty()) say(Command::member, {"CLUSTER", "MYID"});
+  say(Command::script, {"EVALSHA", kNoScript, "0"});
+  facts_.clear();
+  if (guarded_) {
+    expected_.push_back(Command::sections);
+    redis::append_joined_info(out);
+    expected_.insert(expected_.end(), redis::kVerificationReplies, Command::guard);
+    out += redis::verification_commands();
+  }
+  return out;
+}
+
+Handshake::Step Handshake::on_value(const redis::Value& value) {
+  using Type = redis::Value::Type;
+  const Command command = expected_[at_++];
+  if (command == Command::guard) return on_fact(value);
+  if (command == Command::sections) {
+    sections_ = redis::sections_of(value);
+    return Step::more;
+  }
+  const bool is_info =
+      command == Command::info || command == Command::replication || command == Command::member;
+  const Type wanted = command == Command::client_id ? Type::integer
+                      : is_info                     ? Type::bulk
+                      : command == Command::script  ? Type::error
+                                                    : Type::status;
+  if (!fits(value.type, wanted)) return Step::protocol_error;
+  if (value.type == Type::error) {
+    if (const Step step = on_error(command, value.text); step != Step::more) return step;
+  } else if (command == Command::client_id) {
+    identity_.client_id = value.integer;
+  } else if (command == Command::member) {
+    member_ = redis::parse_server_id(value.text);
+  } else if (command == Command::info) {
+    if (const Step step = on_info(value.text); step != Step::more) return step;
+  } else if (command == Command::replication) {
+    if (const Step step = on_replication(value.text); step != Step::more) return step;
+  }
+  return at_ == expected_.size() ? Step::ready : Step::more;
+}
+
+// Takes a reply to one of the guard's commands. An error does not end the handshake. But the guard then
+// ignores all votes of this node, and reports the error as the reason.
+Handshake::Step Handshake::on_fact(const redis::Value& value) {
+  facts_.push_back(value);
+  if (at_ < expected_.size()) return Step::more;
+  const auto found = redis::read_verification(facts_.data());
+  if (!found) return Step::protocol_error;
+  verification_ = *found;
+  if (!found->missing.empty())
+    add_shortcoming("votes do not count: " + core::missing_in_words(found->missing) + "; " +
+                    std::string(core::kMissingRemedy));
+  return Step::ready;
+}
+
+Handshake::Step Handshake::on_info(std::string_view info) {
+  identity_.run_id = redis::info_field(info, "run_id");
+  const auto mode = redis::server_mode(info);
+  if (url_.transport == NodeUrl::Transport::cluster) return on_member_info(info);
+  if (mode == "cluster" && !allows_cluster_member_)
+    return refuse("the server is a member of a Redis Cluster and needs a cluster URL; use " +
+                  std::string(url_.tls ? "rediss" : "redis") + "+cluster://" +
+                  (url_.host.empty() ? "host:port" : NodeUrl::Endpoint{url_.host, url_.port}.label()) +
+                  "/locks, or see 'redlock slots'");
+  if (mode == "sentinel")
+    return refuse(
+        "the server is a Sentinel, which stores no keys; specify the address of the master instead, or use "
+        "redis+sentinel://host:26379/mymaster");
+  return Step::more;
+}
+
+// Sharded messages, and INFO with several sections, came with Redis 7.
+Handshake::Step Handshake::on_member_info(std::string_view info) {
+  const auto mode = redis::server_mode(info);
+  if (!mode.empty() && mode != "cluster")
+    return refuse(
+        "the server is not a member of a Redis Cluster; use redis:// or rediss:// without a hash tag");
+  const auto version = redis::info_field(info, "redis_version");
+  if (redis::parse_number<int>(version.substr(0, version.find('.'))).value_or(7) < 7)
+    return refuse("the server runs Redis " + redis::clean_text(version) +
+                  ", but cluster nodes require version 7 or later");
+  return Step::more;
+}
+
+Handshake::Step Handshake::on_replication(std::string_view info) {
+  const auto role = redis::info_field(info, "role");
+  if (role.empty() || role == "master") return Step::more;
+  refuse("the Sentinels report this server as the master, but it is a replica");
+  cause_ = Cause::read_only;
+  return Step::refused;
+}
+
+Handshake::Step Handshake::refuse(std::string why) {
+  cause_ = Cause::other;
+  complaint_ = std::move(why);
+  return Step::refused;
+}
+
+Handshake::Step Handshake::on_error(Command command, std::string_view text) {
+  if (command == Command::script && text.starts_with("NOSCRIPT")) return Step::more;
+  Cause cause = redis::cause_of_error(text);
+  // Unless it is temporary, any error in reply to AUTH means that the login is wrong, even "unknown command".
+  if (command == Command::auth && cause == Cause::other && !is_temporary_login_error(text))
+    cause = Cause::authentication;
+  if (complaint_.empty()) {
+    cause_ = cause;
+    complaint_ = without_secrets(text);
+    if (cause == Cause::authentication) complaint_ += options::doubt_about_password(url_.password);
+  }
+  if (command == Command::script && is_unknown_command(std::string(text)))
+    return refuse(
+        "EVALSHA is unavailable (" + without_secrets(text) +
+        "), so locks cannot be released; use a Redis master or proxy that supports EVAL and EVALSHA");
+  if (const auto what = shortcoming(command); !what.empty())
+    add_shortcoming(what + " (" + without_secrets(text) + ")");
+  const bool must_succeed =
+      command == Command::auth || command == Command::select || command == Command::member;
+  const bool hopeless = cause == Cause::authentication || cause == Cause::max_clients;
+  return must_succeed || hopeless ? Step::refused : Step::more;
+}
+
+void Handshake::add_shortcoming(const std::string& what) {
+  (shortcomings_ += shortcomings_.empty() ? "" : "; ") += what;
+}
+
+std::string Handshake::shortcoming(Command command) {
+  switch (command) {
+    case Command::client_id:
+      return "CLIENT ID is unavailable, so the client cannot ask the server to close a broken connection, "
+             "and "
+             "requests sent on it may be executed late";
+    case Command::info:
+      return "INFO is unavailable, so the client can neither detect cluster mode nor ask the server to close "
+             "a broken connection; requests sent on such a connection may be executed late";
+    case Command::replication:
+      return "INFO is unavailable, so the client may be slow to notice if the server becomes a replica";
+    case Command::script:
+      return "EVALSHA is unavailable, so locks cannot be extended or released";
+    default:
+      return {};
+  }
+}
+
+core::Reply Handshake::refusal() const {
+  const bool definite =
+      cause_ == Cause::authentication || cause_ == Cause::permission || cause_ == Cause::read_only;
+  return {definite ? core::ReplyKind::failed : core::ReplyKind::unknown, cause_, core::kNoTimeLeft};
+}
+
+std::string Handshake::without_secrets(std::string_view text) const {
+  return text_without(std::string(text), url_.password);
+}
+
+std::string text_without(std::string text, const std::string& password) {
+  if (const auto at = text.find(", with args"); at != std::string::npos) text.resize(at);
+  if (!password.empty())
+    for (auto at = text.find(password); at != std::string::npos; at = text.find(password, at + 3))
+      text.replace(at, password.size(), "***");
+  return redis::clean_text(text);
+}
+
+}  // namespace redlock::net

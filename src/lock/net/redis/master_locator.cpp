@@ -1,0 +1,141 @@
+#include "lock/net/redis/master_locator.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "lock/net/loop/clocks.h"
+#include "lock/net/redis/slot.h"
+
+namespace redlock::net {
+
+using core::Micros;
+using core::ReplyKind;
+
+namespace {
+
+constexpr auto kNobodyKnows = "no Sentinel reported the master's address: ";
+
+// Only a replica replies with these errors.
+bool refuses_to_write(Cause cause) {
+  return cause == Cause::read_only || cause == Cause::master_down;
+}
+
+}  // namespace
+
+MasterLocator::MasterLocator(HostContext& shared, const NodeUrl& url, Slot* slot, NodeLog& log, Events events)
+    : shared_(shared),
+      url_(url),
+      address_(url),
+      slot_(slot),
+      log_(log),
+      events_(std::move(events)),
+      query_(shared, url, [this] { events_.moved(); }) {}
+
+// Ask the Sentinels before each attempt: the master may have moved even if the last attempt reached it.
+void MasterLocator::locate(Done done) {
+  if (slot_ != nullptr) return locate_owner(std::move(done));
+  if (!has_sentinels()) return done(std::nullopt);
+  address_.host.clear();
+  asked_at_ = transport_clock();
+  query_.ask(asked_at_ + shared_.connect_timeout, [this, done = std::move(done)](SentinelAnswer found) {
+    if (!found.master) {
+      const bool definite = found.cause == Cause::authentication || found.cause == Cause::permission;
+      const auto kind = definite ? ReplyKind::failed : ReplyKind::unknown;
+      return done(Failure({kind, found.cause, core::kNoTimeLeft}, found.error, kNobodyKnows + found.error));
+    }
+    address_.transport = NodeUrl::Transport::tcp;
+    address_.host = std::move(found.master->host);
+    address_.port = found.master->port;
+    done(std::nullopt);
+  });
+}
+
+std::string MasterLocator::named() const {
+  if ((!has_sentinels() && slot_ == nullptr) || address_.host.empty()) return {};
+  return NodeUrl::Endpoint{address_.host, address_.port}.label();
+}
+
+void MasterLocator::connected() {
+  if (!has_sentinels() && slot_ == nullptr) return;
+  connected_ = true;
+  ask_at_ = asked_at_ + shared_.ask_again;
+  events_.moved();
+}
+
+Pipeline::OnReply MasterLocator::watched(Pipeline::OnReply on_reply) {
+  if (!has_sentinels() && slot_ == nullptr) return on_reply;
+  return [this, on_reply = std::move(on_reply)](const client::RequestTag& tag, const core::Reply& reply,
+                                                std::string_view text) {
+    if (refuses_to_write(reply.cause)) on_replica();
+    if (reply.cause == Cause::no_owner && slot_ != nullptr) doubt_owner();
+    // The master lacks replicas; they may follow a new one.
+    if (reply.cause == Cause::misconfigured) ask_soon();
+    on_reply(tag, reply, text);
+  };
+}
+
+Pipeline::OnCheck MasterLocator::watched(Pipeline::OnCheck on_check) {
+  if (!has_sentinels() || !on_check) return on_check;
+  return [this, on_check = std::move(on_check)](const core::Reading& reading) {
+    if (reading.failed == Cause::none && !reading.master) on_replica();
+    on_check(reading);
+  };
+}
+
+void MasterLocator::on_replica() {
+  if (!connected_) return;
+  is_replica_ = true;
+  shared_.iteration_end->request();
+}
+
+void MasterLocator::end_iteration() {
+  if (slot_ != nullptr && (locating_ || !slot_->watch.is_unrivalled(member_)))
+    follow_owner(transport_clock());
+  if (std::exchange(is_replica_, false))
+    events_.leave({{ReplyKind::failed, Cause::read_only, core::kNoTimeLeft}, "the server is now a replica"});
+}
+
+std::optional<Micros> MasterLocator::deadline() const {
+  if (slot_ != nullptr) return locating_ ? std::min(slot_->survey.due(), ask_at_) : slot_->survey.due();
+  if (query_.is_asking()) return query_.deadline();
+  return connected_ ? std::optional(ask_at_) : std::nullopt;
+}
+
+void MasterLocator::expire(Micros now) {
+  if (slot_ != nullptr)
+    slot_->survey.expire(now);
+  else if (query_.is_asking())
+    query_.expire(now);
+  else if (connected_ && now >= ask_at_)
+    ask_again(now);
+}
+
+// Asks the Sentinels while the node is connected. If none answers, the connection stays.
+void MasterLocator::ask_again(Micros now) {
+  asked_at_ = now;
+  ask_at_ = now + shared_.ask_again;
+  query_.ask(now + shared_.connect_timeout, [this](const SentinelAnswer& found) {
+    log_.worry(found.master ? "" : kNobodyKnows + found.error + "; keeping the current connection");
+    if (!found.master || *found.master == NodeUrl::Endpoint{address_.host, address_.port})
+      return events_.moved();
+    events_.leave(
+        {unknown(Cause::not_connected), "the Sentinels report a new master, " + found.master->label()});
+  });
+}
+
+// Asks the Sentinels soon whether the master has changed. Many replies of the node may call this function, so
+// the Sentinels are asked at most once a second.
+void MasterLocator::ask_soon() {
+  if (!connected_) return;
+  ask_at_ = std::min(ask_at_, asked_at_ + std::chrono::seconds(1));
+  if (!query_.is_asking()) events_.moved();
+}
+
+void MasterLocator::cancel() {
+  connected_ = is_replica_ = false;
+  locating_ = nullptr;
+  query_.cancel();
+}
+
+}  // namespace redlock::net

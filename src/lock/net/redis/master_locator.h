@@ -1,0 +1,93 @@
+// Finds the address of one node's master. Most URLs contain it. With redis+sentinel:// the client asks the
+// Sentinels, before each attempt to connect and every few seconds while connected. The connection is replaced
+// when the Sentinels name another master, or when its server reports that it is a replica. So after a
+// failover the client connects to the new master. For a slot of a cluster, its masters tell (cluster_survey.h).
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "lock/core/base/time.h"
+#include "lock/net/link/failure.h"
+#include "lock/net/link/host_context.h"
+#include "lock/net/link/node_log.h"
+#include "lock/net/redis/pipeline.h"
+#include "lock/net/redis/sentinel_query.h"
+#include "redlock/node_url.h"
+
+namespace redlock::net {
+
+struct Slot;
+
+class MasterLocator {
+ public:
+  struct Events {
+    // Called when deadline() may have become earlier, so that the owner can set its timer again.
+    std::function<void()> moved;
+    // Called when the connected server is no longer the master: the connection must end.
+    std::function<void(Failure)> leave;
+  };
+  // Called when the search has ended. Gets the reason if no address was found. Without a reason, address() is
+  // set.
+  using Done = std::function<void(std::optional<Failure>)>;
+
+  // `slot` is null unless the node is a slot of a cluster.
+  MasterLocator(HostContext& shared, const NodeUrl& url, Slot* slot, NodeLog& log, Events events);
+
+  // Returns whether Sentinels name the address. If not, the URL contains it, and it never changes.
+  [[nodiscard]] bool has_sentinels() const { return url_.transport == NodeUrl::Transport::sentinel; }
+
+  // Finds the address. Call this before each attempt to connect. `done` is called once, perhaps before
+  // locate() returns, but not after cancel().
+  void locate(Done done);
+  // The master's address. Valid after locate() succeeded.
+  [[nodiscard]] const NodeUrl& address() const { return address_; }
+  // The master's "host:port", as the Sentinels named it. Empty if the URL contains the address, or if no
+  // Sentinel knew the master.
+  [[nodiscard]] std::string named() const;
+  // For a slot: the id that the server at address() has in the cluster.
+  [[nodiscard]] core::ServerId member() const { return member_; }
+  // For a slot: call this if it may have a new owner or epoch.
+  void doubt_owner();
+
+  // Call this when the server at address() is connected. Until cancel(), the locator then asks the Sentinels
+  // every few seconds whether this server is still the master.
+  void connected();
+  // Each function wraps a callback for the node's replies. The locator then sees each reply first, since some
+  // replies show that the server is a replica.
+  Pipeline::OnReply watched(Pipeline::OnReply on_reply);
+  Pipeline::OnCheck watched(Pipeline::OnCheck on_check);
+  // Call this when the server reports that it is a replica. The connection does not end before
+  // end_iteration(), since the caller may still be reading the server's replies.
+  void on_replica();
+  void end_iteration();
+
+  // The owner must call expire() at deadline(), if there is one.
+  [[nodiscard]] std::optional<core::Micros> deadline() const;
+  void expire(core::Micros now);
+  void cancel();
+
+ private:
+  void ask_again(core::Micros now);
+  void ask_soon();
+  void locate_owner(Done done);
+  void follow_owner(core::Micros now);
+
+  HostContext& shared_;
+  const NodeUrl url_;
+  NodeUrl address_;
+  Slot* slot_;
+  core::ServerId member_;
+  Done locating_;             // while the slot's owner is searched, until ask_at_
+  bool was_delayed_ = false;  // that search has been waiting for a credentials provider
+  NodeLog& log_;
+  Events events_;
+  SentinelQuery query_;
+  bool connected_ = false;
+  bool is_replica_ = false;
+  core::Micros asked_at_{0};  // when the Sentinels, or a cluster's masters, were last asked
+  core::Micros ask_at_{0};    // when to ask them next, while connected
+};
+
+}  // namespace redlock::net

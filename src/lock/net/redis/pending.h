@@ -1,0 +1,93 @@
+// The requests of one connection that wait for their replies, oldest first. They are stored in a ring buffer.
+// It reuses its slots and the memory of their keys, so that a busy connection allocates nothing.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "lock/client/interface/host.h"
+#include "lock/core/base/time.h"
+#include "lock/core/messages/request.h"
+#include "lock/net/link/raw_answer.h"
+
+namespace redlock::net {
+
+struct RawCall {
+  RawAnswer answer;
+  std::function<void(RawAnswer)> done;  // empty after it was called
+};
+
+struct Pending {
+  enum class Kind : std::uint8_t {
+    request,
+    // The guard's check whether the node may have forgotten locks. The client appends it to each write that
+    // asks for votes. The votes are held back until the node has answered the check.
+    check,
+    raw,    // commands that the caller encoded itself, for instance for administration
+    silent  // the connection's own command; nobody waits for the reply
+  };
+
+  Kind kind = Kind::request;
+  bool by_text = false;
+  bool timed_out = false;
+  int replies = 1;
+  std::size_t batch = 1;  // how many requests, starting with this one, share one command and its reply
+  std::size_t begin = 0, end = 0;  // for a request that is not sent yet: its bytes in Pipeline::out()
+  client::RequestTag tag{};
+  core::Request request{};
+  core::Micros sent{0};  // on the transport clock; 0: not sent yet
+  core::Micros timeout{0};
+  core::Instant asked;  // for a check: the time just before it was written
+  std::string key;      // set if the request uses a script, and may have to be sent again with its full text
+  std::unique_ptr<RawCall> raw;
+
+  [[nodiscard]] core::Micros deadline() const { return sent + timeout; }
+};
+
+class PendingRing {
+ public:
+  [[nodiscard]] std::size_t size() const { return size_; }
+  [[nodiscard]] bool empty() const { return size_ == 0; }
+  Pending& operator[](std::size_t i) { return slots_[(head_ + i) & (slots_.size() - 1)]; }
+  Pending& front() { return (*this)[0]; }
+
+  // Returns the new last slot. The slot still has the values of an old request, so that the memory of its key
+  // is reused. Overwrite all of them.
+  Pending& push_back() {
+    if (size_ == slots_.size()) grow();
+    return (*this)[size_++];
+  }
+  void pop_front() {
+    head_ = (head_ + 1) & (slots_.size() - 1);
+    if (--size_ == 0 && slots_.size() > kKept) clear();
+  }
+  // Removes all requests, and frees the memory.
+  void clear() {
+    slots_ = std::vector<Pending>();
+    head_ = size_ = 0;
+  }
+
+ private:
+  static constexpr std::size_t kFirstSlots = 16;  // a power of two, since a bit mask computes positions
+  // When the ring becomes empty, it keeps its memory for at most this many slots. A larger ring has grown in
+  // a burst of requests, and its memory is freed.
+  static constexpr std::size_t kKept = 512;
+
+  void grow() {
+    std::vector<Pending> slots(slots_.empty() ? kFirstSlots : slots_.size() * 2);
+    for (std::size_t i = 0; i < size_; ++i) slots[i] = std::move((*this)[i]);
+    slots_.swap(slots);
+    head_ = 0;
+  }
+
+  std::vector<Pending> slots_;
+  std::size_t head_ = 0;
+  std::size_t size_ = 0;
+};
+
+}  // namespace redlock::net

@@ -1,0 +1,294 @@
+// This code runs once for each request and each reply. So memory is allocated only when a buffer grows, and the caller
+// reads the clock once per batch.
+#include "lock/net/redis/pipeline.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "lock/core/base/assert.h"
+#include "lock/core/guard/guard.h"
+#include "lock/core/messages/needless.h"
+#include "lock/net/loop/clocks.h"
+#include "lock/redis/scripts.h"
+
+namespace redlock::net {
+
+using core::Micros;
+
+namespace {
+
+constexpr core::Reply kTimedOut{core::ReplyKind::unknown, Cause::timed_out, core::kNoTimeLeft};
+
+}  // namespace
+
+Pipeline::Pipeline(redis::Encoder& encoder, Micros min_timeout, OnReply on_reply, OnCheck on_check,
+                   OnVerified on_verified)
+    : encoder_(encoder),
+      min_timeout_(min_timeout),
+      on_reply_(std::move(on_reply)),
+      on_check_(std::move(on_check)),
+      on_verified_(std::move(on_verified)),
+      values_(1) {}
+
+bool Pipeline::has_room(const core::Request& request) const {
+  return pending_.size() < (core::is_cleanup(request) ? 2 * kBacklog : kBacklog);
+}
+
+void Pipeline::push(const client::RequestTag& tag, const core::Request& request, std::string_view key,
+                    Micros timeout_cap) {
+  const core::RemoveRequest* release = core::batchable(request);
+  if (release == nullptr || batch_.size() == core::kMaxBatch) end_batch();
+  Pending& pending = pending_.push_back();
+  pending.kind = Pending::Kind::request;
+  pending.timed_out = false;
+  pending.replies = redis::replies_expected(request);
+  pending.batch = 1;
+  pending.tag = tag;
+  pending.request = request;
+  pending.sent = Micros{0};
+  pending.timeout = timeout_cap;  // the upper limit; sent() computes the timeout
+  ++unsent_;
+  if (core::is_vote(request)) note_vote(timeout_cap);
+  if (redis::script_of(request) != nullptr) pending.key.assign(key);
+  if (release != nullptr) return batch_.add(*release, key);
+  encode(pending, key);
+}
+
+// The first request that uses a script on this connection sends its full text, and the server caches it. Later requests
+// send only the hash. If somebody has deleted the server's scripts, it replies NOSCRIPT, and send_again() repeats the request.
+void Pipeline::encode(Pending& pending, std::string_view key) {
+  const redis::Script* script = redis::script_of(pending.request);
+  pending.by_text = script != nullptr && !note_script(script);
+  pending.begin = out_.size();
+  encoder_.append(pending.request, key, pending.by_text, out_);
+  pending.end = out_.size();
+}
+
+void Pipeline::end_batch() {
+  if (batch_.size() == 0) return;
+  Pending& first = pending_[pending_.size() - batch_.size()];
+  first.batch = batch_.size();
+  if (first.batch == 1) {
+    encode(first, first.key);
+  } else {
+    first.by_text = !note_script(&redis::release_batch_script());
+    batch_.append(first.by_text, out_);
+  }
+  batch_.clear();
+}
+
+void Pipeline::withdraw(const NodeLink::RequestFilter& remove) {
+  if (awaits_answers()) return;
+  end_batch();
+  std::string kept;
+  std::size_t from = 0;
+  for (std::size_t left = pending_.size(); left > 0; --left) {
+    Pending pending = std::move(pending_.front());
+    pending_.pop_front();
+    if (pending.kind != Pending::Kind::request || !remove(pending.tag, pending.request)) {
+      pending_.push_back() = std::move(pending);
+      continue;
+    }
+    REDLOCK_ASSERT(core::batchable(pending.request) == nullptr);
+    kept.append(out_, from, pending.begin - from);
+    from = pending.end;
+    if (pending.by_text) std::erase(known_, redis::script_of(pending.request));
+    --unsent_;
+  }
+  out_.replace(0, from, kept);
+}
+
+void Pipeline::push_raw(std::string_view resp, int replies, Micros timeout, std::unique_ptr<RawCall> call) {
+  REDLOCK_ASSERT(replies > 0);
+  end_batch();
+  Pending& pending = pending_.push_back();
+  pending.kind = Pending::Kind::raw;
+  pending.by_text = pending.timed_out = false;
+  pending.replies = replies;
+  pending.sent = Micros{0};
+  pending.timeout = timeout;
+  pending.raw = std::move(call);
+  ++unsent_;
+  out_ += resp;
+}
+
+void Pipeline::push_silent(std::string_view resp) {
+  end_batch();
+  Pending& pending = pending_.push_back();
+  pending.kind = Pending::Kind::silent;
+  pending.by_text = false;
+  pending.timed_out = true;  // so that expire() ignores it: nobody waits for the reply
+  pending.replies = 1;
+  pending.sent = Micros{0};
+  ++unsent_;
+  out_ += resp;
+}
+
+void Pipeline::note_vote(Micros timeout_cap) {
+  if (on_check_) vote_cap_ = std::min(vote_cap_.value_or(timeout_cap), timeout_cap);
+}
+
+void Pipeline::push_check() {
+  Pending& pending = pending_.push_back();
+  pending.kind = Pending::Kind::check;
+  pending.by_text = pending.timed_out = false;
+  pending.sent = Micros{0};
+  pending.timeout = *std::exchange(vote_cap_, std::nullopt);
+  pending.asked = read_clocks();
+  ++unsent_;
+  const bool whole = on_verified_ && core::elapsed(verified_at_, pending.asked) > core::Guard::kVerifyAgain;
+  pending.replies = whole ? redis::kVerificationReplies : redis::check_replies(sections_);
+  out_ += whole ? redis::verification_commands() : redis::check_commands(sections_);
+  if (whole) verified_at_ = pending.asked;
+}
+
+void Pipeline::sent(Micros now) {
+  end_batch();
+  if (vote_cap_) push_check();
+  for (std::size_t i = pending_.size() - unsent_; i < pending_.size(); ++i) {
+    Pending& pending = pending_[i];
+    if (pending.sent == Micros{0}) {
+      pending.sent = now;
+      if (pending.kind == Pending::Kind::request || pending.kind == Pending::Kind::check)
+        pending.timeout = rtt_.timeout(min_timeout_, pending.timeout);
+    }
+    if (pending.timed_out) continue;
+    next_deadline_ = std::min(next_deadline_.value_or(pending.deadline()), pending.deadline());
+  }
+  unsent_ = 0;
+}
+
+// A request must not be sent again if its token was released in the meantime: it would be executed after the
+// release. An extension, for instance, would set the released key again.
+bool Pipeline::is_released_behind(std::size_t place) {
+  const core::Request& request = pending_[place].request;
+  if (core::is_cleanup(request)) return false;
+  for (std::size_t i = place + 1; i < pending_.size(); ++i) {
+    const Pending& later = pending_[i];
+    if (later.kind == Pending::Kind::request && core::is_cleanup(later.request) &&
+        core::token_of(later.request) == core::token_of(request))
+      return true;
+  }
+  return false;
+}
+
+bool Pipeline::note_script(const redis::Script* script) {
+  if (std::find(known_.begin(), known_.end(), script) != known_.end()) return true;
+  known_.push_back(script);
+  return false;
+}
+
+// Sends the oldest request again, behind all others, because the server did not know its script or refused its batch. Its
+// timeout does not change.
+//
+// An acquire consists of a SET and the script for the fencing counter. The server has executed the SET, so
+// only the script is sent again.
+void Pipeline::send_again(bool by_text) {
+  end_batch();
+  Pending again;
+  std::swap(again, pending_.front());
+  pop();
+  again.by_text = by_text;
+  again.batch = 1;
+  if (core::is_vote(again.request)) note_vote(again.timeout);
+  if (const auto* acquire = std::get_if<core::AcquireRequest>(&again.request)) {
+    again.request = redis::count_alone(*acquire);
+    again.replies = redis::replies_expected(again.request);
+  }
+  Pending& back = pending_.push_back();
+  std::swap(back, again);
+  ++unsent_;
+  encoder_.append(back.request, back.key, by_text, out_);
+}
+
+// Measures one round trip for each write. Requests that were written together have the same send time, so
+// only the first of them counts.
+void Pipeline::sample(const Pending& answered, Micros now) {
+  if (answered.by_text || answered.sent == last_sampled_) return;
+  last_sampled_ = answered.sent;
+  rtt_.sample(now - answered.sent);
+}
+
+void Pipeline::pop() {
+  pending_.pop_front();
+  have_ = 0;
+  if (timed_out_ > 0) --timed_out_;
+}
+
+void Pipeline::expire(Micros now) {
+  next_deadline_.reset();
+  bool all_so_far = true;
+  for (std::size_t i = timed_out_; i < pending_.size(); ++i) {
+    Pending& pending = pending_[i];
+    // This request and all later ones are not written yet; sent() sets their deadlines.
+    if (pending.sent == Micros{0}) break;
+    const bool due = pending.deadline() <= now;
+    if (!pending.timed_out && !due)
+      next_deadline_ = std::min(next_deadline_.value_or(pending.deadline()), pending.deadline());
+    all_so_far = all_so_far && (pending.timed_out || due);
+    if (all_so_far) timed_out_ = i + 1;
+    if (pending.timed_out || !due) continue;
+    pending.timed_out = true;
+    if (pending.kind == Pending::Kind::check) {
+      expire_votes();
+    } else if (pending.kind == Pending::Kind::raw) {
+      auto done = std::exchange(pending.raw->done, nullptr);
+      done({Cause::timed_out, {}, {}, now - pending.sent});
+    } else {
+      // Copy the tag. The callback may add a request, and `pending` may then refer to freed memory.
+      const client::RequestTag tag = pending.tag;
+      on_reply_(tag, kTimedOut, {});
+    }
+  }
+}
+
+// The node answered the requests for votes, but not the guard's check behind them. Without the check the
+// votes do not count, so they time out.
+void Pipeline::expire_votes() {
+  for (std::size_t i = 0; i < votes_.size(); ++i) {
+    if (std::exchange(votes_[i].timed_out, true)) continue;
+    const client::RequestTag tag = votes_[i].tag;
+    on_reply_(tag, kTimedOut, {});
+  }
+}
+
+bool Pipeline::is_needless() {
+  if (awaits_answers()) return false;
+  std::vector<const core::Request*> requests;
+  for (std::size_t i = 0; i < pending_.size(); ++i) {
+    if (pending_[i].kind == Pending::Kind::raw) return false;
+    if (pending_[i].kind == Pending::Kind::request) requests.push_back(&pending_[i].request);
+  }
+  return core::is_needless(requests);
+}
+
+void Pipeline::fail_all(core::Reply when_sent, core::Reply when_not, std::optional<core::Reply> front,
+                        const std::string& text, std::vector<Answer>& answers) {
+  for (Vote& vote : votes_) answers.push_back({vote.tag, when_sent, text, nullptr});
+  votes_.clear();
+  for (std::size_t i = 0; i < pending_.size(); ++i) {
+    Pending& pending = pending_[i];
+    if (pending.kind == Pending::Kind::silent || pending.kind == Pending::Kind::check) continue;
+    core::Reply reply = pending.sent == Micros{0} ? when_not : when_sent;
+    if (i == 0 && front && pending.sent != Micros{0}) reply = *front;
+    if (pending.kind == Pending::Kind::raw && !pending.raw->done) continue;
+    answers.push_back({pending.tag, reply, text, std::move(pending.raw)});
+  }
+  clear();
+}
+
+void Pipeline::clear() {
+  pending_.clear();
+  votes_.clear();
+  vote_cap_.reset();
+  sections_ = redis::Sections::apart;
+  unsent_ = timed_out_ = have_ = 0;
+  known_.clear();
+  out_ = {};
+  batch_ = {};
+  values_.assign(1, {});
+  check_values_.clear();
+  next_deadline_.reset();
+}
+
+}  // namespace redlock::net

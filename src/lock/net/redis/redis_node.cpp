@@ -1,0 +1,244 @@
+#include "lock/net/redis/redis_node.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "lock/core/guard/guard.h"
+#include "lock/net/loop/clocks.h"
+#include "lock/redis/guard_wire.h"
+#include "lock/redis/holder_note.h"
+#include "lock/redis/other_databases.h"
+
+namespace redlock::net {
+namespace {
+
+// Warns, once per client, if its deployment also exists under another database number. The check shares a write with
+// the first requests of a connection, and no call waits for it.
+void check_other_databases(HostContext& shared, Connection& connection, core::ServerId server) {
+  if (!shared.log || shared.deployment.empty() || shared.warned_of_database) return;
+  const NodeUrl& url = connection.url();
+  std::string resp;
+  redis::append_other_databases(resp, url.database);
+  connection.raw(resp, 1, shared.connect_timeout, [&shared, &url, server](const RawAnswer& answer) {
+    if (answer.cause != Cause::none) return;
+    const auto other = redis::read_other_database(answer.values.front(), server, shared.deployment);
+    if (!other || std::exchange(shared.warned_of_database, true)) return;
+    // Not an error, which the CLI would print on every run: the separation may be intentional.
+    shared.log(LogLevel::warning, "node " + url.label() + ": " +
+                                      redis::other_database_problem(url.database, *other, shared.deployment) +
+                                      "; " + std::string(redis::kOtherDatabaseRemedy));
+  });
+}
+
+}  // namespace
+
+RedisNode::RedisNode(HostContext& shared, const NodeUrl& url, Events events, ClusterSurvey* survey)
+    : shared_(shared),
+      events_(std::move(events)),
+      slot_(survey != nullptr ? std::make_unique<Slot>(*survey, url.tag) : nullptr),
+      subscription_(url.label(), subscription_events(shared)),
+      notices_(url.label(), subscription_events(shared)),
+      replica_check_(replica_check_events()),
+      connection_(shared, url, connection_events(shared, url), slot_.get()) {}
+
+Connection::Events RedisNode::connection_events(HostContext& shared, const NodeUrl& url) {
+  watch_verifications(url.database);
+  if (slot_) watch_slot();
+  Connection::Events events;
+  events.reply = std::move(events_.reply);
+  events.check = std::move(events_.check);
+  events.verified = [this](const core::Verification& found) { events_.verified(&found); };
+  events.heard = [this](const redis::Value& value) {
+    return subscription_.on_push(value) || notices_.on_push(value);
+  };
+  events.up = [this, &shared](core::ServerId run_id, const core::Verification* found) {
+    subscription_.on_up();
+    notices_.on_up();
+    if (found != nullptr && found->reading.failed == Cause::none && !slot_)
+      check_other_databases(shared, connection_, run_id);
+    events_.up(run_id, found);
+  };
+  events.down = [this] {
+    subscription_.on_down();
+    notices_.on_down();
+    events_.down();
+  };
+  return events;
+}
+
+// Adds to each verification what only the connection knows.
+void RedisNode::watch_verifications(std::uint32_t database) {
+  const auto completed = [this, database](core::Verification found) {
+    found.receipt.space = database;
+    settles_ = found.reading.settling;
+    if (slot_) {
+      slot_->watch.complete(found);
+      doubt(found.reading);
+    } else if (shared_.log) {
+      replica_check_.on_verified(found);  // in a cluster, the other masters prevent split brain
+    }
+    if (found.reading.failed == Cause::none) receipt_ = found.needed_receipt();
+    if (receipt_) connection_.verified_at({});  // for requests that the connection has queued, or repeats
+    return found;
+  };
+  events_.verified = [completed, verified = std::move(events_.verified)](const core::Verification* found) {
+    if (found == nullptr) return verified(nullptr);
+    const core::Verification whole = completed(*found);
+    verified(&whole);
+  };
+  events_.up = [this, completed, up = std::move(events_.up)](core::ServerId run_id,
+                                                             const core::Verification* found) {
+    const core::ServerId server = slot_ ? slot_->watch.node_id(run_id) : run_id;
+    if (found == nullptr) return up(server, nullptr);
+    const core::Verification whole = completed(*found);
+    up(server, &whole);
+  };
+}
+
+// Makes each check pass through the slot's watch.
+void RedisNode::watch_slot() {
+  if (events_.check)
+    events_.check = [this, check = std::move(events_.check)](core::Reading reading) {
+      slot_->watch.complete(reading);
+      doubt(reading);
+      check(reading);
+    };
+}
+
+void RedisNode::doubt(const core::Reading& reading) {
+  if (reading.failed == Cause::no_owner || reading.lost != reading.mark.lost) connection_.doubt_owner();
+  if (slot_->watch.is_migrating()) connection_.verified_at({});
+}
+
+Subscription::Events RedisNode::subscription_events(const HostContext& shared) {
+  Subscription::Events events;
+  events.ask = [this](const std::string& resp, core::Micros timeout, std::function<void(RawAnswer)> done) {
+    connection_.raw(resp, 1, timeout, std::move(done));
+  };
+  events.hand_over = [this](redis::HeardHandOver heard) {
+    if (heard.reading) heard.reading->received = read_clocks();
+    if (heard.reading && slot_) slot_->watch.complete(*heard.reading);
+    if (heard.reading && receipt_ && std::ranges::count(heard.receipted_spaces, receipt_->space) == 0)
+      heard.reading->failed = Cause::unverified;
+    events_.hand_over(heard.key, heard.hand_over, heard.reading ? &*heard.reading : nullptr);
+  };
+  events.changed = [this](bool subscribed) { events_.subscribed(subscribed); };
+  events.log = shared.log;
+  return events;
+}
+
+redis::ReplicaCheck::Events RedisNode::replica_check_events() {
+  redis::ReplicaCheck::Events events;
+  events.ask = [this](const std::string& resp, int replies, redis::ReplicaCheck::OnReplies done) {
+    raw(resp, replies, shared_.connect_timeout, [done = std::move(done)](const RawAnswer& answer) {
+      done(answer.cause == Cause::none ? &answer.values : nullptr);
+    });
+  };
+  // Mutual exclusion is at stake, so this has the level that the CLI and the agent show by default.
+  events.warn = [this](const std::string& text) {
+    shared_.log(LogLevel::error, "node " + connection_.url().label() + ": " + text);
+  };
+  return events;
+}
+
+void RedisNode::send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
+                     core::Micros timeout_cap) {
+  if (std::holds_alternative<core::EnterRequest>(request)) subscription_.on_enter();
+  // A node that settles renews a vote only if a whole verification follows it.
+  if (settles_ && std::holds_alternative<core::ExtendRequest>(request)) connection_.verified_at({});
+  if (receipt_) connection_.verified_at({});
+  connection_.send(tag, request, key, timeout_cap);
+}
+
+// Asks the node for everything that the guard needs to know about it. If this fails, the guard tries again
+// after a second, or with the next votes.
+void RedisNode::verify() {
+  const core::Instant sent = read_clocks();
+  if (!receipt_) connection_.verified_at(sent);
+  raw(std::string(redis::verification_commands()), redis::kVerificationReplies, core::Guard::kVerifyEvery,
+      [this, sent](const RawAnswer& answer) {
+        auto found =
+            answer.cause == Cause::none ? redis::read_verification(answer.values.data()) : std::nullopt;
+        if (!found) {
+          connection_.verified_at({});
+          return events_.verified(nullptr);
+        }
+        if (found->reading.failed == Cause::none && !found->reading.master) connection_.on_replica();
+        found->reading.sent = sent;
+        found->reading.received = read_clocks();
+        events_.verified(&*found);
+      });
+}
+
+void RedisNode::read_clock() {
+  std::string resp;
+  redis::append_command(resp, {"TIME"});
+  core::Reading reading;
+  reading.sent = read_clocks();
+  raw(resp, 1, core::Guard::kVerifyEvery, [this, reading](const RawAnswer& answer) mutable {
+    const auto time = answer.cause == Cause::none ? redis::read_time(answer.values.front()) : std::nullopt;
+    reading.received = read_clocks();
+    reading.node_time = time.value_or(core::Micros{0});
+    events_.clock_read(time ? &reading : nullptr);
+  });
+}
+
+void RedisNode::mend(const core::GuardOrder& order) {
+  std::string resp;
+  redis::append_mend(resp, order);
+  raw(resp, 1, core::Guard::kVerifyEvery, [this](const RawAnswer& answer) {
+    const auto result = answer.cause == Cause::none ? redis::read_mend(answer.values.front()) : std::nullopt;
+    events_.mended(result.value_or(core::MendResult::failed));
+  });
+}
+
+void RedisNode::write_voters(const core::Voters::Write& write) {
+  std::string resp;
+  redis::append_voters(resp, write);
+  raw(resp, 1, core::Guard::kVerifyEvery, [this](const RawAnswer& answer) {
+    const auto stored =
+        answer.cause == Cause::none ? redis::read_voters(answer.values.front()) : std::nullopt;
+    events_.voters(stored ? &*stored : nullptr);
+  });
+}
+
+void RedisNode::trim(std::string_view key, const core::DeploymentSettings& ours) {
+  std::string resp;
+  redis::append_trim(resp, key, ours);
+  raw(resp, 1, core::Guard::kVerifyEvery, [](const RawAnswer&) {});
+}
+
+void RedisNode::note_holder(const core::HolderNote& note) {
+  std::string resp;
+  redis::append_holder_note(resp, note);
+  raw(resp, 1, core::Guard::kVerifyEvery, [](const RawAnswer&) {});
+}
+
+void RedisNode::listen(const std::string& channel, const std::function<void(std::string_view)>& heard) {
+  notice_channel_ = channel;
+  notices_.want_notices(channel, heard);
+}
+
+// Drops the notice if the node is behind, so that notices never take the room of requests for locks.
+void RedisNode::announce(std::string_view notice) {
+  constexpr int kMostUnanswered = 4096;
+  if (unanswered_notices_ == kMostUnanswered) return;
+  ++unanswered_notices_;
+  std::string resp;
+  redis::append_command(resp, {"PUBLISH", notice_channel_, notice});
+  raw(resp, 1, core::Guard::kVerifyEvery, [this](const RawAnswer&) { --unanswered_notices_; });
+}
+
+void RedisNode::deliver() {
+  connection_.deliver();
+  if (closed_) return;
+  subscription_.end_iteration();
+  notices_.end_iteration();
+}
+
+void RedisNode::close() {
+  closed_ = true;
+  connection_.close();
+}
+
+}  // namespace redlock::net

@@ -1,0 +1,83 @@
+// A Redis server as a node: its connection, and the subscription to its hand-over messages.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "lock/net/link/node_link.h"
+#include "lock/net/redis/connection.h"
+#include "lock/net/redis/slot.h"
+#include "lock/net/redis/subscription.h"
+#include "lock/redis/replication/replica_check.h"
+#include "redlock/node_url.h"
+
+namespace redlock::net {
+
+class RedisNode final : public NodeLink {
+ public:
+  // `survey` is set if the node is a slot of that cluster.
+  RedisNode(HostContext& shared, const NodeUrl& url, Events events, ClusterSurvey* survey);
+
+  // Null unless the node is a slot of a cluster.
+  [[nodiscard]] Slot* slot() { return slot_.get(); }
+  [[nodiscard]] HostContext& context() { return shared_; }
+
+  void start() override { connection_.start(); }
+  void send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
+            core::Micros timeout_cap) override;
+  void verify() override;
+  void read_clock() override;
+  void mend(const core::GuardOrder& order) override;
+  void write_voters(const core::Voters::Write& write) override;
+  void trim(std::string_view key, const core::DeploymentSettings& ours) override;
+  void note_holder(const core::HolderNote& note) override;
+  void subscribe(core::Waiter waiter) override { subscription_.want(waiter); }
+  void listen(const std::string& channel, const std::function<void(std::string_view)>& heard) override;
+  void announce(std::string_view notice) override;
+  // Sends commands, for administration. `done` is called exactly once.
+  void raw(const std::string& resp, int replies, core::Micros timeout, std::function<void(RawAnswer)> done) {
+    connection_.raw(resp, replies, timeout, std::move(done));
+  }
+  void withdraw(const RequestFilter& remove) override { connection_.withdraw(remove); }
+  void drop_needless() override { connection_.drop_needless(); }
+  [[nodiscard]] std::string delay() const override { return connection_.delay(); }
+  [[nodiscard]] bool idle() const override { return connection_.unanswered() == 0; }
+  [[nodiscard]] bool is_local() const override { return connection_.is_local(); }
+  [[nodiscard]] std::optional<std::chrono::sys_seconds> certificate_expiry() const {
+    return connection_.certificate_expiry();
+  }
+  void close() override;
+
+  void check_timers() override { connection_.check_timers(); }
+  void deliver() override;
+  void flush() override { connection_.flush(); }
+
+ private:
+  Connection::Events connection_events(HostContext& shared, const NodeUrl& url);
+  Subscription::Events subscription_events(const HostContext& shared);
+  redis::ReplicaCheck::Events replica_check_events();
+
+  void watch_verifications(std::uint32_t database);
+  void watch_slot();
+  void doubt(const core::Reading& reading);
+
+  HostContext& shared_;
+  Events events_;
+  std::unique_ptr<Slot> slot_;
+  bool closed_ = false;
+  bool settles_ = false;  // as of the latest verification
+  // Set if the node may evict keys. Each vote then needs this receipt: an eviction followed by CONFIG RESETSTAT
+  // leaves no other trace.
+  std::optional<core::Receipt> receipt_;
+  Subscription subscription_;
+  Subscription notices_;
+  std::string notice_channel_;
+  int unanswered_notices_ = 0;
+  redis::ReplicaCheck replica_check_;
+  Connection connection_;
+};
+
+}  // namespace redlock::net

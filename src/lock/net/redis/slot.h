@@ -1,0 +1,30 @@
+// One hash slot of a Redis Cluster as a node: what its connection and its link need beyond those of a plain server.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "lock/core/guard/slot_watch.h"
+#include "lock/net/loop/clocks.h"
+#include "lock/net/redis/cluster_survey.h"
+#include "lock/redis/cluster/tagged.h"
+
+namespace redlock::net {
+
+struct Slot {
+  Slot(ClusterSurvey& of, std::string_view tag)
+      : number(core::slot_of(tag)), survey(of), watch(number), tagged(tag) {
+    survey.listen([this](const redis::ClusterView& view, core::Instant asked) {
+      watch.heard(view.about(number, asked), read_clocks());
+    });
+  }
+  Slot(const Slot&) = delete;
+  Slot& operator=(const Slot&) = delete;
+
+  const std::uint16_t number;
+  ClusterSurvey& survey;
+  core::SlotWatch watch;
+  redis::Tagged tagged;
+};
+
+}  // namespace redlock::net

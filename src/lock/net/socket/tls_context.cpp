@@ -1,0 +1,124 @@
+// A file counts as changed if its inode, size or time differ. This also detects a symbolic link that now points to
+// another file, which is how orchestrators replace files.
+//
+// If the certificate is replaced before its key, an attempt to connect in between fails. The next attempt
+// reads both new files.
+#include "lock/net/socket/tls_context.h"
+
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cstdlib>
+#include <utility>
+
+#include "lock/config/text/setting_name.h"
+#include "lock/redis/codec.h"
+
+namespace redlock::net {
+namespace {
+
+// Returns OpenSSL's message for the first error, in parentheses. Empties the error queue.
+std::string openssl_says() {
+  const auto code = ERR_get_error();
+  ERR_clear_error();
+  const char* reason = code != 0 ? ERR_reason_error_string(code) : nullptr;
+  return reason == nullptr ? std::string() : std::string(" (") + redis::clean_text(reason) + ")";
+}
+
+constexpr const char* kCaBundles[] = {
+    "/etc/ssl/certs/ca-certificates.crt",                 // Debian, Ubuntu, Alpine, Arch, distroless
+    "/etc/pki/tls/certs/ca-bundle.crt",                   // RHEL, Amazon Linux
+    "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",  // Fedora
+    "/etc/ssl/ca-bundle.pem",                             // SUSE
+    "/etc/ssl/cert.pem"};
+
+// A statically linked OpenSSL knows only the paths of the distribution that built it. If those do not exist, and the
+// environment names no others, this falls back to the bundle of the running system.
+bool load_system_cas(SSL_CTX* context) {
+  const auto exists = [](const char* path) { return ::access(path, F_OK) == 0; };
+  const bool configured = std::getenv(X509_get_default_cert_file_env()) != nullptr ||
+                          std::getenv(X509_get_default_cert_dir_env()) != nullptr ||
+                          exists(X509_get_default_cert_file()) || exists(X509_get_default_cert_dir());
+  for (const char* bundle : kCaBundles)
+    if (!configured && exists(bundle)) return SSL_CTX_load_verify_locations(context, bundle, nullptr) == 1;
+  return SSL_CTX_set_default_verify_paths(context) == 1;
+}
+
+// A copy of OpenSSL inside the application overrides ours. With another major version, which the top four bits hold,
+// objects would pass between two incompatible libraries.
+bool has_compatible_openssl() {
+  return OpenSSL_version_num() >> 28 == static_cast<unsigned long>(OPENSSL_VERSION_NUMBER) >> 28;
+}
+
+}  // namespace
+
+void TlsContext::Free::operator()(SSL_CTX* context) const {
+  SSL_CTX_free(context);
+}
+
+std::vector<long long> TlsContext::signature() const {
+  std::vector<long long> signature;
+  for (const auto* path : {&options_.ca_file, &options_.certificate_file, &options_.key_file}) {
+    struct stat file {};
+    if (path->empty() || stat(path->c_str(), &file) != 0) file = {};
+    signature.insert(
+        signature.end(),
+        {static_cast<long long>(file.st_dev), static_cast<long long>(file.st_ino),
+         static_cast<long long>(file.st_size), static_cast<long long>(file.st_mtim.tv_sec),
+         static_cast<long long>(file.st_mtim.tv_nsec), static_cast<long long>(file.st_ctim.tv_sec),
+         static_cast<long long>(file.st_ctim.tv_nsec)});
+  }
+  return signature;
+}
+
+expected<TlsContext::Context, std::string> TlsContext::make() const {
+  if (!has_compatible_openssl())
+    return unexpected<std::string>(std::string("this program uses ") + OpenSSL_version(OPENSSL_VERSION) +
+                                   ", but redlock was built against " OPENSSL_VERSION_TEXT
+                                   "; rebuild redlock against the program's version of OpenSSL");
+  ERR_clear_error();
+  const auto failed = [](const std::string& what) { return unexpected<std::string>(what + openssl_says()); };
+  Context context(SSL_CTX_new(TLS_client_method()));
+  SSL_CTX* const raw = context.get();
+  if (raw == nullptr || SSL_CTX_set_min_proto_version(raw, TLS1_2_VERSION) != 1)
+    return failed("cannot initialize OpenSSL");
+  SSL_CTX_set_options(raw, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION);
+  SSL_CTX_set_session_cache_mode(raw, SSL_SESS_CACHE_OFF);
+  // Without this callback, OpenSSL would ask for a passphrase on the terminal.
+  SSL_CTX_set_default_passwd_cb(raw, [](char*, int, int, void*) { return 0; });
+
+  const auto& ca = options_.ca_file;
+  if (options_.verify && ca.empty() && !load_system_cas(raw))
+    return failed("cannot read the system's CA certificates; specify a CA file with " +
+                  options::setting_name("tls.ca_file"));
+  if (!ca.empty() && SSL_CTX_load_verify_locations(raw, ca.c_str(), nullptr) != 1)
+    return failed("no certificate in " + options::setting_name("tls.ca_file") + " '" + ca +
+                  "'; expected a CA certificate in PEM format");
+  const auto& certificate = options_.certificate_file;
+  if (certificate.empty()) return context;
+  if (SSL_CTX_use_certificate_chain_file(raw, certificate.c_str()) != 1)
+    return failed("no certificate in " + options::setting_name("tls.certificate_file") + " '" + certificate +
+                  "'; expected a client certificate in PEM format");
+  // This call also checks that key and certificate belong together.
+  if (SSL_CTX_use_PrivateKey_file(raw, options_.key_file.c_str(), SSL_FILETYPE_PEM) != 1)
+    return failed(options::setting_name("tls.key_file") + " '" + options_.key_file +
+                  "' must be the private key for " + options::setting_name("tls.certificate_file") +
+                  ", in PEM format without a passphrase");
+  return context;
+}
+
+expected<SSL_CTX*, std::string> TlsContext::current() {
+  // Read inode, size and time before the files themselves. If a file changes in between, they no longer fit
+  // it, and the next call reads the file again.
+  auto now = signature();
+  if (context_ && now == made_of_) return context_.get();
+  auto made = make();
+  if (!made) return unexpected<std::string>(std::move(made.error()));
+  context_ = std::move(*made);
+  made_of_ = std::move(now);
+  return context_.get();
+}
+
+}  // namespace redlock::net

@@ -1,0 +1,106 @@
+// Each line is: id ip:port@bus[,hostname[,...]] flags master ping pong epoch link slots...
+#include "lock/redis/cluster/cluster_view.h"
+
+#include <algorithm>
+
+#include "lock/redis/guard_wire.h"
+#include "lock/redis/info.h"
+
+namespace redlock::redis {
+namespace {
+
+constexpr std::size_t kMostMasters = 1000;  // the most that Redis recommends
+
+std::string_view take_until(std::string_view& text, char end) {
+  const std::string_view first = text.substr(0, text.find(end));
+  text.remove_prefix(std::min(first.size() + 1, text.size()));
+  return first;
+}
+
+NodeUrl::Endpoint read_member_address(std::string_view text) {
+  std::string_view ip_and_ports = take_until(text, ',');
+  const std::string_view ip_and_port = take_until(ip_and_ports, '@');
+  const std::string_view name = take_until(text, ',');
+  const auto colon = ip_and_port.rfind(':');
+  const auto port = parse_number<std::uint16_t>(ip_and_port.substr(colon + 1));
+  const std::string_view host = name.empty() ? ip_and_port.substr(0, colon) : name;
+  const bool fits = colon != std::string_view::npos && port.value_or(0) != 0 && host.size() <= 253 &&
+                    std::ranges::all_of(host, [](char c) { return c > ' ' && c <= '~'; });
+  return fits ? NodeUrl::Endpoint{std::string(host), *port} : NodeUrl::Endpoint{};
+}
+
+bool has_flag(std::string_view flags, std::string_view flag) {
+  while (!flags.empty())
+    if (take_until(flags, ',') == flag) return true;
+  return false;
+}
+
+bool read_slots(std::string_view text, ClusterView::Master& master) {
+  while (!text.empty()) {
+    std::string_view range = take_until(text, ' ');
+    if (range.starts_with('[')) continue;  // a slot that is moving still belongs to its old owner
+    const auto first = parse_number<std::uint16_t>(take_until(range, '-'));
+    const auto last = range.empty() ? first : parse_number<std::uint16_t>(range);
+    if (!first || !last) return false;
+    master.slots.emplace_back(*first, *last);
+  }
+  return true;
+}
+
+}  // namespace
+
+std::optional<ClusterView> read_cluster_view(std::string_view text) {
+  ClusterView view;
+  while (!text.empty()) {
+    std::string_view line = take_until(text, '\n');
+    if (line.ends_with('\r')) line.remove_suffix(1);
+    ClusterView::Master member;
+    member.id = parse_server_id(take_until(line, ' '));
+    member.address = read_member_address(take_until(line, ' '));
+    const std::string_view flags = take_until(line, ' ');
+    take_until(line, ' ');
+    const bool awaits_pong = take_until(line, ' ') != "0";
+    take_until(line, ' ');
+    member.epoch = parse_number<std::int64_t>(take_until(line, ' ')).value_or(-1);
+    const bool is_connected = take_until(line, ' ') == "connected";
+    // The flag alone stays for a while after a master has come back.
+    member.is_down = has_flag(flags, "fail") && (awaits_pong || !is_connected);
+    if (!member.id.known() || member.epoch < 0 || !read_slots(line, member)) return std::nullopt;
+    if (has_flag(flags, "myself")) view.self = member.id;
+    view.members.push_back(member.id);
+    if (has_flag(flags, "master") && !member.slots.empty()) view.masters.push_back(std::move(member));
+    if (view.masters.size() > kMostMasters) return std::nullopt;
+  }
+  std::ranges::sort(view.members);
+  return view.self.known() ? std::optional(std::move(view)) : std::nullopt;
+}
+
+const ClusterView::Master* ClusterView::owner_of(std::uint16_t slot) const {
+  for (const Master& master : masters)
+    for (const auto& [first, last] : master.slots)
+      if (first <= slot && slot <= last) return &master;
+  return nullptr;
+}
+
+core::Roster ClusterView::roster() const {
+  return {self, {masters.begin(), masters.end()}, members};
+}
+
+core::SlotView ClusterView::about(std::uint16_t slot, core::Instant asked) const {
+  core::SlotView view;
+  view.witness = self;
+  view.asked = asked;
+  view.masters = static_cast<int>(masters.size());
+  for (const Master& master : masters) {
+    view.is_master = view.is_master || master.id == self;
+    view.masters_digest.high += master.id.high;  // ids are random
+    view.masters_digest.low += master.id.low;
+  }
+  if (const Master* owner = owner_of(slot)) {
+    view.owner = owner->id;
+    view.epoch = owner->epoch;
+  }
+  return view;
+}
+
+}  // namespace redlock::redis

@@ -1,0 +1,120 @@
+// Turns typed requests into RESP, the protocol of Redis, and RESP into typed replies. An error reply becomes
+// a cause and a printable line. A reply that breaks the protocol ends the connection. Each kind of request
+// has its own code in requests/.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "lock/core/messages/request.h"
+
+namespace redlock::redis {
+
+// ---- requests --------------------------------------------------------------------------------------------
+
+// Returns how many replies the server will send. An acquire may consist of several commands.
+int replies_expected(const core::Request& request);
+
+class Script;
+// Returns the script that a request needs, or nullptr if it needs none.
+const Script* script_of(const core::Request& request);
+
+// An acquire sends SET, and then a script that creates the fencing token. If the server does not know the
+// script, it has still executed the SET. Then send the request that this function returns: it only creates
+// the token. Its reply answers the whole acquire.
+core::CountRequest count_alone(const core::AcquireRequest& acquire);
+
+// Appends a request's commands to `out`. A script is sent by its hash (EVALSHA), or in full (EVAL) if
+// `by_text` is set. If the last request was the same, its bytes are copied.
+class Encoder {
+ public:
+  void append(const core::Request& request, std::string_view key, bool by_text, std::string& out);
+
+ private:
+  core::Request last_request_;
+  std::string last_key_;
+  bool last_by_text_ = false;
+  std::string last_bytes_;
+};
+
+// Appends any command in RESP, given as its words. For a core::Request, use the Encoder.
+void append_command(std::string& out, const std::vector<std::string_view>& words);
+
+// ---- replies ---------------------------------------------------------------------------------------------
+
+// One reply from a server. RESP3 types other than push messages are converted to RESP2: a map becomes an array of twice
+// its length, a set an array, a verbatim string a plain one, a double or a big number a status, and a boolean 1 or 0.
+struct Value {
+  enum class Type : std::uint8_t {
+    nil,
+    status,
+    error,
+    integer,
+    bulk,
+    array,
+    push  // an unsolicited array, or the reply to SUBSCRIBE
+  };
+  Type type = Type::nil;
+  std::int64_t integer = 0;
+  std::string text;  // for the types status, error and bulk
+  std::vector<Value> items;
+};
+
+struct DecoderLimits {
+  std::size_t max_buffered_bytes = 1U << 20;  // for one incomplete reply
+  std::size_t max_bulk_bytes = 512U << 10;
+  std::size_t max_array_items = 4096;
+  std::size_t max_line_bytes = 16U << 10;
+  int max_depth = 4;
+};
+
+// Takes bytes as they arrive, and returns the values that hiredis parses from them.
+class Decoder {
+ public:
+  enum class Status : std::uint8_t { value, need_more, broken };
+
+  explicit Decoder(DecoderLimits limits = {});
+  ~Decoder();
+  Decoder(Decoder&&) noexcept;
+  Decoder& operator=(Decoder&&) noexcept;
+
+  // Adds bytes that have arrived. They are dropped if next() has returned `broken`.
+  void feed(std::string_view bytes);
+  // Takes the next complete value. If this returns `broken`, the connection must be closed. problem() then
+  // has the reason, in one printable line.
+  Status next(Value& out);
+  [[nodiscard]] const std::string& problem() const;
+
+ private:
+  struct Impl;
+  std::unique_ptr<Impl> impl_;
+};
+
+// ---- interpreting replies --------------------------------------------------------------------------------
+
+struct Interpreted {
+  core::Reply reply;
+  // What went wrong, as printable text from the server's reply. Empty if nothing did. A lock may be granted
+  // although the script for its fencing token failed. Then the text says why that script failed. After a
+  // ValueRequest that did not fail, it is the text that the script returned (lock/core/messages/value.h).
+  std::string text;
+  // True if the server does not know the script (NOSCRIPT). Then send the request once more, with the full
+  // text of the script. After an acquire, send count_alone() instead.
+  bool no_script = false;
+  bool protocol_error = false;  // the command cannot have this reply: the connection must be closed
+};
+
+// Reads the replies to a request. `values` must have replies_expected(request) elements.
+Interpreted interpret(const core::Request& request, const Value* values);
+
+// Returns the cause of an error reply, such as `authentication` for NOAUTH and WRONGPASS.
+Cause cause_of_error(std::string_view error_text);
+
+// Makes a server's text safe for a log: one line, printable ASCII, at most 200 characters.
+std::string clean_text(std::string_view text);
+
+}  // namespace redlock::redis

@@ -1,0 +1,382 @@
+// The server is not trusted, so every field is checked. If a field in a guard check is wrong, the votes that came with
+// the check do not count.
+#include "lock/redis/guard_wire.h"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+
+#include "lock/redis/info.h"
+
+namespace redlock::redis {
+namespace {
+
+constexpr core::Millis kLongest = std::chrono::hours(10000);
+// The error code that mend.lua returns as a receipt. The number of the lock space follows.
+constexpr std::string_view kReceipt = "REDLOCK_WATCH_";
+
+std::string hex(const core::ServerId& id) {
+  std::string text(32, '0');
+  std::array<char, 16> digits{};
+  const auto put = [&](std::uint64_t half, std::size_t at) {
+    const auto end = std::to_chars(digits.data(), digits.data() + digits.size(), half, 16).ptr;
+    const auto size = static_cast<std::size_t>(end - digits.data());
+    std::copy(digits.data(), end, text.begin() + static_cast<std::ptrdiff_t>(at + 16 - size));
+  };
+  put(id.high, 0);
+  put(id.low, 16);
+  return text;
+}
+
+// Removes the first word from `text`, and returns it.
+std::string_view word(std::string_view& text) {
+  const auto end = std::min(text.find(' '), text.size());
+  const auto first = text.substr(0, end);
+  text.remove_prefix(std::min(end + 1, text.size()));
+  return first;
+}
+
+// Returns the value of one line of INFO. `name` is "\n", the line's name and ":". `place` remembers where the
+// line was in this server's last reply, and it is nearly always still there. Otherwise the search begins a little
+// earlier, since the text before the line may be shorter now.
+std::string_view info_line(std::string_view info, std::string_view name, std::size_t& place) {
+  constexpr std::size_t kSlack = 40;
+  const bool is_in_place = place < info.size() && info.substr(place).starts_with(name);
+  auto at = is_in_place ? place : info.find(name, place - std::min(place, kSlack));
+  if (at == std::string_view::npos) at = info.find(name);
+  place = at == std::string_view::npos ? 0 : at;
+  if (at == std::string_view::npos)
+    return info_field(info, name.substr(1, name.size() - 2));  // the first line has no line feed before it
+  const auto value = info.substr(at + name.size());
+  return value.substr(0, std::min(value.find('\r'), value.find('\n')));
+}
+
+// Reads a line such as "errorstat_IOERR:count=3,...". A server leaves it out while the number is 0.
+std::int64_t first_count(std::string_view stats, std::string_view name) {
+  std::string_view line = info_field(stats, name);
+  line.remove_prefix(line.find('=') + 1);
+  return std::max(parse_number<std::int64_t>(line.substr(0, line.find(','))).value_or(0), std::int64_t{0});
+}
+
+// Only a slot of a cluster is asked for these sections (cluster/tagged.h). A server that has seen too many kinds of
+// errors stops counting them, so that a failure would not show.
+void read_migrations(std::string_view stats, std::size_t& place, core::Migrations& migrations) {
+  const auto errors = stats.find("# Errorstats");
+  if (errors == std::string_view::npos) return;
+  if (stats.find("# Commandstats") != std::string_view::npos)
+    migrations.calls = first_count(stats, "cmdstat_migrate");
+  migrations.failures = first_count(stats.substr(errors), "errorstat_IOERR");
+  migrations.connected = info_line(stats, "\nmigrate_cached_sockets:", place) != "0" ||
+                         stats.find("errorstat_ERRORSTATS_", errors) != std::string_view::npos;
+}
+
+// Azure Cache for Redis shows the real server, but no more than its role of the replication. Proxies that answer for
+// a server, and so hide its failovers, lack the replication id too, but have other lines.
+bool shows_only_role(std::string_view info) {
+  constexpr std::string_view kHead = "# Replication\r\nrole:";
+  const auto head = info.find(kHead);
+  if (head == std::string_view::npos) return false;
+  const auto end = info.find('\n', head + kHead.size());
+  return end != std::string_view::npos && (end + 1 == info.size() || info[end + 1] == '\r');
+}
+
+void read_facts(std::string_view replication, std::string_view stats, CheckMemory& memory,
+                core::Reading& reading) {
+  auto& places = memory.places;
+  const auto role = info_line(replication, "\nrole:", places[0]);
+  reading.master = role == "master";
+  const auto replicas = info_line(replication, "\nconnected_slaves:", places[1]);
+  reading.replicas = parse_number<std::uint16_t>(replicas).value_or(1);
+  reading.history = parse_server_id(info_line(replication, "\nmaster_replid:", places[2]));
+  if (!reading.history.known() && shows_only_role(replication)) reading.history = core::kHiddenHistory;
+  const auto second = info_line(replication, "\nmaster_replid2:", places[3]);
+  reading.was_replica = second.find_first_not_of('0') != std::string_view::npos;
+  const auto evicted = parse_number<std::int64_t>(info_line(stats, "\nevicted_keys:", places[4]));
+  if (role.empty() || !reading.history.known() || !evicted || *evicted < 0)
+    reading.failed = Cause::unverified;
+  reading.lost = evicted.value_or(0);
+  if (memory.may_be_slot) read_migrations(stats, places[5], reading.migrations);
+}
+
+void read_mark(const Value& value, CheckMemory& memory, core::Reading& reading) {
+  if (value.type == Value::Type::nil) return;
+  const auto& mark = memory.mark.parse(value.text);
+  reading.mark_state = mark ? core::MarkState::present : core::MarkState::garbled;
+  if (mark) reading.mark = *mark;
+}
+
+std::string format_settings(const core::DeploymentSettings& settings) {
+  return std::to_string(settings.nodes) + ' ' + std::to_string(settings.max_ttl.count()) + ' ' +
+         std::string(settings.deployment.view());
+}
+
+bool is_error(const Value& value) {
+  return value.type == Value::Type::error;
+}
+
+bool text_or_nil(const Value& value) {
+  return value.type == Value::Type::bulk || value.type == Value::Type::nil;
+}
+
+// For a server with a `volatile-*` policy. Before version 7, the errors of scripts are not counted; nor are they on a
+// server that has seen too many kinds of errors.
+void read_receipts(std::string_view server, std::string_view errors, core::Verification& found) {
+  const std::string_view version = info_field(server, "redis_version");
+  const bool keeps_receipts = parse_number<int>(version.substr(0, version.find('.'))).value_or(0) >= 7 &&
+                              errors.starts_with("# Errorstats") &&
+                              errors.find("errorstat_ERRORSTATS_") == std::string_view::npos;
+  if (!keeps_receipts && found.reading.history != core::kHiddenHistory) return;
+  found.evicts = false;
+  found.eviction = keeps_receipts ? core::Eviction::watched : core::Eviction::counted;
+  found.receipted_spaces = receipted_spaces(errors);
+}
+
+std::string format_receipt(const std::optional<core::Receipt>& receipt) {
+  if (!receipt) return {};
+  return std::string(kReceipt) + std::to_string(receipt->space) + ' ' + std::to_string(receipt->evicted);
+}
+
+}  // namespace
+
+core::ServerId parse_server_id(std::string_view text) {
+  core::ServerId id;
+  if (text.size() < 32) return id;
+  const auto half = [&](std::size_t at) {
+    std::uint64_t value = 0;
+    const char* const end = text.data() + at + 16;
+    const auto result = std::from_chars(text.data() + at, end, value, 16);
+    return result.ec == std::errc{} && result.ptr == end ? value : 0;
+  };
+  id.high = half(0);
+  id.low = half(16);
+  return id;
+}
+
+std::string format_mark(const core::Mark& mark) {
+  std::string text(kWireVersion);
+  const auto add = [&](std::string_view part) { (text += ' ') += part; };
+  add(hex(mark.server));
+  add(hex(mark.history));
+  add(format_settings(mark.settings));
+  add(std::to_string(mark.lost));
+  return text;
+}
+
+const std::optional<core::Mark>& MarkMemory::parse(std::string_view text) {
+  if (text_ != text) {
+    mark_ = parse_mark(text);
+    text_ = text;
+  }
+  return mark_;
+}
+
+std::optional<core::Mark> parse_mark(std::string_view text) {
+  const std::string_view whole = text;
+  if (word(text) != kWireVersion) return std::nullopt;
+  core::Mark mark;
+  mark.server = parse_server_id(word(text));
+  mark.history = parse_server_id(word(text));
+  const auto nodes = parse_number<std::uint8_t>(word(text));
+  const auto max_ttl = parse_number<std::int64_t>(word(text));
+  const auto deployment = word(text);
+  const auto evicted = parse_number<std::int64_t>(word(text));
+  const bool fits = mark.server.known() && mark.history.known() && nodes && *nodes >= 1 && max_ttl &&
+                    *max_ttl >= 1 && *max_ttl <= kLongest.count() && core::Deployment::fits(deployment) &&
+                    evicted && *evicted >= 0;
+  if (!fits) return std::nullopt;
+  mark.settings = {*nodes, core::Millis{*max_ttl}, core::Deployment(deployment)};
+  mark.lost = *evicted;
+  if (format_mark(mark) != whole) return std::nullopt;  // no client writes a mark in this form
+  return mark;
+}
+
+void append_joined_info(std::string& out) {
+  append_command(out, {"INFO", "replication", "stats"});
+}
+
+Sections sections_of(const Value& answer) {
+  const bool both = answer.type == Value::Type::bulk && !info_field(answer.text, "role").empty() &&
+                    !info_field(answer.text, "evicted_keys").empty();
+  return both ? Sections::joined : Sections::apart;
+}
+
+std::string_view check_commands(Sections sections) {
+  const auto make = [](Sections how) {
+    std::string out;
+    append_command(out, {"MGET", kGuardKey, kSettlingKey});
+    append_command(out, {"TIME"});
+    if (how == Sections::joined) {
+      append_joined_info(out);
+    } else {
+      append_command(out, {"INFO", "replication"});
+      append_command(out, {"INFO", "stats"});
+    }
+    return out;
+  };
+  static const std::string& apart = *new std::string(make(Sections::apart));
+  static const std::string& joined = *new std::string(make(Sections::joined));
+  return sections == Sections::joined ? joined : apart;
+}
+
+std::string_view verification_commands() {
+  static const std::string& commands = *new std::string([] {
+    std::string out(check_commands(Sections::apart));
+    append_command(out, {"INFO", "server"});
+    append_command(out, {"INFO", "memory"});
+    append_command(out, {"GET", kVotersKey});
+    append_command(out, {"INFO", "errorstats"});
+    append_command(out, {"GET", kSettlingKey});
+    return out;
+  }());
+  return commands;
+}
+
+std::optional<core::Micros> read_time(const Value& value) {
+  if (value.type != Value::Type::array || value.items.size() != 2) return std::nullopt;
+  const auto seconds = parse_number<std::int64_t>(value.items[0].text);
+  const auto micros = parse_number<std::int64_t>(value.items[1].text);
+  constexpr std::int64_t kMostSeconds = 1LL << 40U;
+  if (!seconds || !micros || *seconds < 0 || *seconds > kMostSeconds || *micros < 0 || *micros >= 1000000)
+    return std::nullopt;
+  return core::Micros{*seconds * 1000000 + *micros};
+}
+
+// Reads the replies to a check. If the node is settling, the key `redlock:settling` contains the time at
+// which that ends, in ms on the node's clock.
+std::optional<core::Reading> read_check(const Value* values, Sections sections, CheckMemory& memory) {
+  core::Reading reading;
+  const int replies = check_replies(sections);
+  for (int i = 0; i < replies && reading.failed == Cause::none; ++i)
+    if (is_error(values[i])) reading.failed = cause_of_error(values[i].text);
+  const auto& keys = values[0];
+  const auto& time = values[1];
+  const auto& info = values[2];
+  const auto& stats = values[replies - 1];
+  const auto fits = [](const Value& value, bool as_asked) { return as_asked || is_error(value); };
+  const bool all_fit = fits(keys, keys.type == Value::Type::array && keys.items.size() == 2 &&
+                                      text_or_nil(keys.items[0]) && text_or_nil(keys.items[1])) &&
+                       fits(time, time.type == Value::Type::array && time.items.size() == 2) &&
+                       fits(info, info.type == Value::Type::bulk) &&
+                       fits(stats, stats.type == Value::Type::bulk);
+  if (!all_fit) return std::nullopt;
+  if (reading.failed != Cause::none) return reading;
+  const auto node_time = read_time(time);
+  if (!node_time) return std::nullopt;
+  reading.node_time = *node_time;
+  read_mark(keys.items[0], memory, reading);
+  reading.settling = keys.items[1].type == Value::Type::bulk;
+  if (reading.settling) {
+    const auto end = core::Millis{parse_number<std::int64_t>(keys.items[1].text).value_or(0)};
+    const auto now = std::chrono::floor<core::Millis>(reading.node_time);
+    reading.settling_left = end > now ? std::min(end - now, kLongest) : core::Millis{0};
+  }
+  read_facts(info.text, stats.text, memory, reading);
+  return reading;
+}
+
+std::optional<core::Reading> read_check(const Value* values, Sections sections) {
+  CheckMemory none;
+  return read_check(values, sections, none);
+}
+
+std::vector<std::uint32_t> receipted_spaces(std::string_view errors) {
+  std::vector<std::uint32_t> spaces;
+  for (auto at = errors.find(kReceipt); at != std::string_view::npos; at = errors.find(kReceipt)) {
+    errors.remove_prefix(at + kReceipt.size());
+    if (const auto space = parse_number<std::uint32_t>(errors.substr(0, errors.find(':'))))
+      spaces.push_back(*space);
+  }
+  return spaces;
+}
+
+std::optional<core::Verification> read_verification(const Value* values) {
+  const auto reading = read_check(values, Sections::apart);
+  if (!reading) return std::nullopt;
+  core::Verification found;
+  found.reading = *reading;
+  const Value* const end = values + kCheckReplies + 2;  // the commands from here on may fail
+  for (const Value* value = values + kCheckReplies; value != end; ++value)
+    if (!is_error(*value) && value->type != Value::Type::bulk) return std::nullopt;
+  found.voters = read_voters(*end);  // an ACL may forbid this key; locks work all the same
+  if (const Value* const refusal = std::find_if(values, end, is_error); refusal != end) {
+    found.reading.failed = cause_of_error(refusal->text);
+    return found;
+  }
+  found.server = parse_server_id(info_field(values[kCheckReplies].text, "run_id"));
+  const std::string_view memory = values[kCheckReplies + 1].text;
+  const auto policy = info_field(memory, "maxmemory_policy");
+  const auto bound = parse_number<std::uint64_t>(info_field(memory, "maxmemory"));
+  found.evicts = policy != "noeviction" && bound.value_or(1) != 0;
+  const auto evicted = parse_number<std::int64_t>(info_field(values[3].text, "evicted_keys"));
+  if (found.evicts && policy.starts_with("volatile-") && text_or_nil(end[2])) {
+    read_receipts(values[kCheckReplies].text, end[1].text, found);
+    found.receipt.evicted = evicted.value_or(0);
+    // The receipt may be that of a settling which began after the check.
+    if (end[2].type == Value::Type::bulk) found.reading.settling = true;
+  }
+  const std::array<bool, core::kInfoLines.size()> is_there = {!info_field(values[2].text, "role").empty(),
+                                                              reading->history.known(),
+                                                              evicted.value_or(-1) >= 0,
+                                                              found.server.known(),
+                                                              bound.has_value(),
+                                                              !policy.empty()};
+  for (std::size_t i = 0; i < is_there.size(); ++i)
+    if (!is_there[i]) found.missing.add(static_cast<core::InfoLine>(i));
+  if (!found.missing.empty()) found.reading.failed = Cause::unverified;
+  return found;
+}
+
+void append_mend(std::string& out, const core::GuardOrder& order, bool reconfigure) {
+  const std::string mark = format_mark(order.mark);
+  const std::string nodes = std::to_string(order.mark.settings.nodes);
+  const std::string max_ttl = std::to_string(order.mark.settings.max_ttl.count());
+  const std::string grace = std::to_string(order.grace.count());
+  const std::string expected = order.expected == core::Mark{} ? "" : format_mark(order.expected);
+  const std::string_view what = reconfigure                       ? "reconfigure"
+                                : !order.settle                   ? "remark"
+                                : order.why == core::Why::again   ? "again"
+                                : order.why == core::Why::endless ? "endless"
+                                : order.why == core::Why::repair  ? "repair"
+                                                                  : "settle";
+  append_command(out, {"EVAL", mend_script().text(), "2", kGuardKey, kSettlingKey, mark, what, nodes, max_ttl,
+                       order.mark.settings.deployment.view(), grace, expected, order.voters,
+                       format_receipt(order.receipt)});
+}
+
+void append_voters(std::string& out, const core::Voters::Write& write) {
+  append_command(out, {"EVAL", voters_script().text(), "1", kVotersKey, write.expected, write.text});
+}
+
+std::optional<std::string> read_voters(const Value& value) {
+  if (!text_or_nil(value)) return std::nullopt;
+  return value.text;
+}
+
+void append_trim(std::string& out, std::string_view key, const core::DeploymentSettings& ours) {
+  append_command(out, {"EVAL", trim_script().text(), "1", key,
+                       std::to_string(core::longest_life(ours.max_ttl).count()), format_settings(ours)});
+}
+
+void append_init(std::string& out, const core::Mark& mark, std::string_view instead_of,
+                 const std::optional<core::Receipt>& receipt) {
+  append_command(out, {"EVAL", mend_script().text(), "2", kGuardKey, kSettlingKey, format_mark(mark), "init",
+                       "", "", "", "", instead_of, "", format_receipt(receipt)});
+}
+
+std::optional<core::MendResult> read_mend(const Value& value) {
+  if (is_error(value))
+    return value.text.starts_with(kReceipt) ? core::MendResult::done : core::MendResult::failed;
+  if (value.type != Value::Type::integer) return std::nullopt;
+  switch (value.integer) {
+    case 1:
+      return core::MendResult::done;
+    case 0:
+      return core::MendResult::unneeded;
+    case -1:
+      return core::MendResult::mismatched;
+    default:
+      return std::nullopt;
+  }
+}
+
+}  // namespace redlock::redis

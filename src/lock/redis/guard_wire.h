@@ -1,0 +1,112 @@
+// The guard's commands, and how to read the replies to them. lock/core/guard/guard_facts.h explains what they mean. Each
+// write that asks a node for votes ends with a *check*: commands that read whether the node may have
+// forgotten locks. Their bytes are always the same, so they are made only once.
+#pragma once
+
+#include <array>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "lock/core/guard/guard.h"
+#include "lock/core/guard/guard_facts.h"
+#include "lock/core/guard/voters.h"
+#include "lock/redis/codec.h"
+#include "lock/redis/scripts.h"
+
+namespace redlock::redis {
+
+inline constexpr std::string_view kGuardKey = "redlock:guard";
+inline constexpr std::string_view kSettlingKey = "redlock:settling";
+// The node's copy of the list of the nodes that vote (lock/core/guard/voter_list.h).
+inline constexpr std::string_view kVotersKey = "redlock:voters";
+// The version of the format. The guard's mark and hand-over messages begin with it.
+inline constexpr std::string_view kWireVersion = "redlock1";
+
+// ---- check: MGET guard settling, TIME, INFO replication, INFO stats ---------------------------------------
+//
+// A check needs two sections of INFO. Redis 7 can return both for one command, which costs a fifth less.
+// Older servers reply to that command with a syntax error. So the client tries it once on each connection.
+
+enum class Sections : std::uint8_t { apart, joined };
+void append_joined_info(std::string& out);
+Sections sections_of(const Value& answer);
+
+inline constexpr int kCheckReplies = 4;  // with a separate command for each section of INFO
+constexpr int check_replies(Sections sections) {
+  return sections == Sections::joined ? kCheckReplies - 1 : kCheckReplies;
+}
+std::string_view check_commands(Sections sections);
+
+// Parses marks, and keeps the last one. A node's mark hardly ever changes, and comparing its text costs a
+// tenth of parsing it.
+class MarkMemory {
+ public:
+  const std::optional<core::Mark>& parse(std::string_view text);
+
+ private:
+  std::string text_;  // the text of mark_; at first both are empty
+  std::optional<core::Mark> mark_;
+};
+
+// Remembers where the needed lines were in one server's last reply to INFO, so that the next reply is read
+// faster. This never changes the result, since no server repeats a line.
+struct CheckMemory {
+  MarkMemory mark;
+  std::array<std::size_t, 6> places{};  // where each line of INFO was in the last reply
+  bool may_be_slot = true;              // only the replies of a cluster's slot tell of migrations
+};
+
+// Reads the replies to a check. Returns nothing on a protocol error: the connection must then be closed. The
+// caller must set the times `sent` and `received` in the result.
+std::optional<core::Reading> read_check(const Value* values, Sections sections, CheckMemory& memory);
+// Does the same, but remembers nothing for the next check.
+std::optional<core::Reading> read_check(const Value* values, Sections sections);
+
+// Reads the reply to TIME. Returns nothing if the value is not such a reply.
+std::optional<core::Micros> read_time(const Value& value);
+
+// ---- verification: a check, INFO server, INFO memory, GET voters, INFO errorstats, GET settling -----------
+
+inline constexpr int kVerificationReplies = kCheckReplies + 5;
+std::string_view verification_commands();
+// Returns the lock spaces whose receipts appear in this INFO text.
+std::vector<std::uint32_t> receipted_spaces(std::string_view errors);
+// The caller must set `receipt.space` in the result.
+std::optional<core::Verification> read_verification(const Value* values);
+
+// ---- mending ---------------------------------------------------------------------------------------------
+
+// Appends the script that carries out `order`: it makes the node settle, or only replaces its mark. The
+// script has one reply. It leaves a mark with other deployment settings unchanged, unless `reconfigure` is
+// set.
+void append_mend(std::string& out, const core::GuardOrder& order, bool reconfigure = false);
+// Appends a script that marks the node ready without settling. The script does so only if the guard's key
+// still has the value `instead_of`. If `instead_of` is empty, there must be no such key.
+void append_init(std::string& out, const core::Mark& mark, std::string_view instead_of,
+                 const std::optional<core::Receipt>& receipt = {});
+// Returns nothing on a protocol error.
+std::optional<core::MendResult> read_mend(const Value& value);
+
+// Appends a script that replaces the node's list of the nodes that vote. Its one reply is the list that is
+// stored afterwards.
+void append_voters(std::string& out, const core::Voters::Write& write);
+// Returns nothing if the node answered with an error.
+std::optional<std::string> read_voters(const Value& value);
+
+// src/lock/redis/scripts/mend.lua, trim.lua and voters.lua describe the arguments and replies.
+const Script& mend_script();
+const Script& trim_script();
+const Script& voters_script();
+void append_trim(std::string& out, std::string_view key, const core::DeploymentSettings& ours);
+
+// ---- the mark as text ------------------------------------------------------------------------------------
+
+std::string format_mark(const core::Mark& mark);
+std::optional<core::Mark> parse_mark(std::string_view text);
+// Reads the id of a server, 32 hexadecimal digits, as two numbers. If a half contains any other character,
+// its number is 0. If the text is shorter, both numbers are 0.
+core::ServerId parse_server_id(std::string_view text);
+
+}  // namespace redlock::redis

@@ -1,0 +1,54 @@
+#include "lock/redis/release_batch.h"
+
+#include <utility>
+
+#include "lock/core/base/assert.h"
+#include "lock/redis/resp.h"
+#include "lock/redis/scripts.h"
+
+namespace redlock::redis {
+
+void ReleaseBatch::add(const core::RemoveRequest& request, std::string_view key) {
+  if (size_++ == 0) first_ = request;
+  REDLOCK_ASSERT(size_ <= core::kMaxBatch && request.waiter == first_.waiter);
+  append_word(keys_, key);
+  tokens_ += std::string_view(TokenDigits(request.token));
+}
+
+void ReleaseBatch::append(bool by_text, std::string& out) const {
+  const auto append_all = [&](const auto&... words) { (append_word(out, words), ...); };
+  const Script& script = release_batch_script();
+  append_header(out, '*', 3 + size_ + 5);
+  append_all(by_text ? "EVAL" : "EVALSHA", by_text ? script.text() : script.sha1(),
+             Digits(static_cast<std::int64_t>(size_)));
+  out += keys_;
+  append_all(tokens_, WaiterDigits(first_.waiter), Digits(first_.proposal), Digits(first_.max_ttl), "1");
+}
+
+void ReleaseBatch::clear() {
+  keys_.clear();
+  tokens_.clear();
+  size_ = 0;
+}
+
+std::optional<BatchResults> read_release_batch(const Value& reply, std::size_t size) {
+  constexpr int kFailed = -2;
+  BatchResults results;
+  if (reply.type == Value::Type::error) return results;
+  if (reply.type != Value::Type::array || reply.items.size() % 2 != 0) return std::nullopt;
+  results.fill(int{kDone});
+  for (std::size_t i = 0; i < reply.items.size(); i += 2) {
+    const Value& position = reply.items[i];
+    const Value& result = reply.items[i + 1];
+    if (position.type != Value::Type::integer || position.integer < 1 ||
+        std::cmp_greater(position.integer, size))
+      return std::nullopt;
+    if (result.type != Value::Type::integer || result.integer < kFailed || result.integer > kDone)
+      return std::nullopt;
+    results[static_cast<std::size_t>(position.integer - 1)] =
+        result.integer == kFailed ? std::nullopt : std::optional(static_cast<int>(result.integer));
+  }
+  return results;
+}
+
+}  // namespace redlock::redis

@@ -1,0 +1,45 @@
+// A reply that take_over.lua cannot have sent is a protocol error.
+#include "lock/redis/take_over.h"
+
+#include <algorithm>
+
+#include "lock/redis/scripts.h"
+
+namespace redlock::redis {
+
+void append_take_over(std::string& out, std::string_view key, const TakeOver& request) {
+  const std::string token = request.token.to_string();
+  const std::string ttl = std::to_string(request.ttl.count());
+  std::vector<std::string_view> words = {"EVAL", take_over_script().text(), "1", key, token, ttl};
+  words.insert(words.end(), request.owners.begin(), request.owners.end());
+  append_command(out, words);
+}
+
+TakenOver read_take_over(const Value& value) {
+  using Type = Value::Type;
+  TakenOver result;
+  if (value.type == Type::error) {
+    result.cause = cause_of_error(value.text);
+    result.text = clean_text(value.text);
+    return result;
+  }
+  const auto& items = value.items;
+  const bool right = value.type == Type::array && items.size() == 4 && items[0].type == Type::integer &&
+                     items[0].integer >= 0 && items[0].integer <= 2 && items[1].type == Type::bulk &&
+                     items[2].type == Type::bulk && items[3].type == Type::integer && items[3].integer >= -2;
+  if (!right) {
+    result.cause = Cause::protocol;
+    result.text = "unexpected reply";
+    return result;
+  }
+  result.done = items[0].integer != 0;
+  result.of_agent = items[0].integer == 2;
+  result.type = items[1].text;
+  result.owner = items[2].text;
+  // Limit the life, since the server may claim any number. The caller waits for this time, and may use it for
+  // the life of its own keys.
+  result.life = std::min(core::Millis{items[3].integer}, core::Millis{std::chrono::hours(10000)});
+  return result;
+}
+
+}  // namespace redlock::redis

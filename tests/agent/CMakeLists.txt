@@ -1,0 +1,23 @@
+# Tests of the agent. Those in commands/ start real agents and servers, and talk to them like a Redis client.
+redlock_test(keeper_test GROUP quick FOLDERS keeper LINK redlock_keeper)
+if(redlock_with_agent)
+  redlock_test(agent_test GROUP quick FOLDERS server LINK redlock_agent)
+endif()
+
+# The agent's many processes take long with sanitizers.
+if(redlock_with_agent AND TARGET redlock_program AND NOT REDLOCK_SANITIZE)
+  file(GLOB files CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" commands/test_*.py)
+  foreach(file IN LISTS files)
+    string(REGEX REPLACE "commands/test(.*)\\.py" "agent\\1" name ${file})
+    redlock_python_test(${name} GROUP main SECONDS 30 FILE ${file} NEEDS redlock_program
+      ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
+  endforeach()
+  redlock_python_test(soak_cluster GROUP soak SECONDS 75 FILE commands/soak_cluster.py NEEDS redlock_program
+    ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
+  redlock_python_test(soak_holders GROUP soak SECONDS 700 FILE commands/soak_holders.py NEEDS redlock_program
+    ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
+  redlock_python_test(soak_long_locks GROUP soak SECONDS 400 FILE commands/soak_long_locks.py NEEDS redlock_program
+    ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
+  redlock_python_test(soak_credentials GROUP soak SECONDS 125 FILE commands/soak_credentials.py NEEDS redlock_program
+    ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
+endif()

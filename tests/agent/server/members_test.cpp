@@ -1,0 +1,116 @@
+// Tests locks whose values are hashes and sorted sets, and what follows a release: signals and messages.
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <limits>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "agent/keeper/commands/transaction.h"
+#include "agent/keeper/state/number.h"
+
+namespace redlock::keeper {
+namespace {
+
+class AgentMembers : public testing::Test {
+ protected:
+  using Type = Contents::Type;
+
+  // Without contents, the lock is one of the library.
+  Transaction holding(const std::optional<Contents>& contents) {
+    KeyState& state = states_["k"] = {KeyState::Kind::held, {1, 2}, {}, Millis{5000}};
+    if (contents) state.value = stored_text(*contents);
+    Transaction transaction(states_, 0, std::chrono::seconds(1000));
+    transaction.is_in_script = true;
+    return transaction;
+  }
+  static Contents with_member(Type type) { return {type, "", {{"me", "1"}}}; }
+  // Returns why the commands are refused; empty if they are not.
+  static std::string refusal(Transaction transaction, const std::vector<Words>& commands) {
+    for (const Words& words : commands) transaction.execute(words);
+    static_cast<void>(transaction.changes());
+    return transaction.fault().value_or("");
+  }
+
+  States states_;
+};
+
+TEST_F(AgentMembers, EveryValueIsStoredAsItself) {
+  const Contents hash{Type::hash, "", {{"2:a", ""}, {std::string(1, '\0'), "1:"}}};
+  for (const Contents& contents :
+       {hash, Contents{Type::string, stored_text(hash)}, Contents{Type::signal, "1"}})
+    EXPECT_EQ(read_contents(stored_text(contents)), contents);
+  EXPECT_EQ(stored_text({Type::string, "me"}), "me");
+}
+
+TEST_F(AgentMembers, SecondOwnerIsRefusedByName) {
+  const auto npos = std::string::npos;
+  EXPECT_NE(refusal(holding(with_member(Type::hash)), {{"HGET", "k", "me"}, {"HSET", "k", "you", "1"}})
+                .find("PERMITS"),
+            npos);
+  EXPECT_NE(refusal(holding(with_member(Type::sorted_set)), {{"ZCARD", "k"}, {"ZADD", "k", "1", "you"}})
+                .find("PERMITS"),
+            npos);
+  EXPECT_NE(refusal(holding({}), {{"HINCRBY", "k", "me", "1"}}).find("PERMITS"), npos);
+  EXPECT_EQ(
+      refusal(holding(with_member(Type::sorted_set)), {{"ZSCORE", "k", "me"}, {"ZADD", "k", "1", "flag"}}),
+      "");
+}
+
+TEST_F(AgentMembers, OwnerIsNotRemovedByTheAgentsClock) {
+  for (const bool reads_clock : {false, true}) {
+    auto one = holding(with_member(Type::sorted_set));
+    if (reads_clock) one.execute({"TIME"});
+    EXPECT_EQ(one.execute({"ZREMRANGEBYSCORE", "k", "-inf", "1000000"}), Reply::integer(reads_clock ? 0 : 1));
+    EXPECT_EQ(one.changes().size(), reads_clock ? 0U : 1U);
+  }
+}
+
+TEST_F(AgentMembers, RefusedClientIsToldToAskAgainSoon) {
+  const auto life_for = [](Transaction one, const std::string& owner) {
+    one.execute({"HEXISTS", "k", owner});
+    return one.execute({"PTTL", "k"}).number;
+  };
+  EXPECT_EQ(life_for(holding(with_member(Type::hash)), "me"), 5000);
+  EXPECT_EQ(life_for(holding(with_member(Type::hash)), "you"), 1000);
+  EXPECT_EQ(life_for(holding({}), "you"), 100);
+}
+
+TEST_F(AgentMembers, SignalAndMessageFollowTheRelease) {
+  auto one = holding(Contents{Type::string, "me"});
+  for (const Words& words : {Words{"DEL", "s"},
+                             {"LPUSH", "s", "1"},
+                             {"PEXPIRE", "s", "1000"},
+                             {"DEL", "k"},
+                             {"PUBLISH", "c", "free"}})
+    one.execute(words);
+  EXPECT_EQ(one.changes().size(), 1U);
+  EXPECT_TRUE(one.wanted().empty());
+  EXPECT_EQ(one.signals(), (std::vector<Change>{{Change::Kind::take, "s", "1", Millis{1000}}}));
+  EXPECT_EQ(one.messages(), (std::vector<Message>{{"c", "free"}}));
+}
+
+TEST_F(AgentMembers, ListGivesNoLock) {
+  const std::vector<Words> scripts[] = {{{"LPUSH", "s", "1"}},
+                                        {{"LPUSH", "k", "x"}, {"LPOP", "k"}, {"SET", "k", "thief", "NX"}},
+                                        {{"SET", "s", "me", "NX"}, {"LPUSH", "s", "1"}, {"DEL", "k"}},
+                                        {{"SET", "other", "me", "NX"}, {"LPUSH", "s", "1"}, {"DEL", "s2"}}};
+  for (const auto& commands : scripts)
+    EXPECT_NE(refusal(holding({}), commands).find("the list"), std::string::npos) << commands.size();
+}
+
+TEST_F(AgentMembers, OnlyQuestionsAboutTheServerMayBeCaught) {
+  EXPECT_EQ(refusal(holding({}), {{"INFO", "replication"}}), "");
+  EXPECT_NE(refusal(holding({}), {{"SADD", "readers", "me"}}), "");
+}
+
+TEST(Members, ScoresAreDecimalFractionsAndNothingElse) {
+  EXPECT_EQ(read_number<double>("-1.5e3"), -1500.0);
+  EXPECT_EQ(read_number<double>("inf"), std::numeric_limits<double>::infinity());
+  for (const char* text : {"", " 1", "1 ", "+1", "0x10", "1,5", "1e999"})
+    EXPECT_FALSE(read_number<double>(text)) << text;
+}
+
+}  // namespace
+}  // namespace redlock::keeper

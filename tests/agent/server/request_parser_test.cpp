@@ -1,0 +1,63 @@
+// Tests how the agent reads commands: in any pieces, typed by people, and too large.
+#include "agent/server/request_parser.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace redlock::agent {
+namespace {
+
+struct Read {
+  std::vector<Words> commands;
+  std::string error;
+};
+
+Read read(std::string_view bytes, std::size_t piece) {
+  RequestParser parser;
+  Read result;
+  while (!bytes.empty()) {
+    parser.add(bytes.substr(0, piece));
+    bytes.remove_prefix(std::min(piece, bytes.size()));
+    for (;;) {
+      auto words = parser.next();
+      if (!words) {
+        result.error = words.error();
+        return result;
+      }
+      if (!*words) break;
+      result.commands.push_back(**words);
+    }
+  }
+  return result;
+}
+
+TEST(AgentRequests, CommandsArriveInAnyPieces) {
+  const std::string bytes("*3\r\n$3\r\nSET\r\n$1\r\na\r\n$4\r\n\0\r\n*\r\n*1\r\n$4\r\nPING\r\n", 44);
+  const std::vector<Words> expected{{"SET", "a", std::string("\0\r\n*", 4)}, {"PING"}};
+  for (std::size_t piece = 1; piece <= bytes.size(); ++piece) {
+    const Read found = read(bytes, piece);
+    EXPECT_EQ(found.commands, expected) << piece;
+    EXPECT_EQ(found.error, "");
+  }
+}
+
+TEST(AgentRequests, PeopleMayTypeLines) {
+  const Read found = read("ping\n\r\nSET  k \"a b\" PX 5\r\n", 100);
+  EXPECT_EQ(found.commands, (std::vector<Words>{{"ping"}, {"SET", "k", "a b", "PX", "5"}}));
+}
+
+TEST(AgentRequests, SizesAreRefusedBeforeTheirBytesCome) {
+  // Exact text: the agent reproduces Redis's protocol errors.
+  EXPECT_EQ(read("*2\r\n$3\r\nSET\r\n$1073741824\r\n", 100).error, "ERR Protocol error: invalid bulk length");
+  EXPECT_EQ(read("*1000000000\r\n", 100).error, "ERR Protocol error: invalid multibulk length");
+  EXPECT_EQ(read("*1\r\n$-5\r\n", 100).error, "ERR Protocol error: invalid bulk length");
+  EXPECT_EQ(read("*1\r\nPING\r\n", 100).error, "ERR Protocol error: expected '$'");
+  EXPECT_EQ(read(std::string(RequestParser::kLongestLine + 2, 'x'), 5000).error,
+            "ERR Protocol error: too big inline request");
+}
+
+}  // namespace
+}  // namespace redlock::agent

@@ -1,0 +1,120 @@
+// Tests the scripts of clients: their values, their errors, and what they cannot do.
+#include "agent/server/lua/script.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+#include "agent/server/lua/scripts.h"
+#include "tests/support/mentions.h"
+
+namespace redlock::agent {
+namespace {
+
+using keeper::States;
+using redlock::test::mentions;
+constexpr std::chrono::seconds kNow{1000};
+
+Reply run(const std::string& text, const States& states = {},
+          const std::vector<std::string>& arguments = {}) {
+  auto script = Script::compile(text);
+  if (!script) return Reply::error(script.error());
+  Transaction transaction(states, 0, kNow);
+  std::int64_t steps = Script::kMostSteps;
+  return (*script)->run(transaction, Words{"k"}, arguments, steps);
+}
+
+TEST(AgentScript, ValuesAreConvertedAsInRedis) {
+  EXPECT_EQ(run("return 3.99"), Reply::integer(3));
+  EXPECT_EQ(run("return 'a\\0b'"), Reply::bulk(std::string("a\0b", 3)));
+  EXPECT_EQ(run("return true"), Reply::integer(1));
+  EXPECT_EQ(run("return false"), Reply::nil());
+  EXPECT_EQ(run("return {1, 'two', {3}, nil, 4}"),
+            Reply::array({Reply::integer(1), Reply::bulk("two"), Reply::array({Reply::integer(3)})}));
+  EXPECT_EQ(run("return redis.status_reply('FINE')"), Reply::status("FINE"));
+  EXPECT_EQ(run("return redis.error_reply('ERR no')"), Reply::error("ERR no"));
+  EXPECT_EQ(run("return redis.call('GET', KEYS[1]) == false"), Reply::integer(1));
+  EXPECT_EQ(run("return type(redis.call('SET', KEYS[1], ARGV[1], 'PX', 5)['ok'])", {}, {"v"}),
+            Reply::bulk("string"));
+}
+
+TEST(AgentScript, ErrorsReachTheClientOrTheScript) {
+  // Exact text: the agent reproduces Redis's error.
+  EXPECT_EQ(run("return redis.call('GET')"), Reply::error("ERR wrong number of arguments for 'GET' command"));
+  EXPECT_EQ(run("return redis.pcall('GET')['err']"),
+            Reply::bulk("ERR wrong number of arguments for 'GET' command"));
+  EXPECT_TRUE(run("return 1 +").is_error());
+  EXPECT_TRUE(run("return nothing.at.all").is_error());
+  EXPECT_TRUE(run("return redis.call({})").is_error());
+  EXPECT_TRUE(run("\x1bLua").is_error());
+}
+
+TEST(AgentScript, CannotLeaveItsInterpreter) {
+  for (const std::string name : {"io", "os", "require", "package", "debug", "dofile", "loadfile", "load",
+                                 "loadstring", "getfenv", "setfenv", "coroutine", "string.dump"})
+    EXPECT_EQ(run("return " + name + " == nil"), Reply::integer(1)) << name;
+}
+
+// Each of these would stop all other clients for minutes.
+TEST(AgentScript, EndlessOnesAreEnded) {
+  for (const std::string text :
+       {"while true do end", "while true do pcall(function() while true do end end) end",
+        "local function f() return pcall(f) end while true do f() end", "return string.rep('', 1e12)",
+        "return string.rep('x', 1e9)", "return ('a'):rep(1e6):find('.-.-.-.-b')",
+        "local t = {} while true do t[#t + 1] = {} end", "local s = 'x' while true do s = s .. s end",
+        "local t = setmetatable({}, {__index = function(t, k) return t[k] end}) return t.x"})
+    EXPECT_TRUE(run(text).is_error()) << text;
+}
+
+TEST(AgentScript, AnswersThatRepeatALargeTextAreRefused) {
+  EXPECT_TRUE(run("local t = {('x'):rep(1e5)} for i = 1, 19 do t = {t, t} end return t").is_error());
+}
+
+TEST(AgentScript, JsonStaysWithinTheLimits) {
+  for (const char* script : {"local t = {} for i = 1, 60 do t = {t, t} end return cjson.encode(t)",
+                             "return cjson.decode('[' .. ('{},'):rep(3e5) .. '1]')"}) {
+    const Reply reply = run(script);
+    EXPECT_TRUE(reply.is_error()) << script;
+    EXPECT_TRUE(mentions(reply.text, {"ERR", "too large", "cjson"})) << script;
+  }
+  EXPECT_EQ(run("return #cjson.decode(cjson.encode(('x'):rep(65536)))"), Reply::integer(65536));
+  EXPECT_EQ(run("return cjson.new or cjson.encode_sparse_array"), Reply::nil());
+}
+
+TEST(AgentScript, RunThatTookTooMuchDoesNotHarmTheNext) {
+  const auto script =
+      Script::compile("kept = {} for i = 1, tonumber(ARGV[1]) do kept[i] = {} end return #kept");
+  const States none;
+  Transaction one(none, 0, kNow);
+  std::int64_t steps = Script::kMostSteps;
+  EXPECT_EQ((*script)->run(one, {}, Words{"20000"}, steps), Reply::integer(20000));
+  for (int i = 0; i < 2; ++i) EXPECT_TRUE((*script)->run(one, {}, Words{"1e9"}, steps).is_error());
+  EXPECT_LE(steps, 0);
+  EXPECT_TRUE((*script)->run(one, {}, Words{"20000"}, steps).is_error());
+  EXPECT_EQ((*script)->run(one, {}, Words{"3"}, steps), Reply::integer(3));
+}
+
+TEST(AgentScript, RunsDoNotSeeEachOther) {
+  const auto script = Script::compile("return {#KEYS, ARGV[1]}");
+  const States none;
+  Transaction one(none, 0, kNow);
+  std::int64_t steps = 0;
+  EXPECT_EQ((*script)->run(one, Words{"a", "b"}, Words{"x"}, steps),
+            Reply::array({Reply::integer(2), Reply::bulk("x")}));
+  EXPECT_EQ((*script)->run(one, {}, {}, steps), Reply::array({Reply::integer(0)}));
+}
+
+TEST(AgentScripts, AreFoundByTheirSha) {
+  Scripts scripts;
+  const auto added = scripts.add("return 1");
+  ASSERT_TRUE(added);
+  EXPECT_EQ(added->sha, "e0e1f9fabfc9d4800c877a703b823ac0578ff8db");
+  EXPECT_EQ(scripts.find("E0E1F9FABFC9D4800C877A703B823AC0578FF8DB"), added->script);
+  for (std::size_t i = 0; i < Scripts::kMost; ++i)
+    EXPECT_TRUE(scripts.add("return " + std::to_string(i + 2)));
+  EXPECT_EQ(scripts.find(added->sha), nullptr) << "the oldest is forgotten";
+}
+
+}  // namespace
+}  // namespace redlock::agent

@@ -1,0 +1,34 @@
+# Tests of the quorum lock.
+
+# ---- without a server
+
+# The layers without input and output have their own executable, so that mutants of the core compile nothing else.
+redlock_test(core_test GROUP quick LABELS computes FOLDERS core/* client client/nodes LINK redlock_client redlock_verify)
+redlock_test(threads_test GROUP quick LABELS threads FOLDERS net api/blocking LINK redlock::lock PkgConfig::hiredis)
+redlock_test(unit_test GROUP quick FOLDERS config redis LINK redlock::redlock PkgConfig::hiredis)
+# It replaces operator new to count allocations.
+redlock_test(memory_test GROUP quick OPTIMISED LABELS computes FOLDERS redis/memory LINK redlock_redis)
+
+# ---- with real and scripted Redis servers
+
+redlock_test(redis_test GROUP main SECONDS 10 LABELS redis threads FOLDERS api api/guard net/redis NEEDS static_end clock_shim
+  LINK redlock_fixtures redlock_verify)
+target_compile_definitions(redis_test PRIVATE REDLOCK_DOCS="${PROJECT_SOURCE_DIR}/docs"
+  REDLOCK_STATIC_END="$<TARGET_FILE:static_end>" REDLOCK_CLOCK_SHIM="$<TARGET_FILE:clock_shim>")
+target_link_options(redis_test PRIVATE LINKER:--wrap=uv_run) # api/lent_loop_test.cpp counts who runs the loop
+
+# The scripts on the nodes, and the simulator's model of them alongside a real server.
+redlock_test(scripts_test GROUP main SECONDS 40 LABELS redis FOLDERS redis/scripts NEEDS clock_shim LINK redlock_fixtures redlock_sim_world)
+target_compile_definitions(scripts_test PRIVATE REDLOCK_TRANSCRIPTS="${CMAKE_CURRENT_SOURCE_DIR}/redis/scripts/transcripts"
+  REDLOCK_CLOCK_SHIM="$<TARGET_FILE:clock_shim>")
+redlock_command_test(model_and_server_long GROUP seeds LABELS computes SECONDS 60 NEEDS scripts_test
+  ENVIRONMENT REDLOCK_TRUTH_STEPS=40000 REDLOCK_TRUTH_SEED=2 COMMAND $<TARGET_FILE:scripts_test> --gtest_filter=ModelAndServer.*)
+
+# The header of examples/ that drives a client's loop from GLib.
+pkg_check_modules(glib REQUIRED IMPORTED_TARGET glib-2.0)
+redlock_test(other_loops_test GROUP main LABELS redis FOLDERS api/other_loops LINK redlock_fixtures PkgConfig::glib)
+
+redlock_test(asio_test GROUP main LABELS threads FOLDERS api/asio LINK redlock_fixtures redlock_asio_flags)
+redlock_test(boost_asio_test GROUP packages FOLDERS api/asio LINK redlock_fixtures)
+target_compile_definitions(boost_asio_test PRIVATE REDLOCK_BOOST_ASIO=1)
+set_target_properties(boost_asio_test PROPERTIES EXCLUDE_FROM_ALL ON) # only `scripts/setup all` installs Boost

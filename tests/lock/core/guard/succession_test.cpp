@@ -1,0 +1,164 @@
+// When no other server can vote in a node's place (S12, C6), and when a slot's owner keeps voting under a new epoch (C7).
+#include "lock/core/guard/succession.h"
+
+#include "tests/lock/core/shorthand.h"
+
+namespace redlock::core::test {
+namespace {
+
+using namespace std::chrono_literals;
+
+class SuccessionTest : public testing::Test {
+ protected:
+  static constexpr Succession::Limits kLimits{30s, 12s, 10s};
+  static constexpr ServerId kOld{1, 1};
+  static constexpr ServerId kNew{2, 2};
+
+  static Reading settling(ServerId server, bool was_replica = false) {
+    Reading reading;
+    reading.history = reading.mark.server = server;
+    reading.was_replica = was_replica;
+    reading.settling = true;
+    return reading;
+  }
+  bool renews(const Reading& reading, Micros after) {
+    return succession.is_unrivalled(reading, true, kLimits, kStart + after);
+  }
+
+  Succession succession;
+};
+
+TEST_F(SuccessionTest, ANodeThatHasNeverVotedRenewsNothing) {
+  for (const Micros after : {0s, 60s}) EXPECT_FALSE(renews(settling(kOld), after));
+}
+
+TEST_F(SuccessionTest, SettlingLongerThanAnyLeaseShowsAPromotion) {
+  succession.voted(settling(kOld));
+  Reading reading = settling(kNew);
+  reading.settling_left = 30303ms;
+  EXPECT_FALSE(renews(reading, 0s));
+  reading.settling_left = 30302ms;
+  EXPECT_TRUE(renews(reading, 0s));
+}
+
+TEST_F(SuccessionTest, APromotionWithoutARestartNeedsTheGrace) {
+  succession.voted(settling(kOld));
+  Reading promoted = settling(kOld, true);
+  promoted.history = kNew;
+  EXPECT_FALSE(renews(promoted, 0s));
+}
+
+TEST_F(SuccessionTest, ARestartThatKeepsTheHistoryIsAnotherServer) {
+  succession.voted(settling(kOld, true));
+  Reading restarted = settling(kNew);
+  restarted.history = kOld;
+  EXPECT_FALSE(renews(restarted, 0s));
+}
+
+TEST_F(SuccessionTest, TheGraceStartsAgainWhenAnotherServerAnswersInBetween) {
+  for (const ServerId other : {kOld, ServerId{3, 3}}) {
+    succession = {};
+    succession.voted(settling(kOld));
+    EXPECT_FALSE(renews(settling(kNew, true), 0s));
+    EXPECT_EQ(renews(settling(other, true), 5s), other == kOld);
+    EXPECT_FALSE(renews(settling(kNew, true), 12s));
+    EXPECT_FALSE(renews(settling(kNew, true), 24s - 1us));
+    EXPECT_TRUE(renews(settling(kNew, true), 24s));
+    EXPECT_FALSE(renews(settling(kOld), 24s)) << "now the old server is the newcomer";
+  }
+}
+
+class SlotSuccession : public SuccessionTest {
+ protected:
+  SlotSuccession() { succession.voted(owner(kOld, 1, kStart)); }
+  static Reading owner(ServerId member, std::int64_t epoch, Instant named) {
+    Reading reading;
+    reading.history = reading.mark.server = member;
+    reading.mark.lost = with_epoch(0, 1);
+    reading.lost = with_epoch(0, epoch);
+    reading.ownership = {named, named - 1s, epoch, member};
+    return reading;
+  }
+  bool new_owner_renews(Micros after, ServerId ceded_by) {
+    Reading reading = owner(kNew, 2, kStart + after);
+    reading.ownership.value().ceded_by = ceded_by;
+    return succession.is_unrivalled(reading, true, kLimits, kStart + after);
+  }
+};
+
+TEST_F(SlotSuccession, NoGraceIsNeededIfTheFormerOwnerNamesTheNewOne) {
+  EXPECT_TRUE(new_owner_renews(1s, kOld));
+}
+
+TEST_F(SlotSuccession, OtherwiseTheGraceMustPass) {
+  EXPECT_FALSE(new_owner_renews(1s, {}));
+  EXPECT_FALSE(new_owner_renews(13s - 1us, {}));
+  EXPECT_TRUE(new_owner_renews(13s, {}));
+}
+
+TEST_F(SlotSuccession, ALongGapMayHideAThirdOwner) {
+  const Succession before = succession;
+  EXPECT_TRUE(new_owner_renews(30s, kOld));
+  succession = before;
+  EXPECT_FALSE(new_owner_renews(30s + 1us, kOld));
+}
+
+TEST_F(SlotSuccession, ANewEpochAloneNeedsNoSettlingIfItIsSeenInTime) {
+  const Reading reading = owner(kOld, 2, kStart + 5s);
+  EXPECT_TRUE(succession.has_kept_slot(reading, kLimits, kStart + 8s));
+  EXPECT_FALSE(succession.has_kept_slot(reading, kLimits, kStart + 8s + 1us));
+  EXPECT_TRUE(succession.has_kept_slot(reading, {6s, 12s, 10s}, kStart + 6s));
+  EXPECT_FALSE(succession.has_kept_slot(reading, {6s, 12s, 10s}, kStart + 6s + 1us));
+}
+
+TEST_F(SlotSuccession, AnyOtherChangeNeedsSettling) {
+  const std::vector<void (*)(Reading&)> changes = {
+      [](Reading& reading) { ++reading.lost; },
+      [](Reading& reading) { reading.mark.server = kNew; },
+      [](Reading& reading) { reading.history = kNew; },
+      [](Reading& reading) { reading.mark.lost = with_epoch(0, 0); },
+      [](Reading& reading) { reading.ownership.reset(); },
+  };
+  for (const auto& change : changes) {
+    Reading reading = owner(kOld, 2, kStart);
+    change(reading);
+    EXPECT_FALSE(succession.has_kept_slot(reading, kLimits, kStart)) << &change - changes.data();
+  }
+}
+
+TEST_F(SlotSuccession, ANewOwnerNeverRenewsWhileAFormerOneMayHaveAMajority) {
+  for (const Micros after : {1s, 20s}) {
+    Reading reading = owner(kNew, 2, kStart + after);
+    reading.ownership.value().ceded_by = kOld;
+    EXPECT_FALSE(succession.is_unrivalled(reading, false, kLimits, kStart + after));
+  }
+  EXPECT_TRUE(succession.is_unrivalled(owner(kOld, 1, kStart), false, kLimits, kStart))
+      << "it has no predecessor";
+}
+
+TEST_F(SlotSuccession, TheMastersMustStillNameTheNewOwnerLateInTheGrace) {
+  EXPECT_FALSE(new_owner_renews(1s, {}));
+  EXPECT_FALSE(renews(owner(kNew, 2, kStart + 11s - 1us), 13s));
+  EXPECT_TRUE(renews(owner(kNew, 2, kStart + 11s), 13s));
+  EXPECT_TRUE(new_owner_renews(14s, {})) << "the grace is needed only once";
+}
+
+TEST_F(SlotSuccession, TheSameMemberUnderANewEpochNeedsTheGraceOnlyAfterALongGap) {
+  const Succession before = succession;
+  EXPECT_TRUE(renews(owner(kOld, 2, kStart + 30s), 30s));
+  succession = before;
+  EXPECT_FALSE(renews(owner(kOld, 2, kStart + 31s), 31s));
+}
+
+TEST_F(SlotSuccession, AnOwnerThatSettlesMustFinishEvenIfItHasKeptTheSlot) {
+  const Reading reading = owner(kOld, 2, kStart);
+  EXPECT_TRUE(renews(reading, 0s));
+  EXPECT_TRUE(succession.has_kept_slot(reading, kLimits, kStart));
+  Reading settles = owner(kOld, 1, kStart);
+  settles.settling = true;
+  EXPECT_TRUE(renews(settles, 0s));
+  EXPECT_FALSE(succession.has_kept_slot(reading, kLimits, kStart));
+}
+
+}  // namespace
+}  // namespace redlock::core::test

@@ -1,0 +1,118 @@
+// `try_acquire` fails at once if another client holds the lock. If several clients try at the same moment,
+// one of them gets it (docs/internals/protocol.md, "Acquire", step 5, and rule L2).
+#include <gtest/gtest.h>
+
+#include "tests/lock/core/session/session_driver.h"
+
+namespace redlock::core {
+namespace {
+
+using namespace std::chrono_literals;
+using test::held;
+using test::Lines;
+using test::SessionDriver;
+using Phase = Session::Phase;
+
+Reply held_by(std::uint64_t holder) {
+  Reply reply = held(30s);
+  reply.arrival = 5;
+  reply.holder = holder;
+  return reply;
+}
+
+struct Try : SessionDriver {
+  explicit Try(bool queue = true)
+      : SessionDriver({.nodes = 5, .ttl = 10s, .once = true, .queue = queue, .max_ttl = 30s}) {
+    subscribed = NodeSet::first(5);
+    begin();
+    attempt();
+    now = 2ms;
+  }
+  // One node votes for the call, three refuse, and the fifth does not answer. Then the call waits in the
+  // queue under token 2.
+  void share_votes() {
+    reply(0, test::granted());
+    for (int node = 1; node < 3; ++node) reply(node, held());
+    EXPECT_EQ(reply(3, held()), (Lines{"clean remove token=1 touched={0,4} broken={}", "want_attempt"}));
+    attempt();
+    ASSERT_EQ(session.phase(), Phase::queued);
+  }
+};
+
+TEST(SessionTry, FailsAtOnceIfEveryNodeRefuses) {
+  Try call;
+  for (int node = 0; node < 4; ++node)
+    EXPECT_EQ(call.reply(node, held()), Lines{}) << "the last node may have voted for it";
+  EXPECT_EQ(call.reply(4, held()), (Lines{"failed contended"}));
+}
+
+TEST(SessionTry, RepeatsAFewTimesIfTheGuardDiscardsTheVotes) {  // I3
+  const Reply discarded{.kind = ReplyKind::granted, .cause = Cause::unverified, .counted = false};
+  Try call;
+  for (int repeated = 0; repeated < 3; ++repeated) {
+    for (int node = 0; node < 3; ++node) call.reply(node, discarded);
+    ASSERT_EQ(call.wake_at(call.deadline()), Lines{"want_attempt"});
+    call.attempt();
+  }
+  for (int node = 0; node < 2; ++node) call.reply(node, discarded);
+  EXPECT_EQ(call.reply(2, discarded).back(), "failed no_quorum");
+}
+
+TEST(SessionTry, WithoutAQueueAMajorityOfRefusalsIsEnough) {
+  Try call(false);
+  call.reply(0, held());
+  call.reply(1, held());
+  EXPECT_EQ(call.reply(2, held()).back(), "failed contended");
+}
+
+TEST(SessionTry, WaitsForASilentNodeNoLongerThanTheOthersTook) {
+  Try call;
+  for (int node = 0; node < 4; ++node) call.reply(node, held());
+  EXPECT_EQ(call.deadline(), 4ms);
+  EXPECT_EQ(call.wake_at(3ms), Lines{});
+  EXPECT_EQ(call.wake_at(4ms), (Lines{"clean remove token=1 touched={4} broken={}", "want_attempt"}));
+  call.attempt();
+  EXPECT_EQ(call.reply(0, held_by(1)), Lines{});
+  EXPECT_EQ(call.reply(1, held_by(1)), Lines{});
+  const Lines lines = call.reply(2, held_by(1));
+  ASSERT_EQ(lines.size(), 2U);
+  EXPECT_EQ(lines[0].substr(0, 15), "clean hand_over");
+  EXPECT_EQ(lines[1], "failed contended");
+}
+
+TEST(SessionTry, CanStillWinWhileNobodyHasAMajority) {
+  Try call;
+  call.share_votes();
+  call.reply(0, test::granted());
+  call.reply(1, held_by(1));
+  call.reply(2, held_by(2));
+  call.reply(3, held_by(1));
+  EXPECT_EQ(call.reply(4, test::granted()), Lines{});
+  EXPECT_EQ(call.session.phase(), Phase::queued);
+  Event handed;
+  handed.kind = EventKind::hand_over;
+  handed.node = node_at(2);
+  handed.token = test::token(2);
+  handed.round = call.session.round();
+  handed.reply = test::granted();
+  EXPECT_EQ(call.step(handed).front().substr(0, 7), "granted");
+}
+
+// The clients that have the other votes may have died, so that nobody gets the lock. The call must end
+// nevertheless.
+TEST(SessionTry, GivesUpAfterASecondIfNobodyGetsTheLock) {
+  Try call;
+  call.share_votes();
+  const Micros entered = call.now;
+  while (call.session.phase() != Phase::ended && call.now < 10s) {
+    if (call.session.phase() == Phase::awaiting_token) call.attempt();
+    for (int node = 0; node < 5; ++node)
+      if (call.session.phase() == Phase::queued) call.reply(node, held_by(node < 2 ? 1 : node < 4 ? 2 : 3));
+    call.wake_at(std::max(call.deadline(), call.now + 1us));
+  }
+  EXPECT_EQ(test::text_of(call.last.back()), "failed contended");
+  EXPECT_EQ(call.now, entered + 1s);
+}
+
+}  // namespace
+}  // namespace redlock::core

@@ -1,0 +1,115 @@
+// Takes ten thousand locks over connections that are cut at random bytes, in either direction. Each call must
+// return once, and say truly whether it got the lock. In the end, no key may be left on the server, and the
+// client's memory must not have grown.
+#include <gtest/gtest.h>
+#include <malloc.h>
+
+#include <random>
+#include <string>
+#include <thread>
+
+#include "tests/support/certificates.h"
+#include "tests/support/five_masters.h"
+#include "tests/support/redis_server.h"
+#include "tests/support/relay.h"
+
+namespace redlock::test {
+namespace {
+
+constexpr int kManagers = 50;
+constexpr int kCyclesOfEach = 200;
+constexpr auto kTtl = 2000ms;
+
+struct Count {
+  int granted = 0;
+  int contended = 0;  // refused because the key of an earlier attempt is not removed yet
+  int failed = 0;
+  int released = 0;
+};
+
+ClientOptions through(const Relay& relay, const char* scheme) {
+  ClientOptions options;
+  options.guard.enabled = false;
+  options.nodes = {std::string(scheme) + "127.0.0.1:" + std::to_string(relay.port())};
+  return options;
+}
+
+void run_cycles(const ClientOptions& options, Count& count) {
+  auto locks = LockManager::create(options);
+  ASSERT_TRUE(locks) << locks.error().message();
+  for (int i = 0; i < kCyclesOfEach; ++i) {
+    auto lease = locks->try_acquire("a" + std::to_string(i % 16), {.ttl = kTtl});
+    if (lease) {
+      ++count.granted;
+      count.released += lease->release() == Released::released ? 1 : 0;
+      continue;
+    }
+    ++(lease.error().code == ErrorCode::contended ? count.contended : count.failed);
+    EXPECT_TRUE(lease.error().code == ErrorCode::contended || lease.error().code == ErrorCode::no_quorum ||
+                lease.error().code == ErrorCode::too_slow)
+        << lease.error().message();
+    // After a cut, the client treats the node as down for a moment, and refuses calls at once. Without this
+    // pause, most calls of the test would fail in that way.
+    std::this_thread::sleep_for(2ms);
+  }
+}
+
+TEST(CutConnection, TenThousandCyclesLeaveNoKeys) {
+  RedisServer server({.durable = false, .password = {}, .settings = {}});
+  std::minstd_rand random(7);
+  Relay relay(server.port(), {.byte_by_byte = false, .cut_after = [&](int) {
+                                return std::optional<std::size_t>(
+                                    1 + random() % 25000);  // the text of a script has up to 9000 bytes
+                              }});
+  const auto options = through(relay, "redis://");
+  Count count;
+  run_cycles(options, count);  // the first run allocates what later runs reuse
+  const auto before = mallinfo2();
+  for (int i = 1; i < kManagers; ++i) run_cycles(options, count);
+  const auto after = mallinfo2();
+
+  EXPECT_EQ(count.granted + count.contended + count.failed, kManagers * kCyclesOfEach);
+  EXPECT_GT(count.granted, 500) << "hardly anything was tried";
+  EXPECT_GT(relay.cuts(), 2 * kManagers);
+  EXPECT_GT(count.released, 0);
+  EXPECT_LT(count.released, count.granted) << "no cut ever came in time to be noticed";
+  EXPECT_LT(after.uordblks, before.uordblks + (2U << 20)) << "something grows";
+  // All keys expire one ttl after the last request, even if no release reached the server.
+  std::this_thread::sleep_for(kTtl + 500ms);
+  EXPECT_EQ(server.key_count(), 0);
+}
+
+// Runs fewer cycles than without TLS, since each cut costs a handshake.
+TEST(CutConnection, AThousandCyclesOverTlsLeaveNoKeys) {
+  const TempDirectory files;
+  const Authority authority("the authority", files / "ca.crt");
+  const auto pair = authority.issue(files / "server", "IP:127.0.0.1");
+  const auto tls_port = free_port();
+  RedisServer server({.durable = false,
+                      .password = {},
+                      .settings = {"tls-port " + std::to_string(tls_port),
+                                   "tls-cert-file " + pair.certificate_file, "tls-key-file " + pair.key_file,
+                                   "tls-ca-cert-file " + authority.file(), "tls-auth-clients no"}});
+  std::minstd_rand random(7);
+  Relay relay(tls_port, {.byte_by_byte = false,
+                         .cut_after = [&](int) { return std::optional<std::size_t>(1 + random() % 25000); }});
+  auto options = through(relay, "rediss://");
+  options.tls.ca_file = authority.file();
+  Count count;
+  run_cycles(options, count);
+  const auto before = mallinfo2();
+  for (int i = 1; i < 5; ++i) run_cycles(options, count);
+  const auto after = mallinfo2();
+
+  EXPECT_EQ(count.granted + count.contended + count.failed, 5 * kCyclesOfEach);
+  EXPECT_GT(count.granted, 50) << "hardly anything was tried";
+  EXPECT_GT(relay.cuts(), 10);
+  EXPECT_GT(count.released, 0);
+  EXPECT_LT(count.released, count.granted) << "no cut ever came in time to be noticed";
+  EXPECT_LT(after.uordblks, before.uordblks + (2U << 20)) << "something grows";
+  std::this_thread::sleep_for(kTtl + 500ms);
+  EXPECT_EQ(server.key_count(), 0);
+}
+
+}  // namespace
+}  // namespace redlock::test
