@@ -121,10 +121,9 @@ int run_times(WorkerThreads& threads, LockManager& manager, const Arguments& a) 
   for (std::string line; std::getline(std::cin, line);) {
     const int number = std::atoi(line.c_str());
     const Meter meter;
-    const auto samples =
-        a.mode == "share"
-            ? run_threads(threads, manager, a, std::numeric_limits<int>::max(), true, number * 1e3)
-            : run_threads(threads, manager, a, number, false, kLongestRunMicros);
+    const auto samples = a.mode == "share" ? run_threads(threads, manager, a, std::numeric_limits<int>::max(),
+                                                         true, number * 1e3)
+                                           : run_threads(threads, manager, a, number, false, kMaxRunMicros);
     print_times(samples, meter.wall_us(), meter.cpu_us());
   }
   return 0;
@@ -139,7 +138,7 @@ int run_blocking_peer(const Arguments& a) {
     pair(manager, a.prefix, acquire_options(a, std::chrono::milliseconds{0}), samples, [] {});
   const bool many = a.mode == "tput" || a.mode == "times" || one_name(a);
   WorkerThreads threads(many ? a.workers : 0);
-  if (many) run_threads(threads, manager, a, 2, false, kLongestRunMicros);
+  if (many) run_threads(threads, manager, a, 2, false, kMaxRunMicros);
   print_ready();
   if (a.mode == "batch") return run_batches(manager, a);
   if (a.mode == "times" || a.mode == "share") return run_times(threads, manager, a);
@@ -151,7 +150,7 @@ int run_blocking_peer(const Arguments& a) {
   samples = {};
   if (many) {
     samples = run_threads(threads, manager, a, a.mode == "tput" ? a.n / a.workers : a.n, one_name(a),
-                          kLongestRunMicros);
+                          kMaxRunMicros);
   } else {
     for (int i = 0; i < a.n; ++i)
       pair(manager, a.prefix, acquire_options(a, std::chrono::milliseconds{0}), samples, [] {});

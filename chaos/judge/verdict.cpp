@@ -90,13 +90,13 @@ StaleWrites stale_writes(const Record& record) {
 // Returns the times during which nobody else could get the lock because of this section.
 Spans taken_by(const Record& record, const Section& section) {
   const Process& process = record.processes[section.process];
-  const Us key_life = section.ttl + verify::drift(section.ttl);
+  const Us key_ttl = section.ttl + verify::drift(section.ttl);
   Spans taken;
   const auto asked = section.waited.value_or(section.granted.value_or(Us{0}));
   const auto answered = section.granted ? section.granted : section.failed;
   // If an attempt was interrupted, it may have set keys, which stay until they expire.
   const auto cut_short = [&](Us at) {
-    if (asked <= at && (!answered || *answered > at)) taken.push_back({at, at + key_life});
+    if (asked <= at && (!answered || *answered > at)) taken.push_back({at, at + key_ttl});
   };
   if (process.died) cut_short(*process.died);
   for (const auto& stop : process.stopped) cut_short(stop.from);

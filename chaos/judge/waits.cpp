@@ -11,8 +11,8 @@
 namespace redlock::chaos {
 namespace {
 
-constexpr Us kShortest{1000000};
-constexpr Us kLongest{5000000};
+constexpr Us kMin{1000000};
+constexpr Us kMax{5000000};
 // The chaos test asks the nodes for their state about every 100 ms, and their answers take time, too. So the
 // log may show up to 300 ms late that a node stopped voting.
 constexpr Us kSeenLate{300000};
@@ -79,7 +79,7 @@ std::vector<Phase> phases(const Record& record) {
   std::vector<Phase> out;
   for (const auto& fault : record.faults) {
     const Us over = well_again(fault, ready).value_or(record.last);
-    const Us length = std::clamp(over - fault.began, kShortest, kLongest);
+    const Us length = std::clamp(over - fault.began, kMin, kMax);
     Us earliest = std::max(fault.began - length, Us{0});
     Us latest = over + length;
     for (const auto& other : record.faults) {

@@ -154,7 +154,7 @@ struct Extension {
   std::vector<NodeReport> nodes;
 };
 
-// Extends a lock if `token` holds it on q nodes. The call never shortens a key's life. If a node has lost the
+// Extends a lock if `token` holds it on q nodes. The call never shortens a key's TTL. If a node has lost the
 // key, the call does not set it again: another client may hold the lock by now.
 //
 // Errors: invalid, lost (the token does not hold the lock), denied, too_slow, no_quorum.
@@ -217,7 +217,7 @@ struct Break {
 // Deleting the keys is not enough, because a running holder would set them again. So the call first replaces
 // the owner of each key by a new, secret token. The holder's next extension then reports that the lock is
 // lost. But until then, the holder relies on the lock, and nobody else may get it. So the call keeps the keys
-// for their longest remaining life on any node, plus the drift. Then it deletes them and returns.
+// for their longest remaining TTL on any node, plus the drift. Then it deletes them and returns.
 //
 // Errors:
 // - contended: another client got the lock during the call, or the lock's owner is not in `owners`; inspect

@@ -44,7 +44,7 @@ struct CredentialsOptions {
 // A function that returns credentials, and its latest results. Copies share these results. So all clients and
 // administration calls with the same options cause one call for each server, however many connections they open.
 //
-// The client calls the function again when a third of the credentials' remaining life has passed, and when a server
+// The client calls the function again when a third of the credentials' remaining lifetime has passed, and when a server
 // refuses them. It then logs in again on its open connections to Redis.
 //
 // Each call has a thread of its own and may block. Calls may run at the same time. Nobody waits for the thread, so a call

@@ -51,8 +51,8 @@ std::string_view common_part(std::string_view word) {
   if (static_cast<std::size_t>(digits) == word.size() - letters)
     return letters == 0 || letters > kFewLetters ? word.substr(0, letters) : word;
   // Digits between letters: a hash, a ULID or a time if it is long, and otherwise a word such as mp3s.
-  constexpr std::size_t kShortestId = 8;
-  return word.size() >= kShortestId && digits > 1 ? std::string_view() : word;
+  constexpr std::size_t kMinId = 8;
+  return word.size() >= kMinId && digits > 1 ? std::string_view() : word;
 }
 
 }  // namespace

@@ -153,7 +153,7 @@ NodeKey read(const std::vector<redis::Value>& values) {
   return key;
 }
 
-TEST(ReadKey, ReadsStateOwnerAndLife) {
+TEST(ReadKey, ReadsStateOwnerAndTtl) {
   EXPECT_EQ(read({status("none"), nil(), integer(-2)}).state, KeyState::free);
   const auto held = read({status("string"), bulk("me"), integer(120)});
   EXPECT_EQ(held.state, KeyState::held);

@@ -98,7 +98,7 @@ TEST(RunMetrics, ATruncatedTextIsNeverReadAsAnotherNumber) {
 
 TEST(RunMetrics, ForgetsTheLockThatRanLongestAgo) {
   RunMetrics metrics;
-  for (std::size_t i = 0; i < RunMetrics::kMostLocks + 2; ++i)
+  for (std::size_t i = 0; i < RunMetrics::kMaxLocks + 2; ++i)
     metrics.add("import:" + std::to_string(i), success(static_cast<int>(i == 0 ? 1000 : i)));
   const std::string text = metrics.text();
   const auto has = [&](int i) {

@@ -32,7 +32,7 @@ using Clock = std::chrono::steady_clock;
 
 // How often to try a request that conflicts with another client's change. Each conflict means that the other client
 // made progress.
-constexpr int kMostTries = 100;
+constexpr int kMaxTries = 100;
 
 constexpr const char* kNoTables =
     "the redlock tables do not exist; check the URL, or create the tables by running 'redlock init' or "
@@ -67,7 +67,7 @@ class Queries final : public sql::Connection {
       return done(
           {Outcome::End::refused, Cause::other,
            "the node uses session locks (lock=session), which this command cannot inspect or modify"});
-    attempt(statement, std::move(parameters), std::move(done), kMostTries);
+    attempt(statement, std::move(parameters), std::move(done), kMaxTries);
   }
   bool listen(std::string_view /*channel*/, Done /*done*/) override { return false; }
   void close(std::function<void()> closed) override { closed(); }
@@ -175,7 +175,7 @@ class DatabaseAdmin final : public NodeAdmin {
   void describe(std::vector<HolderQuestion> questions, Done<std::vector<HolderAnswer>> done) override;
 
   void take_over(const std::string& key, const TakeOver& request, Done<TakenOver> done) override {
-    take_over(key, request, std::move(done), Clock::now(), kMostTries);
+    take_over(key, request, std::move(done), Clock::now(), kMaxTries);
   }
 
   void remove(const std::string& key, Token token, Done<bool> done) override {
@@ -233,7 +233,7 @@ class DatabaseAdmin final : public NodeAdmin {
                        Refusal refusal = refusal_of(outcome);
                        if (refusal.cause != Cause::none)
                          return done({{}, answered, refusal.cause, std::move(refusal.text)});
-                       done({outcome.changed == 1 ? core::MendResult::done : core::MendResult::unneeded,
+                       done({outcome.changed == 1 ? core::RepairResult::done : core::RepairResult::unneeded,
                              answered,
                              Cause::none,
                              {}});

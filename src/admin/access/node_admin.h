@@ -97,7 +97,7 @@ MarkOrder mark_order(const NodeProbe& probe, const ClientOptions& options);
 struct MarkAnswer {
   // `unneeded` if the node has another mark than expected. Then nothing was written. Not set if the node
   // answered with an error, or not at all.
-  std::optional<core::MendResult> result;
+  std::optional<core::RepairResult> result;
   bool answered = false;  // if false, it is unknown whether the mark was written
   Cause cause = Cause::none;
   std::string text;

@@ -15,7 +15,7 @@ namespace {
 constexpr core::Millis kDrainLimit{200};
 // An administration call waits at least this long for the answer of a silent node. A client waits less for a
 // vote, because it tries again. An administration call does not.
-constexpr core::Millis kPatience{500};
+constexpr core::Millis kMinNodeTimeout{500};
 
 }  // namespace
 
@@ -25,11 +25,11 @@ ClientOptions without_guard(const ClientOptions& options) {
   return plain;
 }
 
-expected<OneShot, Error> OneShot::open(const ClientOptions& options, bool only_looks) {
+expected<OneShot, Error> OneShot::open(const ClientOptions& options, bool read_only) {
   ClientOptions patient = options;
-  patient.min_node_timeout = std::max(options.min_node_timeout, kPatience);
+  patient.min_node_timeout = std::max(options.min_node_timeout, kMinNodeTimeout);
   auto engine = net::Engine::create(
-      patient, only_looks ? net::Engine::Purpose::looking : net::Engine::Purpose::administration);
+      patient, read_only ? net::Engine::Purpose::looking : net::Engine::Purpose::administration);
   if (!engine) return unexpected<Error>(std::move(engine.error()));
   (*engine)->start();
   return OneShot(std::move(*engine), options);

@@ -71,7 +71,7 @@ class OneShot {
   void drain();
 
  private:
-  static expected<OneShot, Error> open(const ClientOptions& options, bool only_looks);
+  static expected<OneShot, Error> open(const ClientOptions& options, bool read_only);
   OneShot(std::unique_ptr<net::Engine> engine, const ClientOptions& options);
 
   std::vector<std::unique_ptr<NodeAdmin>> nodes_;  // must exist until the engine has ended

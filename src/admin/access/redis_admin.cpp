@@ -88,9 +88,9 @@ TakenOver read_taken_over(const net::RawAnswer& answer) {
     key.type = redis::clean_text(taken.type);
   } else {
     key.owner = taken.owner;
-    read_holders(key, taken.life.count());
-    key.state = taken.life < Millis{0} ? KeyState::no_expiry : KeyState::held;
-    if (key.state == KeyState::held) key.time_left = taken.life;
+    read_holders(key, taken.ttl.count());
+    key.state = taken.ttl < Millis{0} ? KeyState::no_expiry : KeyState::held;
+    if (key.state == KeyState::held) key.time_left = taken.ttl;
   }
   return result;
 }
@@ -252,17 +252,17 @@ class RedisAdmin final : public NodeAdmin {
   void write_mark(const MarkOrder& order, Done<MarkAnswer> done) override {
     Question question{{}, 1};
     if (order.repair) {
-      redis::append_mend(question.resp, *order.repair);
+      redis::append_repair(question.resp, *order.repair);
     } else if (order.reconfigure) {
-      core::GuardOrder mend;
-      mend.mark = order.mark;
-      mend.grace = order.grace;
-      mend.receipt = order.receipt;
-      redis::append_mend(question.resp, mend, true);
+      core::GuardOrder repair;
+      repair.mark = order.mark;
+      repair.grace = order.grace;
+      repair.receipt = order.receipt;
+      redis::append_repair(question.resp, repair, true);
       if (order.settles_anew) {
-        mend.settle = true;
-        mend.why = core::Why::endless;
-        redis::append_mend(question.resp, mend, false);
+        repair.settle = true;
+        repair.why = core::Why::endless;
+        redis::append_repair(question.resp, repair, false);
         ++question.replies;
       }
       // The set of nodes may have changed, so replace or delete the stored list of the nodes that vote.
@@ -274,8 +274,8 @@ class RedisAdmin final : public NodeAdmin {
     send(question, [done = std::move(done)](const net::RawAnswer& answer) {
       if (answer.cause != Cause::none) return done({{}, false, answer.cause, redis::clean_text(answer.text)});
       const redis::Value& value = answer.values.front();
-      const auto result = redis::read_mend(value);
-      if (result == core::MendResult::done || result == core::MendResult::unneeded)
+      const auto result = redis::read_repair(value);
+      if (result == core::RepairResult::done || result == core::RepairResult::unneeded)
         return done({result, true, Cause::none, {}});
       done({{}, true, redis::cause_of_error(value.text), redis::clean_text(value.text)});
     });

@@ -57,13 +57,13 @@ std::string key_pattern(std::string_view prefix, std::string_view rest) {
 
 // On a mismatch, backtrack: the latest `*` consumes one more character. Earlier stars never need to be retried.
 bool matches(std::string_view pattern, std::string_view text) {
-  std::string_view behind_star, left;  // what followed the latest `*`, and the text that it did not take
+  std::string_view after_star, left;  // what followed the latest `*`, and the text that it did not take
   bool star = false;
   while (!text.empty()) {
     if (!pattern.empty() && pattern.front() == '*') {
       star = true;
       pattern.remove_prefix(1);
-      behind_star = pattern;
+      after_star = pattern;
       left = text;
       continue;
     }
@@ -75,7 +75,7 @@ bool matches(std::string_view pattern, std::string_view text) {
     }
     if (!star) return false;
     left.remove_prefix(1);
-    pattern = behind_star;
+    pattern = after_star;
     text = left;
   }
   return pattern.find_first_not_of('*') == std::string_view::npos;

@@ -36,11 +36,11 @@ Product read_product(std::string_view info) {
   }
   // Redis and Valkey number a release candidate of 8.0 as 7.9.224 and up, and development builds as
   // 255.255.255. So a third number of 100 or more means that this is no release.
-  constexpr int kLeastOfPreviews = 100;
+  constexpr int kMinOfPreviews = 100;
   const auto stage = info_field(info, "valkey_release_stage");
   const bool numbered = product.name == "redis" || product.name == "valkey";
   product.preview = (!stage.empty() && stage != "ga") ||
-                    (numbered && read_version(product.version).number[2] >= kLeastOfPreviews);
+                    (numbered && read_version(product.version).number[2] >= kMinOfPreviews);
   return product;
 }
 

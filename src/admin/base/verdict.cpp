@@ -40,7 +40,7 @@ void refuse(NodeKey& key, Cause cause, const std::string& text) {
   key.text = text;
 }
 
-// For each owner: how long its key or share still lives on each node that has it, the longest life first.
+// For each owner: how long its key or share still lives on each node that has it, the longest TTL first.
 // Owners are told apart by token and by the number of their permit, which is 0 if they have none.
 using Votes = std::map<std::pair<std::string, int>, std::vector<milliseconds>>;
 
@@ -108,14 +108,14 @@ void set_shares(NodeKey& key, std::vector<Holder> holders) {
 // The key of a shared lock stores for each holder when its share ends, by the node's clock. This program does
 // not know that clock. But it knows how long the key still lives, and the key expires together with the last
 // share. So a share that ends 2 s before the last one lives 2 s less than the key.
-void read_holders(NodeKey& key, std::int64_t life) {
+void read_holders(NodeKey& key, std::int64_t ttl) {
   const auto records = redis::read_shared_lock(key.owner);
   if (records.empty()) return;
   std::vector<Holder> holders;
   milliseconds latest{0};
   for (const auto& record : records) latest = std::max(latest, record.ends);
   for (const auto& record : records) {
-    const milliseconds left = record.ends - latest + milliseconds{life};
+    const milliseconds left = record.ends - latest + milliseconds{ttl};
     const int permit = record.share == core::Share::reader ? 0 : static_cast<int>(record.share);
     if (left > milliseconds{0}) holders.push_back({record.token.to_string(), permit, left});
   }
@@ -127,16 +127,16 @@ void read_key(const std::vector<redis::Value>& values, NodeKey& key) {
   if (values.size() != kInspectReplies) return refuse(key, Cause::protocol, "unexpected reply");
   const redis::Value& type = values[0];
   const redis::Value& owner = values[1];
-  const redis::Value& life = values[2];
-  for (const auto* value : {&type, &life}) {
+  const redis::Value& ttl = values[2];
+  for (const auto* value : {&type, &ttl}) {
     if (value->type == Type::error)
       return refuse(key, redis::cause_of_error(value->text), redis::clean_text(value->text));
   }
-  if (type.type != Type::status || life.type != Type::integer)
+  if (type.type != Type::status || ttl.type != Type::integer)
     return refuse(key, Cause::protocol, "unexpected reply");
   // The node ran PTTL after TYPE and GET. If PTTL found no key, the lock is free now, whatever the other two
   // returned.
-  if (life.integer == -2) {
+  if (ttl.integer == -2) {
     key.state = KeyState::free;
     return;
   }
@@ -148,9 +148,9 @@ void read_key(const std::vector<redis::Value>& values, NodeKey& key) {
     return;
   }
   key.owner = owner.text;
-  read_holders(key, life.integer);
-  key.state = life.integer < 0 ? KeyState::no_expiry : KeyState::held;
-  if (key.state == KeyState::held) key.time_left = milliseconds{life.integer};
+  read_holders(key, ttl.integer);
+  key.state = ttl.integer < 0 ? KeyState::no_expiry : KeyState::held;
+  if (key.state == KeyState::held) key.time_left = milliseconds{ttl.integer};
 }
 
 bool expected_owner(const NodeKey& key, const std::vector<std::string>& owners) {
@@ -186,7 +186,7 @@ void set_verdict(Inspection& inspection) {
     if (lives.size() < quorum) continue;
     inspection.verdict = Verdict::held;
     inspection.owner = owner.first;
-    // `lives` is sorted, the longest life first. So the owner has a quorum until entry number `quorum`
+    // `lives` is sorted, the longest TTL first. So the owner has a quorum until entry number `quorum`
     // expires.
     if (const auto until = lives[quorum - 1]; until != kForever) inspection.time_left = until;
     return;

@@ -18,8 +18,8 @@ inline constexpr int kInspectReplies = 3;
 void read_key(const std::vector<redis::Value>& values, NodeKey& key);
 
 // If `key` belongs to a shared lock, fills `key.holders`, and sets `key.owner` to the tokens of all holders.
-// `life` is the remaining life of the key in ms.
-void read_holders(NodeKey& key, std::int64_t life);
+// `ttl` is the remaining TTL of the key in ms.
+void read_holders(NodeKey& key, std::int64_t ttl);
 
 // ---- for any node
 // Sets the holders of a shared lock, and the key's owner to all their tokens.

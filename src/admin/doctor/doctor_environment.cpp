@@ -131,7 +131,7 @@ void check_unknown(const NodeFacts& node, Findings& out) {
 
 void check_keys(const NodeFacts& node, Findings& out) {
   std::vector<std::string> endless, lasting, forgotten;
-  const Millis longest = core::longest_life(out.options.max_ttl);
+  const Millis longest = core::max_key_lifetime(out.options.max_ttl);
   for (const auto& [key, left, owner, renewed_for, of_agent] : node.lives) {
     if (renewed_for > std::chrono::hours(1)) forgotten.push_back(key);
     if (!left)

@@ -17,7 +17,7 @@
 
 namespace redlock::admin {
 
-struct KeyLife {
+struct KeyTtl {
   std::string key;
   std::optional<core::Millis> left;  // empty if the key never expires
   Token owner{};
@@ -38,7 +38,7 @@ struct NodeFacts {
   NodeProbe probe;
   std::optional<NodeClock> clock;
   Scan scan;
-  std::vector<KeyLife> lives;
+  std::vector<KeyTtl> lives;
   ServerConfig config;
 
   int known_replicas = 0;  // according to Sentinel or the cluster, including those that are down

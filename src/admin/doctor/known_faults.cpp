@@ -12,9 +12,9 @@
 namespace redlock::admin {
 namespace {
 
-constexpr std::size_t kMostLines = 8;
+constexpr std::size_t kMaxLines = 8;
 // The first version with the fix in each release line, in any order. Unused elements are 0.
-using Fixes = std::array<Version, kMostLines>;
+using Fixes = std::array<Version, kMaxLines>;
 
 struct Fault {
   std::string_view name;

@@ -29,9 +29,9 @@ using Type = redis::Value::Type;
 constexpr std::array<std::string_view, 8> kConfig = {
     "min-replicas-to-write", "min-replicas-max-lag", "appendonly", "appendfsync",
     "repl-backlog-ttl",      "io-threads",           "maxclients", "cluster-require-full-coverage"};
-// `redlock doctor` reads the remaining life of at most this many keys per node. A fault usually affects many
+// `redlock doctor` reads the remaining TTL of at most this many keys per node. A fault usually affects many
 // keys, so a sample finds it.
-constexpr std::size_t kMostKeys = 2000;
+constexpr std::size_t kMaxKeys = 2000;
 
 // A command that locks do not need. A client that may run it could harm the locks of others, or block the
 // server.
@@ -126,18 +126,17 @@ class Gathering {
   void ask_lives() {
     each(
         [](NodeFacts& node, Question& question) {
-          node.scan.cut = node.scan.cut || node.scan.keys.size() > kMostKeys;
-          node.scan.keys.resize(std::min(node.scan.keys.size(), kMostKeys));
+          node.scan.cut = node.scan.cut || node.scan.keys.size() > kMaxKeys;
+          node.scan.keys.resize(std::min(node.scan.keys.size(), kMaxKeys));
           for (const auto& key : node.scan.keys) question.add({"PTTL", key});
         },
         [](NodeFacts& node, const Answer& answer) {
           if (!answer.whole()) return;
           for (std::size_t k = 0; k < node.scan.keys.size(); ++k) {
-            const redis::Value& life = answer.raw.values[k];
-            if (life.type != Type::integer || life.integer == -2) continue;  // the key has expired since SCAN
-            node.lives.push_back({node.scan.keys[k], life.integer < 0
-                                                         ? std::nullopt
-                                                         : std::optional(core::Millis{life.integer})});
+            const redis::Value& ttl = answer.raw.values[k];
+            if (ttl.type != Type::integer || ttl.integer == -2) continue;  // the key has expired since SCAN
+            node.lives.push_back({node.scan.keys[k],
+                                  ttl.integer < 0 ? std::nullopt : std::optional(core::Millis{ttl.integer})});
           }
         });
   }
@@ -145,7 +144,7 @@ class Gathering {
   void ask_owners() {
     each(
         [](NodeFacts& node, Question& question) {
-          for (const KeyLife& life : node.lives) question.add({"GET", life.key});
+          for (const KeyTtl& ttl : node.lives) question.add({"GET", ttl.key});
         },
         [](NodeFacts& node, const Answer& answer) {
           for (std::size_t k = 0; answer.whole() && k < node.lives.size(); ++k)
@@ -156,8 +155,8 @@ class Gathering {
   void ask_notes() {
     each(
         [](NodeFacts& node, Question& question) {
-          for (const KeyLife& life : node.lives)
-            question.add({"GET", redis::holder_note_key(life.owner.to_string())});
+          for (const KeyTtl& ttl : node.lives)
+            question.add({"GET", redis::holder_note_key(ttl.owner.to_string())});
         },
         [](NodeFacts& node, const Answer& answer) {
           for (std::size_t k = 0; answer.whole() && k < node.lives.size(); ++k) {

@@ -8,7 +8,7 @@
 // - When a quorum of the nodes has the new token, the holder cannot extend its lease any more.
 // - The holder may have extended its lease on a quorum of the nodes just before the takeover. Two quorums
 //   share at least one node. On that node, the takeover finds a key that lives at least as long as the lease.
-//   So the wait lasts for the longest life that the takeover found on any node, plus the drift.
+//   So the wait lasts for the longest TTL that the takeover found on any node, plus the drift.
 // - A node that settles may have lost that key, so the wait then lasts for max_ttl. A holder can also renew its vote on a
 //   node that loses the new token. So unless a quorum still has that token after the wait, the steps are repeated.
 // - A long lock of an agent counts as max_ttl. That outlasts the lease under which an agent may set its keys again.
@@ -49,8 +49,8 @@ constexpr Millis kMargin{2000};
 constexpr Millis kTick{100};
 constexpr int kMaxTakeovers = 3;
 
-Millis with_drift(Millis life) {
-  return std::chrono::ceil<Millis>(life + core::drift(life));
+Millis with_drift(Millis ttl) {
+  return std::chrono::ceil<Millis>(ttl + core::drift(ttl));
 }
 
 bool has_key(const NodeKey& key) {
@@ -75,7 +75,7 @@ class Breaker {
   void read_marks();
   bool may_have_lost_keys();
   bool has_kept_keys();
-  void take_over(Millis life);
+  void take_over(Millis ttl);
   void read(TakenOver taken, BrokenKey& key);
   [[nodiscard]] Error not_enough() const;
   bool wait(Millis time);
@@ -102,11 +102,11 @@ Millis Breaker::holders_time(const NodeKey& key) const {
 }
 
 Millis Breaker::longest() const {
-  Millis life{0};
+  Millis ttl{0};
   // A key that was not taken over may be a long lock's. The quorum of the others shows any longer lease.
   for (const auto& [found, broken] : result_.nodes)
-    life = std::max(life, broken ? holders_time(found) : std::min(holders_time(found), options_.max_ttl));
-  return life;
+    ttl = std::max(ttl, broken ? holders_time(found) : std::min(holders_time(found), options_.max_ttl));
+  return ttl;
 }
 
 std::size_t Breaker::number_broken() const {
@@ -232,8 +232,8 @@ void Breaker::read(TakenOver taken, BrokenKey& key) {
   key.found = std::move(taken.before);
 }
 
-void Breaker::take_over(Millis life) {
-  request_.ttl = life;
+void Breaker::take_over(Millis ttl) {
+  request_.ttl = ttl;
   auto taken = shot_.ask_all<TakenOver>([&](std::size_t n, auto done) {
     if (aliases_[n]) {
       TakenOver skipped;
@@ -275,8 +275,8 @@ void Breaker::finish(bool waited) {
   for (std::size_t n = 0; n < clean.size(); ++n) {
     const auto& [found, broken] = result_.nodes[n];
     if (!broken || clean[n]) continue;
-    const Millis life = std::max(request_.ttl, holders_time(found)) - result_.waited;
-    result_.expires_in = std::max(result_.expires_in, life);
+    const Millis ttl = std::max(request_.ttl, holders_time(found)) - result_.waited;
+    result_.expires_in = std::max(result_.expires_in, ttl);
   }
 }
 
@@ -286,12 +286,12 @@ expected<Break, Error> Breaker::run() {
   read_marks();
   if (call_.stop.stop_requested()) return unexpected<Error>(Error{ErrorCode::cancelled, {}, {}, {}});
   request_.token = shot_.engine().host().random().token;
-  const Millis life = with_drift(options_.max_ttl) + kMargin;
+  const Millis ttl = with_drift(options_.max_ttl) + kMargin;
   for (int takeovers = 0; takeovers < kMaxTakeovers; ++takeovers) {
-    take_over(life);
+    take_over(ttl);
     // The new keys must outlive the holder's lease. The holder may have other settings than this client, and a
-    // ttl above our max_ttl. Then take the keys over again, with a longer life.
-    if (!call_.now && with_drift(longest()) + kMargin > life) take_over(with_drift(longest()) + kMargin);
+    // ttl above our max_ttl. Then take the keys over again, with a longer TTL.
+    if (!call_.now && with_drift(longest()) + kMargin > ttl) take_over(with_drift(longest()) + kMargin);
     if (number_broken() < quorum()) {
       Error error = not_enough();
       give_up(false);

@@ -63,7 +63,7 @@ std::string EndangeredLocks::description(const std::string& prefix) const {
                           : long_locks_text(keys.size()) + ", including " + name + ",";
 }
 
-std::string EndangeredLocks::objection(const std::string& prefix, std::string_view remedy) const {
+std::string EndangeredLocks::refusal(const std::string& prefix, std::string_view remedy) const {
   if (!is_complete)
     return "cannot check for long locks, because the keys redlock:index1:* could not be read from " +
            (scan.failure.empty() ? "enough nodes" : scan.failure);

@@ -28,7 +28,7 @@ struct EndangeredLocks {
   // Such as "12 long locks, including 'order:1',". There must be one at least.
   [[nodiscard]] std::string description(const std::string& prefix) const;
   // Why the change must not be made, followed by `remedy`; empty if it is safe.
-  [[nodiscard]] std::string objection(const std::string& prefix, std::string_view remedy) const;
+  [[nodiscard]] std::string refusal(const std::string& prefix, std::string_view remedy) const;
 };
 // Finds the long locks that `change` would leave without a majority.
 EndangeredLocks find_endangered_locks(OneShot& shot, const core::NodeChange& change, core::Millis max_ttl);

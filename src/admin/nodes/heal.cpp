@@ -29,7 +29,7 @@ class HealCall {
     bool refused = false;
     for (std::size_t i = 0; i < probes_.size(); ++i) {
       const NodeProbe& probe = probes_[i];
-      const std::string text = named_[i] ? objection(probe) : std::string();
+      const std::string text = named_[i] ? refusal(probe) : std::string();
       result_.nodes.push_back({probe.node, probe.state,
                                text.empty() ? InitOutcome::untouched : InitOutcome::refused, text,
                                probe.cause});
@@ -40,7 +40,7 @@ class HealCall {
   }
 
  private:
-  [[nodiscard]] std::string objection(const NodeProbe& probe) const {
+  [[nodiscard]] std::string refusal(const NodeProbe& probe) const {
     if (!probe.known()) return message_of(probe.cause, probe.text) + "; the node must be reachable";
     if (probe.state != GuardState::mismatched)
       return "the node has no settings mismatch, so there is nothing to heal";
@@ -85,7 +85,7 @@ class HealCall {
     for (std::size_t i = 0; i < named_.size(); ++i) healed.set(core::node_at(static_cast<int>(i)), named_[i]);
     const core::NodeChange change = core::change_by_healing(static_cast<int>(named_.size()), healed, wait);
     const std::string why =
-        find_endangered_locks(shot_, change, options_.max_ttl).objection(options_.prefix, "");
+        find_endangered_locks(shot_, change, options_.max_ttl).refusal(options_.prefix, "");
     if (why.empty()) return true;
     for (std::size_t i = 0; i < named_.size(); ++i)
       if (named_[i]) result_.nodes[i].text = why + ", then run 'redlock init --heal' for this node again";
@@ -123,7 +123,7 @@ class HealCall {
     bool all = true;
     for (std::size_t i = 0; i < probes_.size(); ++i) {
       if (!named_[i]) continue;
-      if (answers[i].result != core::MendResult::done) {
+      if (answers[i].result != core::RepairResult::done) {
         fail(i, answers[i].cause, answers[i].text);
         all = false;
         continue;

@@ -39,7 +39,7 @@ class InitCall {
       node.node = probes_[i].node;
       node.found = probes_[i].state;
       node.cause = probes_[i].cause;
-      node.text = objection(i);
+      node.text = refusal(i);
       if (node.text.empty()) continue;
       node.outcome = InitOutcome::refused;
       refused = true;
@@ -52,8 +52,8 @@ class InitCall {
 
  private:
   [[nodiscard]] bool forced() const { return call_.force || !call_.force_nodes.empty(); }
-  [[nodiscard]] std::string objection(std::size_t i) const;
-  [[nodiscard]] std::string objection_to_mark(const NodeProbe& probe) const;
+  [[nodiscard]] std::string refusal(std::size_t i) const;
+  [[nodiscard]] std::string refusal_of_mark(const NodeProbe& probe) const;
   [[nodiscard]] std::vector<core::Verification> found() const;
   bool may_drop_nodes(const net::Engine& engine);
   [[nodiscard]] std::optional<core::NodeChange> planned_change(const net::Engine& engine) const;
@@ -78,7 +78,7 @@ class InitCall {
 
 // Returns why node `i` is not fit for this call, or an empty text if it is. If one node is not fit, init
 // writes to none.
-std::string InitCall::objection(std::size_t i) const {
+std::string InitCall::refusal(std::size_t i) const {
   const NodeProbe& probe = probes_[i];
   if (!probe.known()) {
     if (!meant_[i]) return {};
@@ -103,10 +103,10 @@ std::string InitCall::objection(std::size_t i) const {
     return probe.write_error.text + "; raise maxmemory first";
   if (probe.found.evicts)
     return "the node may silently evict locks; set maxmemory-policy to noeviction first";
-  return call_.reconfigure ? std::string() : objection_to_mark(probe);
+  return call_.reconfigure ? std::string() : refusal_of_mark(probe);
 }
 
-std::string InitCall::objection_to_mark(const NodeProbe& probe) const {
+std::string InitCall::refusal_of_mark(const NodeProbe& probe) const {
   const core::DeploymentSettings ours = settings_of(options_);
   switch (probe.state) {
     case GuardState::mismatched:
@@ -183,7 +183,7 @@ bool InitCall::keeps_long_locks(OneShot& shot, InitOutcome otherwise) {
   EndangeredLocks endangered = find_endangered_locks(shot, *change_, options_.max_ttl);
   // Forced nodes have lost data, so no scan can be complete. They vote after their quarantine in any case.
   endangered.is_complete = endangered.is_complete || forced();
-  const std::string why = endangered.objection(
+  const std::string why = endangered.refusal(
       options_.prefix, forced() ? "" : "wait until each such lock is released or expires, or ");
   if (why.empty()) return true;
   for (std::size_t i = 0; i < probes_.size(); ++i) {
@@ -293,7 +293,7 @@ void InitCall::write(OneShot& shot) {
 
 void InitCall::read(std::size_t i, const MarkAnswer& answer) {
   NodeInit& node = result_.nodes[i];
-  if (answer.result == core::MendResult::done) {
+  if (answer.result == core::RepairResult::done) {
     node.outcome = InitOutcome::marked;
     if (call_.reconfigure) node.settling = settling_[i];
     result_.written = true;

@@ -11,7 +11,7 @@
 #include "admin/access/one_shot.h"
 #include "admin/access/write_check.h"
 #include "admin/locks/long_locks.h"
-#include "admin/nodes/probe_objection.h"
+#include "admin/nodes/probe_refusal.h"
 #include "admin/nodes/repair_watch.h"
 #include "lock/core/guard/voter_list.h"
 #include "lock/net/link/node_link.h"
@@ -27,7 +27,7 @@ using std::chrono::steady_clock;
 // If the probed node has a mark: how long to wait for the answers of a majority, and then for those of the rest.
 constexpr milliseconds kMajorityAnswersIn{200};
 constexpr milliseconds kStragglers{50};
-constexpr milliseconds kLongestVerification{1000};
+constexpr milliseconds kMaxVerification{1000};
 constexpr milliseconds kPauseBetweenSurveys{1000};
 // The pause while the node does not answer. Its settling cannot begin before the next survey.
 constexpr milliseconds kShortPause{200};
@@ -186,10 +186,9 @@ class NodeWatch {
     Probed result{own.node, false, own.state};
     if (own.known() && call_.local && !shot_.engine().host().link(node()).is_local())
       result.why = "the node's address points to a server on another machine";
-    if (result.why.empty()) result.why = objection_to_state(probes, ours_, options_);
+    if (result.why.empty()) result.why = refusal_of_state(probes, ours_, options_);
     if (result.why.empty() && !call_.local)
-      result.why =
-          objection_to_identity(probes, ours_, core::name_on_list(own.node, shot_.engine().machine()));
+      result.why = refusal_of_identity(probes, ours_, core::name_on_list(own.node, shot_.engine().machine()));
     doubts_addresses_ = !result.why.empty() && (own.known() || own.answered);
     const bool unmarked =
         own.state != GuardState::off && own.found.reading.mark_state == core::MarkState::missing;
@@ -208,13 +207,13 @@ class NodeWatch {
   void ask_guard() {
     latest_.reset();
     addresses_.each([this](core::Node address) { shot_.engine().host().verify(address); });
-    shot_.engine().run_until([this] { return latest_.has_value(); }, kLongestVerification);
+    shot_.engine().run_until([this] { return latest_.has_value(); }, kMaxVerification);
     if (!wrote_) return;
     shot_.engine().run_until(
         [this] {
           return latest_ && (latest_->found.reading.settling || latest_->verdict.cause != Cause::settling);
         },
-        kLongestVerification);
+        kMaxVerification);
   }
 
   const ClientOptions& options_;

@@ -29,8 +29,7 @@ bool RepairWait::is_over(OneShot& shot, const core::NodeChange& change) {
   const auto timeout = std::max(options_.max_ttl, kMinRepairTimeout) +
                        kTimePerLock * static_cast<std::int64_t>(found_.scan.locks);
   const bool is_unattended = now.is_complete && now.scan.failure.empty() && !now.scan.has_agent;
-  if (is_unattended || began - last_progress_ > timeout)
-    objection_ = now.objection(options_.prefix, remedy());
+  if (is_unattended || began - last_progress_ > timeout) refusal_ = now.refusal(options_.prefix, remedy());
   return false;
 }
 

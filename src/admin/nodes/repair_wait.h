@@ -21,7 +21,7 @@ class RepairWait {
   // locks that clients are just changing delay nothing.
   bool is_over(OneShot& shot, const core::NodeChange& change);
   // If waiting is pointless: why, and what to do.
-  [[nodiscard]] const std::string& objection() const { return objection_; }
+  [[nodiscard]] const std::string& refusal() const { return refusal_; }
   [[nodiscard]] std::size_t pending() const { return found_.keys.size(); }
   [[nodiscard]] bool has_seen_locks() const { return found_.scan.locks > 0; }
 
@@ -34,7 +34,7 @@ class RepairWait {
   const std::string voters_;
   const bool old_votes_;
   EndangeredLocks found_;  // by the latest complete scan, if there was one
-  std::string objection_;
+  std::string refusal_;
   Clock::time_point last_progress_ = Clock::now();
   Clock::time_point next_scan_{};
 };

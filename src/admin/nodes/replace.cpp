@@ -36,17 +36,17 @@ class ReplaceCall {
   expected<Replaced, Error> run() {
     while (!call_.stop.stop_requested()) {
       look();
-      if (auto why = objection()) return invalid(std::move(*why));
+      if (auto why = refusal()) return invalid(std::move(*why));
       const bool waited = left_at_ && elapsed() >= longest();
       const auto step = core::next_step(settings_of(options_).deployment, seen_, old_, new_,
                                         waited ? std::optional(left_with_) : std::nullopt);
       if (step.kind == Kind::refused) return invalid(shown(step.why));
-      if (auto why = step.replaced ? std::nullopt : objection_to_old()) return invalid(std::move(*why));
+      if (auto why = step.replaced ? std::nullopt : refusal_of_old()) return invalid(std::move(*why));
       if (step.kind == Kind::done && probes_[new_].state == GuardState::ready)
         return Replaced{voters(), begun_, has_long_locks_};
       if (!keeps_long_locks(step)) {
-        if (!repairs_->objection().empty())
-          return invalid("cannot replace " + label(old_) + " yet: " + repairs_->objection());
+        if (!repairs_->refusal().empty())
+          return invalid("cannot replace " + label(old_) + " yet: " + repairs_->refusal());
         if (call_.progress)
           call_.progress(
               {.stage = step.replaced ? Stage::joining : Stage::leaving, .long_locks = repairs_->pending()});
@@ -125,7 +125,7 @@ class ReplaceCall {
   }
 
   // Returns why the replacement cannot go on, if it cannot. A node that is only temporarily silent does not stop it.
-  [[nodiscard]] std::optional<std::string> objection() const {
+  [[nodiscard]] std::optional<std::string> refusal() const {
     for (std::size_t i = 0; i < probes_.size(); ++i) {
       const NodeProbe& probe = probes_[i];
       const std::string who = "node " + label(i) + ": ";
@@ -156,7 +156,7 @@ class ReplaceCall {
   }
 
   // Why the old node cannot leave.
-  [[nodiscard]] std::optional<std::string> objection_to_old() const {
+  [[nodiscard]] std::optional<std::string> refusal_of_old() const {
     const NodeProbe& probe = probes_[old_];
     const std::string confirm = (options::program_setting_name != nullptr ? "retry with " : "set ") +
                                 options::setting_name("old_is_off");

@@ -14,8 +14,8 @@ namespace {
 using ClusterMaster = redis::ClusterView::Master;
 
 // With so many tags, even a master with a single slot gets one.
-constexpr int kMostTags = 200'000;
-constexpr std::size_t kLongestStem = 25;
+constexpr int kMaxTags = 200'000;
+constexpr std::size_t kMaxStem = 25;
 
 // The first master of each host comes before all others.
 std::vector<const ClusterMaster*> choose_masters(const redis::ClusterView& view) {
@@ -40,8 +40,8 @@ std::vector<ProposedSlot> slots_on(const redis::ClusterView& view, const NodeUrl
   front.back() = '/';
   std::vector<ProposedSlot> slots;
   std::vector<const ClusterMaster*> missing = choose_masters(view);
-  for (int number = 1; number <= kMostTags && !missing.empty(); ++number) {
-    const std::string tag = url.tag.substr(0, kLongestStem) + "-" + std::to_string(number);
+  for (int number = 1; number <= kMaxTags && !missing.empty(); ++number) {
+    const std::string tag = url.tag.substr(0, kMaxStem) + "-" + std::to_string(number);
     const ClusterMaster* const owner = view.owner_of(core::slot_of(tag));
     if (std::erase(missing, owner) > 0)
       slots.push_back({front + tag, tag, core::slot_of(tag), owner->address.label()});

@@ -42,7 +42,7 @@ void Connection::start() {
 
 bool Connection::is_full() const {
   if (server_.is_short() && pending_ + unread_ >= kSureBytes) return true;
-  return answers_.size() >= kMostUnanswered || pending_ >= kMostBytes || unread_ >= kMostUnread;
+  return answers_.size() >= kMaxUnanswered || pending_ >= kMaxBytes || unread_ >= kMaxUnread;
 }
 
 // Stops or resumes reading from the socket. A client that does not read its answers is paused, which bounds its
@@ -141,7 +141,7 @@ void Connection::answer(std::uint64_t number, Reply reply, std::optional<core::I
 void Connection::push(Reply message) {
   if (closed_) return;
   // As Redis does with a subscriber that reads nothing.
-  if (unread_ + output_.size() >= (server_.is_short() ? kSureBytes : 8 * kMostUnread)) {
+  if (unread_ + output_.size() >= (server_.is_short() ? kSureBytes : 8 * kMaxUnread)) {
     close();
     return session_->turn_away();
   }

@@ -20,9 +20,9 @@ class Server;
 class Connection : public std::enable_shared_from_this<Connection> {
  public:
   // A client that sends more commands than this without reading the answers has to wait.
-  static constexpr std::size_t kMostUnanswered = 1000;
-  static constexpr std::size_t kMostBytes = 32U << 20U;  // memory of unanswered commands, by cost_of()
-  static constexpr std::size_t kMostUnread = 1U << 20U;  // bytes of answers that the client has not read
+  static constexpr std::size_t kMaxUnanswered = 1000;
+  static constexpr std::size_t kMaxBytes = 32U << 20U;  // memory of unanswered commands, by cost_of()
+  static constexpr std::size_t kMaxUnread = 1U << 20U;  // bytes of answers that the client has not read
   // The memory that a connection may still use while the agent is short of memory (Server::is_short()). It is plenty
   // for commands on locks.
   static constexpr std::size_t kSureBytes = 12U << 10U;

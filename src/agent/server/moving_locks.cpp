@@ -38,10 +38,10 @@ void MovingLocks::make(const Change& change, Made done) {
   });
 }
 
-// Lengthens the life, so that the key on the old server outlives the keys on the nodes. While the nodes have a lock,
+// Lengthens the TTL, so that the key on the old server outlives the keys on the nodes. While the nodes have a lock,
 // it is then never free on the old server.
 Change MovingLocks::for_old(Change change) const {
-  if (change.life != keeper::kEndless) change.life += change.life / 50 + 2 * keeper_.nodes.margin();
+  if (change.ttl != keeper::kEndless) change.ttl += change.ttl / 50 + 2 * keeper_.nodes.margin();
   return change;
 }
 
@@ -51,7 +51,7 @@ void MovingLocks::take_over(const Change& change, const Made& done) {
   if (change.kind == Change::Kind::release)
     return old_->release(change.name, change.before,
                          then(done, [done](bool is_ours) { done(Outcome{is_ours}); }));
-  const Change take{Change::Kind::take, change.name, change.value, change.life};
+  const Change take{Change::Kind::take, change.name, change.value, change.ttl};
   old_->extend(for_old(change), false, then(done, [=, this](bool is_ours) {
                  is_ours ? keeper_.locks.make(take, done) : done(Outcome{});
                }));

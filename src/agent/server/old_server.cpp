@@ -14,7 +14,7 @@ using Answers = std::vector<Answer>;
 // After this time the client gets an error, rather than waiting for a silent server until its own timeout.
 constexpr Millis kTimeout{1000};
 
-// The last arguments are the options of SET for the key's life.
+// The last arguments are the options of SET for the key's TTL.
 constexpr std::string_view kTake = R"(
 if redis.call('SET', KEYS[1], ARGV[1], 'NX', unpack(ARGV, 2)) then return 1 end
 return 0)";
@@ -31,8 +31,8 @@ std::string refusal(const std::string& text) {
   return "NOQUORUM the --also server failed: " + text;
 }
 
-Words with_life(Words words, Millis life) {
-  if (life != keeper::kEndless) words.insert(words.end(), {"PX", std::to_string(life.count())});
+Words with_ttl(Words words, Millis ttl) {
+  if (ttl != keeper::kEndless) words.insert(words.end(), {"PX", std::to_string(ttl.count())});
   return words;
 }
 
@@ -75,11 +75,11 @@ void OldServer::run(std::string_view script, const std::string& name,
 }
 
 void OldServer::take(const Change& change, const Done& done) {
-  run(kTake, change.name, with_life({change.value}, change.life), done);
+  run(kTake, change.name, with_ttl({change.value}, change.ttl), done);
 }
 
 void OldServer::extend(const Change& change, bool may_be_gone, const Done& done) {
-  run(kExtend, change.name, with_life({change.before, change.value, may_be_gone ? "1" : "0"}, change.life),
+  run(kExtend, change.name, with_ttl({change.before, change.value, may_be_gone ? "1" : "0"}, change.ttl),
       done);
 }
 

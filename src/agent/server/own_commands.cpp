@@ -13,9 +13,9 @@ namespace redlock::agent {
 namespace {
 
 std::optional<Millis> read_time(std::string_view text) {
-  constexpr std::int64_t kLongest = 1'000'000'000'000;
+  constexpr std::int64_t kMax = 1'000'000'000'000;
   const auto value = read_number<std::int64_t>(text);
-  if (!value || *value < 0 || *value > kLongest) return std::nullopt;
+  if (!value || *value < 0 || *value > kMax) return std::nullopt;
   return Millis{*value};
 }
 
@@ -155,7 +155,7 @@ void OwnCommands::inspect(const LockName& name, Answer answer) {
       facts.push_back(std::move(value));
     };
     add("token", Reply::bulk(state.token == core::kOtherOwner ? "" : state.token.to_string()));
-    const Millis left = seen->is_long ? state.left : seen->key_life;
+    const Millis left = seen->is_long ? state.left : seen->key_ttl;
     add("time_left", Reply::integer(left == keeper::kEndless ? -1 : left.count()));
     add("waiting", Reply::integer(seen->waiting));
     if (const auto holder = core::read_holder_text(seen->note)) {

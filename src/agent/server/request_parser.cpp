@@ -17,7 +17,7 @@ unexpected<std::string> fault(std::string text) {
 RequestParser::Line RequestParser::line() {
   const std::string_view rest = std::string_view(bytes_).substr(at_);
   const auto end = rest.find('\n');
-  if (std::min(end, rest.size()) > kLongestLine) return fault("too big inline request");
+  if (std::min(end, rest.size()) > kMaxLine) return fault("too big inline request");
   if (end == std::string_view::npos) return std::optional<std::string_view>();
   at_ += end + 1;
   const bool has_cr = end > 0 && rest[end - 1] == '\r';
@@ -58,7 +58,7 @@ expected<std::optional<Words>, std::string> RequestParser::next() {
       if (auto words = typed(**read)) return words;
       continue;  // an empty line
     }
-    const auto count = length('*', kMostWords, "multibulk length");
+    const auto count = length('*', kMaxWords, "multibulk length");
     if (!count) return unexpected<std::string>(count.error());
     if (!*count) return std::optional<Words>();
     missing_ = **count;
@@ -67,7 +67,7 @@ expected<std::optional<Words>, std::string> RequestParser::next() {
   }
   while (missing_ > 0) {
     const std::size_t begin = at_;
-    const auto size = length('$', kMostBytes - size_, "bulk length");
+    const auto size = length('$', kMaxBytes - size_, "bulk length");
     if (!size) return unexpected<std::string>(size.error());
     if (!*size || bytes_.size() - at_ < **size + 2) {
       at_ = begin;
@@ -103,9 +103,9 @@ std::optional<Words> RequestParser::typed(std::string_view line) {
 }
 
 // Removes parsed bytes from the buffer. Many commands often arrive together, so to avoid moving the rest after each
-// one, this waits until half of the buffer, or kLongestLine bytes, are parsed.
+// one, this waits until half of the buffer, or kMaxLine bytes, are parsed.
 void RequestParser::drop_read() {
-  if (at_ < bytes_.size() / 2 && at_ < kLongestLine) return;
+  if (at_ < bytes_.size() / 2 && at_ < kMaxLine) return;
   bytes_.erase(0, at_);
   at_ = 0;
   constexpr std::size_t kKept = 2048;  // the buffer capacity that an idle connection may keep

@@ -17,9 +17,9 @@ class RequestParser {
  public:
   // The limits are far above what clients send to take a lock. A larger request is refused as soon as its header
   // gives its size.
-  static constexpr std::size_t kMostWords = 10'000;
-  static constexpr std::size_t kMostBytes = 1024 * 1024;  // of one command
-  static constexpr std::size_t kLongestLine = 64 * 1024;
+  static constexpr std::size_t kMaxWords = 10'000;
+  static constexpr std::size_t kMaxBytes = 1024 * 1024;  // of one command
+  static constexpr std::size_t kMaxLine = 64 * 1024;
 
   void add(std::string_view bytes) { bytes_ += bytes; }
   // The memory that the parser holds.

@@ -70,11 +70,11 @@ class Server {
   struct Listener;
 
   // If all connections together hold more memory than this, each is limited to Connection::kSureBytes.
-  static constexpr std::size_t kMostBuffered = 160U << 20U;
+  static constexpr std::size_t kMaxBuffered = 160U << 20U;
 
   Server(uv_loop_t* loop, const ServerOptions& options, const ClientOptions& client,
          net::Configuration configuration, std::unique_ptr<OldServer> old, Statistics& statistics);
-  [[nodiscard]] bool is_short() const { return buffered_ > kMostBuffered; }
+  [[nodiscard]] bool is_short() const { return buffered_ > kMaxBuffered; }
   [[nodiscard]] core::Instant now() const { return keeper_.nodes.now(); }
   Channels::Events channel_events();
   void report_loss(const std::string& name, const std::string& owner);

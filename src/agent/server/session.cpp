@@ -60,7 +60,7 @@ void Session::execute(Words words, Answer answer) {
   if (name.starts_with("REDLOCK.") || name == "INCR" || name == "BLPOP" || name == "BRPOP")
     return execute_own(name, words, std::move(answer));
   if (name == "PUBLISH" && words.size() == 3 &&
-      words[1].size() + words[2].size() <= keeper::Message::kMostBytes)
+      words[1].size() + words[2].size() <= keeper::Message::kMaxBytes)
     return after_programs([this, words = std::move(words), answer = std::move(answer)] {
       answer(Reply::integer(static_cast<std::int64_t>(shared_.channels.publish({words[1], words[2]}))), {});
     });

@@ -10,9 +10,9 @@
 namespace redlock::agent {
 namespace {
 
-constexpr std::size_t kMostQueued = 1000;
-constexpr std::size_t kMostQueuedBytes = 48U
-                                         << 20U;  // by cost_of(): a thousand scripts, or ten commands of 1 MB
+constexpr std::size_t kMaxQueued = 1000;
+constexpr std::size_t kMaxQueuedBytes = 48U
+                                        << 20U;  // by cost_of(): a thousand scripts, or ten commands of 1 MB
 constexpr std::int64_t kStepsPerMillisecond = 2'000;
 constexpr Millis kPause{1000};
 
@@ -35,11 +35,10 @@ Reply Session::queue(Words words) {
     return error;
   };
   const std::size_t cost = cost_of(words);
-  if (queued_->size() == kMostQueued)
+  if (queued_->size() == kMaxQueued)
     return refuse(
-        Reply::error("ERR a transaction is limited to " + std::to_string(kMostQueued) + " commands"));
-  if (queued_bytes_ + cost > kMostQueuedBytes)
-    return refuse(Reply::error("ERR the transaction is too large"));
+        Reply::error("ERR a transaction is limited to " + std::to_string(kMaxQueued) + " commands"));
+  if (queued_bytes_ + cost > kMaxQueuedBytes) return refuse(Reply::error("ERR the transaction is too large"));
   if (auto refusal = shared_.keys.refusal(words)) return refuse(Reply::error(std::move(*refusal)));
   auto program = program_of(std::move(words), true);
   if (!program) return refuse(std::move(program.error()));
@@ -61,10 +60,10 @@ void Session::watch(const Words& words, Answer answer) {
     watched_ = std::make_shared<Watched>();
     watched_database_ = database_;
   }
-  if (watched_database_ != database_ || watched_->size() + words.size() > kMostQueued + 1 ||
-      watched_bytes_ > kMostQueuedBytes) {
+  if (watched_database_ != database_ || watched_->size() + words.size() > kMaxQueued + 1 ||
+      watched_bytes_ > kMaxQueuedBytes) {
     watch_is_broken_ = true;
-    return answer(Reply::error("ERR a client can watch at most " + std::to_string(kMostQueued) +
+    return answer(Reply::error("ERR a client can watch at most " + std::to_string(kMaxQueued) +
                                " keys, all in one database"),
                   {});
   }
@@ -110,8 +109,8 @@ void Session::execute_queue(Answer answer) {
     for (const Program& part : *parts) {
       Reply reply = part.run(transaction);
       bytes += size_of(reply);
-      replies.parts.push_back(bytes > kMostQueuedBytes ? Reply::error("ERR the replies are too large")
-                                                       : std::move(reply));
+      replies.parts.push_back(bytes > kMaxQueuedBytes ? Reply::error("ERR the replies are too large")
+                                                      : std::move(reply));
     }
     return replies;
   };
@@ -141,8 +140,7 @@ expected<Program, Reply> Session::program_of(Words words, bool in_transaction) {
 std::int64_t& SpareSteps::left() {
   const auto passed = std::chrono::floor<Millis>(std::chrono::steady_clock::now() - at_);
   at_ += passed;
-  return left_ =
-             std::min<std::int64_t>(left_ + passed.count() * kStepsPerMillisecond, 4 * Script::kMostSteps);
+  return left_ = std::min<std::int64_t>(left_ + passed.count() * kStepsPerMillisecond, 4 * Script::kMaxSteps);
 }
 
 expected<Program, Reply> Session::script_program(Words words, bool by_sha) {

@@ -72,13 +72,13 @@ std::string info_text(const admin::HolderInfo& info) {
 
 // Returns the verdict for a shared lock, with a line for each of the first ten holders.
 std::string shared_text(const std::vector<admin::Holder>& holders) {
-  constexpr std::size_t kMost = 10;
+  constexpr std::size_t kMax = 10;
   std::string text = holders.front().permit == 0 ? fmt::format("shared by {}", holders_text(holders))
                                                  : fmt::format("{} taken", holders_text(holders));
-  for (std::size_t i = 0; i < std::min(holders.size(), kMost); ++i)
+  for (std::size_t i = 0; i < std::min(holders.size(), kMax); ++i)
     text += fmt::format("\n    {}, {} left{}", holders[i].token, time_text(holders[i].time_left),
                         holders[i].info ? "\n      " + info_text(*holders[i].info) : "");
-  if (holders.size() > kMost) text += fmt::format("\n    and {} more", holders.size() - kMost);
+  if (holders.size() > kMax) text += fmt::format("\n    and {} more", holders.size() - kMax);
   return text;
 }
 

@@ -17,13 +17,13 @@ using std::chrono::steady_clock;
 // However many servers scrape the exporter, the nodes have this pause between two surveys.
 constexpr std::chrono::seconds kPause{4};
 // Prometheus gives up after 10 s.
-constexpr std::chrono::seconds kLongestScrape{6};
+constexpr std::chrono::seconds kMaxScrape{6};
 
 KindSurvey& kind_of_lock(const std::string& name, std::map<std::string, KindSurvey>& kinds) {
-  static const std::size_t kMostKinds = prometheus::Options{}.max_kinds;
+  static const std::size_t kMaxKinds = prometheus::Options{}.max_kinds;
   std::string kind = printable(prometheus::kind_of(name));
   const bool known = kinds.contains(kind);
-  if (kind.empty() || (!known && kinds.size() - kinds.count("other") >= kMostKinds)) kind = "other";
+  if (kind.empty() || (!known && kinds.size() - kinds.count("other") >= kMaxKinds)) kind = "other";
   return kinds[kind];
 }
 
@@ -59,7 +59,7 @@ Survey Surveyor::latest() {
     began_ = steady_clock::now();
     changed_.notify_all();
   }
-  changed_.wait_until(lock, worker_.get_stop_token(), began_ + kLongestScrape, [this] { return !looking_; });
+  changed_.wait_until(lock, worker_.get_stop_token(), began_ + kMaxScrape, [this] { return !looking_; });
   return survey_;
 }
 

@@ -40,7 +40,7 @@ expected<std::string, int> exchange(const addrinfo& address, const std::string& 
   if (!sent) return unexpected<int>(errno);
   std::string received;
   std::array<char, 1024> bytes{};
-  while (received.size() < http::kLongestMessage) {
+  while (received.size() < http::kMaxMessage) {
     const ssize_t got =
         await(socket, POLLIN, deadline) ? ::recv(socket.number(), bytes.data(), bytes.size(), 0) : -1;
     if (got < 0 && received.empty()) return unexpected<int>(errno);
@@ -51,7 +51,7 @@ expected<std::string, int> exchange(const addrinfo& address, const std::string& 
 }
 
 expected<http::Answer, std::string> ask(const HealthArguments& arguments) {
-  constexpr std::chrono::seconds kLongest{3};
+  constexpr std::chrono::seconds kMax{3};
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
@@ -60,7 +60,7 @@ expected<http::Answer, std::string> ask(const HealthArguments& arguments) {
           ::getaddrinfo(server.host.c_str(), std::to_string(server.port).c_str(), &hints, &found))
     return unexpected<std::string>(::gai_strerror(error));
   const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> addresses(found, &::freeaddrinfo);
-  const Deadline deadline = std::chrono::steady_clock::now() + kLongest;
+  const Deadline deadline = std::chrono::steady_clock::now() + kMax;
   expected<std::string, int> received = unexpected<int>(EHOSTUNREACH);
   for (const addrinfo* address = found; address != nullptr && !received; address = address->ai_next)
     received = exchange(*address, http::format_request(server.text(), arguments.path), deadline);

@@ -38,8 +38,8 @@ std::string_view reason_of(int status) {
 }  // namespace
 
 std::optional<Request> parse_request(std::string_view bytes) {
-  if (end_of_header(bytes.substr(0, kLongestMessage)) == std::string_view::npos)
-    return bytes.size() < kLongestMessage ? std::nullopt : std::optional(Request{431});
+  if (end_of_header(bytes.substr(0, kMaxMessage)) == std::string_view::npos)
+    return bytes.size() < kMaxMessage ? std::nullopt : std::optional(Request{431});
   const std::string_view line = first_line(bytes);
   const auto first = line.find(' '), last = line.rfind(' ');
   if (first == last || !line.substr(last + 1).starts_with("HTTP/1.")) return Request{400};
@@ -62,7 +62,7 @@ std::string format_request(std::string_view host, std::string_view path) {
 
 std::optional<Answer> parse_answer(std::string_view bytes) {
   constexpr std::size_t kStatusAt = std::string_view("HTTP/1.1 ").size();
-  constexpr std::size_t kLongestLine = 500;
+  constexpr std::size_t kMaxLine = 500;
   const std::size_t body = end_of_header(bytes);
   const std::string_view line = first_line(bytes);
   if (body == std::string_view::npos || !line.starts_with("HTTP/1.") || line.find(' ') != kStatusAt - 1)
@@ -70,7 +70,7 @@ std::optional<Answer> parse_answer(std::string_view bytes) {
   const std::string_view status = line.substr(kStatusAt, line.find(' ', kStatusAt) - kStatusAt);
   if (status.size() != 3 || status.find_first_not_of("0123456789") != std::string_view::npos)
     return std::nullopt;
-  return Answer{std::stoi(std::string(status)), std::string(first_line(bytes.substr(body, kLongestLine)))};
+  return Answer{std::stoi(std::string(status)), std::string(first_line(bytes.substr(body, kMaxLine)))};
 }
 
 }  // namespace redlock::cli::http

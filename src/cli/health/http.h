@@ -9,7 +9,7 @@
 namespace redlock::cli::http {
 
 // Neither side reads more than this.
-inline constexpr std::size_t kLongestMessage = 8192;
+inline constexpr std::size_t kMaxMessage = 8192;
 
 struct Request {
   int refusal = 0;  // the status code to answer with if the request is not understood

@@ -34,7 +34,7 @@ struct Caller {
 // Reads the request, or sends more of the answer. Returns whether the connection is still needed.
 bool advance(Caller& caller, const HttpServer::Handler& handler) {
   if (caller.unsent.empty()) {
-    std::array<char, http::kLongestMessage> bytes{};
+    std::array<char, http::kMaxMessage> bytes{};
     const ssize_t got = ::recv(caller.socket.number(), bytes.data(), bytes.size(), 0);
     if (got <= 0) return got < 0 && (errno == EAGAIN || errno == EINTR);
     caller.received.append(bytes.data(), static_cast<std::size_t>(got));

@@ -13,9 +13,9 @@ namespace redlock::cli {
 
 class LatestHealth {
  public:
-  // The working thread hangs if it does not call set() for `patience`. Then neither check is good.
-  explicit LatestHealth(std::chrono::milliseconds patience, std::string thread = "the node monitoring thread")
-      : patience_(patience), thread_(std::move(thread)) {}
+  // The working thread hangs if it does not call set() for `timeout`. Then neither check is good.
+  explicit LatestHealth(std::chrono::milliseconds timeout, std::string thread = "the node monitoring thread")
+      : timeout_(timeout), thread_(std::move(thread)) {}
 
   void set(Health health) {
     const std::lock_guard lock(mutex_);
@@ -31,11 +31,11 @@ class LatestHealth {
 
   [[nodiscard]] Health get(bool only_alive) const {
     const std::lock_guard lock(mutex_);
-    if (Clock::now() - set_at_ > patience_) return {false, thread_ + " is unresponsive"};
+    if (Clock::now() - set_at_ > timeout_) return {false, thread_ + " is unresponsive"};
     return only_alive ? Health{true, "alive"} : health_;
   }
 
-  const std::chrono::milliseconds patience_;
+  const std::chrono::milliseconds timeout_;
   const std::string thread_;
   mutable std::mutex mutex_;
   Health health_{false, "the nodes have not responded yet"};

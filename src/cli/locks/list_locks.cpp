@@ -19,7 +19,7 @@ using std::chrono::milliseconds;
 using std::chrono::system_clock;
 
 // Each thread has connections of its own, and waits for the nodes most of the time. Few locks need only one.
-constexpr std::size_t kMostThreads = 4;
+constexpr std::size_t kMaxThreads = 4;
 constexpr std::size_t kLocksPerThread = 250;
 // A lock that is just being handed over looks like one with split votes. So look at it again after this time.
 constexpr milliseconds kHandOver{200};
@@ -48,7 +48,7 @@ expected<void, Error> look_once(const ClientOptions& client, std::span<const Loc
   expected<void, Error> result;
   std::size_t done = 0;
   std::mutex mutex;  // for `result`, `done`, `take` and `split`
-  const std::size_t threads = std::min((names.size() + kLocksPerThread - 1) / kLocksPerThread, kMostThreads);
+  const std::size_t threads = std::min((names.size() + kLocksPerThread - 1) / kLocksPerThread, kMaxThreads);
   const auto work = [&](std::size_t thread) {
     std::size_t next = names.size() * thread / threads;
     const auto part = names.subspan(next, names.size() * (thread + 1) / threads - next);

@@ -37,11 +37,11 @@ std::string clients_wait(const std::vector<HeldLock>& locks) {
 }
 
 std::string some_of(const std::vector<std::string>& names) {
-  constexpr std::size_t kMost = 5;
+  constexpr std::size_t kMax = 5;
   std::string text;
-  for (std::size_t i = 0; i < std::min(names.size(), kMost); ++i)
+  for (std::size_t i = 0; i < std::min(names.size(), kMax); ++i)
     text += (text.empty() ? "" : ", ") + visible(names[i]);
-  return names.size() > kMost ? fmt::format("{} and {} more", text, names.size() - kMost) : text;
+  return names.size() > kMax ? fmt::format("{} and {} more", text, names.size() - kMax) : text;
 }
 
 }  // namespace

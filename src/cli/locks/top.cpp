@@ -33,7 +33,7 @@ namespace {
 using std::chrono::milliseconds;
 
 // How long a refresh waits for a running search, so that it shows current names. Most searches end sooner.
-constexpr milliseconds kPatience{300};
+constexpr milliseconds kSearchTimeout{300};
 
 // What the latest search has found.
 struct Known {
@@ -67,7 +67,7 @@ class Top final : public Watched {
     auto status = std::async(std::launch::async, [this] {
       return admin::status(client_, {.count_locks = false});  // the search counts them
     });
-    if (auto searched = search_.next(kPatience)) take(std::move(*searched));
+    if (auto searched = search_.next(kSearchTimeout)) take(std::move(*searched));
     if (!found_.failure && !found_.all) look_at_known();
     auto nodes = status.get();
     if (nodes)

@@ -7,7 +7,7 @@
 
 namespace redlock::cli {
 
-std::optional<expected<Searched, Error>> LockSearch::next(std::chrono::milliseconds patience) {
+std::optional<expected<Searched, Error>> LockSearch::next(std::chrono::milliseconds timeout) {
   if (!running_.valid()) {
     if (Clock::now() < due_) return std::nullopt;
     running_ = std::async(std::launch::async, [this] {
@@ -21,7 +21,7 @@ std::optional<expected<Searched, Error>> LockSearch::next(std::chrono::milliseco
       return searched;
     });
   }
-  if (running_.wait_for(patience) != std::future_status::ready) return std::nullopt;
+  if (running_.wait_for(timeout) != std::future_status::ready) return std::nullopt;
   return running_.get();
 }
 

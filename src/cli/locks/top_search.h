@@ -29,8 +29,8 @@ class LockSearch {
   LockSearch(const LockSearch&) = delete;
   LockSearch& operator=(const LockSearch&) = delete;
 
-  // Begins a search if one is due, and waits for its end for at most `patience`. Returns each result once.
-  std::optional<expected<Searched, Error>> next(std::chrono::milliseconds patience);
+  // Begins a search if one is due, and waits for its end for at most `timeout`. Returns each result once.
+  std::optional<expected<Searched, Error>> next(std::chrono::milliseconds timeout);
 
   // Says how far the running search is. Any thread may call this.
   [[nodiscard]] std::string progress() const;

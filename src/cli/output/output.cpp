@@ -67,11 +67,11 @@ bool lacks_only(const std::vector<NodeReport>& nodes, Cause cause) {
   const auto count = [&](auto&& fits) {
     return static_cast<std::size_t>(std::count_if(nodes.begin(), nodes.end(), fits));
   };
-  const auto mended = count([cause](const NodeReport& node) { return node.cause == cause; });
+  const auto repaired = count([cause](const NodeReport& node) { return node.cause == cause; });
   const auto usable = count([](const NodeReport& node) {
     return node.cause == Cause::none || node.cause == Cause::held || node.cause == Cause::missing;
   });
-  return mended > 0 && mended + usable > nodes.size() / 2;
+  return repaired > 0 && repaired + usable > nodes.size() / 2;
 }
 
 // Whether there are nodes with this problem, and all of them are databases.

@@ -33,14 +33,14 @@ class ArgumentChecker {
   ArgumentChecker(const Raw& raw, const Settings& settings, const ClientOptions& client, Values& values)
       : raw_(raw), settings_(settings), client_(client), values_(values) {}
 
-  std::optional<Command> command(const std::string& name, const Words& behind_dashes) {
+  std::optional<Command> command(const std::string& name, const Words& after_dashes) {
     const bool stores_token = name == "acquire" || name == "extend" || name == "release";
     if (stores_token && has_session_locks(client_.nodes))
       values_.reject(
           fmt::format("'redlock {}' does not support lock=session, which releases the lock when the process "
                       "exits; use 'redlock run' or lock=table",
                       name));
-    if (name == "run") return run(behind_dashes);
+    if (name == "run") return run(after_dashes);
     if (name == "acquire") {
       auto lock = acquire();
       if (lock) lock->options.watchdog = false;  // this process ends, so it cannot extend the lock
@@ -342,10 +342,10 @@ milliseconds lock_ttl(const Settings& settings, const ClientOptions& client, Val
   return ttl;
 }
 
-std::optional<Command> command_arguments(const std::string& name, const Raw& raw, const Words& behind_dashes,
+std::optional<Command> command_arguments(const std::string& name, const Raw& raw, const Words& after_dashes,
                                          const Settings& settings, const ClientOptions& client,
                                          Values& values) {
-  return ArgumentChecker(raw, settings, client, values).command(name, behind_dashes);
+  return ArgumentChecker(raw, settings, client, values).command(name, after_dashes);
 }
 
 }  // namespace redlock::cli

@@ -14,10 +14,10 @@
 
 namespace redlock::cli {
 
-// `behind_dashes` are the words behind "--", which `run` starts as a command. Check `values` afterwards: it
+// `after_dashes` are the words behind "--", which `run` starts as a command. Check `values` afterwards: it
 // may have an error even if a command is returned.
 std::optional<Command> command_arguments(const std::string& name, const Raw& raw,
-                                         const std::vector<std::string>& behind_dashes,
+                                         const std::vector<std::string>& after_dashes,
                                          const Settings& settings, const ClientOptions& client,
                                          Values& values);
 

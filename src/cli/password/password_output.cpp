@@ -55,9 +55,9 @@ expected<std::optional<WallTime>, std::string> expiry_in(const Printed& object, 
         "the expiry in its output must be a Unix timestamp in seconds, or a date and time such as "
         "2030-01-31T12:00:00Z");
   }
-  const Printed* life = first_member(object, {"expires_in", "lease_duration"});
-  if (life == nullptr) return std::nullopt;
-  const auto seconds = seconds_in(*life);
+  const Printed* ttl = first_member(object, {"expires_in", "lease_duration"});
+  if (ttl == nullptr) return std::nullopt;
+  const auto seconds = seconds_in(*ttl);
   if (!seconds || !options::unix_time(std::chrono::system_clock::to_time_t(began) + *seconds))
     return bad_output("\"expires_in\" is not a number of seconds");
   if (*seconds == 0) return std::nullopt;  // Vault's value for a secret without a lease

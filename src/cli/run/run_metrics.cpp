@@ -114,7 +114,7 @@ void RunMetrics::add(const std::string& lock, const RunRecord& run) {
   if (run.ran) values[duration] = seconds(*run.ran);
   if (run.ran && run.exit_code == 0) values[last_success] = seconds(run.end);
 
-  if (locks_.size() <= kMostLocks) return;
+  if (locks_.size() <= kMaxLocks) return;
   locks_.erase(std::min_element(locks_.begin(), locks_.end(), [](const auto& a, const auto& b) {
     return a.second[last_start] < b.second[last_start];
   }));

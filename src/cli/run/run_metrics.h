@@ -30,12 +30,12 @@ class RunMetrics {
   // Returns nothing if the text is damaged, or is not what text() returns. An empty text has no metrics.
   static std::optional<RunMetrics> parse(std::string_view text);
 
-  // `lock` must be printable UTF-8. Forgets the lock with the oldest run if there are more than kMostLocks.
+  // `lock` must be printable UTF-8. Forgets the lock with the oldest run if there are more than kMaxLocks.
   void add(const std::string& lock, const RunRecord& run);
   [[nodiscard]] std::string text() const;
 
   // Names such as import:4711 would otherwise let the text grow without an end.
-  static constexpr std::size_t kMostLocks = 100;
+  static constexpr std::size_t kMaxLocks = 100;
 
  private:
   enum Metric : std::size_t { duration, exit_code, wait, last_start, last_success, refused, lost, count };

@@ -21,7 +21,7 @@ using std::chrono::milliseconds;
 
 // The time for which the machine was suspended is the difference of two clocks, which are not read at the
 // same moment. A difference below this limit means nothing.
-constexpr milliseconds kLeastSleep{1000};
+constexpr milliseconds kMinSleep{1000};
 
 milliseconds now(clockid_t clock = CLOCK_BOOTTIME) {
   timespec time{};
@@ -69,7 +69,7 @@ Supervisor::Outcome Supervisor::run() {
   child_.dismiss_warden();
   Outcome outcome{state_.outcome()};
   if (outcome.change.signal != 0) terminal_.restore_settings();
-  if (const milliseconds lately = slept() - slept_while_valid; lately >= kLeastSleep) outcome.slept = lately;
+  if (const milliseconds lately = slept() - slept_while_valid; lately >= kMinSleep) outcome.slept = lately;
   return outcome;
 }
 

@@ -60,12 +60,12 @@ expected<std::unique_ptr<Warden>, int> Warden::start(pid_t group, const Setup& s
   int ends[2];
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends) != 0)
     return unexpected<int>(errno);
-  for (const int end : {0, 1}) warden->line_[end] = Descriptor(ends[end]);
+  for (const int end : {0, 1}) warden->channel_[end] = Descriptor(ends[end]);
   if (::pipe2(ends, O_CLOEXEC) != 0) return unexpected<int>(errno);
   // When one end of the pipe is closed, the kernel sends SIGKILL to the owner of the other end. The order of closing
   // is unknown, so make the command's group the owner of both.
   for (const int end : {0, 1}) {
-    warden->fuse_[end] = Descriptor(ends[end]);
+    warden->kill_on_close_[end] = Descriptor(ends[end]);
     ::fcntl(ends[end], F_SETOWN, -group);
     ::fcntl(ends[end], F_SETSIG, SIGKILL);
     ::fcntl(ends[end], F_SETFL, O_ASYNC);
@@ -80,12 +80,12 @@ expected<std::unique_ptr<Warden>, int> Warden::start(pid_t group, const Setup& s
   }
   // Give the warden a process group of its own, since `timeout` and shells signal the whole group of `run`.
   ::setpgid(warden->pid_, warden->pid_);
-  warden->line_[1].close();
+  warden->channel_[1].close();
   return warden;
 }
 
 Warden::~Warden() {
-  for (const Descriptor& end : fuse_) ::fcntl(end.number(), F_SETFL, 0);
+  for (const Descriptor& end : kill_on_close_) ::fcntl(end.number(), F_SETFL, 0);
   if (pid_ <= 0) return;
   ::kill(pid_, SIGKILL);
   while (::waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
@@ -98,7 +98,7 @@ void Warden::set(std::optional<milliseconds> term_at, milliseconds kill_at) cons
 }
 
 Warden::Sent Warden::sent() {
-  for (char signal = 0; ::read(line_[0].number(), &signal, 1) == 1;)
+  for (char signal = 0; ::read(channel_[0].number(), &signal, 1) == 1;)
     (signal == SIGKILL ? sent_.kill : sent_.term) = true;
   return sent_;
 }
@@ -106,9 +106,9 @@ Warden::Sent Warden::sent() {
 // ---- in the warden
 
 void Warden::close_other_descriptors(bool keeps_connections) const {
-  const std::array own{term_timer_.number(), kill_timer_.number(), line_[1].number(), fuse_[0].number(),
-                       fuse_[1].number()};
-  ::close(line_[0].number());
+  const std::array own{term_timer_.number(), kill_timer_.number(), channel_[1].number(),
+                       kill_on_close_[0].number(), kill_on_close_[1].number()};
+  ::close(channel_[0].number());
   const int last = keeps_connections ? STDERR_FILENO : *std::max_element(own.begin(), own.end());
   for (int number = 0; number <= last; ++number)
     if (std::find(own.begin(), own.end(), number) == own.end()) ::close(number);
@@ -120,8 +120,9 @@ void Warden::close_other_descriptors(bool keeps_connections) const {
 void Warden::watch(pid_t group, const Setup& setup) {
   ::prctl(PR_SET_NAME, "lease-warden");  // so that `killall redlock` does not hit it
   close_other_descriptors(setup.keeps_connections);
-  std::array<pollfd, 3> events{
-      {{term_timer_.number(), POLLIN, 0}, {kill_timer_.number(), POLLIN, 0}, {line_[1].number(), POLLIN, 0}}};
+  std::array<pollfd, 3> events{{{term_timer_.number(), POLLIN, 0},
+                                {kill_timer_.number(), POLLIN, 0},
+                                {channel_[1].number(), POLLIN, 0}}};
   auto& [term, kill, line] = events;
   // Each signal is sent once. `run` is told first, so that it knows why its command has ended.
   const auto send = [group, to_run = line.fd](pollfd& timer, char signal) {

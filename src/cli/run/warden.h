@@ -58,10 +58,10 @@ class Warden {
   Descriptor kill_timer_;
   // A socket pair: [0] for `run`, [1] for the warden. The warden reports on it which signals it has sent, and sees it
   // close when `run` dies.
-  Descriptor line_[2];
+  Descriptor channel_[2];
   // A pipe that both processes hold open. When both have died, it closes, and the kernel sends SIGKILL to the group
   // (O_ASYNC, F_SETSIG).
-  Descriptor fuse_[2];
+  Descriptor kill_on_close_[2];
   Sent sent_;
 };
 

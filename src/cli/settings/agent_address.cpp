@@ -8,7 +8,7 @@ namespace redlock::cli {
 
 expected<AgentAddress, std::string> parse_agent_address(std::string_view where, std::string_view text) {
   constexpr std::string_view kUnix = "unix:";
-  constexpr std::size_t kLongest = 107;  // the kernel's limit
+  constexpr std::size_t kMax = 107;  // the kernel's limit
   constexpr std::string_view kUnavailable = "?errors=unavailable";
   if (text.ends_with(kUnavailable)) {
     auto address = parse_agent_address(where, text.substr(0, text.size() - kUnavailable.size()));
@@ -28,10 +28,10 @@ expected<AgentAddress, std::string> parse_agent_address(std::string_view where, 
   }
   std::string_view path = text.substr(kUnix.size());
   if (path.starts_with("//")) path.remove_prefix(2);  // unix:///path, as in the URL of a node
-  if (path.starts_with('/') && path.size() <= kLongest) return AgentAddress{std::string(path)};
+  if (path.starts_with('/') && path.size() <= kMax) return AgentAddress{std::string(path)};
   return unexpected<std::string>(fmt::format(
       "{}: '{}' must be an absolute socket path of at most {} bytes, such as unix:/run/redlock/agent.sock",
-      where, printable(text), kLongest));
+      where, printable(text), kMax));
 }
 
 }  // namespace redlock::cli

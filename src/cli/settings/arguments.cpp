@@ -41,13 +41,13 @@ expected<int, std::string> parse_exit_code(std::string_view option, std::string_
 }
 
 expected<int, std::string> parse_permits(std::string_view option, std::string_view text) {
-  constexpr int kMost = 999;
+  constexpr int kMax = 999;
   int permits = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), permits);
-  if (error != std::errc() || end != text.data() + text.size() || permits < 1 || permits > kMost)
+  if (error != std::errc() || end != text.data() + text.size() || permits < 1 || permits > kMax)
     return unexpected<std::string>(
         fmt::format("{}: invalid number of permits '{}'; expected an integer from 1 to {}", option,
-                    printable(text), kMost));
+                    printable(text), kMax));
   return permits;
 }
 

@@ -13,28 +13,29 @@ using std::chrono::milliseconds;
 
 // The least and the largest time between SIGKILL and the end of the lease. Even a loaded machine ends a
 // process within some milliseconds, so more than half a second would be wasted.
-constexpr milliseconds kLeastMargin{10};
+constexpr milliseconds kMinMargin{10};
 constexpr milliseconds kLargestMargin{500};
 // The shortest lease for `redlock run`. With a shorter one, a busy machine cannot end the command in time.
-constexpr milliseconds kLeastLife{100};
+constexpr milliseconds kMinValidity{100};
 
 }  // namespace
 
 expected<EndPlan, std::string> make_end_plan(milliseconds ttl, std::optional<milliseconds> max_hold,
                                              std::optional<milliseconds> grace) {
   const bool held_shorter = max_hold && *max_hold < ttl;
-  const milliseconds life = held_shorter ? *max_hold : ttl;
+  const milliseconds validity = held_shorter ? *max_hold : ttl;
   const char* option = held_shorter ? "--max-hold" : "--ttl";
-  if (life < kLeastLife)
+  if (validity < kMinValidity)
     return unexpected<std::string>(fmt::format("{}: {} is too short for 'redlock run'; the minimum is {}",
-                                               option, format_duration(life), format_duration(kLeastLife)));
+                                               option, format_duration(validity),
+                                               format_duration(kMinValidity)));
   EndPlan plan;
-  plan.kill_margin = std::clamp(life / 20, kLeastMargin, kLargestMargin);
-  plan.grace = grace.value_or(life / 10);
-  const milliseconds most = life / 2 - plan.kill_margin;
+  plan.kill_margin = std::clamp(validity / 20, kMinMargin, kLargestMargin);
+  plan.grace = grace.value_or(validity / 10);
+  const milliseconds most = validity / 2 - plan.kill_margin;
   if (plan.grace > most)
     return unexpected<std::string>(fmt::format("--grace: {} is too long for {} {}; the maximum is {}",
-                                               format_duration(plan.grace), option, format_duration(life),
+                                               format_duration(plan.grace), option, format_duration(validity),
                                                format_duration(most)));
   return plan;
 }

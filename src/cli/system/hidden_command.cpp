@@ -32,7 +32,7 @@ namespace redlock::cli {
 
 namespace {
 
-constexpr std::size_t kLongestOutput = 64U << 10;
+constexpr std::size_t kMaxOutput = 64U << 10;
 constexpr int kKeeperStatus = 3;  // the keeper's descriptor for the shell's wait status
 
 // Like fork(), but without the handlers of pthread_atfork().
@@ -158,7 +158,7 @@ expected<int, std::string> collect_output(int from, int status_from, std::chrono
     const bool ended = ::read(status_from, &status, sizeof status) == sizeof status;
     std::array<char, 4096> bytes{};
     for (ssize_t got = 0; (got = ::read(from, bytes.data(), bytes.size())) > 0;)
-      if (output.append(bytes.data(), static_cast<std::size_t>(got)).size() > kLongestOutput)
+      if (output.append(bytes.data(), static_cast<std::size_t>(got)).size() > kMaxOutput)
         return unexpected<std::string>("it printed more than 64 KiB");
     if (ended) return status;
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(end - std::chrono::steady_clock::now());

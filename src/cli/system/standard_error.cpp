@@ -20,7 +20,7 @@ namespace redlock::cli {
 namespace {
 
 // Enough for about 70 lines a second during one minute.
-constexpr std::size_t kMostWaiting = 4096;
+constexpr std::size_t kMaxWaiting = 4096;
 // flush() waits its two seconds in short steps. So if this process is stopped, as by ^Z, the whole pause counts as
 // only one step.
 constexpr int kSteps = 20;
@@ -50,7 +50,7 @@ class Writer {
       if (takes_text(0)) write_whole(std::string_view(text).substr(0, PIPE_BUF));
       return;
     }
-    if (waiting_.size() == kMostWaiting) waiting_.pop_front();
+    if (waiting_.size() == kMaxWaiting) waiting_.pop_front();
     waiting_.push_back(std::move(text));
     changed_.notify_all();
   }

@@ -10,8 +10,8 @@ namespace redlock::cli {
 
 namespace {
 
-constexpr std::size_t kLongest = 60;  // longer names are not compared, since that takes too long
-constexpr std::size_t kMostSlips = 2;
+constexpr std::size_t kMax = 60;  // longer names are not compared, since that takes too long
+constexpr std::size_t kMaxSlips = 2;
 
 std::size_t distance(std::string_view a, std::string_view b) {
   std::vector<std::size_t> before(b.size() + 1), row(b.size() + 1), next(b.size() + 1);
@@ -33,7 +33,7 @@ std::size_t distance(std::string_view a, std::string_view b) {
 
 std::optional<std::string> nearest(std::string_view name, const std::vector<std::string>& known) {
   std::optional<std::string> best;
-  if (name.size() > kLongest) return best;
+  if (name.size() > kMax) return best;
   // Compare names without these beginnings: all options share the first one, and all variables the second
   // one.
   const auto bare = [](std::string_view word) {
@@ -41,10 +41,10 @@ std::optional<std::string> nearest(std::string_view name, const std::vector<std:
       if (word.starts_with(beginning)) word.remove_prefix(beginning.size());
     return word;
   };
-  std::size_t least = kMostSlips + 1;
+  std::size_t least = kMaxSlips + 1;
   for (const std::string& word : known) {
     const std::size_t far = distance(bare(name), bare(word));
-    const bool alike = far <= (std::min(bare(name).size(), bare(word).size()) > 4 ? kMostSlips : 1);
+    const bool alike = far <= (std::min(bare(name).size(), bare(word).size()) > 4 ? kMaxSlips : 1);
     if (alike && far < least) {
       least = far;
       best = word;

@@ -63,9 +63,9 @@ std::vector<OuterLock> outer_locks() {
 std::string format_outer(const std::vector<OuterLock>& locks, std::size_t own) {
   // A job may start the next job in the background, which starts another one, and so on. Each job adds its
   // lock to the list, so keep only the latest locks.
-  constexpr std::size_t kMost = 16;
+  constexpr std::size_t kMax = 16;
   std::vector<OuterLock> latest;  // the last lock of each name, in the order of `locks`
-  for (auto lock = locks.rbegin(); lock != locks.rend() && latest.size() < kMost + own; ++lock) {
+  for (auto lock = locks.rbegin(); lock != locks.rend() && latest.size() < kMax + own; ++lock) {
     const bool known =
         std::any_of(latest.begin(), latest.end(), [&](const OuterLock& it) { return it.name == lock->name; });
     if (!known) latest.insert(latest.begin(), *lock);

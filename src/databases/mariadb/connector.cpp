@@ -31,7 +31,7 @@ namespace {
 // How long to wait for an address that may drop all packets, in ms, if the name has others.
 constexpr int kAddressLimit = 400;
 // The client library reports a failed read with the size -1, which is above this limit as a size_t.
-constexpr std::size_t kLongestRead = 1U << 20U;
+constexpr std::size_t kMaxRead = 1U << 20U;
 
 constexpr const char* kNoTls = "the server does not offer TLS";
 
@@ -136,7 +136,7 @@ void Connector::on_transfer(int mode, MYSQL* session, const unsigned char* bytes
 // Cuts the connection if the server offers no TLS. Unless it has to check the certificate, the client library would log
 // in all the same. It would believe that the connection is encrypted, and send MySQL the password as clear text.
 void Connector::on_greeting(MYSQL* session, std::string_view bytes) {
-  if (std::exchange(is_greeted_, true) || bytes.size() > kLongestRead) return;
+  if (std::exchange(is_greeted_, true) || bytes.size() > kMaxRead) return;
   lacks_tls_ = denies_tls(bytes);
   if (lacks_tls_) shutdown(mysql_get_socket(session), SHUT_RDWR);
 }

@@ -15,17 +15,17 @@ using End = sql::Outcome::End;
 constexpr int kText = 0;
 constexpr int kBinary = 1;
 constexpr Oid kBytea = 17;  // the type's fixed number, as in the server's pg_type.dat
-constexpr std::size_t kMostParameters = 13;
+constexpr std::size_t kMaxParameters = 13;
 
 std::string name_of(unsigned prepared) {
   return "redlock" + std::to_string(prepared);
 }
 
 struct Arguments {
-  std::array<const char*, kMostParameters> values{};
-  std::array<int, kMostParameters> lengths{};
-  std::array<int, kMostParameters> formats{};
-  std::array<std::string, kMostParameters> numbers{};
+  std::array<const char*, kMaxParameters> values{};
+  std::array<int, kMaxParameters> lengths{};
+  std::array<int, kMaxParameters> formats{};
+  std::array<std::string, kMaxParameters> numbers{};
   int count = 0;
 
   explicit Arguments(const sql::Parameters& parameters) {

@@ -29,7 +29,7 @@ namespace {
 using End = sql::Outcome::End;
 
 // PostgreSQL cuts longer names of channels.
-constexpr std::size_t kLongestChannel = 63;
+constexpr std::size_t kMaxChannel = 63;
 
 class PgConnection final : public sql::Connection {
  public:
@@ -51,7 +51,7 @@ class PgConnection final : public sql::Connection {
   }
 
   bool listen(std::string_view channel, Done done) override {
-    if (pooled_ || db_ == nullptr || channel.empty() || channel.size() > kLongestChannel) return false;
+    if (pooled_ || db_ == nullptr || channel.empty() || channel.size() > kMaxChannel) return false;
     char* const quoted = PQescapeIdentifier(db_, channel.data(), channel.size());
     if (quoted == nullptr) return false;  // not UTF-8
     Call call;

@@ -14,7 +14,7 @@ using core::ReplyKind;
 
 namespace {
 
-constexpr Millis kCounterLife = std::chrono::hours(24);
+constexpr Millis kCounterTtl = std::chrono::hours(24);
 
 }  // namespace
 
@@ -82,8 +82,8 @@ core::Reply Execution::answer(const core::ExtendRequest& request) {
     record_.key = Entry{request.token, now_ + request.ttl};
   } else if (key->expires < now_ + request.ttl) {
     key->expires = now_ + request.ttl;
-  } else if (request.cut_life) {
-    key->expires = std::min(key->expires, now_ + core::longest_life(request.max_ttl));
+  } else if (request.trims_ttl) {
+    key->expires = std::min(key->expires, now_ + core::max_key_lifetime(request.max_ttl));
   }
   return {ReplyKind::granted};
 }
@@ -101,18 +101,18 @@ core::Reply Execution::answer(const core::RaiseRequest& request) {
 core::Fencing& Execution::counter() {
   Counter& counter = record_.counter;
   if (now_ > counter.expires) counter.value = core::kNoFencing;
-  counter.expires = now_ + kCounterLife;
+  counter.expires = now_ + kCounterTtl;
   return counter.value;
 }
 
 // Raises the fencing counter by at least `step`, and returns the new value. Returns kNoFencing if that would exceed
-// kMostFencing, since clients do not accept such a value.
+// kMaxFencing, since clients do not accept such a value.
 core::Fencing Execution::count(Proposal proposal, core::Fencing step) {
   const core::Fencing time = clock_.count();
   const core::Fencing slack = core::Micros{proposal.max_ttl}.count() / 4;
   core::Fencing& value = counter();
   const core::Fencing next = std::max(value + step, std::clamp(proposal.value, time - slack, time + slack));
-  if (next > core::kMostFencing) return core::kNoFencing;
+  if (next > core::kMaxFencing) return core::kNoFencing;
   return value = next;
 }
 

@@ -49,7 +49,7 @@ struct QueueEntry {
   core::Arrival arrival = core::kNoArrival;
   Token token;
   core::Round heartbeat{};
-  core::Millis life{0};     // how long the client gets the lock for
+  core::Millis ttl{0};      // how long the client gets the lock for
   core::Millis expires{0};  // when the entry expires
   bool fenced = false;
   bool with_check = false;
@@ -119,7 +119,7 @@ struct Scripts {
 core::Reply execute(LockRecord& record, const core::Request& request, core::Micros now,
                     const Publish& publish = {}, Scripts scripts = {});
 
-// Shortens the life of the lock's key to `longest` if it is longer. That happens if the clock was set back.
+// Shortens the TTL of the lock's key to `longest` if it is longer. That happens if the clock was set back.
 void trim(LockRecord& record, core::Micros now, core::Millis longest);
 
 // Removes the key, the wait queue and the counter if they have expired. Requests remove only what they read.

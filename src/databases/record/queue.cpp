@@ -15,7 +15,7 @@ using core::Waiter;
 
 namespace {
 
-constexpr Millis kQueueLife = std::chrono::seconds(10);
+constexpr Millis kQueueTtl = std::chrono::seconds(10);
 // If a client is still not subscribed this long after it joined the queue, its process has probably ended.
 constexpr core::Micros kTimeToSubscribe = std::chrono::seconds(2);
 
@@ -84,7 +84,7 @@ core::Reply Execution::answer(const core::EnterRequest& request) {
                                    request.with_check && !request.polls,
                                    request.polls,
                                    request.sharing};
-  queue.expires = now_ + kQueueLife;
+  queue.expires = now_ + kQueueTtl;
 
   const bool wants_share = request.sharing != core::Sharing::exclusive;
   const bool joins = key != nullptr && key->shared() && wants_share &&
@@ -215,12 +215,12 @@ core::Reply Execution::answer(const core::KeepRequest& request) {
   Holders holders = find_holders();
   for (Holder& holder : holders) {
     if (holder.token != request.token) continue;
-    holder.ends = now_ + request.life;
+    holder.ends = now_ + request.ttl;
     store(std::move(holders));
     return {ReplyKind::granted};
   }
   if (key->owner != request.token) return {ReplyKind::held, Cause::held};
-  key->expires = now_ + request.life;
+  key->expires = now_ + request.ttl;
   return {ReplyKind::granted};
 }
 
@@ -273,13 +273,13 @@ std::optional<core::Reply> Execution::hand_over(const Giver& giver, WaitQueue& q
 // If the waiter is not subscribed, takes the lock back and returns nothing.
 std::optional<core::Reply> Execution::hand_to(const Giver& giver, Waiter waiter, const QueueEntry& queued,
                                               Share share) {
-  const Millis life = std::min(queued.life, queued.expires - now_);
+  const Millis ttl = std::min(queued.ttl, queued.expires - now_);
   const Holders before = find_holders();
   if (share == Share::whole) {
-    record_.key = Entry{queued.token, now_ + life};
+    record_.key = Entry{queued.token, now_ + ttl};
   } else {
     Holders holders = before;
-    holders.push_back({queued.token, now_ + life, share});
+    holders.push_back({queued.token, now_ + ttl, share});
     store(std::move(holders));
   }
   core::Reply granted{ReplyKind::granted};

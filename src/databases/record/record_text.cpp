@@ -51,7 +51,7 @@ void append_holder(std::string& out, const Holder& holder) {
 
 void append_entry(std::string& out, core::Waiter waiter, const QueueEntry& entry) {
   append_line(out, "waits"sv, entry.token, static_cast<std::uint64_t>(entry.arrival),
-              static_cast<std::uint64_t>(waiter), static_cast<std::uint64_t>(entry.heartbeat), entry.life,
+              static_cast<std::uint64_t>(waiter), static_cast<std::uint64_t>(entry.heartbeat), entry.ttl,
               entry.expires);
   out.back() = ' ';
   if (core::has_permits(entry.sharing)) {
@@ -101,7 +101,7 @@ struct Line {
     return good ? value : least;
   }
   // Times and arrivals have the same limit as fencing tokens. So sums of them cannot overflow.
-  std::int64_t time() { return static_cast<std::int64_t>(number(0, core::kMostFencing)); }
+  std::int64_t time() { return static_cast<std::int64_t>(number(0, core::kMaxFencing)); }
   Millis millis() { return Millis{time()}; }
   core::Waiter waiter() { return core::Waiter{number(0, UINT64_MAX)}; }
   Token token() {
@@ -109,7 +109,7 @@ struct Line {
     good = good && read && *read != Token{};
     return good ? *read : Token{};
   }
-  std::uint16_t permits() { return static_cast<std::uint16_t>(number(1, core::kMostPermits)); }
+  std::uint16_t permits() { return static_cast<std::uint16_t>(number(1, core::kMaxPermits)); }
   Sharing sharing() {
     const auto before = rest;
     const auto first = word();
@@ -131,7 +131,7 @@ void read_entry(Line& line, WaitQueue& queue) {
   entry.arrival = line.time();
   const auto waiter = line.waiter();
   entry.heartbeat = core::Round{static_cast<std::uint32_t>(line.number(0, UINT32_MAX))};
-  entry.life = line.millis();
+  entry.ttl = line.millis();
   entry.expires = line.millis();
   entry.sharing = line.sharing();
   entry.fenced = line.flag("fenced");

@@ -61,10 +61,10 @@ void Execution::store(Holders holders) {
 
 // For permits, returns the time until the first one expires. There is one exception. If the key outlives max_ttl,
 // the node's clock was set back, and the key contains permits of holders that are gone. Then return the key's whole
-// life, because the client shortens such a key only if a reply shows that life.
+// TTL, because the client shortens such a key only if a reply shows that TTL.
 Millis Execution::time_left(const Entry& key, Sharing sharing, Millis max_ttl) const {
   Millis left = key.expires - now_;
-  if (!core::has_permits(sharing) || left > core::longest_life(max_ttl)) return left;
+  if (!core::has_permits(sharing) || left > core::max_key_lifetime(max_ttl)) return left;
   for (const Holder& holder : live_holders(key, now_)) left = std::min(left, holder.ends - now_);
   return left;
 }
@@ -95,7 +95,7 @@ core::Reply Execution::extend_share(const core::ExtendRequest& request) {
   Entry* key = find_key();
   const auto extended = [&](Millis ends) {
     if (ends < now_ + request.ttl) return now_ + request.ttl;
-    return request.cut_life ? std::min(ends, now_ + core::longest_life(request.max_ttl)) : ends;
+    return request.trims_ttl ? std::min(ends, now_ + core::max_key_lifetime(request.max_ttl)) : ends;
   };
   core::Reply granted{ReplyKind::granted};
   const auto raise_counter = [&] {

@@ -23,7 +23,7 @@ struct ValueExecution {
 
   [[nodiscard]] bool is_counter() const { return beside.counter_ttl > Millis{0}; }
 
-  [[nodiscard]] Millis stay() const { return core::longest_life(request.max_ttl); }
+  [[nodiscard]] Millis stay() const { return core::max_key_lifetime(request.max_ttl); }
 
   // A record outlives its key.
   [[nodiscard]] Millis record_ttl() const {

@@ -21,7 +21,7 @@ namespace {
 // The limit of unanswered requests, as for a Redis node. Removals may use twice the limit.
 constexpr std::size_t kBacklog = 16384;
 // A commit waits for the disk, which may take much longer than a round trip.
-constexpr core::Millis kLeastTimeout{1000};
+constexpr core::Millis kMinTimeout{1000};
 // A driver limits each statement to less than this. If not even an error has arrived so long after a request's timeout,
 // the connection is dead.
 constexpr core::Millis kSilence{20000};
@@ -162,7 +162,7 @@ void DatabaseNode::send(const client::RequestTag& tag, const core::Request& requ
   if (link_.connection() == nullptr && link_.tried()) return answer(tag, down_reply_, down_text_);
   if (pending_ >= (core::is_cleanup(request) ? 2 * kBacklog : kBacklog))
     return answer(tag, net::unknown(Cause::backlog), {});
-  Micros timeout = std::max(kLeastTimeout, shared_.min_node_timeout);
+  Micros timeout = std::max(kMinTimeout, shared_.min_node_timeout);
   if (sessions_ && asks_for_lock(request))
     timeout += link_.connections().timeout();  // it may have to connect
   timeout = std::min(timeout, timeout_cap);
@@ -272,7 +272,7 @@ void DatabaseNode::start(Query query) {
 void DatabaseNode::await_queries() {
   queries_end_.reset();
   if (!queries_.empty())
-    queries_end_ = net::transport_clock() + std::max(kLeastTimeout, link_.connections().timeout());
+    queries_end_ = net::transport_clock() + std::max(kMinTimeout, link_.connections().timeout());
   arm(queries_end_);
 }
 
@@ -317,7 +317,7 @@ void DatabaseNode::check_timers() {
     }
   }
   for (auto& [key, heartbeat] : hand_overs_.inquire(now))
-    add({.tag = {}, .request = heartbeat, .key = key, .deadline = now + kLeastTimeout, .repeated = true});
+    add({.tag = {}, .request = heartbeat, .key = key, .deadline = now + kMinTimeout, .repeated = true});
   arm(link_.deadline());
   arm(hand_overs_.deadline());
   arm(queries_end_);
@@ -368,9 +368,9 @@ void DatabaseNode::note_holder(const core::HolderNote& note) {
   if (!tables_) return;
   const std::string token = note.token.to_string();
   const Dialect& dialect = *driver_.dialect;
-  if (note.life == core::Millis{0}) return execute(dialect.forget, {token});
-  if (note.text.empty()) return execute(dialect.prolong, {token, note.life.count()});
-  execute(dialect.note, {token, std::string(note.text), note.life.count()});
+  if (note.ttl == core::Millis{0}) return execute(dialect.forget, {token});
+  if (note.text.empty()) return execute(dialect.prolong, {token, note.ttl.count()});
+  execute(dialect.note, {token, std::string(note.text), note.ttl.count()});
 }
 
 void DatabaseNode::execute(const Statement& statement, Parameters parameters) {

@@ -33,7 +33,7 @@ class DatabaseNode final : public net::NodeLink {
   void send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
             core::Micros timeout_cap) override;
   void verify() override;
-  void mend(const core::GuardOrder& order) override;
+  void repair(const core::GuardOrder& order) override;
   void trim(std::string_view key, const core::DeploymentSettings& ours) override;
   void note_holder(const core::HolderNote& note) override;
   void subscribe(core::Waiter waiter) override;
@@ -97,7 +97,7 @@ class DatabaseNode final : public net::NodeLink {
   // Executes a statement whose outcome nobody needs.
   void execute(const Statement& statement, Parameters parameters);
   void settle(const core::GuardOrder& order, int tries);
-  void mended(core::MendResult result);
+  void repaired(core::RepairResult result);
   void check(const core::Verification& facts);
   void later(std::function<void()> event);
   void arm(std::optional<core::Micros> at);

@@ -9,18 +9,18 @@ namespace {
 constexpr std::uint64_t kLoopAwakeNs = 100'000;  // a little longer than a usual statement
 // The last connection to a file checkpoints the WAL when it closes. If the process ends before that is done, a later
 // process does it.
-constexpr std::uint64_t kLongestCloseMs = 2000;
+constexpr std::uint64_t kMaxCloseMs = 2000;
 
 }  // namespace
 
-Connection::Connection(uv_loop_t* loop, const std::string& path, Events events, bool only_looks)
+Connection::Connection(uv_loop_t* loop, const std::string& path, Events events, bool read_only)
     : loop_(loop),
       events_(std::move(events)),
       bell_(os::make_bell(loop, [this] { deliver(); })),
-      worker_(Worker::start(path, only_looks, bell_)) {
-  awake_.data = patience_.data = this;
+      worker_(Worker::start(path, read_only, bell_)) {
+  awake_.data = close_timer_.data = this;
   uv_idle_init(loop, &awake_);
-  uv_timer_init(loop, &patience_);
+  uv_timer_init(loop, &close_timer_);
 }
 
 void Connection::execute(const sql::Statement& statement, sql::Parameters parameters, Done done) {
@@ -96,14 +96,14 @@ void Connection::close(std::function<void()> closed) {
     self.worker_->abandon();
     self.close_handles();
   };
-  uv_timer_start(&patience_, give_up, kLongestCloseMs, 0);
+  uv_timer_start(&close_timer_, give_up, kMaxCloseMs, 0);
 }
 
 void Connection::close_handles() {
   const auto closed = [](uv_handle_t* handle) { static_cast<Connection*>(handle->data)->on_handle_closed(); };
   bell_->close([this] { on_handle_closed(); });
   uv_close(reinterpret_cast<uv_handle_t*>(&awake_), closed);
-  uv_close(reinterpret_cast<uv_handle_t*>(&patience_), closed);
+  uv_close(reinterpret_cast<uv_handle_t*>(&close_timer_), closed);
 }
 
 void Connection::on_handle_closed() {

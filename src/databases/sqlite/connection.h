@@ -22,7 +22,7 @@ namespace redlock::sqlite {
 
 class Connection final : public sql::Connection {
  public:
-  Connection(uv_loop_t* loop, const std::string& path, Events events, bool only_looks = false);
+  Connection(uv_loop_t* loop, const std::string& path, Events events, bool read_only = false);
 
   void execute(const sql::Statement& statement, sql::Parameters parameters, Done done) override;
   bool listen(std::string_view channel, Done done) override;
@@ -53,7 +53,7 @@ class Connection final : public sql::Connection {
   std::shared_ptr<Worker> worker_;
   uv_idle_t awake_{};              // while this handle is active, the loop does not sleep
   std::uint64_t awake_until_ = 0;  // in ns, by uv_hrtime()
-  uv_timer_t patience_{};          // limits the wait for the worker to close the file
+  uv_timer_t close_timer_{};       // limits the wait for the worker to close the file
   std::vector<std::unique_ptr<Inbox>> inboxes_;
   std::size_t open_handles_ = 3;
 };

@@ -19,7 +19,7 @@ namespace redlock::sqlite {
 namespace {
 
 // How long a statement waits while other processes write. A transaction of ours takes less than 0.1 ms.
-constexpr std::chrono::milliseconds kLongestWait{200};
+constexpr std::chrono::milliseconds kMaxWait{200};
 // In pages: 4 MB, as SQLite's own default. A longer WAL takes longer to read when the first process opens the file.
 constexpr int kFramesPerCheckpoint = 4000;
 
@@ -52,7 +52,7 @@ bool is_fatal(int code) {
 // lock (sqlite.org/wal.html, "The WAL-Reset Bug"). During a full checkpoint nobody commits.
 bool loses_commits() {
   const int version = sqlite3_libversion_number();
-  const auto is_within = [&](int first, int mended) { return version >= first && version < mended; };
+  const auto is_within = [&](int first, int repaired) { return version >= first && version < repaired; };
   return is_within(3007000, 3044006) || is_within(3045000, 3050007) || is_within(3051000, 3051003);
 }
 
@@ -67,17 +67,17 @@ void from_hex(sqlite3_context* context, int /*count*/, sqlite3_value** arguments
 
 }  // namespace
 
-Database::Database(const std::string& path, bool only_looks)
+Database::Database(const std::string& path, bool read_only)
     // Make the path absolute: the program may change its working directory later, and SQLite treats names like
     // :memory: specially.
-    : link_(std::filesystem::absolute(path).string()), only_looks_(only_looks) {}
+    : link_(std::filesystem::absolute(path).string()), read_only_(read_only) {}
 
 std::optional<Fault> Database::open() {
   const NoFork no_fork;
   close_inherited();
   path_ = resolved(link_);
   std::optional<Fault> fault = check_file(path_);
-  if (!fault && only_looks_) return open_to_look();
+  if (!fault && read_only_) return open_to_look();
   if (!fault) fault = make_file(path_);
   if (!fault) fault = connect(path_, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE);
   if (!fault) fault = identify();
@@ -296,7 +296,7 @@ Fault Database::fault_of(const Answer& answer) const {
 bool Database::wait(int count) {
   const auto now = std::chrono::steady_clock::now();
   if (count == 0) busy_since_ = now;
-  if (hurried_ || (count > 0 && !patient_) || now - busy_since_ > kLongestWait) return false;
+  if (hurried_ || (count > 0 && !patient_) || now - busy_since_ > kMaxWait) return false;
   std::this_thread::sleep_for(std::chrono::microseconds(20 << std::min(count, 6)));
   return true;
 }
@@ -304,7 +304,7 @@ bool Database::wait(int count) {
 std::optional<Fault> Database::check() {
   patient_ = true;
   if (broken_) return broken_;
-  if (!std::exchange(must_look_, false) || only_looks_) return {};
+  if (!std::exchange(must_look_, false) || read_only_) return {};
   switch (watch_.look()) {
     case Watch::Change::written:
       if (auto fault = check_epoch()) return fault;

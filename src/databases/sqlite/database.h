@@ -24,8 +24,8 @@ namespace redlock::sqlite {
 
 class Database {
  public:
-  // With `only_looks`, the object creates no file, and changes none.
-  Database(const std::string& path, bool only_looks);
+  // With `read_only`, the object creates no file, and changes none.
+  Database(const std::string& path, bool read_only);
   ~Database() { close(); }
   Database(const Database&) = delete;
   Database& operator=(const Database&) = delete;
@@ -68,7 +68,7 @@ class Database {
 
   std::string link_;  // the path as it was given
   std::string path_;
-  bool only_looks_;
+  bool read_only_;
   sqlite3* database_ = nullptr;
   std::unordered_map<const sql::Statement*, Prepared> prepared_;
 

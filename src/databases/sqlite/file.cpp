@@ -130,10 +130,10 @@ std::optional<FileLook> look_at(int descriptor) {
 }
 
 std::string resolved(const std::string& path) {
-  constexpr int kMostLinks = 40;  // as in the kernel
+  constexpr int kMaxLinks = 40;  // as in the kernel
   std::filesystem::path file = path;
   std::error_code error;
-  for (int links = 0; links < kMostLinks && std::filesystem::is_symlink(file, error); ++links)
+  for (int links = 0; links < kMaxLinks && std::filesystem::is_symlink(file, error); ++links)
     file = file.parent_path() / std::filesystem::read_symlink(file, error);
   const auto folder = std::filesystem::canonical(file.parent_path(), error);
   return (error ? file : folder / file.filename()).string();

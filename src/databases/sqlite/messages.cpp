@@ -14,11 +14,11 @@ namespace redlock::sqlite {
 namespace {
 
 // A hand-over message has twice the length of the lock's key, which is at most 1 kB and a prefix, and some numbers.
-constexpr std::size_t kLongest = 8192;
+constexpr std::size_t kMax = 8192;
 // Each message costs a read of the file. Messages above this rate are dropped; the client then relies on polling.
-constexpr int kMostPerSecond = 5000;
+constexpr int kMaxPerSecond = 5000;
 // After this many messages, the loop handles its other events.
-constexpr int kMostAtOnce = 64;
+constexpr int kMaxAtOnce = 64;
 
 struct Address {
   sockaddr_un name{};
@@ -88,8 +88,8 @@ bool Inbox::open(uv_loop_t* loop, const std::string& file) {
 }
 
 void Inbox::receive() {
-  std::array<char, kLongest> buffer;
-  for (int i = 0; i < kMostAtOnce && open_; ++i) {
+  std::array<char, kMax> buffer;
+  for (int i = 0; i < kMaxAtOnce && open_; ++i) {
     // With MSG_TRUNC, this is the length of the message, even if it is longer than the buffer.
     const ssize_t size = recv(socket_, buffer.data(), buffer.size(), MSG_DONTWAIT | MSG_TRUNC);
     if (size < 0) return;
@@ -101,7 +101,7 @@ void Inbox::receive() {
 bool Inbox::is_too_many() {
   const std::uint64_t second = uv_hrtime() / 1'000'000'000;
   if (std::exchange(second_, second) != second) count_ = 0;
-  return ++count_ > kMostPerSecond;
+  return ++count_ > kMaxPerSecond;
 }
 
 void Inbox::close(std::function<void()> closed) {

@@ -19,7 +19,7 @@ constexpr std::chrono::microseconds kAwake{50};
 constexpr std::size_t kAtOnce = 32;
 // The limit of abandoned threads for one file. Without it, each attempt to connect would leave one more thread stuck in
 // a file system that hangs.
-constexpr int kMostHanging = 4;
+constexpr int kMaxHanging = 4;
 
 std::atomic<int>& hanging_in(const std::string& path) {
   static std::array<std::atomic<int>, 251> counts{};
@@ -33,13 +33,13 @@ bool several_processors() {
   return several;
 }
 
-Worker::Worker(const std::string& path, bool only_looks, std::shared_ptr<os::Bell> bell)
-    : bell_(std::move(bell)), hanging_(hanging_in(path)), database_(path, only_looks) {}
+Worker::Worker(const std::string& path, bool read_only, std::shared_ptr<os::Bell> bell)
+    : bell_(std::move(bell)), hanging_(hanging_in(path)), database_(path, read_only) {}
 
-std::shared_ptr<Worker> Worker::start(const std::string& path, bool only_looks,
+std::shared_ptr<Worker> Worker::start(const std::string& path, bool read_only,
                                       std::shared_ptr<os::Bell> bell) {
-  auto worker = std::make_shared<Worker>(path, only_looks, std::move(bell));
-  const bool hangs = worker->hanging_ >= kMostHanging;
+  auto worker = std::make_shared<Worker>(path, read_only, std::move(bell));
+  const bool hangs = worker->hanging_ >= kMaxHanging;
   if (hangs || !os::start_thread("redlock-sqlite", [worker] { worker->run(); }))
     worker->tell([&](News& news) {
       news.fault =

@@ -38,9 +38,9 @@ class Worker {
   };
 
   // Opens the file. Rings `bell` whenever there is news.
-  static std::shared_ptr<Worker> start(const std::string& path, bool only_looks,
+  static std::shared_ptr<Worker> start(const std::string& path, bool read_only,
                                        std::shared_ptr<os::Bell> bell);
-  Worker(const std::string& path, bool only_looks, std::shared_ptr<os::Bell> bell);
+  Worker(const std::string& path, bool read_only, std::shared_ptr<os::Bell> bell);
 
   // ---- on the loop's thread
   void add(Job job);

@@ -287,8 +287,8 @@ void Client::on_clock_read(core::Node node, const core::Reading* reading) {
   impl_->scheduler.finish_event();
 }
 
-void Client::on_mended(core::Node node, core::MendResult result) {
-  impl_->guard.on_mended(node, result);
+void Client::on_repaired(core::Node node, core::RepairResult result) {
+  impl_->guard.on_repaired(node, result);
   impl_->run_guard_commands();
   impl_->scheduler.finish_event();
   if (!impl_->guard.undecided()) deliver_early_votes(true);

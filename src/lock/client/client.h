@@ -81,7 +81,7 @@ class Client {
   // Forgets a lease at once, and leaves its keys to the guest. Call this only from inside an event.
   // Returns its votes, or nothing if the lease is lost.
   [[nodiscard]] std::optional<core::LiveVotes> abandon(CallId lease);
-  // Shortens the life of a key if this reply shows that it is longer than any client asks for.
+  // Shortens the TTL of a key if this reply shows that it is longer than any client asks for.
   void trim(core::Node node, const std::string& key, const core::Reply& reply);
 
   // ---- events, from the host ----
@@ -92,7 +92,7 @@ class Client {
   void on_identified(core::Node node, core::ServerId server);
   // Delivers the answer to Host::verify(). `found` is null if the node did not answer.
   void on_verified(core::Node node, const core::Verification* found);
-  void on_mended(core::Node node, core::MendResult result);
+  void on_repaired(core::Node node, core::RepairResult result);
   // Delivers the answer to Host::write_voters(): the list that the node has now. It is null if the node did not
   // answer, or refused.
   void on_voters(core::Node node, const std::string* stored);

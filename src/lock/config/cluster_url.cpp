@@ -9,7 +9,7 @@
 namespace redlock::options {
 namespace {
 
-constexpr std::size_t kMostMembers = 100;
+constexpr std::size_t kMaxMembers = 100;
 
 Fault parse_members(std::string_view hosts, NodeUrl& url) {
   for (bool more = true; more;) {
@@ -18,7 +18,7 @@ Fault parse_members(std::string_view hosts, NodeUrl& url) {
     NodeUrl::Endpoint member{{}, url.port};
     if (auto fault = parse_endpoint(hosts.substr(0, comma), member))
       return "member " + std::to_string(url.members.size() + 1) + " of the cluster: " + *fault;
-    if (url.members.size() == kMostMembers)
+    if (url.members.size() == kMaxMembers)
       return "more than 100 hosts are listed; list only a few cluster members, and the client will discover "
              "the rest";
     url.members.push_back(std::move(member));
@@ -31,7 +31,7 @@ Fault parse_members(std::string_view hosts, NodeUrl& url) {
 
 Fault parse_cluster_url(std::string_view text, NodeUrl& url) {
   url.transport = NodeUrl::Transport::cluster;
-  auto rest = behind_authority(text);
+  auto rest = after_authority(text);
   auto authority = text.substr(0, text.size() - rest.size());
   if (rest.find('@') != std::string_view::npos)
     return "unexpected @ after the hosts; if the credentials contain special characters, encode @ as %40, / "
@@ -39,7 +39,7 @@ Fault parse_cluster_url(std::string_view text, NodeUrl& url) {
   if (auto fault = take_login(authority, url)) return fault;
   if (auto fault = parse_members(authority, url)) return fault;
   if (rest.starts_with('/')) {
-    const auto behind = behind_authority(rest.substr(1));
+    const auto behind = after_authority(rest.substr(1));
     url.tag = rest.substr(1, rest.size() - 1 - behind.size());
     rest = behind;
   }

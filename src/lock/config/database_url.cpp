@@ -23,8 +23,8 @@ namespace {
 
 using Transport = NodeUrl::Transport;
 
-constexpr std::uint16_t kMostConnections = 1000;
-constexpr std::size_t kMostHosts = 16;
+constexpr std::uint16_t kMaxConnections = 1000;
+constexpr std::size_t kMaxHosts = 16;
 constexpr std::size_t kMaxSocketBytes = 107;  // sun_path less its terminating zero
 // SQLite allows paths of 512 bytes, including the suffixes of the files that it keeps beside the database.
 constexpr std::size_t kMaxFileBytes = 500;
@@ -46,7 +46,7 @@ constexpr const char* kComma =
 // Reads the hosts behind the first comma, and removes them from `text`.
 Fault take_further_hosts(std::string_view& text, NodeUrl& url) {
   if (url.transport != Transport::postgresql) return kComma;
-  if (static_cast<std::size_t>(std::count(text.begin(), text.end(), ',')) >= kMostHosts)
+  if (static_cast<std::size_t>(std::count(text.begin(), text.end(), ',')) >= kMaxHosts)
     return "there are more than 16 hosts";
   std::string hosts;
   for (auto comma = text.rfind(','); comma != std::string_view::npos; comma = text.rfind(',')) {
@@ -90,7 +90,7 @@ Fault take_connections(std::string_view value, NodeUrl& url) {
   std::uint16_t most = 0;
   const auto* const end = value.data() + value.size();
   const auto read = std::from_chars(value.data(), end, most);
-  if (read.ec != std::errc{} || read.ptr != end || most == 0 || most > kMostConnections)
+  if (read.ec != std::errc{} || read.ptr != end || most == 0 || most > kMaxConnections)
     return "the parameter 'connections' must be a number from 1 to 1000";
   url.connections = most;
   return std::nullopt;
@@ -151,7 +151,7 @@ Fault parse_parameters(std::string_view query, NodeUrl& url) {
 }
 
 Fault parse_server_url(std::string_view text, NodeUrl& url) {
-  const auto rest = behind_authority(text);
+  const auto rest = after_authority(text);
   auto authority = text.substr(0, text.size() - rest.size());
   if (rest.find('@') != std::string_view::npos)
     return "unexpected @ after the host; in a path or parameter, encode @ as %40. If this @ follows a "

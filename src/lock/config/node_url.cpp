@@ -31,7 +31,7 @@ constexpr std::size_t kMaxSentinels = 15;     // 3 or 5 are usual
 constexpr std::size_t kMaxMasterBytes = 253;  // the limit for a DNS name
 constexpr std::size_t kMaxPathBytes = 107;  // the limit for a unix socket: sun_path less its terminating zero
 
-using options::behind_authority;
+using options::after_authority;
 using options::decode;
 using options::Fault;
 using options::lower;
@@ -96,7 +96,7 @@ Fault parse_sentinel_hosts(std::string_view hosts, NodeUrl& url) {
 
 Fault parse_sentinel(std::string_view text, NodeUrl& url) {
   url.transport = NodeUrl::Transport::sentinel;
-  auto rest = behind_authority(text);
+  auto rest = after_authority(text);
   auto authority = text.substr(0, text.size() - rest.size());
   if (rest.find('@') != std::string_view::npos)
     return "unexpected @ after the hosts; if the credentials or the master name contain special characters, "
@@ -106,7 +106,7 @@ Fault parse_sentinel(std::string_view text, NodeUrl& url) {
   if (!rest.starts_with('/'))
     return "missing master name after the Sentinel hosts; use redis+sentinel://host:26379/mymaster";
   rest.remove_prefix(1);
-  const auto behind = behind_authority(rest);
+  const auto behind = after_authority(rest);
   if (auto fault = decode(rest.substr(0, rest.size() - behind.size()), "the master name", url.master))
     return fault;
   if (url.master.empty()) return "the master name is empty; use redis+sentinel://host:26379/mymaster";

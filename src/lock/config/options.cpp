@@ -33,7 +33,7 @@ using Urls = std::vector<NodeUrl>;
 
 // The upper limit of every duration, the same as in parse_duration(). It is so low that sums of durations
 // cannot overflow.
-constexpr milliseconds kLongest = std::chrono::hours(10000);
+constexpr milliseconds kMax = std::chrono::hours(10000);
 
 std::optional<Error> as_error(const std::vector<std::string>& faults) {
   if (faults.empty()) return std::nullopt;
@@ -47,7 +47,7 @@ void check_length(std::string_view what, milliseconds value, milliseconds least,
   if (value < least)
     faults.push_back(std::string(what) + " is " + format_duration(value) + "; the minimum is " +
                      format_duration(least));
-  if (value > kLongest) faults.push_back(std::string(what) + " is longer than 10000h");
+  if (value > kMax) faults.push_back(std::string(what) + " is longer than 10000h");
 }
 
 std::string endpoint(const NodeUrl::Endpoint& endpoint) {
@@ -227,7 +227,7 @@ void check_tls(const ClientOptions& options, const Urls& urls, const SettingName
 void check_guard(const ClientOptions& options, const SettingNames& name, std::vector<std::string>& faults) {
   if (!core::Deployment::fits(options.guard.deployment))
     faults.push_back(name("guard.deployment") + " is \"" + printable(options.guard.deployment) +
-                     "\"; it must be 1 to " + std::to_string(core::Deployment::kMostChars) +
+                     "\"; it must be 1 to " + std::to_string(core::Deployment::kMaxChars) +
                      " letters, digits, dots, dashes or underscores");
   check_length(name("guard.grace"), options.guard.grace, milliseconds{0}, faults);
   if (options.prefix.starts_with(core::kOwnKeys))
@@ -242,9 +242,9 @@ void check_slots(const ClientOptions& options, const Urls& urls, const SettingNa
     faults.emplace_back(
         "the guard cannot be disabled for a cluster, because a lock lost in a failover or slot migration "
         "could then be granted twice");
-  if (options.guard.grace < core::kLeastSlotGrace)
+  if (options.guard.grace < core::kMinSlotGrace)
     faults.push_back(name("guard.grace") + " is " + format_duration(options.guard.grace) +
-                     "; a cluster requires at least " + format_duration(core::kLeastSlotGrace) +
+                     "; a cluster requires at least " + format_duration(core::kMinSlotGrace) +
                      ", because a former master can keep voting for that long");
 }
 
@@ -288,11 +288,10 @@ std::optional<Error> validate(const AcquireOptions& options, const ClientOptions
   std::vector<std::string> faults;
   // The shortest ttl, in whole milliseconds. With a shorter one, no validity is left after the drift and the
   // time that is reserved to signal a loss.
-  constexpr milliseconds kLeastTtl{5};
-  static_assert(core::drift(kLeastTtl) + core::kSignalMargin < kLeastTtl);
-  static_assert(core::drift(kLeastTtl - milliseconds{1}) + core::kSignalMargin >=
-                kLeastTtl - milliseconds{1});
-  check_length("ttl", options.ttl, kLeastTtl, faults);
+  constexpr milliseconds kMinTtl{5};
+  static_assert(core::drift(kMinTtl) + core::kSignalMargin < kMinTtl);
+  static_assert(core::drift(kMinTtl - milliseconds{1}) + core::kSignalMargin >= kMinTtl - milliseconds{1});
+  check_length("ttl", options.ttl, kMinTtl, faults);
   const bool ttl_is_sane = faults.empty();
   if (options.ttl > client.max_ttl)
     faults.push_back("ttl is " + format_duration(options.ttl) + "; " + options::setting_name("max_ttl") +
@@ -311,8 +310,8 @@ std::optional<Error> validate(const AcquireOptions& options, const ClientOptions
                        " is valid for less than " + format_duration(longest));
   }
   if (options.max_hold) {
-    check_length("max_hold", *options.max_hold, kLeastTtl, faults);
-    if (*options.max_hold >= kLeastTtl && *options.max_hold <= options.min_validity)
+    check_length("max_hold", *options.max_hold, kMinTtl, faults);
+    if (*options.max_hold >= kMinTtl && *options.max_hold <= options.min_validity)
       faults.push_back("max_hold is " + format_duration(*options.max_hold) +
                        "; it must be longer than min_validity (" + format_duration(options.min_validity) +
                        ")");

@@ -109,8 +109,8 @@ std::optional<WallTime> read_timestamp(std::string_view text) {
 
 std::optional<WallTime> token_expiry(std::string_view token) {
   const auto signed_at = read_timestamp(query_value(token, "X-Amz-Date"));
-  if (const auto life = leading_number(query_value(token, "X-Amz-Expires")); signed_at && life)
-    return unix_time(std::chrono::system_clock::to_time_t(*signed_at) + *life);
+  if (const auto ttl = leading_number(query_value(token, "X-Amz-Expires")); signed_at && ttl)
+    return unix_time(std::chrono::system_clock::to_time_t(*signed_at) + *ttl);
   if (std::count(token.begin(), token.end(), '.') != 2) return std::nullopt;
   const auto seconds = expiry_claim(from_base64url(token.substr(token.find('.') + 1)));
   return seconds ? unix_time(*seconds) : std::nullopt;

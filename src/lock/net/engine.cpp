@@ -28,7 +28,7 @@ Error cannot_start(const char* what, int status) {
 expected<std::unique_ptr<Engine>, Error> Engine::create(const ClientOptions& options, Purpose purpose) {
   auto configuration = configure(options, purpose != Purpose::locks);
   if (!configuration) return unexpected<Error>(std::move(configuration.error()));
-  configuration->host.only_looks = purpose == Purpose::looking;
+  configuration->host.read_only = purpose == Purpose::looking;
   std::unique_ptr<Engine> engine(new Engine);
   engine->labels_ = configuration->client.node_labels;
   engine->urls_ = configuration->host.nodes;

@@ -11,12 +11,12 @@ namespace {
 constexpr std::uint64_t kCheckEveryMs = 5;
 // A client that ends measures how long the nodes have confirmed nothing. One tick of its timer adds at most this much:
 // a longer gap means that our loop was busy, not that the nodes were silent.
-constexpr core::Micros kMostPerCheck{2 * 1000 * kCheckEveryMs};
+constexpr core::Micros kMaxPerCheck{2 * 1000 * kCheckEveryMs};
 // The limit even if the nodes go on confirming removals.
-constexpr core::Micros kLongestDrain{10000000};
+constexpr core::Micros kMaxDrain{10000000};
 // How long a client that ends may go on deleting a database's old rows. Without this time, nobody would delete them if
 // all clients are short jobs.
-constexpr core::Micros kLongestCleaning{1000000};
+constexpr core::Micros kMaxCleaning{1000000};
 
 }  // namespace
 
@@ -34,7 +34,7 @@ void HostedClient::drain(End end, std::optional<core::Millis> limit) {
   draining_ = true;
   limit_ = limit.value_or(limit_);
   checked_at_ = transport_clock();
-  drain_until_ = checked_at_ + kLongestDrain;
+  drain_until_ = checked_at_ + kMaxDrain;
   silence_ = core::Micros{0};
   uv_timer_start(
       &timer_, [](uv_timer_t* timer) noexcept { static_cast<HostedClient*>(timer->data)->check_drained(); },
@@ -48,11 +48,11 @@ void HostedClient::check_drained() {
   if (!draining_) return;
   host_->drop_needless();
   const core::Micros now = transport_clock();
-  silence_ += std::min(now - std::exchange(checked_at_, now), kMostPerCheck);
+  silence_ += std::min(now - std::exchange(checked_at_, now), kMaxPerCheck);
   if (const auto confirmed = client_->confirmed_removals(); std::exchange(confirmed_, confirmed) != confirmed)
     silence_ = core::Micros{0};
   if (!(client_->quiet() && host_->idle()) && silence_ < limit_ && now < drain_until_) return;
-  if (host_->is_cleaning() && now < drain_until_ - kLongestDrain + kLongestCleaning) return;
+  if (host_->is_cleaning() && now < drain_until_ - kMaxDrain + kMaxCleaning) return;
   draining_ = false;
   uv_timer_stop(&timer_);
   if (end_.unanswered) end_.unanswered();

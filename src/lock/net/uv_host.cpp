@@ -60,7 +60,7 @@ UvHost::Impl::Impl(uv_loop_t* loop, HostConfig config)
   shared.tls = TlsContext(std::move(config.tls));
   shared.password_file = std::move(config.password_file);
   shared.credentials = std::move(config.credentials);
-  shared.only_looks = config.only_looks;
+  shared.read_only = config.read_only;
   shared.deployment = std::move(config.deployment);
   shared.allows_cluster_members = config.allows_cluster_members;
   shared.log = std::move(config.log);
@@ -99,7 +99,7 @@ NodeLink::Events UvHost::Impl::events_of(core::Node node, bool guarded) {
     client->on_node_down(node);
   };
   events.verified = [this, node](const core::Verification* found) { client->on_verified(node, found); };
-  events.mended = [this, node](core::MendResult result) { client->on_mended(node, result); };
+  events.repaired = [this, node](core::RepairResult result) { client->on_repaired(node, result); };
   events.voters = [this, node](const std::string* stored) { client->on_voters(node, stored); };
   events.clock_read = [this, node](const core::Reading* reading) { client->on_clock_read(node, reading); };
   events.hand_over = [this, node](std::string_view key, const core::HandOverMessage& message,
@@ -187,8 +187,8 @@ void UvHost::read_clock(core::Node node) {
   impl_->at(node).read_clock();
 }
 
-void UvHost::mend(core::Node node, const core::GuardOrder& order) {
-  impl_->at(node).mend(order);
+void UvHost::repair(core::Node node, const core::GuardOrder& order) {
+  impl_->at(node).repair(order);
 }
 
 void UvHost::write_voters(core::Node node, const core::Voters::Write& write) {

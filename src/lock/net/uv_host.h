@@ -31,7 +31,7 @@ struct HostConfig {
   core::Millis min_node_timeout{50};
   std::string deployment;
   bool guarded = false;
-  bool only_looks = false;                              // the client creates no database file and no table
+  bool read_only = false;                               // the client creates no database file and no table
   std::function<void(LogLevel, std::string_view)> log;  // may be empty
   // A redis:// URL may name a member of a Redis Cluster. Never set this for a host that stores locks.
   bool allows_cluster_members = false;
@@ -87,7 +87,7 @@ class UvHost final : public client::Host {
   [[nodiscard]] client::Random random() override;
   void verify(core::Node node) override;
   void read_clock(core::Node node) override;
-  void mend(core::Node node, const core::GuardOrder& order) override;
+  void repair(core::Node node, const core::GuardOrder& order) override;
   void write_voters(core::Node node, const core::Voters::Write& write) override;
   void trim(core::Node node, std::string_view key, const core::DeploymentSettings& ours) override;
   void note_holder(core::Node node, const core::HolderNote& note) override;

@@ -27,11 +27,11 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 // The limit of addresses to try, in case a resolver returns an absurd number.
-constexpr std::size_t kMostAddresses = 8;
+constexpr std::size_t kMaxAddresses = 8;
 // How long an answer waits for the next caller. Clients try to connect more often than that.
 constexpr std::chrono::seconds kKept{10};
 constexpr std::chrono::milliseconds kYoung{50};
-constexpr std::chrono::milliseconds kLongestBeforeFork{500};
+constexpr std::chrono::milliseconds kMaxBeforeFork{500};
 
 struct Caller {
   std::shared_ptr<Bell> bell;
@@ -99,7 +99,7 @@ void before_fork() {
     const Running& one = entry.second;
     return one.thread == 0 || (Clock::now() - one.began > kYoung && sleeps(one.thread));
   };
-  const auto end = Clock::now() + kLongestBeforeFork;
+  const auto end = Clock::now() + kMaxBeforeFork;
   for (int looks = 0; looks < 2 && Clock::now() < end;) {
     looks = std::all_of(running.begin(), running.end(), rests) ? looks + 1 : 0;
     if (looks == 0) std::this_thread::sleep_for(std::chrono::microseconds(200));
@@ -131,7 +131,7 @@ Found ask_system(const std::string& host) {
     return failed(host,
                   status == EAI_SYSTEM ? std::generic_category().message(errno) : ::gai_strerror(status));
   Found found;
-  for (const addrinfo* one = first; one != nullptr && found.addresses.size() < kMostAddresses;
+  for (const addrinfo* one = first; one != nullptr && found.addresses.size() < kMaxAddresses;
        one = one->ai_next) {
     std::array<char, NI_MAXHOST> text{};
     if (::getnameinfo(one->ai_addr, one->ai_addrlen, text.data(), text.size(), nullptr, 0, NI_NUMERICHOST) ==

@@ -23,13 +23,14 @@ core::CountRequest count_alone(const core::AcquireRequest& acquire) {
   return {acquire.token, acquire.proposal, acquire.max_ttl};
 }
 
-void Encoder::append(const core::Request& request, std::string_view key, bool by_text, std::string& out) {
-  if (last_bytes_.empty() || request != last_request_ || by_text != last_by_text_ || key != last_key_) {
+void Encoder::append(const core::Request& request, std::string_view key, bool full_script, std::string& out) {
+  if (last_bytes_.empty() || request != last_request_ || full_script != last_full_script_ ||
+      key != last_key_) {
     last_bytes_.clear();
-    const Target to{last_bytes_, key, by_text};
+    const Target to{last_bytes_, key, full_script};
     std::visit([&to](const auto& one) { redis::append(one, to); }, request);
     last_request_ = request;
-    last_by_text_ = by_text;
+    last_full_script_ = full_script;
     last_key_ = key;
   }
   out += last_bytes_;

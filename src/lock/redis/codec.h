@@ -29,15 +29,15 @@ const Script* script_of(const core::Request& request);
 core::CountRequest count_alone(const core::AcquireRequest& acquire);
 
 // Appends a request's commands to `out`. A script is sent by its hash (EVALSHA), or in full (EVAL) if
-// `by_text` is set. If the last request was the same, its bytes are copied.
+// `full_script` is set. If the last request was the same, its bytes are copied.
 class Encoder {
  public:
-  void append(const core::Request& request, std::string_view key, bool by_text, std::string& out);
+  void append(const core::Request& request, std::string_view key, bool full_script, std::string& out);
 
  private:
   core::Request last_request_;
   std::string last_key_;
-  bool last_by_text_ = false;
+  bool last_full_script_ = false;
   std::string last_bytes_;
 };
 

@@ -11,8 +11,8 @@
 namespace redlock::redis {
 namespace {
 
-constexpr core::Millis kLongest = std::chrono::hours(10000);
-// The error code that mend.lua returns as a receipt. The number of the lock space follows.
+constexpr core::Millis kMax = std::chrono::hours(10000);
+// The error code that repair.lua returns as a receipt. The number of the lock space follows.
 constexpr std::string_view kReceipt = "REDLOCK_WATCH_";
 
 std::string hex(const core::ServerId& id) {
@@ -181,7 +181,7 @@ std::optional<core::Mark> parse_mark(std::string_view text) {
   const auto deployment = word(text);
   const auto evicted = parse_number<std::int64_t>(word(text));
   const bool fits = mark.server.known() && mark.history.known() && nodes && *nodes >= 1 && max_ttl &&
-                    *max_ttl >= 1 && *max_ttl <= kLongest.count() && core::Deployment::fits(deployment) &&
+                    *max_ttl >= 1 && *max_ttl <= kMax.count() && core::Deployment::fits(deployment) &&
                     evicted && *evicted >= 0;
   if (!fits) return std::nullopt;
   mark.settings = {*nodes, core::Millis{*max_ttl}, core::Deployment(deployment)};
@@ -235,8 +235,8 @@ std::optional<core::Micros> read_time(const Value& value) {
   if (value.type != Value::Type::array || value.items.size() != 2) return std::nullopt;
   const auto seconds = parse_number<std::int64_t>(value.items[0].text);
   const auto micros = parse_number<std::int64_t>(value.items[1].text);
-  constexpr std::int64_t kMostSeconds = 1LL << 40U;
-  if (!seconds || !micros || *seconds < 0 || *seconds > kMostSeconds || *micros < 0 || *micros >= 1000000)
+  constexpr std::int64_t kMaxSeconds = 1LL << 40U;
+  if (!seconds || !micros || *seconds < 0 || *seconds > kMaxSeconds || *micros < 0 || *micros >= 1000000)
     return std::nullopt;
   return core::Micros{*seconds * 1000000 + *micros};
 }
@@ -268,7 +268,7 @@ std::optional<core::Reading> read_check(const Value* values, Sections sections, 
   if (reading.settling) {
     const auto end = core::Millis{parse_number<std::int64_t>(keys.items[1].text).value_or(0)};
     const auto now = std::chrono::floor<core::Millis>(reading.node_time);
-    reading.settling_left = end > now ? std::min(end - now, kLongest) : core::Millis{0};
+    reading.settling_left = end > now ? std::min(end - now, kMax) : core::Millis{0};
   }
   read_facts(info.text, stats.text, memory, reading);
   return reading;
@@ -326,7 +326,7 @@ std::optional<core::Verification> read_verification(const Value* values) {
   return found;
 }
 
-void append_mend(std::string& out, const core::GuardOrder& order, bool reconfigure) {
+void append_repair(std::string& out, const core::GuardOrder& order, bool reconfigure) {
   const std::string mark = format_mark(order.mark);
   const std::string nodes = std::to_string(order.mark.settings.nodes);
   const std::string max_ttl = std::to_string(order.mark.settings.max_ttl.count());
@@ -338,8 +338,8 @@ void append_mend(std::string& out, const core::GuardOrder& order, bool reconfigu
                                 : order.why == core::Why::endless ? "endless"
                                 : order.why == core::Why::repair  ? "repair"
                                                                   : "settle";
-  append_command(out, {"EVAL", mend_script().text(), "2", kGuardKey, kSettlingKey, mark, what, nodes, max_ttl,
-                       order.mark.settings.deployment.view(), grace, expected, order.voters,
+  append_command(out, {"EVAL", repair_script().text(), "2", kGuardKey, kSettlingKey, mark, what, nodes,
+                       max_ttl, order.mark.settings.deployment.view(), grace, expected, order.voters,
                        format_receipt(order.receipt)});
 }
 
@@ -354,26 +354,26 @@ std::optional<std::string> read_voters(const Value& value) {
 
 void append_trim(std::string& out, std::string_view key, const core::DeploymentSettings& ours) {
   append_command(out, {"EVAL", trim_script().text(), "1", key,
-                       std::to_string(core::longest_life(ours.max_ttl).count()), format_settings(ours)});
+                       std::to_string(core::max_key_lifetime(ours.max_ttl).count()), format_settings(ours)});
 }
 
 void append_init(std::string& out, const core::Mark& mark, std::string_view instead_of,
                  const std::optional<core::Receipt>& receipt) {
-  append_command(out, {"EVAL", mend_script().text(), "2", kGuardKey, kSettlingKey, format_mark(mark), "init",
-                       "", "", "", "", instead_of, "", format_receipt(receipt)});
+  append_command(out, {"EVAL", repair_script().text(), "2", kGuardKey, kSettlingKey, format_mark(mark),
+                       "init", "", "", "", "", instead_of, "", format_receipt(receipt)});
 }
 
-std::optional<core::MendResult> read_mend(const Value& value) {
+std::optional<core::RepairResult> read_repair(const Value& value) {
   if (is_error(value))
-    return value.text.starts_with(kReceipt) ? core::MendResult::done : core::MendResult::failed;
+    return value.text.starts_with(kReceipt) ? core::RepairResult::done : core::RepairResult::failed;
   if (value.type != Value::Type::integer) return std::nullopt;
   switch (value.integer) {
     case 1:
-      return core::MendResult::done;
+      return core::RepairResult::done;
     case 0:
-      return core::MendResult::unneeded;
+      return core::RepairResult::unneeded;
     case -1:
-      return core::MendResult::mismatched;
+      return core::RepairResult::mismatched;
     default:
       return std::nullopt;
   }

@@ -76,18 +76,18 @@ std::vector<std::uint32_t> receipted_spaces(std::string_view errors);
 // The caller must set `receipt.space` in the result.
 std::optional<core::Verification> read_verification(const Value* values);
 
-// ---- mending ---------------------------------------------------------------------------------------------
+// ---- repairing ---------------------------------------------------------------------------------------------
 
 // Appends the script that carries out `order`: it makes the node settle, or only replaces its mark. The
 // script has one reply. It leaves a mark with other deployment settings unchanged, unless `reconfigure` is
 // set.
-void append_mend(std::string& out, const core::GuardOrder& order, bool reconfigure = false);
+void append_repair(std::string& out, const core::GuardOrder& order, bool reconfigure = false);
 // Appends a script that marks the node ready without settling. The script does so only if the guard's key
 // still has the value `instead_of`. If `instead_of` is empty, there must be no such key.
 void append_init(std::string& out, const core::Mark& mark, std::string_view instead_of,
                  const std::optional<core::Receipt>& receipt = {});
 // Returns nothing on a protocol error.
-std::optional<core::MendResult> read_mend(const Value& value);
+std::optional<core::RepairResult> read_repair(const Value& value);
 
 // Appends a script that replaces the node's list of the nodes that vote. Its one reply is the list that is
 // stored afterwards.
@@ -95,8 +95,8 @@ void append_voters(std::string& out, const core::Voters::Write& write);
 // Returns nothing if the node answered with an error.
 std::optional<std::string> read_voters(const Value& value);
 
-// src/lock/redis/scripts/mend.lua, trim.lua and voters.lua describe the arguments and replies.
-const Script& mend_script();
+// src/lock/redis/scripts/repair.lua, trim.lua and voters.lua describe the arguments and replies.
+const Script& repair_script();
 const Script& trim_script();
 const Script& voters_script();
 void append_trim(std::string& out, std::string_view key, const core::DeploymentSettings& ours);

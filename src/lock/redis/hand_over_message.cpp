@@ -30,14 +30,14 @@ constexpr std::int64_t kPermitRounds = 4000000;
 // "+end". After a complete message, the decoder returns "+end" as a value of its own. Otherwise it takes
 // "+end" for a part of the message.
 std::vector<Value> decode(std::string_view message) {
-  constexpr std::size_t kMost = 1 + kCheckReplies;
+  constexpr std::size_t kMax = 1 + kCheckReplies;
   Decoder decoder;
   decoder.feed(message);
   std::vector<Value> values;
   Value value;
   auto status = decoder.next(value);
   for (; status == Decoder::Status::value; status = decoder.next(value)) {
-    if (values.size() == kMost) return {};
+    if (values.size() == kMax) return {};
     values.push_back(std::move(value));
   }
   decoder.feed("+end\r\n");
@@ -85,8 +85,8 @@ std::optional<HeardHandOver> read_hand_over(std::string_view message) {
   const auto token = Token::parse(fields[1].text);
   const auto heartbeat = parse_number<std::int64_t>(fields[2].text);
   const auto fencing = parse_number<std::int64_t>(fields[3].text);
-  constexpr std::int64_t kMostHeartbeat = 9999999999;
-  if (!token || !heartbeat || *heartbeat < 0 || *heartbeat > kMostHeartbeat) return std::nullopt;
+  constexpr std::int64_t kMaxHeartbeat = 9999999999;
+  if (!token || !heartbeat || *heartbeat < 0 || *heartbeat > kMaxHeartbeat) return std::nullopt;
   if (*heartbeat > UINT32_MAX && *heartbeat < kReader) return std::nullopt;
   if (!fencing || fields[4].text.empty()) return std::nullopt;
   if (*fencing != core::kNoFencing && !core::usable(*fencing)) return std::nullopt;

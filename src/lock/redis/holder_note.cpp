@@ -10,13 +10,13 @@ std::string holder_note_key(std::string_view token) {
 
 void append_holder_note(std::string& resp, const core::HolderNote& note) {
   const std::string key = holder_note_key(note.token.to_string());
-  const std::string life = std::to_string(note.life.count());
-  if (note.life == core::Millis{0}) {
+  const std::string ttl = std::to_string(note.ttl.count());
+  if (note.ttl == core::Millis{0}) {
     append_command(resp, {"DEL", key});
   } else if (note.text.empty()) {
-    append_command(resp, {"PEXPIRE", key, life});
+    append_command(resp, {"PEXPIRE", key, ttl});
   } else {
-    append_command(resp, {"SET", key, note.text, "PX", life});
+    append_command(resp, {"SET", key, note.text, "PX", ttl});
   }
 }
 

@@ -15,11 +15,11 @@ void ReleaseBatch::add(const core::RemoveRequest& request, std::string_view key)
   tokens_ += std::string_view(TokenDigits(request.token));
 }
 
-void ReleaseBatch::append(bool by_text, std::string& out) const {
+void ReleaseBatch::append(bool full_script, std::string& out) const {
   const auto append_all = [&](const auto&... words) { (append_word(out, words), ...); };
   const Script& script = release_batch_script();
   append_header(out, '*', 3 + size_ + 5);
-  append_all(by_text ? "EVAL" : "EVALSHA", by_text ? script.text() : script.sha1(),
+  append_all(full_script ? "EVAL" : "EVALSHA", full_script ? script.text() : script.sha1(),
              Digits(static_cast<std::int64_t>(size_)));
   out += keys_;
   append_all(tokens_, WaiterDigits(first_.waiter), Digits(first_.proposal), Digits(first_.max_ttl), "1");

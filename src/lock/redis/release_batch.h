@@ -16,7 +16,7 @@ class ReleaseBatch {
  public:
   void add(const core::RemoveRequest& request, std::string_view key);
   [[nodiscard]] std::size_t size() const { return size_; }
-  void append(bool by_text, std::string& out) const;
+  void append(bool full_script, std::string& out) const;
   void clear();
 
  private:

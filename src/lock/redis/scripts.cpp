@@ -64,8 +64,8 @@ const Script& trim_script() {
 const Script& voters_script() {
   return script_of_text<lua::kVoters>();
 }
-const Script& mend_script() {
-  return script_of_text<lua::kMend>();
+const Script& repair_script() {
+  return script_of_text<lua::kRepair>();
 }
 const Script& count_script() {
   return script_of_text<lua::kCount>();

@@ -10,7 +10,7 @@
 //   - If a key has the wrong type, GET fails before anything is written. Only `take_over` accepts such keys.
 //
 // Some scripts write more than once:
-//   - `extend_fenced` writes the counter after the key's life. A server that accepts the first write accepts
+//   - `extend_fenced` writes the counter after the key's TTL. A server that accepts the first write accepts
 //     the second.
 //   - `release` may change the wait queue first, and ignores errors there.
 //   - `enter` may fail half way and leave an entry or a key. So its sender removes both, whatever the reply.
@@ -64,10 +64,10 @@ const Script& extend_fenced_script();
 // The wait queue of a lock is one string. It expires ten seconds after a client last entered. It has one
 // record for each entry, with these fields:
 //
-//   arrival waiter token heartbeat life_ms ends_ms fenced message\n
+//   arrival waiter token heartbeat ttl_ms ends_ms fenced message\n
 //
 // Records are sorted by arrival (in microseconds), then by waiter, the id of the client (16 hexadecimal
-// digits). `heartbeat` is the number of the client's latest request to renew the entry. `life_ms` is how long
+// digits). `heartbeat` is the number of the client's latest request to renew the entry. `ttl_ms` is how long
 // the key lives after a hand-over. An entry is valid until the node's clock, in ms, reaches `ends_ms`.
 // `fenced` is 1 if the client wants a fencing token. `message` says which hand-over message it wants
 // (ARGV[10] of enter.lua). Numbers are padded with zeros, so that every record has kQueueRecord bytes.

@@ -36,9 +36,9 @@ TakenOver read_take_over(const Value& value) {
   result.of_agent = items[0].integer == 2;
   result.type = items[1].text;
   result.owner = items[2].text;
-  // Limit the life, since the server may claim any number. The caller waits for this time, and may use it for
-  // the life of its own keys.
-  result.life = std::min(core::Millis{items[3].integer}, core::Millis{std::chrono::hours(10000)});
+  // Limit the TTL, since the server may claim any number. The caller waits for this time, and may use it for
+  // the TTL of its own keys.
+  result.ttl = std::min(core::Millis{items[3].integer}, core::Millis{std::chrono::hours(10000)});
   return result;
 }
 

@@ -14,7 +14,7 @@ namespace redlock::redis {
 
 struct TakeOver {
   Token token;                      // the key's new owner
-  core::Millis ttl;                 // the key's new life, unless it has more left already
+  core::Millis ttl;                 // the key's new TTL, unless it has more left already
   std::vector<std::string> owners;  // only locks of these owners may be broken
 };
 
@@ -25,7 +25,7 @@ struct TakenOver {
   bool done = false;          // false if the key has an owner that is not in `owners`
   std::string type;           // the key's type from TYPE; "none" if there was no key
   std::string owner;          // the key's value, if it was a string
-  core::Millis life{0};       // PTTL before the takeover; negative if there was no key or no expiry
+  core::Millis ttl{0};        // PTTL before the takeover; negative if there was no key or no expiry
   Cause cause = Cause::none;  // if set, the request failed and changed nothing
   std::string text;
   bool of_agent = false;  // the owner has an agent's record

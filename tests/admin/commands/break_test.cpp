@@ -83,7 +83,7 @@ TEST_F(BreakTest, ALivingHolderLosesTheLockBeforeAnotherGetsIt) {
 
 // `break` waits until the key with the longest remaining ttl would have expired. With `now`, it does not
 // wait.
-TEST_F(BreakTest, WaitsForTheLongestLifeAndWithNowNotAtAll) {
+TEST_F(BreakTest, WaitsForTheLongestTtlAndWithNowNotAtAll) {
   for (int i = 0; i < 5; ++i) servers()[i].command({"SET", "lock:a", "x", "PX", i == 3 ? "3000" : "2000"});
   const auto waited = break_it();
   ASSERT_TRUE(waited) << waited.error().message();
@@ -207,9 +207,9 @@ TEST_F(BreakTest, StoppedWhileWaitingItLeavesOnlyKeysThatExpire) {
   EXPECT_LT(stopped->expires_in, 700s);
   for (int i = 0; i < 5; ++i) {
     EXPECT_NE(owner(i), "x");
-    const auto life = std::stoll(servers()[i].command({"PTTL", "lock:a"}));
-    EXPECT_GT(life, 0) << "nothing permanent";
-    EXPECT_LE(life, 700000);
+    const auto ttl = std::stoll(servers()[i].command({"PTTL", "lock:a"}));
+    EXPECT_GT(ttl, 0) << "nothing permanent";
+    EXPECT_LE(ttl, 700000);
   }
 }
 

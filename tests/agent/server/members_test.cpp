@@ -68,13 +68,13 @@ TEST_F(AgentMembers, OwnerIsNotRemovedByTheAgentsClock) {
 }
 
 TEST_F(AgentMembers, RefusedClientIsToldToAskAgainSoon) {
-  const auto life_for = [](Transaction one, const std::string& owner) {
+  const auto ttl_for = [](Transaction one, const std::string& owner) {
     one.execute({"HEXISTS", "k", owner});
     return one.execute({"PTTL", "k"}).number;
   };
-  EXPECT_EQ(life_for(holding(with_member(Type::hash)), "me"), 5000);
-  EXPECT_EQ(life_for(holding(with_member(Type::hash)), "you"), 1000);
-  EXPECT_EQ(life_for(holding({}), "you"), 100);
+  EXPECT_EQ(ttl_for(holding(with_member(Type::hash)), "me"), 5000);
+  EXPECT_EQ(ttl_for(holding(with_member(Type::hash)), "you"), 1000);
+  EXPECT_EQ(ttl_for(holding({}), "you"), 100);
 }
 
 TEST_F(AgentMembers, SignalAndMessageFollowTheRelease) {

@@ -55,7 +55,7 @@ TEST(AgentRequests, SizesAreRefusedBeforeTheirBytesCome) {
   EXPECT_EQ(read("*1000000000\r\n", 100).error, "ERR Protocol error: invalid multibulk length");
   EXPECT_EQ(read("*1\r\n$-5\r\n", 100).error, "ERR Protocol error: invalid bulk length");
   EXPECT_EQ(read("*1\r\nPING\r\n", 100).error, "ERR Protocol error: expected '$'");
-  EXPECT_EQ(read(std::string(RequestParser::kLongestLine + 2, 'x'), 5000).error,
+  EXPECT_EQ(read(std::string(RequestParser::kMaxLine + 2, 'x'), 5000).error,
             "ERR Protocol error: too big inline request");
 }
 

@@ -21,7 +21,7 @@ Reply run(const std::string& text, const States& states = {},
   auto script = Script::compile(text);
   if (!script) return Reply::error(script.error());
   Transaction transaction(states, 0, kNow);
-  std::int64_t steps = Script::kMostSteps;
+  std::int64_t steps = Script::kMaxSteps;
   return (*script)->run(transaction, Words{"k"}, arguments, steps);
 }
 
@@ -87,7 +87,7 @@ TEST(AgentScript, RunThatTookTooMuchDoesNotHarmTheNext) {
       Script::compile("kept = {} for i = 1, tonumber(ARGV[1]) do kept[i] = {} end return #kept");
   const States none;
   Transaction one(none, 0, kNow);
-  std::int64_t steps = Script::kMostSteps;
+  std::int64_t steps = Script::kMaxSteps;
   EXPECT_EQ((*script)->run(one, {}, Words{"20000"}, steps), Reply::integer(20000));
   for (int i = 0; i < 2; ++i) EXPECT_TRUE((*script)->run(one, {}, Words{"1e9"}, steps).is_error());
   EXPECT_LE(steps, 0);
@@ -111,8 +111,7 @@ TEST(AgentScripts, AreFoundByTheirSha) {
   ASSERT_TRUE(added);
   EXPECT_EQ(added->sha, "e0e1f9fabfc9d4800c877a703b823ac0578ff8db");
   EXPECT_EQ(scripts.find("E0E1F9FABFC9D4800C877A703B823AC0578FF8DB"), added->script);
-  for (std::size_t i = 0; i < Scripts::kMost; ++i)
-    EXPECT_TRUE(scripts.add("return " + std::to_string(i + 2)));
+  for (std::size_t i = 0; i < Scripts::kMax; ++i) EXPECT_TRUE(scripts.add("return " + std::to_string(i + 2)));
   EXPECT_EQ(scripts.find(added->sha), nullptr) << "the oldest is forgotten";
 }
 

@@ -70,7 +70,7 @@ TEST_F(AgentTransaction, HolderExtendsAndReleases) {
             (std::vector<Change>{{Change::Kind::release, "k", {}, {}, false, kToken, 0, "me"}}));
   auto moment = with(held("me"));
   EXPECT_EQ(moment.execute({"EXPIREAT", "k", "1007"}), Reply::integer(1));
-  EXPECT_EQ(moment.changes().at(0).life, Millis{7000});
+  EXPECT_EQ(moment.changes().at(0).ttl, Millis{7000});
 }
 
 TEST_F(AgentTransaction, LockOfAnotherProgramStaysAsItIs) {
@@ -105,9 +105,9 @@ TEST_F(AgentTransaction, LockMayHaveNoEnd) {
   auto one = begin();
   EXPECT_EQ(one.execute({"SETNX", "k", "me"}), Reply::integer(1));
   EXPECT_EQ(one.execute({"PTTL", "k"}), Reply::integer(-1));
-  EXPECT_EQ(one.changes().at(0).life, kEndless);
+  EXPECT_EQ(one.changes().at(0).ttl, kEndless);
   one.execute({"EXPIRE", "k", "3"});
-  EXPECT_EQ(one.changes().at(0).life, Millis{3000});
+  EXPECT_EQ(one.changes().at(0).ttl, Millis{3000});
 }
 
 TEST_F(AgentTransaction, TakeBecauseAnotherLockIsFreeHasAPremise) {

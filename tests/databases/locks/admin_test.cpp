@@ -247,7 +247,7 @@ TEST_P(DatabaseAdmin, BreakTakesTheLockAndHandsItOn) {
   EXPECT_EQ(admin::break_lock(options(), name("a"), {})->result, admin::BreakResult::nothing);
 }
 
-TEST_P(DatabaseAdmin, BreakMendsARowThatRedlockDidNotWrite) {
+TEST_P(DatabaseAdmin, BreakRepairsARowThatRedlockDidNotWrite) {
   auto locks = manager();
   auto lease = locks.acquire("a", {.watchdog = false});
   ASSERT_TRUE(lease) << lease.error().message();

@@ -66,7 +66,7 @@ class Log {
   int file_;
 };
 
-// The whole life of one process. Returns its exit code.
+// The whole TTL of one process. Returns its exit code.
 int work(const ClientOptions& options, const Log& log) {
   auto locks = LockManager::create(options);
   if (!locks) return 1;

@@ -142,11 +142,11 @@ TEST_F(Execute, RemovesWhatHasExpired) {
 }
 
 TEST_F(Execute, ACounterAtItsEndGivesNoFencingToken) {
-  lock_.record.counter = {core::kMostFencing, std::chrono::floor<core::Millis>(lock_.now) + 1h};
+  lock_.record.counter = {core::kMaxFencing, std::chrono::floor<core::Millis>(lock_.now) + 1h};
   const Reply reply = lock_.does(core::AcquireRequest{
       .token = token_of(1), .ttl = 100ms, .proposal = lock_.now.count(), .max_ttl = kMaxTtl});
   EXPECT_EQ(reply, Reply{ReplyKind::granted});
-  EXPECT_EQ(lock_.record.counter.value, core::kMostFencing);
+  EXPECT_EQ(lock_.record.counter.value, core::kMaxFencing);
 }
 
 TEST_F(Execute, ARequestThatOnlyReadsLeavesTheRecordAlone) {

@@ -41,7 +41,7 @@ TEST(Shares, ALivePermitDoesNotHideADeadOneFromBeforeTheClockWasSetBack) {  // L
   lock.does(join_by(1, two));
   lock.now -= 15min + kMaxTtl;
   ASSERT_EQ(lock.does(join_by(2, two)).kind, ReplyKind::granted);
-  const core::Millis longest = core::longest_life(kMaxTtl);
+  const core::Millis longest = core::max_key_lifetime(kMaxTtl);
   EXPECT_GT(lock.does(join_by(3, two)).time_left, longest) << "so the client cuts the key";
   EXPECT_GT(lock.does(enter_by(3, two)).time_left, longest);
   trim(lock.record, lock.now, longest);

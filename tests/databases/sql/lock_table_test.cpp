@@ -25,7 +25,7 @@ std::string queue_of_one() {
   record::LockRecord record;
   record.queue.emplace().expires = core::Millis{9000};
   record.queue->entries[core::Waiter{4}] = {
-      .arrival = 5, .token = {3, 3}, .life = core::Millis{3000}, .expires = core::Millis{5000}};
+      .arrival = 5, .token = {3, 3}, .ttl = core::Millis{3000}, .expires = core::Millis{5000}};
   return record::more_text(record);
 }
 
@@ -97,7 +97,7 @@ TEST(LockTable, WaitersCannotKeepTheHolderFromExtending) {
 // Another process with this token may have extended the lock meanwhile, without changing an end that is far away.
 TEST(LockTable, ShorteningNeedsTheLatestVersion) {
   ContestedRow row;
-  EXPECT_EQ(row.writes_of(core::KeepRequest{.token = kRowOwner, .life = core::Millis{100}}), 4);
+  EXPECT_EQ(row.writes_of(core::KeepRequest{.token = kRowOwner, .ttl = core::Millis{100}}), 4);
 }
 
 // A lock that was handed to kRowOwner, with fencing token 5. Another client waits, and nobody else writes.

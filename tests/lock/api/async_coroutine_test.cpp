@@ -39,7 +39,7 @@ struct Seen {
   std::optional<ErrorCode> error;
 };
 
-Task whole_life(AsyncClient& client, Seen& seen) {
+Task whole_ttl(AsyncClient& client, Seen& seen) {
   auto lease = co_await client.acquire("a", {.ttl = 10s, .note = "a note", .request_id = "an id"});
   if (!lease) {
     seen.error = lease.error().code;
@@ -66,7 +66,7 @@ Task keep(AsyncClient& client, std::string name, AcquireOptions how, Seen& seen)
 
 TEST_F(AsyncCoroutineTest, AcquiresExtendsAndReleases) {
   Seen seen;
-  const Task task = whole_life(*client_, seen);
+  const Task task = whole_ttl(*client_, seen);
   EXPECT_TRUE(seen.steps.empty());
   ASSERT_TRUE(loop_.run_until([&] { return task.done(); }));
   EXPECT_EQ(seen.steps, (std::vector<std::string>{"acquired", "extended", "released", "empty"}));

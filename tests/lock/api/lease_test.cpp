@@ -1,4 +1,4 @@
-// The life of a lease: extended by the watchdog and by the caller, released, detached, moved, and outliving
+// The TTL of a lease: extended by the watchdog and by the caller, released, detached, moved, and outliving
 // its manager.
 #include "redlock/lease.h"
 

@@ -158,7 +158,7 @@ TEST(LoopTurns, ALoopThatNobodyUsesGoesBackUntilTheNextCommand) {
   loop.turns().give_back(false, kNoTimer);
 }
 
-TEST(LoopTurns, ErrandsRunOnTheLoopsThread) {
+TEST(LoopTurns, TasksRunOnTheLoopsThread) {
   Loop loop;
   ASSERT_TRUE(loop.borrow());
   std::vector<int> order;  // only the loop thread writes to it

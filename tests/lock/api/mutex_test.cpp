@@ -37,7 +37,7 @@ TEST_F(MutexTest, ALockGuardHoldsIt) {
   EXPECT_TRUE(guard.owns_lock());
 }
 
-TEST_F(MutexTest, LockWaitsForALivingHolderBeyondItsPatience) {
+TEST_F(MutexTest, LockWaitsForALivingHolderBeyondItsTimeout) {
   auto locks = manager();
   auto others = manager();
   Mutex mine(locks, "a");

@@ -145,12 +145,12 @@ TEST(ObserverThread, DropsWhatAnObserverCannotTake) {
   const auto threaded = detail::on_own_thread(recorder);
   threaded->on_lock({});
   while (recorder->events().empty()) std::this_thread::sleep_for(1ms);
-  for (std::size_t i = 0; i < detail::kMostWaitingEvents + 5; ++i) threaded->on_lock({});
+  for (std::size_t i = 0; i < detail::kMaxWaitingEvents + 5; ++i) threaded->on_lock({});
   recorder->hold_up(false);
   const auto until = Clock::now() + 60s;
   while (recorder->dropped == 0 && Clock::now() < until) std::this_thread::sleep_for(1ms);
   EXPECT_EQ(recorder->dropped, 5U);
-  EXPECT_EQ(recorder->events().size(), detail::kMostWaitingEvents + 1);
+  EXPECT_EQ(recorder->events().size(), detail::kMaxWaitingEvents + 1);
 }
 
 }  // namespace

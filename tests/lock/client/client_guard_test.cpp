@@ -102,7 +102,7 @@ TEST_F(ClientGuardTest, ANodeThatForgotLocksIsMadeToSettleOnce) {
   EXPECT_TRUE(host.orders[0].second.settle);
   host.event([&](Client& client) { client.on_verified(node_at(0), &found); });
   EXPECT_EQ(host.orders.size(), 1U) << "the first order is still under way";
-  host.event([&](Client& client) { client.on_mended(node_at(0), core::MendResult::done); });
+  host.event([&](Client& client) { client.on_repaired(node_at(0), core::RepairResult::done); });
   EXPECT_FALSE(host.verifications.empty());
 }
 
@@ -184,13 +184,13 @@ TEST_F(ClientGuardTest, AKeyThatOutlivesEveryTtlIsTrimmed) {
   a.acquire("x", {.wait = 0ms, .want_time_left = true});
   host.finish_iteration();
   auto held = kHeld;
-  held.time_left = core::longest_life(30s);
+  held.time_left = core::max_key_lifetime(30s);
   answer(0, held, reading(0));
   EXPECT_TRUE(host.trims.empty());
   held.time_left += 1ms;
   answer(1, held, reading(1));
   ASSERT_EQ(host.trims.size(), 1U);
-  EXPECT_EQ(host.trims[0], std::make_tuple(node_at(1), std::string("lock:x"), core::longest_life(30s)));
+  EXPECT_EQ(host.trims[0], std::make_tuple(node_at(1), std::string("lock:x"), core::max_key_lifetime(30s)));
 }
 
 TEST_F(ClientGuardTest, ARefusedClientNeitherTrimsNorAsksForVotes) {  // I1
@@ -245,7 +245,7 @@ TEST_F(ClientGuardTest, AnExtensionByTokenNeverShortensTheKey) {  // I1
   host.client->extend_by_token(*LockName::make("x"), {1, 2}, 1s, [](const auto&...) {});
   host.finish_iteration();
   ASSERT_FALSE(host.sent.empty());
-  EXPECT_FALSE(host.sent.back().as<core::ExtendRequest>().cut_life);
+  EXPECT_FALSE(host.sent.back().as<core::ExtendRequest>().trims_ttl);
 }
 
 TEST_F(ClientGuardTest, NamesThatCouldBeTheGuardsKeysAreRefused) {

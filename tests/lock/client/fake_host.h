@@ -49,7 +49,7 @@ struct Note {
   core::Node node{};
   Token token{};
   std::string text;
-  core::Millis life{0};
+  core::Millis ttl{0};
 };
 
 class FakeHost final : public Host {
@@ -92,12 +92,12 @@ class FakeHost final : public Host {
   void verify(core::Node node) override { verifications.push_back(node); }
   void read_clock(core::Node node) override { clock_readings.push_back(node); }
   void trim(core::Node node, std::string_view key, const core::DeploymentSettings& ours) override {
-    trims.emplace_back(node, std::string(key), core::longest_life(ours.max_ttl));
+    trims.emplace_back(node, std::string(key), core::max_key_lifetime(ours.max_ttl));
   }
   void note_holder(core::Node node, const core::HolderNote& note) override {
-    notes.push_back({node, note.token, std::string(note.text), note.life});
+    notes.push_back({node, note.token, std::string(note.text), note.ttl});
   }
-  void mend(core::Node node, const core::GuardOrder& order) override { orders.emplace_back(node, order); }
+  void repair(core::Node node, const core::GuardOrder& order) override { orders.emplace_back(node, order); }
 
   // ---- functions with which a test makes something happen
   // Ends the loop iteration, and further ones while the client has work that needs no time to pass.

@@ -244,7 +244,7 @@ TEST_F(HolderNotesTest, TheFirstExtensionStoresOneAndTheReleaseDeletesIt) {
   host.finish_iteration();
   ASSERT_EQ(host.notes.size(), 2U) << "only connected nodes get it";
   EXPECT_EQ(host.notes[0].token, a.lease->token);
-  EXPECT_EQ(host.notes[0].life, 5min);
+  EXPECT_EQ(host.notes[0].ttl, 5min);
   const auto info = core::read_holder_text(host.notes[0].text);
   ASSERT_TRUE(info);
   EXPECT_EQ(info->host, "app7");
@@ -263,7 +263,7 @@ TEST_F(HolderNotesTest, TheFirstExtensionStoresOneAndTheReleaseDeletesIt) {
   a.release();
   host.finish_iteration();
   ASSERT_EQ(host.notes.size(), 4U);
-  EXPECT_EQ(host.notes[2].life, 0ms);
+  EXPECT_EQ(host.notes[2].ttl, 0ms);
 }
 
 TEST_F(HolderNotesTest, ADetachedLeaseHasOneAtOnce) {
@@ -284,7 +284,7 @@ TEST_F(HolderNotesTest, AnExtensionByTokenNeverShortensOne) {
   host.finish_iteration();
   ASSERT_EQ(host.notes.size(), 3U);
   EXPECT_EQ(host.notes[0].text, "") << "the stored text stays";
-  EXPECT_EQ(host.notes[0].life, 5min);
+  EXPECT_EQ(host.notes[0].ttl, 5min);
 }
 
 TEST_F(HolderNotesTest, ALockThatMinHoldKeepsHasOne) {

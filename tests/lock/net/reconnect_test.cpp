@@ -26,7 +26,7 @@ TEST(Reconnect, FailuresDoubleThePauseUpToALimit) {
       const Millis wait = reconnect.after_failure(jitter);
       EXPECT_GE(wait, full / 2) << i;
       EXPECT_LE(wait, full) << i;
-      full = std::min(full * 2, Reconnect::kLongestWait);
+      full = std::min(full * 2, Reconnect::kMaxWait);
     }
   }
 }
@@ -42,8 +42,8 @@ TEST(Reconnect, JitterSpreadsThePauses) {
 TEST(Reconnect, AGoodConnectionResetsThePause) {
   Reconnect reconnect;
   for (int i = 0; i < 10; ++i) reconnect.after_failure(0);
-  EXPECT_GE(reconnect.after_loss(Millis{10}, 0), Reconnect::kLongestWait / 2);
-  EXPECT_EQ(reconnect.after_loss(Reconnect::kGoodLife, 0), Millis{0});
+  EXPECT_GE(reconnect.after_loss(Millis{10}, 0), Reconnect::kMaxWait / 2);
+  EXPECT_EQ(reconnect.after_loss(Reconnect::kGoodTtl, 0), Millis{0});
   EXPECT_EQ(reconnect.after_failure(0), Reconnect::kFirstWait / 2);
 }
 

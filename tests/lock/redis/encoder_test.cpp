@@ -40,9 +40,9 @@ std::string resp(const std::vector<std::string>& words) {
   return out;
 }
 
-std::string encode(const Request& r, std::string_view key, bool by_text = false) {
+std::string encode(const Request& r, std::string_view key, bool full_script = false) {
   std::string out;
-  Encoder().append(r, key, by_text, out);
+  Encoder().append(r, key, full_script, out);
   return out;
 }
 
@@ -121,7 +121,7 @@ TEST(Encoder, EncodesEnter) {
 
 TEST(Encoder, AFencedAcquireSendsTheCounterScriptAfterSet) {
   const auto plain = resp({"SET", "k", kTokenText, "NX", "PX", "10000"});
-  const auto life = resp({"PTTL", "k"});
+  const auto ttl = resp({"PTTL", "k"});
   const auto count = [&](const char* eval, const std::string& script) {
     return resp({eval, script, "2", "k", "redlock:fence:k", kTokenText, "9007199254740991", "30000"});
   };
@@ -132,7 +132,7 @@ TEST(Encoder, AFencedAcquireSendsTheCounterScriptAfterSet) {
   EXPECT_EQ(encode(fenced, "k", true), plain + count("EVAL", text(count_script())));
   auto timed = fenced;
   timed.want_time_left = true;
-  EXPECT_EQ(encode(timed, "k"), plain + count("EVALSHA", sha1(count_script())) + life);
+  EXPECT_EQ(encode(timed, "k"), plain + count("EVALSHA", sha1(count_script())) + ttl);
   EXPECT_EQ(replies_expected(fenced), 2);
   EXPECT_EQ(replies_expected(timed), 3);
   // After NOSCRIPT, the client sends only the counter script again, not the SET that preceded it.
@@ -151,10 +151,10 @@ TEST(Encoder, EncodesRaiseAndFencedExtension) {
                                        kTokenText, "10000", "1", "0", "9007199254740991", "30000"}));
 }
 
-TEST(Encoder, WithTheGuardAnExtensionSendsTheLongestAllowedLife) {
+TEST(Encoder, WithTheGuardAnExtensionSendsTheLongestAllowedTtl) {
   auto guarded = extend(10000ms, true);
   guarded.max_ttl = 30000ms;
-  guarded.cut_life = true;
+  guarded.trims_ttl = true;
   EXPECT_EQ(encode(guarded, "k"),
             resp({"EVALSHA", sha1(extend_script()), "1", "k", kTokenText, "10000", "1", "30302"}));
   guarded.fencing = 9007199254740991;
@@ -189,7 +189,7 @@ TEST(Encoder, ReusesBytesOnlyForAnEqualRequest) {
   struct Case {
     Request request;
     std::string key;
-    bool by_text;
+    bool full_script;
   };
   std::vector<Request> requests;
   for (const Token token : {kToken, Token{1, 3}}) {
@@ -206,15 +206,15 @@ TEST(Encoder, ReusesBytesOnlyForAnEqualRequest) {
   std::vector<Case> cases;
   for (const Request& request : requests)
     for (const char* key : {"k", "kk"})
-      for (const bool by_text : {false, true}) cases.push_back({request, key, by_text});
+      for (const bool full_script : {false, true}) cases.push_back({request, key, full_script});
   Encoder encoder;
   for (const auto& first : cases) {
     for (const auto& second : cases) {
       std::string out;
-      encoder.append(first.request, first.key, first.by_text, out);
-      encoder.append(second.request, second.key, second.by_text, out);
-      ASSERT_EQ(out, encode(first.request, first.key, first.by_text) +
-                         encode(second.request, second.key, second.by_text));
+      encoder.append(first.request, first.key, first.full_script, out);
+      encoder.append(second.request, second.key, second.full_script, out);
+      ASSERT_EQ(out, encode(first.request, first.key, first.full_script) +
+                         encode(second.request, second.key, second.full_script));
     }
   }
 }

@@ -16,7 +16,7 @@ using core::kNoFencing;
 using core::Millis;
 using core::ReplyKind;
 
-constexpr Fencing kMost = 9007199254740991;
+constexpr Fencing kMax = 9007199254740991;
 
 std::vector<Value> no_numbers() {
   return {{}, status("OK"), {Value::Type::bulk, 0, "5", {}}, {Value::Type::array, 0, {}, {integer(5)}}};
@@ -33,7 +33,7 @@ Interpreted count(const Value& value) {
 }
 
 TEST(InterpretFencing, AGrantHasTheCounterOfTheReply) {
-  for (const Fencing value : {Fencing{1}, Fencing{1790000000000000}, kMost}) {
+  for (const Fencing value : {Fencing{1}, Fencing{1790000000000000}, kMax}) {
     const auto got = acquired({status("OK"), integer(value)});
     EXPECT_EQ(got.reply.kind, ReplyKind::granted);
     EXPECT_EQ(got.reply.fencing, value);
@@ -46,7 +46,7 @@ TEST(InterpretFencing, AGrantHasTheCounterOfTheReply) {
 // So the reply is still a grant, but without a fencing counter.
 TEST(InterpretFencing, AGrantWithAnUnusableCounterHasNone) {
   for (const auto& value :
-       {integer(0), integer(kMost + 1), error("ERR the fencing counter holds something else"),
+       {integer(0), integer(kMax + 1), error("ERR the fencing counter holds something else"),
         error("NOPERM this user has no permissions to run the 'evalsha' command")}) {
     const auto got = acquired({status("OK"), value});
     EXPECT_EQ(got.reply.kind, ReplyKind::granted);
@@ -86,11 +86,11 @@ TEST(InterpretFencing, OtherRepliesAreProtocolErrors) {
   EXPECT_TRUE(acquired({status("OK"), integer(5), status("OK")}).protocol_error);
   for (const auto& value : no_numbers()) EXPECT_TRUE(raise(value).protocol_error);
   EXPECT_TRUE(raise(integer(-2)).protocol_error);
-  EXPECT_TRUE(raise(integer(kMost + 1)).protocol_error);
+  EXPECT_TRUE(raise(integer(kMax + 1)).protocol_error);
 }
 
 TEST(InterpretFencing, ReadsTheResultOfARaise) {
-  EXPECT_EQ(raise(integer(kMost)).reply.fencing, kMost);
+  EXPECT_EQ(raise(integer(kMax)).reply.fencing, kMax);
   EXPECT_EQ(raise(integer(1)).reply.kind, ReplyKind::granted);
   EXPECT_EQ(raise(integer(0)).reply.kind, ReplyKind::missing);
   EXPECT_EQ(raise(integer(-1)).reply.kind, ReplyKind::held);

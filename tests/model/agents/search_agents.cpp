@@ -19,8 +19,8 @@ namespace {
 using namespace std::chrono_literals;
 using verify::Command;
 
-Command command(Command::Kind kind, const char* value, const char* next = "", verify::TrueTime life = 10s) {
-  return {kind, {}, "n", value, next, life};
+Command command(Command::Kind kind, const char* value, const char* next = "", verify::TrueTime ttl = 10s) {
+  return {kind, {}, "n", value, next, ttl};
 }
 
 // Each client reads the lock afterwards, so that a change that was lost, or made twice, shows.

@@ -18,7 +18,7 @@ constexpr int kNodes = 3;
 constexpr int kLibrary = 2;  // the process that is no agent
 constexpr int kAuditor = 3;  // an agent that starts later
 constexpr Micros kQuiet = 20ms;
-constexpr Micros kLongest = 5s;
+constexpr Micros kMax = 5s;
 
 struct Sent {
   int process = 0;
@@ -69,7 +69,7 @@ class Player final : public client::Host {
   }
   void verify(core::Node /*node*/) override {}
   void read_clock(core::Node /*node*/) override {}
-  void mend(core::Node /*node*/, const core::GuardOrder& /*order*/) override {}
+  void repair(core::Node /*node*/, const core::GuardOrder& /*order*/) override {}
   void trim(core::Node /*node*/, std::string_view /*key*/,
             const core::DeploymentSettings& /*ours*/) override {}
   void note_holder(core::Node /*node*/, const core::HolderNote& /*note*/) override {}
@@ -115,7 +115,7 @@ class Stage {
     // Trimmed keys depend on an agent: if their repair was disturbed, the next pass of the audit must succeed.
     for (int pass = 0; play.damage == Damage::trimmed && pass < 2; ++pass) run({}, true);
     if (open_ == 0 &&
-        std::ranges::any_of(entries_, [](const auto& entry) { return entry.command.life > 1min; }))
+        std::ranges::any_of(entries_, [](const auto& entry) { return entry.command.ttl > 1min; }))
       come_back_later();
     std::vector<verify::Command> commands;
     for (const auto& entry : entries_) commands.push_back(entry.command);
@@ -146,7 +146,7 @@ class Stage {
     Player& auditor = players_.emplace_back(network_, kAuditor);
     for (auditor.run_loop(); network_.sent.empty() || !core::is_vote(network_.sent.front().request);
          auditor.run_loop()) {
-      REDLOCK_ASSERT(network_.now < kLongest);
+      REDLOCK_ASSERT(network_.now < kMax);
       if (!network_.sent.empty()) {
         take_turn(std::nullopt);
         continue;
@@ -178,7 +178,7 @@ class Stage {
     command.meets_keys = true;
     ++open_;
     players_.at(agent).operations->start(
-        sim::program_for(command, std::chrono::floor<core::Millis>(command.life)),
+        sim::program_for(command, std::chrono::floor<core::Millis>(command.ttl)),
         [=, this, &commands](const keeper::Reply& reply, std::optional<core::Instant> /*good_until*/) {
           --open_;
           sim::note_answer(entries_[at], reply);
@@ -207,7 +207,7 @@ class Stage {
   }
 
   void run(const std::vector<Deviation>& deviations, bool also_when_idle = false) {
-    const Micros end = network_.now + kLongest;
+    const Micros end = network_.now + kMax;
     Micros busy_at = network_.now;
     for (auto deviation = deviations.begin(); network_.now < end;) {
       for (Player& player : players_) player.run_loop();

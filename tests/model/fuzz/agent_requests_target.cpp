@@ -53,7 +53,7 @@ void execute(const std::vector<agent::Words>& commands, const keeper::States& st
     const bool held = state != states.end() && state->second.kind == keeper::KeyState::Kind::held;
     FUZZ_CHECK(held == (change.kind != keeper::Change::Kind::take));
     FUZZ_CHECK(!held || state->second.value);  // locks of other programs never change
-    FUZZ_CHECK(change.kind == keeper::Change::Kind::release || change.life > keeper::Millis{0});
+    FUZZ_CHECK(change.kind == keeper::Change::Kind::release || change.ttl > keeper::Millis{0});
   }
 }
 

@@ -119,7 +119,7 @@ void check_meaning(const core::Request& request, const Interpreted& got) {
   FUZZ_CHECK(reply.kind != ReplyKind::missing || enters || (acquire == nullptr && !counts));
   const bool has_place = reply.arrival != core::kNoArrival || reply.rank != 0 || reply.after;
   FUZZ_CHECK(!has_place || (enters && (reply.kind == ReplyKind::held || reply.kind == ReplyKind::missing)));
-  FUZZ_CHECK(reply.arrival >= core::kNoArrival && reply.arrival <= core::kMostFencing);
+  FUZZ_CHECK(reply.arrival >= core::kNoArrival && reply.arrival <= core::kMaxFencing);
   FUZZ_CHECK(reply.final());
 }
 

@@ -12,7 +12,7 @@ void health_http(const std::uint8_t* data, std::size_t size) {
   namespace http = cli::http;
   const std::string bytes(text_of(data, size));
   const auto request = http::parse_request(bytes);
-  const auto padded = http::parse_request(bytes + std::string(http::kLongestMessage, 'x'));
+  const auto padded = http::parse_request(bytes + std::string(http::kMaxMessage, 'x'));
   FUZZ_CHECK(padded.has_value());
   if (request) {
     FUZZ_CHECK(request->refusal == padded->refusal && request->path == padded->path);

@@ -26,7 +26,7 @@ void check_requests(const record::LockRecord& record, core::Micros now, Token to
                           .ttl = kTtl,
                           .heal = true,
                           .max_ttl = kMaxTtl,
-                          .cut_life = true,
+                          .trims_ttl = true,
                           .share = core::Share{2}},
       core::EnterRequest{
           .token = token, .ttl = kTtl, .waiter = waiter, .stay = kTtl, .sharing = core::permits(3)},

@@ -85,7 +85,7 @@ std::string text_of(const client::test::Sent& sent) {
                    fencing(r.proposal);
           },
           [&](const core::RemoveRequest& r) { return name_of(r.hand_over) + what; },
-          [&](const core::KeepRequest& r) { return "keep" + what + " " + format_duration(r.life); },
+          [&](const core::KeepRequest& r) { return "keep" + what + " " + format_duration(r.ttl); },
           [&](const core::JoinRequest& r) { return "join" + what + " " + format_duration(r.ttl); },
           [&](const core::LookRequest&) { return "look" + what; },
           [&](const core::ValueRequest&) { return "value" + what; }},

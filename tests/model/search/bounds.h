@@ -1,8 +1,8 @@
 // The bounds of a search: which clients take part, how long it lasts, and how often each fault may happen.
 // Time advances in ticks of 2 ms.
 //
-// With the guard, a node that may have forgotten votes must be mended: it settles, and gets a new mark.
-// Clients find such nodes by verifying them. Any client may mend a node, also one outside the search, called
+// With the guard, a node that may have forgotten votes must be repaired: it settles, and gets a new mark.
+// Clients find such nodes by verifying them. Any client may repair a node, also one outside the search, called
 // a third party here.
 //
 // Some bounds break the nodes' scripts on purpose, to test that the search finds such mistakes.
@@ -13,8 +13,8 @@
 
 namespace redlock::search {
 
-inline constexpr int kMostClients = 3;
-inline constexpr int kMostNodes = 4;
+inline constexpr int kMaxClients = 3;
+inline constexpr int kMaxNodes = 4;
 
 // How a node loses its data.
 enum class LossKind : std::uint8_t {
@@ -35,7 +35,7 @@ struct Bounds {
   // How often each of the clients A, B and C tries to take the lock. C is simplified to keep the search
   // small. Its requests for the lock reach a majority of the nodes in one step. C keeps the lock until its
   // lease ends, and then removes all its keys in one step.
-  std::array<std::uint8_t, kMostClients> calls{1, 1, 0};
+  std::array<std::uint8_t, kMaxClients> calls{1, 1, 0};
   std::uint8_t nodes = 3;
   std::uint8_t readers = 0;    // which clients only read: the sum of 1 for A, 2 for B and 4 for C
   std::uint8_t watchdogs = 0;  // how many clients extend their leases: 1 is A, 2 is A and B
@@ -43,14 +43,14 @@ struct Bounds {
   std::uint8_t breaks = 0;     // connections that break
   std::uint8_t timeouts = 0;   // votes that time out
   bool guard = false;
-  std::uint8_t losses = 0;      // times that one node loses its data
-  std::uint8_t outages = 0;     // times that all nodes lose their data at once
-  std::uint8_t loss_kinds = 7;  // bits of LossKind
-  bool mended_at_once = false;  // a node is mended at the moment when it loses its data, and never later
-  bool keep = false;            // clients never release
-  bool alone = false;           // only the clients mend nodes; otherwise a third party may do so at any time
-  std::uint8_t alarms = 0;      // how often a third party makes a node settle that need not settle
-  std::uint8_t jumps = 0;       // times that a node's clock jumps forward
+  std::uint8_t losses = 0;        // times that one node loses its data
+  std::uint8_t outages = 0;       // times that all nodes lose their data at once
+  std::uint8_t loss_kinds = 7;    // bits of LossKind
+  bool repaired_at_once = false;  // a node is repaired at the moment when it loses its data, and never later
+  bool keep = false;              // clients never release
+  bool alone = false;       // only the clients repair nodes; otherwise a third party may do so at any time
+  std::uint8_t alarms = 0;  // how often a third party makes a node settle that need not settle
+  std::uint8_t jumps = 0;   // times that a node's clock jumps forward
   std::uint8_t jump_ticks = 5;  // how far the clock jumps
   // How often the clients may verify the nodes. A client may also verify a node because of an answer that it
   // got. Without `prompt`, these verifications count, too.

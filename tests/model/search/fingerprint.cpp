@@ -77,7 +77,7 @@ class Hasher {
     node_ = nullptr;
   }
   [[nodiscard]] std::uint64_t value() {
-    std::array<std::uint64_t, kMostNodes> each;
+    std::array<std::uint64_t, kMaxNodes> each;
     each.fill(UINT64_MAX);  // sorts unused nodes last
     for (std::size_t n = 0; n < static_cast<std::size_t>(count_); ++n) each[n] = nodes_[n].value();
     std::sort(each.begin(), each.end());
@@ -91,7 +91,7 @@ class Hasher {
   Instant now_;
   int count_;
   Mixer all_;
-  std::array<Mixer, kMostNodes> nodes_;
+  std::array<Mixer, kMaxNodes> nodes_;
   Mixer* node_ = nullptr;
 };
 
@@ -176,7 +176,7 @@ void mix(Hasher& h, const Answer& answer) {
   h(answer.ask);
   mix(h, answer.asker);
   h(answer.kind);
-  h(answer.mended);
+  h(answer.repaired);
   h(answer.verifies);
   mix(h, answer.position);
   mix(h, answer.observed);
@@ -197,7 +197,7 @@ void mix_requests(Hasher& h, const Requests& requests) {
     h(request.owner.call);
     h(request.heartbeat);
     h(request.arrival);
-    if (request.ask != Ask::mend) return;
+    if (request.ask != Ask::repair) return;
     h(request.order.settle);
     h(request.order.again);
     h(request.order.expected);
@@ -261,7 +261,7 @@ std::uint64_t Model::fingerprint(State& state) const {
   for (const auto spent : {at.tick, at.breaks, at.timeouts, at.losses, at.outages, at.alarms, at.jumps,
                            at.verifications, at.lost_subscriptions, at.echoes, at.deaths, at.cancels})
     h(spent);
-  for (std::size_t c = 0; c < kMostClients; ++c) {
+  for (std::size_t c = 0; c < kMaxClients; ++c) {
     if (!takes_part(static_cast<int>(c))) continue;
     auto& caller = state.callers[c];
     h(caller.calls);
@@ -288,7 +288,7 @@ std::uint64_t Model::fingerprint(State& state) const {
   for (int n = 0; n < bounds_.nodes; ++n) {
     h.of_node(core::node_at(n), [&] {
       mix(h, at.nodes[static_cast<std::size_t>(n)]);
-      for (std::size_t c = 0; c < kMostClients; ++c)
+      for (std::size_t c = 0; c < kMaxClients; ++c)
         if (takes_part(static_cast<int>(c))) mix(h, state.callers[c].links[static_cast<std::size_t>(n)]);
     });
   }

@@ -42,7 +42,7 @@ void Model::begin(State& state) const {
 }
 
 void Model::introduce_all(State& state) const {
-  for (int c = 0; c < kMostClients; ++c) {
+  for (int c = 0; c < kMaxClients; ++c) {
     core::Guard::Setup setup;
     setup.on = true;
     setup.settings = {bounds_.nodes, kTtl, core::Deployment("search")};
@@ -54,7 +54,7 @@ void Model::introduce_all(State& state) const {
 
 void Model::copy(const State& from, State& to) const {
   to.at = from.at;
-  for (int c = 0; c < kMostClients; ++c) {
+  for (int c = 0; c < kMaxClients; ++c) {
     if (!takes_part(c)) continue;
     to.callers[at(c)] = from.callers[at(c)];
     if (bounds_.guard) to.guards[at(c)] = from.guards[at(c)];
@@ -67,7 +67,7 @@ void Model::steps(const State& state, std::vector<Step>& out) const {
   out.clear();
   // Time passes only after the first call, because nothing can change before.
   if (state.at.tick < bounds_.ticks && begun(state)) out.push_back(step(StepKind::tick, 0, 0));
-  for (int c = 0; c < kMostClients; ++c)
+  for (int c = 0; c < kMaxClients; ++c)
     if (takes_part(c)) client_steps(state, c, out);
   bool any = false;
   for (int n = 0; n < bounds_.nodes; ++n) {
@@ -143,9 +143,9 @@ void Model::link_steps(const State& state, int c, int n, std::vector<Step>& out)
 void Model::node_steps(const State& state, int n, std::vector<Step>& out) const {
   const auto& node = state.at.nodes[at(n)];
   if (node.ticks == 1) out.push_back(step(StepKind::expire, 0, n));
-  for (int c = 0; c < kMostClients; ++c)
+  for (int c = 0; c < kMaxClients; ++c)
     if (node.shares[at(c)].ticks == 1) out.push_back(step(StepKind::expire, c, n, 1));
-  if (may_be_mended(state, n)) out.push_back(step(StepKind::mend, 0, n));
+  if (may_be_repaired(state, n)) out.push_back(step(StepKind::repair, 0, n));
   if (node.as_marked() && state.at.alarms < bounds_.alarms) out.push_back(step(StepKind::alarm, 0, n));
   if (!may_lose(state, n)) return;
   for (int kind = 0; kind < kLossKinds; ++kind) {
@@ -164,7 +164,7 @@ bool Model::may_lose(const State& state, int n) const {
     const auto& caller = state.callers[at(client)];
     return caller.tokens == call && !caller.dead && caller.session.phase() != Phase::ended;
   };
-  for (int c = 0; c < kMostClients; ++c)
+  for (int c = 0; c < kMaxClients; ++c)
     if (node.shares[at(c)].ticks > 0 && relies(c, node.shares[at(c)].call)) return true;
   return node.ticks > 0 && relies(node.owner.client - 1, node.owner.call);
 }
@@ -172,11 +172,11 @@ bool Model::may_lose(const State& state, int n) const {
 // Whether the search must also try that a client outside the search makes this node settle. The node's votes
 // count neither before that nor while it settles. So the step matters only if the node can finish settling
 // before the search ends.
-bool Model::may_be_mended(const State& state, int n) const {
+bool Model::may_be_repaired(const State& state, int n) const {
   const auto& node = state.at.nodes[at(n)];
-  if (!bounds_.guard || bounds_.mended_at_once || bounds_.alone || !node.wants_remedy()) return false;
+  if (!bounds_.guard || bounds_.repaired_at_once || bounds_.alone || !node.wants_remedy()) return false;
   Node after = node;
-  after.mend(node.remedy(), bounds_);
+  after.repair(node.remedy(), bounds_);
   const bool changes = after.settling != node.settling || after.mark != node.mark;
   return changes && state.at.tick + after.settling <= bounds_.ticks;
 }
@@ -185,7 +185,7 @@ bool Model::may_be_mended(const State& state, int n) const {
 
 void Model::apply(State& state, const Step& step) const {
   client_step(state, step);
-  for (int c = 0; c < kMostClients; ++c)
+  for (int c = 0; c < kMaxClients; ++c)
     if (takes_part(c)) reduced(c) ? clean_reduced(state, c) : hear_idle(state, c);
 }
 
@@ -252,12 +252,12 @@ void Model::node_step(State& state, const Step& step) const {
     case StepKind::expire:
       (step.extra == 0 ? node.ticks : node.shares[at(step.client)].ticks) = 0;
       break;
-    case StepKind::mend:
-      node.mend(node.remedy(), bounds_);
+    case StepKind::repair:
+      node.repair(node.remedy(), bounds_);
       break;
     case StepKind::alarm:
       ++state.at.alarms;
-      node.mend({true, true, node.mark, node.self}, bounds_);
+      node.repair({true, true, node.mark, node.self}, bounds_);
       break;
     case StepKind::jump:
       ++state.at.jumps;
@@ -281,9 +281,9 @@ void Model::node_step(State& state, const Step& step) const {
 void Model::lose(State& state, int n, LossKind kind) const {
   auto& node = state.at.nodes[at(n)];
   node.lose(kind);
-  if (bounds_.mended_at_once) node.mend(node.remedy(), bounds_);
+  if (bounds_.repaired_at_once) node.repair(node.remedy(), bounds_);
   if (kind != LossKind::restart) return;
-  for (int c = 0; c < kMostClients; ++c) {
+  for (int c = 0; c < kMaxClients; ++c) {
     if (!takes_part(c)) continue;
     auto& link = state.callers[at(c)].links[at(n)];
     link.to_node.count = link.orphans.count = 0;
@@ -297,7 +297,7 @@ void Model::lose(State& state, int n, LossKind kind) const {
 
 bool Model::settled(const State& state) const {
   int in_play = 0;
-  for (int c = 0; c < kMostClients; ++c) {
+  for (int c = 0; c < kMaxClients; ++c) {
     const auto& caller = state.callers[at(c)];
     const bool over =
         (caller.dead || caller.session.phase() == Phase::ended) && caller.calls == bounds_.calls[at(c)];
@@ -309,7 +309,7 @@ bool Model::settled(const State& state) const {
 bool Model::two_holders(const State& state) const {
   int holders = 0;
   bool readers = true;
-  for (int c = 0; c < kMostClients; ++c) {
+  for (int c = 0; c < kMaxClients; ++c) {
     const auto& session = state.callers[at(c)].session;
     const bool holds = session.phase() == Phase::held && !core::passed(session.valid_until(), now(state));
     if (!takes_part(c) || !holds) continue;

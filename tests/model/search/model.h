@@ -47,7 +47,7 @@ class Model {
   void node_step(State& state, const Step& step) const;
   [[nodiscard]] bool worth_verifying(const State& state) const;
   [[nodiscard]] bool may_lose(const State& state, int node) const;
-  [[nodiscard]] bool may_be_mended(const State& state, int node) const;
+  [[nodiscard]] bool may_be_repaired(const State& state, int node) const;
   void lose(State& state, int node, LossKind kind) const;
 
   // ---- in client.cpp

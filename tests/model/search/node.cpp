@@ -5,7 +5,7 @@
 namespace redlock::search {
 
 using core::HandOver;
-using core::MendResult;
+using core::RepairResult;
 using core::ReplyKind;
 
 void Node::tick(const Bounds& bounds) {
@@ -31,7 +31,7 @@ HandOvers Node::hand_over(Owner leaving, const Bounds& bounds) {
   HandOvers handed;
   for (;;) {
     int first = -1;
-    for (int c = 0; c < kMostClients; ++c) {
+    for (int c = 0; c < kMaxClients; ++c) {
       auto& entry = queue[static_cast<std::size_t>(c)];
       const Owner who{static_cast<std::uint8_t>(c + 1), entry.call};
       if (entry.arrival != 0 && has_share(who)) entry = {};
@@ -42,15 +42,15 @@ HandOvers Node::hand_over(Owner leaving, const Bounds& bounds) {
     auto& entry = queue[static_cast<std::size_t>(first)];
     const bool reads = entry.reads;
     if (!reads && is_read()) return handed;
-    const std::uint8_t life =
-        std::min(bounds.promises_more ? static_cast<std::uint8_t>(kLife - 1) : kLife, entry.ticks);
+    const std::uint8_t ttl =
+        std::min(bounds.promises_more ? static_cast<std::uint8_t>(kTtlTicks - 1) : kTtlTicks, entry.ticks);
     successor = {static_cast<std::uint8_t>(first + 1), entry.call};
     successor_arrival = entry.arrival;
     if (reads) {
-      shares[static_cast<std::size_t>(first)] = {entry.call, life};
+      shares[static_cast<std::size_t>(first)] = {entry.call, ttl};
     } else {
       owner = successor;
-      ticks = life;
+      ticks = ttl;
     }
     handed.to[handed.count] = successor;
     handed.heartbeats[handed.count++] = entry.heartbeat;
@@ -65,7 +65,7 @@ ReplyKind Node::enter(const EnterRequest& request, const Bounds& bounds, HandOve
   const bool shares_it = has_share(request.who);
   if ((ticks > 0 && owner == request.who) || shares_it) {
     auto& left = shares_it ? shares[self].ticks : ticks;
-    left = std::max(kLife, left);
+    left = std::max(kTtlTicks, left);
     if (successor == request.who && request.arrival != 0) successor_arrival = request.arrival;
     queue[self] = {};
     return ReplyKind::granted;
@@ -105,10 +105,10 @@ ReplyKind Node::execute(const KeyRequest& request, const Bounds& bounds, HandOve
   const auto otherwise = there ? ReplyKind::held : ReplyKind::missing;
   const auto give = [&] {
     if (request.reads) {
-      shares[self] = {who.call, std::max(kLife, shares[self].ticks)};
+      shares[self] = {who.call, std::max(kTtlTicks, shares[self].ticks)};
     } else {
       owner = who;
-      ticks = std::max(kLife, ticks);
+      ticks = std::max(kTtlTicks, ticks);
     }
     return ReplyKind::granted;
   };
@@ -151,20 +151,20 @@ Observed Node::observe(std::uint8_t asked, std::uint8_t now) const {
   return {true, settling > 0, promoted, ahead, asked, now, self, mark};
 }
 
-MendResult Node::mend(const Order& order, const Bounds& bounds) {
+RepairResult Node::repair(const Order& order, const Bounds& bounds) {
   const bool marked = mark != Identity{};
   if (!order.settle) {
-    if (!marked || mark != order.expected) return MendResult::unneeded;
+    if (!marked || mark != order.expected) return RepairResult::unneeded;
     mark = order.mark;
-    return MendResult::done;
+    return RepairResult::done;
   }
-  if (marked && !order.again && mark == order.mark) return MendResult::unneeded;
+  if (marked && !order.again && mark == order.mark) return RepairResult::unneeded;
   const bool shorter = bounds.restart_shorter && settling > 0;
-  const auto life = static_cast<std::uint8_t>(shorter ? bounds.settle_ticks / 2 : bounds.settle_ticks);
-  settling = shorter ? life : std::max(settling, life);
+  const auto ttl = static_cast<std::uint8_t>(shorter ? bounds.settle_ticks / 2 : bounds.settle_ticks);
+  settling = shorter ? ttl : std::max(settling, ttl);
   mark = order.mark;
   stepped = false;
-  return MendResult::done;
+  return RepairResult::done;
 }
 
 void Node::lose(LossKind kind) {

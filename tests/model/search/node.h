@@ -18,7 +18,7 @@ namespace redlock::search {
 
 inline constexpr core::Micros kTick{2000};
 inline constexpr core::Millis kTtl{10};
-inline constexpr std::uint8_t kLife = 5;  // how many ticks a key lives; four if the node's clock is fast
+inline constexpr std::uint8_t kTtlTicks = 5;  // how many ticks a key lives; four if the node's clock is fast
 
 // The owner of a key: the number of the client, and that of its token, both from 1. A client takes a new
 // token for each call, and sometimes during a call. {} means no owner.
@@ -80,8 +80,8 @@ struct Share {
 };
 // The clients that got the lock in one hand-over, each with the heartbeat that its message answers.
 struct HandOvers {
-  std::array<Owner, kMostClients> to;
-  std::array<std::uint8_t, kMostClients> heartbeats{};
+  std::array<Owner, kMaxClients> to;
+  std::array<std::uint8_t, kMaxClients> heartbeats{};
   std::uint8_t count = 0;
 };
 // What a client that enters the queue learns about its position.
@@ -115,13 +115,13 @@ struct Node {
   std::uint8_t settling = 0;  // how many ticks the node still settles
   Identity self{1, 1};
   Identity mark{1, 1};
-  bool promoted = false;                       // the server was promoted: it was a replica since it started
-  bool stepped = false;                        // its clock was stepped, and the node has not settled since
-  std::int8_t ahead = 0;                       // ticks by which its clock was stepped
-  std::array<QueueEntry, kMostClients> queue;  // the entry of each client
-  Owner successor;                             // who got the key in the last hand-over
-  std::uint8_t successor_arrival = 0;          // arrival time of that client
-  std::array<Share, kMostClients> shares;      // the share of each client, while readers have the lock
+  bool promoted = false;                      // the server was promoted: it was a replica since it started
+  bool stepped = false;                       // its clock was stepped, and the node has not settled since
+  std::int8_t ahead = 0;                      // ticks by which its clock was stepped
+  std::array<QueueEntry, kMaxClients> queue;  // the entry of each client
+  Owner successor;                            // who got the key in the last hand-over
+  std::uint8_t successor_arrival = 0;         // arrival time of that client
+  std::array<Share, kMaxClients> shares;      // the share of each client, while readers have the lock
 
   void tick(const Bounds& bounds);
   // Executes any request that does not enter the queue. The caller must send hand-over messages to the
@@ -130,7 +130,7 @@ struct Node {
   core::ReplyKind enter(const EnterRequest& request, const Bounds& bounds, HandOvers& handed,
                         QueuePosition& position);
   [[nodiscard]] Observed observe(std::uint8_t asked, std::uint8_t now) const;
-  core::MendResult mend(const Order& order, const Bounds& bounds);
+  core::RepairResult repair(const Order& order, const Bounds& bounds);
   void lose(LossKind kind);
   void step_clock(std::uint8_t by);
 

@@ -21,7 +21,7 @@ struct Number {
 constexpr Number kNumbers[] = {
     {"--watchdogs", &Bounds::watchdogs, 3, "number of clients that extend their leases: A, then B"},
     {"--readers", &Bounds::readers, 7, "clients that only read: the sum of 1 for A, 2 for B, 4 for C"},
-    {"--nodes", &Bounds::nodes, kMostNodes, "number of nodes; default 3"},
+    {"--nodes", &Bounds::nodes, kMaxNodes, "number of nodes; default 3"},
     {"--stay-ticks", &Bounds::stay_ticks, 99, "how long a node keeps a queue entry"},
     {"--hushes", &Bounds::lost_subscriptions, 9, "subscriptions that end and lose their hand-over messages"},
     {"--echoes", &Bounds::echoes, 9, "hand-over messages that arrive twice"},
@@ -51,7 +51,7 @@ constexpr Flag kFlags[] = {
     {"--held", &Bounds::held, "A holds the lock from the start"},
     {"--promises-more", &Bounds::promises_more,
      "broken on purpose: a key that is handed over lives a tick less"},
-    {"--mended-at-once", &Bounds::mended_at_once,
+    {"--repaired-at-once", &Bounds::repaired_at_once,
      "a third party makes a node settle when it loses its data, not later"},
     {"--keep", &Bounds::keep, "clients never release; leases expire"},
     {"--alone", &Bounds::alone, "no third party makes nodes settle"},
@@ -207,7 +207,7 @@ void print_help() {
 std::string to_string(const Bounds& bounds) {
   const Bounds least{.ticks = 0};
   std::string out = "--calls " + std::to_string(bounds.calls[0]);
-  for (std::size_t c = 1; c < kMostClients; ++c)
+  for (std::size_t c = 1; c < kMaxClients; ++c)
     if (c == 1 || bounds.calls[c] > 0) out += ',' + std::to_string(bounds.calls[c]);
   for (const auto& number : kNumbers)
     if (bounds.*number.to != least.*number.to)

@@ -30,14 +30,14 @@ std::string text_of(const Node& node) {
   std::string out = "-";
   if (node.ticks > 0)
     out = name_of(node.owner.client - 1) + std::to_string(node.owner.call) + ':' + std::to_string(node.ticks);
-  for (int c = 0; c < kMostClients; ++c) {
+  for (int c = 0; c < kMaxClients; ++c) {
     const auto& share = node.shares[static_cast<std::size_t>(c)];
     if (share.ticks > 0)
       out += " r" + name_of(c) + std::to_string(share.call) + ':' + std::to_string(share.ticks);
   }
   if (!node.as_marked()) out += " unready";
   if (node.settling > 0) out += " settles " + std::to_string(node.settling);
-  for (int c = 0; c < kMostClients; ++c) {
+  for (int c = 0; c < kMaxClients; ++c) {
     const auto& entry = node.queue[static_cast<std::size_t>(c)];
     if (entry.arrival > 0)
       out += " " + name_of(c) + std::to_string(entry.call) + "@" + std::to_string(entry.arrival);
@@ -99,8 +99,8 @@ std::string text_of(const Step& step, int jump_ticks) {
       return node + ' ' + text_of(static_cast<LossKind>(step.extra));
     case StepKind::outage:
       return "each node " + text_of(static_cast<LossKind>(step.extra));
-    case StepKind::mend:
-      return "a third party mends " + node;
+    case StepKind::repair:
+      return "a third party repairs " + node;
     case StepKind::alarm:
       return "a third party settles " + node;
     case StepKind::jump:
@@ -129,7 +129,7 @@ std::string Model::describe(const Step& step, const State& after) const {
   const std::size_t width = (bounds_.guard ? 22U : 5U) + (bounds_.wait_queue ? 10U : 0U);
   for (int n = 0; n < bounds_.nodes; ++n)
     line += "| " + padded(text_of(after.at.nodes[static_cast<std::size_t>(n)]), width);
-  for (int c = 0; c < kMostClients; ++c) {
+  for (int c = 0; c < kMaxClients; ++c) {
     if (!takes_part(c)) continue;
     const auto& session = after.callers[static_cast<std::size_t>(c)].session;
     line += "| " + name_of(c) + ' ' + padded(text_of(session, now(after)), 14);

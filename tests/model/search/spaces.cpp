@@ -27,8 +27,8 @@ std::vector<Space> without_queue() {
       // All nodes lose their data at once.
       {"outage", false, "--guard --prompt --ticks 5 --outages 1", 823277, 19},
       // Several nodes lose their data one after the other. Each begins to settle at once.
-      {"losses", false, "--guard --prompt --ticks 5 --losses 3 --loss-kinds resync --mended-at-once", 1684807,
-       20},
+      {"losses", false, "--guard --prompt --ticks 5 --losses 3 --loss-kinds resync --repaired-at-once",
+       1684807, 20},
       // A node loses its data and settles. A third party, a client outside the search, tells it to settle
       // again.
       {"alarm", false, "--guard --prompt --ticks 5 --losses 1 --loss-kinds flush --alarms 1", 1975186, 19},
@@ -44,23 +44,23 @@ std::vector<Space> without_queue() {
        26},
       // All nodes lose their data while a lease is extended, and renew its votes.
       {"renewal", false,
-       "--guard --prompt --watchdogs 1 --ticks 6 --outages 1 --loss-kinds flush --mended-at-once", 2552803,
+       "--guard --prompt --watchdogs 1 --ticks 6 --outages 1 --loss-kinds flush --repaired-at-once", 2552803,
        31},
       // A node loses its data. Only the clients A and B make it settle, and no third party.
       {"watched", false, "--guard --prompt --alone --ticks 5 --losses 1 --looks 1", 3746522, 22},
       // A node's clock jumps. Only the clients A and B make the node settle, and no third party.
-      {"clock-mended", false, "--guard --prompt --alone --ticks 5 --jumps 1 --looks 1", 2770373, 20},
+      {"clock-repaired", false, "--guard --prompt --alone --ticks 5 --jumps 1 --looks 1", 2770373, 20},
       // A and B were idle for an hour. A node loses its data.
       {"silent", false, "--guard --prompt --silent 3 --ticks 5 --losses 1", 469726, 18},
       // A and B were idle for an hour. A node's clock jumps.
       {"silent-clock", false, "--guard --prompt --silent 3 --ticks 5 --jumps 1", 1028996, 18},
       // A node loses its data between a vote and the check that follows it.
       {"apart", false,
-       "--guard --prompt --apart --keep --ticks 4 --losses 1 --loss-kinds flush --mended-at-once", 4961209,
+       "--guard --prompt --apart --keep --ticks 4 --losses 1 --loss-kinds flush --repaired-at-once", 4961209,
        22},
       // A node loses its data. There are three clients.
       {"three", false,
-       "--guard --prompt --keep --calls 1,1,1 --ticks 4 --losses 1 --loss-kinds resync --mended-at-once",
+       "--guard --prompt --keep --calls 1,1,1 --ticks 4 --losses 1 --loss-kinds resync --repaired-at-once",
        4819466, 19},
   };
 }
@@ -80,7 +80,7 @@ std::vector<Space> with_queue_or_readers() {
       // A node loses its data. The holder's extension sets the key again while another client waits.
       {"line-healing", false,
        "--line --held --guard --prompt --watchdogs 1 --ticks 4 --losses 1 --loss-kinds resync "
-       "--mended-at-once",
+       "--repaired-at-once",
        2414395, 34},
       // Two readers and a writer.
       {"readers", false, "--calls 1,1,1 --readers 3 --ticks 3", 2113159, 20},

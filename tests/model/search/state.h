@@ -18,15 +18,15 @@ inline std::size_t at(int i) {
   return static_cast<std::size_t>(i);
 }
 
-template <class T, int kMost>
+template <class T, int kMax>
 struct Few {
-  std::array<T, kMost> items{};
+  std::array<T, kMax> items{};
   std::uint8_t count = 0;
 
   [[nodiscard]] bool empty() const { return count == 0; }
   [[nodiscard]] const T& first() const { return items[0]; }
   void push(const T& item) {
-    REDLOCK_ASSERT(count < kMost);
+    REDLOCK_ASSERT(count < kMax);
     items[count++] = item;
   }
   T pop() {
@@ -52,7 +52,7 @@ struct Asker {
   friend bool operator==(const Asker&, const Asker&) = default;
 };
 
-enum class Ask : std::uint8_t { request, check, verify, mend };
+enum class Ask : std::uint8_t { request, check, verify, repair };
 struct Request {
   Ask ask = Ask::request;
   Asker asker;
@@ -71,7 +71,7 @@ struct Answer {
   Ask ask = Ask::request;
   Asker asker;
   core::ReplyKind kind = core::ReplyKind::unknown;
-  core::MendResult mended = core::MendResult::failed;
+  core::RepairResult repaired = core::RepairResult::failed;
   bool verifies = false;
   QueuePosition position;  // only in reply to Kind::enter
   Observed observed;
@@ -107,7 +107,7 @@ struct Caller {
   std::uint8_t calls = 0;
   std::array<core::Release, 3> cleaning{};
   std::array<bool, 3> cleans{};
-  std::array<Link, kMostNodes> links;
+  std::array<Link, kMaxNodes> links;
   std::uint8_t tokens = 0;  // how many tokens the client has used; a call in the wait queue may use several
   bool dead = false;
 };
@@ -127,13 +127,13 @@ struct Situation {
   std::uint8_t echoes = 0;
   std::uint8_t deaths = 0;
   std::uint8_t cancels = 0;
-  std::array<Node, kMostNodes> nodes;
+  std::array<Node, kMaxNodes> nodes;
 };
 
 struct State {
   Situation at;
-  std::array<Caller, kMostClients> callers;
-  std::array<core::Guard, kMostClients> guards;
+  std::array<Caller, kMaxClients> callers;
+  std::array<core::Guard, kMaxClients> guards;
 };
 
 enum class StepKind : std::uint8_t {
@@ -151,7 +151,7 @@ enum class StepKind : std::uint8_t {
   orphan_lost,
   lose,    // a node loses its data; `extra` is the LossKind
   outage,  // all nodes lose their data; `extra` is the LossKind
-  mend,    // a client outside the search makes the node settle, because it may have forgotten votes
+  repair,  // a client outside the search makes the node settle, because it may have forgotten votes
   alarm,   // a client outside the search makes the node settle, though it need not
   jump,
   hear_message,

@@ -124,7 +124,7 @@ TEST(RedisModel, AKeyIsHeldUntilItExpires) {
 }
 
 TEST(RedisModel,
-     ExtendNeverLowersALifeAndSetsAMissingKeyOnRequest) {  // rule S3 of docs/internals/protocol.md
+     ExtendNeverLowersATtlAndSetsAMissingKeyOnRequest) {  // rule S3 of docs/internals/protocol.md
   RedisModel node(SkewedClock{});
   auto extend = extend_by(1, 50ms);
   EXPECT_EQ(node.execute(0ms, extend, "k").kind, ReplyKind::missing);
@@ -216,16 +216,16 @@ core::GuardOrder order_for(RedisModel& node, core::Micros at) {
 }
 
 TEST(RedisModel, SettlesOncePerServerRunAndAgainOnRequest) {
-  using core::MendResult;
+  using core::RepairResult;
   RedisModel node(SkewedClock{});
   auto order = order_for(node, 0ms);
   EXPECT_EQ(node.verify(0ms).reading.mark_state, core::MarkState::missing);
-  EXPECT_EQ(node.mend(0ms, order), MendResult::done);
+  EXPECT_EQ(node.repair(0ms, order), RepairResult::done);
   EXPECT_EQ(node.verify(5ms).reading.settling_left, 1007ms);
   EXPECT_EQ(node.verify(5ms).reading.mark, order.mark);
-  EXPECT_EQ(node.mend(500ms, order), MendResult::unneeded);
+  EXPECT_EQ(node.repair(500ms, order), RepairResult::unneeded);
   order.why = core::Why::again;
-  EXPECT_EQ(node.mend(500ms, order), MendResult::done);
+  EXPECT_EQ(node.repair(500ms, order), RepairResult::done);
   EXPECT_TRUE(node.settling(1512ms));
   EXPECT_FALSE(node.settling(1513ms));
 }
@@ -236,7 +236,7 @@ TEST(RedisModel, ACheckCanBeSplitInTwo) {
   for (const auto cut : {RedisModel::time, RedisModel::info_replication, RedisModel::info_rest}) {
     RedisModel node(SkewedClock{});
     auto order = order_for(node, 0ms);
-    node.mend(0ms, order);
+    node.repair(0ms, order);
     core::Verification found;
     node.read(5ms, RedisModel::mget, cut, found);
     node.data = {};
@@ -255,39 +255,39 @@ TEST(RedisModel, ARunningSettlingIsNeverShortened) {
   RedisModel node(SkewedClock{});
   auto order = order_for(node, 0ms);
   order.grace = 500ms;
-  node.mend(0ms, order);
+  node.repair(0ms, order);
   order.grace = 0ms;
   order.why = core::Why::again;
-  node.mend(1ms, order);
+  node.repair(1ms, order);
   EXPECT_EQ(node.verify(1ms).reading.settling_left, 1511ms);
 }
 
 TEST(RedisModel, ReplacesTheMarkOnlyIfItIsTheExpectedOne) {
-  using core::MendResult;
+  using core::RepairResult;
   RedisModel node(SkewedClock{});
   auto order = order_for(node, 0ms);
   order.settle = false;
-  EXPECT_EQ(node.mend(0ms, order), MendResult::unneeded);
+  EXPECT_EQ(node.repair(0ms, order), RepairResult::unneeded);
   order.settle = true;
-  node.mend(0ms, order);
+  node.repair(0ms, order);
   auto benign = order_for(node, 2s);
   benign.mark.history = {9, 9};
   benign.settle = false;
-  EXPECT_EQ(node.mend(2s, benign), MendResult::done);
-  EXPECT_EQ(node.mend(2s, benign), MendResult::unneeded);
+  EXPECT_EQ(node.repair(2s, benign), RepairResult::done);
+  EXPECT_EQ(node.repair(2s, benign), RepairResult::unneeded);
   EXPECT_FALSE(node.settling(2s));
 }
 
 TEST(RedisModel, KeepsTheMarkOfOtherDeploymentSettings) {
   RedisModel node(SkewedClock{});
   auto order = order_for(node, 0ms);
-  node.mend(0ms, order);
+  node.repair(0ms, order);
   order.mark.settings.nodes = 5;
-  EXPECT_EQ(node.mend(2s, order), core::MendResult::mismatched);
+  EXPECT_EQ(node.repair(2s, order), core::RepairResult::mismatched);
   EXPECT_FALSE(node.settling(2s));
 }
 
-TEST(RedisModel, CutsALifeLongerThanMaxTtl) {
+TEST(RedisModel, CutsATtlLongerThanMaxTtl) {
   RedisModel node(SkewedClock{});
   node.execute(10s, acquire_by(1, 1000ms), "k");
   node.clock.step(-9s);
@@ -297,7 +297,7 @@ TEST(RedisModel, CutsALifeLongerThanMaxTtl) {
   node.clock.step(-1s);
   auto extend = extend_by(1, 500ms);
   extend.max_ttl = 1000ms;
-  extend.cut_life = true;
+  extend.trims_ttl = true;
   EXPECT_EQ(node.execute(10s, extend, "k").kind, ReplyKind::granted);
   EXPECT_EQ(node.keys(10s).at("k").expires, 1012ms);
 }

@@ -12,7 +12,7 @@ using core::Micros;
 
 namespace {
 
-constexpr int kMostRuns = 1500;
+constexpr int kMaxRuns = 1500;
 constexpr int kPasses = 3;
 
 struct Feature {
@@ -99,7 +99,7 @@ class Shrinker {
   // Runs the seed with the reductions `smaller`. If the rule is still broken, they become the best result so
   // far.
   bool still(const Smaller& smaller) {
-    if (runs_++ >= kMostRuns) return false;
+    if (runs_++ >= kMaxRuns) return false;
     const auto outcome = run(seed_, swarm_of(smaller), false);
     if (!has_fault(outcome, kind_)) return false;
     best_ = smaller;

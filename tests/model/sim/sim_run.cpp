@@ -16,7 +16,7 @@ namespace {
 using namespace redlock::sim;
 
 // How many lines of a shortened history are printed, counted from its end.
-constexpr std::size_t kLongest = 400;
+constexpr std::size_t kMax = 400;
 // How many lines of any other history are printed, counted from its end.
 constexpr std::size_t kLast = 60;
 
@@ -43,7 +43,7 @@ Outcome show(std::uint64_t seed, const Arguments& args, const Smaller& smaller, 
 // Prints the shortest history found in which the same rule is broken, and the command that replays it.
 void show_shrunk(std::uint64_t seed, const Arguments& args, std::string_view kind) {
   say("\nshrunk, and still " + std::string(kind) + ":\n");
-  show(seed, args, shrink(seed, args.drawn(seed), kind, args.smaller), kLongest);
+  show(seed, args, shrink(seed, args.drawn(seed), kind, args.smaller), kMax);
 }
 
 std::string_view wanted_kind(const Arguments& args, const Outcome& outcome) {

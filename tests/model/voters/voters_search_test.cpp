@@ -25,15 +25,15 @@
 namespace redlock::core {
 namespace {
 
-constexpr int kLife = 2;
-constexpr int kSettle = kLife + 1;
+constexpr int kTtl = 2;
+constexpr int kSettle = kTtl + 1;
 constexpr int kForEver = 9;
 constexpr int kServers = 4;  // node 2 is replaced by server 3
 constexpr std::array<std::array<int, 3>, 2> kLists{{{0, 1, 2}, {0, 1, 3}}};
 
 struct State {
   struct Server {
-    std::uint8_t run = 1, text = 0, owner = 0, life = 0, settles = 0;
+    std::uint8_t run = 1, text = 0, owner = 0, ttl = 0, settles = 0;
   };
   struct Client {
     std::array<std::uint8_t, 3> run{}, text{};  // what it read last; run 0: nothing yet
@@ -179,9 +179,9 @@ class Search {
     State::Client& client = state.clients[c];
     const auto bit = static_cast<std::uint8_t>(1U << i);
     if (client.run[i] != server.run || server.settles != 0 || server.owner != 0) return;
-    if (client.early == 0 && client.counted == 0) client.left = kLife;
+    if (client.early == 0 && client.counted == 0) client.left = kTtl;
     server.owner = static_cast<std::uint8_t>(c + 1);
-    server.life = kLife;
+    server.ttl = kTtl;
     const Knowledge& found = knowledge(state, c);
     if (found.undecided) {
       client.early |= bit;
@@ -193,7 +193,7 @@ class Search {
 
   void give_up(State state, std::size_t c) {
     for (State::Server& server : state.servers)
-      if (server.owner == c + 1) server.owner = server.life = 0;
+      if (server.owner == c + 1) server.owner = server.ttl = 0;
     state.clients[c].early = state.clients[c].counted = state.clients[c].left = 0;
     add(state);
   }
@@ -203,7 +203,7 @@ class Search {
     --state.restarts;
     State::Server& server = state.servers[i];
     ++server.run;
-    server.owner = server.life = 0;
+    server.owner = server.ttl = 0;
     if (server.settles != kForEver) server.settles = kSettle;
     add(state);
   }
@@ -251,7 +251,7 @@ class Search {
 
   void tick(State state) {
     for (State::Server& server : state.servers) {
-      if (server.life > 0 && --server.life == 0) server.owner = 0;
+      if (server.ttl > 0 && --server.ttl == 0) server.owner = 0;
       if (server.settles > 0 && server.settles != kForEver) --server.settles;
     }
     for (State::Client& client : state.clients)

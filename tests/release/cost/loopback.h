@@ -34,7 +34,7 @@ class Loopback final : public client::Host {
             core::Micros timeout_cap) override;
   void verify(core::Node node) override { unverified_.push_back(node); }
   void read_clock(core::Node node) override { unverified_.push_back(node); }
-  void mend(core::Node, const core::GuardOrder&) override {}
+  void repair(core::Node, const core::GuardOrder&) override {}
   void trim(core::Node, std::string_view, const core::DeploymentSettings&) override {}
   void note_holder(core::Node, const core::HolderNote&) override {}
   void wake_at(std::optional<core::Instant> at) override { wake_ = at; }

@@ -68,7 +68,7 @@ struct Numbered : Command {
     return answer == Answer::foreign || (kind == Kind::take && answer == Answer::no);
   }
   [[nodiscard]] bool only_reads() const { return kind == Kind::get || answer != Answer::yes; }
-  [[nodiscard]] TrueTime end() const { return sent + life; }
+  [[nodiscard]] TrueTime end() const { return sent + ttl; }
 };
 
 class Model {
@@ -158,7 +158,7 @@ class Model {
     for (auto [one, end] = doubtful_.equal_range(key.value); one != end; ++one) {
       const Numbered& command = commands_[one->second];
       if (key.born > command.answered) continue;  // it was about an earlier lock with this value
-      const bool shortens = command.life >= TrueTime{0} && command.end() < key.sure;
+      const bool shortens = command.ttl >= TrueTime{0} && command.end() < key.sure;
       may_seem_free = may_seem_free || command.kind == Kind::release || (shortens && command.end() <= now_);
       if (command.kind != Kind::extend) continue;
       TrueTime& sure = soonest.try_emplace(command.to, key.sure).first->second;
@@ -190,7 +190,7 @@ class Model {
     if (command.kind == Kind::get) return unchanged(key.value == (is_yes ? command.from : kFree));
     if (!is_yes || key.value != command.from) return unchanged(!is_yes && key.value != command.from);
     if (command.kind == Kind::release) return Key{};
-    return Key{command.to, command.life < TrueTime{0} ? key.sure : command.end(), key.born};
+    return Key{command.to, command.ttl < TrueTime{0} ? key.sure : command.end(), key.born};
   }
 
   std::vector<Numbered> commands_;
@@ -218,7 +218,7 @@ std::vector<Numbered> numbered(std::vector<Command> commands) {
       all.push_back({command, command.kind == Kind::take ? kFree : value,
                      command.kind == Kind::extend ? number(command.next) : value});
     } else if (hold && command.sent <= all[*hold].end()) {
-      all[*hold].life = std::max(all[*hold].life, command.sent + command.life - all[*hold].sent);
+      all[*hold].ttl = std::max(all[*hold].ttl, command.sent + command.ttl - all[*hold].sent);
     } else {
       hold = all.size();
       all.push_back({command, kFree, kLibrary});
@@ -235,7 +235,7 @@ std::string line_of(const Command& command) {
   return "\n  " + seconds(command.sent) + " .. " + seconds(command.answered) + "  " + command.who + " " +
          kKinds[static_cast<int>(command.kind)] + " " + command.value +
          (command.kind == Kind::extend ? " -> " + command.next : "") +
-         (command.life > TrueTime{0} ? " for " + seconds(command.life) : "") + ": " +
+         (command.ttl > TrueTime{0} ? " for " + seconds(command.ttl) : "") + ": " +
          kAnswers[static_cast<int>(command.answer)];
 }
 

@@ -18,9 +18,9 @@ struct Command {
   enum class Kind : std::uint8_t {
     take,     // SET NX
     get,      // `value` is the answer
-    extend,   // if the lock has `value`, it gets `next` and a new life
+    extend,   // if the lock has `value`, it gets `next` and a new TTL
     release,  // if the lock has `value`
-    hold      // a program of the library has the lock from `sent` on, for `life`
+    hold      // a program of the library has the lock from `sent` on, for `ttl`
   };
   enum class Answer : std::uint8_t {
     yes,
@@ -34,7 +34,7 @@ struct Command {
   std::string name{};
   std::string value{};
   std::string next{};
-  TrueTime life{0};  // for how long the client relies on the lock, from `sent` on; below 0: it stays as it is
+  TrueTime ttl{0};  // for how long the client relies on the lock, from `sent` on; below 0: it stays as it is
   TrueTime sent{0};
   TrueTime answered{0};  // without an answer: when the agent had certainly ended the command
   Answer answer = Answer::unknown;

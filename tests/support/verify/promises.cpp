@@ -37,9 +37,9 @@ bool Promises::sent(const std::string& who, TokenId token, const Request& reques
   if (request.timeout > request.ttl / 4)
     fault_("a node may take longer than ttl/4: " + std::to_string(request.timeout.count()) + " us");
   if (!lease.rounds.empty() && lease.rounds.back().id == request.round) return false;
-  const TrueTime life = request.ttl - drift(request.ttl);
+  const TrueTime ttl = request.ttl - drift(request.ttl);
   const bool stands = request.kind == Kind::stand;
-  lease.rounds.push_back({request.round, stands, {request.sent.boot + life, request.sent.raw + life}, {}});
+  lease.rounds.push_back({request.round, stands, {request.sent.boot + ttl, request.sent.raw + ttl}, {}});
   return true;
 }
 

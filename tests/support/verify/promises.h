@@ -2,7 +2,7 @@
 //   - S2: no lease ends later than T0 + ttl − drift of the round that won it, and some validity is left at
 //     the grant.
 //   - S3: an extension neither shortens a lease nor revives it. After the client began to remove a key, it
-//     sends no request that extends the key's life.
+//     sends no request that extends the key's TTL.
 //   - S4: no client sends a request for another client's token.
 //   - S7: a round grants or extends a lease only with a quorum of votes that may count.
 //   - L4: the holder learns in time that its lease has ended.

@@ -9,11 +9,11 @@
 namespace redlock::keeper {
 namespace {
 
-// A script that finds another owner in a hash answers with the key's life, and its client sleeps for that long or
+// A script that finds another owner in a hash answers with the key's TTL, and its client sleeps for that long or
 // until a message comes. Messages may be lost, and programs that use the library send none. So such a script is told
 // at most these times.
-constexpr Millis kLongestSleep{1000};
-constexpr Millis kLongestSleepForForeign{100};
+constexpr Millis kMaxSleep{1000};
+constexpr Millis kMaxSleepForForeign{100};
 
 Reply remove(Transaction& keys, const Words& words) {
   std::int64_t removed = 0;
@@ -57,11 +57,11 @@ template <const Millis& Unit>
 Reply time_left(Transaction& keys, const Words& words) {
   const Key& key = keys.at(words[1]);
   if (!key.exists) return Reply::integer(-2);
-  if (!keys.sees_life(words[1])) return Transaction::wait();
-  Millis life = key.life;
+  if (!keys.sees_ttl(words[1])) return Transaction::wait();
+  Millis ttl = key.ttl;
   if (key.is_others && keys.is_in_script && Unit == kMillisecond)
-    life = std::min(life, key.is_foreign() ? kLongestSleepForForeign : kLongestSleep);
-  return Reply::integer(life == kEndless ? -1 : (life + Unit / 2) / Unit);
+    ttl = std::min(ttl, key.is_foreign() ? kMaxSleepForForeign : kMaxSleep);
+  return Reply::integer(ttl == kEndless ? -1 : (ttl + Unit / 2) / Unit);
 }
 
 template <const Millis& Unit, bool IsMoment>
@@ -69,27 +69,27 @@ Reply expire(Transaction& keys, const Words& words) {
   const std::string option = words.size() == 4 ? upper(words[3]) : "";
   if (words.size() == 4 && option != "NX" && option != "XX" && option != "GT" && option != "LT")
     return Reply::error("ERR Unsupported option " + words[3]);
-  const auto wished = keys.life(words[2], Unit, IsMoment);
+  const auto wished = keys.ttl(words[2], Unit, IsMoment);
   if (!wished) return Reply::error(kNoInteger);
   Key& key = keys.at(words[1]);
   if (!key.exists) return Reply::integer(0);
-  if (!(option.empty() ? keys.sees(words[1]) : keys.sees_life(words[1]))) return Transaction::wait();
-  const bool refused = (option == "NX" && key.life != kEndless) || (option == "XX" && key.life == kEndless) ||
-                       (option == "GT" && *wished <= key.life) || (option == "LT" && *wished >= key.life);
+  if (!(option.empty() ? keys.sees(words[1]) : keys.sees_ttl(words[1]))) return Transaction::wait();
+  const bool refused = (option == "NX" && key.ttl != kEndless) || (option == "XX" && key.ttl == kEndless) ||
+                       (option == "GT" && *wished <= key.ttl) || (option == "LT" && *wished >= key.ttl);
   if (refused || key.is_foreign()) return Reply::integer(0);
-  key.changed = key.sets_life = true;
+  key.changed = key.sets_ttl = true;
   key.exists = *wished > Millis{0};
-  key.life = *wished;
+  key.ttl = *wished;
   return Reply::integer(1);
 }
 
 Reply persist(Transaction& keys, const Words& words) {
   Key& key = keys.at(words[1]);
   if (!key.exists) return Reply::integer(0);
-  if (!keys.sees_life(words[1])) return Transaction::wait();
-  if (key.life == kEndless || key.is_foreign()) return Reply::integer(0);
-  key.changed = key.sets_life = true;
-  key.life = kEndless;
+  if (!keys.sees_ttl(words[1])) return Transaction::wait();
+  if (key.ttl == kEndless || key.is_foreign()) return Reply::integer(0);
+  key.changed = key.sets_ttl = true;
+  key.ttl = kEndless;
   return Reply::integer(1);
 }
 

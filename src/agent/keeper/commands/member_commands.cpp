@@ -21,7 +21,7 @@ namespace {
 using Type = Contents::Type;
 
 // Limits the time of a command. Libraries store an owner and a flag.
-constexpr std::size_t kMostMembers = 16;
+constexpr std::size_t kMaxMembers = 16;
 
 Reply count_of(std::size_t count) {
   return Reply::integer(static_cast<std::int64_t>(count));
@@ -50,15 +50,15 @@ std::optional<Reply> store(Transaction& keys, const std::string& name, const std
                            std::string value) {
   Key& key = keys.at(name);
   auto& members = key.contents.members;
-  const bool is_own = (key.compared || key.changed) && members.size() < kMostMembers;
+  const bool is_own = (key.compared || key.changed) && members.size() < kMaxMembers;
   const bool may_join = key.contents.type == Type::sorted_set && is_own;
   if (key.is_foreign() || (key.exists && !members.contains(member) && !may_join))
     return keys.fail("ERR '" + printable(name) +
                      "' would have several owners, but a lock can have only one; for a semaphore or "
                      "read-write lock, use REDLOCK.ACQUIRE with PERMITS or SHARED");
   if (!std::exchange(key.exists, true)) {
-    key.life = kEndless;
-    key.sets_life = true;
+    key.ttl = kEndless;
+    key.sets_ttl = true;
   }
   key.changed = true;
   members[member] = std::move(value);
@@ -195,7 +195,7 @@ Reply remove_range(Transaction& keys, Key& key, const Words& words) {
   const auto found = in_range(key, words);
   if (!found) return Reply::error(kNoRange);
   if (!found->empty() && keys.has_read_clock()) {
-    if (key.life != kEndless) return count_of(0);
+    if (key.ttl != kEndless) return count_of(0);
     return keys.fail("ERR '" + printable(words[1]) +
                      "' has no TTL; set one on the key. Scripts cannot use TIME to expire locks, because the "
                      "agents' clocks may differ");
@@ -237,9 +237,9 @@ Reply push(Transaction& keys, const Words& words) {
     return keys.fail("ERR the list '" + printable(words[1]) +
                      "' can hold only one element, because the agent supports lists only for release "
                      "notifications. For semaphores, use REDLOCK.ACQUIRE");
-  key.exists = key.changed = key.is_pushed = key.sets_life = true;
+  key.exists = key.changed = key.is_pushed = key.sets_ttl = true;
   key.contents = {Type::signal, words[2]};
-  key.life = kEndless;
+  key.ttl = kEndless;
   return count_of(1);
 }
 

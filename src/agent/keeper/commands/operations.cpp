@@ -17,10 +17,10 @@ namespace {
 using Kind = KeyState::Kind;
 
 // How often a program may run before it fails. It runs again whenever another client has changed one of its locks.
-constexpr int kMostRuns = 40;
+constexpr int kMaxRuns = 40;
 // After this many refusals of a lock that reads as free, the agent reports it as held. Either another agent keeps
 // it for a client that polls, or leftover keys prevent a majority.
-constexpr int kMostRefusals = 2;
+constexpr int kMaxRefusals = 2;
 // The most programs that run in one loop iteration, and the most time for them. Then the loop serves renewals and
 // other clients.
 constexpr int kRunsAtOnce = 128;
@@ -70,8 +70,8 @@ struct Operations::Operation {
 
 void Operations::start(Program program, Done done) {
   const auto one = std::make_shared<Operation>(Operation{std::move(program), std::move(done), ++operations_});
-  if (one->program.keys.size() > core::kMostNames) {
-    one->error = "ERR a command can use at most " + std::to_string(core::kMostNames) + " keys";
+  if (one->program.keys.size() > core::kMaxNames) {
+    one->error = "ERR a command can use at most " + std::to_string(core::kMaxNames) + " keys";
     return make_ready(one);
   }
   for (const std::string& key : one->program.keys)
@@ -112,7 +112,7 @@ void Operations::run_ready() {
 
 void Operations::advance(const Shared& one) {
   if (one->is_confirming) return confirm(one);
-  if (++one->runs > kMostRuns) one->error = "ERR too many concurrent changes to this lock; try again";
+  if (++one->runs > kMaxRuns) one->error = "ERR too many concurrent changes to this lock; try again";
   if (one->error) return finish(one, Reply::error(*one->error));
   States states = one->states;
   // Use the remembered state only on the first run, and only for a program with one lock. With several locks, some
@@ -133,7 +133,7 @@ void Operations::advance(const Shared& one) {
   for (const auto& [name, made] : one->made) {
     const auto is_made = [&made = made](const Change& change) { return is_same(change, made); };
     const bool is_harmless =
-        made.kind == Change::Kind::extend && made.value == made.before && made.life >= states[name].left;
+        made.kind == Change::Kind::extend && made.value == made.before && made.ttl >= states[name].left;
     if (!is_harmless && std::none_of(changes.begin(), changes.end(), is_made))
       one->error =
           "ERR the update was only partially applied because one of the locks expired or was modified by "
@@ -163,7 +163,7 @@ void Operations::confirm(const Shared& one) {
     const auto changes = transaction.changes();
     const auto is_made = [&](const Change& change) {
       const auto made = one->made.find(change.name);
-      return made != one->made.end() && is_same(change, made->second) && change.life <= made->second.life;
+      return made != one->made.end() && is_same(change, made->second) && change.ttl <= made->second.ttl;
     };
     one->is_refused = !transaction.wanted().empty() || changes.size() != one->made.size() ||
                       !std::ranges::all_of(changes, is_made);
@@ -180,19 +180,19 @@ std::optional<std::string> Operations::refusal(const std::string& name) const {
 
 std::optional<std::string> Operations::refusal(const std::vector<Change>& changes) const {
   const Millis max_ttl = nodes_.config().max_ttl;
-  if (changes.size() > core::kMostNames)
-    return "ERR a script can change at most " + std::to_string(core::kMostNames) + " keys";
+  if (changes.size() > core::kMaxNames)
+    return "ERR a script can change at most " + std::to_string(core::kMaxNames) + " keys";
   for (const Change& change : changes) {
     if (auto why = refusal(change.name)) return why;
-    if (!strict_ttl_ || change.keeps_life || change.is_counter) continue;
-    if (change.life == kEndless)
+    if (!strict_ttl_ || change.keeps_ttl || change.is_counter) continue;
+    if (change.ttl == kEndless)
       return "ERR the agent is running with --strict-ttl, so every lock must have a TTL; add PX "
              "<milliseconds> "
              "to SET";
     Value value;
-    value.plan(change.life, kStrictMargin, max_ttl);
+    value.plan(change.ttl, kStrictMargin, max_ttl);
     if (value.is_long())
-      return "ERR '" + printable(change.name) + "' has a TTL of " + format_duration(change.life) + ", but " +
+      return "ERR '" + printable(change.name) + "' has a TTL of " + format_duration(change.ttl) + ", but " +
              format_duration(without_drift(max_ttl - kStrictMargin - drift_allowance({}))) +
              " is the maximum that --strict-ttl allows; use a shorter TTL, or raise max_ttl for the whole "
              "deployment";
@@ -224,13 +224,13 @@ void Operations::see(Operation& one, const std::string& name, const expected<Key
   }
   KeyState& state = one.states[name];
   const bool is_kept =
-      state.kind == Kind::taken && found->kind == Kind::missing && one.refusals >= kMostRefusals;
+      state.kind == Kind::taken && found->kind == Kind::missing && one.refusals >= kMaxRefusals;
   state = is_kept ? KeyState{.kind = Kind::held, .left = Millis{1}} : *found;
 }
 
 void Operations::look(const Shared& one, const std::vector<std::string>& names) {
-  if (names.size() > core::kMostNames)
-    one->error = "ERR a script can read at most " + std::to_string(core::kMostNames) + " keys";
+  if (names.size() > core::kMaxNames)
+    one->error = "ERR a script can read at most " + std::to_string(core::kMaxNames) + " keys";
   for (const std::string& name : names) {
     if (!one->error) one->error = refusal(name);
     if (one->error) break;
@@ -293,8 +293,8 @@ void Operations::on_made(Operation& one, const Change& change, const KeyState& b
     made.change = outcome->change;
     // The reply must reach the client while the lock is still valid. A long lock sets no such deadline, because its
     // keys outlive the agent's lease.
-    const bool is_momentary = !one.second.empty() && change.life <= kMomentary;
-    const bool promises_time = change.kind != Change::Kind::release && !change.keeps_life && !is_momentary;
+    const bool is_momentary = !one.second.empty() && change.ttl <= kMomentary;
+    const bool promises_time = change.kind != Change::Kind::release && !change.keeps_ttl && !is_momentary;
     if (promises_time && outcome->valid_until != Instant{} && !outcome->is_long)
       one.good_until = core::within_both(one.good_until.value_or(outcome->valid_until), outcome->valid_until);
   }
@@ -361,9 +361,9 @@ void Operations::signal(const Shared& one, const Change& change) {
     Key& key = keys.at(name);
     if (auto refusal = keys.refusal(name, Contents::Type::signal)) return std::move(*refusal);
     if (key.is_foreign()) return Reply::nil();
-    key.exists = key.changed = key.sets_life = true;
+    key.exists = key.changed = key.sets_ttl = true;
     key.contents = {Contents::Type::signal, change.value};
-    key.life = change.life;
+    key.ttl = change.ttl;
     return Reply::ok();
   };
   start({{place.key}, place.database, set},

@@ -28,9 +28,9 @@ struct SetOptions {
   bool if_missing = false;
   bool if_exists = false;
   bool wants_old = false;
-  bool keeps_life = false;
+  bool keeps_ttl = false;
   std::optional<std::string> expected{};
-  std::optional<Millis> life{};
+  std::optional<Millis> ttl{};
 
   [[nodiscard]] bool has_condition() const { return if_exists || expected; }
 };
@@ -48,16 +48,15 @@ expected<SetOptions, const char*> read_options(const Transaction& keys, const Wo
       options.if_exists = true;
     } else if (option == "GET") {
       options.wants_old = true;
-    } else if (option == "KEEPTTL" && !options.life) {
-      options.keeps_life = true;
+    } else if (option == "KEEPTTL" && !options.ttl) {
+      options.keeps_ttl = true;
     } else if (option == "IFEQ" && has_value && !options.if_missing) {
       options.expected = words[++i];
     } else if (option == "IFNE" || option == "IFDEQ" || option == "IFDNE") {
       return Wrong(kUnsupportedCondition);
-    } else if (is_time && has_value && !options.keeps_life) {
-      options.life =
-          keys.life(words[++i], option.front() == 'E' ? kSecond : kMillisecond, option.size() == 4);
-      if (!options.life) return Wrong(kNoInteger);
+    } else if (is_time && has_value && !options.keeps_ttl) {
+      options.ttl = keys.ttl(words[++i], option.front() == 'E' ? kSecond : kMillisecond, option.size() == 4);
+      if (!options.ttl) return Wrong(kNoInteger);
       if (read_number<std::int64_t>(words[i]) <= 0) return Wrong("ERR invalid expire time in 'set' command");
     } else {
       return Wrong(kSyntaxError);
@@ -85,15 +84,15 @@ std::optional<Reply> keep(Transaction& keys, const Words& words, const SetOption
 // Libraries test whether a script may write after TIME by setting a key for 1 ms, all of their processes the same one.
 // Nobody can rely on such a key, so the nodes are not asked.
 bool is_probe(const Transaction& keys, const Words& words, const SetOptions& options) {
-  return keys.has_read_clock() && words.size() == 5 && options.life == kMillisecond &&
+  return keys.has_read_clock() && words.size() == 5 && options.ttl == kMillisecond &&
          !keys.has_used(words[1]);
 }
 
 Reply set(Transaction& keys, const Words& words) {
   const auto options = read_options(keys, words);
   if (!options) return Reply::error(options.error());
-  if (words[2].size() > Value::kMostBytes)
-    return keys.fail("ERR a lock value is limited to " + std::to_string(Value::kMostBytes) +
+  if (words[2].size() > Value::kMaxBytes)
+    return keys.fail("ERR a lock value is limited to " + std::to_string(Value::kMaxBytes) +
                      " bytes; this one has " + std::to_string(words[2].size()));
   if (is_probe(keys, words, *options)) return Reply::ok();
   Key& key = keys.at(words[1]);
@@ -103,11 +102,11 @@ Reply set(Transaction& keys, const Words& words) {
   Reply reply = !options->wants_old ? Reply::ok()
                 : key.exists        ? Reply::bulk(key.contents.text)
                                     : Reply::nil();
-  if (!options->keeps_life || !key.exists) {
-    key.life = options->life.value_or(kEndless);
-    key.sets_life = true;
+  if (!options->keeps_ttl || !key.exists) {
+    key.ttl = options->ttl.value_or(kEndless);
+    key.sets_ttl = true;
   }
-  key.exists = key.life > Millis{0};
+  key.exists = key.ttl > Millis{0};
   key.contents = {kString, words[2]};
   key.changed = true;
   return reply;
@@ -119,7 +118,7 @@ Reply set_if_missing(Transaction& keys, const Words& words) {
 }
 
 template <bool InSeconds>
-Reply set_with_life(Transaction& keys, const Words& words) {
+Reply set_with_ttl(Transaction& keys, const Words& words) {
   return set(keys, {"SET", words[1], words[3], InSeconds ? "EX" : "PX", words[2]});
 }
 
@@ -134,14 +133,14 @@ Reply set_many(Transaction& keys, const Words& words) {
 }
 
 Reply get_many(Transaction& keys, const Words& words) {
-  constexpr std::size_t kMostBytes = 2U << 20U;
+  constexpr std::size_t kMaxBytes = 2U << 20U;
   Reply values = Reply::array({});
   bool sees_all = true;
   std::size_t bytes = 0;
   for (std::size_t i = 1; i < words.size(); ++i) {
     sees_all = keys.sees(words[i]) && sees_all;
     Reply value = get(keys, {"GET", words[i]});
-    if ((bytes += value.text.size()) > kMostBytes) return keys.fail("ERR the reply is too large");
+    if ((bytes += value.text.size()) > kMaxBytes) return keys.fail("ERR the reply is too large");
     keys.at(words[i]).relied_on = true;  // a key of another type also reads as nil
     values.parts.push_back(value.is_error() ? Reply::nil() : std::move(value));
   }
@@ -204,8 +203,8 @@ std::span<const Command> string_commands() {
   static constexpr Command kCommands[] = {
       {"SET", 3, 0, writes, set},
       {"SETNX", 3, 3, writes, set_if_missing},
-      {"SETEX", 4, 4, writes, set_with_life<true>},
-      {"PSETEX", 4, 4, writes, set_with_life<false>},
+      {"SETEX", 4, 4, writes, set_with_ttl<true>},
+      {"PSETEX", 4, 4, writes, set_with_ttl<false>},
       {"MSET", 3, 0, writes, set_many<false>, Keys::every_other},
       {"MSETNX", 3, 0, writes, set_many<true>, Keys::every_other},
       {"GET", 2, 2, reads, get},

@@ -15,13 +15,13 @@
 namespace redlock::keeper {
 namespace {
 
-// The longest life that a command may give a key, in ms. Redis refuses huge values, too.
-constexpr std::int64_t kLongest = std::int64_t{1} << 52;
-// The longest life of a signal. So one that nobody takes does not become a long lock.
-constexpr Millis kSignalLife{5000};
+// The longest TTL that a command may give a key, in ms. Redis refuses huge values, too.
+constexpr std::int64_t kMax = std::int64_t{1} << 52;
+// The longest TTL of a signal. So one that nobody takes does not become a long lock.
+constexpr Millis kSignalTtl{5000};
 // The most signals and messages of one program.
-constexpr std::size_t kMostSignals = 16;
-constexpr std::size_t kMostMessages = 100;
+constexpr std::size_t kMaxSignals = 16;
+constexpr std::size_t kMaxMessages = 100;
 // A script may ask a server about itself with these, under redis.pcall, and go on after an error. That is not so for
 // other refused commands: a script that ignored their errors could report a lock that it has not stored.
 constexpr std::string_view kProbes[] = {"ACL",  "CLIENT", "CLUSTER", "COMMAND", "CONFIG", "HELLO",
@@ -52,8 +52,8 @@ Change change_of(Change::Kind kind, const std::string& name, const Key& key) {
   Change made{kind, name};
   if (kind != Change::Kind::release) {
     made.value = stored_text(key.contents);
-    made.life = key.life;
-    made.keeps_life = !key.sets_life;
+    made.ttl = key.ttl;
+    made.keeps_ttl = !key.sets_ttl;
   }
   if (kind != Change::Kind::take) {
     made.token = key.before.token;
@@ -153,7 +153,7 @@ Key& Transaction::at(const std::string& key) {
   made.exists = before.kind == KeyState::Kind::taken || before.kind == KeyState::Kind::held;
   if (before.kind == KeyState::Kind::held) {
     made.contents = before.value ? read_contents(*before.value) : Contents{.text = before.token.to_string()};
-    made.life = before.left;
+    made.ttl = before.left;
   }
   return made;
 }
@@ -165,9 +165,9 @@ bool Transaction::sees(const std::string& key) {
   return is_known;
 }
 
-bool Transaction::sees_life(const std::string& key) {
+bool Transaction::sees_ttl(const std::string& key) {
   const Key& found = at(key);
-  if (found.sets_life || !found.before.remembered) return sees(key);
+  if (found.sets_ttl || !found.before.remembered) return sees(key);
   wanted_.insert(lock_of(key));
   return false;
 }
@@ -189,9 +189,9 @@ Reply Transaction::fail(const std::string& text) {
   return Reply::error(*fault_);
 }
 
-std::optional<Millis> Transaction::life(const std::string& text, Millis unit, bool is_moment) const {
+std::optional<Millis> Transaction::ttl(const std::string& text, Millis unit, bool is_moment) const {
   const auto value = read_number<std::int64_t>(text);
-  if (!value || *value > kLongest / unit.count() || *value < -kLongest / unit.count()) return std::nullopt;
+  if (!value || *value > kMax / unit.count() || *value < -kMax / unit.count()) return std::nullopt;
   const Millis given = *value * unit;
   if (!is_moment) return given;
   return given - std::chrono::floor<Millis>(now_);
@@ -203,11 +203,11 @@ Micros Transaction::read_clock() {
 }
 
 Reply Transaction::publish(Message message) {
-  if (message.channel.size() + message.text.size() > Message::kMostBytes)
+  if (message.channel.size() + message.text.size() > Message::kMaxBytes)
     return fail("ERR the combined size of a message and its channel name cannot exceed " +
-                std::to_string(Message::kMostBytes) + " bytes");
-  if (messages_.size() == kMostMessages)
-    return fail("ERR a script can publish at most " + std::to_string(kMostMessages) + " messages");
+                std::to_string(Message::kMaxBytes) + " bytes");
+  if (messages_.size() == kMaxMessages)
+    return fail("ERR a script can publish at most " + std::to_string(kMaxMessages) + " messages");
   messages_.push_back(std::move(message));
   return Reply::integer(0);
 }
@@ -250,7 +250,7 @@ std::vector<Change> Transaction::signals() const {
   std::vector<Change> signals;
   for (const auto& [name, key] : keys_)
     if (key.is_pushed && key.exists)
-      signals.push_back({Change::Kind::take, name, key.contents.text, std::min(key.life, kSignalLife)});
+      signals.push_back({Change::Kind::take, name, key.contents.text, std::min(key.ttl, kSignalTtl)});
   return signals;
 }
 
@@ -260,8 +260,8 @@ std::vector<Change> Transaction::signals() const {
 void Transaction::check(const std::vector<Change>& changes) {
   const auto changes_a_held_lock = [](const Change& change) { return change.kind != Change::Kind::take; };
   for (const Change& change : changes)
-    if (change.value.size() > Value::kMostBytes)
-      fail("ERR a lock value is limited to " + std::to_string(Value::kMostBytes) + " bytes; this one has " +
+    if (change.value.size() > Value::kMaxBytes)
+      fail("ERR a lock value is limited to " + std::to_string(Value::kMaxBytes) + " bytes; this one has " +
            std::to_string(change.value.size()));
   const auto first = std::ranges::find_if(changes, changes_a_held_lock);
   if (first == changes.end()) return;
@@ -298,10 +298,10 @@ void Transaction::check(const std::vector<Change>& changes) {
 // asked what the list's key holds, so it must not give or extend any lock.
 void Transaction::check_signals() {
   const std::vector<Change> all = signals();
-  const auto is_large = [](const Change& signal) { return signal.value.size() > Message::kMostBytes; };
-  if (all.size() > kMostSignals || std::ranges::any_of(all, is_large))
-    fail("ERR a script can push to at most " + std::to_string(kMostSignals) +
-         " lists, and each pushed element is limited to " + std::to_string(Message::kMostBytes) + " bytes");
+  const auto is_large = [](const Change& signal) { return signal.value.size() > Message::kMaxBytes; };
+  if (all.size() > kMaxSignals || std::ranges::any_of(all, is_large))
+    fail("ERR a script can push to at most " + std::to_string(kMaxSignals) +
+         " lists, and each pushed element is limited to " + std::to_string(Message::kMaxBytes) + " bytes");
   const auto pushed = std::ranges::find_if(keys_, [](const auto& entry) { return entry.second.is_pushed; });
   const auto releases = [](const auto& entry) { return entry.second.is_deleted && !entry.second.is_pushed; };
   const auto keeps = [](const auto& entry) { return entry.second.differs() && entry.second.exists; };

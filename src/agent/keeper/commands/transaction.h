@@ -27,7 +27,7 @@ using States = std::map<std::string, KeyState>;  // by the name of the lock
 
 // What a client has published.
 struct Message {
-  static constexpr std::size_t kMostBytes = 4096;  // of channel and text together
+  static constexpr std::size_t kMaxBytes = 4096;  // of channel and text together
 
   std::string channel;
   std::string text;
@@ -39,9 +39,9 @@ struct Key {
   KeyState before;
   bool exists = false;
   Contents contents{};
-  Millis life{0};  // from now on; or kEndless
+  Millis ttl{0};  // from now on; or kEndless
   bool changed = false;
-  bool sets_life = false;
+  bool sets_ttl = false;
   bool relied_on = false;   // what the program does to other keys may depend on this one
   bool compared = false;    // the program has seen the value, or makes sure that it is the right one
   bool is_others = false;   // the program has looked for a field of this hash, and found another owner's
@@ -84,14 +84,14 @@ class Transaction {
   [[nodiscard]] bool has_used(const std::string& key) const { return keys_.contains(lock_of(key)); }
   // Returns whether the key's holder is known. If not, adds the lock to wanted(), and the command must return wait().
   bool sees(const std::string& key);
-  // Like sees(), but for the key's remaining life. A state that the agent only remembers is not enough for that.
-  bool sees_life(const std::string& key);
+  // Like sees(), but for the key's remaining TTL. A state that the agent only remembers is not enough for that.
+  bool sees_ttl(const std::string& key);
   static Reply wait();
   // Returns the reply that ends a command on this existing key: wait(), or an error if the key has another type.
   // A foreign lock has no known type, so it passes.
   std::optional<Reply> refusal(const std::string& key, Contents::Type type);
-  // Converts a command's duration, or with `is_moment` its time since 1970, to the life of a key.
-  [[nodiscard]] std::optional<Millis> life(const std::string& number, Millis unit, bool is_moment) const;
+  // Converts a command's duration, or with `is_moment` its time since 1970, to the TTL of a key.
+  [[nodiscard]] std::optional<Millis> ttl(const std::string& number, Millis unit, bool is_moment) const;
   // Returns the time for the program to see.
   Micros read_clock();
   [[nodiscard]] bool has_read_clock() const { return has_read_clock_; }

@@ -22,20 +22,20 @@ void AcquireJob::begin() {
   const Token token = kept_ != Token{} ? std::exchange(kept_, {}) : nodes_.random().token;
   value_ = {.since = std::chrono::floor<Millis>(nodes_.wall()), .text = change_.value};
   value_.add(nodes_.next_change());
-  key_life_ = value_.plan(change_.life, nodes_.margin(), nodes_.config().max_ttl);
+  key_ttl_ = value_.plan(change_.ttl, nodes_.margin(), nodes_.config().max_ttl);
   is_repeated_ = false;
   first_sent_ = nodes_.now();
   send(token);
 }
 
 void AcquireJob::send(Token token) {
-  attempt_ = lock_.write(token, is_seen_ ? kSeen : kTaken, value_, key_life_);
+  attempt_ = lock_.write(token, is_seen_ ? kSeen : kTaken, value_, key_ttl_);
   // A lock that is hardly longer than max_ttl is not worth a second round. That includes the common TTL of 30 s.
   if (value_.rest > core::renewal_due(nodes_.config().max_ttl))
     attempt_->request.ttl -= std::exchange(attempt_->request.rest, {});
   attempt_->request.shortens = true;  // the key of a lock that was kept may live for longer
   ask(attempt_, [this](const Round& round, bool last) { return on_take(round, last); },
-      {nodes_.all(), core::vote_end(first_sent_, key_life_)});
+      {nodes_.all(), core::vote_end(first_sent_, key_ttl_)});
 }
 
 // Repeats the same take. Nodes that have accepted it already just confirm it. The repetition has the same deadline
@@ -45,7 +45,7 @@ bool AcquireJob::ask_again() {
   if (!attempt_) return withdrawal_ != nullptr;
   is_repeated_ = true;
   retry([this] {
-    if (!core::passed(core::vote_end(first_sent_, key_life_), nodes_.now()))
+    if (!core::passed(core::vote_end(first_sent_, key_ttl_), nodes_.now()))
       return send(attempt_->request.token);
     fail(kMayBeTaken);
   });
@@ -94,7 +94,7 @@ void AcquireJob::win() {
   LastWrite& known = lock_.known.emplace(LastWrite{round.request.token, kSeen, std::move(value_)});
   known.listed = known.value.is_long();
   known.written = known.affirmed = round.t0;
-  known.key_end = round.t0 + key_life_;
+  known.key_end = round.t0 + key_ttl_;
   known.valid_until = round.valid_until(votes_for(round));
   known.confirmed = true;
   known.stray = is_repeated_;
@@ -161,7 +161,7 @@ void AcquireJob::complete(const Round& withdrawal) {
   const Token token = withdrawal.request.token;
   const bool was_seen = !(withdrawal.owned_by(token) & withdrawal.with(kSeen)).empty();
   if (value_.is_long() && !was_seen) return reclaim(token);
-  if (!was_seen || core::passed(core::vote_end(first_sent_, key_life_), nodes_.now()))
+  if (!was_seen || core::passed(core::vote_end(first_sent_, key_ttl_), nodes_.now()))
     return fail(kMayBeTaken);
   std::exchange(withdrawal_, nullptr)->stop();
   is_seen_ = is_repeated_ = true;

@@ -44,7 +44,7 @@ class AcquireJob final : public Job {
   bool is_repeated_ = false;  // the take was sent again, so an earlier copy may have set keys unnoticed
   bool is_seen_ = false;      // a read has raised its version, so it cannot be withdrawn
   Instant first_sent_{};
-  Millis key_life_{};                    // as in state/value.h
+  Millis key_ttl_{};                     // as in state/value.h
   std::shared_ptr<Removal> withdrawal_;  // while its confirmation is awaited
   std::function<void()> withdrawn_;
   Token obstacle_;      // the token that was in the way of the latest attempts

@@ -90,13 +90,13 @@ void UpdateJob::send_change() {
   const auto left = std::chrono::ceil<Millis>(core::remaining(known.key_end, now));
   const Millis ttl_before = value.full_ttl(left);
   if (value.kind != Value::Kind::noted) value.text = change_.value;
-  Millis key_life = change_.life;
+  Millis key_ttl = change_.ttl;
   if (!is_lease_)
-    key_life =
-        change_.keeps_life ? value.renew(left, max_ttl) : value.plan(change_.life, nodes_.margin(), max_ttl);
-  known.key_end = now + key_life;
-  known.shortens = !change_.keeps_life && !is_lease_;
-  pending_.shortens = pending_.shortens || value.full_ttl(key_life) < ttl_before - Millis{1};
+    key_ttl =
+        change_.keeps_ttl ? value.renew(left, max_ttl) : value.plan(change_.ttl, nodes_.margin(), max_ttl);
+  known.key_end = now + key_ttl;
+  known.shortens = !change_.keeps_ttl && !is_lease_;
+  pending_.shortens = pending_.shortens || value.full_ttl(key_ttl) < ttl_before - Millis{1};
   write_next();
 }
 

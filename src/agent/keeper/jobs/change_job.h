@@ -11,7 +11,7 @@ namespace redlock::keeper {
 
 class ChangeJob : public PaxosJob {
  public:
-  // `is_lease` is true for a lock of REDLOCK.ACQUIRE (locks/leases.h). Its key gets exactly the requested life, without
+  // `is_lease` is true for a lock of REDLOCK.ACQUIRE (locks/leases.h). Its key gets exactly the requested TTL, without
   // a margin.
   ChangeJob(Lock& lock, Change change, bool is_lease, Made done);
   void begin() override;
@@ -36,7 +36,7 @@ class ChangeJob : public PaxosJob {
   Instant first_sent_{};
 };
 
-// Changes the value or the life of a lock.
+// Changes the value or the TTL of a lock.
 class UpdateJob final : public ChangeJob {
  public:
   using ChangeJob::ChangeJob;

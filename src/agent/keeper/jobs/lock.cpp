@@ -55,8 +55,8 @@ void Lock::forget() {
 
 // Whether this is a long lock on which its client may still rely.
 bool Lock::has_time_left() const {
-  const auto key_life = std::chrono::floor<Millis>(core::remaining(known->key_end, nodes().now()));
-  return known->value.is_long() && known->value.left(key_life) > Millis{1};
+  const auto key_ttl = std::chrono::floor<Millis>(core::remaining(known->key_end, nodes().now()));
+  return known->value.is_long() && known->value.left(key_ttl) > Millis{1};
 }
 
 void Lock::on_ended(Token token, bool by_client) {
@@ -75,13 +75,13 @@ SharedRound Lock::request(core::ValueRequest::Step step, Token token, core::Vers
   return round;
 }
 
-SharedRound Lock::write(Token token, core::Version version, const Value& value, Millis key_life) const {
+SharedRound Lock::write(Token token, core::Version version, const Value& value, Millis key_ttl) const {
   SharedRound round = request(core::ValueRequest::Step::write, token, version);
-  key_life = std::min(key_life, nodes().config().max_ttl);
-  round->request.ttl = value.full_ttl(key_life);
+  key_ttl = std::min(key_ttl, nodes().config().max_ttl);
+  round->request.ttl = value.full_ttl(key_ttl);
   if (value.is_long()) {
     using Listing = core::ValueRequest::Listing;
-    round->request.rest = round->request.ttl - key_life;
+    round->request.rest = round->request.ttl - key_ttl;
     round->request.listing = context_.renews() ? Listing::add : Listing::remove;
   }
   round->texts.body = body_of(value);

@@ -43,7 +43,7 @@ struct LastWrite {
   Token token{};
   core::Version version{};
   Value value{};
-  // True only while the client's command runs: the write may then shorten the key's life. Later repetitions of the
+  // True only while the client's command runs: the write may then shorten the key's TTL. Later repetitions of the
   // write must not, because a client that does not use records may have extended the key meanwhile.
   bool shortens = false;
   bool listed = false;  // nodes may list it as a long lock
@@ -95,9 +95,9 @@ class Lock : public std::enable_shared_from_this<Lock> {
   // ---- requests for this lock
   [[nodiscard]] SharedRound request(core::ValueRequest::Step step, Token token = {},
                                     core::Version version = {}) const;
-  // The key gets the lock's full lifetime. state/value.h explains `key_life`.
+  // The key gets the lock's full lifetime. state/value.h explains `key_ttl`.
   [[nodiscard]] SharedRound write(Token token, core::Version version, const Value& value,
-                                  Millis key_life) const;
+                                  Millis key_ttl) const;
   // Returns a request that repeats the latest write, for nodes that lack it. Their answers update `known`.
   [[nodiscard]] SharedRound write_known();
   // Returns on which nodes a write may set the key again, and until when. These are the nodes where the key is

@@ -53,13 +53,13 @@ void PaxosJob::lead(const Round& round, Instant valid_until) {
   auto value = round.value_at(source);
   if (!value) value = initial_value();
   if (!value) return answer(false);
-  const Millis key_life =
+  const Millis key_ttl =
       round.key_lives(holders & round.with(round.version_at(source)), *value).front() + Millis{1};
   lock_.forget();
   LastWrite& known = lock_.known.emplace(LastWrite{token_, round.request.version, std::move(*value)});
   known.listed = known.value.is_long();
   known.key_end =
-      nodes_.now() + (known.listed ? known.value.renew(key_life, nodes_.config().max_ttl) : key_life);
+      nodes_.now() + (known.listed ? known.value.renew(key_ttl, nodes_.config().max_ttl) : key_ttl);
   known.valid_until = valid_until;
   known.affirmed = round.t0;
   known.touched = round.all();
@@ -96,8 +96,8 @@ void PaxosJob::write_next(const Nodes::Setting& setting) {
   known.lacking = known.free = known.blocked = {};
   known.repairs = 0;
   known.listed = known.listed || known.value.is_long();
-  const auto life = std::chrono::ceil<Millis>(core::remaining(known.key_end, known.written));
-  known.valid_until = core::within_both(known.valid_until, known.key_end - core::drift(life));
+  const auto ttl = std::chrono::ceil<Millis>(core::remaining(known.key_end, known.written));
+  known.valid_until = core::within_both(known.valid_until, known.key_end - core::drift(ttl));
   write_again(setting);
 }
 

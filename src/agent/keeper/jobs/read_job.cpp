@@ -30,7 +30,7 @@ Seen seen_in(const Round& round) {
   Seen seen;
   seen.state.kind = KeyState::Kind::held;
   seen.state.token = round.at(source).found.owner;
-  seen.key_life = round.life_on_quorum(holders);
+  seen.key_ttl = round.ttl_on_quorum(holders);
   holders.each([&](Node node) {
     const core::Found& found = round.at(node).found;
     seen.waiting = std::max(seen.waiting, found.waiting);
@@ -42,7 +42,7 @@ Seen seen_in(const Round& round) {
   // A lock that an agent only keeps for the next try of a polling client (polling.h) is reported as free.
   if (!value && core::is_for_poller(state.token)) return no_holder(round);
   state.left =
-      value ? value->left(seen.key_life) : std::max(without_drift(seen.key_life) - kOldMargin, Millis{1});
+      value ? value->left(seen.key_ttl) : std::max(without_drift(seen.key_ttl) - kOldMargin, Millis{1});
   state.change = value ? value->id() : 0;
   if (value && value->is_long()) {
     const auto lives = round.key_lives(holders & round.with(round.version_at(source)), *value);
@@ -122,8 +122,8 @@ void ReadJob::spread(const Round& read) {
   const Node source = read.newest(read.owned_by(token));
   const Value value = read.value_at(source).value();
   const NodeSet newest = read.owned_by(token) & read.with(read.version_at(source));
-  const Millis key_life = read.key_lives(newest, value).front() + Millis{1};
-  ask(lock_.write(token, std::max(read.version_at(source), kSeen), value, key_life),
+  const Millis key_ttl = read.key_lives(newest, value).front() + Millis{1};
+  ask(lock_.write(token, std::max(read.version_at(source), kSeen), value, key_ttl),
       [this, token, shared = std::make_shared<Seen>(seen_in(read))](const Round& round, bool last) {
         if (round.is_quorum(round.granted())) {
           answer(std::move(*shared));

@@ -12,7 +12,7 @@ namespace redlock::keeper {
 
 struct Seen {
   KeyState state;
-  Millis key_life{0};  // at most max_ttl
+  Millis key_ttl{0};  // at most max_ttl
   bool is_long = false;
   bool is_due = false;        // the time for the renewal of this long lock has passed
   std::uint32_t waiting = 0;  // clients in the queue

@@ -96,7 +96,7 @@ bool Leases::keep(std::uint64_t client, const Change& extension, const client::G
   held.change = extension;
   held.change.token = lease.token;
   if (votes) {
-    const core::ExtendRequest request{lease.token, extension.life, false, lease.fencing,
+    const core::ExtendRequest request{lease.token, extension.ttl, false, lease.fencing,
                                       nodes_.config().max_ttl};
     held.renewal = std::make_shared<Renewal>(nodes_, nodes_.config().prefix + extension.name, request, *votes,
                                              std::bind_front(&Leases::on_renewed, this, lease.token));
@@ -137,7 +137,7 @@ void Leases::hold(Token token, Instant valid_until) {
   Lease& lease = leases_.at(token);
   lease.valid_until = valid_until;
   lease.is_renewing = false;
-  lease.extension.set(valid_until - Micros{lease.change.life} * 2 / 3, [this, token] { extend(token); });
+  lease.extension.set(valid_until - Micros{lease.change.ttl} * 2 / 3, [this, token] { extend(token); });
   lease.end.set(valid_until - core::kSignalMargin, [this, token] {
     const std::string name = leases_.at(token).change.name;
     lose(token, "too few nodes confirmed the lease extension in time");
@@ -154,7 +154,7 @@ void Leases::extend(Token token) {
       return hold(token, outcome->valid_until);
     }
     if (outcome) return lose(token, "it was released or revoked by another client");
-    const Micros pause = std::min(Micros{lease->second.change.life} / 20, Micros{250'000});
+    const Micros pause = std::min(Micros{lease->second.change.ttl} / 20, Micros{250'000});
     lease->second.extension.set(nodes_.now() + pause, [this, token] { extend(token); });
     lease->second.renewal->begin();
   });

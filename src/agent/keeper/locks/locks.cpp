@@ -45,11 +45,11 @@ KeyState Locks::known(const std::string& name) {
   const LastWrite& known = *found->second->known;
   if (!known.confirmed || known.value.kind != Value::Kind::stored || !found->second->leads(known.token))
     return {};
-  const auto life = std::chrono::floor<Millis>(core::remaining(known.key_end, nodes_.now()));
+  const auto ttl = std::chrono::floor<Millis>(core::remaining(known.key_end, nodes_.now()));
   return {KeyState::Kind::held,
           known.token,
           known.value.text,
-          known.value.left(life),
+          known.value.left(ttl),
           known.value.id(),
           false,
           true};
@@ -68,7 +68,7 @@ void Locks::look(const std::string& name, Looked done) {
 
 void Locks::make(const Change& change, Made done) {
   if (change.is_counter) return change_counter(change, std::move(done));
-  const bool adds_long_lock = change.kind == Change::Kind::take && change.life > nodes_.config().max_ttl;
+  const bool adds_long_lock = change.kind == Change::Kind::take && change.ttl > nodes_.config().max_ttl;
   if (adds_long_lock && context_.stored_long_locks >= kMaxLongLocks)
     return nodes_.later([done = std::move(done)] {
       done(unexpected<std::string>(
@@ -126,8 +126,8 @@ void Locks::mark_counter(const std::string& name, CounterJob::Done done) {
 }
 
 void Locks::change_counter(const Change& change, Made done) {
-  const Millis life = std::min(change.life, kMaxCounterTtl);
-  const Millis ttl = change.kind == Change::Kind::release ? Millis{0} : life + drift_allowance(life);
+  const Millis wanted = std::min(change.ttl, kMaxCounterTtl);
+  const Millis ttl = change.kind == Change::Kind::release ? Millis{0} : wanted + drift_allowance(wanted);
   Lock& lock = at(change.name);
   lock.add(std::make_shared<CounterJob>(lock, ttl, true, [done = std::move(done)](auto error) {
     error ? done(unexpected<std::string>(std::move(*error))) : done(Outcome{true});

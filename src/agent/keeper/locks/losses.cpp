@@ -35,8 +35,8 @@ void Losses::before(const Change& change) {
   Watch& watch = found->second;
   watch.state = ++states_;
   const Instant now = nodes_.now();
-  if (!change.keeps_life && change.life < nodes_.config().max_ttl)
-    watch.end = core::sooner(watch.end, now + change.life, now);
+  if (!change.keeps_ttl && change.ttl < nodes_.config().max_ttl)
+    watch.end = core::sooner(watch.end, now + change.ttl, now);
   plan(change.name, watch);
 }
 
@@ -51,7 +51,7 @@ void Losses::after(const Change& change, const Outcome& outcome, Instant sent) {
   watch.token = outcome.token;
   watch.owner = owner_of(change.value);
   watch.state = ++states_;
-  watch.end = core::sooner(outcome.valid_until, sent + std::min(change.life, nodes_.config().max_ttl), sent);
+  watch.end = core::sooner(outcome.valid_until, sent + std::min(change.ttl, nodes_.config().max_ttl), sent);
   plan(change.name, watch);
 }
 
@@ -75,7 +75,7 @@ void Losses::check(const std::string& name) {
     Watch& watch = found->second;
     if (seen && (seen->state.token != watch.token || owner_of(seen->state.value.value_or("")) != watch.owner))
       return void(lose(name));
-    if (seen) watch.end = sent + std::min(seen->state.left, without_drift(seen->key_life));
+    if (seen) watch.end = sent + std::min(seen->state.left, without_drift(seen->key_ttl));
     plan(name, watch);
   });
 }

@@ -6,15 +6,15 @@
 namespace redlock::keeper {
 namespace {
 
-constexpr Micros kMinPatience{100'000};
-constexpr Micros kMaxPatience{3'000'000};  // the longest wait for a client's next try
-constexpr Millis kKeptLife{4000};
+constexpr Micros kMinPollTimeout{100'000};
+constexpr Micros kMaxPollTimeout{3'000'000};  // the longest wait for a client's next try
+constexpr Millis kKeptTtl{4000};
 constexpr std::size_t kMaxWishes = 20'000;
 
 // How long to wait for the next try of a client that polls at this interval. It is about twice the interval, since
 // lock libraries add random pauses.
-Micros patience_for(Micros interval) {
-  return std::clamp(2 * interval + kMinPatience / 2, kMinPatience, kMaxPatience);
+Micros timeout_for(Micros interval) {
+  return std::clamp(2 * interval + kMinPollTimeout / 2, kMinPollTimeout, kMaxPollTimeout);
 }
 
 }  // namespace
@@ -28,14 +28,14 @@ void Polling::on_refusal(const std::string& name, bool contested) {
   const Instant now = nodes_.now();
   if (!is_first) wish.interval = std::max(core::elapsed(wish.last_try, now), wish.interval / 2);
   wish.last_try = now;
-  wish.alarm.set(now + (is_first ? kMaxPatience : patience_for(wish.interval)),
+  wish.alarm.set(now + (is_first ? kMaxPollTimeout : timeout_for(wish.interval)),
                  [this, name] { forget(name); });
   if (!is_first && !wish.call) wait(name, wish);
 }
 
 void Polling::wait(const std::string& name, Wish& wish) {
   AcquireOptions options;
-  options.ttl = std::min(kKeptLife, nodes_.config().max_ttl);
+  options.ttl = std::min(kKeptTtl, nodes_.config().max_ttl);
   options.watchdog = false;
   const auto call = std::make_shared<client::CallId>();
   const auto find = [this, name, call]() -> Wish* {

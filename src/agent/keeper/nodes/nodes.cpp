@@ -119,7 +119,7 @@ void Nodes::record(Round& round, Node node, const core::Reply& reply, std::strin
   round.counted.add(node);
   // Nearly every key with such a TTL is a long lock, which the node will not trim. So do not ask it each time.
   const bool may_need_trim =
-      reply.kind == ReplyKind::held && reply.time_left > core::longest_life(config().max_ttl);
+      reply.kind == ReplyKind::held && reply.time_left > core::max_key_lifetime(config().max_ttl);
   if (may_need_trim && core::passed(link(node).next_trim, now())) {
     link(node).next_trim = now() + kTrimInterval;
     client_.trim(node, round.key, reply);

@@ -37,7 +37,7 @@ class Nodes final : public client::Guest {
   // How long a majority has lately taken to answer.
   [[nodiscard]] Micros round_trip() const { return round_trip_; }
   void sample(Micros round_trip);
-  // The time that the agent adds to the life of a key. With it, the lock lasts as long as requested even if the
+  // The time that the agent adds to the TTL of a key. With it, the lock lasts as long as requested even if the
   // client counts from the reply, not from its command.
   [[nodiscard]] Millis margin() const;
 

@@ -92,11 +92,10 @@ std::vector<Millis> Round::key_lives(NodeSet nodes, const Value& value) const {
   std::vector<Millis> lives;
   nodes.each([&](Node node) {
     const Answer& answer = at(node);
-    Millis life = std::max(answer.reply.time_left, Millis{0}) - value.rest;
+    Millis ttl = std::max(answer.reply.time_left, Millis{0}) - value.rest;
     if (value.is_long() && answer.found.record)
-      life =
-          std::max(life, answer.found.record->key_end - std::chrono::floor<Millis>(answer.reply.node_time));
-    lives.push_back(std::min(life, request.max_ttl));
+      ttl = std::max(ttl, answer.found.record->key_end - std::chrono::floor<Millis>(answer.reply.node_time));
+    lives.push_back(std::min(ttl, request.max_ttl));
   });
   std::ranges::sort(lives, std::greater<>());
   return lives;
@@ -110,7 +109,7 @@ NodeSet Round::cut_short(NodeSet nodes, const Value& value) const {
   });
 }
 
-Millis Round::life_on_quorum(NodeSet nodes) const {
+Millis Round::ttl_on_quorum(NodeSet nodes) const {
   REDLOCK_ASSERT(is_quorum(nodes));
   std::array<Millis, core::kMaxNodes> lives{};
   nodes.each([&](Node node) {
@@ -123,7 +122,7 @@ Millis Round::life_on_quorum(NodeSet nodes) const {
 }
 
 Instant Round::valid_until(NodeSet nodes) const {
-  return core::vote_end(t0, life_on_quorum(nodes));
+  return core::vote_end(t0, ttl_on_quorum(nodes));
 }
 
 }  // namespace redlock::keeper

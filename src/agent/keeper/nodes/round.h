@@ -81,8 +81,8 @@ struct Round {
   [[nodiscard]] std::optional<Value> value_at(Node node) const;
   [[nodiscard]] std::uint32_t highest_promised_round() const;
   // How long the key still lives on a quorum among these nodes, but at most max_ttl: the guard covers no more.
-  [[nodiscard]] Millis life_on_quorum(NodeSet nodes) const;
-  // The `key_life` (state/value.h) on these nodes, which have the key and this value; the longest first.
+  [[nodiscard]] Millis ttl_on_quorum(NodeSet nodes) const;
+  // The `key_ttl` (state/value.h) on these nodes, which have the key and this value; the longest first.
   [[nodiscard]] std::vector<Millis> key_lives(NodeSet nodes, const Value& value) const;
   // Those of these nodes whose key ends before the long lock does.
   [[nodiscard]] NodeSet cut_short(NodeSet nodes, const Value& value) const;

@@ -18,7 +18,7 @@ using core::Instant;
 using core::Micros;
 using core::Millis;
 
-// The life of a lock that lasts until it is released.
+// The TTL of a lock that lasts until it is released.
 inline constexpr Millis kEndless = Millis::max();
 
 struct KeyState {
@@ -49,8 +49,8 @@ struct Change {
   std::string name{};
   // ---- take and extend
   std::string value{};
-  Millis life{0};           // from now on
-  bool keeps_life = false;  // the command sets no new life; `life` is what the lock had left
+  Millis ttl{0};           // from now on
+  bool keeps_ttl = false;  // the command sets no new TTL; `ttl` is what the lock had left
   // ---- extend and release: what the client saw. The change is refused if the lock differs by now
   Token token{};
   std::optional<std::uint64_t> change{};  // KeyState::change; none: only the token must match

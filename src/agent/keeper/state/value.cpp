@@ -18,26 +18,26 @@ void Value::add(std::uint64_t change) {
   ++changes;
 }
 
-Millis Value::left(Millis key_life) const {
-  return rest == kEndless ? kEndless : std::max(key_life + rest - slack, Millis{1});
+Millis Value::left(Millis key_ttl) const {
+  return rest == kEndless ? kEndless : std::max(key_ttl + rest - slack, Millis{1});
 }
 
-Millis Value::full_ttl(Millis key_life) const {
+Millis Value::full_ttl(Millis key_ttl) const {
   constexpr Millis kCentury = std::chrono::years(100);
-  return rest >= kCentury ? kCentury : std::max(key_life + rest, Millis{1});
+  return rest >= kCentury ? kCentury : std::max(key_ttl + rest, Millis{1});
 }
 
 // The slack allows for a node's clock that runs faster than the client's (rule A1 in
 // docs/internals/agent-protocol.md).
-Millis Value::plan(Millis life, Millis margin, Millis max_ttl) {
-  slack = life == kEndless ? Millis{0} : drift_allowance(life) + margin;
-  rest = life == kEndless ? kEndless : life + slack;
+Millis Value::plan(Millis ttl, Millis margin, Millis max_ttl) {
+  slack = ttl == kEndless ? Millis{0} : drift_allowance(ttl) + margin;
+  rest = ttl == kEndless ? kEndless : ttl + slack;
   return renew(Millis{0}, max_ttl);
 }
 
-Millis Value::renew(Millis key_life, Millis max_ttl) {
+Millis Value::renew(Millis key_ttl, Millis max_ttl) {
   if (rest == kEndless) return max_ttl;
-  const Millis whole = key_life + rest;
+  const Millis whole = key_ttl + rest;
   rest = std::max(whole - max_ttl, Millis{0});
   return whole - rest;
 }
@@ -53,7 +53,7 @@ std::string body_of(const Value& value) {
 
 std::optional<Value> read_body(std::string_view body) {
   constexpr std::size_t kFixed = 4;
-  constexpr std::uint64_t kLongest = std::uint64_t{1} << 54U;  // so that sums of times cannot overflow
+  constexpr std::uint64_t kMax = std::uint64_t{1} << 54U;  // so that sums of times cannot overflow
   const std::size_t end = body.find('\n');
   if (end == std::string_view::npos || std::string_view("snlr").find(body.front()) == std::string_view::npos)
     return std::nullopt;
@@ -67,7 +67,7 @@ std::optional<Value> read_body(std::string_view body) {
   }
   if (numbers.size() < kFixed || numbers.size() > kFixed + Value::kMaxIds) return std::nullopt;
   const auto time = [&](std::size_t at) { return Millis{static_cast<std::int64_t>(numbers[at])}; };
-  if ((numbers[0] > kLongest && time(0) != kEndless) || numbers[1] > kLongest || numbers[2] > kLongest / 1000)
+  if ((numbers[0] > kMax && time(0) != kEndless) || numbers[1] > kMax || numbers[2] > kMax / 1000)
     return std::nullopt;
   return Value{static_cast<Value::Kind>(body.front()),
                time(0),

@@ -22,11 +22,11 @@ struct Value {
     lease = 'l',     // of REDLOCK.ACQUIRE; `text` is its note
     released = 'r',  // a tombstone
   };
-  static constexpr std::size_t kMostBytes = 64 * 1024;  // the largest size of `text`
+  static constexpr std::size_t kMaxBytes = 64 * 1024;  // the largest size of `text`
   static constexpr std::size_t kMaxIds = 16;
 
   Kind kind = Kind::stored;
-  // How long the lock lasts after the record's `key_end`, or kEndless; 0 unless it is a long lock. Below, `key_life` is
+  // How long the lock lasts after the record's `key_end`, or kEndless; 0 unless it is a long lock. Below, `key_ttl` is
   // the time until that `key_end`. It is at most max_ttl, and negative if a long lock was not written for longer.
   Millis rest{0};
   Millis slack{0};  // how much longer the lock lasts than its client may rely on it
@@ -43,14 +43,14 @@ struct Value {
   [[nodiscard]] bool has(std::uint64_t change) const;
   void add(std::uint64_t change);
   // How long the client may rely on the lock.
-  [[nodiscard]] Millis left(Millis key_life) const;
+  [[nodiscard]] Millis left(Millis key_ttl) const;
   // The TTL that makes the key last as long as the lock.
-  [[nodiscard]] Millis full_ttl(Millis key_life) const;
+  [[nodiscard]] Millis full_ttl(Millis key_ttl) const;
 
-  // Sets `rest` and `slack` for a lock that a client relies on for `life`. Returns `key_life`.
-  Millis plan(Millis life, Millis margin, Millis max_ttl);
-  // Moves as much time from `rest` to `key_life` as max_ttl allows, and returns the new `key_life`.
-  Millis renew(Millis key_life, Millis max_ttl);
+  // Sets `rest` and `slack` for a lock that a client relies on for `ttl`. Returns `key_ttl`.
+  Millis plan(Millis ttl, Millis margin, Millis max_ttl);
+  // Moves as much time from `rest` to `key_ttl` as max_ttl allows, and returns the new `key_ttl`.
+  Millis renew(Millis key_ttl, Millis max_ttl);
 
   friend bool operator==(const Value&, const Value&) = default;
 };

@@ -14,7 +14,7 @@ namespace {
 constexpr int kDeepest = 20;  // tables within tables
 // The limit for a converted reply. Lua's memory limit does not bound it, since a table may refer to the same large
 // string or table many times.
-constexpr std::size_t kMostBytes = 2U << 20U;
+constexpr std::size_t kMaxBytes = 2U << 20U;
 
 void push_field(lua_State* state, const char* name, const std::string& text) {
   lua_createtable(state, 0, 1);
@@ -74,7 +74,7 @@ void read(lua_State* state, int place, int depth, std::size_t& bytes, Reply& out
   out = Reply::array({});
   for (int i = 1;; ++i) {
     lua_rawgeti(state, place, i);
-    const bool is_end = lua_isnil(state, -1) || bytes > kMostBytes;
+    const bool is_end = lua_isnil(state, -1) || bytes > kMaxBytes;
     if (!is_end) read(state, lua_gettop(state), depth + 1, bytes, out.parts.emplace_back());
     lua_pop(state, 1);
     if (is_end) return;
@@ -113,7 +113,7 @@ void push(lua_State* state, const Reply& reply) {
 void read_value(lua_State* state, int place, Reply& out) {
   std::size_t bytes = 0;
   read(state, place, 0, bytes, out);
-  if (bytes > kMostBytes) out = Reply::error("ERR the script's reply is too large");
+  if (bytes > kMaxBytes) out = Reply::error("ERR the script's reply is too large");
 }
 
 Reply read_error(lua_State* state) {

@@ -20,14 +20,14 @@
 
 namespace redlock::agent {
 
-// The state of Lua's allocator, which enforces Script::kMostBytes. Freeing and shrinking never hit that limit.
+// The state of Lua's allocator, which enforces Script::kMaxBytes. Freeing and shrinking never hit that limit.
 struct ScriptMemory {
   std::size_t used = 0;
   std::size_t allocated = 0;  // in this run
 
   static void* allocate(void* self, void* block, std::size_t old_size, std::size_t size) {
     auto& [used, allocated] = *static_cast<ScriptMemory*>(self);
-    if (size > old_size && used + (size - old_size) > Script::kMostBytes) return nullptr;
+    if (size > old_size && used + (size - old_size) > Script::kMaxBytes) return nullptr;
     if (size > old_size) allocated += size - old_size;
     if (size == 0) {
       std::free(block);
@@ -56,7 +56,7 @@ constexpr std::size_t kStepsOfAWord = 400;
 // it counts as one step, which is far more than a normal step takes.
 constexpr std::chrono::nanoseconds kTimeOfAStep{400};
 // What a script may keep between runs, in global variables or as garbage.
-constexpr std::size_t kMostKept = 128U << 10U;
+constexpr std::size_t kMaxKept = 128U << 10U;
 
 microseconds processor_time() {
   timespec now{};
@@ -163,7 +163,7 @@ int sha1hex(lua_State* state) {
 // Calls the function of CJSON that is its upvalue, within the script's limits.
 template <std::size_t (*MaxSize)(lua_State*, std::size_t)>
 int convert_json(lua_State* state) {
-  constexpr std::size_t kLimit = Script::kMostBytes * 3 / 4;  // Lua's stack and string table may grow, too
+  constexpr std::size_t kLimit = Script::kMaxBytes * 3 / 4;  // Lua's stack and string table may grow, too
   luaL_argcheck(state, lua_gettop(state) == 1, 1, "expected 1 argument");
   Input& input = input_of(state);
   const std::size_t size = MaxSize(state, kLimit);
@@ -205,7 +205,7 @@ int repeat(lua_State* state) {
   std::size_t size = 0;
   const char* const text = luaL_checklstring(state, 1, &size);
   const auto times = static_cast<std::size_t>(std::max<lua_Integer>(luaL_checkinteger(state, 2), 0));
-  if (times > Script::kMostBytes || size * times > Script::kMostBytes / 8)
+  if (times > Script::kMaxBytes || size * times > Script::kMaxBytes / 8)
     luaL_error(state, "ERR the string is too long");
   std::string& repeated = input_of(state).answer.text;
   repeated.clear();
@@ -367,9 +367,9 @@ Reply Script::run(Transaction& transaction, std::span<const std::string> keys,
   memory_->allocated = 0;
   std::size_t own = kStepsOfARun + (keys.size() + arguments.size()) * kStepsOfAWord;
   for (const std::string& argument : arguments) own += argument.size() * 8 / kBytesOfAStep;
-  const std::int64_t granted = std::min(static_cast<std::int64_t>(own), kMostSteps);
+  const std::int64_t granted = std::min(static_cast<std::int64_t>(own), kMaxSteps);
   Input input{transaction, keys,     arguments,
-              filter,      *memory_, std::clamp(granted + spare, granted, kMostSteps)};
+              filter,      *memory_, std::clamp(granted + spare, granted, kMaxSteps)};
   const int status = lua_cpcall(state, &run_protected, &input);
   lua_sethook(state, nullptr, 0, 0);
   if (status != 0) input.reply = Reply::error(error_text(state));
@@ -377,7 +377,7 @@ Reply Script::run(Transaction& transaction, std::span<const std::string> keys,
   lua_settop(state, 0);
   spare -= std::max<std::int64_t>(input.all_steps() - granted, 0);
   // What one run leaves behind must not take memory from the next, which may be another client's.
-  if (memory_->used > size_ * 2 + kMostKept && load()) state_.reset();
+  if (memory_->used > size_ * 2 + kMaxKept && load()) state_.reset();
   return std::move(input.reply);
 }
 

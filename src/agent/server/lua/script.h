@@ -23,9 +23,9 @@ class Script {
  public:
   // The step limit of one run. A step is one Lua instruction, or a few bytes that the script allocates or passes to a
   // command. Scripts that take a lock need about 200 steps.
-  static constexpr std::int64_t kMostSteps = 500'000;
+  static constexpr std::int64_t kMaxSteps = 500'000;
   static constexpr const char* kTooLong = "ERR the script ran for too long";
-  static constexpr std::size_t kMostBytes = 8U << 20U;
+  static constexpr std::size_t kMaxBytes = 8U << 20U;
   // Checks each command that the script calls. An error fails the whole script.
   using Filter = std::function<std::optional<std::string>(const Words&)>;
 
@@ -36,7 +36,7 @@ class Script {
   ~Script();
 
   // Each run gets a free allowance of steps that is enough for any work on locks. Further steps are deducted from
-  // `spare`, the budget that all clients share. No run takes more than kMostSteps.
+  // `spare`, the budget that all clients share. No run takes more than kMaxSteps.
   Reply run(Transaction& transaction, std::span<const std::string> keys,
             std::span<const std::string> arguments, std::int64_t& spare, const Filter& filter = {});
   // The bytes that the script needs between runs.

@@ -17,7 +17,7 @@ expected<Scripts::Known, std::string> Scripts::add(const std::string& text) {
   used_.push_front({std::move(sha), std::move(*compiled)});
   by_sha_[used_.front().sha] = used_.begin();
   bytes_ += used_.front().bytes = used_.front().script->size();
-  while (used_.size() > kMost || (bytes_ > kMostBytes && used_.size() > 1)) {
+  while (used_.size() > kMax || (bytes_ > kMaxBytes && used_.size() > 1)) {
     bytes_ -= used_.back().bytes;
     by_sha_.erase(used_.back().sha);
     used_.pop_back();

@@ -16,8 +16,8 @@ class Scripts {
  public:
   // The limits of the cache. Beyond them, the least recently used script is dropped. Its clients get NOSCRIPT, and
   // send the text again.
-  static constexpr std::size_t kMost = 200;
-  static constexpr std::size_t kMostBytes = 32U << 20U;
+  static constexpr std::size_t kMax = 200;
+  static constexpr std::size_t kMaxBytes = 32U << 20U;
 
   struct Known {
     std::string sha;

@@ -11,11 +11,11 @@
 namespace redlock::agent {
 namespace {
 
-constexpr std::size_t kMostOfAClient = 20'000;
+constexpr std::size_t kMaxOfAClient = 20'000;
 constexpr std::size_t kBytesOfASubscription = 256;
 // Every message is matched against every pattern, so these limit its time.
-constexpr std::size_t kMostPatterns = 256;
-constexpr std::size_t kLongestPattern = 256;
+constexpr std::size_t kMaxPatterns = 256;
+constexpr std::size_t kMaxPattern = 256;
 
 // A notice is "KIND AGENT NUMBER SIZE " and then a name of that size, and the text.
 constexpr char kMessage = 'm';
@@ -38,22 +38,22 @@ Channels::Channels(keeper::Nodes& nodes, Events events)
 
 std::optional<std::string> Channels::refusal(std::uint64_t client, By by, const Words& words) const {
   const auto found = subscribers_.find(client);
-  if (words.size() - 1 + (found == subscribers_.end() ? 0 : found->second.wishes.size()) > kMostOfAClient)
-    return "ERR a connection is limited to " + std::to_string(kMostOfAClient) + " subscriptions";
+  if (words.size() - 1 + (found == subscribers_.end() ? 0 : found->second.wishes.size()) > kMaxOfAClient)
+    return "ERR a connection is limited to " + std::to_string(kMaxOfAClient) + " subscriptions";
   std::size_t patterns = by_pattern_.size();
   for (const std::string& name : std::span(words).subspan(1)) {
     if (name.starts_with("__keyspace@") || name.starts_with("__keyevent@"))
       return "ERR redlock agent does not send keyspace notifications; configure the client to poll for the "
              "lock";
-    const std::size_t longest = by == By::name ? keeper::Message::kMostBytes : kLongestPattern;
+    const std::size_t longest = by == By::name ? keeper::Message::kMaxBytes : kMaxPattern;
     if (name.size() > longest)
       return "ERR '" + printable(name.substr(0, 40)) + "...' is longer than " + std::to_string(longest) +
              " bytes";
     if (by == By::pattern && (!name.ends_with('*') || name.find_first_of("*?[\\") != name.size() - 1))
       return "ERR redlock agent supports only channel patterns with a single trailing wildcard, such as "
              "'locks:*'";
-    if (by == By::pattern && !by_pattern_.contains(name) && ++patterns > kMostPatterns)
-      return "ERR an agent is limited to " + std::to_string(kMostPatterns) + " distinct channel patterns";
+    if (by == By::pattern && !by_pattern_.contains(name) && ++patterns > kMaxPatterns)
+      return "ERR an agent is limited to " + std::to_string(kMaxPatterns) + " distinct channel patterns";
   }
   return std::nullopt;
 }
@@ -153,7 +153,7 @@ void Channels::announce(char kind, const std::string& name, const std::string& t
 }
 
 void Channels::on_notice(std::string_view notice) {
-  if (notice.size() < 2 || notice.size() > 2 * keeper::Message::kMostBytes) return;
+  if (notice.size() < 2 || notice.size() > 2 * keeper::Message::kMaxBytes) return;
   std::string_view rest = notice.substr(2);
   std::array<std::uint64_t, 3> numbers{};
   for (std::uint64_t& number : numbers) {

@@ -11,14 +11,14 @@ constexpr Millis kAskAgain{500};
 // ever if the lock expires, if a program that uses the library releases it, or if an agent dies before it has set the
 // signal.
 constexpr Millis kWithoutLimit{2000};
-constexpr double kMostSeconds = 1e9;
+constexpr double kMaxSeconds = 1e9;
 
 }  // namespace
 
 void SignalWaits::wait(std::uint64_t client, std::uint32_t database, const Words& words, Answer answer) {
   if (words.size() < 3) return answer(wrong_number(words));
   const auto seconds = read_number<double>(words.back());
-  if (!seconds || !(std::abs(*seconds) <= kMostSeconds))
+  if (!seconds || !(std::abs(*seconds) <= kMaxSeconds))
     return answer(Reply::error("ERR timeout is not a float or out of range"));
   if (*seconds < 0) return answer(Reply::error("ERR timeout is negative"));
   const Words keys(words.begin() + 1, words.end() - 1);

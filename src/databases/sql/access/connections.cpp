@@ -50,7 +50,7 @@ expected<std::unique_ptr<Connection>, std::string> Connections::open(Connection:
 
 std::unique_ptr<Connection> Connections::connect(const NodeUrl& url, Connection::Events events) {
   os::occupy_standard_descriptors();
-  const Access access = shared_.only_looks ? Access::read_only : Access::read_write;
+  const Access access = shared_.read_only ? Access::read_only : Access::read_write;
   auto connection = driver_.connect(shared_.loop, url, shared_.tls.options(), std::move(events), access);
   shared_.lifetime->add();
   return connection;

@@ -36,7 +36,7 @@ class Connections {
 
   [[nodiscard]] const NodeUrl& url() const { return url_; }        // has the host that open() uses now
   [[nodiscard]] core::Millis timeout() const { return timeout_; }  // for connecting to one host
-  [[nodiscard]] bool only_looks() const { return shared_.only_looks; }
+  [[nodiscard]] bool read_only() const { return shared_.read_only; }
 
  private:
   struct Closing {

@@ -16,7 +16,7 @@ using End = Outcome::End;
 
 namespace {
 
-constexpr std::size_t kLongestText = 300;
+constexpr std::size_t kMaxText = 300;
 constexpr const char* kStandby = "the server is a standby or is read-only";
 // A pooler would let other clients use the server connection that holds the lock.
 constexpr const char* kPooled =
@@ -32,7 +32,7 @@ constexpr const char* kDropped =
 // Makes a server's message safe for a log: printable, and in one line.
 std::string one_line(std::string text) {
   std::replace(text.begin(), text.end(), '\n', ' ');
-  return printable(text.substr(0, kLongestText));
+  return printable(text.substr(0, kMaxText));
 }
 
 }  // namespace
@@ -105,7 +105,7 @@ void Link::read_facts() {
 }
 
 void Link::on_missing_tables() {
-  lacks_tables_ = connections_.only_looks();
+  lacks_tables_ = connections_.read_only();
   if (lacks_tables_) return read_facts();
   const core::Micros now = net::transport_clock();
   if (!tables_missing_since_) tables_missing_since_ = now;

@@ -42,7 +42,7 @@ class Link {
   [[nodiscard]] Connection* connection() const { return up_ ? connection_.get() : nullptr; }
   // The statement that returns the facts alone (driver.h).
   [[nodiscard]] const Statement& facts() const;
-  // Whether the tables are missing. That stays true only in a read-only client (`only_looks`), since any other
+  // Whether the tables are missing. That stays true only in a read-only client (`read_only`), since any other
   // client creates them.
   [[nodiscard]] bool lacks_tables() const { return lacks_tables_; }
   // Call this when the server no longer takes writes. If the URL names other hosts, ends the connection to try them,

@@ -157,7 +157,7 @@ struct Dialect {
   // ---- the guard
   // $1 expected mark, $2 new mark. Changes the mark if it is as expected.
   Statement remark;
-  // $1 expected mark or NULL, $2 new mark, $3 life in ms. Sets the mark if it is as expected, and makes the node
+  // $1 expected mark or NULL, $2 new mark, $3 TTL in ms. Sets the mark if it is as expected, and makes the node
   // settle at least that long from now.
   Statement settle;
   // $1 expected mark or NULL, $2 new mark. Sets the mark if it is as expected, and ends settling.
@@ -167,8 +167,8 @@ struct Dialect {
   Statement settled;
 
   // ---- notes that holders store about themselves, and administration
-  Statement note;     // $1 token, $2 text, $3 life in ms
-  Statement prolong;  // $1 token, $2 life in ms
+  Statement note;     // $1 token, $2 text, $3 TTL in ms
+  Statement prolong;  // $1 token, $2 TTL in ms
   Statement forget;   // $1 token
   Statement notes;    // $1 token; returns the text of the note unless it has expired
   // $1 key, $2 how many. Returns the next keys after $1, in order, of locks that somebody holds or waits for.
@@ -180,7 +180,7 @@ struct Dialect {
   // more: the text of the note value1:TOKEN, any value if the note value1:OWNER exists, the text of the note OWNER, and the
   // TTL in ms of the note $3. Each is NULL if its note is missing or has expired.
   Statement read_value;
-  // $1 to $6 as for `write`, $7 name of a note, $8 its text, $9 its life in ms, $10 messages. Changes both the lock's
+  // $1 to $6 as for `write`, $7 name of a note, $8 its text, $9 its TTL in ms, $10 messages. Changes both the lock's
   // row and the note, or neither.
   Statement write_value;
   // $1 time in ms. Returns the texts of up to 1000 notes long1:TOKEN that expire within this time. These notes list

@@ -19,9 +19,9 @@ using core::Millis;
 using core::ReplyKind;
 using End = Outcome::End;
 
-constexpr Millis kIdle{10000};                           // how long a connection without a lock is kept
-constexpr Millis kLeastAnswerTime{5000};                 // a commit may wait for a slow disk
-constexpr Millis kLongestWait = std::chrono::hours(24);  // then the wait begins again, at the queue's end
+constexpr Millis kIdle{10000};                       // how long a connection without a lock is kept
+constexpr Millis kMinAnswerTime{5000};               // a commit may wait for a slow disk
+constexpr Millis kMaxWait = std::chrono::hours(24);  // then the wait begins again, at the queue's end
 // The expiry of the row that has the fencing counter. It lies in the past, so that the row counts as free even if the
 // server's clock is set back meanwhile.
 constexpr Millis kLongAgo = -std::chrono::hours(24);
@@ -62,7 +62,7 @@ SessionLocks::SessionLocks(net::HostContext& shared, const NodeUrl& url, const D
       most_(url.connections),
       table_(driver),
       connections_(shared, url, driver),
-      answer_time_(std::max(kLeastAnswerTime, connections_.timeout())),
+      answer_time_(std::max(kMinAnswerTime, connections_.timeout())),
       timer_(shared.loop, *shared.lifetime, [this] { on_timer(); }) {}
 
 void SessionLocks::execute(const core::Request& request, const std::string& key, Answered done) {
@@ -153,7 +153,7 @@ void SessionLocks::on_taken(Lock& lock, const Outcome& outcome) {
 void SessionLocks::wait(Lock& lock) {
   lock.state = State::waiting;
   lock.until = net::read_clocks() + lock.enter->stay;
-  lock.connection->execute(dialect_.wait, {Bytes{lock.key}, kLongestWait.count()},
+  lock.connection->execute(dialect_.wait, {Bytes{lock.key}, kMaxWait.count()},
                            [this, &lock](const Outcome& outcome) { on_waited(lock, outcome); });
   set_timer();
 }

@@ -11,7 +11,7 @@ namespace {
 
 // A new connection costs the server more than a page of rows does. So a busy client lets the work add up for this long.
 constexpr core::Millis kCleanerPause{5000};
-constexpr core::Millis kLongestPage{15000};
+constexpr core::Millis kMaxPage{15000};
 
 }  // namespace
 
@@ -57,12 +57,12 @@ void Cleaner::begin() {
   auto opened = link_.connections().open(std::move(events));
   if (!opened) return debt_.forgive();
   connection_ = std::move(*opened);
-  timer_.set(net::read_clocks() + kLongestPage);
+  timer_.set(net::read_clocks() + kMaxPage);
 }
 
 void Cleaner::next_page() {
   if (!debt_.is_due()) return end();
-  timer_.set(net::read_clocks() + kLongestPage);
+  timer_.set(net::read_clocks() + kMaxPage);
   const auto done = [this](Swept swept) {
     if (swept != Swept::page) debt_.forgive();
     next_page();

@@ -24,7 +24,7 @@ using core::ReplyKind;
 using End = Outcome::End;
 
 // The limit of conflicts with other transactions for one request. Each conflict means that another client progressed.
-constexpr int kMostTries = 200;
+constexpr int kMaxTries = 200;
 // A request that only waits for the lock stops competing for the row's version after this time. If the server is slow,
 // the waiters would otherwise keep the holder from confirming or releasing its lock.
 constexpr core::Millis kWaiterYields{100};
@@ -112,7 +112,7 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
     sent_ = net::read_clocks();
     connection_.execute(statement, std::move(parameters), [self = shared_from_this(), next](Outcome outcome) {
       if (outcome.end == End::done) return (*self.*next)(outcome);
-      if (outcome.end == End::conflict && ++self->tries_ < kMostTries) return self->read();
+      if (outcome.end == End::conflict && ++self->tries_ < kMaxTries) return self->read();
       self->done_(failure(outcome));
     });
   }
@@ -206,7 +206,7 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
 
   void on_written(const Outcome& outcome) {
     if (outcome.changed == 1) return finish();
-    if (++tries_ < kMostTries) return read();
+    if (++tries_ < kMaxTries) return read();
     done_({{ReplyKind::failed, Cause::other}, "too many concurrent changes to this lock"});
   }
 
@@ -293,7 +293,7 @@ void LockTable::trim(Connection& connection, const std::string& key, const core:
         auto row = read_row(cells, std::chrono::floor<core::Millis>(clock));
         if (!row || !row->version) return;
         const record::LockRecord before = row->record;
-        record::trim(row->record, clock, core::longest_life(ours.max_ttl));
+        record::trim(row->record, clock, core::max_key_lifetime(ours.max_ttl));
         if (row->record == before) return;
         RowUpdate update = plan_rewrite(driver_, key, *row, row->record);
         // If somebody has changed the row meanwhile, this does nothing. The client trims again after its next refusal.

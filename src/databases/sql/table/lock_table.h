@@ -6,7 +6,7 @@
 // request starts again. A release soon after a hand-over skips the first statement, since the row has just been read.
 //
 // Each statement is a transaction of its own. So a client that hangs blocks nobody, there are no deadlocks, and a
-// connection pooler does no harm. A slow client is safe as well: the key's life counts from the time at which the row
+// connection pooler does no harm. A slow client is safe as well: the key's TTL counts from the time at which the row
 // was read, and that is later than T0, from which the client counts its lease.
 #pragma once
 
@@ -36,7 +36,7 @@ class LockTable {
   // Checks a hand-over message. The answer is `granted` if the message's token has the lock.
   void read_hand_over(Connection& connection, const std::string& key, const core::HandOverMessage& message,
                       Done done);
-  // Shortens the life of a lock to `longest` if it is longer.
+  // Shortens the TTL of a lock to `longest` if it is longer.
   void trim(Connection& connection, const std::string& key, const core::DeploymentSettings& ours);
 
  private:

@@ -17,7 +17,7 @@ namespace {
 
 // This note has the last examined key of each of the two tables, in hexadecimal, with a blank between them.
 constexpr const char* kPlaceNote = "clean1";
-constexpr std::chrono::milliseconds kPlaceLife = std::chrono::days(30);
+constexpr std::chrono::milliseconds kPlaceTtl = std::chrono::days(30);
 
 class Sweep : public std::enable_shared_from_this<Sweep> {
  public:
@@ -65,7 +65,7 @@ class Sweep : public std::enable_shared_from_this<Sweep> {
     if (to_ != from_)
       writes_.push_back(
           {&dialect_.note,
-           {std::string(kPlaceNote), core::hex(to_[0]) + ' ' + core::hex(to_[1]), kPlaceLife.count()}});
+           {std::string(kPlaceNote), core::hex(to_[0]) + ' ' + core::hex(to_[1]), kPlaceTtl.count()}});
     write(outcome);
   }
 
@@ -88,7 +88,7 @@ class Sweep : public std::enable_shared_from_this<Sweep> {
 }  // namespace
 
 std::int64_t SweepDebt::take_page() {
-  const std::int64_t page = std::min(rows_ - rows_ % kLeastPage, kLargestPage);
+  const std::int64_t page = std::min(rows_ - rows_ % kMinPage, kLargestPage);
   rows_ -= page;
   return page;
 }

@@ -15,18 +15,18 @@ namespace redlock::sql {
 class SweepDebt {
  public:
   // A client that takes a single lock would never owe a whole page. So each client starts with a random part of a page.
-  explicit SweepDebt(std::uint64_t random) : rows_(static_cast<std::int64_t>(random % kLeastPage)) {}
+  explicit SweepDebt(std::uint64_t random) : rows_(static_cast<std::int64_t>(random % kMinPage)) {}
 
   void add_row() { rows_ += kRowsForEach; }
-  [[nodiscard]] bool is_due() const { return rows_ >= kLeastPage; }
+  [[nodiscard]] bool is_due() const { return rows_ >= kMinPage; }
   // Returns the size of the next page, and counts it as done.
   std::int64_t take_page();
   // Drops the whole pages that are due, and keeps the remainder.
-  void forgive() { rows_ %= kLeastPage; }
+  void forgive() { rows_ %= kMinPage; }
 
  private:
   static constexpr std::int64_t kRowsForEach = 16;
-  static constexpr std::int64_t kLeastPage = 256;
+  static constexpr std::int64_t kMinPage = 256;
   static constexpr std::int64_t kLargestPage = 1024;
 
   std::int64_t rows_;

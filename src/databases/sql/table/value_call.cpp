@@ -81,11 +81,11 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
   using Listing = core::ValueRequest::Listing;
   using Next = void (ValueCall::*)(const Outcome&);
   // The limit of conflicts with other transactions for one request. Each conflict means that another client progressed.
-  static constexpr int kMostTries = 200;
+  static constexpr int kMaxTries = 200;
   static constexpr std::int64_t kMaxIndexRows = 1500;
   static constexpr const char* kAgentNote = "running";
 
-  [[nodiscard]] core::Millis stay() const { return core::longest_life(request_.max_ttl); }
+  [[nodiscard]] core::Millis stay() const { return core::max_key_lifetime(request_.max_ttl); }
   [[nodiscard]] Parameters agent_note() const {
     return {std::string(kAgentNote), std::string("1"), core::agent_timeout(request_.max_ttl).count()};
   }
@@ -98,7 +98,7 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
   }
 
   void again() {
-    if (++tries_ < kMostTries) return read();
+    if (++tries_ < kMaxTries) return read();
     done_({{core::ReplyKind::failed, Cause::other}, "too many concurrent changes to this lock"});
   }
 

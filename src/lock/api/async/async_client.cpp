@@ -12,7 +12,7 @@ Error empty_lease() {
   return Error{ErrorCode::lost, "the lease is empty", {}, {}};
 }
 
-Error moved_from() {
+Error client_moved_from() {
   return Error{ErrorCode::closed, "the client was moved from", {}, {}};
 }
 
@@ -29,7 +29,7 @@ AsyncWait<AsyncLease> wait_for_lease(std::shared_ptr<detail::AsyncCore> core, st
                                      detail::AsyncCore::Wanted wanted, AcquireOptions options) {
   return AsyncWait<AsyncLease>([core = std::move(core), name = std::string(name), wanted = std::move(wanted),
                                 options = std::move(options)](AsyncClient::AcquireCallback done) -> Ended {
-    if (!core) return unexpected<Error>(moved_from());
+    if (!core) return unexpected<Error>(client_moved_from());
     const auto call = core->acquire(name, wanted, options, std::move(done));
     if (!call) return unexpected<Error>(call.error());
     return std::function<void()>([core, call = *call] { core->cancel(call); });
@@ -103,7 +103,7 @@ AsyncWait<std::chrono::milliseconds> AsyncLease::extend(std::optional<std::chron
 expected<void, Error> AsyncLease::release(ReleaseCallback done) {
   const auto state = std::exchange(state_, nullptr);
   if (!state) return unexpected<Error>(empty_lease());
-  if (state->core->closing()) return unexpected<Error>(moved_from());
+  if (state->core->closing()) return unexpected<Error>(client_moved_from());
   state->core->release(*state, std::move(done));
   return {};
 }
@@ -169,7 +169,7 @@ AsyncClient::~AsyncClient() {
 
 expected<AsyncCall, Error> AsyncClient::acquire(std::string_view name, AcquireOptions options,
                                                 AcquireCallback done) {
-  if (!core_) return unexpected<Error>(moved_from());
+  if (!core_) return unexpected<Error>(client_moved_from());
   return core_->acquire(name, {}, std::move(options), std::move(done));
 }
 
@@ -179,7 +179,7 @@ AsyncWait<AsyncLease> AsyncClient::acquire(std::string_view name, AcquireOptions
 
 expected<AsyncCall, Error> AsyncClient::acquire_shared(std::string_view name, AcquireOptions options,
                                                        AcquireCallback done) {
-  if (!core_) return unexpected<Error>(moved_from());
+  if (!core_) return unexpected<Error>(client_moved_from());
   return core_->acquire(name, {.shared = true}, std::move(options), std::move(done));
 }
 
@@ -189,7 +189,7 @@ AsyncWait<AsyncLease> AsyncClient::acquire_shared(std::string_view name, Acquire
 
 expected<AsyncCall, Error> AsyncClient::acquire_permit(std::string_view name, int permits,
                                                        AcquireOptions options, AcquireCallback done) {
-  if (!core_) return unexpected<Error>(moved_from());
+  if (!core_) return unexpected<Error>(client_moved_from());
   return core_->acquire(name, {.permits = permits}, std::move(options), std::move(done));
 }
 
@@ -200,7 +200,7 @@ AsyncWait<AsyncLease> AsyncClient::acquire_permit(std::string_view name, int per
 
 expected<AsyncCall, Error> AsyncClient::acquire_all(std::vector<std::string> names, AcquireOptions options,
                                                     AcquireAllCallback done) {
-  if (!core_) return unexpected<Error>(moved_from());
+  if (!core_) return unexpected<Error>(client_moved_from());
   return core_->acquire_all(names, std::move(options), std::move(done));
 }
 
@@ -208,7 +208,7 @@ AsyncWait<AsyncMultiLease> AsyncClient::acquire_all(std::vector<std::string> nam
                                                     AcquireOptionsView options) {
   return AsyncWait<AsyncMultiLease>(
       [core = core_, names = std::move(names), options = options.copy()](AcquireAllCallback done) -> Ended {
-        if (!core) return unexpected<Error>(moved_from());
+        if (!core) return unexpected<Error>(client_moved_from());
         const auto call = core->acquire_all(names, options, std::move(done));
         if (!call) return unexpected<Error>(call.error());
         return std::function<void()>([core, call = *call] { core->cancel(call); });
@@ -222,7 +222,7 @@ expected<AsyncCall, Error> AsyncClient::adopt(std::string_view name, const Token
 
 expected<AsyncCall, Error> AsyncClient::adopt(const Detached& lease, AcquireOptions options,
                                               AcquireCallback done) {
-  if (!core_) return unexpected<Error>(moved_from());
+  if (!core_) return unexpected<Error>(client_moved_from());
   return core_->acquire(lease.name, {.adopted = lease}, std::move(options), std::move(done));
 }
 
@@ -237,7 +237,7 @@ AsyncWait<AsyncLease> AsyncClient::adopt(const Detached& lease, AcquireOptionsVi
 
 expected<void, Error> AsyncClient::release(std::string_view name, const Token& token,
                                            AsyncLease::ReleaseCallback done) {
-  if (!core_) return unexpected<Error>(moved_from());
+  if (!core_) return unexpected<Error>(client_moved_from());
   return core_->release(name, token, std::move(done));
 }
 

@@ -12,7 +12,7 @@
 namespace redlock::detail {
 namespace {
 
-Error closed_error() {
+Error client_closed() {
   return Error{ErrorCode::closed,
                "it was destroyed, or was inherited through fork() and cannot be used in the child process",
                {},
@@ -49,7 +49,7 @@ std::shared_ptr<AsyncCore> AsyncCore::start(uv_loop_t* loop, ClientOptions optio
 
 expected<AsyncCall, Error> AsyncCore::acquire(std::string_view name, const Wanted& wanted,
                                               AcquireOptions options, AsyncClient::AcquireCallback done) {
-  if (closing()) return unexpected<Error>(closed_error());
+  if (closing()) return unexpected<Error>(client_closed());
   auto lock_name = LockName::make(std::string(name));
   if (!lock_name) return unexpected<Error>(std::move(lock_name.error()));
   core::adapt_options(options, options_);
@@ -73,7 +73,7 @@ expected<AsyncCall, Error> AsyncCore::acquire(std::string_view name, const Wante
 expected<AsyncCall, Error> AsyncCore::acquire_all(const std::vector<std::string>& names,
                                                   AcquireOptions options,
                                                   AsyncClient::AcquireAllCallback done) {
-  if (closing()) return unexpected<Error>(closed_error());
+  if (closing()) return unexpected<Error>(client_closed());
   auto distinct = core::distinct_names(names);
   if (!distinct) return unexpected<Error>(std::move(distinct.error()));
   std::vector<std::string> kept;
@@ -156,7 +156,7 @@ void AsyncCore::cancel(AsyncCall call) {
 expected<void, Error> AsyncCore::extend(const std::shared_ptr<AsyncLeaseState>& lease,
                                         std::optional<std::chrono::milliseconds> ttl,
                                         AsyncLease::ExtendCallback done) {
-  if (closing()) return unexpected<Error>(closed_error());
+  if (closing()) return unexpected<Error>(client_closed());
   if (ttl) {
     AcquireOptions options;
     options.ttl = *ttl;
@@ -180,7 +180,7 @@ void AsyncCore::release(AsyncLeaseState& lease, AsyncLease::ReleaseCallback done
 
 expected<void, Error> AsyncCore::release(std::string_view name, Token token,
                                          AsyncLease::ReleaseCallback done) {
-  if (closing()) return unexpected<Error>(closed_error());
+  if (closing()) return unexpected<Error>(client_closed());
   auto lock_name = LockName::make(std::string(name));
   if (!lock_name) return unexpected<Error>(std::move(lock_name.error()));
   client().release_by_token(std::move(*lock_name), token, until_released(std::move(done)));

@@ -52,18 +52,18 @@ void LoopTurns::run_on_own_thread(std::function<void()> work) {
   if (on_own_thread()) return work();
   {
     const std::lock_guard lock(mutex_);
-    errands_.push_back(std::move(work));
+    tasks_.push_back(std::move(work));
   }
   ring();
 }
 
-void LoopTurns::run_errands() {
+void LoopTurns::run_tasks() {
   std::vector<std::function<void()>> now;
   {
     const std::lock_guard lock(mutex_);
-    now.swap(errands_);
+    now.swap(tasks_);
   }
-  for (const auto& errand : now) errand();
+  for (const auto& task : now) task();
 }
 
 void LoopTurns::lend(std::chrono::milliseconds rest) {
@@ -75,10 +75,10 @@ void LoopTurns::lend(std::chrono::milliseconds rest) {
   while (true) {
     const int rings = rings_.load(std::memory_order_acquire);
     const unsigned turns = turns_.load(std::memory_order_relaxed);
-    run_errands();
+    run_tasks();
     // If a caller is running the loop when it is recalled, that caller wakes this thread when it gives the loop back.
     if (recalled_.load(std::memory_order_seq_cst)) {
-      if (take(Runner::own_thread)) return run_errands();
+      if (take(Runner::own_thread)) return run_tasks();
       futex_wait(rings_, rings);
       continue;
     }

@@ -59,7 +59,7 @@ class LoopTurns {
 
   bool take(Runner who) noexcept;
   void ring() noexcept;
-  void run_errands();
+  void run_tasks();
   void set_due(std::chrono::milliseconds rest) noexcept;
 
   const Mailbox& mailbox_;
@@ -69,8 +69,8 @@ class LoopTurns {
   std::atomic<int> rings_{0};               // the loop thread sleeps until this changes
   std::atomic<Clock::time_point> due_{};    // when the loop's next timer is due
   std::atomic<Clock::time_point> awake_{};  // when the loop thread wakes if nobody wakes it
-  std::mutex mutex_;                        // protects errands_
-  std::vector<std::function<void()>> errands_;
+  std::mutex mutex_;                        // protects tasks_
+  std::vector<std::function<void()>> tasks_;
 };
 
 }  // namespace redlock::detail

@@ -14,7 +14,7 @@
 namespace redlock::detail {
 namespace {
 
-constexpr std::chrono::milliseconds kPatience{200};
+constexpr std::chrono::milliseconds kShutdownTimeout{200};
 
 // The events that wait for the observer. The thread owns this, too, since it may outlive the manager.
 class Events {
@@ -24,7 +24,7 @@ class Events {
   template <class Event>
   void add(const Event& event) {
     const std::lock_guard lock(mutex_);
-    if (waiting_.size() >= kMostWaitingEvents) {
+    if (waiting_.size() >= kMaxWaitingEvents) {
       ++dropped_;
       return;
     }
@@ -57,7 +57,7 @@ class Events {
     std::unique_lock lock(mutex_);
     closed_ = true;
     changed_.notify_all();
-    given_up_ = !changed_.wait_for(lock, kPatience, [this] { return finished_; });
+    given_up_ = !changed_.wait_for(lock, kShutdownTimeout, [this] { return finished_; });
     return !given_up_;
   }
 

@@ -16,6 +16,6 @@ namespace redlock::detail {
 std::shared_ptr<Observer> on_own_thread(std::shared_ptr<Observer> observer);
 
 // The limit of events that wait for a slow observer; more are dropped. Each takes 240 bytes, or more with long texts.
-inline constexpr std::size_t kMostWaitingEvents = 10000;
+inline constexpr std::size_t kMaxWaitingEvents = 10000;
 
 }  // namespace redlock::detail

@@ -11,8 +11,8 @@ using std::chrono::milliseconds;
 
 void ThreadLeases::acquire() {
   // If nodes are missing at the end of the given time, acquire_() tries for the same time again, and then
-  // fails. So the given time is half of `patience_`.
-  auto lease = acquire_(std::max(patience_ / 2, milliseconds{1}), true);
+  // fails. So the given time is half of `outage_timeout_`.
+  auto lease = acquire_(std::max(outage_timeout_ / 2, milliseconds{1}), true);
   if (!lease) raise(lease.error());
   keep(std::move(*lease));
 }

@@ -24,10 +24,10 @@ using AcquireWithin = std::function<expected<Lease, Error>(std::chrono::millisec
 
 class ThreadLeases {
  public:
-  ThreadLeases(AcquireWithin acquire, std::chrono::milliseconds patience)
-      : acquire_(std::move(acquire)), patience_(patience) {}
+  ThreadLeases(AcquireWithin acquire, std::chrono::milliseconds outage_timeout)
+      : acquire_(std::move(acquire)), outage_timeout_(outage_timeout) {}
 
-  // Waits without limit while another client has the lock. Throws std::system_error after `patience` if nodes
+  // Waits without limit while another client has the lock. Throws std::system_error after `outage_timeout` if nodes
   // are missing or too slow, and at once for other errors.
   void acquire();
   // Waits for the lock for at most `wait`. Returns false if another client has it. Throws std::system_error
@@ -53,7 +53,7 @@ class ThreadLeases {
   [[nodiscard]] const Lease* find() const;  // guard_ must be locked
 
   const AcquireWithin acquire_;
-  const std::chrono::milliseconds patience_;
+  const std::chrono::milliseconds outage_timeout_;
   mutable std::mutex guard_;
   std::vector<Held> held_;
 };

@@ -97,8 +97,8 @@ void Admission::begin_heads() {
 
 void Admission::begin(Entry& entry) {
   core::Session::Setup setup = entry.value.session.setup();
-  if (setup.patience) {
-    setup.give_up_at = scheduler_.now() + core::Micros{*setup.patience};
+  if (setup.outage_timeout) {
+    setup.give_up_at = scheduler_.now() + core::Micros{*setup.outage_timeout};
     entry.value.session = core::Session(setup);
   } else if (entry.value.give_up_at && core::passed(*entry.value.give_up_at, scheduler_.now())) {
     expire_in_queue(entry);
@@ -142,10 +142,10 @@ void Admission::expire_in_queue(Entry& entry) {
 // call ends if nodes were missing or too slow at two deadlines in a row. This function is for calls behind
 // the first one in the local queue. For the first one, core::Acquisition::gives_up() decides in the same way.
 bool Admission::waits_on_in_queue(Entry& entry, bool nodes_failed) {
-  const auto& patience = entry.value.session.setup().patience;
-  if (!patience || (nodes_failed && entry.value.nodes_failed)) return false;
+  const auto& outage_timeout = entry.value.session.setup().outage_timeout;
+  if (!outage_timeout || (nodes_failed && entry.value.nodes_failed)) return false;
   entry.value.nodes_failed = nodes_failed;
-  entry.value.give_up_at = scheduler_.now() + core::Micros{*patience};
+  entry.value.give_up_at = scheduler_.now() + core::Micros{*outage_timeout};
   scheduler_.set_timer({Machine::session, entry.slot}, entry.value.give_up_at);
   return true;
 }

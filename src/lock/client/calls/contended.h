@@ -16,7 +16,7 @@ namespace redlock::client {
 class Contended {
  public:
   static constexpr core::Micros kRemembered{1000000};
-  static constexpr std::size_t kMost = 1024;
+  static constexpr std::size_t kMax = 1024;
 
   void forget(std::string_view name) {
     if (names_.empty()) return;
@@ -28,9 +28,9 @@ class Contended {
       found->second = now + kRemembered;
       return;
     }
-    if (names_.size() >= kMost)
+    if (names_.size() >= kMax)
       std::erase_if(names_, [&](const auto& item) { return core::passed(item.second, now); });
-    if (names_.size() < kMost) names_.emplace(name, now + kRemembered);
+    if (names_.size() < kMax) names_.emplace(name, now + kRemembered);
   }
 
   [[nodiscard]] bool has(std::string_view name, core::Instant now) const {

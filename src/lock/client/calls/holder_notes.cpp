@@ -5,20 +5,20 @@ namespace redlock::client {
 void HolderNotes::on_attempt(SessionSlot& slot, core::Instant now) {
   if (slot.value.empty()) return;
   slot.granted_at = now.boot;
-  store(slot, now, core::holder_note_life(slot.session.setup().ttl));
+  store(slot, now, core::holder_note_ttl(slot.session.setup().ttl));
 }
 
 void HolderNotes::on_granted(SessionSlot& slot, core::Instant now) {
   if (is_everywhere(slot)) return;
   if (!slot.value.empty() || early_ == config_.early_notes) return on_attempt(slot, now);
   ++early_;
-  store(slot, now, core::holder_note_life(slot.session.setup().ttl));
+  store(slot, now, core::holder_note_ttl(slot.session.setup().ttl));
 }
 
 void HolderNotes::on_extended(SessionSlot& slot, core::Instant now) {
-  const core::Millis life = core::holder_note_life(slot.session.setup().ttl);
-  if (is_everywhere(slot) && now.boot - slot.noted_at < life / 3) return;
-  store(slot, now, life);
+  const core::Millis ttl = core::holder_note_ttl(slot.session.setup().ttl);
+  if (is_everywhere(slot) && now.boot - slot.noted_at < ttl / 3) return;
+  store(slot, now, ttl);
 }
 
 void HolderNotes::on_ended(SessionSlot& slot) {
@@ -28,20 +28,20 @@ void HolderNotes::on_ended(SessionSlot& slot) {
 }
 
 void HolderNotes::prolong(Token token, core::Millis ttl) {
-  send({token, {}, core::holder_note_life(ttl)});
+  send({token, {}, core::holder_note_ttl(ttl)});
 }
 
 void HolderNotes::remove(Token token) {
   send({token, {}, core::Millis{0}});
 }
 
-void HolderNotes::store(SessionSlot& slot, core::Instant now, core::Millis life) {
+void HolderNotes::store(SessionSlot& slot, core::Instant now, core::Millis ttl) {
   if (config_.holder.empty()) return;
   slot.noted_at = now.boot;
   slot.noted_on = connected_;
   const core::Micros since = host_.wall() - (now.boot - slot.granted_at);
   const std::string text = core::holder_text(config_.holder, since, slot.note, slot.value);
-  send({slot.session.token(), text, life});
+  send({slot.session.token(), text, ttl});
 }
 
 bool HolderNotes::is_everywhere(const SessionSlot& slot) const {

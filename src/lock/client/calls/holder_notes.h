@@ -31,9 +31,9 @@ class HolderNotes {
   // Call this when a lease was extended. Stores the note of the lease, unless the stored one still lasts long
   // enough.
   void on_extended(SessionSlot& slot, core::Instant now);
-  // Stores the note of a lease, so that it lasts for `life`. Call this when the holder gives up the lease, but
+  // Stores the note of a lease, so that it lasts for `ttl`. Call this when the holder gives up the lease, but
   // its lock stays on the nodes.
-  void store(SessionSlot& slot, core::Instant now, core::Millis life);
+  void store(SessionSlot& slot, core::Instant now, core::Millis ttl);
   // Deletes the note of a lease that ends, if it has one.
   void on_ended(SessionSlot& slot);
 

@@ -15,7 +15,7 @@ namespace {
 
 // Failures are logged as an outage only if they last this long, in microseconds. During a shorter one, such
 // as the restart of a node, an operator has nothing to do.
-constexpr core::Micros kShortestOutage{1000000};
+constexpr core::Micros kMinOutage{1000000};
 // How long the same kind of problem is not logged again.
 constexpr core::Micros kRepeat{60000000};
 // If no call has failed for this long, the next failure counts as a new outage. Waiting calls retry more
@@ -47,7 +47,7 @@ void LockLog::check_outage(const SessionSlot& slot, core::Instant now) {
       session.phase() == Phase::queued && session.votes().tally().verdict() == core::Verdict::lost;
   if (session.phase() != Phase::backing_off && !queued_in_vain) return;
   if (why != ErrorCode::no_quorum && why != ErrorCode::settling) return;
-  if (!outage_ || core::passed(outage_->seen + kOutageOver, now)) outage_ = {now, now + kShortestOutage};
+  if (!outage_ || core::passed(outage_->seen + kOutageOver, now)) outage_ = {now, now + kMinOutage};
   outage_->seen = now;
   if (!core::passed(outage_->log_at, now)) return;
   outage_->log_at = now + kRepeat;

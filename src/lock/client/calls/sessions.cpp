@@ -65,7 +65,7 @@ expected<CallId, Error> Sessions::acquire(const LockName& name, const AcquireOpt
   if (auto why = refusal(name)) return unexpected<Error>(std::move(*why));
   core::Session::Setup setup = setup_for(options);
   setup.sharing = sharing;
-  if (patient) setup.patience = options.wait;
+  if (patient) setup.outage_timeout = options.wait;
   Entry& entry = add(name, options, setup, std::move(done), std::move(events));
   if (admission_.enter(entry)) return CallId{entry.slot, entry.generation};
   --pending_;

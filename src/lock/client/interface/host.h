@@ -82,8 +82,8 @@ class Host {
   // If reading it costs as much as a verification, the host may verify the node instead.
   virtual void read_clock(core::Node node) = 0;
   // Makes the node settle, or stores a new mark on it, as `order` says. The host answers once through
-  // Client::on_mended, and never from inside the call. The client uses this only if the guard is on.
-  virtual void mend(core::Node node, const core::GuardOrder& order) = 0;
+  // Client::on_repaired, and never from inside the call. The client uses this only if the guard is on.
+  virtual void repair(core::Node node, const core::GuardOrder& order) = 0;
   // Replaces the node's list of the nodes that vote (lock/core/guard/voters.h). The host answers once through
   // Client::on_voters, and never from inside the call. Only nodes that report a list get this request.
   virtual void write_voters(core::Node /*node*/, const core::Voters::Write& /*write*/) {}

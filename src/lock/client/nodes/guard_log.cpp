@@ -58,7 +58,7 @@ void GuardLog::own_clock(bool is_fast, core::Instant now) {
           (is_fast ? "is running more than 1% faster" : "has stopped or is running more than 1% slower") +
           " than the nodes' clocks; this client will lose its leases and will be unable to acquire locks "
           "until the clocks have run at the same rate for " +
-          core::duration_text(core::longest_life(config_.max_ttl)));
+          core::duration_text(core::max_key_lifetime(config_.max_ttl)));
 }
 
 void GuardLog::unusable(core::NodeSet aliases, core::NodeSet corrupt) {

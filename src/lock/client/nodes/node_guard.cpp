@@ -74,7 +74,7 @@ void NodeGuard::on_verified(core::Node node, const core::Verification* found) {
 
 void NodeGuard::act_on_marks(core::Instant now) {
   marks_.to_repair(voters_, now).each([&](core::Node node) {
-    guard_.repair(node, marks_.found(node), commands_);
+    guard_.replace_mark(node, marks_.found(node), commands_);
   });
   // send_order() defers these again if it is still too early.
   for (const GuardCommand& command : std::exchange(deferred_, {})) commands_.push_back(command);
@@ -83,7 +83,7 @@ void NodeGuard::act_on_marks(core::Instant now) {
 // Gives up the node's deferred order, if it has one. To the guard it looks like an order that got no answer.
 void NodeGuard::drop_order(core::Node node) {
   if (std::erase_if(deferred_, [node](const GuardCommand& command) { return command.node == node; }) > 0)
-    on_mended(node, core::MendResult::failed);
+    on_repaired(node, core::RepairResult::failed);
 }
 
 void NodeGuard::on_voters(core::Node node, const std::string* stored) {
@@ -116,9 +116,9 @@ void NodeGuard::write_lists() {
   });
 }
 
-void NodeGuard::on_mended(core::Node node, core::MendResult result) {
-  if (result == core::MendResult::failed) marks_.repair_failed(node);
-  guard_.mended(node, result, scheduler_.now(), commands_);
+void NodeGuard::on_repaired(core::Node node, core::RepairResult result) {
+  if (result == core::RepairResult::failed) marks_.repair_failed(node);
+  guard_.repaired(node, result, scheduler_.now(), commands_);
 }
 
 void NodeGuard::on_check(core::Node node, const core::Reading& reading) {
@@ -175,13 +175,13 @@ core::NodeVerdict NodeGuard::verdict(core::Node node, const core::Reading& readi
 core::NodeVerdict NodeGuard::with_marks(core::Node node, core::NodeVerdict own, bool is_extension) const {
   if (marks_.decide(voters_, is_extension) == Decision::refuse) return {Cause::mismatch, core::kNoTimeLeft};
   if (own.cause != Cause::mismatch && !marks_.conflicts().has(node)) return own;
-  return {Cause::settling, core::longest_life(config_.max_ttl)};
+  return {Cause::settling, core::max_key_lifetime(config_.max_ttl)};
 }
 
 std::optional<core::Reply> NodeGuard::withheld(core::Node node) const {
   std::optional<core::NodeVerdict> verdict;
   if (config_.guard.on && guard_.aliases().has(node)) {
-    verdict = second_vote(node);
+    verdict = reject_duplicate_vote(node);
   } else if (marks_.conflicts().has(node)) {
     verdict = with_marks(node, kCounts, false);
   } else if (guard_.ever_doubted_own_clock()) {
@@ -195,7 +195,7 @@ std::optional<core::Reply> NodeGuard::withheld(core::Node node) const {
 // may be one server, which must not vote twice.
 core::Reply NodeGuard::check_vote(core::Node node, const core::Reply& reply, bool is_extension) const {
   if (!is_vote(reply)) return reply;
-  if (const auto verdict = second_vote(node)) return with_verdict(reply, *verdict);
+  if (const auto verdict = reject_duplicate_vote(node)) return with_verdict(reply, *verdict);
   if (!config_.guard.on) return reply;
   const core::NodeVerdict verdict =
       with_marks(node, verdicts_[static_cast<std::size_t>(core::index(node))], is_extension);
@@ -208,7 +208,7 @@ core::Reply NodeGuard::check_vote(core::Node node, const core::Reply& reply, boo
   // the list, too, and another client may restore the copy while the node settles. So report `settling`, unless the
   // node settles for ever because it was replaced.
   const bool waits =
-      verdict.cause == Cause::settling && verdict.time_left <= 10 * core::longest_life(config_.max_ttl);
+      verdict.cause == Cause::settling && verdict.time_left <= 10 * core::max_key_lifetime(config_.max_ttl);
   return with_verdict(reply, waits ? verdict : kNotListed);
 }
 
@@ -225,7 +225,7 @@ core::Reply NodeGuard::check_hand_over(core::Node node, const core::HandOverMess
   core::Reply vote{ReplyKind::granted};
   vote.fencing = message.fencing;
   vote.share = message.share;
-  core::NodeVerdict verdict = second_vote(node).value_or(kCounts);
+  core::NodeVerdict verdict = reject_duplicate_vote(node).value_or(kCounts);
   if (config_.guard.on) {
     verdict.cause = Cause::unverified;
     const core::Instant now = scheduler_.now();
@@ -244,8 +244,9 @@ core::Reply NodeGuard::check_hand_over(core::Node node, const core::HandOverMess
   return with_verdict(vote, verdict);
 }
 
-std::optional<core::NodeVerdict> NodeGuard::second_vote(core::Node node) const {
-  return guard_.suspects_second_votes() ? guard_.second_vote(node, scheduler_.now()) : std::nullopt;
+std::optional<core::NodeVerdict> NodeGuard::reject_duplicate_vote(core::Node node) const {
+  return guard_.may_have_duplicate_votes() ? guard_.reject_duplicate_vote(node, scheduler_.now())
+                                           : std::nullopt;
 }
 
 std::string NodeGuard::why_uncounted(core::Node node, Cause cause) const {
@@ -272,10 +273,11 @@ std::string NodeGuard::why_uncounted(core::Node node, Cause cause) const {
 }
 
 // If a node's clock was set back, a key may live longer than max_ttl allows. Calls would wait too long for
-// this lock, so shorten the life of its key.
+// this lock, so shorten the TTL of its key.
 void NodeGuard::trim(core::Node node, const std::string& key, const core::Reply& reply) {
   if (!config_.guard.on || reply.kind != ReplyKind::held || !reply.counted) return;
-  if (reply.time_left > core::longest_life(config_.max_ttl)) host_.trim(node, key, config_.guard.settings);
+  if (reply.time_left > core::max_key_lifetime(config_.max_ttl))
+    host_.trim(node, key, config_.guard.settings);
 }
 
 // ---- the guard's commands --------------------------------------------------------------------------------
@@ -286,7 +288,7 @@ void NodeGuard::run(const GuardCommand& command) {
       return host_.verify(command.node);
     case GuardCommand::Kind::read_clock:
       return host_.read_clock(command.node);
-    case GuardCommand::Kind::mend:
+    case GuardCommand::Kind::repair:
       return send_order(command);
     case GuardCommand::Kind::clock_stopped:
     case GuardCommand::Kind::clock_fast:
@@ -298,13 +300,13 @@ void NodeGuard::run(const GuardCommand& command) {
 void NodeGuard::send_order(const GuardCommand& command) {
   // A failed order adds no command, so the caller may go on iterating over them.
   if (!may_write(command.node, command.order.mark.server))
-    return guard_.mended(command.node, core::MendResult::failed, scheduler_.now(), commands_);
+    return guard_.repaired(command.node, core::RepairResult::failed, scheduler_.now(), commands_);
   // An owner that filters the writes has asked the other nodes itself.
   const bool is_first_mark = command.order.expected == core::Mark{} && !hooks_.may_write;
   const core::Instant now = scheduler_.now();
   if (is_first_mark && !marks_.may_mark_empty_nodes(now)) return deferred_.push_back(command);
   log_.order(command.node, command.order, now);
-  host_.mend(command.node, command.order);
+  host_.repair(command.node, command.order);
 }
 
 void NodeGuard::log_unlisted() {

@@ -42,11 +42,11 @@ class NodeGuard {
   void set_hooks(GuardHooks hooks) { hooks_ = std::move(hooks); }
 
   // ---- events from the host; see client.h
-  // After on_verified(), on_mended(), on_check(), on_clock_read() and on_timer(), call run_commands().
+  // After on_verified(), on_repaired(), on_check(), on_clock_read() and on_timer(), call run_commands().
   void on_identified(core::Node node, core::ServerId server);
   void on_node_down(core::Node node);
   void on_verified(core::Node node, const core::Verification* found);
-  void on_mended(core::Node node, core::MendResult result);
+  void on_repaired(core::Node node, core::RepairResult result);
   void on_check(core::Node node, const core::Reading& reading);
   // `reading` has only times, or is null if the node did not answer.
   void on_clock_read(core::Node node, const core::Reading* reading);
@@ -84,7 +84,7 @@ class NodeGuard {
                                             const core::Reading* reading, std::optional<core::Instant> t0);
   // Returns a text for error messages that says why a vote does not count. Empty if `cause` says enough.
   [[nodiscard]] std::string why_uncounted(core::Node node, Cause cause) const;
-  // Shortens the life of a key if it is longer than any client requests.
+  // Shortens the TTL of a key if it is longer than any client requests.
   void trim(core::Node node, const std::string& key, const core::Reply& reply);
 
   // ---- commands
@@ -121,7 +121,7 @@ class NodeGuard {
   void act_on_marks(core::Instant now);
   [[nodiscard]] core::NodeVerdict with_marks(core::Node node, core::NodeVerdict own, bool is_extension) const;
   [[nodiscard]] bool renews(core::Node node) const;
-  [[nodiscard]] std::optional<core::NodeVerdict> second_vote(core::Node node) const;
+  [[nodiscard]] std::optional<core::NodeVerdict> reject_duplicate_vote(core::Node node) const;
   void set_timer();
 
   Host& host_;

@@ -21,7 +21,7 @@ void RequestSender::send(const core::Action& action, const std::string& key, Req
   } else if (auto* extend = std::get_if<core::ExtendRequest>(&request); extend != nullptr && guarded_) {
     extend->max_ttl = max_ttl_;
     // Only the holder may cut its key. A client that merely knows the token may have too short a max_ttl.
-    extend->cut_life = extend->heal;
+    extend->trims_ttl = extend->heal;
   } else if (auto* remove = std::get_if<core::RemoveRequest>(&request);
              remove != nullptr && remove->hand_over != core::HandOver::not_queued) {
     // The node may hand the lock to a waiting client that wants a fencing token. Propose the same token to

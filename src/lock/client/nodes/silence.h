@@ -32,14 +32,14 @@ class Silence {
   // Each time a connection is replaced, the next one may be silent for twice as long before a probe. This is
   // the limit for that growth. But a silence of kTimeouts node timeouts is always allowed, even if it is
   // longer.
-  static constexpr core::Millis kLongestPatience{3000};
+  static constexpr core::Millis kMaxSilenceTimeout{3000};
   // If a connection has lasted this long, the count of replaced connections starts again at zero.
-  static constexpr core::Millis kGoodLife{30000};
+  static constexpr core::Millis kGoodTtl{30000};
   // The pause after a probe without an answer. It is random, between half of this and all of it.
   static constexpr core::Millis kAskAgain{1000};
 
   void connected(core::Micros now) {
-    if (now - connected_ >= kGoodLife) replaced_ = 0;
+    if (now - connected_ >= kGoodTtl) replaced_ = 0;
     connected_ = heard_ = now;
     asking_ = false;
     answered_.reset();
@@ -72,7 +72,7 @@ class Silence {
     // The node has answered the probe. If it was just busy, the replies to the requests may follow, so give
     // the connection one more timeout.
     if (answered_) return *answered_ + timeout;
-    return std::max(std::max(heard_, since) + patience(timeout), ask_again_);
+    return std::max(std::max(heard_, since) + silence_timeout(timeout), ask_again_);
   }
   Step next(core::Micros now, core::Micros since, core::Micros timeout) {
     if (now < due(since, timeout)) return Step::wait;
@@ -86,9 +86,10 @@ class Silence {
   }
 
  private:
-  [[nodiscard]] core::Micros patience(core::Micros timeout) const {
+  [[nodiscard]] core::Micros silence_timeout(core::Micros timeout) const {
     const core::Micros first = timeout * kTimeouts;
-    return std::max(first, std::min(first * (1 << std::min(replaced_, 10)), core::Micros{kLongestPatience}));
+    return std::max(first,
+                    std::min(first * (1 << std::min(replaced_, 10)), core::Micros{kMaxSilenceTimeout}));
   }
 
   core::Micros connected_{0};

@@ -163,7 +163,7 @@ bool is_host_and_port(std::string_view text) {
          text.find_first_of("/@?#,;='\"") == std::string_view::npos && !lower(text).starts_with("sqlite:");
 }
 
-std::string_view behind_authority(std::string_view text) {
+std::string_view after_authority(std::string_view text) {
   const auto end = text.find_first_of("/?#");
   return end == std::string_view::npos ? std::string_view{} : text.substr(end);
 }

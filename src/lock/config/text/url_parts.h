@@ -49,6 +49,6 @@ Fault parse_endpoint(std::string_view endpoint, NodeUrl::Endpoint& out);
 bool is_host_and_port(std::string_view text);
 
 // Returns what follows the hosts and ports: the rest of the URL from the first '/', '?' or '#' on.
-std::string_view behind_authority(std::string_view text);
+std::string_view after_authority(std::string_view text);
 
 }  // namespace redlock::options

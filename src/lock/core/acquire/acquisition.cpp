@@ -30,7 +30,7 @@ void Acquisition::step(const Event& event, Instant now, Actions& out) {
       return after_queue(now, out);
     case EventKind::subscribed:
       if (state_ == State::queued && claim_.wait->on_subscribed(event.node, event.subscribed, out))
-        claim_.write_set.sent_again(NodeSet::of(event.node), claim_.wait->entry_life(), now);
+        claim_.write_set.sent_again(NodeSet::of(event.node), claim_.wait->entry_ttl(), now);
       return;
     case EventKind::wake:
       return on_wake(now, out);
@@ -87,7 +87,7 @@ void Acquisition::on_wake(Instant now, Actions& out) {
   }
   if (gives_up(now)) return on_deadline(now, out);
   if (state_ == State::queued) {
-    if (claim_.wait->on_wake(now, out)) claim_.sent(setup_.nodes, claim_.wait->entry_life(), now);
+    if (claim_.wait->on_wake(now, out)) claim_.sent(setup_.nodes, claim_.wait->entry_ttl(), now);
     return after_queue(now, out);
   }
   if (state_ == State::confirming) {
@@ -97,19 +97,19 @@ void Acquisition::on_wake(Instant now, Actions& out) {
   if (state_ == State::backing_off && passed(retry_at_, now)) await_token(out);
 }
 
-// Returns true if the call must end because its deadline has passed. With `patience`, the call waits for
+// Returns true if the call must end because its deadline has passed. With `outage_timeout`, the call waits for
 // other holders without limit, but not for nodes that fail. So each deadline is replaced by a later one. The
 // call ends only if nodes were missing or too slow at two deadlines in a row.
 bool Acquisition::gives_up(Instant now) {
   if (!setup_.give_up_at || !passed(*setup_.give_up_at, now)) return false;
-  if (!setup_.patience) return true;
+  if (!setup_.outage_timeout) return true;
   const ErrorCode why = state_ == State::attempting ? running<Attempt>().reason()
                         : state_ == State::queued   ? claim_.wait->votes().reason()
                                                     : last_error_;
   const bool nodes_failed = why != ErrorCode::contended;
   if (nodes_failed && nodes_failed_) return true;
   nodes_failed_ = nodes_failed;
-  setup_.give_up_at = now + Micros{*setup_.patience};
+  setup_.give_up_at = now + Micros{*setup_.outage_timeout};
   return false;
 }
 
@@ -180,7 +180,7 @@ void Acquisition::begin_adoption(const Event& event, Instant now, Actions& out) 
   // Record that every node may have a key of this token, even if the node reports none. The former holder may
   // have used any ttl up to max_ttl. It may also have left entries in the wait queue. A node can still hand
   // its key to such an entry.
-  claim_.sent(setup_.nodes, std::max({setup_.ttl, setup_.max_ttl, QueueWait::kEntryLife}), now);
+  claim_.sent(setup_.nodes, std::max({setup_.ttl, setup_.max_ttl, QueueWait::kEntryTtl}), now);
 }
 
 // Removes the keys only if the lease is certainly over. Otherwise another client that knows the token may
@@ -258,8 +258,8 @@ namespace {
 
 // How long a single try waits for the remaining nodes after a majority has refused it. It waits as long as
 // the attempt has taken so far, within these limits.
-constexpr Micros kLeastWait{1000};
-constexpr Micros kMostWait{50000};
+constexpr Micros kMinWait{1000};
+constexpr Micros kMaxWait{50000};
 // If the votes are split, a single try waits until some client has the lock, but no longer than this. The
 // clients with the other votes may have died. Then nobody gets the lock until their keys expire.
 constexpr Micros kUndecided{1000000};
@@ -289,7 +289,7 @@ bool Acquisition::waits_for_more_answers(Instant now) {
   const bool decided = !attempt.votes().tally().granted().empty() || claim_.write_set.unanswered().empty();
   if (!setup_.once || !setup_.queue || setup_.attempt_only) return false;
   if (attempt.reason() != ErrorCode::contended || decided) return false;
-  const Micros as_long = std::clamp(elapsed(attempt.t0(), now), kLeastWait, kMostWait);
+  const Micros as_long = std::clamp(elapsed(attempt.t0(), now), kMinWait, kMaxWait);
   if (!answers_until_) answers_until_ = sooner(now + as_long, attempt.deadline(), now);
   return !passed(*answers_until_, now);
 }
@@ -336,7 +336,7 @@ void Acquisition::join_queue(const Event& event, Instant now, Actions& out) {
   setup.nodes = setup_.nodes;
   // A key that is handed over to us lives no longer than a queue entry, which is 4 s. If this process dies,
   // the other clients wait only that long.
-  setup.key_life = std::min(setup_.ttl, QueueWait::kEntryLife);
+  setup.key_ttl = std::min(setup_.ttl, QueueWait::kEntryTtl);
   setup.fenced = setup_.fenced;
   setup.max_ttl = setup_.max_ttl;
   setup.arrival = arrival_;
@@ -348,7 +348,7 @@ void Acquisition::join_queue(const Event& event, Instant now, Actions& out) {
   claim_.wait = QueueWait(setup, claim_.token, proposed, event.nodes, claim_.first, now, out);
   claim_.last = claim_.wait->last_round();
   claim_.write_set = WriteSet();
-  claim_.sent(setup_.nodes, QueueWait::kEntryLife, now);  // a queue entry can become a key
+  claim_.sent(setup_.nodes, QueueWait::kEntryTtl, now);  // a queue entry can become a key
 }
 
 void Acquisition::after_queue(Instant now, Actions& out) {
@@ -392,7 +392,7 @@ void Acquisition::after_hand_over(Instant now, Actions& out) {
   if (setup_.watchdog && left / 2 > Micros{setup_.min_validity}) {
     // Short critical sections need no extension. Longer ones get their full ttl soon, so that they survive a restart.
     constexpr Micros kShortSection{250000};
-    const Micros delay = setup_.ttl > QueueWait::kEntryLife ? std::min(left / 3, kShortSection) : left / 3;
+    const Micros delay = setup_.ttl > QueueWait::kEntryTtl ? std::min(left / 3, kShortSection) : left / 3;
     if (!win(valid_until, now + delay, now, now, out)) claim_.wait->ask_soon(now);
     return;
   }

@@ -152,7 +152,7 @@ class Acquisition {
   Backoff backoff_;
   std::uint64_t jitter_ = 0;
   bool retrying_ = false;
-  bool nodes_failed_ = false;  // with `patience`: nodes were missing or too slow at the last deadline
+  bool nodes_failed_ = false;  // with `outage_timeout`: nodes were missing or too slow at the last deadline
   std::optional<Instant> answers_until_;  // attempting: how long a refused attempt waits for more answers
   Instant retry_at_;                      // backing off: when the pause ends
   Arrival arrival_ = kNoArrival;          // when this client first joined the queue; kept for the next wait

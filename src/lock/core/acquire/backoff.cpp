@@ -16,7 +16,7 @@ constexpr Micros kContendedMost{250000};
 constexpr Micros kFailingFirst{20000};
 constexpr Micros kFailingMost{1000000};
 // The shortest pause: about one round trip on a fast network.
-constexpr Micros kLeast{500};
+constexpr Micros kMin{500};
 
 }  // namespace
 
@@ -31,9 +31,9 @@ Micros Backoff::next(ErrorCode why, Millis time_left, std::uint64_t jitter) {
   const auto below = [&](Micros bound) {
     return Micros{static_cast<std::int64_t>(jitter % static_cast<std::uint64_t>(bound.count() + 1))};
   };
-  Micros wait = std::max(kLeast, below(ceiling));
+  Micros wait = std::max(kMin, below(ceiling));
   if (contended && time_left >= Millis{0})
-    wait = std::min(wait, Micros{time_left} + kLeast + below(kContendedFirst));
+    wait = std::min(wait, Micros{time_left} + kMin + below(kContendedFirst));
   return wait;
 }
 

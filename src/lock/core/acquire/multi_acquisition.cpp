@@ -1,4 +1,4 @@
-// How one call gets several locks: all of them or none. *Patience* is how long it keeps locks idle while it waits for
+// How one call gets several locks: all of them or none. The *idle timeout* is how long it keeps locks idle while it waits for
 // the others. It is specified in docs/internals/protocol.md: "Several names at once"; rules S9, L2 and L6.
 #include "lock/core/acquire/multi_acquisition.h"
 
@@ -11,17 +11,17 @@ namespace {
 
 using Kind = MultiAction::Kind;
 
-// Patience lasts at least this long, and at least four round trips. That is enough to collect locks that are
+// The idle timeout lasts at least this long, and at least four round trips. That is enough to collect locks that are
 // free. The time until the first answer counts as the round trip, but only up to kSlowRoundTrip, because a
 // node that is down delays the answer.
-constexpr Micros kLeastPatience{20000};
+constexpr Micros kMinIdleTimeout{20000};
 constexpr Micros kSlowRoundTrip{125000};
-// Without the wait queue, only the end of their patience separates two calls that each have what the other needs.
-constexpr Micros kMaxPatienceWithoutQueue{1000000};
+// Without the wait queue, only the end of their idle timeout separates two calls that each have what the other needs.
+constexpr Micros kMaxIdleTimeoutWithoutQueue{1000000};
 // While the call keeps locks and waits for others, it asks the nodes whether an earlier client waits for its
 // locks. If so, it gives them up. These are the shortest and the longest time between two such questions.
 constexpr Micros kFirstLook{5000};
-constexpr Micros kMostLook{250000};
+constexpr Micros kMaxLook{250000};
 
 bool is_hopeless(ErrorCode why) {
   return why != ErrorCode::contended && why != ErrorCode::no_quorum && why != ErrorCode::settling &&
@@ -96,9 +96,9 @@ void MultiAcquisition::on_wake(Instant now, MultiActions& out) {
     return fail(last_error_, out);
   if (state_ == State::pausing && passed(retry_at_, now)) return wait_for(next_missing(), false, out);
   if (state_ != State::collecting) return;
-  if (passed(patience_ends_, now)) return retreat(next_missing(), true, out);
+  if (passed(idle_until_, now)) return retreat(next_missing(), true, out);
   if (!passed(look_at_, now)) return;
-  look_every_ = std::min(look_every_ * 2, kMostLook);
+  look_every_ = std::min(look_every_ * 2, kMaxLook);
   look_at_ = now + look_every_;
   out.push_back({.kind = Kind::look});
 }
@@ -106,7 +106,7 @@ void MultiAcquisition::on_wake(Instant now, MultiActions& out) {
 std::optional<Instant> MultiAcquisition::deadline(Instant now) const {
   switch (state_) {
     case State::collecting:
-      return sooner(patience_ends_, look_at_, now);
+      return sooner(idle_until_, look_at_, now);
     case State::pausing:
       return setup_.give_up_at ? sooner(retry_at_, *setup_.give_up_at, now) : retry_at_;
     case State::finishing:
@@ -146,13 +146,13 @@ void MultiAcquisition::retreat(int name, bool contended, MultiActions& out) {
 void MultiAcquisition::collect(Instant now, MultiActions& out) {
   state_ = State::collecting;
   const Micros waited = elapsed(began_, now);
-  const Micros earned = setup_.has_queue ? waited / 3 : std::min(waited / 3, kMaxPatienceWithoutQueue);
-  const Micros patience = std::max({kLeastPatience, std::min(round_trip_, kSlowRoundTrip) * 4, earned});
-  const auto spread = static_cast<std::uint64_t>(patience.count() / 4);
-  patience_ends_ = now + patience + Micros{static_cast<std::int64_t>(setup_.jitter % spread)};
-  // Rotate the random bits, so that the next patience gets other ones.
+  const Micros earned = setup_.has_queue ? waited / 3 : std::min(waited / 3, kMaxIdleTimeoutWithoutQueue);
+  const Micros idle_timeout = std::max({kMinIdleTimeout, std::min(round_trip_, kSlowRoundTrip) * 4, earned});
+  const auto spread = static_cast<std::uint64_t>(idle_timeout.count() / 4);
+  idle_until_ = now + idle_timeout + Micros{static_cast<std::int64_t>(setup_.jitter % spread)};
+  // Rotate the random bits, so that the next idle timeout gets other ones.
   setup_.jitter = (setup_.jitter >> 7U) | (setup_.jitter << 57U);
-  look_every_ = std::clamp(waited / 8, kFirstLook, kMostLook);
+  look_every_ = std::clamp(waited / 8, kFirstLook, kMaxLook);
   look_at_ = now + look_every_;
   for (int name = 0; name < setup_.names; ++name) {
     if (at(name) != Lock::none) continue;

@@ -2,14 +2,14 @@
 // docs/internals/protocol.md). It sees a name as its index in the list. Its driver (lock/client/multi/multi_calls.h)
 // carries out the actions. The nodes see several single locks, each with its own token.
 //
-// *Patience* is how long the call keeps locks idle while it waits for the others.
+// The *idle timeout* is how long the call keeps locks idle while it waits for the others.
 //
 //   state      | event                                  | next state | what it does
 //   idle       | begin                                  | trying     | attempts all locks at the same time
 //   trying     | one is refused                         | waiting    | gives up the rest, waits for this one
 //   waiting    | the lock is granted                    | collecting | waits for all others, and keeps it
 //   collecting | an earlier client waits for our lock   | waiting    | gives up all, waits for a missing one
-//   collecting | patience is over                       | waiting    | the same
+//   collecting | the idle timeout is over               | waiting    | the same
 //   any        | all are granted                        | finishing  | prepares the common lease
 //   finishing  | that worked                            | won        |
 //   finishing  | that failed                            | pausing    | gives up all
@@ -23,7 +23,7 @@
 // long as somebody else has the last one.
 //
 // With this machine, the client that came first is first in every queue. So it gets each lock at the next
-// release. It gives its locks up only when its patience ends. Patience is about a third of the time that the
+// release. It gives its locks up only when its idle timeout ends. That is about a third of the time that the
 // client has waited so far. So it grows, and at last it is longer than others hold their locks.
 #pragma once
 
@@ -61,7 +61,7 @@ class MultiAcquisition {
     int names = 0;
     bool once = false;                    // do not wait for other holders
     std::optional<Instant> give_up_at{};  // when the call stops waiting
-    std::uint64_t jitter = 0;             // random bits, so that callers lose patience at different times
+    std::uint64_t jitter = 0;             // random bits, so that callers give up at different times
     bool has_queue = true;
   };
   enum class State : std::uint8_t { idle, trying, waiting, collecting, finishing, pausing, won, failed };
@@ -112,9 +112,9 @@ class MultiAcquisition {
   int waits_for_ = 0;  // the index of the lock, in state `waiting`
   bool waited_ = false;
   Instant began_;
-  Micros round_trip_{0};   // how long the first answer took
-  Instant patience_ends_;  // in state `collecting`: when the call gives up its locks
-  Instant look_at_;        // in state `collecting`: when to ask again whether an earlier client waits
+  Micros round_trip_{0};  // how long the first answer took
+  Instant idle_until_;    // in state `collecting`: when the call gives up its locks
+  Instant look_at_;       // in state `collecting`: when to ask again whether an earlier client waits
   Micros look_every_{0};
   Instant retry_at_;  // in state `pausing`: when the pause ends
   Backoff backoff_;

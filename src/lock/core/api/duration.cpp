@@ -77,11 +77,11 @@ expected<std::chrono::milliseconds, std::string> parse_duration(std::string_view
     const auto digits = take_digits(rest);
     if (digits.empty())
       return syntax_fault(text, last == nullptr ? "does not begin with a number" : "has an unknown unit");
-    std::string_view behind_point;
+    std::string_view after_point;
     if (rest.starts_with('.')) {
       rest.remove_prefix(1);
-      behind_point = take_digits(rest);
-      if (behind_point.empty()) return syntax_fault(text, "has no digits after the decimal point");
+      after_point = take_digits(rest);
+      if (after_point.empty()) return syntax_fault(text, "has no digits after the decimal point");
     }
     if (rest.starts_with(',')) return syntax_fault(text, "has a comma instead of a decimal point");
     skip_blanks(rest);
@@ -96,7 +96,7 @@ expected<std::chrono::milliseconds, std::string> parse_duration(std::string_view
     const std::int64_t most = kMaxHours * kUnits[0].milliseconds;
     if (read.ec != std::errc{} || count > most / unit->milliseconds)
       return fault(text, "is longer than 10000h");
-    const auto part = fraction(behind_point, unit->milliseconds);
+    const auto part = fraction(after_point, unit->milliseconds);
     if (!part) return fault(text, "is not a whole number of milliseconds");
     sum += count * unit->milliseconds + *part;
     if (sum > most) return fault(text, "is longer than 10000h");

@@ -15,7 +15,7 @@ namespace redlock::core {
 
 // Each name costs every node a command per extension, and the client about 2 KB. A call for so many locks is
 // more likely a mistake, such as a list that was never cleared.
-inline constexpr std::size_t kMostNames = 1000;
+inline constexpr std::size_t kMaxNames = 1000;
 
 // Returns each name once, in the order of the list. If a call took the same lock twice, it would wait for
 // itself. Error: `invalid`, if there is no name, if there are too many, or if one of them is not valid.
@@ -34,8 +34,8 @@ inline expected<std::vector<LockName>, Error> distinct_names(const std::vector<s
     if (!checked) return unexpected<Error>(std::move(checked.error()));
     distinct.push_back(std::move(*checked));
   }
-  if (distinct.size() > kMostNames)
-    return invalid("one call can acquire at most " + std::to_string(kMostNames) + " locks, not " +
+  if (distinct.size() > kMaxNames)
+    return invalid("one call can acquire at most " + std::to_string(kMaxNames) + " locks, not " +
                    std::to_string(distinct.size()));
   return distinct;
 }

@@ -18,7 +18,7 @@ enum class Sharing : std::uint16_t {
   readers = UINT16_MAX  // any number of readers
 };
 // The limit keeps the value of a lock's key below 60 kB, since every request rewrites it.
-inline constexpr int kMostPermits = 999;
+inline constexpr int kMaxPermits = 999;
 constexpr Sharing permits(int how_many) {
   return static_cast<Sharing>(how_many);
 }

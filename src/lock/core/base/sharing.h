@@ -15,10 +15,10 @@ namespace redlock::core {
 inline expected<Sharing, Error> sharing_of(bool shared, std::optional<int> permits) {
   if (shared) return Sharing::readers;
   if (!permits) return Sharing::exclusive;
-  if (*permits >= 1 && *permits <= kMostPermits) return core::permits(*permits);
+  if (*permits >= 1 && *permits <= kMaxPermits) return core::permits(*permits);
   return unexpected<Error>(Error{ErrorCode::invalid,
                                  "the number of permits is " + std::to_string(*permits) +
-                                     ", but it must be between 1 and " + std::to_string(kMostPermits),
+                                     ", but it must be between 1 and " + std::to_string(kMaxPermits),
                                  {},
                                  {}});
 }

@@ -21,14 +21,14 @@ bool is_marked_ahead(const Reading& reading, ServerId server) {
 void Guard::connected(Node node, ServerId server, Instant now) {
   NodeState& state = at(node);
   state.up = true;
-  state.verified = state.verifying = state.mending = false;
+  state.verified = state.verifying = state.repairing = false;
   state.missing = {};
   identify(node, server, now);
 }
 
 void Guard::disconnected(Node node, Instant now) {
   NodeState& state = at(node);
-  state.up = state.verified = state.verifying = state.mending = state.mismatched = false;
+  state.up = state.verified = state.verifying = state.repairing = state.mismatched = false;
   identify(node, {}, now);
 }
 
@@ -40,7 +40,7 @@ void Guard::identify(Node node, ServerId server, Instant now) {
   std::erase_if(former_, [&](const Former& it) {
     return passed(it.until, now) || (voted && it.node == node && it.server == state.server);
   });
-  if (voted) former_.push_back({node, state.server, now + Micros{longest_life(setup_.settings.max_ttl)}});
+  if (voted) former_.push_back({node, state.server, now + Micros{max_key_lifetime(setup_.settings.max_ttl)}});
   state.server = {};
   const NodeSet earlier = where([&](const NodeState& other) { return other.server == server; }) - aliases_;
   aliases_.set(node, server.known() && !earlier.empty());
@@ -69,7 +69,7 @@ const Guard::Former* Guard::moved(Node node, Instant now) const {
   return found == former_.end() ? nullptr : &*found;
 }
 
-std::optional<NodeVerdict> Guard::second_vote(Node node, Instant now) const {
+std::optional<NodeVerdict> Guard::reject_duplicate_vote(Node node, Instant now) const {
   if (setup_.on ? (aliases_ & duplicates_).has(node) : !duplicates_.empty())
     return NodeVerdict{Cause::same_server, kNoTimeLeft};
   if (const Former* const former = moved(node, now))
@@ -105,13 +105,13 @@ void Guard::verified(Node node, const Verification& found, Instant now, GuardCom
   if (aliases_.has(node)) return;
   state.evicts = found.evicts;
   state.lacks_receipt = found.lacks_receipt();
-  if (found.evicts) owe(state);
+  if (found.evicts) require_settling(state);
   // Without a replication id, nothing shows later that the server was a replica.
-  if (!found.reading.master && found.reading.history == kHiddenHistory) owe(state);
+  if (!found.reading.master && found.reading.history == kHiddenHistory) require_settling(state);
   note_settings(node, found.reading);
   clock_read(node, found.reading, now, out);
-  if (found.reading.master && !state.mismatched) mend(node, found, listed, now, out);
-  follow(node, found.reading, now);
+  if (found.reading.master && !state.mismatched) repair(node, found, listed, now, out);
+  judge_and_record(node, found.reading, now);
 }
 
 void Guard::note_settings(Node node, const Reading& reading) {
@@ -136,14 +136,14 @@ void Guard::investigate(Instant now, GuardCommands& out) {
       clocks_.investigate(where([](const NodeState& p) { return p.up; }) - aliases_, now);
   if (found.own == Skew::behind) out.push_back({.kind = GuardCommand::Kind::clock_stopped});
   if (found.own == Skew::ahead) out.push_back({.kind = GuardCommand::Kind::clock_fast});
-  found.faulty.each([&](Node node) { owe(at(node)); });
+  found.faulty.each([&](Node node) { require_settling(at(node)); });
   (found.faulty | found.to_sample).each([&](Node node) { verify(node, out); });
 }
 
 std::optional<NodeVerdict> Guard::own_clock(Instant now) const {
   const auto since = clocks_.own_fault_at();
   if (!since) return std::nullopt;
-  const Micros left = remaining(*since + Micros{longest_life(setup_.settings.max_ttl)}, now);
+  const Micros left = remaining(*since + Micros{max_key_lifetime(setup_.settings.max_ttl)}, now);
   if (left <= Micros{0}) return std::nullopt;
   return NodeVerdict{Cause::own_clock, std::chrono::ceil<Millis>(left)};
 }
@@ -165,7 +165,7 @@ std::optional<GuardOrder> Guard::order_for(const Verification& found) const {
   return order;
 }
 
-void Guard::repair(Node node, const Verification& found, GuardCommands& out) {
+void Guard::replace_mark(Node node, const Verification& found, GuardCommands& out) {
   auto order = order_for(found);
   if (!order) return;
   order->why = Why::repair;
@@ -175,7 +175,7 @@ void Guard::repair(Node node, const Verification& found, GuardCommands& out) {
 
 // Orders what the node needs before it may vote: to settle, or a new mark. Orders nothing if the node matches
 // its mark.
-void Guard::mend(Node node, const Verification& found, bool listed, Instant now, GuardCommands& out) {
+void Guard::repair(Node node, const Verification& found, bool listed, Instant now, GuardCommands& out) {
   auto allowed = order_for(found);
   if (!allowed) return;
   GuardOrder& order = *allowed;
@@ -189,7 +189,7 @@ void Guard::mend(Node node, const Verification& found, bool listed, Instant now,
   if (found.evicts) return;
   order.why = Why::again;
   const bool evicted = found.may_have_lost_keys() && !has_kept_slot(node, reading, now);
-  if (state.owes || evicted) return this->order(node, order, out);
+  if (state.must_settle || evicted) return this->order(node, order, out);
   const Millis enough = settle_time(setup_.settings.max_ttl, order.grace);
   if (listed && reading.settling && reading.settling_left > 10 * enough) {
     order.why = Why::endless;
@@ -211,27 +211,27 @@ bool Guard::has_kept_slot(Node node, const Reading& reading, Instant now) const 
 
 void Guard::order(Node node, const GuardOrder& order, GuardCommands& out) {
   NodeState& state = at(node);
-  if (state.mending) return;
-  state.mending = true;
-  state.owes_anew = false;
-  out.push_back({.kind = GuardCommand::Kind::mend, .node = node, .order = order});
+  if (state.repairing) return;
+  state.repairing = true;
+  state.must_settle_again = false;
+  out.push_back({.kind = GuardCommand::Kind::repair, .node = node, .order = order});
 }
 
-void Guard::owe(NodeState& state) {
-  state.owes = state.owes_anew = true;
+void Guard::require_settling(NodeState& state) {
+  state.must_settle = state.must_settle_again = true;
 }
 
-void Guard::mended(Node node, MendResult result, Instant now, GuardCommands& out) {
+void Guard::repaired(Node node, RepairResult result, Instant now, GuardCommands& out) {
   NodeState& state = at(node);
-  if (!state.mending) return;
-  state.mending = false;
-  if (result == MendResult::done && !state.owes_anew && state.owes) {
-    state.owes = false;
-    state.mended_at = now;
+  if (!state.repairing) return;
+  state.repairing = false;
+  if (result == RepairResult::done && !state.must_settle_again && state.must_settle) {
+    state.must_settle = false;
+    state.repaired_at = now;
   }
   // Verify the node at once to learn its new state. If the order failed, the next regular verification sends
   // it again.
-  if (result != MendResult::failed) verify(node, out);
+  if (result != RepairResult::failed) verify(node, out);
 }
 
 // ---- votes -----------------------------------------------------------------------------------------------
@@ -241,7 +241,7 @@ NodeVerdict Guard::checked(Node node, const Reading& reading, Instant now, Guard
     note_settings(node, reading);
     clock_read(node, reading, now, out);
   }
-  const NodeVerdict verdict = follow(node, reading, now);
+  const NodeVerdict verdict = judge_and_record(node, reading, now);
   // If votes do not count, the node's state may have changed, so verify it at once. Do not do that if our own
   // clock is the reason, or if the node settles: then only time helps.
   if (verdict.cause != Cause::none && verdict.cause != Cause::own_clock && !reading.settling)
@@ -249,7 +249,7 @@ NodeVerdict Guard::checked(Node node, const Reading& reading, Instant now, Guard
   return verdict;
 }
 
-NodeVerdict Guard::follow(Node node, const Reading& reading, Instant now) {
+NodeVerdict Guard::judge_and_record(Node node, const Reading& reading, Instant now) {
   const NodeVerdict verdict = judge(node, reading, now);
   Succession& succession = at(node).succession;
   renewing_.remove(node);
@@ -268,14 +268,14 @@ NodeVerdict Guard::follow(Node node, const Reading& reading, Instant now) {
 bool Guard::only_settles(Node node, const Reading& reading, Instant now) const {
   const NodeState& state = at(node);
   const bool is_replaced = reading.settling_left > 10 * settle_time(setup_.settings.max_ttl, setup_.grace);
-  return !objection(node, reading, now) && reading.mark.server == state.server && !is_replaced &&
-         !state.owes && !clocks_.distrusted_until(node, now) && is_fresh(node, reading);
+  return !disqualify(node, reading, now) && reading.mark.server == state.server && !is_replaced &&
+         !state.must_settle && !clocks_.distrusted_until(node, now) && is_fresh(node, reading);
 }
 
 // The verdict if it does not depend on what the node may have forgotten.
-std::optional<NodeVerdict> Guard::objection(Node node, const Reading& reading, Instant now) const {
+std::optional<NodeVerdict> Guard::disqualify(Node node, const Reading& reading, Instant now) const {
   const NodeState& state = at(node);
-  if (const auto second = second_vote(node, now)) return second;
+  if (const auto second = reject_duplicate_vote(node, now)) return second;
   // The node's INFO lacks lines that the guard needs, so the node can never get a mark. Do not report
   // "settling", which would suggest that waiting helps.
   if (!state.missing.empty()) return NodeVerdict{Cause::unverified, kNoTimeLeft};
@@ -292,7 +292,7 @@ std::optional<NodeVerdict> Guard::objection(Node node, const Reading& reading, I
 }
 
 NodeVerdict Guard::judge(Node node, const Reading& reading, Instant now) const {
-  if (const auto verdict = objection(node, reading, now)) return *verdict;
+  if (const auto verdict = disqualify(node, reading, now)) return *verdict;
   const NodeState& state = at(node);
   if (!reading.settling && is_marked_ahead(reading, state.server)) return {Cause::unverified, kNoTimeLeft};
   const bool as_marked = reading.mark_state == MarkState::present && reading.mark.server == state.server &&
@@ -300,7 +300,7 @@ NodeVerdict Guard::judge(Node node, const Reading& reading, Instant now) const {
   const Millis grace = reading.needs_grace() ? setup_.grace : Millis{0};
   if (!as_marked && reading.ownership && !is_recent(reading.ownership->sole, reading))
     return {Cause::no_owner, kNoTimeLeft};  // it cannot even begin to settle
-  if (!as_marked || state.owes || state.lacks_receipt)
+  if (!as_marked || state.must_settle || state.lacks_receipt)
     return {Cause::settling, settle_time(setup_.settings.max_ttl, grace)};
   if (const auto until = clocks_.distrusted_until(node, now))
     return clocks_.is_disputed(node) && !reading.settling
@@ -315,7 +315,7 @@ bool Guard::is_fresh(Node node, const Reading& reading) const {
   // After an order to settle, ignore checks that were sent before the node confirmed it. The node may have
   // executed such a check before it began to settle, because replies to checks and to orders can overtake
   // each other.
-  if (state.mended_at && !passed(*state.mended_at, reading.sent)) return false;
+  if (state.repaired_at && !passed(*state.repaired_at, reading.sent)) return false;
   if (clocks_.is_outdated(reading.sent)) return false;
   return state.verified && elapsed(state.verified_at, reading.sent) <= kVerifiedFor;
 }
@@ -363,7 +363,7 @@ void Guard::read_clocks(Instant now, GuardCommands& out) {
 bool Guard::may_rest() const {
   return !clocks_.has_doubts() && aliases_.empty() &&
          where([](const NodeState& p) {
-           return p.up && (!p.verified || p.mending || p.evicts || p.owes || p.mismatched);
+           return p.up && (!p.verified || p.repairing || p.evicts || p.must_settle || p.mismatched);
          }).empty();
 }
 

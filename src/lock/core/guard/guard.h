@@ -9,7 +9,7 @@
 //     the check allows it.
 //   - A *verification* follows each connect, and is repeated every second while the client is in use. It reads
 //     more than a check. If the last one is old, the next votes bring a whole verification instead of a check.
-// If a verification shows that the node must settle or needs a new mark, the client *mends* the node: it
+// If a verification shows that the node must settle or needs a new mark, the client *repairs* the node: it
 // sends a request, called an *order*, that starts the settling or stores the mark.
 //
 // When a connection ends, the client forgets what it verified. It still knows how far the node's clock is from its
@@ -29,7 +29,7 @@
 
 namespace redlock::core {
 
-enum class MendResult : std::uint8_t {
+enum class RepairResult : std::uint8_t {
   done,        // the node settles now, or has a new mark
   unneeded,    // another client did it first
   mismatched,  // the node's mark belongs to another deployment
@@ -39,7 +39,7 @@ enum class MendResult : std::uint8_t {
 struct GuardCommand {
   enum class Kind : std::uint8_t {
     verify,         // ask `node` for a Verification
-    mend,           // carry out `order` on `node`
+    repair,         // carry out `order` on `node`
     read_clock,     // ask `node` for its time alone
     clock_stopped,  // our own clock stood still or ran slow: every lease of this client may be over
     clock_fast      // our own clock ran fast, which only shortens leases
@@ -83,7 +83,8 @@ class Guard {
 
   Guard() = default;
   explicit Guard(const Setup& setup)
-      : setup_(setup), clocks_(setup.on ? setup.settings.nodes : 0, longest_life(setup.settings.max_ttl)) {}
+      : setup_(setup),
+        clocks_(setup.on ? setup.settings.nodes : 0, max_key_lifetime(setup.settings.max_ttl)) {}
 
   // Call this for each new connection. `server` identifies the server behind it. The verification of the
   // previous connection does not count any more.
@@ -93,9 +94,9 @@ class Guard {
   void verified(Node node, const Verification& found, Instant now, GuardCommands& out, bool listed = false);
   void not_verified(Node node, Instant now);
   // Replaces the foreign mark that the verification found. marks.h decides when that is allowed.
-  void repair(Node node, const Verification& found, GuardCommands& out);
+  void replace_mark(Node node, const Verification& found, GuardCommands& out);
   void verify(Node node, GuardCommands& out);
-  void mended(Node node, MendResult result, Instant now, GuardCommands& out);
+  void repaired(Node node, RepairResult result, Instant now, GuardCommands& out);
   // Call this with the result of each check. It decides whether the votes count that were requested in the
   // same write.
   NodeVerdict checked(Node node, const Reading& reading, Instant now, GuardCommands& out);
@@ -127,10 +128,10 @@ class Guard {
   //   - The node is an alias. With the guard off, no vote of any node counts then.
   //   - The client reached this server as another node before. The votes that the server gave as that node
   //     may still count. So its new votes count only after the old ones have expired.
-  [[nodiscard]] std::optional<NodeVerdict> second_vote(Node node, Instant now) const;
-  // True if second_vote() may reject a vote. Otherwise the caller can skip that call, and need not read the
+  [[nodiscard]] std::optional<NodeVerdict> reject_duplicate_vote(Node node, Instant now) const;
+  // True if reject_duplicate_vote() may reject a vote. Otherwise the caller can skip that call, and need not read the
   // clock for it.
-  [[nodiscard]] bool suspects_second_votes() const { return !aliases_.empty() || !former_.empty(); }
+  [[nodiscard]] bool may_have_duplicate_votes() const { return !aliases_.empty() || !former_.empty(); }
   // The lines that the node's INFO lacks. While any is missing, none of the node's votes counts.
   [[nodiscard]] InfoLines missing(Node node) const { return at(node).missing; }
 
@@ -143,18 +144,18 @@ class Guard {
     bool up = false;
     bool verified = false;  // since the current connection began
     bool verifying = false;
-    bool mending = false;
+    bool repairing = false;
     bool evicts = false;
     bool lacks_receipt = false;
-    bool owes = false;  // it lost keys, so it has to settle even if its mark looks right
+    bool must_settle = false;  // it lost keys, so it has to settle even if its mark looks right
     // The node lost more keys after the order to settle was sent, so it needs another order.
-    bool owes_anew = false;
+    bool must_settle_again = false;
     bool mismatched = false;  // its mark is corrupt, or has other settings
     InfoLines missing;
     ServerId server;
-    Instant verified_at;               // when the last successful verification was sent
-    Instant verify_at;                 // when to verify the node, or to read its clock
-    std::optional<Instant> mended_at;  // when it confirmed that it settles because of lost keys
+    Instant verified_at;                 // when the last successful verification was sent
+    Instant verify_at;                   // when to verify the node, or to read its clock
+    std::optional<Instant> repaired_at;  // when it confirmed that it settles because of lost keys
     Succession succession;
     friend bool operator==(const NodeState&, const NodeState&) = default;
   };
@@ -182,11 +183,11 @@ class Guard {
     return {setup_.settings.max_ttl, setup_.grace, setup_.named_for};
   }
   [[nodiscard]] bool may_rest() const;
-  [[nodiscard]] std::optional<NodeVerdict> objection(Node node, const Reading& reading, Instant now) const;
+  [[nodiscard]] std::optional<NodeVerdict> disqualify(Node node, const Reading& reading, Instant now) const;
   [[nodiscard]] bool is_fresh(Node node, const Reading& reading) const;
   [[nodiscard]] bool only_settles(Node node, const Reading& reading, Instant now) const;
   [[nodiscard]] bool has_kept_slot(Node node, const Reading& reading, Instant now) const;
-  NodeVerdict follow(Node node, const Reading& reading, Instant now);
+  NodeVerdict judge_and_record(Node node, const Reading& reading, Instant now);
   [[nodiscard]] bool is_recent(std::optional<Instant> named, const Reading& reading) const;
   void identify(Node node, ServerId server, Instant now);
   void find_duplicates(Instant now);
@@ -194,9 +195,9 @@ class Guard {
   void read_clocks(Instant now, GuardCommands& out);
   void note_settings(Node node, const Reading& reading);
   [[nodiscard]] std::optional<GuardOrder> order_for(const Verification& found) const;
-  void mend(Node node, const Verification& found, bool listed, Instant now, GuardCommands& out);
+  void repair(Node node, const Verification& found, bool listed, Instant now, GuardCommands& out);
   void order(Node node, const GuardOrder& order, GuardCommands& out);
-  void owe(NodeState& state);
+  void require_settling(NodeState& state);
   void investigate(Instant now, GuardCommands& out);
 
   Setup setup_;
@@ -218,13 +219,14 @@ void Guard::visit(V&& v) {
   all().each([&](Node node) {
     visit_node(v, node, [&] {
       NodeState& state = at(node);
-      for (const bool flag : {state.up, state.verified, state.verifying, state.mending, state.evicts,
-                              state.owes, state.owes_anew, state.mismatched, !state.missing.empty()})
+      for (const bool flag :
+           {state.up, state.verified, state.verifying, state.repairing, state.evicts, state.must_settle,
+            state.must_settle_again, state.mismatched, !state.missing.empty()})
         v(flag);
       v(state.server);
       if (state.verified) v(state.verified_at);
       if (state.up && !state.verifying) v(state.verify_at);
-      if (state.mended_at) v(*state.mended_at);
+      if (state.repaired_at) v(*state.repaired_at);
     });
   });
 }

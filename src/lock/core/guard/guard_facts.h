@@ -53,7 +53,7 @@ struct Ownership {
 // The name of a deployment: letters, digits, dot, dash, underscore.
 class Deployment {
  public:
-  static constexpr std::size_t kMostChars = 32;
+  static constexpr std::size_t kMaxChars = 32;
 
   constexpr Deployment() = default;
   constexpr explicit Deployment(std::string_view name) {
@@ -62,7 +62,7 @@ class Deployment {
   }
 
   static constexpr bool fits(std::string_view name) {
-    if (name.empty() || name.size() > kMostChars) return false;
+    if (name.empty() || name.size() > kMaxChars) return false;
     for (const char c : name) {
       const bool fine = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
                         c == '.' || c == '-' || c == '_';
@@ -72,13 +72,13 @@ class Deployment {
   }
   [[nodiscard]] constexpr std::string_view view() const {
     std::size_t size = 0;
-    while (size < kMostChars && chars_[size] != '\0') ++size;
+    while (size < kMaxChars && chars_[size] != '\0') ++size;
     return {chars_.data(), size};
   }
   friend constexpr bool operator==(const Deployment&, const Deployment&) = default;
 
  private:
-  std::array<char, kMostChars> chars_{};
+  std::array<char, kMaxChars> chars_{};
 };
 
 // The settings that all clients of a deployment must share. If they differed, two majorities might have no
@@ -189,7 +189,7 @@ constexpr Millis settle_time(Millis max_ttl, Millis grace) {
   return max_ttl + Millis{(max_ttl.count() + 99) / 100} + Millis{2} + grace;
 }
 // No key of a lock lives longer than this, unless the clock of its node was set back.
-constexpr Millis longest_life(Millis max_ttl) {
+constexpr Millis max_key_lifetime(Millis max_ttl) {
   return settle_time(max_ttl, Millis{0});
 }
 

@@ -39,7 +39,7 @@ Millis wait_before_healing(const Verification& node, const DeploymentSettings& o
   const Millis theirs = node.reading.mark.settings.max_ttl;
   const bool was_closed = node.reading.mark.settings.deployment.view() == kBeingReconfigured;
   const bool harmless = !was_closed && shares_majorities(node, list) && theirs <= ours.max_ttl;
-  return !has_mark(node) || harmless ? Millis{0} : longest_life(theirs);
+  return !has_mark(node) || harmless ? Millis{0} : max_key_lifetime(theirs);
 }
 
 // The nodes may remember different configurations. The result is for the worst of them.

@@ -12,7 +12,7 @@ namespace redlock::core {
 // For how long a master's word about the owner of a slot counts.
 inline constexpr Millis kNamedFor{10000};
 // A new owner settles longer by the guard's grace, which must cover that time.
-inline constexpr Millis kLeastSlotGrace{12000};
+inline constexpr Millis kMinSlotGrace{12000};
 
 // The hash slot of the keys that begin with {tag}: its CRC-16/XMODEM, modulo 16384.
 constexpr std::uint16_t slot_of(std::string_view tag) {

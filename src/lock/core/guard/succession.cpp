@@ -36,7 +36,8 @@ bool Succession::is_unrivalled(const Reading& reading, bool is_sole, const Limit
 bool Succession::needs_grace(const Reading& reading, const Limits& limits, Instant now) const {
   // A promoted database shows only by the grace that was added to its settling.
   if (!reading.ownership)
-    return last_.needs_grace || reading.needs_grace() || reading.settling_left > longest_life(limits.max_ttl);
+    return last_.needs_grace || reading.needs_grace() ||
+           reading.settling_left > max_key_lifetime(limits.max_ttl);
   const bool is_handed_over =
       last_.member == reading.ownership->member || last_.member == reading.ownership->ceded_by;
   // Any owner in between began to settle after `named`. Within max_ttl, it loses its majority before its first vote.

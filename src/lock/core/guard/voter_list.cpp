@@ -18,7 +18,7 @@ namespace redlock::core {
 namespace {
 
 constexpr std::string_view kVotersFormat = "voters1";
-constexpr std::size_t kMostText = 65536;
+constexpr std::size_t kMaxText = 65536;
 
 std::string hex_digits(std::uint64_t value) {
   std::array<char, 16> digits{};
@@ -90,7 +90,7 @@ std::optional<VoterNode> parse_node(std::string_view word) {
     if (!name) return std::nullopt;
     node.names.push_back(std::move(*name));
   }
-  if (node.names.empty() || node.names.size() > VoterList::kMostNames) return std::nullopt;
+  if (node.names.empty() || node.names.size() > VoterList::kMaxNames) return std::nullopt;
   return node;
 }
 
@@ -129,7 +129,7 @@ std::string format_voters(const VoterRecord& record) {
 
 std::optional<VoterRecord> parse_voters(std::string_view text) {
   const std::string_view whole = text;
-  if (text.size() > kMostText || cut(text, ' ') != kVotersFormat) return std::nullopt;
+  if (text.size() > kMaxText || cut(text, ' ') != kVotersFormat) return std::nullopt;
   VoterRecord record;
   const auto server = cut(text, ' ');
   if (server.size() != 32) return std::nullopt;

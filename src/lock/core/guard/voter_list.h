@@ -36,7 +36,7 @@ struct VoterNode {
 };
 
 struct VoterList {
-  static constexpr std::size_t kMostNames = 8;  // of one node
+  static constexpr std::size_t kMaxNames = 8;  // of one node
 
   std::uint64_t id = 0;         // random; tells the lists of two deployments apart
   std::uint32_t changes = 0;    // how often `redlock replace` has changed the list

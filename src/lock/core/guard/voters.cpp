@@ -179,7 +179,7 @@ VoterList Voters::with_our_names() const {
     const auto here = place(node);
     const bool replaced = is_current(at(node)) && !here;
     if (replaced || list.find(name(node))) return;
-    if (here && !list.nodes[*here].leaving && list.nodes[*here].names.size() < VoterList::kMostNames) {
+    if (here && !list.nodes[*here].leaving && list.nodes[*here].names.size() < VoterList::kMaxNames) {
       list.nodes[*here].names.push_back(name(node));
     } else {
       all_fit = false;

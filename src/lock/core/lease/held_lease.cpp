@@ -78,7 +78,7 @@ std::optional<Instant> HeldLease::end_of_votes(Round round) const {
   if (round == extension_.round()) return vote_end(extension_.t0(), extension_.ttl());
   if (claim_.queued) {
     const auto t0 = claim_.wait->t0_of(round);
-    return t0 ? std::optional(vote_end(*t0, claim_.wait->key_life())) : std::nullopt;
+    return t0 ? std::optional(vote_end(*t0, claim_.wait->key_ttl())) : std::nullopt;
   }
   return round == claim_.first && !claim_.adopted ? std::optional(vote_end(votes_.t0(), setup_.ttl))
                                                   : std::nullopt;
@@ -190,9 +190,9 @@ bool HeldLease::watches() const {
 // `extend_at` still has the difference at the last extension. `valid_until` may not: with max_hold, its two
 // clock values may come from different instants.
 Micros HeldLease::suspended(Instant now) const {
-  constexpr Micros kLeast{1000000};  // a smaller difference may come from the adjustment of one clock
+  constexpr Micros kMin{1000000};  // a smaller difference may come from the adjustment of one clock
   const Micros time = core::suspended(term_.extend_at, now);
-  return is_over(now) && time >= kLeast ? time : Micros{0};
+  return is_over(now) && time >= kMin ? time : Micros{0};
 }
 
 std::optional<Instant> HeldLease::deadline(Instant now) const {

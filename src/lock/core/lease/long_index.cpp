@@ -94,7 +94,7 @@ std::optional<IndexPage> read_index(std::string_view text) {
 }
 
 bool is_cut_short(Millis ttl, Millis expected_ttl, Millis max_ttl) {
-  return ttl <= longest_life(max_ttl) && ttl + kTtlTolerance < expected_ttl;
+  return ttl <= max_key_lifetime(max_ttl) && ttl + kTtlTolerance < expected_ttl;
 }
 
 std::vector<Defect> find_defects(const IndexPages& pages, Millis max_ttl) {

@@ -8,11 +8,11 @@ namespace redlock::core {
 namespace {
 
 constexpr Micros kFirstRepeat{50000};
-constexpr Micros kLongestRepeat{2000000};
+constexpr Micros kMaxRepeat{2000000};
 // How much longer the client remembers a node that is down, after the node's key should have expired. The
 // server may hang instead of having crashed. When it goes on, it may execute an old request and set the key.
 // Without a limit, the memory for such nodes would grow forever.
-constexpr Micros kPatience{600000000};
+constexpr Micros kCleanupTimeout{600000000};
 
 }  // namespace
 
@@ -27,10 +27,10 @@ Release::Release(int nodes, Token token, HandOver hand_over, Millis ttl, const W
       broken_(write_set.broken()),
       unanswered_(write_set.unanswered()),
       keep_until_(keep_until) {
-  life_ = std::max(ttl, write_set.ttl());
-  // Count the life of the keys from now, not from the last request. A server that hung may have executed that
+  key_ttl_ = std::max(ttl, write_set.ttl());
+  // Count the TTL of the keys from now, not from the last request. A server that hung may have executed that
   // request much later.
-  until_ = write_set.touched().empty() ? now : now + life_;
+  until_ = write_set.touched().empty() ? now : now + key_ttl_;
   if (keep_until != Instant{}) until_ = later(until_, keep_until, now);
   answer_by_ = now + std::max(Micros{ttl} / 4, Micros{50000});
   decided_ = hand_over != HandOver::ours_or_free;
@@ -78,7 +78,7 @@ void Release::settle(Node node, const Reply& reply, Instant now) {
       // Too many requests of this client wait for the node, so the removal was not sent. The node is
       // connected, so no on_node_up() will repeat the removal. Repeat it after a pause, and go on for long:
       // the waiting requests may be executed late, and set the key.
-      again_later(node, until_ + kPatience, now);
+      again_later(node, until_ + kCleanupTimeout, now);
     } else {
       cleanup.state = key_may_live(node, now) ? State::node_down : State::done;
     }
@@ -87,7 +87,7 @@ void Release::settle(Node node, const Reply& reply, Instant now) {
     // may have set the key only a moment ago. The key may then live for a whole ttl from now, so repeat the
     // removal until that time.
     if (!caught_up_.has(node)) {
-      until_ = later(until_, now + Micros{life_}, now);
+      until_ = later(until_, now + Micros{key_ttl_}, now);
       last_ = {};
     }
     caught_up_.add(node);
@@ -105,7 +105,7 @@ void Release::settle(Node node, const Reply& reply, Instant now) {
 
 bool Release::key_may_live(Node node, Instant now) const {
   if (!touched_.has(node)) return false;
-  return !passed(broken_.has(node) ? until_ + kPatience : until_, now);
+  return !passed(broken_.has(node) ? until_ + kCleanupTimeout : until_, now);
 }
 
 void Release::again_later(Node node, Instant last, Instant now) {
@@ -115,7 +115,7 @@ void Release::again_later(Node node, Instant last, Instant now) {
     return;
   }
   const Micros wait =
-      std::min(kLongestRepeat, kFirstRepeat * (std::int64_t{1} << std::min<int>(cleanup.tries, 6)));
+      std::min(kMaxRepeat, kFirstRepeat * (std::int64_t{1} << std::min<int>(cleanup.tries, 6)));
   if (cleanup.tries < UINT8_MAX) ++cleanup.tries;
   cleanup.state = State::due;
   cleanup.due = sooner(now + wait, last, now);
@@ -177,7 +177,7 @@ std::optional<Instant> Release::deadline(Instant now) const {
   all().each([&](Node node) {
     const Cleanup& cleanup = at(node);
     if (cleanup.state == State::due) also(cleanup.due);
-    if (cleanup.state == State::node_down) also(broken_.has(node) ? until_ + kPatience : until_);
+    if (cleanup.state == State::node_down) also(broken_.has(node) ? until_ + kCleanupTimeout : until_);
   });
   return at_;
 }

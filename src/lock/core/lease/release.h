@@ -64,7 +64,7 @@ class Release {
     v(unanswered_);
     v(caught_up_);
     v(last_);
-    v(life_);
+    v(key_ttl_);
     v(until_);
     if (keep_until_ != Instant{}) v(keep_until_);
     if (!decided_) v(answer_by_);
@@ -110,7 +110,7 @@ class Release {
   NodeSet unanswered_;  // nodes that still owed a reply for this token when the release began
   NodeSet caught_up_;   // nodes that refused a removal, so they have executed all older requests
   NodeSet last_;        // nodes whose latest removal was sent after `until_`, so that no other is needed
-  Millis life_{0};      // the longest ttl of any key of this token
+  Millis key_ttl_{0};   // the longest ttl of any key of this token
   Instant until_;       // when the keys have expired on all nodes that answered every request
   Instant keep_until_;  // the end of min_hold; Instant{}: there is none
   Instant answer_by_;   // when the result is reported, even if too few nodes have answered

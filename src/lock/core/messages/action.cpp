@@ -139,7 +139,7 @@ std::ostream& operator<<(std::ostream& out, const Request& request) {
                  [&](const RemoveRequest& r) { name(name_of(r.hand_over)); },
                  [&](const KeepRequest& r) {
                    name("keep");
-                   out << " ttl=" << r.life.count() << "ms";
+                   out << " ttl=" << r.ttl.count() << "ms";
                  },
                  [&](const LookRequest&) { name("look"); }, [&](const ValueRequest&) { name("value"); }},
       request);

@@ -22,14 +22,14 @@ namespace redlock::core {
 struct HolderNote {
   Token token{};
   std::string_view text{};  // store this text; if empty, only change how long the stored one lasts
-  Millis life{0};           // how long the note lasts from now on; 0: delete it
+  Millis ttl{0};            // how long the note lasts from now on; 0: delete it
 };
 
 // How long the nodes keep the note of a lease that is extended. The time is long, so that the holder need not store
 // the note again with each extension. A release deletes the note, so only a holder that died leaves one behind.
-inline constexpr Millis kHolderNoteLife{300000};
-constexpr Millis holder_note_life(Millis ttl) {
-  return std::max(kHolderNoteLife, 2 * ttl);
+inline constexpr Millis kHolderNoteTtl{300000};
+constexpr Millis holder_note_ttl(Millis ttl) {
+  return std::max(kHolderNoteTtl, 2 * ttl);
 }
 
 // The agent stores this text as the note of a lock that has no expiry. It renews such a lock until it is released.

@@ -88,15 +88,15 @@ struct CountRequest {
   friend constexpr bool operator==(const CountRequest&, const CountRequest&) = default;
 };
 
-// Extends the key's life to `ttl` if the key has our token. Never shortens it (S3).
+// Extends the key's TTL to `ttl` if the key has our token. Never shortens it (S3).
 struct ExtendRequest {
   Token token{};
   Millis ttl{0};
   bool heal = false;             // set the key again if it is missing
   Fencing fencing = kNoFencing;  // if set, raise the fencing counter to this value
   Millis max_ttl{0};
-  // If the key would outlive max_ttl, shorten its life. Only a node whose clock was set back has such keys.
-  bool cut_life = false;
+  // If the key would outlive max_ttl, shorten its TTL. Only a node whose clock was set back has such keys.
+  bool trims_ttl = false;
   // The share of the lock to extend. If the token has another share on this node, that one is removed.
   Share share = Share::whole;
 
@@ -143,11 +143,11 @@ struct RemoveRequest {
   friend constexpr bool operator==(const RemoveRequest&, const RemoveRequest&) = default;
 };
 
-// Releases a lease whose min_hold is not over. If the key has our token, it expires after `life`, and no
+// Releases a lease whose min_hold is not over. If the key has our token, it expires after `ttl`, and no
 // other client gets the lock before that. Also deletes our queue entry.
 struct KeepRequest {
   Token token{};
-  Millis life{0};
+  Millis ttl{0};
 
   friend constexpr bool operator==(const KeepRequest&, const KeepRequest&) = default;
 };
@@ -172,7 +172,7 @@ struct ValueRequest {
   enum class Step : std::uint8_t {
     read,     // reads the token's record; if the token is {}, the record of whoever has the lock
     promise,  // reads, and refuses smaller epochs than that of `version` from now on
-    write,    // stores the record and sets the key's life, unless the record refuses `version`
+    write,    // stores the record and sets the key's TTL, unless the record refuses `version`
     release,  // deletes the key, unless the record refuses `version`
     // Marks the name as a counter (Found::is_counter) for `ttl`, and reads. With `shortens` and no `ttl`, removes the marker.
     mark_counter,
@@ -191,7 +191,7 @@ struct ValueRequest {
   HandOver hand_over = HandOver::ours;  // release: `ours` or `nobody`
   bool shortens = false;                // write, mark_counter: the TTL may become shorter
   bool sets_key = false;                // write: a missing key is set
-  // For a write that no majority has confirmed yet: a node that settles refuses to lengthen the key's life.
+  // For a write that no majority has confirmed yet: a node that settles refuses to lengthen the key's TTL.
   bool unconfirmed = false;
   bool tombstone = false;  // release: the record stays, and refuses earlier writes
   bool announces = false;  // index: the node notes that an agent is running, and drops expired entries

@@ -20,10 +20,10 @@ struct SessionSetup {
   Millis min_validity{0};               // do not grant a lease that is valid for less than this
   bool once = false;                    // a single try: do not wait if another client has the lock
   std::optional<Instant> give_up_at{};  // when the call stops waiting
-  // With `patience`, the call waits for other holders without limit, but not for nodes that fail. When
-  // `give_up_at` passes, the session sets a new one, `patience` later. The call fails if nodes were missing
+  // With `outage_timeout`, the call waits for other holders without limit, but not for nodes that fail. When
+  // `give_up_at` passes, the session sets a new one, `outage_timeout` later. The call fails if nodes were missing
   // or too slow at two such times in a row.
-  std::optional<Millis> patience{};
+  std::optional<Millis> outage_timeout{};
   std::optional<Millis> max_hold{};  // the longest duration of the lease, from T0 of the round that won it
   Millis min_hold{0};                // no other client gets the lock earlier than this after it was granted
   bool watchdog = true;              // extend the lease in the background

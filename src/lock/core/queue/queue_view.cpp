@@ -7,7 +7,7 @@
 namespace redlock::core {
 namespace {
 
-// Redis removes a key only after the last millisecond of its life has passed. So the key is free 1 ms later
+// Redis removes a key only after the last millisecond of its TTL has passed. So the key is free 1 ms later
 // than the node's answer says.
 constexpr Micros kExpiryDelay{1000};
 

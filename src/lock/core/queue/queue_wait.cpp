@@ -12,8 +12,8 @@ namespace {
 // If the votes are split, the client sends the next heartbeat earlier. It waits four times as long as the
 // slowest node took to reply, within these limits. By then, other clients may have finished short critical
 // sections, and a slow node may have caught up.
-constexpr Micros kLeastProbe{20000};
-constexpr Micros kMostProbe{250000};
+constexpr Micros kMinProbe{20000};
+constexpr Micros kMaxProbe{250000};
 // How long a client keeps votes that do not win the lock. Then it gives the keys up, so that others can win.
 constexpr Micros kTooLong{2000000};
 // If a holder may need our nodes because others have failed, we keep their votes only for so many heartbeats. That is
@@ -22,12 +22,12 @@ constexpr int kMaxProbesAgainstHolder = 4;
 // All waiting clients know when the holder's key expires. To keep them from asking all at once, each asks
 // this much later than the client before it in the queue.
 constexpr Micros kSpread{2000};
-constexpr int kMostSpread = 500;
+constexpr int kMaxSpread = 500;
 // So many clients at the front of the queue send a heartbeat every second. For those behind them, the time
 // between heartbeats grows with their position. So the nodes' work hardly grows with the number of clients.
 constexpr int kFront = 8;
 // The shortest time between two heartbeats, for whatever reason they are sent.
-constexpr Micros kLeastBetween{5000};
+constexpr Micros kMinBetween{5000};
 
 }  // namespace
 
@@ -40,11 +40,11 @@ QueueWait::QueueWait(const Setup& setup, Token token, Fencing proposal, NodeSet 
       subscribed_(subscribed),
       began_(t0) {
   REDLOCK_ASSERT(setup.nodes >= 1 && setup.nodes <= kMaxNodes);
-  REDLOCK_ASSERT(Micros{setup.key_life} > drift(setup.key_life));
+  REDLOCK_ASSERT(Micros{setup.key_ttl} > drift(setup.key_ttl));
   REDLOCK_ASSERT(!setup.fenced || (usable(proposal) && setup.max_ttl > Millis{0}));
   request_.token = token;
-  request_.ttl = setup.key_life;
-  request_.stay = kEntryLife;
+  request_.ttl = setup.key_ttl;
+  request_.stay = kEntryTtl;
   request_.sharing = setup.sharing;
   if (setup.fenced || has_permits(setup.sharing)) request_.max_ttl = setup.max_ttl;
   send_heartbeat(t0, out);
@@ -56,7 +56,7 @@ QueueWait::QueueWait(const Setup& setup, Token token, Fencing proposal, NodeSet 
 void QueueWait::send_heartbeat(Instant now, Actions& out) {
   const bool first = last_round_ < first_round_;
   if (!first) setup_.arrival = arrival();
-  if (!first) request_.stay = kEntryLife + std::chrono::duration_cast<Millis>(pace() - kHeartbeatEvery);
+  if (!first) request_.stay = kEntryTtl + std::chrono::duration_cast<Millis>(pace() - kHeartbeatEvery);
   request_.take_free = first ? setup_.take_free : possible_holder(now) == 0;
   last_round_ = next(last_round_);
   std::copy_backward(heartbeats_.begin(), heartbeats_.end() - 1, heartbeats_.end());
@@ -71,8 +71,8 @@ void QueueWait::send_heartbeat(Instant now, Actions& out) {
   request_.heartbeat = last_round_;
   request_.arrival = setup_.arrival;
   if (setup_.fenced)
-    request_.proposal = std::min(proposal_ + Fencing{elapsed(began_, now).count()}, kMostFencing);
-  out.push_back(send_action(NodeSet::first(setup_.nodes), last_round_, request_, setup_.key_life));
+    request_.proposal = std::min(proposal_ + Fencing{elapsed(began_, now).count()}, kMaxFencing);
+  out.push_back(send_action(NodeSet::first(setup_.nodes), last_round_, request_, setup_.key_ttl));
   plan(now);
 }
 
@@ -87,27 +87,27 @@ Micros QueueWait::pace() const {
 // Sets the time of the next heartbeat. There can be several reasons to send one; the earliest decides.
 void QueueWait::plan(Instant now) {
   const Instant asked = heartbeats_.front().t0;
-  const Instant least = asked + kLeastBetween;
-  const Micros patience = std::clamp(slowest_ * 4, kLeastProbe, kMostProbe);
-  // The latest heartbeat set the life of our entry, perhaps for a position nearer the front and so for a shorter
-  // pause. The next heartbeat must not come later than that life allows.
-  const Micros lasting = Micros{request_.stay - kEntryLife} + kHeartbeatEvery;
+  const Instant least = asked + kMinBetween;
+  const Micros probe_timeout = std::clamp(slowest_ * 4, kMinProbe, kMaxProbe);
+  // The latest heartbeat set the TTL of our entry, perhaps for a position nearer the front and so for a shorter
+  // pause. The next heartbeat must not come later than that TTL allows.
+  const Micros lasting = Micros{request_.stay - kEntryTtl} + kHeartbeatEvery;
   next_heartbeat_ = asked + (mostly_unsubscribed() ? kHeartbeatUnsubscribed : std::min(pace(), lasting));
   const auto no_later_than = [&](Instant at) { next_heartbeat_ = sooner(next_heartbeat_, at, now); };
 
-  // Renew our votes when half of their life has passed.
-  if (!voted_.empty()) no_later_than(asked + Micros{setup_.key_life} / 2);
-  if (setup_.soon) no_later_than(asked + patience);
+  // Renew our votes when half of their TTL has passed.
+  if (!voted_.empty()) no_later_than(asked + Micros{setup_.key_ttl} / 2);
+  if (setup_.soon) no_later_than(asked + probe_timeout);
   if (too_few_) {
     // Other clients may learn later than we do that the votes are split, and that they must give keys back.
     // To give them time, the interval between these heartbeats doubles each time.
-    const Instant probe = probes_ == 0 ? *too_few_ + patience : asked + patience * (1 << probes_);
+    const Instant probe = probes_ == 0 ? *too_few_ + probe_timeout : asked + probe_timeout * (1 << probes_);
     no_later_than(later(probe, least, now));
   }
   if (hurried_ || (!request_.take_free && is_free(now))) no_later_than(least);
   const Round latest = heartbeats_.front().round;
   if (const auto free_at = view_.free_at(quorum() - voted_.count(), others(), latest, now)) {
-    const Instant our_turn = *free_at + kSpread * std::min(view_.rank(others(), latest), kMostSpread);
+    const Instant our_turn = *free_at + kSpread * std::min(view_.rank(others(), latest), kMaxSpread);
     no_later_than(later(our_turn, least, now));
   }
 }
@@ -134,7 +134,7 @@ bool QueueWait::on_subscribed(Node node, bool subscribed, Actions& out) {
     subscribed_.add(node);
   }
   if (before || !subscribed || voted_.has(node)) return false;
-  out.push_back(send_action(NodeSet::of(node), votes_.round(), request_, setup_.key_life));
+  out.push_back(send_action(NodeSet::of(node), votes_.round(), request_, setup_.key_ttl));
   return true;
 }
 
@@ -209,12 +209,12 @@ void QueueWait::record_vote(Node node, Round heartbeat, Reply reply, Instant now
   // If the vote has expired, or T0 of its heartbeat is no longer stored, the vote does not count. The node
   // still has our key, so the next heartbeat gets a new vote with a new T0.
   const auto t0 = t0_of(heartbeat);
-  if (!t0 || passed(vote_end(*t0, setup_.key_life), now)) return ask_soon(now);
+  if (!t0 || passed(vote_end(*t0, setup_.key_ttl), now)) return ask_soon(now);
   if (!voted_.has(node)) probes_ = 0;
   voted_.add(node);
   shares_.set(node, reply.share);
   uncounted_.remove(node);
-  ends_.set(node, vote_end(*t0, setup_.key_life));
+  ends_.set(node, vote_end(*t0, setup_.key_ttl));
   vote_answers(node) = heartbeat;
   view_.forget_earlier_waiter(node);
   if (setup_.fenced) counters_.counted(node, reply.fencing);
@@ -298,7 +298,7 @@ void QueueWait::raise_counters(const Grant& grant, Actions& out) {
   std::copy_backward(raises_.begin(), raises_.end() - 1, raises_.end());
   raises_.front() = last_round_;
   const RaiseRequest request{request_.token, grant.fencing, setup_.max_ttl};
-  out.push_back(send_action(voted_ - grant.stored, last_round_, request, setup_.key_life));
+  out.push_back(send_action(voted_ - grant.stored, last_round_, request, setup_.key_ttl));
 }
 
 // Called if we have some keys, but no majority of votes that count. Decides by the table in queue_wait.h.

@@ -55,7 +55,7 @@ class QueueWait {
 
   struct Setup {
     int nodes = 0;
-    Millis key_life{0};            // how long a key lives after it is handed over to us
+    Millis key_ttl{0};             // how long a key lives after it is handed over to us
     bool fenced = false;           // the caller wants a fencing token
     Millis max_ttl{0};             // of the deployment; needed only with a fencing token
     Arrival arrival = kNoArrival;  // when we first joined the queue, if known from an earlier wait
@@ -68,9 +68,9 @@ class QueueWait {
   };
 
   // How long a key that is handed over lives. So if a waiting client dies, it delays the others by at most this
-  // time. It is also the life of a queue entry whose next heartbeat is due in a second. With a longer pause between
+  // time. It is also the TTL of a queue entry whose next heartbeat is due in a second. With a longer pause between
   // heartbeats, the entry lives longer by the difference.
-  static constexpr Millis kEntryLife{4000};
+  static constexpr Millis kEntryTtl{4000};
   static constexpr Micros kHeartbeatEvery{1000000};
   // The longest time between heartbeats, for a client far back in the queue. Its entry then lives for ten seconds.
   // That is the limit, because a node deletes a queue that has had no heartbeat for so long.
@@ -110,7 +110,7 @@ class QueueWait {
   [[nodiscard]] Fencing fencing() const { return fencing_; }          // only if won, with a fencing token
   [[nodiscard]] Share share() const { return share_; }                // only if won
   [[nodiscard]] LiveVotes live_votes() const { return {counted().nodes, ends_}; }  // only if won
-  [[nodiscard]] Millis key_life() const { return setup_.key_life; }
+  [[nodiscard]] Millis key_ttl() const { return setup_.key_ttl; }
 
   // True if another client has a majority, according to the replies to the last two heartbeats.
   [[nodiscard]] bool somebody_has_it(Instant now) const {
@@ -127,7 +127,7 @@ class QueueWait {
            view_.possible_holder(quorum(), others(), heartbeats_.front().round, now) != 0;
   }
   // How long the nodes keep the entry that was sent last.
-  [[nodiscard]] Millis entry_life() const { return request_.stay; }
+  [[nodiscard]] Millis entry_ttl() const { return request_.stay; }
   [[nodiscard]] bool mostly_unsubscribed() const { return subscribed_.count() < quorum(); }
   // When we joined the queue. None if fewer than a majority of the nodes have reported it.
   [[nodiscard]] Arrival arrival() const;

@@ -21,16 +21,16 @@ namespace redlock::core {
 
 // The largest fencing token. The nodes' scripts calculate in doubles, which are exact up to this value.
 // Tokens are microseconds since 1970, so they stay below it until the year 2255.
-inline constexpr Fencing kMostFencing = (Fencing{1} << 53) - 1;
+inline constexpr Fencing kMaxFencing = (Fencing{1} << 53) - 1;
 
 constexpr bool usable(Fencing value) {
-  return value > kNoFencing && value <= kMostFencing;
+  return value > kNoFencing && value <= kMaxFencing;
 }
 
 // The value that a client proposes for the counters: its wall clock. The nodes limit it to about their own
 // time, so a wrong client clock does no harm.
 constexpr Fencing proposal(Micros wall) {
-  return std::clamp(Fencing{wall.count()}, Fencing{1}, kMostFencing);
+  return std::clamp(Fencing{wall.count()}, Fencing{1}, kMaxFencing);
 }
 
 class Counters {

@@ -14,10 +14,10 @@ class RttEstimator {
  public:
   // Limits each sample. A server that hung answers all waiting requests at once when it goes on, perhaps
   // minutes late. Those votes count, but without this limit they would raise the timeout to minutes.
-  static constexpr Micros kLongestSample = std::chrono::seconds(1);
+  static constexpr Micros kMaxSample = std::chrono::seconds(1);
 
   constexpr void sample(Micros rtt) {
-    const Micros bounded = std::clamp(rtt, Micros{1}, kLongestSample);
+    const Micros bounded = std::clamp(rtt, Micros{1}, kMaxSample);
     smoothed_ = smoothed_ == Micros{0} ? bounded : smoothed_ + (bounded - smoothed_) / 8;
   }
 

@@ -44,7 +44,7 @@ class Votes {
 
   // The number of nodes that answered with this cause.
   [[nodiscard]] int count(Cause cause) const;
-  // The shortest remaining life of another client's key, among the nodes that refused. kNoTimeLeft if none
+  // The shortest remaining TTL of another client's key, among the nodes that refused. kNoTimeLeft if none
   // reported it.
   [[nodiscard]] Millis time_left() const;
   // The time until enough nodes have settled to form a majority. kNoTimeLeft if it is unknown.

@@ -27,10 +27,10 @@ namespace net {
 namespace {
 
 // A function that ignores its stop token keeps its thread. This limits such threads for each server.
-constexpr int kMostProviderThreads = 4;
-constexpr core::Micros kShortestReuse = core::Millis{250};
-constexpr core::Micros kLongestReuse = std::chrono::hours{1};
-constexpr std::size_t kLongestProviderError = 300;
+constexpr int kMaxProviderThreads = 4;
+constexpr core::Micros kMinReuse = core::Millis{250};
+constexpr core::Micros kMaxReuse = std::chrono::hours{1};
+constexpr std::size_t kMaxProviderError = 300;
 
 std::mutex caches_mutex;
 [[maybe_unused]] const int caches_at_fork = ::pthread_atfork(
@@ -43,7 +43,7 @@ struct Caches {
 
 // 250 ms after the first failure, growing to 8 s.
 core::Micros pause_after_failures(int failures) {
-  return kShortestReuse * (1 << std::min(failures - 1, 5));
+  return kMinReuse * (1 << std::min(failures - 1, 5));
 }
 
 expected<Credentials, std::string> call_provider(const CredentialsProvider& provider,
@@ -53,7 +53,7 @@ expected<Credentials, std::string> call_provider(const CredentialsProvider& prov
   };
   try {
     auto result = CredentialsAccess::shared(provider).function(request);
-    if (!result) return failed("failed: " + printable(result.error().substr(0, kLongestProviderError)));
+    if (!result) return failed("failed: " + printable(result.error().substr(0, kMaxProviderError)));
     if (result->password.empty()) return failed("returned an empty password");
     if (result->user.empty()) result->user = request.user;
     if (!result->expires) result->expires = options::token_expiry(result->password);
@@ -75,7 +75,7 @@ std::shared_ptr<CredentialsCache> CredentialsCache::join(const CredentialsProvid
     results = std::make_shared<Caches>();
   auto& caches = static_cast<Caches*>(results.get())->by_server;
   std::erase_if(caches, [now = transport_clock()](const auto& entry) {
-    return entry.second.use_count() == 1 && now > entry.second->due_ + kLongestReuse;
+    return entry.second.use_count() == 1 && now > entry.second->due_ + kMaxReuse;
   });
   auto& cache = caches[{request.host, request.port, request.user}];
   if (!cache) {
@@ -115,7 +115,7 @@ CredentialsCache::State CredentialsCache::poll(const CredentialsProvider& provid
 
 void CredentialsCache::start(const CredentialsProvider& provider, core::Micros now) {
   const CredentialsOptions& options = provider.options();
-  if (threads_ >= kMostProviderThreads)
+  if (threads_ >= kMaxProviderThreads)
     return fail(options.name + " has not returned from its last " + std::to_string(threads_) + " calls", true,
                 now);
   call_ = Call{++started_, now + options.timeout, {}};
@@ -147,7 +147,7 @@ void CredentialsCache::run(const CredentialsProvider& provider, const Credential
   }
 }
 
-// The next call is due after a quarter to a third of the remaining life. Tools keep a token in a cache of their own until
+// The next call is due after a quarter to a third of the remaining TTL. Tools keep a token in a cache of their own until
 // shortly before its end, so the calls must become more frequent then. The share is random, so that the nodes do not all
 // check a login at the same moment.
 void CredentialsCache::store(Credentials credentials, const CredentialsOptions& options, core::Micros now) {
@@ -163,10 +163,10 @@ void CredentialsCache::store(Credentials credentials, const CredentialsOptions& 
   }
   failures_ = 0;
   const core::Micros longest =
-      expires ? std::min(std::chrono::duration_cast<core::Micros>(*expires - wall) / 3, kLongestReuse)
+      expires ? std::min(std::chrono::duration_cast<core::Micros>(*expires - wall) / 3, kMaxReuse)
               : core::Micros{options.refresh};
   const std::int64_t jitter = now.count() % 250;
-  due_ = now + std::max(longest - longest / 1000 * jitter, kShortestReuse);
+  due_ = now + std::max(longest - longest / 1000 * jitter, kMinReuse);
 }
 
 void CredentialsCache::fail(std::string error, bool timed_out, core::Micros now) {

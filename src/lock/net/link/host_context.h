@@ -32,7 +32,7 @@ struct HostContext {
   TlsContext tls{TlsOptions{}};
   std::string password_file;        // for nodes whose URL has no password; may be empty
   CredentialsProvider credentials;  // likewise
-  bool only_looks = false;          // the client creates no database file and no table
+  bool read_only = false;           // the client creates no database file and no table
   std::string deployment;
   bool warned_of_database = false;  // see lock/redis/other_databases.h
   redis::Encoder encoder;

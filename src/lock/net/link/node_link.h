@@ -31,7 +31,7 @@ class NodeLink {
     std::function<void(core::ServerId server, const core::Verification*)> up;
     std::function<void()> down;
     std::function<void(const core::Verification*)> verified;  // the answer to verify(); null if there is none
-    std::function<void(core::MendResult)> mended;             // the answer to mend()
+    std::function<void(core::RepairResult)> repaired;         // the answer to repair()
     std::function<void(const std::string* stored)>
         voters;  // the answer to write_voters(); null if there is none
     // The answer to read_clock(), in which only the times are set; null if there is none.
@@ -59,7 +59,7 @@ class NodeLink {
   virtual void verify() = 0;
   // Asks for the node's time. A link that has no cheaper request for that verifies the node instead.
   virtual void read_clock() { verify(); }
-  virtual void mend(const core::GuardOrder& order) = 0;
+  virtual void repair(const core::GuardOrder& order) = 0;
   // Replaces the node's stored list of the nodes that vote. Called only if its verifications contain such a list.
   virtual void write_voters(const core::Voters::Write& /*write*/) {}
   virtual void trim(std::string_view key, const core::DeploymentSettings& ours) = 0;

@@ -1,5 +1,5 @@
 // Computes how long to wait before the next attempt to connect. If a connection is lost that lasted at least
-// kGoodLife, the first attempt is made at once: usually the server restarted, or a middlebox dropped the
+// kGoodTtl, the first attempt is made at once: usually the server restarted, or a middlebox dropped the
 // connection. If attempts fail, the waits double, up to 2 s. Jitter keeps many clients from reconnecting to a
 // restarted server at the same moment.
 #pragma once
@@ -14,22 +14,24 @@ namespace redlock::net {
 class Reconnect {
  public:
   static constexpr core::Millis kFirstWait{50};
-  static constexpr core::Millis kLongestWait{2000};
+  static constexpr core::Millis kMaxWait{2000};
   // Reconnect at once only if the lost connection lasted this long. Otherwise a server that accepts
   // connections and closes them at once would cause a busy loop.
-  static constexpr core::Millis kGoodLife{1000};
+  static constexpr core::Millis kGoodTtl{1000};
 
   // Returns how long the next handshake may take, once the server has accepted the connection. No call waits
   // for it. After a failure of the network, the server may be busy for seconds with the TLS handshakes of
   // many clients. To give up and to begin again would only add to that.
-  [[nodiscard]] core::Millis patience(core::Millis usual) const { return usual * (unanswered_ ? 8 : 4); }
+  [[nodiscard]] core::Millis handshake_timeout(core::Millis usual) const {
+    return usual * (unanswered_ ? 8 : 4);
+  }
   // Call this if a server accepted the connection, but did not answer the handshake in time.
   void handshake_unanswered() { unanswered_ = true; }
   void connected() { unanswered_ = false; }
 
   // Returns the shorter wait that applies if a call needs the node: half a second at most. So after a network failure,
   // clients with waiting calls reconnect first.
-  static core::Millis hurried(core::Millis wait) { return wait > kLongestWait / 4 ? wait / 4 : wait; }
+  static core::Millis hurried(core::Millis wait) { return wait > kMaxWait / 4 ? wait / 4 : wait; }
 
   // Call this if an attempt failed, or if the server broke the protocol.
   core::Millis after_failure(std::uint64_t jitter) {
@@ -39,7 +41,7 @@ class Reconnect {
 
   // Call this if an established connection was lost.
   core::Millis after_loss(core::Micros lived, std::uint64_t jitter) {
-    if (lived >= kGoodLife) failures_ = 0;
+    if (lived >= kGoodTtl) failures_ = 0;
     return wait(jitter);
   }
 
@@ -47,7 +49,7 @@ class Reconnect {
   core::Millis wait(std::uint64_t jitter) {
     const int failures = failures_++;
     if (failures == 0) return core::Millis{0};
-    const auto full = std::min(kFirstWait * (std::int64_t{1} << std::min(failures - 1, 10)), kLongestWait);
+    const auto full = std::min(kFirstWait * (std::int64_t{1} << std::min(failures - 1, 10)), kMaxWait);
     const auto half = full.count() / 2;  // the wait is random, between half of `full` and all of it
     return core::Millis{half + static_cast<std::int64_t>(jitter % static_cast<std::uint64_t>(half + 1))};
   }

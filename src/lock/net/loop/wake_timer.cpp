@@ -25,7 +25,7 @@ void WakeTimer::arm() {
   auto* handle = reinterpret_cast<uv_handle_t*>(&timer_);
   if (uv_is_closing(handle) != 0) return;
   const core::Micros left = std::clamp<core::Micros>(core::remaining(*at_, read_clocks()), core::Micros{0},
-                                                     core::Micros{kLongestBlind});
+                                                     core::Micros{kMaxBlind});
   const core::Micros target = transport_clock() + left;
   if (uv_is_active(handle) != 0 && armed_for_ <= target) return;
   armed_for_ = target;

@@ -27,7 +27,7 @@ class WakeTimer {
  private:
   // The longest delay of the libuv timer. It is short, because the timer does not notice a suspension: a
   // lease may be over long before the timer fires.
-  static constexpr core::Millis kLongestBlind{250};
+  static constexpr core::Millis kMaxBlind{250};
 
   void arm();
   void on_timer();

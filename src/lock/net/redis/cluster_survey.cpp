@@ -135,11 +135,11 @@ bool ClusterSurvey::is_usable() const {
 }
 
 std::string ClusterSurvey::failed_witnesses() const {
-  constexpr int kMostNamed = 3;
+  constexpr int kMaxNamed = 3;
   std::string text;
   int failed = 0;
   const auto add = [&](const NodeUrl::Endpoint& address, const std::string& why) {
-    if (++failed <= kMostNamed) text += (failed == 1 ? "" : "; ") + address.label() + ": " + why;
+    if (++failed <= kMaxNamed) text += (failed == 1 ? "" : "; ") + address.label() + ": " + why;
   };
   for (const auto& witness : witnesses_) {
     if (witness->failure) add(witness->address, witness->failure->text);
@@ -147,7 +147,7 @@ std::string ClusterSurvey::failed_witnesses() const {
       add(witness->address, "it belongs to another cluster");
   }
   for (const auto& address : members_.skipped()) add(address, "the cluster reports it as failed");
-  return failed > kMostNamed ? text + "; and " + std::to_string(failed - kMostNamed) + " more" : text;
+  return failed > kMaxNamed ? text + "; and " + std::to_string(failed - kMaxNamed) + " more" : text;
 }
 
 bool ClusterSurvey::is_complete() const {

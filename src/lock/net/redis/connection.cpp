@@ -191,7 +191,7 @@ void Connection::write(std::string& out) {
   stream_->write(tagged_);
 }
 
-// ---- life ------------------------------------------------------------------------------------------------
+// ---- TTL ------------------------------------------------------------------------------------------------
 
 // Makes the timer fire at `at` or earlier. Does nothing if `at` is empty.
 void Connection::arm(std::optional<Micros> at) {

@@ -46,7 +46,7 @@ void Connection::on_dialed(Dialed dialed) {
   // Calls wait for the first attempt, so it keeps the connect timeout. Later handshakes may take longer.
   if (tried_)
     attempt_limit_ =
-        std::max(attempt_limit_, transport_clock() + reconnect_.patience(shared_.connect_timeout));
+        std::max(attempt_limit_, transport_clock() + reconnect_.handshake_timeout(shared_.connect_timeout));
   stream_->on_drained([this] { shared_.iteration_end->request(); });
   stream_->read([this](std::string_view bytes) { on_bytes(bytes); },
                 [this](int status) { on_ended(status); });
@@ -128,7 +128,7 @@ void Connection::on_ready() {
 }
 
 void Connection::renew_login() {
-  if (state_ == State::up) login_.renew(pipeline_, reconnect_.patience(shared_.connect_timeout));
+  if (state_ == State::up) login_.renew(pipeline_, reconnect_.handshake_timeout(shared_.connect_timeout));
 }
 
 }  // namespace redlock::net

@@ -33,7 +33,7 @@ struct Pending {
   };
 
   Kind kind = Kind::request;
-  bool by_text = false;
+  bool full_script = false;
   bool timed_out = false;
   int replies = 1;
   std::size_t batch = 1;  // how many requests, starting with this one, share one command and its reply

@@ -58,9 +58,9 @@ void Pipeline::push(const client::RequestTag& tag, const core::Request& request,
 // send only the hash. If somebody has deleted the server's scripts, it replies NOSCRIPT, and send_again() repeats the request.
 void Pipeline::encode(Pending& pending, std::string_view key) {
   const redis::Script* script = redis::script_of(pending.request);
-  pending.by_text = script != nullptr && !note_script(script);
+  pending.full_script = script != nullptr && !note_script(script);
   pending.begin = out_.size();
-  encoder_.append(pending.request, key, pending.by_text, out_);
+  encoder_.append(pending.request, key, pending.full_script, out_);
   pending.end = out_.size();
 }
 
@@ -71,8 +71,8 @@ void Pipeline::end_batch() {
   if (first.batch == 1) {
     encode(first, first.key);
   } else {
-    first.by_text = !note_script(&redis::release_batch_script());
-    batch_.append(first.by_text, out_);
+    first.full_script = !note_script(&redis::release_batch_script());
+    batch_.append(first.full_script, out_);
   }
   batch_.clear();
 }
@@ -92,7 +92,7 @@ void Pipeline::withdraw(const NodeLink::RequestFilter& remove) {
     REDLOCK_ASSERT(core::batchable(pending.request) == nullptr);
     kept.append(out_, from, pending.begin - from);
     from = pending.end;
-    if (pending.by_text) std::erase(known_, redis::script_of(pending.request));
+    if (pending.full_script) std::erase(known_, redis::script_of(pending.request));
     --unsent_;
   }
   out_.replace(0, from, kept);
@@ -103,7 +103,7 @@ void Pipeline::push_raw(std::string_view resp, int replies, Micros timeout, std:
   end_batch();
   Pending& pending = pending_.push_back();
   pending.kind = Pending::Kind::raw;
-  pending.by_text = pending.timed_out = false;
+  pending.full_script = pending.timed_out = false;
   pending.replies = replies;
   pending.sent = Micros{0};
   pending.timeout = timeout;
@@ -116,7 +116,7 @@ void Pipeline::push_silent(std::string_view resp) {
   end_batch();
   Pending& pending = pending_.push_back();
   pending.kind = Pending::Kind::silent;
-  pending.by_text = false;
+  pending.full_script = false;
   pending.timed_out = true;  // so that expire() ignores it: nobody waits for the reply
   pending.replies = 1;
   pending.sent = Micros{0};
@@ -131,7 +131,7 @@ void Pipeline::note_vote(Micros timeout_cap) {
 void Pipeline::push_check() {
   Pending& pending = pending_.push_back();
   pending.kind = Pending::Kind::check;
-  pending.by_text = pending.timed_out = false;
+  pending.full_script = pending.timed_out = false;
   pending.sent = Micros{0};
   pending.timeout = *std::exchange(vote_cap_, std::nullopt);
   pending.asked = read_clocks();
@@ -160,7 +160,7 @@ void Pipeline::sent(Micros now) {
 
 // A request must not be sent again if its token was released in the meantime: it would be executed after the
 // release. An extension, for instance, would set the released key again.
-bool Pipeline::is_released_behind(std::size_t place) {
+bool Pipeline::is_released_later(std::size_t place) {
   const core::Request& request = pending_[place].request;
   if (core::is_cleanup(request)) return false;
   for (std::size_t i = place + 1; i < pending_.size(); ++i) {
@@ -183,12 +183,12 @@ bool Pipeline::note_script(const redis::Script* script) {
 //
 // An acquire consists of a SET and the script for the fencing counter. The server has executed the SET, so
 // only the script is sent again.
-void Pipeline::send_again(bool by_text) {
+void Pipeline::send_again(bool full_script) {
   end_batch();
   Pending again;
   std::swap(again, pending_.front());
   pop();
-  again.by_text = by_text;
+  again.full_script = full_script;
   again.batch = 1;
   if (core::is_vote(again.request)) note_vote(again.timeout);
   if (const auto* acquire = std::get_if<core::AcquireRequest>(&again.request)) {
@@ -198,13 +198,13 @@ void Pipeline::send_again(bool by_text) {
   Pending& back = pending_.push_back();
   std::swap(back, again);
   ++unsent_;
-  encoder_.append(back.request, back.key, by_text, out_);
+  encoder_.append(back.request, back.key, full_script, out_);
 }
 
 // Measures one round trip for each write. Requests that were written together have the same send time, so
 // only the first of them counts.
 void Pipeline::sample(const Pending& answered, Micros now) {
-  if (answered.by_text || answered.sent == last_sampled_) return;
+  if (answered.full_script || answered.sent == last_sampled_) return;
   last_sampled_ = answered.sent;
   rtt_.sample(now - answered.sent);
 }

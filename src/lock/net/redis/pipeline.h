@@ -134,9 +134,9 @@ class Pipeline {
   [[nodiscard]] std::optional<core::Verification> read_check();
   void expire_votes();
   void finish_raw(core::Micros now);
-  void send_again(bool by_text);
+  void send_again(bool full_script);
   // Returns whether a later request removes the token of the request at index `place` of pending_.
-  [[nodiscard]] bool is_released_behind(std::size_t place);
+  [[nodiscard]] bool is_released_later(std::size_t place);
   // Returns whether this connection has sent the script's text before. Records that it has from now on.
   [[nodiscard]] bool note_script(const redis::Script* script);
   void sample(const Pending& answered, core::Micros now);

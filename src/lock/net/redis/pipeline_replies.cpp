@@ -54,7 +54,7 @@ void Pipeline::finish_request(Micros now) {
     problem_ = answer.text.empty() ? "unexpected reply type" : answer.text;
     return;
   }
-  if (answer.no_script && !front.by_text && !is_released_behind(0)) return send_again(true);
+  if (answer.no_script && !front.full_script && !is_released_later(0)) return send_again(true);
   sample(front, now);
   const client::RequestTag tag = front.tag;
   const bool waits =

@@ -24,10 +24,10 @@ Probe::Probe(HostContext& shared, const NodeUrl& url, std::function<void()> move
 
 Probe::~Probe() = default;
 
-void Probe::ask(const NodeUrl& server, core::Micros limit, core::Millis patience, Done done) {
+void Probe::ask(const NodeUrl& server, core::Micros limit, core::Millis handshake_timeout, Done done) {
   cancel();
   limit_ = limit;
-  patience_ = patience;
+  handshake_timeout_ = handshake_timeout;
   host_ = server.host;
   done_ = std::move(done);
   dialer_.aim_at(server);
@@ -37,7 +37,7 @@ void Probe::ask(const NodeUrl& server, core::Micros limit, core::Millis patience
 void Probe::on_dialed(Dialed dialed) {
   if (!dialed.stream) return finish(false);
   stream_ = std::move(dialed.stream);
-  limit_ = std::max(limit_, transport_clock() + patience_);
+  limit_ = std::max(limit_, transport_clock() + handshake_timeout_);
   dialogue_ = std::make_unique<Dialogue>(url_);
   if (url_.tls) {
     const auto context = shared_.tls.current();

@@ -29,9 +29,9 @@ class Probe {
   ~Probe();
 
   // Probes `server`. It must accept the connection by `limit`, a time of transport_clock(), and may then take
-  // `patience` for the handshake. Calls `done` once, perhaps before ask() returns, but not after cancel(). The owner
+  // `handshake_timeout` for the handshake. Calls `done` once, perhaps before ask() returns, but not after cancel(). The owner
   // must call expire() at deadline().
-  void ask(const NodeUrl& server, core::Micros limit, core::Millis patience, Done done);
+  void ask(const NodeUrl& server, core::Micros limit, core::Millis handshake_timeout, Done done);
   // Sets the credentials for later probes, if a provider gives them.
   void use_login(Login login) { login_ = std::move(login); }
   [[nodiscard]] bool is_asking() const { return static_cast<bool>(done_); }
@@ -53,7 +53,7 @@ class Probe {
   Login login_;
   std::string host_;
   core::Micros limit_{0};
-  core::Millis patience_{0};
+  core::Millis handshake_timeout_{0};
   Done done_;
   std::unique_ptr<Dialogue> dialogue_;
   StreamPtr stream_;

@@ -183,12 +183,13 @@ void RedisNode::read_clock() {
   });
 }
 
-void RedisNode::mend(const core::GuardOrder& order) {
+void RedisNode::repair(const core::GuardOrder& order) {
   std::string resp;
-  redis::append_mend(resp, order);
+  redis::append_repair(resp, order);
   raw(resp, 1, core::Guard::kVerifyEvery, [this](const RawAnswer& answer) {
-    const auto result = answer.cause == Cause::none ? redis::read_mend(answer.values.front()) : std::nullopt;
-    events_.mended(result.value_or(core::MendResult::failed));
+    const auto result =
+        answer.cause == Cause::none ? redis::read_repair(answer.values.front()) : std::nullopt;
+    events_.repaired(result.value_or(core::RepairResult::failed));
   });
 }
 
@@ -221,8 +222,8 @@ void RedisNode::listen(const std::string& channel, const std::function<void(std:
 
 // Drops the notice if the node is behind, so that notices never take the room of requests for locks.
 void RedisNode::announce(std::string_view notice) {
-  constexpr int kMostUnanswered = 4096;
-  if (unanswered_notices_ == kMostUnanswered) return;
+  constexpr int kMaxUnanswered = 4096;
+  if (unanswered_notices_ == kMaxUnanswered) return;
   ++unanswered_notices_;
   std::string resp;
   redis::append_command(resp, {"PUBLISH", notice_channel_, notice});

@@ -26,7 +26,7 @@ constexpr int kReadsPerIteration = 16;
 
 // The limit of unsent bytes. The requests of a client never need so many. But a hostile server could request
 // new TLS keys without end, and never read the client's answers. These would use up the memory.
-constexpr std::size_t kMostWaiting = 96U << 20;
+constexpr std::size_t kMaxWaiting = 96U << 20;
 
 // Buffers up to this size keep their memory for the next write. Larger ones are left from a burst, such as
 // thousands of leases extended at once, and are freed.
@@ -211,7 +211,7 @@ void Stream::on_wire(std::string_view wire) {
 void Stream::send_wire() {
   tls_->take_wire(busy() ? rest_ : wire_);
   if (!wire_.empty()) return transmit(wire_);
-  if (rest_.size() > kMostWaiting) write_error_ = UV_ENOBUFS;
+  if (rest_.size() > kMaxWaiting) write_error_ = UV_ENOBUFS;
 }
 
 // Returns how many bytes the kernel accepted. Stores an error in write_error_.

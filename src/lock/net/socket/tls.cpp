@@ -22,7 +22,7 @@ namespace {
 // How often in a row the server may request new TLS keys without sending data. A healthy server needs new
 // keys once in millions of records. Each change costs the client more than the server, so a hostile one could
 // keep the client busy.
-constexpr int kMostKeyUpdates = 32;
+constexpr int kMaxKeyUpdates = 32;
 
 bool is_address(const std::string& host) {
   std::array<unsigned char, sizeof(in6_addr)> bytes{};
@@ -108,12 +108,12 @@ std::optional<std::chrono::sys_seconds> Tls::certificate_expiry() const {
 // Handles a reply that is not TLS. A server with too many clients may send an error message before any
 // handshake. Any other text means that the port does not use TLS.
 void Tls::on_clear_text(std::string_view text) {
-  constexpr std::size_t kMostChars = 512;
-  in_clear_.append(text.substr(0, kMostChars));
+  constexpr std::size_t kMaxChars = 512;
+  in_clear_.append(text.substr(0, kMaxChars));
   const bool full = redis::cause_of_error(in_clear_) == Cause::max_clients;
   if (full) cause_ = Cause::max_clients;
   const bool may_go_on =
-      in_clear_[0] == '-' && in_clear_.size() < kMostChars && in_clear_.find('\n') == std::string::npos;
+      in_clear_[0] == '-' && in_clear_.size() < kMaxChars && in_clear_.find('\n') == std::string::npos;
   if (may_go_on) return;
   state_ = State::failed;
   problem_ = full ? redis::clean_text(std::string_view(in_clear_).substr(1))
@@ -146,7 +146,7 @@ std::string_view Tls::read(char* buffer, std::size_t size) {
   ERR_clear_error();
   std::size_t got = 0;
   const int result = SSL_read_ex(ssl_, buffer, size, &got);
-  if (key_updates_ > kMostKeyUpdates) {
+  if (key_updates_ > kMaxKeyUpdates) {
     state_ = State::failed;
     problem_ = "the server requested too many TLS key updates";
     return {};

@@ -9,7 +9,7 @@
 namespace redlock::redis {
 namespace {
 
-constexpr std::size_t kMostMasters = 1000;  // the most that Redis recommends
+constexpr std::size_t kMaxMasters = 1000;  // the most that Redis recommends
 
 std::string_view take_until(std::string_view& text, char end) {
   const std::string_view first = text.substr(0, text.find(end));
@@ -69,7 +69,7 @@ std::optional<ClusterView> read_cluster_view(std::string_view text) {
     if (has_flag(flags, "myself")) view.self = member.id;
     view.members.push_back(member.id);
     if (has_flag(flags, "master") && !member.slots.empty()) view.masters.push_back(std::move(member));
-    if (view.masters.size() > kMostMasters) return std::nullopt;
+    if (view.masters.size() > kMaxMasters) return std::nullopt;
   }
   std::ranges::sort(view.members);
   return view.self.known() ? std::optional(std::move(view)) : std::nullopt;

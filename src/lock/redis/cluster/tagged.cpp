@@ -40,7 +40,7 @@ struct SlotScript {
 };
 
 // Returns null for a hash or text of no script. Like the scripts, these objects are never destroyed.
-const Script* slot_script(std::string_view word, bool by_text) {
+const Script* slot_script(std::string_view word, bool full_script) {
   static const auto& all = *new std::vector<const SlotScript*>([] {
     std::vector<const SlotScript*> made;
     for (const auto script :
@@ -48,14 +48,14 @@ const Script* slot_script(std::string_view word, bool by_text) {
           extend_fenced_script, enter_script,         value_write_script, value_release_script,
           value_read_script,    value_overdue_script, value_index_script, raise_script,
           join_script,          extend_share_script,  keep_script,        look_script,
-          take_over_script,     trim_script,          mend_script,        voters_script,
+          take_over_script,     trim_script,          repair_script,      voters_script,
           release_batch_script})
       made.push_back(new SlotScript(script()));
     return made;
   }());
   for (const SlotScript* one : all)
-    if (word == (by_text ? one->plain.text() : one->plain.sha1())) return &one->tagged;
-  REDLOCK_ASSERT(!by_text);  // a script is missing above
+    if (word == (full_script ? one->plain.text() : one->plain.sha1())) return &one->tagged;
+  REDLOCK_ASSERT(!full_script);  // a script is missing above
   return nullptr;
 }
 
@@ -114,9 +114,9 @@ void Tagged::append(std::string_view original, std::string& out) {
   const std::string_view command = words_.front();
   KeyPlaces places{command, 1, 0};
   if (command == "EVAL" || command == "EVALSHA") {
-    const bool by_text = command == "EVAL";
-    if (const Script* script = slot_script(words_[1], by_text))
-      words_[1] = by_text ? script->text() : script->sha1();
+    const bool full_script = command == "EVAL";
+    if (const Script* script = slot_script(words_[1], full_script))
+      words_[1] = full_script ? script->text() : script->sha1();
     places = {command, 3, 2 + parse_number<std::size_t>(words_[2]).value_or(0)};
   } else if (command == "INFO" && words_.back() == "stats") {
     if (words_.size() == 2) words_.emplace_back("commandstats");  // a verification

@@ -29,9 +29,9 @@ Interpreted read(const core::AcquireRequest& request, const Value* values) {
   if (request.want_time_left) {
     // An error in reply to PTTL, such as a missing permission, only means that the time left is unknown.
     const Value& last = values[fenced ? 2 : 1];
-    const bool is_life = last.type == Value::Type::integer && last.integer >= -2;
-    if (!is_life && last.type != Value::Type::error) return protocol_error(last);
-    if (is_life) time_left = Millis{last.integer};
+    const bool is_ttl = last.type == Value::Type::integer && last.integer >= -2;
+    if (!is_ttl && last.type != Value::Type::error) return protocol_error(last);
+    if (is_ttl) time_left = Millis{last.integer};
   }
   const Value& first = values[0];
   if (first.type == Value::Type::error) return refused(first, false);

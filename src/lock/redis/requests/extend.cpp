@@ -32,7 +32,7 @@ const Script* script_of(const core::ExtendRequest& request) {
 void append(const core::ExtendRequest& request, const Target& to) {
   const TokenDigits token(request.token);
   const Digits ttl(request.ttl);
-  const Digits longest(request.cut_life ? core::longest_life(request.max_ttl) : core::Millis{0});
+  const Digits longest(request.trims_ttl ? core::max_key_lifetime(request.max_ttl) : core::Millis{0});
   if (request.share != core::Share::whole) {
     append_script(to, extend_share_script(), token, ttl, flag(request.heal), longest, Digits(request.share),
                   Digits(request.fencing), Digits(request.max_ttl));

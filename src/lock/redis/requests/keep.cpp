@@ -9,7 +9,7 @@ const Script* script_of(const core::KeepRequest& /*request*/) {
 }
 
 void append(const core::KeepRequest& request, const Target& to) {
-  append_script(to, keep_script(), TokenDigits(request.token), Digits(request.life));
+  append_script(to, keep_script(), TokenDigits(request.token), Digits(request.ttl));
 }
 
 Interpreted read(const core::KeepRequest& /*request*/, const Value* values) {

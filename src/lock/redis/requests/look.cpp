@@ -23,12 +23,12 @@ Interpreted read(const core::LookRequest& /*request*/, const Value* values) {
   const auto& items = value.items;
   const bool fits = value.type == Value::Type::array && items.size() == 2 &&
                     items[0].type == Value::Type::integer && items[1].type == Value::Type::integer &&
-                    items[0].integer >= 0 && items[0].integer <= core::kMostFencing && items[1].integer >= 0;
+                    items[0].integer >= 0 && items[0].integer <= core::kMaxFencing && items[1].integer >= 0;
   if (!fits) return protocol_error(value);
   auto result = plain(core::ReplyKind::granted);
   result.reply.arrival = items[0].integer;
-  constexpr auto kMost = std::numeric_limits<std::uint16_t>::max();
-  result.reply.rank = static_cast<std::uint16_t>(std::min<std::int64_t>(items[1].integer, kMost));
+  constexpr auto kMax = std::numeric_limits<std::uint16_t>::max();
+  result.reply.rank = static_cast<std::uint16_t>(std::min<std::int64_t>(items[1].integer, kMax));
   return result;
 }
 

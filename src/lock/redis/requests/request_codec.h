@@ -17,21 +17,21 @@ namespace redlock::redis {
 struct Target {
   std::string& out;
   std::string_view key;
-  bool by_text = false;  // true: send scripts in full by EVAL; false: by hash, by EVALSHA
+  bool full_script = false;  // true: send scripts in full by EVAL; false: by hash, by EVALSHA
 };
 
 // Appends EVAL or EVALSHA with the lock's key and then `words`.
 template <class... Words>
 void append_script(const Target& to, const Script& script, const Words&... words) {
-  append_words(to.out, std::string_view(to.by_text ? "EVAL" : "EVALSHA"),
-               to.by_text ? script.text() : script.sha1(), std::string_view("1"), to.key, words...);
+  append_words(to.out, std::string_view(to.full_script ? "EVAL" : "EVALSHA"),
+               to.full_script ? script.text() : script.sha1(), std::string_view("1"), to.key, words...);
 }
 
 // Appends EVAL or EVALSHA with two keys, the lock and its fencing counter, and then `words`.
 template <class... Words>
 void append_fencing_script(const Target& to, const Script& script, const Words&... words) {
-  append_words(to.out, std::string_view(to.by_text ? "EVAL" : "EVALSHA"),
-               to.by_text ? script.text() : script.sha1(), std::string_view("2"), to.key,
+  append_words(to.out, std::string_view(to.full_script ? "EVAL" : "EVALSHA"),
+               to.full_script ? script.text() : script.sha1(), std::string_view("2"), to.key,
                Joined{kFencePrefix, to.key}, words...);
 }
 

@@ -34,8 +34,8 @@ void append(const core::ValueRequest& request, const Target& to) {
   const Script& script = *script_of(request);
   const TokenDigits token(request.token);
   const std::string version = core::version_text(request.version);
-  const Digits stay(core::longest_life(request.max_ttl));
-  const Target any_lock{to.out, kAgentKey, to.by_text};
+  const Digits stay(core::max_key_lifetime(request.max_ttl));
+  const Target any_lock{to.out, kAgentKey, to.full_script};
   switch (request.step) {
     case ValueStep::read:
       return append_script(to, script, request.token == Token{} ? Text() : Text(token), Text(), stay);
@@ -70,9 +70,9 @@ Interpreted read(const core::ValueRequest& /*request*/, const Value* values) {
   if (value.type == Value::Type::error) return refused(value, true);
   const auto& items = value.items;
   if (value.type != Value::Type::array || items.size() < 3 || items.size() > 4) return protocol_error(value);
-  constexpr std::int64_t kMostMillis = 9'999'999'999'999;
+  constexpr std::int64_t kMaxMillis = 9'999'999'999'999;
   for (std::size_t i = 0; i < 3; ++i)
-    if (items[i].type != Value::Type::integer || items[i].integer < -2 || items[i].integer > kMostMillis)
+    if (items[i].type != Value::Type::integer || items[i].integer < -2 || items[i].integer > kMaxMillis)
       return protocol_error(value);
   const std::int64_t code = items[0].integer;
   const bool has_text = items.size() == 4 && items[3].type == Value::Type::bulk;

@@ -40,7 +40,7 @@ TEST_F(GuardClockTest, ClocksSteppedBackDoNotKeepALockForAnHour) {
 }
 
 // The clocks are set back, so the keys live far too long. Their holder is gone, so a waiter must shorten
-// their life.
+// their TTL.
 TEST_F(GuardClockTest, AWaiterCutsTheKeysOfAnAbandonedLock) {
   auto locks = manager(options());
   wait_until_ready(locks);

@@ -22,8 +22,8 @@ class RecordingHost final : public Host {
   core::Instant now() override { return time; }
   void verify(core::Node node) override { record("verify", node); }
   void read_clock(core::Node node) override { record("clock", node); }
-  void mend(core::Node node, const core::GuardOrder& sent) override {
-    record("mend", node);
+  void repair(core::Node node, const core::GuardOrder& sent) override {
+    record("repair", node);
     order = sent;
   }
   void write_voters(core::Node node, const core::Voters::Write& sent) override {
@@ -57,7 +57,7 @@ class NodeGuardTest : public testing::Test {
  protected:
   using Node = core::Node;
   using Place = std::optional<std::size_t>;
-  static constexpr core::Millis kLongestLife = 30302ms;
+  static constexpr core::Millis kMaxTtl = 30302ms;
 
   NodeGuardTest() {
     config.node_labels = {"a", "b", "c"};

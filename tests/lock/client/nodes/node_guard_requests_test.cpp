@@ -122,13 +122,13 @@ TEST_F(NodeGuardRequests, AnEmptyNodeIsMarkedOnlyAfterAMajorityWasRead) {  // I1
   verify(kA);
   EXPECT_EQ(asked(), Lines{});
   connect({kB});
-  EXPECT_EQ(asked(), Lines{"mend a"});
+  EXPECT_EQ(asked(), Lines{"repair a"});
   EXPECT_EQ(host.order.mark, (core::Mark{report(kA).server, {}, 0, config.guard.settings}));
   EXPECT_EQ(logged.size(), 1U);
   verify(kB);
   EXPECT_EQ(asked(), Lines{});
   EXPECT_FALSE(guard->has_commands());
-  guard->on_mended(kA, core::MendResult::done);
+  guard->on_repaired(kA, core::RepairResult::done);
   run_commands();
   EXPECT_EQ(asked(), Lines{"verify a"});
 }
@@ -142,7 +142,7 @@ TEST_F(NodeGuardRequests, ADeferredMarkIsDroppedOnlyIfItsOwnNodeChanges) {  // I
     connect({kB, kC});
     return asked();
   };
-  EXPECT_EQ(asked_after([&] { guard->on_node_down(kB); }), Lines{"mend a"});
+  EXPECT_EQ(asked_after([&] { guard->on_node_down(kB); }), Lines{"repair a"});
   EXPECT_EQ(asked_after([&] { guard->on_node_down(kA); }), Lines{});
   EXPECT_EQ(asked_after([&] {
               report(kA).reading.master = false;
@@ -155,7 +155,7 @@ TEST_F(NodeGuardRequests, ARestartedNodeSettlesAtOnceAndGetsOneOrderAtATime) {
   report(kA).server = {2, 2};
   connect({kA});
   verify(kA);
-  EXPECT_EQ(asked(), Lines{"mend a"});
+  EXPECT_EQ(asked(), Lines{"repair a"});
 }
 
 TEST_F(NodeGuardRequests, AnOwnerThatFiltersWritesDecidesAloneAndIsAskedAgain) {
@@ -170,7 +170,7 @@ TEST_F(NodeGuardRequests, AnOwnerThatFiltersWritesDecidesAloneAndIsAskedAgain) {
   EXPECT_EQ(asked(), Lines{});
   allowed = true;
   verify(kA);
-  EXPECT_EQ(asked(), Lines{"mend a"});
+  EXPECT_EQ(asked(), Lines{"repair a"});
   connect({kB});
   EXPECT_EQ(verdicts, (std::vector{Cause::settling, Cause::settling, Cause::none}));
 }
@@ -181,7 +181,7 @@ TEST_F(NodeGuardRequests, AnEndlessSettlingIsShortenedOnlyForANodeThatIsKnownToB
     settle(kC, 10000h);
     change();
     connect(reached);
-    return std::ranges::count(asked(), "mend c") > 0;
+    return std::ranges::count(asked(), "repair c") > 0;
   };
   EXPECT_TRUE(shortens({kA, kC}, [] {}));
   EXPECT_EQ(host.order.why, core::Why::endless);
@@ -199,7 +199,7 @@ TEST_F(NodeGuardRequests, AForeignMarkIsVerifiedAndThenRepairedIfTheOtherNodesVo
     vote(kC);
     EXPECT_EQ(asked(), Lines{"verify c"});
     verify(kC);
-    EXPECT_EQ(asked(), others_vote ? Lines{"mend c"} : Lines{});
+    EXPECT_EQ(asked(), others_vote ? Lines{"repair c"} : Lines{});
     EXPECT_EQ(host.order.why, core::Why::repair);
   }
 }
@@ -212,8 +212,8 @@ TEST_F(NodeGuardRequests, CallsWaitForARepairUntilItFailsOrTheOtherNodesStopVoti
     change();
     return guard->undecided();
   };
-  EXPECT_TRUE(waits_after([&] { guard->on_mended(kC, core::MendResult::done); }));
-  EXPECT_FALSE(waits_after([&] { guard->on_mended(kC, core::MendResult::failed); }));
+  EXPECT_TRUE(waits_after([&] { guard->on_repaired(kC, core::RepairResult::done); }));
+  EXPECT_FALSE(waits_after([&] { guard->on_repaired(kC, core::RepairResult::failed); }));
   EXPECT_TRUE(waits_after([&] { vote(kB); }));
   EXPECT_TRUE(waits_after([&] {
     report(kC).reading.mark.settings.max_ttl = 1s;
@@ -286,9 +286,9 @@ TEST_F(NodeGuardRequests, OnlyACountedRefusalThatOutlastsEveryLeaseIsTrimmed) { 
     guard->trim(kB, "key", reply);
     return asked() == Lines{"trim key to 30s on b"};
   };
-  const core::Millis too_long = kLongestLife + 1ms;
+  const core::Millis too_long = kMaxTtl + 1ms;
   EXPECT_TRUE(trims(core::test::held(too_long)));
-  EXPECT_FALSE(trims(core::test::held(kLongestLife)));
+  EXPECT_FALSE(trims(core::test::held(kMaxTtl)));
   EXPECT_FALSE(trims({.kind = core::ReplyKind::held, .time_left = too_long, .counted = false}));
   EXPECT_FALSE(trims({.kind = core::ReplyKind::granted, .time_left = too_long}));
   config.guard.on = false;

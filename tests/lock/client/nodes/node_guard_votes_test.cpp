@@ -136,9 +136,9 @@ TEST_F(NodeGuardVotes, AnUnlistedNodeIsReportedAsSettlingUnlessThatNeverEnds) { 
   EXPECT_EQ(vote(kC), uncounted(Cause::not_listed));
   EXPECT_FALSE(guard->votes(kC, reading(kC)));
   EXPECT_TRUE(guard->votes(kA, reading(kA)));
-  settle(kC, 10 * kLongestLife);
-  EXPECT_EQ(vote(kC), uncounted(Cause::settling, 10 * kLongestLife));
-  settle(kC, 10 * kLongestLife + 1ms);
+  settle(kC, 10 * kMaxTtl);
+  EXPECT_EQ(vote(kC), uncounted(Cause::settling, 10 * kMaxTtl));
+  settle(kC, 10 * kMaxTtl + 1ms);
   EXPECT_EQ(vote(kC), uncounted(Cause::not_listed));
 }
 
@@ -149,7 +149,7 @@ TEST_F(NodeGuardVotes, AForeignMarkRefusesNewLocksButNotExtensions) {  // I3
   EXPECT_EQ(hand_over(kA), uncounted(Cause::mismatch));
   EXPECT_FALSE(guard->votes(kA, reading(kA)));
   EXPECT_EQ(vote(kA, true), counts);
-  EXPECT_EQ(vote(kC, true), uncounted(Cause::settling, kLongestLife));
+  EXPECT_EQ(vote(kC, true), uncounted(Cause::settling, kMaxTtl));
   EXPECT_EQ(guard->withheld(kA), std::nullopt);
   EXPECT_EQ(guard->withheld(kC),
             (core::Reply{.cause = Cause::mismatch, .nothing_sent = true, .counted = false}));
@@ -163,13 +163,13 @@ TEST_F(NodeGuardVotes, ANodeWithAForeignMarkNeverVotesWhileOthersDo) {  // I3
   mark_foreign(kC, true);
   verify(kC);
   EXPECT_TRUE(guard->undecided()) << "calls wait for the repair";
-  EXPECT_EQ(guard->check_vote(kC, counts), uncounted(Cause::settling, kLongestLife));
-  EXPECT_EQ(guard->withheld(kC).value().time_left, kLongestLife);
+  EXPECT_EQ(guard->check_vote(kC, counts), uncounted(Cause::settling, kMaxTtl));
+  EXPECT_EQ(guard->withheld(kC).value().time_left, kMaxTtl);
 
   reset();
   connect();
   mark_foreign(kC, true);
-  EXPECT_EQ(hand_over(kC), uncounted(Cause::settling, kLongestLife)) << "only the message shows the mark";
+  EXPECT_EQ(hand_over(kC), uncounted(Cause::settling, kMaxTtl)) << "only the message shows the mark";
 }
 
 TEST_F(NodeGuardVotes, AnAliasHasNoVoteAndItsMarkIsIgnored) {  // S6
@@ -260,7 +260,7 @@ TEST_F(NodeGuardVotes, AWrongClockOfTheClientWithholdsRequestsAndIsLogged) {  //
       for (const Node node : {kA, kB, kC}) verify(node);
     EXPECT_EQ(std::ranges::count(asked(), "invalidate") > 0, !is_fast);
     EXPECT_EQ(guard->withheld(kA),
-              (core::Reply{core::ReplyKind::unknown, Cause::own_clock, kLongestLife, true, false}));
+              (core::Reply{core::ReplyKind::unknown, Cause::own_clock, kMaxTtl, true, false}));
     ASSERT_EQ(logged.size(), 1U);
     EXPECT_TRUE(mentions(logged[0], {is_fast ? "faster" : "slower"}));
   }

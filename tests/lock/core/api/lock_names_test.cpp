@@ -27,9 +27,9 @@ TEST(LockNames, NoneAndTooManyAreErrorsThatSayWhatIsWrong) {
   EXPECT_TRUE(mentions(distinct_names({}).error().detail, {"names", "empty"}));
   EXPECT_EQ(distinct_names({"a", ""}).error().code, ErrorCode::invalid);
   std::vector<std::string> many;
-  for (std::size_t i = 0; i < kMostNames; ++i) many.push_back(std::to_string(i));
+  for (std::size_t i = 0; i < kMaxNames; ++i) many.push_back(std::to_string(i));
   many.push_back("0");  // the same lock again does not count
-  EXPECT_EQ(distinct_names(many)->size(), kMostNames);
+  EXPECT_EQ(distinct_names(many)->size(), kMaxNames);
   many.push_back("one more");
   EXPECT_TRUE(mentions(distinct_names(many).error().detail, {"1000", "1001"}));
 }

@@ -33,7 +33,7 @@ TEST_F(GuardAlias, OnlyTheFirstAddressGetsOrders) {
   add_alias();
   nodes[0].mark_state = nodes[1].mark_state = MarkState::missing;
   verify_all();
-  EXPECT_EQ(take_commands(), "mend 0");
+  EXPECT_EQ(take_commands(), "repair 0");
 }
 
 TEST_F(GuardAlias, AnAliasNeedsAVerificationToInheritTheVote) {
@@ -85,27 +85,27 @@ TEST_F(GuardAlias, AServerThatMovedWaitsForItsLatestVotes) {
   now = now + 5s;
   visit_briefly(kA, kServer);
   guard.connected(kB, kServer, now);
-  EXPECT_EQ(guard.second_vote(kB, now), kMustSettle);
-  EXPECT_FALSE(guard.second_vote(kB, now + 10102ms));
+  EXPECT_EQ(guard.reject_duplicate_vote(kB, now), kMustSettle);
+  EXPECT_FALSE(guard.reject_duplicate_vote(kB, now + 10102ms));
 }
 
 TEST_F(GuardAlias, ItStillWaitsAfterFurtherConnectionsToEitherAddress) {
   visit_briefly(kA, kServer);
   visit_briefly(kA, {6, 6});
   for (int i = 0; i < 2; ++i) guard.connected(kB, kServer, now);
-  EXPECT_EQ(guard.second_vote(kB, now), kMustSettle);
+  EXPECT_EQ(guard.reject_duplicate_vote(kB, now), kMustSettle);
   EXPECT_TRUE(guard.aliases().empty()) << "it is no alias of itself";
 }
 
 TEST_F(GuardAlias, SecondVotesAreSuspectedWhileThereIsAnAliasOrAFormerServer) {
   guard.connected(kA, kServer, now);
-  EXPECT_FALSE(guard.suspects_second_votes());
+  EXPECT_FALSE(guard.may_have_duplicate_votes());
   guard.connected(kB, kServer, now);
-  EXPECT_TRUE(guard.suspects_second_votes());
+  EXPECT_TRUE(guard.may_have_duplicate_votes());
   for (const Node node : {kB, kA}) guard.disconnected(node, now);
-  EXPECT_TRUE(guard.suspects_second_votes());
+  EXPECT_TRUE(guard.may_have_duplicate_votes());
   guard.connected(kA, kServer, now + 10102ms);
-  EXPECT_FALSE(guard.suspects_second_votes());
+  EXPECT_FALSE(guard.may_have_duplicate_votes());
 }
 
 TEST_F(GuardAlias, WithTheGuardOffNoNodeVotesWhileTwoAreTheSameServer) {

@@ -228,7 +228,7 @@ TEST_F(GuardClockTest, ASecondStepWhileTheNodeSettlesMakesItSettleAgain) {
   // again. The loop runs until the guard gives its first order.
   const auto ordered = [&] {
     return std::any_of(commands.begin(), commands.end(),
-                       [](const auto& c) { return c.kind == GuardCommand::Kind::mend; });
+                       [](const auto& c) { return c.kind == GuardCommand::Kind::repair; });
   };
   for (int turns = 0; turns < 10 && !ordered(); ++turns) {
     now = now + 2ms;
@@ -237,12 +237,12 @@ TEST_F(GuardClockTest, ASecondStepWhileTheNodeSettlesMakesItSettleAgain) {
     for (const auto& command : given) verify(index(command.node));
   }
   ASSERT_TRUE(ordered());
-  std::erase_if(commands, [](const auto& c) { return c.kind == GuardCommand::Kind::mend; });
+  std::erase_if(commands, [](const auto& c) { return c.kind == GuardCommand::Kind::repair; });
   nodes[0].clock += 1h;
   check(0);
   now = now + 2ms;
   for (int i = 1; i < 5; ++i) verify(i);
-  guard.mended(node_at(0), MendResult::done, now, commands);
+  guard.repaired(node_at(0), RepairResult::done, now, commands);
   EXPECT_EQ(check(0).cause, Cause::settling) << "nothing settles by its key";
   pass(2s);
   EXPECT_TRUE(nodes[0].settling);

@@ -36,8 +36,8 @@ TEST(DeploymentSettings, AreShownWithTheirValues) {
 }
 
 TEST(SettleTime, RoundsTheDriftUp) {
-  EXPECT_EQ(longest_life(100ms), 103ms);
-  EXPECT_EQ(longest_life(101ms), 105ms);
+  EXPECT_EQ(max_key_lifetime(100ms), 103ms);
+  EXPECT_EQ(max_key_lifetime(101ms), 105ms);
 }
 
 TEST(InfoLines, OnlyTheMissingOnesAreNamed) {
@@ -112,7 +112,7 @@ TEST(Epochs, WrapAround) {
 
 TEST(Epochs, TheGraceOfASlotOutlastsTheWordOfAMaster) {  // C3
   EXPECT_EQ(kNamedFor, 10s);
-  EXPECT_EQ(kLeastSlotGrace, 12s);
+  EXPECT_EQ(kMinSlotGrace, 12s);
 }
 
 }  // namespace

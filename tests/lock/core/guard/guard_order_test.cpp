@@ -123,56 +123,56 @@ TEST_F(GuardOrders, ARepairReplacesOnlyTheMarkAndListThatWereRead) {  // I4
   nodes[0].mark.settings.nodes = 3;
   Verification found = verification(0);
   found.voters = "the list";
-  guard.repair(kA, found, commands);
+  guard.replace_mark(kA, found, commands);
   GuardOrder expected = order_to_settle(Why::repair);
   expected.voters = "the list";
   EXPECT_EQ(take_order(), expected);
 }
 
 TEST_F(GuardOrders, ANodeMustSettleUntilItConfirmsOurOwnOrder) {
-  for (const MendResult result :
-       {MendResult::done, MendResult::unneeded, MendResult::mismatched, MendResult::failed}) {
+  for (const RepairResult result :
+       {RepairResult::done, RepairResult::unneeded, RepairResult::mismatched, RepairResult::failed}) {
     start_over();
     evict_for_a_moment();
-    EXPECT_EQ(take_commands(), "mend 0");
+    EXPECT_EQ(take_commands(), "repair 0");
     EXPECT_EQ(guard.judge(kA, reading(0), now), kMustSettle);
-    guard.mended(kA, result, now, commands);
-    EXPECT_EQ(take_commands(), result == MendResult::failed ? "" : "verify 0");
+    guard.repaired(kA, result, now, commands);
+    EXPECT_EQ(take_commands(), result == RepairResult::failed ? "" : "verify 0");
     verify(0);
-    EXPECT_EQ(take_commands(), result == MendResult::done ? "" : "mend 0");
+    EXPECT_EQ(take_commands(), result == RepairResult::done ? "" : "repair 0");
   }
 }
 
 TEST_F(GuardOrders, ALossAfterTheOrderNeedsAnotherOrder) {
   evict_for_a_moment();
   evict_for_a_moment();
-  EXPECT_EQ(take_commands(), "mend 0") << "one at a time";
-  guard.mended(kA, MendResult::done, now, commands);
+  EXPECT_EQ(take_commands(), "repair 0") << "one at a time";
+  guard.repaired(kA, RepairResult::done, now, commands);
   verify(0);
-  EXPECT_EQ(take_commands(), "verify 0, mend 0");
+  EXPECT_EQ(take_commands(), "verify 0, repair 0");
 }
 
 TEST_F(GuardOrders, AnAnswerFromAnEarlierConnectionIsIgnored) {
   evict_for_a_moment();
   commands.clear();
   guard.connected(kA, nodes[0].run_id, now);
-  guard.mended(kA, MendResult::done, now, commands);
+  guard.repaired(kA, RepairResult::done, now, commands);
   verify(0);
-  EXPECT_EQ(take_commands(), "mend 0");
+  EXPECT_EQ(take_commands(), "repair 0");
 }
 
 TEST_F(GuardOrders, ANodeStillMustSettleAfterTheConnectionBroke) {
   evict_for_a_moment();
   commands.clear();
   guard.disconnected(kA, now);
-  guard.mended(kA, MendResult::done, now, commands);
+  guard.repaired(kA, RepairResult::done, now, commands);
   connect(0);
-  EXPECT_EQ(take_commands(), "mend 0");
+  EXPECT_EQ(take_commands(), "repair 0");
 }
 
 TEST_F(GuardOrders, ChecksSentBeforeTheConfirmationDoNotCount) {
   evict_for_a_moment();
-  guard.mended(kA, MendResult::done, now, commands);
+  guard.repaired(kA, RepairResult::done, now, commands);
   Reading found = reading(0);
   found.sent = now - 1us;
   EXPECT_EQ(guard.judge(kA, found, now), kUnverified);

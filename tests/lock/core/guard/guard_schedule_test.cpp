@@ -175,7 +175,7 @@ TEST_F(GuardSchedule, NoRestWhileAConnectedNodeMayNeedAnOrder) {  // S7
         nodes[0].evicts = true;
         nodes[0].mark_state = MarkState::missing;
         verify(0);
-        guard.mended(kA, MendResult::done, now, commands);
+        guard.repaired(kA, RepairResult::done, now, commands);
       },
   };
   for (const auto& trouble : troubles) {

@@ -36,7 +36,7 @@ TEST_F(GuardSlot, SettlingBeginsOnlyWhenNoFormerOwnerHasAMajority) {  // C3
   nodes[0].mark_state = MarkState::missing;
   nodes[0].sole_age = 10s + 1us;
   verify(0);
-  guard.repair(kA, verification(0), commands);
+  guard.replace_mark(kA, verification(0), commands);
   EXPECT_EQ(take_commands(), "");
   EXPECT_EQ(check(0), kNoOwner);
   nodes[0].sole_age = 10s;

@@ -191,7 +191,7 @@ TEST_F(GuardTest, AServerVotesThroughOneAddressUntilItsOldVotesAreOver) {  // S6
   EXPECT_EQ(check(1).cause, Cause::settling);
   EXPECT_GT(check(1).time_left, kMaxTtl - 1s);
   EXPECT_EQ(check(2), kCounts);
-  pass(longest_life(kMaxTtl) - 1s);
+  pass(max_key_lifetime(kMaxTtl) - 1s);
   EXPECT_EQ(check(1).cause, Cause::settling);
   pass(2s);
   EXPECT_EQ(check(1), kCounts);
@@ -259,7 +259,7 @@ TEST_F(GuardTest, AnOrderThatFailedIsRepeated) {
   connect(0);
   ASSERT_EQ(commands.size(), 1U);
   commands.clear();
-  guard.mended(node_at(0), MendResult::failed, now, commands);
+  guard.repaired(node_at(0), RepairResult::failed, now, commands);
   EXPECT_TRUE(commands.empty()) << "not in a loop";
   now = now + Guard::kVerifyEvery;
   guard.on_wake(now, in_use, commands);

@@ -254,8 +254,8 @@ TEST_F(MarksTest, OnlyTheSameListSharesOurMajorities) {
 }
 
 TEST_F(MarksTest, HealingWaitsForTheStrayClientsMaxTtl) {  // I5
-  EXPECT_EQ(wait_before_healing(stray(1, 1s, false), kSettings, &list), longest_life(1s));
-  EXPECT_EQ(wait_before_healing(stray(5, 1h, true), kSettings, &list), longest_life(1h));
+  EXPECT_EQ(wait_before_healing(stray(1, 1s, false), kSettings, &list), max_key_lifetime(1s));
+  EXPECT_EQ(wait_before_healing(stray(5, 1h, true), kSettings, &list), max_key_lifetime(1h));
   EXPECT_EQ(wait_before_healing(stray(5, 1s, true), kSettings, &list), 0ms);
 }
 

@@ -110,8 +110,8 @@ TEST_F(HeldLeaseTest, RepliesOfOtherTokensAndOfUnknownRoundsAreNoVotes) {
 TEST_F(HeldLeaseTest, OnlyTheReplyToTheCurrentExtensionRenewsAVote) {
   claim.queued = true;
   Actions sent;
-  claim.wait = QueueWait({.nodes = 3, .key_life = 20s}, claim.token, kNoFencing, NodeSet{}, claim.first,
-                         at(0us), sent);
+  claim.wait =
+      QueueWait({.nodes = 3, .key_ttl = 20s}, claim.token, kNoFencing, NodeSet{}, claim.first, at(0us), sent);
   claim.wait->on_wake(at(2s), sent);
   claim.last = claim.wait->last_round();
   ASSERT_EQ(claim.last, Round{3});
@@ -138,7 +138,7 @@ TEST_F(HeldLeaseTest, AnAdoptionRenewsNoVote) {
 TEST_F(HeldLeaseTest, AKeyThatIsHandedOverLateCountsFromItsHeartbeat) {
   claim.queued = true;
   Actions sent;
-  claim.wait = QueueWait({.nodes = 3, .key_life = 4s}, claim.token, kNoFencing, NodeSet{}, claim.first,
+  claim.wait = QueueWait({.nodes = 3, .key_ttl = 4s}, claim.token, kNoFencing, NodeSet{}, claim.first,
                          at(100us), sent);
   hold();
   const auto hand_over = [&](Token to, unsigned heartbeat) {

@@ -339,7 +339,7 @@ TEST_F(ReleaseTest, RepliesOfOtherRoundsChangeNothing) {
 
 // ---- `min_hold`: after an early release, the keys stay until the minimum hold is over
 
-TEST_F(ReleaseTest, SetsTheKeysLifeToTheRestOfTheMinimumHold) {
+TEST_F(ReleaseTest, SetsTheKeysTtlToTheRestOfTheMinimumHold) {
   machine =
       Release(3, test::token(9), HandOver::ours_or_free, 1s, write_set_of(3, {}), at(10ms), out, at(700ms));
   EXPECT_EQ(test::take(out), (test::Lines{"send {0,1,2} round=1 keep token=9 ttl=690ms"}));
@@ -348,7 +348,7 @@ TEST_F(ReleaseTest, SetsTheKeysLifeToTheRestOfTheMinimumHold) {
 }
 
 // If a lease is released before `min_hold` is over, the client does not delete the key. It shortens the key's
-// life to the rest of `min_hold`. The server may still execute an old extension afterwards, which makes the
+// TTL to the rest of `min_hold`. The server may still execute an old extension afterwards, which makes the
 // key live longer. So the client repeats its request, and deletes the key after `min_hold`.
 TEST_F(ReleaseTest, RepeatsTheMinimumHoldAndDeletesTheKeyAfterIt) {
   machine = Release(1, test::token(9), HandOver::ours_or_free, 1s, write_set_of(1, {test::disconnected()}),

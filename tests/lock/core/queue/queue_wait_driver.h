@@ -9,7 +9,7 @@
 
 namespace redlock::core::test {
 
-inline constexpr Millis kKeyLife{4000};
+inline constexpr Millis kKeyTtl{4000};
 
 // A node's answer to a heartbeat. `holder` has the key on this node, and `rank` clients are before this one
 // in the queue. With `after`, the holder is a client that had entered the queue before this one.
@@ -33,8 +33,8 @@ inline Reply free_key(Arrival arrival) {
 
 // A client that waits on n nodes. It sends its first heartbeat at time 0, as round 3 and with token 7.
 struct WaitDriver {
-  explicit WaitDriver(int n, bool fenced = false, Arrival arrival = kNoArrival, Millis key_life = kKeyLife)
-      : wait({n, key_life, fenced, fenced ? Millis{std::chrono::seconds(30)} : Millis{0}, arrival}, token(7),
+  explicit WaitDriver(int n, bool fenced = false, Arrival arrival = kNoArrival, Millis key_ttl = kKeyTtl)
+      : wait({n, key_ttl, fenced, fenced ? Millis{std::chrono::seconds(30)} : Millis{0}, arrival}, token(7),
              fenced ? Fencing{1000} : kNoFencing, NodeSet::first(n), Round{3}, at(Micros{0}), out) {}
 
   void reply(int node, Round round, const Reply& reply, Micros when) {

@@ -15,7 +15,7 @@ using test::queued;
 using test::WaitDriver;
 using Outcome = QueueWait::Outcome;
 
-constexpr Millis kLife = test::kKeyLife;
+constexpr Millis kTtl = test::kKeyTtl;
 constexpr Micros kDrift = 42ms;
 
 TEST(QueueWait, EntersTheQueueOnEveryNodeAndWinsFreeKeys) {
@@ -26,7 +26,7 @@ TEST(QueueWait, EntersTheQueueOnEveryNodeAndWinsFreeKeys) {
   EXPECT_EQ(driver.wait.outcome(), Outcome::waiting);
   driver.reply(1, Round{3}, test::granted(), 2ms);
   EXPECT_EQ(driver.wait.outcome(), Outcome::won);
-  EXPECT_EQ(driver.end(), kLife - kDrift);
+  EXPECT_EQ(driver.end(), kTtl - kDrift);
   EXPECT_TRUE(driver.wait.won_at_once());
 }
 
@@ -38,7 +38,7 @@ TEST(QueueWait, AHandOverCountsFromT0OfTheHeartbeatThatItNames) {  // S2
   driver.hand_over(0, Round{3}, 1500ms);  // the node had not received heartbeat 4 yet
   driver.hand_over(1, Round{4}, 1500ms);
   ASSERT_EQ(driver.wait.outcome(), Outcome::won);
-  EXPECT_EQ(driver.end(), kLife - kDrift) << "two of three votes are valid until the earlier of their ends";
+  EXPECT_EQ(driver.end(), kTtl - kDrift) << "two of three votes are valid until the earlier of their ends";
   EXPECT_FALSE(driver.wait.won_at_once());
 }
 
@@ -50,7 +50,7 @@ TEST(QueueWait, TheLeaseIsValidAsLongAsAMajorityOfTheVotes) {  // S2: the q-th l
   driver.hand_over(1, Round{4}, 1200ms);
   driver.hand_over(2, Round{4}, 1200ms);
   ASSERT_EQ(driver.wait.outcome(), Outcome::won);
-  EXPECT_EQ(driver.end(), kLife - kDrift);
+  EXPECT_EQ(driver.end(), kTtl - kDrift);
 }
 
 TEST(QueueWait, AHandOverMayOvertakeTheAnswerToItsHeartbeat) {
@@ -74,8 +74,8 @@ TEST(QueueWait, ALaterAnswerEndsAVote) {  // S1
 
 TEST(QueueWait, AVoteThatEndedDoesNotCount) {  // S2
   for (const Micros early : {0us, 1us}) {
-    const Millis life{1000};
-    WaitDriver driver(3, false, kNoArrival, life);
+    const Millis ttl{1000};
+    WaitDriver driver(3, false, kNoArrival, ttl);
     driver.hand_over(0, Round{3}, 1ms);
     for (Micros now = 20ms; now < 900ms; now += 20ms) {
       if (!driver.wake(now)) continue;
@@ -84,7 +84,7 @@ TEST(QueueWait, AVoteThatEndedDoesNotCount) {  // S2
       for (int node = 1; node < 3; ++node)
         driver.reply(node, driver.wait.last_round(), queued(30s, 5), now + 1ms);
     }
-    driver.hand_over(1, driver.wait.last_round(), life - drift(life) - early);
+    driver.hand_over(1, driver.wait.last_round(), ttl - drift(ttl) - early);
     EXPECT_EQ(driver.wait.outcome() == Outcome::won, early > 0us);
   }
 }

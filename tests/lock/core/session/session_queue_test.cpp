@@ -92,11 +92,11 @@ TEST(SessionQueue, ACallThatStartsInTheQueueBlamesTheNodesOnlyIfTheyFail) {
   EXPECT_EQ(driver.session.last_error(), ErrorCode::no_quorum);
 }
 
-// With `patience`, as in Mutex::lock(), a call waits for other holders without limit. But it fails soon if
+// With `outage_timeout`, as in Mutex::lock(), a call waits for other holders without limit. But it fails soon if
 // the nodes fail.
 TEST(SessionQueue, APatientCallKeepsItsPlaceWhileOthersHoldTheLock) {
   Session::Setup patient = setup();
-  patient.patience = 2s;
+  patient.outage_timeout = 2s;
   patient.give_up_at = test::at(2s);
   QueueDriver driver(patient);
   driver.refused();

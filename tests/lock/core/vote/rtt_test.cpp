@@ -46,7 +46,7 @@ TEST(Rtt, OneHangIsForgottenAfterSomeAnswers) {
   RttEstimator rtt;
   rtt.sample(milliseconds(1));
   for (int i = 0; i < 1000; ++i) rtt.sample(minutes(10));
-  EXPECT_LE(rtt.smoothed(), RttEstimator::kLongestSample);
+  EXPECT_LE(rtt.smoothed(), RttEstimator::kMaxSample);
   int answers = 0;
   for (; rtt.timeout(kFloor, minutes(1)) > kFloor; ++answers) rtt.sample(milliseconds(1));
   EXPECT_LT(answers, 50);

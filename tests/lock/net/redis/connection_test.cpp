@@ -299,7 +299,7 @@ TEST(Connection, ReconnectsAfterEachRestart) {
   Transport transport(tcp_url(server.port()));
   transport.connection->start();
   ASSERT_TRUE(transport.run_until_up());
-  for (int life = 2; life <= 4; ++life) {
+  for (int ttl = 2; ttl <= 4; ++ttl) {
     server.kill();
     ASSERT_TRUE(transport.run_until([&] { return !transport.connection->is_up(); }));
     transport.replies.clear();
@@ -308,9 +308,9 @@ TEST(Connection, ReconnectsAfterEachRestart) {
     EXPECT_EQ(transport.reply_to(slot).reply.kind, ReplyKind::unknown);
     EXPECT_EQ(transport.reply_to(slot).reply.cause, Cause::not_connected);
     server.start();
-    ASSERT_TRUE(transport.run_until([&] { return transport.ups == life; }));
+    ASSERT_TRUE(transport.run_until([&] { return transport.ups == ttl; }));
     EXPECT_EQ(transport.replies_at_last_up, 1U);
-    const auto again = transport.acquire("up" + std::to_string(life));
+    const auto again = transport.acquire("up" + std::to_string(ttl));
     ASSERT_TRUE(transport.run_for_replies(2));
     EXPECT_EQ(transport.reply_to(again).reply.kind, ReplyKind::granted);
   }

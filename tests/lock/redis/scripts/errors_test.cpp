@@ -176,7 +176,7 @@ TEST(ServerErrors, MissingPermissionsAreReported) {
   as(no_del, "nodel");
   for (const auto& request : {kExtend, kRelease, kRemove})
     expect_failed(no_del, request, "mine", Cause::permission);
-  // If the user may not call PTTL, the lock still works. Only the remaining life of another owner's key is
+  // If the user may not call PTTL, the lock still works. Only the remaining TTL of another owner's key is
   // unknown.
   Wire no_pttl(server.port());
   as(no_pttl, "nopttl");

@@ -23,7 +23,7 @@ using namespace std::chrono_literals;
 // That is half an hour, longer than any test takes.
 constexpr Millis kMaxTtl = 7200s;
 constexpr Fencing kSlack = 1800000000;
-constexpr Fencing kMost = 9007199254740991;
+constexpr Fencing kMax = 9007199254740991;
 const std::string kFence = "redlock:fence:k";
 
 core::AcquireRequest acquire_with(Fencing proposal, Token token = kOurs) {
@@ -85,7 +85,7 @@ TEST_F(ServerFencing, ACounterAheadOfTheClockStaysUntilTheClockHasPassedIt) {  /
 }
 
 TEST_F(ServerFencing, AnyOtherProposalIsCutToAQuarterOfMaxTtlFromTheNodesClock) {
-  for (const Fencing wrong : {Fencing{1}, kMost}) {
+  for (const Fencing wrong : {Fencing{1}, kMax}) {
     wire_.command({"FLUSHALL"});
     const Fencing before = clock();
     const Fencing value = acquire(wrong);
@@ -116,19 +116,19 @@ TEST_F(ServerFencing, ARefusedAcquireDoesNotRaiseTheCounter) {
 // Numbers in Lua are doubles, which are exact up to 2^53. But tostring() rounds them to 14 digits, so the
 // scripts must not use it for counters.
 TEST_F(ServerFencing, CountersAreExactUpToTheLargestInteger) {
-  for (const Fencing value : {Fencing{4503599627370497}, Fencing{9007199254740987}, kMost - 1}) {
+  for (const Fencing value : {Fencing{4503599627370497}, Fencing{9007199254740987}, kMax - 1}) {
     store(std::to_string(value));
     EXPECT_EQ(acquire(1), value + 1);
     EXPECT_EQ(stored(), std::to_string(value + 1));
     EXPECT_EQ(wire_.ask(raise_to(value), "k").reply.fencing, value + 1);
     wire_.ask(remove(), "k");
   }
-  store(std::to_string(kMost));
+  store(std::to_string(kMax));
   const auto beyond = wire_.ask(acquire_with(1), "k");
   EXPECT_EQ(beyond.reply.kind, ReplyKind::granted);
   EXPECT_EQ(beyond.reply.fencing, kNoFencing);
   EXPECT_NE(beyond.text, "");
-  EXPECT_EQ(stored(), std::to_string(kMost));
+  EXPECT_EQ(stored(), std::to_string(kMax));
 }
 
 // A lock's name can be chosen so that its key is the fencing counter's key of another lock. Then that key
@@ -199,14 +199,14 @@ TEST_F(ServerFencing, AnExtensionRestoresALostCounter) {
 }
 
 // If a node's clock is set back, a key may live longer than any lease. With the guard on, both extension
-// scripts shorten the life of such a key.
-TEST_F(ServerFencing, AnExtensionCutsALifeThatIsTooLong) {
+// scripts shorten the TTL of such a key.
+TEST_F(ServerFencing, AnExtensionCutsATtlThatIsTooLong) {
   for (const Fencing value : {kNoFencing, clock()}) {
     wire_.command({"SET", "k", kOurs.to_string(), "PX", "99999999"});
     auto extend = extend_with(value);
     EXPECT_EQ(wire_.ask(extend, "k").reply.kind, ReplyKind::granted);
     EXPECT_GT(wire_.command({"PTTL", "k"}).integer, 90000000);
-    extend.cut_life = true;
+    extend.trims_ttl = true;
     EXPECT_EQ(wire_.ask(extend, "k").reply.kind, ReplyKind::granted);
     EXPECT_LE(wire_.command({"PTTL", "k"}).integer, 7272002);
     EXPECT_GT(wire_.command({"PTTL", "k"}).integer, 6000000);

@@ -22,17 +22,17 @@ std::string without_times(const std::string& text) {
 }
 
 TEST_F(Format1, TheLockIsAStringWithTheToken) {
-  ask(core::AcquireRequest{.token = kHolder, .ttl = kLongLife});
+  ask(core::AcquireRequest{.token = kHolder, .ttl = kLongTtl});
   EXPECT_EQ(wire_.command({"TYPE", key_}).text, "string");
   EXPECT_EQ(wire_.command({"GET", key_}).text, kTokenOfHolder);
-  expect_life_near(kLongLife);
+  expect_ttl_near(kLongTtl);
 }
 
 TEST_F(Format1, TheGuardsMarkAndSettlingKey) {
   core::GuardOrder order;
   order.mark = {{1, 2}, {3, 4}, 17, {5, 30s, core::Deployment("default")}};
   std::string resp;
-  append_mend(resp, order);
+  append_repair(resp, order);
   wire_.raw(resp);
   EXPECT_EQ(wire_.command({"GET", "redlock:guard"}).text,
             "redlock1 00000000000000010000000000000002 00000000000000030000000000000004 5 30000 default 17");
@@ -65,7 +65,7 @@ TEST_F(Format1, TheHandOverMessageAndItsRecordInTheQueue) {
 
 TEST_F(Format1, TheFencingCounter) {
   const core::AcquireRequest request{
-      .token = kHolder, .ttl = kLongLife, .proposal = clock(), .max_ttl = kQueueMaxTtl};
+      .token = kHolder, .ttl = kLongTtl, .proposal = clock(), .max_ttl = kQueueMaxTtl};
   EXPECT_EQ(ask(request).fencing, request.proposal);
   EXPECT_EQ(wire_.command({"GET", "redlock:fence:lock:a"}).text, std::to_string(request.proposal));
 }

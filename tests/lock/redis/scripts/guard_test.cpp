@@ -1,4 +1,4 @@
-// The guard's scripts on a real server. mend.lua marks a node and makes it settle. trim.lua shortens the life
+// The guard's scripts on a real server. repair.lua marks a node and makes it settle. trim.lua shortens the TTL
 // of a key that would live too long.
 #include <gtest/gtest.h>
 
@@ -10,7 +10,7 @@ namespace redlock::redis {
 namespace {
 
 using namespace std::chrono_literals;
-using core::MendResult;
+using core::RepairResult;
 using core::settle_time;
 
 class ServerGuard : public testing::Test {
@@ -19,10 +19,10 @@ class ServerGuard : public testing::Test {
     order.mark = {{1, 2}, {3, 4}, 0, {5, 100s, core::Deployment("default")}};
     began = time();
   }
-  MendResult mend(const core::GuardOrder& what, bool reconfigure = false) {
+  RepairResult repair(const core::GuardOrder& what, bool reconfigure = false) {
     std::string resp;
-    append_mend(resp, what, reconfigure);
-    return *read_mend(wire.raw(resp));
+    append_repair(resp, what, reconfigure);
+    return *read_repair(wire.raw(resp));
   }
   std::string mark() { return wire.command({"GET", kGuardKey}).text; }
   core::Millis settling() { return core::Millis{wire.command({"PTTL", kSettlingKey}).integer}; }
@@ -31,13 +31,13 @@ class ServerGuard : public testing::Test {
     const Value now = wire.command({"TIME"});
     return core::Millis{std::stoll(now.items[0].text) * 1000 + std::stoll(now.items[1].text) / 1000};
   }
-  // Checks the remaining part of a `life` that began during this test. It may be shorter than `life` by no
+  // Checks the remaining part of a `ttl` that began during this test. It may be shorter than `ttl` by no
   // more than the time that has passed on the node's clock.
-  void expect_left(core::Millis left, core::Millis life) {
-    EXPECT_LE(left, life);
-    EXPECT_GE(left, life - (time() - began));
+  void expect_left(core::Millis left, core::Millis ttl) {
+    EXPECT_LE(left, ttl);
+    EXPECT_GE(left, ttl - (time() - began));
   }
-  void expect_settling(core::Millis life) { expect_left(settling(), life); }
+  void expect_settling(core::Millis ttl) { expect_left(settling(), ttl); }
 
   test::RedisServer server;
   Wire wire;
@@ -46,35 +46,35 @@ class ServerGuard : public testing::Test {
 };
 
 TEST_F(ServerGuard, AnUnmarkedNodeSettlesOnce) {
-  EXPECT_EQ(mend(order), MendResult::done);
+  EXPECT_EQ(repair(order), RepairResult::done);
   EXPECT_EQ(mark(), format_mark(order.mark));
   expect_settling(settle_time(100s, 0ms));
   wire.command({"DEL", kSettlingKey});
-  EXPECT_EQ(mend(order), MendResult::unneeded) << "somebody did it already";
+  EXPECT_EQ(repair(order), RepairResult::unneeded) << "somebody did it already";
   EXPECT_EQ(settling(), -2ms);
   order.why = core::Why::again;
-  EXPECT_EQ(mend(order), MendResult::done) << "whatever the mark says";
+  EXPECT_EQ(repair(order), RepairResult::done) << "whatever the mark says";
   expect_settling(settle_time(100s, 0ms));
 }
 
 TEST_F(ServerGuard, NeverShortensARunningSettling) {
   wire.command({"SET", kSettlingKey, "x", "PX", "900000"});
-  EXPECT_EQ(mend(order), MendResult::done);
+  EXPECT_EQ(repair(order), RepairResult::done);
   expect_settling(900s);
   wire.command({"SET", kSettlingKey, "x", "PX", "1000"});
   order.mark.server = {9, 9};
-  EXPECT_EQ(mend(order), MendResult::done);
+  EXPECT_EQ(repair(order), RepairResult::done);
   expect_settling(settle_time(100s, 0ms));
 }
 
 TEST_F(ServerGuard, GraceIsAddedToTheSettlingTime) {
   order.grace = 500s;
-  EXPECT_EQ(mend(order), MendResult::done);
+  EXPECT_EQ(repair(order), RepairResult::done);
   expect_settling(settle_time(100s, 500s));
 }
 
 TEST_F(ServerGuard, TheSettlingKeyHoldsTheTimeOfItsExpiry) {
-  EXPECT_EQ(mend(order), MendResult::done);
+  EXPECT_EQ(repair(order), RepairResult::done);
   std::array<Value, kCheckReplies> answers;
   answers[0] = wire.command({"MGET", kGuardKey, kSettlingKey});
   answers[1] = wire.command({"TIME"});
@@ -95,34 +95,34 @@ TEST_F(ServerGuard, TheSettlingKeyHoldsTheTimeOfItsExpiry) {
 }
 
 TEST_F(ServerGuard, KeepsAMarkWithOtherSettingsUnlessReconfigured) {
-  EXPECT_EQ(mend(order), MendResult::done);
+  EXPECT_EQ(repair(order), RepairResult::done);
   wire.command({"DEL", kSettlingKey});
   auto other = order;
   other.mark.settings.max_ttl = 10s;
   const auto before = mark();
-  EXPECT_EQ(mend(other), MendResult::mismatched);
+  EXPECT_EQ(repair(other), RepairResult::mismatched);
   EXPECT_EQ(mark(), before);
   EXPECT_EQ(settling(), -2ms);
-  EXPECT_EQ(mend(other, true), MendResult::done);
+  EXPECT_EQ(repair(other, true), RepairResult::done);
   EXPECT_EQ(mark(), format_mark(other.mark));
   expect_settling(settle_time(100s, 0ms));  // the larger max_ttl of the old and the new mark counts
   wire.command({"SET", kGuardKey, "garbled"});
-  EXPECT_EQ(mend(order), MendResult::mismatched);
+  EXPECT_EQ(repair(order), RepairResult::mismatched);
   EXPECT_EQ(mark(), "garbled");
 }
 
 TEST_F(ServerGuard, ReplacesOnlyTheExpectedMark) {
-  EXPECT_EQ(mend(order), MendResult::done);
+  EXPECT_EQ(repair(order), RepairResult::done);
   wire.command({"DEL", kSettlingKey});
   auto renewed = order;
   renewed.settle = false;
   renewed.expected = order.mark;
   renewed.mark.history = {7, 7};
-  EXPECT_EQ(mend(renewed), MendResult::done);
+  EXPECT_EQ(repair(renewed), RepairResult::done);
   EXPECT_EQ(mark(), format_mark(renewed.mark));
   EXPECT_EQ(settling(), -2ms);
   renewed.mark.history = {8, 8};
-  EXPECT_EQ(mend(renewed), MendResult::unneeded) << "it is not what was seen any more";
+  EXPECT_EQ(repair(renewed), RepairResult::unneeded) << "it is not what was seen any more";
 }
 
 TEST_F(ServerGuard, RepairNeedsTheExpectedMarkAndListAndASettlingNode) {  // I4
@@ -130,15 +130,15 @@ TEST_F(ServerGuard, RepairNeedsTheExpectedMarkAndListAndASettlingNode) {  // I4
   stray.mark.settings.nodes = 1;
   order.why = core::Why::repair;
   order.expected = stray.mark;
-  EXPECT_EQ(mend(order), MendResult::unneeded) << "there is no mark";
-  ASSERT_EQ(mend(stray), MendResult::done);
+  EXPECT_EQ(repair(order), RepairResult::unneeded) << "there is no mark";
+  ASSERT_EQ(repair(stray), RepairResult::done);
   wire.command({"SET", kVotersKey, "a list"});
-  EXPECT_EQ(mend(order), MendResult::unneeded) << "the list has changed";
+  EXPECT_EQ(repair(order), RepairResult::unneeded) << "the list has changed";
   wire.command({"DEL", kVotersKey, kSettlingKey});
-  EXPECT_EQ(mend(order), MendResult::unneeded) << "the stray client may have a lease";
+  EXPECT_EQ(repair(order), RepairResult::unneeded) << "the stray client may have a lease";
   EXPECT_EQ(mark(), format_mark(stray.mark));
   wire.command({"SET", kSettlingKey, "1", "PX", "50000"});
-  EXPECT_EQ(mend(order), MendResult::done);
+  EXPECT_EQ(repair(order), RepairResult::done);
   EXPECT_EQ(mark(), format_mark(order.mark));
   expect_settling(settle_time(100s, 0ms));
 }
@@ -149,23 +149,23 @@ TEST_F(ServerGuard, AClientStoresItsListOnlyUnderAFittingMark) {  // I4
   std::string resp;
   append_voters(resp, {"", list});
   EXPECT_EQ(wire.raw(resp).text, "") << "the node was emptied";
-  mend(order);
+  repair(order);
   EXPECT_EQ(wire.raw(resp).text, "") << "the mark is for five nodes";
   order.mark.settings.nodes = 2;
-  mend(order, true);
+  repair(order, true);
   EXPECT_EQ(wire.raw(resp).text, list);
 }
 
 TEST_F(ServerGuard, AKeyOfAnotherTypeIsNoMark) {
   wire.command({"HSET", kGuardKey, "a", "b"});
-  EXPECT_EQ(mend(order), MendResult::done);
+  EXPECT_EQ(repair(order), RepairResult::done);
   expect_settling(settle_time(100s, 0ms));
 }
 
 class ServerTrim : public ServerGuard {
  protected:
   ServerTrim() {
-    mend(order);
+    repair(order);
     wire.command({"SET", "lock:x", token, "PX", "500000"});
     wire.command({"SET", "redlock:holder:" + token, "a note"});
   }

@@ -39,7 +39,7 @@ TEST_F(ServerHandOver, OnlyTheFirstWaiterGetsTheKeyAndAMessage) {
     ask(enter(kA));
     EXPECT_EQ(ask(give_up(kind, kHolder)), Reply{ReplyKind::granted});
     EXPECT_EQ(owner(), token_of(kB).to_string());
-    expect_life_near(kLongLife);
+    expect_ttl_near(kLongTtl);
     EXPECT_EQ(queued(), "a");
     const auto messages = b_.messages();
     ASSERT_EQ(messages.size(), 1U);
@@ -160,8 +160,8 @@ TEST_F(ServerHandOver, TheKeyLivesNoLongerThanTheEntryWouldHave) {
   ask(request);
   wait_for(50ms);
   ask(release(kHolder));
-  EXPECT_LE(life(), 400s - 50ms);
-  EXPECT_GT(life(), 300s);
+  EXPECT_LE(time_left(), 400s - 50ms);
+  EXPECT_GT(time_left(), 300s);
 }
 
 TEST_F(ServerHandOver, KeysMayHoldAnyBytes) {

@@ -113,11 +113,11 @@ TEST_F(ServerLaterWaiters, HaveNoPlaceIfTheirKeyHoldsSomethingElse) {
 }
 
 TEST_F(ServerLaterWaiters, AreLimitedAndEndedOnesMakeRoom) {
-  constexpr int kMost = kQueueEntries + kLaterEntries;
+  constexpr int kMax = kQueueEntries + kLaterEntries;
   hold();
-  for (int i = 1; i <= kMost; ++i) EXPECT_EQ(ask(enter(waiter(i), 1000 + i)).rank, i - 1);
+  for (int i = 1; i <= kMax; ++i) EXPECT_EQ(ask(enter(waiter(i), 1000 + i)).rank, i - 1);
   EXPECT_EQ(later().size(), static_cast<std::size_t>(kLaterEntries));
-  for (int i = 500; i <= kMost; ++i) {
+  for (int i = 500; i <= kMax; ++i) {
     auto heartbeat = enter(waiter(i), 1000 + i);
     heartbeat.ttl = heartbeat.stay = 1s;
     ask(heartbeat);
@@ -126,7 +126,7 @@ TEST_F(ServerLaterWaiters, AreLimitedAndEndedOnesMakeRoom) {
   while (clock() <= end) continue;
   // Each request looks at some of them.
   int asked = 1;
-  while (ask(enter(waiter(5000), 9000)).rank == kMost && asked < 100) ++asked;
+  while (ask(enter(waiter(5000), 9000)).rank == kMax && asked < 100) ++asked;
   EXPECT_LT(asked, 100);
   EXPECT_LT(later().size(), static_cast<std::size_t>(kLaterEntries));
 }
@@ -144,7 +144,7 @@ TEST_F(ServerLaterWaiters, AreRemovedEvenIfMemoryIsFull) {
 
 // While readers hold the lock, another one does not go before a client that wants the whole lock.
 TEST_F(ServerLaterWaiters, BlockAReaderThatComesLater) {
-  const core::JoinRequest join{{9, 9}, kLongLife, core::Sharing::readers, core::kNoFencing, kQueueMaxTtl};
+  const core::JoinRequest join{{9, 9}, kLongTtl, core::Sharing::readers, core::kNoFencing, kQueueMaxTtl};
   EXPECT_EQ(ask(join).kind, ReplyKind::granted);
   auto other = join;
   other.token = {9, 8};

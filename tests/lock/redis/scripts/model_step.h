@@ -14,7 +14,7 @@
 namespace redlock::sim {
 
 struct Step {
-  enum class Kind : std::uint8_t { request, verify, mend, trim, flush } kind = Kind::request;
+  enum class Kind : std::uint8_t { request, verify, repair, trim, flush } kind = Kind::request;
   core::Request request;
   core::GuardOrder order;
   core::DeploymentSettings settings;  // only for `trim`

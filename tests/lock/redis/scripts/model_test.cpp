@@ -73,8 +73,8 @@ class ModelAndServer : public testing::Test, protected StepDrawer {
       case Step::Kind::verify:
         out += redis::verification_commands();
         return;
-      case Step::Kind::mend:
-        return redis::append_mend(out, step.order);
+      case Step::Kind::repair:
+        return redis::append_repair(out, step.order);
       case Step::Kind::trim:
         return redis::append_trim(out, step.key, step.settings);
       case Step::Kind::flush:
@@ -114,8 +114,8 @@ class ModelAndServer : public testing::Test, protected StepDrawer {
         if (found) found->reading.node_time = expected.reading.node_time;
         return found == expected;
       }
-      case Step::Kind::mend:
-        return redis::read_mend(*replies) == model.mend(at, step.order);
+      case Step::Kind::repair:
+        return redis::read_repair(*replies) == model.repair(at, step.order);
       case Step::Kind::trim:
         model.trim(at, step.key, step.settings, false);
         return replies->type == redis::Value::Type::integer;
@@ -221,7 +221,7 @@ class ModelAndServer : public testing::Test, protected StepDrawer {
       // long, or when the server reads the clock in two different milliseconds during a step. This can happen
       // in steps of several commands, and in scripts that store an expiry time.
       const bool reads_clock_again =
-          steps[i].replies > 1 || steps[i].kind == Step::Kind::mend || steps[i].reads_clock();
+          steps[i].replies > 1 || steps[i].kind == Step::Kind::repair || steps[i].reads_clock();
       const bool crosses_millisecond = before / 1000 != after / 1000;
       const bool unclear = after - before > Micros{900} || guesses_.size() > kMaxGuesses ||
                            (reads_clock_again && crosses_millisecond);

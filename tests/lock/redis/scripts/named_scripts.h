@@ -18,7 +18,7 @@ inline std::map<std::string, const Script*> named_scripts() {
           {"join", &join_script()},
           {"keep", &keep_script()},
           {"look", &look_script()},
-          {"mend", &mend_script()},
+          {"repair", &repair_script()},
           {"raise", &raise_script()},
           {"release", &release_script()},
           {"release_batch", &release_batch_script()},

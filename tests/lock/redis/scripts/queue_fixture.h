@@ -21,7 +21,7 @@ using namespace std::chrono_literals;
 
 // These times are far longer than any test takes, so that nothing expires during a test. Nodes accept a
 // proposed fencing token if it is within a quarter of kQueueMaxTtl, half an hour, of their clock.
-inline constexpr core::Millis kLongLife = 1000s;
+inline constexpr core::Millis kLongTtl = 1000s;
 inline constexpr core::Millis kLongStay = 2000s;
 inline constexpr core::Millis kQueueMaxTtl = 7200s;
 
@@ -37,7 +37,7 @@ inline Token token_of(core::Waiter waiter) {
 
 inline core::EnterRequest enter(core::Waiter waiter, core::Arrival arrival = core::kNoArrival) {
   return {.token = token_of(waiter),
-          .ttl = kLongLife,
+          .ttl = kLongTtl,
           .waiter = waiter,
           .heartbeat = core::Round{3},
           .stay = kLongStay,
@@ -88,7 +88,7 @@ class QueueFixture : public testing::Test {
   }
   void SetUp() override { wire_.command({"FLUSHALL"}); }
 
-  void hold(Token token = kHolder, core::Millis ttl = kLongLife) {
+  void hold(Token token = kHolder, core::Millis ttl = kLongTtl) {
     wire_.command({"SET", key_, token.to_string(), "PX", std::to_string(ttl.count())});
   }
   core::Reply ask(const core::Request& request) {
@@ -97,10 +97,10 @@ class QueueFixture : public testing::Test {
     return got.reply;
   }
   std::string owner() { return wire_.command({"GET", key_}).text; }
-  core::Millis life() { return core::Millis{wire_.command({"PTTL", key_}).integer}; }
-  void expect_life_near(core::Millis ttl) {
-    EXPECT_LE(life(), ttl);
-    EXPECT_GT(life(), ttl - 100s);
+  core::Millis time_left() { return core::Millis{wire_.command({"PTTL", key_}).integer}; }
+  void expect_ttl_near(core::Millis ttl) {
+    EXPECT_LE(time_left(), ttl);
+    EXPECT_GT(time_left(), ttl - 100s);
   }
   core::Arrival clock() {
     const Value time = wire_.command({"TIME"});

@@ -19,8 +19,8 @@ TEST_F(ServerQueue, AWaiterForAHeldKeyGetsAnEntry) {
   const Reply reply = ask(enter(kA));
   EXPECT_EQ(reply.kind, ReplyKind::held);
   EXPECT_EQ(reply.cause, Cause::held);
-  EXPECT_LE(reply.time_left, kLongLife);
-  EXPECT_GT(reply.time_left, kLongLife - 100s);
+  EXPECT_LE(reply.time_left, kLongTtl);
+  EXPECT_GT(reply.time_left, kLongTtl - 100s);
   EXPECT_GE(reply.arrival, before);
   EXPECT_LE(reply.arrival, clock());
   EXPECT_EQ(reply.rank, 0);
@@ -38,24 +38,24 @@ TEST_F(ServerQueue, EnteringTakesAFreeKeyAndLeavesNoEntry) {
   const Reply reply = ask(enter(kA));
   EXPECT_EQ(reply, Reply{ReplyKind::granted});
   EXPECT_EQ(owner(), token_of(kA).to_string());
-  expect_life_near(kLongLife);
+  expect_ttl_near(kLongTtl);
   EXPECT_EQ(queued(), "");
   EXPECT_EQ(last_handed(), token_of(kA));
   EXPECT_GT(wire_.command({"PTTL", queue_key()}).integer, 0);
 }
 
 // A client that missed its hand-over message sends another heartbeat. The reply must say that the client has
-// the key. The heartbeat may also extend the key, but never shorten its life.
-TEST_F(ServerQueue, AHeartbeatRaisesTheLifeOfOurKeyAndNeverLowersIt) {
+// the key. The heartbeat may also extend the key, but never shorten its TTL.
+TEST_F(ServerQueue, AHeartbeatRaisesTheTtlOfOurKeyAndNeverLowersIt) {
   hold(token_of(kA), 10s);
   EXPECT_EQ(ask(enter(kA)), Reply{ReplyKind::granted});
-  expect_life_near(kLongLife);
-  hold(token_of(kA), 2 * kLongLife);
+  expect_ttl_near(kLongTtl);
+  hold(token_of(kA), 2 * kLongTtl);
   EXPECT_EQ(ask(enter(kA)), Reply{ReplyKind::granted});
-  expect_life_near(2 * kLongLife);
+  expect_ttl_near(2 * kLongTtl);
   wire_.command({"PERSIST", key_});
   EXPECT_EQ(ask(enter(kA)), Reply{ReplyKind::granted});
-  EXPECT_EQ(life(), -1ms);
+  EXPECT_EQ(time_left(), -1ms);
   EXPECT_EQ(queued(), "");
 }
 
@@ -107,7 +107,7 @@ TEST_F(ServerQueue, AHandOverUsesTheLatestHeartbeat) {
   ASSERT_EQ(messages.size(), 1U);
   EXPECT_EQ(messages[0].hand_over,
             (core::HandOverMessage{{5, 5}, core::Round{4294967295}, core::kNoFencing}));
-  expect_life_near(500s);
+  expect_ttl_near(500s);
 }
 
 TEST_F(ServerQueue, ForAKeyWithoutExpiryTheTimeLeftIsUnknown) {
@@ -239,7 +239,7 @@ TEST_F(ServerQueue, WithMemoryFullNobodyEntersButAnOwnerKeepsItsKey) {
   hold(token_of(kB), 10s);
   wire_.command({"CONFIG", "SET", "maxmemory", "1"});
   EXPECT_EQ(ask(enter(kB)), Reply{ReplyKind::granted});
-  expect_life_near(kLongLife);
+  expect_ttl_near(kLongTtl);
   wire_.command({"CONFIG", "SET", "maxmemory", "0"});
   EXPECT_EQ(queued(), "");
 }

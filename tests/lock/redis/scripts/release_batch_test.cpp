@@ -21,7 +21,7 @@ class ServerBatch : public QueueFixture {
   void push(unsigned lock, const core::Request& request) {
     pipeline_.push({.slot = lock}, request, key(lock), 10s);
   }
-  void take(unsigned lock) { push(lock, core::AcquireRequest{.token = token(lock), .ttl = kLongLife}); }
+  void take(unsigned lock) { push(lock, core::AcquireRequest{.token = token(lock), .ttl = kLongTtl}); }
   void give_back(unsigned lock) { push(lock, release(token(lock), kC)); }
   std::string stored(const std::string& name) {
     return wire_.command({"GET", (slot_ ? "{t}" : "") + name}).text;
@@ -49,7 +49,7 @@ class ServerBatch : public QueueFixture {
     std::mt19937 random(seed);
     wire_.command({"FLUSHALL"});
     for (unsigned lock = 0; lock < kLocks; ++lock) {
-      if (random() % 4 == 0) push(lock, core::AcquireRequest{.token = kHolder, .ttl = kLongLife});
+      if (random() % 4 == 0) push(lock, core::AcquireRequest{.token = kHolder, .ttl = kLongTtl});
       if (random() % 4 != 0) take(lock);
       for (const core::Waiter waiter : {kA, kB, kC}) {
         core::EnterRequest entry = enter(waiter);

@@ -45,16 +45,16 @@ class ServerRequests : public testing::Test {
     ASSERT_EQ(wire_.ask(acquire(ttl, false, token), "k").reply, (Reply{ReplyKind::granted}));
   }
   std::string owner() { return wire_.command({"GET", "k"}).text; }
-  Millis life() { return Millis{wire_.command({"PTTL", "k"}).integer}; }
-  void expect_life_near(Millis ttl) {
-    const auto left = life();
+  Millis time_left() { return Millis{wire_.command({"PTTL", "k"}).integer}; }
+  void expect_ttl_near(Millis ttl) {
+    const auto left = time_left();
     EXPECT_LE(left, ttl);
     EXPECT_GT(left, ttl - 100s);
   }
   // Checks that the key of the other owner is unchanged (S4).
   void expect_theirs() {
     EXPECT_EQ(owner(), kTheirs.to_string());
-    expect_life_near(kLong);
+    expect_ttl_near(kLong);
   }
 
   static test::RedisServer* server_;
@@ -70,10 +70,10 @@ void expect_held(const Reply& reply, Millis ttl) {
   EXPECT_GT(reply.time_left, ttl - 100s);
 }
 
-TEST_F(ServerRequests, AcquireSetsTokenAndLife) {
+TEST_F(ServerRequests, AcquireSetsTokenAndTtl) {
   EXPECT_EQ(wire_.ask(acquire(), "k").reply, (Reply{ReplyKind::granted}));
   EXPECT_EQ(owner(), kOurs.to_string());
-  expect_life_near(kLong);
+  expect_ttl_near(kLong);
 }
 
 TEST_F(ServerRequests, AcquireOfAHeldKeyChangesNothing) {
@@ -93,18 +93,18 @@ TEST_F(ServerRequests, AKeyWithoutExpiryIsHeldForAnUnknownTime) {
   const Reply right{ReplyKind::held, Cause::held, kNoTimeLeft};
   EXPECT_EQ(wire_.ask(acquire(kLong, true), "k").reply, right);
   EXPECT_EQ(wire_.ask(extend(kLong, true), "k").reply, right);
-  EXPECT_EQ(life(), -1ms);
+  EXPECT_EQ(time_left(), -1ms);
 }
 
-TEST_F(ServerRequests, ExtendRaisesALifeAndNeverLowersIt) {  // S3
+TEST_F(ServerRequests, ExtendRaisesATtlAndNeverLowersIt) {  // S3
   set(kOurs, kLong);
   EXPECT_EQ(wire_.ask(extend(kLonger), "k").reply, (Reply{ReplyKind::granted}));
-  expect_life_near(kLonger);
+  expect_ttl_near(kLonger);
   for (const bool heal : {false, true}) {
     EXPECT_EQ(wire_.ask(extend(kLong, heal), "k").reply, (Reply{ReplyKind::granted}));
-    expect_life_near(kLonger);
+    expect_ttl_near(kLonger);
     EXPECT_EQ(wire_.ask(extend(1ms, heal), "k").reply, (Reply{ReplyKind::granted}));
-    expect_life_near(kLonger);
+    expect_ttl_near(kLonger);
   }
   EXPECT_EQ(owner(), kOurs.to_string());
 }
@@ -112,7 +112,7 @@ TEST_F(ServerRequests, ExtendRaisesALifeAndNeverLowersIt) {  // S3
 TEST_F(ServerRequests, ExtendSetsNoExpiryOnAKeyWithoutOne) {
   wire_.command({"SET", "k", kOurs.to_string()});
   EXPECT_EQ(wire_.ask(extend(kLong, true), "k").reply, (Reply{ReplyKind::granted}));
-  EXPECT_EQ(life(), -1ms);
+  EXPECT_EQ(time_left(), -1ms);
 }
 
 TEST_F(ServerRequests, ExtendSetsAMissingKeyOnlyIfAsked) {
@@ -120,7 +120,7 @@ TEST_F(ServerRequests, ExtendSetsAMissingKeyOnlyIfAsked) {
   EXPECT_EQ(wire_.command({"EXISTS", "k"}).integer, 0);
   EXPECT_EQ(wire_.ask(extend(kLong, true), "k").reply, (Reply{ReplyKind::granted}));
   EXPECT_EQ(owner(), kOurs.to_string());
-  expect_life_near(kLong);
+  expect_ttl_near(kLong);
 }
 
 TEST_F(ServerRequests, ExtendNeverChangesAnotherOwnersKey) {
@@ -146,15 +146,15 @@ TEST_F(ServerRequests, ReleaseAndRemoveDeleteOnlyOurKey) {
 
 // KeepRequest releases a lock whose min_hold is not over. The key must then live for exactly the rest of that
 // time, whether it would have lived longer or shorter before.
-TEST_F(ServerRequests, KeepSetsTheLifeOnlyOfOurKey) {
+TEST_F(ServerRequests, KeepSetsTheTtlOnlyOfOurKey) {
   const core::KeepRequest keep{kOurs, 60s};
   EXPECT_EQ(wire_.ask(keep, "k").reply, (Reply{ReplyKind::missing, Cause::missing, kNoTimeLeft}));
   for (const auto before : {std::chrono::milliseconds(1s), kLong}) {
     set(kOurs, before);
     EXPECT_EQ(wire_.ask(keep, "k").reply, (Reply{ReplyKind::granted}));
     EXPECT_EQ(owner(), kOurs.to_string());
-    EXPECT_GT(life(), 1s);
-    EXPECT_LE(life(), 60s);
+    EXPECT_GT(time_left(), 1s);
+    EXPECT_LE(time_left(), 60s);
     wire_.command({"DEL", "k"});
   }
   set(kTheirs, kLong);
@@ -170,7 +170,7 @@ TEST_F(ServerRequests, OnlyTheExactTokenIsTheOwner) {
     EXPECT_EQ(wire_.ask(release(), "k").reply.kind, ReplyKind::held) << value;
     EXPECT_EQ(wire_.ask(extend(kLong, true), "k").reply.kind, ReplyKind::held) << value;
     EXPECT_EQ(owner(), value);
-    EXPECT_EQ(life(), -1ms);
+    EXPECT_EQ(time_left(), -1ms);
   }
 }
 
@@ -187,7 +187,7 @@ TEST_F(ServerRequests, LuaDoesNotRoundLongLives) {
   const auto ttl = std::chrono::hours(10000);
   set(kOurs, kLong);
   EXPECT_EQ(wire_.ask(extend(ttl), "k").reply, (Reply{ReplyKind::granted}));
-  expect_life_near(ttl);
+  expect_ttl_near(ttl);
   const auto reply = wire_.ask(extend(kLong, false, kTheirs), "k").reply;
   expect_held(reply, ttl);
 }

@@ -16,10 +16,10 @@ class ServerSettling : public QueueFixture {
     wire_.command({"CONFIG", "SET", "maxmemory-policy", "volatile-lru"});
     wire_.command({"CONFIG", "RESETSTAT"});
   }
-  core::MendResult settle() {
+  core::RepairResult settle() {
     std::string resp;
-    append_mend(resp, order_);
-    return read_mend(wire_.raw(resp)).value();
+    append_repair(resp, order_);
+    return read_repair(wire_.raw(resp)).value();
   }
   core::Verification verify() {
     std::vector<Value> values{wire_.raw(std::string(verification_commands()))};
@@ -37,16 +37,16 @@ TEST_F(ServerSettling, TheReceiptLastsFromTheSettlingUntilAReset) {
   }
   order_.receipt = verify().needed_receipt();
   EXPECT_TRUE(verify().lacks_receipt());
-  EXPECT_EQ(settle(), core::MendResult::done);
+  EXPECT_EQ(settle(), core::RepairResult::done);
   EXPECT_FALSE(verify().lacks_receipt());
   wire_.command({"CONFIG", "RESETSTAT"});
-  EXPECT_EQ(settle(), core::MendResult::unneeded);
+  EXPECT_EQ(settle(), core::RepairResult::unneeded);
   EXPECT_TRUE(verify().lacks_receipt());
 }
 
 TEST_F(ServerSettling, AnOutdatedCountOfEvictionsIsNotStored) {
   order_.receipt = core::Receipt{.evicted = 1};
-  EXPECT_EQ(settle(), core::MendResult::failed);
+  EXPECT_EQ(settle(), core::RepairResult::failed);
   EXPECT_EQ(verify().reading.mark_state, core::MarkState::missing);
 }
 
@@ -76,7 +76,7 @@ TEST_F(ServerSettling, TheAgeOfTheServerIsNotCredited) {
   wire_.command({"CONFIG", "RESETSTAT"});
   order_.mark.server = {9, 9};
   const core::Millis before{clock() / 1000};
-  ASSERT_EQ(settle(), core::MendResult::done);
+  ASSERT_EQ(settle(), core::RepairResult::done);
   const core::Millis end{std::stoll(wire_.command({"GET", kSettlingKey}).text)};
   EXPECT_GE(end - before, core::settle_time(100s, 0ms));
 }

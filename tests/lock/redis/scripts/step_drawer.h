@@ -45,7 +45,7 @@ class StepDrawer {
       step.kind = Step::Kind::verify;
       step.replies = redis::kVerificationReplies;
     } else if (kind < 95) {
-      step.kind = Step::Kind::mend;
+      step.kind = Step::Kind::repair;
       step.order = draw_order();
     } else if (kind < 98) {
       step.kind = Step::Kind::trim;
@@ -76,7 +76,7 @@ class StepDrawer {
         extend.fencing = draw_raise();
         extend.max_ttl = kMaxTtl;
       } else if (dice_.coin()) {
-        extend.cut_life = true;
+        extend.trims_ttl = true;
         extend.max_ttl = dice_.coin() ? Millis{2} : Millis{1000};
       }
       if (dice_.coin()) extend.share = dice_.pick(kShares);
@@ -155,7 +155,7 @@ class StepDrawer {
       queue.entries[core::Waiter{client}] = {.arrival = arrival,
                                              .token = {2, client},
                                              .heartbeat = core::Round{1},
-                                             .life = Millis{1000},
+                                             .ttl = Millis{1000},
                                              .expires = end,
                                              .polls = true};
     }

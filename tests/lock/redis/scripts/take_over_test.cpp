@@ -42,7 +42,7 @@ class ServerTakeOver : public testing::Test {
     return words;
   }
   std::string owner() { return wire_.command({"GET", "k"}).text; }
-  void expect_life_near(Millis ttl) {
+  void expect_ttl_near(Millis ttl) {
     const Millis left{wire_.command({"PTTL", "k"}).integer};
     EXPECT_LE(left, ttl);
     EXPECT_GT(left, ttl - 100s);
@@ -61,17 +61,17 @@ TEST_F(ServerTakeOver, TakesAListedOwnersKeyAndReturnsItsFormerState) {
   EXPECT_TRUE(taken.done);
   EXPECT_EQ(taken.owner, "theirs");
   EXPECT_EQ(taken.type, "string");
-  EXPECT_LE(taken.life, kLong);
-  EXPECT_GT(taken.life, kLong - 100s);
+  EXPECT_LE(taken.ttl, kLong);
+  EXPECT_GT(taken.ttl, kLong - 100s);
   EXPECT_EQ(owner(), kOurs.to_string());
-  expect_life_near(kLonger);
+  expect_ttl_near(kLonger);
 }
 
-TEST_F(ServerTakeOver, KeepsALongerLife) {
+TEST_F(ServerTakeOver, KeepsALongerTtl) {
   wire_.command({"SET", "k", "theirs", "PX", "36000000000"});
   EXPECT_TRUE(take(1ms).done);
   EXPECT_EQ(owner(), kOurs.to_string());
-  expect_life_near(10000h);
+  expect_ttl_near(10000h);
 }
 
 TEST_F(ServerTakeOver, LeavesTheKeyOfAnOwnerThatIsNotListed) {
@@ -81,7 +81,7 @@ TEST_F(ServerTakeOver, LeavesTheKeyOfAnOwnerThatIsNotListed) {
     EXPECT_FALSE(taken.done);
     EXPECT_EQ(taken.owner, "stranger");
     EXPECT_EQ(owner(), "stranger");
-    expect_life_near(kLong);
+    expect_ttl_near(kLong);
   }
 }
 
@@ -89,27 +89,27 @@ TEST_F(ServerTakeOver, TakesAMissingKey) {
   const auto taken = take(kLong, {});
   EXPECT_TRUE(taken.done);
   EXPECT_EQ(taken.type, "none");
-  EXPECT_EQ(taken.life, -2ms);
+  EXPECT_EQ(taken.ttl, -2ms);
   EXPECT_EQ(owner(), kOurs.to_string());
-  expect_life_near(kLong);
+  expect_ttl_near(kLong);
 }
 
-TEST_F(ServerTakeOver, TakingTheKeyAgainRaisesItsLifeAndNeverLowersIt) {
+TEST_F(ServerTakeOver, TakingTheKeyAgainRaisesItsTtlAndNeverLowersIt) {
   EXPECT_TRUE(take(kLong, {}).done);
   EXPECT_TRUE(take(kLonger, {}).done);
-  expect_life_near(kLonger);
+  expect_ttl_near(kLonger);
   const auto third = take(kLong, {});
   EXPECT_TRUE(third.done);
   EXPECT_EQ(third.owner, kOurs.to_string());
-  expect_life_near(kLonger);
+  expect_ttl_near(kLonger);
 }
 
 TEST_F(ServerTakeOver, GivesAKeyWithoutExpiryOne) {
   wire_.command({"SET", "k", "theirs"});
   const auto taken = take(kLong);
   EXPECT_TRUE(taken.done);
-  EXPECT_EQ(taken.life, -1ms);
-  expect_life_near(kLong);
+  EXPECT_EQ(taken.ttl, -1ms);
+  expect_ttl_near(kLong);
 }
 
 TEST_F(ServerTakeOver, TakesKeysOfOtherTypes) {

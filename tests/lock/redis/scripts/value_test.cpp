@@ -26,7 +26,7 @@ class ServerValues : public QueueFixture {
     request.unconfirmed = below(2) == 0;
     request.tombstone = below(2) == 0;
     request.version = {{below(3), 4'000'000'000U, below(2)}, 1 + below(3)};
-    request.ttl = kLongLife * (1 + below(3));
+    request.ttl = kLongTtl * (1 + below(3));
     request.rest = below(3) == 0 ? 2 * kQueueMaxTtl : 0s;
     request.ttl += request.rest;
     request.sets_until = core::Millis{below(6) == 0 ? 1 : 0};
@@ -50,7 +50,7 @@ class ServerValues : public QueueFixture {
             .step = Ask::Step::write,
             .sets_key = true,
             .version = {{}, 1},
-            .ttl = kLongLife,
+            .ttl = kLongTtl,
             .max_ttl = kQueueMaxTtl,
             .texts = &texts_});
   }
@@ -90,7 +90,7 @@ TEST_F(ServerValues, AnswerAsTheModelDoes) {
                                                            << got.text << "\n"
                                                            << expected.text;
     ASSERT_EQ(owner(), lock_.key ? lock_.key->owner.to_string() : "") << step;
-    if (lock_.key) expect_life_near(lock_.key->expires - core::Millis{clock() / 1000} + 50s);
+    if (lock_.key) expect_ttl_near(lock_.key->expires - core::Millis{clock() / 1000} + 50s);
     if (expected.stores && records_[request.token]) {
       const core::Millis kept{wire_.command({"PTTL", "redlock:value1:" + request.token.to_string()}).integer};
       ASSERT_LT(std::chrono::abs(kept - expected.record_ttl), 50s) << step;
@@ -115,7 +115,7 @@ TEST_F(ServerValues, CounterMarkerRefusesOnlyAcquisitions) {
                       .step = Ask::Step::write,
                       .sets_key = true,
                       .version = version,
-                      .ttl = kLongLife,
+                      .ttl = kLongTtl,
                       .max_ttl = kQueueMaxTtl,
                       .texts = &texts_};
     Interpreted got = wire_.ask(request, key_);
@@ -145,7 +145,7 @@ TEST_F(ServerValues, LongLockIsListedOnceItIsOverdue) {
             .listing = Ask::Listing::add,
             .sets_key = true,
             .version = {{}, 1},
-            .ttl = kLongLife,
+            .ttl = kLongTtl,
             .max_ttl = kQueueMaxTtl,
             .texts = &texts_};
   ask(write);

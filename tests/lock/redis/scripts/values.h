@@ -7,7 +7,7 @@
 
 namespace redlock::redis {
 
-// No key with this life expires during a test, even on a slow machine.
+// No key with this TTL expires during a test, even on a slow machine.
 inline constexpr core::Millis kLong = std::chrono::seconds(1000);
 inline constexpr core::Millis kLonger = std::chrono::seconds(2000);
 inline constexpr Token kOurs{0x0123456789abcdef, 0xfedcba9876543210};

@@ -67,9 +67,9 @@ Value Wire::raw(const std::string& resp) {
   return read();
 }
 
-Interpreted Wire::ask_as(const core::Request& request, const std::string& key, bool by_text) {
+Interpreted Wire::ask_as(const core::Request& request, const std::string& key, bool full_script) {
   std::string bytes;
-  encoder_.append(request, key, by_text, bytes);
+  encoder_.append(request, key, full_script, bytes);
   write(bytes);
   std::vector<Value> values;
   for (int i = 0; i < replies_expected(request); ++i) values.push_back(read());

@@ -21,7 +21,7 @@ class Wire {
   // Sends a script by its hash, and after NOSCRIPT by its text, as the library does.
   Interpreted ask(const core::Request& request, const std::string& key);
   // Sends a script only by its text, or only by its hash.
-  Interpreted ask_as(const core::Request& request, const std::string& key, bool by_text);
+  Interpreted ask_as(const core::Request& request, const std::string& key, bool full_script);
   Value command(const std::vector<std::string_view>& words);
   // Sends one command that is already encoded.
   Value raw(const std::string& resp);

@@ -15,7 +15,7 @@ using Entry = AgentHistory::Entry;
 // Below the shortest node timeout, so no command may wait for a node that hangs.
 constexpr core::Micros kUndelayed{45'000};
 // By so much a key outlives its lock on a fast network.
-constexpr core::Micros kLongestMargin{100'000};
+constexpr core::Micros kMaxMargin{100'000};
 
 // A script has an entry for each of its locks.
 std::vector<const Entry*> parts_of(const AgentHistory& history, const Entry& entry) {
@@ -31,10 +31,10 @@ std::vector<const Entry*> parts_of(const AgentHistory& history, const Entry& ent
 bool meets_an_end(const AgentHistory& history, const verify::Command& command) {
   return std::ranges::any_of(history.entries, [&](const Entry& earlier) {
     const verify::Command& gave = earlier.command;
-    const core::Micros end = gave.sent + gave.life;
+    const core::Micros end = gave.sent + gave.ttl;
     return gave.name == command.name && gave.answer == verify::Command::Answer::yes &&
-           gave.life > core::Micros{0} && end <= command.answered &&
-           command.sent < end + kLongestMargin + gave.life / 50;
+           gave.ttl > core::Micros{0} && end <= command.answered &&
+           command.sent < end + kMaxMargin + gave.ttl / 50;
   });
 }
 
@@ -89,9 +89,9 @@ bool excuse_data_loss(const GroundTruth::DataLoss& loss, core::Millis max_ttl,
   for (verify::Command& command : commands) {
     const core::Micros sure = std::max(guarded, loss.at - command.sent);
     if (command.name != loss.name || command.kind == verify::Command::Kind::hold || command.sent > loss.at ||
-        command.life <= sure)
+        command.ttl <= sure)
       continue;
-    command.life = sure;
+    command.ttl = sure;
     has_cut = has_cut || command.answer == verify::Command::Answer::yes;
   }
   for (const std::string& body : loss.bodies)
@@ -118,7 +118,7 @@ std::vector<std::string> AgentHistory::faults(const Swarm& swarm, const GroundTr
     const bool is_refusal = command.answer == Command::Answer::foreign ||
                             (command.kind == Command::Kind::take && command.answer == Command::Answer::no);
     if (is_refusal) exemptions.count(Exemption::stray_keys, 0);
-    if (command.answer == Command::Answer::yes && command.life >= swarm.max_ttl)
+    if (command.answer == Command::Answer::yes && command.ttl >= swarm.max_ttl)
       exemptions.count(Exemption::data_loss, 0);
     if (command.kind == Command::Kind::release)
       exemptions.count(Exemption::failed_release, command.answer == Command::Answer::unknown ? 1 : 0);

@@ -14,21 +14,21 @@ using Told = verify::Command::Answer;
 
 namespace {
 
-constexpr Millis kKeepsLife{-1};
+constexpr Millis kKeepsTtl{-1};
 
 keeper::Words set_words(const std::string& name, const std::string& value, const char* condition,
-                        Millis life) {
-  if (life == keeper::kEndless) return {"SET", name, value, condition};
-  if (life == kKeepsLife) return {"SET", name, value, condition, "KEEPTTL"};
-  return {"SET", name, value, condition, "PX", std::to_string(life.count())};
+                        Millis ttl) {
+  if (ttl == keeper::kEndless) return {"SET", name, value, condition};
+  if (ttl == kKeepsTtl) return {"SET", name, value, condition, "KEEPTTL"};
+  return {"SET", name, value, condition, "PX", std::to_string(ttl.count())};
 }
 
 }  // namespace
 
-keeper::Program program_for(const verify::Command& command, Millis life, bool looks_first) {
-  return {{command.name}, 0, [command, life, looks_first](keeper::Transaction& keys) {
+keeper::Program program_for(const verify::Command& command, Millis ttl, bool looks_first) {
+  return {{command.name}, 0, [command, ttl, looks_first](keeper::Transaction& keys) {
             if (command.kind == Act::take && !looks_first)
-              return keys.execute(set_words(command.name, command.value, "NX", life));
+              return keys.execute(set_words(command.name, command.value, "NX", ttl));
             Reply value = keys.execute({"GET", command.name});
             if (value.is_error() || command.kind == Act::get) return value;
             if (value != (command.kind == Act::take ? Reply::nil() : Reply::bulk(command.value)))
@@ -36,7 +36,7 @@ keeper::Program program_for(const verify::Command& command, Millis life, bool lo
             if (command.kind == Act::release) return keys.execute({"DEL", command.name});
             const bool takes = command.kind == Act::take;
             return keys.execute(
-                set_words(command.name, takes ? command.value : command.next, takes ? "NX" : "XX", life));
+                set_words(command.name, takes ? command.value : command.next, takes ? "NX" : "XX", ttl));
           }};
 }
 
@@ -99,7 +99,7 @@ void AgentWorkload::think(std::size_t who) {
   process_.post(process_.truth() + dice_.skewed(most), [this, who] { act(who); });
 }
 
-Millis AgentWorkload::draw_life() {
+Millis AgentWorkload::draw_ttl() {
   const Swarm& swarm = world_.swarm;
   if (!dice_.chance(swarm.long_per_million))
     return Millis{dice_.between(swarm.ttl_low.count(), swarm.ttl_high.count())};
@@ -138,9 +138,9 @@ void AgentWorkload::act(std::size_t who) {
     return use_two(who, Act::take, draw_value());
   const verify::Command command = draw(who);
   const bool waits = open_.size() >= 4 || !dice_.chance(world_.swarm.cancel_per_million);
-  const bool may_keep_life = command.kind == Act::extend && world_.swarm.value_type == 's';
-  const Millis life = may_keep_life && dice_.chance(100000) ? kKeepsLife : draw_life();
-  send(command, life, [this, who, waits](const verify::Command& answered) {
+  const bool may_keep_ttl = command.kind == Act::extend && world_.swarm.value_type == 's';
+  const Millis ttl = may_keep_ttl && dice_.chance(100000) ? kKeepsTtl : draw_ttl();
+  send(command, ttl, [this, who, waits](const verify::Command& answered) {
     Actor& actor = actors_[who];
     const std::string& value = answered.kind == Act::extend ? answered.next : answered.value;
     const bool sets = answered.kind == Act::take || answered.kind == Act::extend;
@@ -154,25 +154,25 @@ void AgentWorkload::act(std::size_t who) {
   if (!waits) think(who);
 }
 
-void AgentWorkload::send(const verify::Command& command, Millis life, Then then) {
+void AgentWorkload::send(const verify::Command& command, Millis ttl, Then then) {
   if (const auto type = static_cast<keeper::Contents::Type>(world_.swarm.value_type);
       type != keeper::Contents::Type::string)
-    return run({command}, life, member_program_for(command, life, type), false, std::move(then));
+    return run({command}, ttl, member_program_for(command, ttl, type), false, std::move(then));
   const bool may_watch = command.kind == Act::extend || command.kind == Act::release;
   if (may_watch && dice_.chance(world_.swarm.scripts_per_million))
-    return watch(command, life, std::move(then));
-  run({command}, life, program_for(command, life, dice_.chance(200000)), false, std::move(then));
+    return watch(command, ttl, std::move(then));
+  run({command}, ttl, program_for(command, ttl, dice_.chance(200000)), false, std::move(then));
 }
 
-void AgentWorkload::run(std::vector<verify::Command> commands, Millis life, keeper::Program program,
+void AgentWorkload::run(std::vector<verify::Command> commands, Millis ttl, keeper::Program program,
                         bool may_refuse, Then then) {
   const std::size_t first = history_.entries.size();
-  const Millis sure = std::min(life, Millis{1h});  // no run lasts longer
+  const Millis sure = std::min(ttl, Millis{1h});  // no run lasts longer
   for (verify::Command& command : commands) {
     command.sent = process_.truth();
-    if (command.kind == Act::take || command.kind == Act::extend) command.life = sure;
+    if (command.kind == Act::take || command.kind == Act::extend) command.ttl = sure;
     world_.trace(command.sent, process_.name(), "COMMAND", first, static_cast<int>(command.kind),
-                 command.name, command.value, command.next, life.count());
+                 command.name, command.value, command.next, ttl.count());
     open_.insert(history_.entries.size());
     history_.entries.push_back({command});
   }
@@ -198,21 +198,21 @@ void AgentWorkload::run(std::vector<verify::Command> commands, Millis life, keep
 // ---- transactions and scripts
 
 // WATCH and GET, and then a transaction that does not look at the value.
-void AgentWorkload::watch(const verify::Command& command, Millis life, Then then) {
+void AgentWorkload::watch(const verify::Command& command, Millis ttl, Then then) {
   const auto seen = std::make_shared<std::optional<std::string>>();
   const auto look = [seen, name = command.name](keeper::Transaction& keys) {
     *seen = keys.watch(name);
     return keys.execute({"GET", name});
   };
-  const auto change = [seen, command, life](keeper::Transaction& keys) {
+  const auto change = [seen, command, ttl](keeper::Transaction& keys) {
     if (keys.watch(command.name) != *seen) return Reply::nil();
     return keys.execute(command.kind == Act::release ? keeper::Words{"DEL", command.name}
-                                                     : set_words(command.name, command.next, "XX", life));
+                                                     : set_words(command.name, command.next, "XX", ttl));
   };
   run({{Act::get, command.who, command.name}}, {}, {{command.name}, 0, look}, false,
       [=, this](const verify::Command& found) {
         if (found.answer == Told::yes && found.value == command.value)
-          return run({command}, life, {{command.name}, 0, change}, true, then);
+          return run({command}, ttl, {{command.name}, 0, change}, true, then);
         verify::Command refused = command;
         refused.answer = Told::no;
         then(refused);
@@ -221,14 +221,14 @@ void AgentWorkload::watch(const verify::Command& command, Millis life, Then then
 
 // One script takes two locks, and another one releases them.
 void AgentWorkload::use_two(std::size_t who, Act kind, const std::string& value) {
-  const Millis life = draw_life();
+  const Millis ttl = draw_ttl();
   const auto script = [=](keeper::Transaction& keys) {
     const Reply wanted = kind == Act::take ? Reply::nil() : Reply::bulk(value);
     for (const char* name : {"n0", "n1"})
       if (Reply found = keys.execute({"GET", name}); found != wanted)
         return found.is_error() ? found : Reply::nil();
     for (const char* name : {"n0", "n1"})
-      keys.execute(kind == Act::take ? set_words(name, value, "NX", life) : keeper::Words{"DEL", name});
+      keys.execute(kind == Act::take ? set_words(name, value, "NX", ttl) : keeper::Words{"DEL", name});
     return Reply::ok();
   };
   // The agent may take one of them for a moment, and give it back since it does not get the other.
@@ -236,7 +236,7 @@ void AgentWorkload::use_two(std::size_t who, Act kind, const std::string& value)
     if (kind == Act::take)
       history_.entries.push_back(
           {{kind, process_.name(), name, value, {}, {}, process_.truth(), process_.truth()}, {}, false});
-  run({{kind, process_.name(), "n0", value}, {kind, process_.name(), "n1", value}}, life,
+  run({{kind, process_.name(), "n0", value}, {kind, process_.name(), "n1", value}}, ttl,
       {{"n0", "n1"}, 0, script}, true, [=, this](const verify::Command& answered) {
         if (kind == Act::release || answered.answer != Told::yes) return think(who);
         history_.latest["n0"] = history_.latest["n1"] = value;

@@ -20,7 +20,7 @@
 namespace redlock::sim {
 
 // The program with which a client sends this command. `looks_first`: a take is a script that begins with GET.
-keeper::Program program_for(const verify::Command& command, core::Millis life, bool looks_first = false);
+keeper::Program program_for(const verify::Command& command, core::Millis ttl, bool looks_first = false);
 // Stores what the agent has answered.
 void note_answer(AgentHistory::Entry& entry, const keeper::Reply& reply);
 
@@ -55,14 +55,14 @@ class AgentWorkload {
   void think(std::size_t who);
   void act(std::size_t who);
   [[nodiscard]] verify::Command draw(std::size_t who);
-  [[nodiscard]] core::Millis draw_life();
+  [[nodiscard]] core::Millis draw_ttl();
   [[nodiscard]] std::string draw_value();
   using Then = std::function<void(const verify::Command& answered)>;
-  void send(const verify::Command& command, core::Millis life, Then then);
+  void send(const verify::Command& command, core::Millis ttl, Then then);
   // The program stands for all the commands. With `may_refuse`, only its yes tells something about each key.
-  void run(std::vector<verify::Command> commands, core::Millis life, keeper::Program program, bool may_refuse,
+  void run(std::vector<verify::Command> commands, core::Millis ttl, keeper::Program program, bool may_refuse,
            Then then);
-  void watch(const verify::Command& command, core::Millis life, Then then);
+  void watch(const verify::Command& command, core::Millis ttl, Then then);
   void use_two(std::size_t who, verify::Command::Kind kind, const std::string& value);
   void acquire(std::size_t who);
   void end_lease(Token token);

@@ -16,17 +16,17 @@ using keeper::Transaction;
 namespace {
 
 constexpr std::uint64_t kConnection = 1000;  // AgentWorkload's clients have smaller numbers
-constexpr int kMostTriesToLeave = 3;
+constexpr int kMaxTriesToLeave = 3;
 
 std::string ms(Millis time) {
   return std::to_string(time.count());
 }
 
 // As Symfony does, a sorted set has the lock's end by TIME as its score, and members whose end has come are removed.
-void store_member(Transaction& keys, const std::string& name, const std::string& owner, Millis life,
+void store_member(Transaction& keys, const std::string& name, const std::string& owner, Millis ttl,
                   bool is_hash) {
-  const bool ends = life != keeper::kEndless;
-  const auto end = std::chrono::floor<Millis>(keys.read_clock()) + (ends ? life : 0ms);
+  const bool ends = ttl != keeper::kEndless;
+  const auto end = std::chrono::floor<Millis>(keys.read_clock()) + (ends ? ttl : 0ms);
   keys.execute(is_hash ? keeper::Words{"HSET", name, owner, "1"}
                        : keeper::Words{"ZADD", name, ends ? ms(end) : "inf", owner});
   if (ends) keys.execute({"PEXPIREAT", name, ms(end)});
@@ -34,10 +34,10 @@ void store_member(Transaction& keys, const std::string& name, const std::string&
 
 }  // namespace
 
-keeper::Program member_program_for(const verify::Command& command, Millis life, keeper::Contents::Type type) {
+keeper::Program member_program_for(const verify::Command& command, Millis ttl, keeper::Contents::Type type) {
   using Kind = verify::Command::Kind;
   const bool is_hash = type == keeper::Contents::Type::hash;
-  const auto script = [command, life, is_hash](Transaction& keys) {
+  const auto script = [command, ttl, is_hash](Transaction& keys) {
     const std::string& name = command.name;
     if (!is_hash)
       keys.execute({"ZREMRANGEBYSCORE", name, "-inf", ms(std::chrono::floor<Millis>(keys.read_clock()))});
@@ -51,7 +51,7 @@ keeper::Program member_program_for(const verify::Command& command, Millis life, 
                                      : keeper::Words{is_hash ? "HDEL" : "ZREM", name, command.value});
     if (found != Reply::integer(takes ? 0 : 1)) return found.is_error() ? found : Reply::nil();
     if (command.kind != Kind::release)
-      store_member(keys, name, takes ? command.value : command.next, life, is_hash);
+      store_member(keys, name, takes ? command.value : command.next, ttl, is_hash);
     return Reply::ok();
   };
   return {{command.name}, 0, script};
@@ -76,7 +76,7 @@ void LibraryWorkload::act() {
   if (world_.calm() || ++calls_ > swarm.calls_per_actor) return;
   is_busy_ = true;
   owner_ = process_.name() + "/" + std::to_string(calls_);
-  life_ =
+  ttl_ =
       std::min(Millis{dice_.between(swarm.ttl_low.count(), swarm.ttl_high.count())}, swarm.max_ttl * 9 / 10);
   asked_ = process_.truth();
   switch (swarm.use_of_libraries) {
@@ -94,7 +94,7 @@ void LibraryWorkload::act() {
 }
 
 void LibraryWorkload::run(keeper::Words keys, Script script, Then then) {
-  world_.trace(process_.truth(), process_.name(), "SCRIPT", owner_, keys.front(), life_.count());
+  world_.trace(process_.truth(), process_.name(), "SCRIPT", owner_, keys.front(), ttl_.count());
   operations_.start({std::move(keys), 0, std::move(script)}, [this, then = std::move(then)](
                                                                  const Reply& reply, auto /*good_until*/) {
     world_.trace(process_.truth(), process_.name(), "RESULT", owner_, reply.number, reply.text);
@@ -129,30 +129,30 @@ void LibraryWorkload::release(const std::string& key) {
 void LibraryWorkload::take_either() {
   const bool is_first = dice_.coin();
   const std::string own = is_first ? "e0" : "e1";
-  const auto script = [own, other = is_first ? "e1" : "e0", owner = owner_, life = life_](Transaction& keys) {
+  const auto script = [own, other = is_first ? "e1" : "e0", owner = owner_, ttl = ttl_](Transaction& keys) {
     if (keys.execute({"EXISTS", other}) != Reply::integer(0)) return Reply::nil();
-    return keys.execute({"SET", own, owner, "NX", "PX", ms(life)});
+    return keys.execute({"SET", own, owner, "NX", "PX", ms(ttl)});
   };
   run({"e0", "e1"}, script, [this, own](const Reply& reply) {
     if (reply != Reply::ok()) return think();
-    work(enter("e0 or e1", asked_ + life_), 1, [this, own] { release(own); });
+    work(enter("e0 or e1", asked_ + ttl_), 1, [this, own] { release(own); });
   });
 }
 
 // ---- a reentrant lock, as Redisson has it
 
 void LibraryWorkload::enter_twice() {
-  const auto script = [owner = owner_, life = life_](Transaction& keys) {
+  const auto script = [owner = owner_, ttl = ttl_](Transaction& keys) {
     const Reply none = Reply::integer(0);
     if (keys.execute({"EXISTS", "r"}) != none && keys.execute({"HEXISTS", "r", owner}) != Reply::integer(1))
       return Reply::integer(0);
     Reply depth = keys.execute({"HINCRBY", "r", owner, "1"});
-    keys.execute({"PEXPIRE", "r", ms(life)});
+    keys.execute({"PEXPIRE", "r", ms(ttl)});
     return depth;
   };
   run({"r"}, script, [this, script](const Reply& once) {
     if (once != Reply::integer(1)) return think();
-    const std::size_t section = enter("r", asked_ + life_);
+    const std::size_t section = enter("r", asked_ + ttl_);
     run({"r"}, script,
         [this, section](const Reply& twice) { twice == Reply::integer(2) ? leave(2, 0, section) : think(); });
   });
@@ -160,17 +160,17 @@ void LibraryWorkload::enter_twice() {
 
 void LibraryWorkload::leave(int depth, int tries, std::size_t section) {
   const std::string latch = "latch " + owner_ + " " + std::to_string(depth);
-  const auto script = [latch, owner = owner_, life = life_](Transaction& keys) {
+  const auto script = [latch, owner = owner_, ttl = ttl_](Transaction& keys) {
     if (Reply done = keys.execute({"GET", latch}); done != Reply::nil()) return done;
     if (Reply has = keys.execute({"HEXISTS", "r", owner}); has != Reply::integer(1)) return has;
     const bool stays = keys.execute({"HINCRBY", "r", owner, "-1"}).number > 0;
-    keys.execute(stays ? keeper::Words{"PEXPIRE", "r", ms(life)} : keeper::Words{"DEL", "r"});
-    return keys.execute({"SET", latch, stays ? "0" : "1", "PX", ms(life)});
+    keys.execute(stays ? keeper::Words{"PEXPIRE", "r", ms(ttl)} : keeper::Words{"DEL", "r"});
+    return keys.execute({"SET", latch, stays ? "0" : "1", "PX", ms(ttl)});
   };
   run({"r", latch}, script, [=, this](const Reply& reply) {
     // A client also repeats a release whose answer it has not received.
     const bool repeats = reply.is_error() || dice_.chance(200000);
-    if (repeats && tries < kMostTriesToLeave) return leave(depth, tries + 1, section);
+    if (repeats && tries < kMaxTriesToLeave) return leave(depth, tries + 1, section);
     depth == 1 ? think() : work(section, 1, [this, section] { leave(1, 0, section); });
   });
 }
@@ -178,8 +178,8 @@ void LibraryWorkload::leave(int depth, int tries, std::size_t section) {
 // ---- a lock whose release leaves a signal, as python-redis-lock has it
 
 void LibraryWorkload::take_or_pop() {
-  const auto take = [owner = owner_, life = life_](Transaction& keys) {
-    return keys.execute({"SET", "s", owner, "NX", "PX", ms(life)});
+  const auto take = [owner = owner_, ttl = ttl_](Transaction& keys) {
+    return keys.execute({"SET", "s", owner, "NX", "PX", ms(ttl)});
   };
   const auto release = [owner = owner_](Transaction& keys) {
     if (keys.execute({"GET", "s"}) != Reply::bulk(owner)) return Reply::nil();
@@ -189,7 +189,7 @@ void LibraryWorkload::take_or_pop() {
   };
   run({"s"}, take, [this, release](const Reply& reply) {
     if (reply != Reply::ok()) return pop();
-    work(enter("s", asked_ + life_), 1, [this, release] {
+    work(enter("s", asked_ + ttl_), 1, [this, release] {
       run({"s", "signal"}, release, [this](const Reply& /*reply*/) { pop(); });
     });
   });
@@ -207,12 +207,12 @@ void LibraryWorkload::pop() {
 // ---- fencing tokens
 
 void LibraryWorkload::fence() {
-  const auto script = [owner = owner_, life = life_](Transaction& keys) {
-    return keys.execute({"SET", "f", owner, "NX", "PX", ms(life)});
+  const auto script = [owner = owner_, ttl = ttl_](Transaction& keys) {
+    return keys.execute({"SET", "f", owner, "NX", "PX", ms(ttl)});
   };
   run({"f"}, script, [this](const Reply& reply) {
     if (reply != Reply::ok()) return think();
-    const std::size_t section = enter("f", asked_ + life_);
+    const std::size_t section = enter("f", asked_ + ttl_);
     keeper_.locks.fence("f", owner_, [this, section](const expected<core::Fencing, std::string>& fencing) {
       world_.trace(process_.truth(), process_.name(), "FENCE", owner_, fencing.value_or(-1));
       if (fencing && world_.swarm.in_order()) history_.sections[section].fencing = *fencing;
@@ -231,11 +231,11 @@ void LibraryWorkload::count() {
 }
 
 // As a writer does that waits until no reader is counted. Only data loss on a majority can remove the counter, and those
-// nodes then settle for longer than `life_`.
+// nodes then settle for longer than `ttl_`.
 void LibraryWorkload::write_if_uncounted() {
-  const auto script = [only_reads = dice_.coin(), life = life_](Transaction& keys) {
+  const auto script = [only_reads = dice_.coin(), ttl = ttl_](Transaction& keys) {
     return only_reads ? keys.execute({"GET", "c"})
-                      : keys.execute({"SET", "c", "writer", "NX", "PX", ms(life)});
+                      : keys.execute({"SET", "c", "writer", "NX", "PX", ms(ttl)});
   };
   // A refused SET also returns nil.
   const auto is_uncounted = [script](Transaction& keys) {
@@ -243,7 +243,7 @@ void LibraryWorkload::write_if_uncounted() {
     return Reply::integer(reply == Reply::ok() || (reply == Reply::nil() && !keys.at("c").exists) ? 1 : 0);
   };
   run({"c"}, is_uncounted, [this](const Reply& reply) {
-    if (reply == Reply::integer(1) && process_.truth() < asked_ + life_)
+    if (reply == Reply::integer(1) && process_.truth() < asked_ + ttl_)
       history_.missed_counts.push_back(owner_);
     think();
   });
@@ -254,7 +254,7 @@ void LibraryWorkload::acquire() {
   const bool wants_two = dice_.coin();
   if (wants_two) wish.names.push_back(*LockName::make("g"));
   if (!wants_two) wish.sharing = core::permits(1);
-  wish.options.ttl = std::max(life_, 60ms);
+  wish.options.ttl = std::max(ttl_, 60ms);
   wish.options.wait = Millis{dice_.coin() ? 0 : dice_.between(1, 500)};
   wish.options.fencing = wants_two && world_.swarm.in_order();
   keeper_.leases.acquire(kConnection, wish, [this, wants_two](const auto& lease) {

@@ -16,7 +16,7 @@
 namespace redlock::sim {
 
 // The program for this command, if the lock is a hash or a sorted set whose member is the command's value.
-keeper::Program member_program_for(const verify::Command& command, core::Millis life,
+keeper::Program member_program_for(const verify::Command& command, core::Millis ttl,
                                    keeper::Contents::Type type);
 
 class LibraryWorkload {
@@ -59,7 +59,7 @@ class LibraryWorkload {
   bool is_busy_ = false;
   // ---- of the current call
   std::string owner_;
-  core::Millis life_{0};
+  core::Millis ttl_{0};
   core::Micros asked_{0};
 };
 

@@ -14,7 +14,7 @@ using core::ReplyKind;
 
 namespace {
 
-constexpr Micros kLeastTimeout{50000};  // the default of ClientOptions::min_node_timeout
+constexpr Micros kMinTimeout{50000};  // the default of ClientOptions::min_node_timeout
 
 }  // namespace
 
@@ -78,7 +78,7 @@ void Process::enqueue(Link& link, Outstanding&& what) {
 // The guard's other requests have fixed timeouts.
 Micros Process::timeout_of(const Link& link, const Outstanding& what) const {
   if (what.ask != Ask::request && what.ask != Ask::check) return what.cap;
-  return link.rtt.timeout(kLeastTimeout, what.cap);
+  return link.rtt.timeout(kMinTimeout, what.cap);
 }
 
 // Sends all requests that the client made in one loop iteration, at the end of the iteration.
@@ -113,7 +113,7 @@ void Process::transmit(Link& link, const Outstanding& o, bool continues_batch) {
   flight.texts = o.texts;
   flight.settings = settings;
   flight.key = o.key;
-  flight.mend = o.mend;
+  flight.repair = o.repair;
   flight.voters = o.voters;
   flight.asked = o.wanted;
   flight.sent = o.sent;
@@ -219,8 +219,8 @@ void Process::on_reply(int node, const Readable& event) {
     case Ask::clock:
       if (!o.timed_out) on_clock(node, event.answer->found.reading, o.asked);
       return;
-    case Ask::mend:
-      if (!o.timed_out) client_->on_mended(core::node_at(node), event.answer->mended);
+    case Ask::repair:
+      if (!o.timed_out) client_->on_repaired(core::node_at(node), event.answer->repaired);
       return;
     case Ask::trim:
       return;
@@ -335,14 +335,14 @@ void Process::try_connect(int node) {
 
 Micros Process::silence_due(const Link& link) const {
   if (link.state != LinkState::up || link.outstanding.size() == link.unsent) return Micros::max();
-  return link.silence.due(link.outstanding.front().sent, link.rtt.timeout(kLeastTimeout, Micros::max()));
+  return link.silence.due(link.outstanding.front().sent, link.rtt.timeout(kMinTimeout, Micros::max()));
 }
 
 void Process::check_silence(int node) {
   auto& link = links_[static_cast<std::size_t>(node)];
   if (silence_due(link) > truth()) return;
   const auto since = link.outstanding.front().sent;
-  switch (link.silence.next(truth(), since, link.rtt.timeout(kLeastTimeout, Micros::max()))) {
+  switch (link.silence.next(truth(), since, link.rtt.timeout(kMinTimeout, Micros::max()))) {
     case client::Silence::Step::wait:
       return;
     case client::Silence::Step::ask:

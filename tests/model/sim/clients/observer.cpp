@@ -64,9 +64,9 @@ void Observer::sent(Process& process, int node, client::RequestTag tag, const co
                     std::string_view key, Micros cap) {
   const auto at = process.truth();
   const Token token = core::token_of(request);
-  const core::Millis life = life_of(request);
+  const core::Millis ttl = ttl_of(request);
   world_.trace(at, process.name(), "sends to node", node, "kind", request.index(), key, "token", token.high,
-               token.low, "ttl", life.count(), "round", static_cast<std::uint32_t>(tag.round), "slot",
+               token.low, "ttl", ttl.count(), "round", static_cast<std::uint32_t>(tag.round), "slot",
                tag.slot, "cap", cap.count());
   auto& lease = leases_[token];
   if (lease.process == 0) lease.process = process.id() + 1;
@@ -75,18 +75,18 @@ void Observer::sent(Process& process, int node, client::RequestTag tag, const co
   // released the lock. A process that stops in between sends it late.
   if (std::holds_alternative<core::KeepRequest>(request)) {
     const auto counted = lease.keep_end == Micros::max() ? lease.release_called.value_or(at) : at;
-    lease.keep_end = std::min(lease.keep_end, counted + Micros{life});
-    lease.kept_late = std::max(lease.kept_late, at + Micros{life} * 51 / 50 + kLateKeep);
+    lease.keep_end = std::min(lease.keep_end, counted + Micros{ttl});
+    lease.kept_late = std::max(lease.kept_late, at + Micros{ttl} * 51 / 50 + kLateKeep);
   }
   if (const auto* enter = std::get_if<core::EnterRequest>(&request))
     lease.heartbeats.emplace(enter->heartbeat, tag);
   if (world_.swarm.guard && core::is_vote(request))
-    lease.round_ends.try_emplace(id(tag), process.clocks().read(at).raw + Micros{life});
+    lease.round_ends.try_emplace(id(tag), process.clocks().read(at).raw + Micros{ttl});
   if (const auto* extend = std::get_if<core::ExtendRequest>(&request); extend != nullptr && extend->heal)
     lease.extensions.insert(id(tag));
   const bool begins =
       promises_.sent(process.name(), id(token),
-                     {kind_of(request), id(tag), both(process.clocks().read(at)), Micros{life}, cap});
+                     {kind_of(request), id(tag), both(process.clocks().read(at)), Micros{ttl}, cap});
   if (begins) lease.clocks.push_back(process.clocks());
 }
 

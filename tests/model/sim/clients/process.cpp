@@ -1,4 +1,4 @@
-// The life of a simulated process: loop iterations, timers, pauses and death. This file also has most
+// The TTL of a simulated process: loop iterations, timers, pauses and death. This file also has most
 // functions of client::Host, through which the client under test reads clocks and sets timers. links.cpp has
 // the connections.
 #include "tests/model/sim/clients/process.h"

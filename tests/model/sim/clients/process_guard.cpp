@@ -34,12 +34,12 @@ core::Instant Process::ask_for_facts(core::Node node, Ask what) {
   return asked;
 }
 
-void Process::mend(core::Node node, const core::GuardOrder& order) {
+void Process::repair(core::Node node, const core::GuardOrder& order) {
   preempt();
   Outstanding o;
-  o.ask = Ask::mend;
+  o.ask = Ask::repair;
   o.cap = core::Guard::kVerifyEvery;
-  o.mend = order;
+  o.repair = order;
   ask(node, std::move(o));
 }
 
@@ -98,8 +98,8 @@ void Process::unanswered(int node, Ask ask, const client::RequestTag& tag, const
       return client_->on_verified(who, nullptr);
     case Ask::clock:
       return client_->on_clock_read(who, nullptr);
-    case Ask::mend:
-      return client_->on_mended(who, core::MendResult::failed);
+    case Ask::repair:
+      return client_->on_repaired(who, core::RepairResult::failed);
     case Ask::trim:
       return;
     case Ask::voters:
@@ -115,7 +115,7 @@ void Process::on_vote(int node, const Outstanding& o, const Answer& found) {
   if (keep != nullptr && found.reply.kind == ReplyKind::granted && server(node).is_listed() &&
       (cluster_ == nullptr || server(node).may_vote()))
     observer_.kept(*this, links_[static_cast<std::size_t>(node)].voter, {token, found.share}, o.sent,
-                   keep->life);
+                   keep->ttl);
   if (vote && world_.swarm.guard && found.reply.kind != ReplyKind::failed) {
     links_[static_cast<std::size_t>(node)].votes.push_back(
         {o.tag, token, found.reply, found.kept, o.timed_out, found.text});

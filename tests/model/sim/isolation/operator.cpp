@@ -108,7 +108,7 @@ void Operator::break_lock(const std::vector<int>& nodes, const std::string& key)
     const Millis now = std::chrono::floor<Millis>(redis.clock.read(world_.queue.now()));
     RedisModel::Entry& entry = redis.data.keys[key];
     longest = std::max(longest, entry.expires - now);
-    entry = {token, std::max(entry.expires, now + core::longest_life(world_.swarm.max_ttl) + 2s)};
+    entry = {token, std::max(entry.expires, now + core::max_key_lifetime(world_.swarm.max_ttl) + 2s)};
     taken.push_back(i);
   }
   if (taken.size() <= nodes.size() / 2) return;

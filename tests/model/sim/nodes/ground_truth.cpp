@@ -36,7 +36,7 @@ GroundTruth::Copy GroundTruth::stored(std::size_t node, const std::string& key) 
   Copy copy{entry->second.shared() ? core::kOtherOwner : entry->second.owner, {}, world_.queue.now() + ttl};
   if (const auto value = redis.data.values.find(copy.token); value != redis.data.values.end()) {
     copy.version = value->second.record.version;
-    copy.is_long = value->second.record.is_long() || ttl > core::longest_life(world_.swarm.max_ttl);
+    copy.is_long = value->second.record.is_long() || ttl > core::max_key_lifetime(world_.swarm.max_ttl);
   }
   return copy;
 }

@@ -67,41 +67,41 @@ core::Verification RedisModel::verify(core::Micros truth) const {
   return found;
 }
 
-core::MendResult RedisModel::mend(core::Micros truth, const core::GuardOrder& order, int percent) {
-  using core::MendResult;
-  if (!identity.master) return MendResult::failed;
-  if (order.receipt && order.receipt->evicted != identity.lost) return MendResult::failed;
+core::RepairResult RedisModel::repair(core::Micros truth, const core::GuardOrder& order, int percent) {
+  using core::RepairResult;
+  if (!identity.master) return RepairResult::failed;
+  if (order.receipt && order.receipt->evicted != identity.lost) return RepairResult::failed;
   auto& mark = data.mark;
   if (!order.settle) {
-    if (!mark || *mark != order.expected) return MendResult::unneeded;
+    if (!mark || *mark != order.expected) return RepairResult::unneeded;
     mark = order.mark;
-    return MendResult::done;
+    return RepairResult::done;
   }
   if (order.why == core::Why::repair) {
     const bool unchanged = mark == order.expected && data.voters == order.voters;
-    return unchanged && settling(truth) ? reconfigure(truth, order, percent) : MendResult::unneeded;
+    return unchanged && settling(truth) ? reconfigure(truth, order, percent) : RepairResult::unneeded;
   }
-  if (data.mark_is_corrupt) return MendResult::mismatched;
+  if (data.mark_is_corrupt) return RepairResult::mismatched;
   if (mark) {
-    if (mark->settings != order.mark.settings) return MendResult::mismatched;
-    if (order.why == core::Why::lost && *mark == order.mark) return MendResult::unneeded;
+    if (mark->settings != order.mark.settings) return RepairResult::mismatched;
+    if (order.why == core::Why::lost && *mark == order.mark) return RepairResult::unneeded;
   }
   return reconfigure(truth, order, percent);
 }
 
-core::MendResult RedisModel::reconfigure(core::Micros truth, const core::GuardOrder& order, int percent) {
-  using core::MendResult;
+core::RepairResult RedisModel::reconfigure(core::Micros truth, const core::GuardOrder& order, int percent) {
+  using core::RepairResult;
   auto& mark = data.mark;
   const auto max_ttl = std::max(order.mark.settings.max_ttl, mark ? mark->settings.max_ttl : Millis{0});
-  const Millis life = ((max_ttl * 101 + Millis{99}) / 100 + Millis{2} + order.grace) * percent / 100;
+  const Millis ttl = ((max_ttl * 101 + Millis{99}) / 100 + Millis{2} + order.grace) * percent / 100;
   const auto now = this->now(truth);
   const auto left = settling(truth) ? *data.settles_until - now : Millis{-2};
-  if (order.why == core::Why::endless && left <= life) return MendResult::unneeded;
-  if (order.why == core::Why::endless || left < life) data.settles_until = now + life;
+  if (order.why == core::Why::endless && left <= ttl) return RepairResult::unneeded;
+  if (order.why == core::Why::endless || left < ttl) data.settles_until = now + ttl;
   data.mark_is_corrupt = false;
   if (order.receipt) identity.has_receipt = true;
   mark = order.mark;
-  return MendResult::done;
+  return RepairResult::done;
 }
 
 RedisModel::Data RedisModel::translated(const RedisModel& other, core::Micros truth) const {

@@ -26,14 +26,14 @@ class Server;
 //   - `verify` is sent every second. It is a check that also reads the server's run id, and whether the
 //     server may evict keys.
 //   - `clock` reads only the node's clock.
-//   - `mend` makes the node settle, or only replaces the guard's mark.
-//   - `trim` shortens the life of a lock's key.
+//   - `repair` makes the node settle, or only replaces the guard's mark.
+//   - `trim` shortens the TTL of a lock's key.
 //   - `voters` replaces the list of the nodes that vote.
-enum class Ask : std::uint8_t { request, check, verify, clock, mend, trim, voters };
+enum class Ask : std::uint8_t { request, check, verify, clock, repair, trim, voters };
 
 // Returns how long the node keeps the key that this request sets, or 0 if it sets none.
-inline core::Millis life_of(const core::Request& request) {
-  return std::visit(core::Overloaded{[](const core::KeepRequest& one) { return one.life; },
+inline core::Millis ttl_of(const core::Request& request) {
+  return std::visit(core::Overloaded{[](const core::KeepRequest& one) { return one.ttl; },
                                      [](const auto& one) {
                                        if constexpr (requires { one.ttl; }) return one.ttl;
                                        return core::Millis{0};
@@ -52,7 +52,7 @@ struct Flight {
   core::Request request;
   std::shared_ptr<const core::ValueTexts> texts;
   std::string key;
-  core::GuardOrder mend;
+  core::GuardOrder repair;
   core::Voters::Write voters;
   core::DeploymentSettings settings;  // of the client, for trim
   core::Micros asked{0};  // when the client wanted to send it; the connection may have begun later
@@ -65,7 +65,7 @@ struct Answer {
   core::Reply reply;
   std::string text;          // beside the reply to a ValueRequest
   core::Verification found;  // the result of a check or a verification; of a check, only the reading is used
-  core::MendResult mended = core::MendResult::failed;
+  core::RepairResult repaired = core::RepairResult::failed;
   std::optional<std::string> voters;  // the list of nodes after it was to be replaced
   // Facts for the observer. A real client cannot know them, so the simulated client must not use them.
   bool may_vote = true;                   // whether the node was allowed to vote when it executed the check

@@ -125,7 +125,7 @@ record::ValueResult RedisModel::execute_value(core::Micros truth, const core::Va
                                               record::Scripts scripts) {
   using Listing = core::ValueRequest::Listing;
   const Millis at = now(truth);
-  const Millis stay = core::longest_life(request.max_ttl);
+  const Millis stay = core::max_key_lifetime(request.max_ttl);
   if (request.step == core::ValueRequest::Step::overdue)
     return {{core::ReplyKind::granted}, overdue(at, stay)};
   if (request.step == core::ValueRequest::Step::index)
@@ -169,7 +169,7 @@ void RedisModel::trim(core::Micros truth, std::string_view key, const core::Depl
   const bool has_record = value != data.values.end() && now(truth) <= value->second.expires;
   if (!entry->second.shared() && (has_record ? value->second.record.is_long() : !has_note)) return;
   record::LockRecord record = take(key);
-  record::trim(record, clock.read(truth), core::longest_life(ours.max_ttl));
+  record::trim(record, clock.read(truth), core::max_key_lifetime(ours.max_ttl));
   put(key, std::move(record));
 }
 

@@ -112,9 +112,9 @@ class RedisModel {
   [[nodiscard]] core::Verification verify(core::Micros truth) const;
   // Makes the node settle, or only renews its mark. `percent` is below 100 if the script is broken on
   // purpose: then the node settles for a shorter time.
-  core::MendResult mend(core::Micros truth, const core::GuardOrder& order, int percent = 100);
+  core::RepairResult repair(core::Micros truth, const core::GuardOrder& order, int percent = 100);
   // Makes the node settle under the order's mark, whatever mark it has.
-  core::MendResult reconfigure(core::Micros truth, const core::GuardOrder& order, int percent = 100);
+  core::RepairResult reconfigure(core::Micros truth, const core::GuardOrder& order, int percent = 100);
   // Replaces the list of nodes if it is as expected. Returns the list that the node has then.
   std::string write_voters(const core::Voters::Write& write) {
     if (data.voters == write.expected) data.voters = write.text;
@@ -131,7 +131,7 @@ class RedisModel {
   // Returns which share of the lock this token has. For the observer, too.
   [[nodiscard]] core::Share share_of(Token token, std::string_view key) const;
 
-  // Returns the data of `other`, to be stored on this node. A key keeps its remaining life, even if the
+  // Returns the data of `other`, to be stored on this node. A key keeps its remaining TTL, even if the
   // clocks of the two nodes differ. Shares of a lock keep their time of expiry instead, because it is part of
   // the key's value.
   [[nodiscard]] Data translated(const RedisModel& other, core::Micros truth) const;

@@ -150,10 +150,10 @@ Answer Server::ask(Connection& connection, const Flight& flight) {
       if (loading) answer.found.reading.failed = Cause::loading;
       if (refuses) answer.found.reading.failed = refusal().cause;
       break;
-    case Ask::mend:
+    case Ask::repair:
       if (loading || refuses) break;
-      answer.mended = redis_.mend(now, flight.mend, world_.swarm.settle_percent);
-      if (answer.mended == core::MendResult::done && flight.mend.settle) stepped_at_.reset();
+      answer.repaired = redis_.repair(now, flight.repair, world_.swarm.settle_percent);
+      if (answer.repaired == core::RepairResult::done && flight.repair.settle) stepped_at_.reset();
       break;
     case Ask::trim:
       if (!loading && !refuses && !demoted()) redis_.trim(now, flight.key, flight.settings, true);
@@ -188,13 +188,13 @@ void Server::note_lateness(const Connection& connection, const Flight& flight) {
   const bool sets = enter != nullptr || std::holds_alternative<core::AcquireRequest>(request) ||
                     std::holds_alternative<core::JoinRequest>(request) ||
                     std::holds_alternative<core::ExtendRequest>(request);
-  const core::Millis life = std::max(life_of(request), enter != nullptr ? enter->stay : core::Millis{0});
+  const core::Millis ttl = std::max(ttl_of(request), enter != nullptr ? enter->stay : core::Millis{0});
   // A KeepRequest keeps the key for the rest of a minimum hold. If a stopped server executes it late, the key
   // remains longer than the client asked for.
   constexpr Micros kLate{1000000};
   if (std::holds_alternative<core::KeepRequest>(request) && world_.queue.now() - flight.sent > kLate)
     world_.very_late.insert(core::token_of(request));
-  if (sets && connection.severed() && world_.queue.now() - flight.asked > life)
+  if (sets && connection.severed() && world_.queue.now() - flight.asked > ttl)
     world_.very_late.insert(core::token_of(request));
 }
 
@@ -214,9 +214,9 @@ void Server::execute(Connection& connection, const Flight& flight) {
                    connection.id(), connection.severed() ? "(ended)" : "", "answer",
                    static_cast<int>(answer.reply.kind));
       break;
-    case Ask::mend:
-      world_.trace(now, "node", index_, "is mended:", flight.mend.settle ? "settles" : "gets a new mark",
-                   "answer", static_cast<int>(answer.mended));
+    case Ask::repair:
+      world_.trace(now, "node", index_, "is mended:", flight.repair.settle ? "settles" : "gets a new mark",
+                   "answer", static_cast<int>(answer.repaired));
       break;
     case Ask::trim:
       world_.trace(now, "node", index_, "trims", flight.key);

@@ -111,10 +111,10 @@ void Server::demote(Micros how_long, Server* source) {
   self.master = false;
   self.replicas = 0;
   writable_replica_ = dice_.coin();
-  const auto life = self.run_id;
+  const auto ttl = self.run_id;
   world_.trace(world_.queue.now(), "node", index_, "demoted");
-  const auto same = [this, life] {
-    return state_ != State::down && redis_.identity.run_id == life && demoted();
+  const auto same = [this, ttl] {
+    return state_ != State::down && redis_.identity.run_id == ttl && demoted();
   };
   if (dice_.chance(800000)) {
     world_.queue.after(dice_.between(1us, how_long), [this, same, source] {
@@ -174,8 +174,8 @@ void Server::attach_replica() {
 void Server::evict_for(Micros how_long) {
   if (state_ == State::down || demoted() || evicts()) return;
   redis_.identity.evicts = true;
-  const auto life = redis_.identity.run_id;
-  const auto same = [this, life] { return redis_.identity.run_id == life && state_ != State::down; };
+  const auto ttl = redis_.identity.run_id;
+  const auto same = [this, ttl] { return redis_.identity.run_id == ttl && state_ != State::down; };
   world_.trace(world_.queue.now(), "node", index_, "has an evicting policy");
   for (int i = 0; i < 3; ++i) {
     world_.queue.after(dice_.between(0us, how_long), [this, same] {

@@ -22,7 +22,7 @@ class Action {
  public:
   template <class F>
   static Action of(F function) {
-    static_assert(sizeof(F) <= kMostBytes);
+    static_assert(sizeof(F) <= kMaxBytes);
     static_assert(alignof(F) <= alignof(std::max_align_t));
     Action action;
     ::new (static_cast<void*>(action.held_)) F(std::move(function));
@@ -52,11 +52,11 @@ class Action {
   void operator()() { std::exchange(work_, nullptr)(held_, nullptr, true); }
 
  private:
-  static constexpr std::size_t kMostBytes = 64;
+  static constexpr std::size_t kMaxBytes = 64;
 
   Action() = default;
 
-  alignas(std::max_align_t) std::byte held_[kMostBytes];
+  alignas(std::max_align_t) std::byte held_[kMaxBytes];
   // Moves the stored function from `from` to `to`, if `to` is not null. Calls it if `call` is true. Always
   // destroys the function at `from`.
   void (*work_)(void* from, void* to, bool call) = nullptr;

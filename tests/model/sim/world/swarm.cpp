@@ -51,17 +51,17 @@ void draw_faults(Dice& dice, Swarm& s) {
 void draw_clocks(Dice& dice, Swarm& s) {
   // The clocks of holder and node may differ by 1 % during a lease. The worst case is an error of 0.5 % on
   // each side, in opposite directions.
-  constexpr std::int64_t kMost = 4950;
+  constexpr std::int64_t kMax = 4950;
   switch (dice.below(4)) {
     case 0:
       break;
     case 1:  // slow holders and fast nodes: keys expire early for their holders
-      s.client_ppm_low = s.client_ppm_high = -kMost;
-      s.node_ppm_low = s.node_ppm_high = kMost;
+      s.client_ppm_low = s.client_ppm_high = -kMax;
+      s.node_ppm_low = s.node_ppm_high = kMax;
       break;
     default:
-      s.client_ppm_low = s.node_ppm_low = -kMost;
-      s.client_ppm_high = s.node_ppm_high = kMost;
+      s.client_ppm_low = s.node_ppm_low = -kMax;
+      s.client_ppm_high = s.node_ppm_high = kMax;
   }
 }
 
@@ -88,7 +88,7 @@ void draw_creep(Dice& dice, Swarm& s) {
 
 // The guard treats a node's clock as wrong if its rate differs from the others' by more than 0.1 %. So with the guard,
 // all clocks stay within that limit.
-constexpr std::int64_t kMostPpm = 450;
+constexpr std::int64_t kMaxPpm = 450;
 
 void draw_guard(Dice& dice, Swarm& s) {
   s.guard = dice.chance(750000);
@@ -105,7 +105,7 @@ void draw_guard(Dice& dice, Swarm& s) {
   s.grace = dice.chance(800000) ? Millis{0} : Millis{dice.between(1, 500)};
   s.faults_stop += std::min(Micros{s.max_ttl} * 2, 4000000us);
   for (auto* ppm : {&s.client_ppm_low, &s.client_ppm_high, &s.node_ppm_low, &s.node_ppm_high})
-    *ppm = std::clamp(*ppm, -kMostPpm, kMostPpm);
+    *ppm = std::clamp(*ppm, -kMaxPpm, kMaxPpm);
   const auto rarely = [&](std::uint32_t chance, Micros low, Micros high) {
     return dice.chance(chance) ? dice.between(low, high) : 0us;
   };
@@ -255,7 +255,7 @@ void Swarm::use_lists(std::uint64_t seed) {
   nodes_in_step = fenced_per_million > 0;
   faults_stop = std::max(faults_stop, idle_first + 4s) + Micros{max_ttl} * 3;
   for (auto* ppm : {&client_ppm_low, &client_ppm_high, &node_ppm_low, &node_ppm_high})
-    *ppm = std::clamp<std::int64_t>(*ppm, -kMostPpm, kMostPpm);
+    *ppm = std::clamp<std::int64_t>(*ppm, -kMaxPpm, kMaxPpm);
   old_per_million = dice.chance(300000) ? 300000 : 0;
   // A node that got the data of a replaced one settles for ever, and only newer clients end that.
   if (old_per_million > 0) demote_every = 0us;

@@ -38,7 +38,7 @@ Swarm with_restarts_alone(Dice& dice, const Swarm& drawn) {
   s.think_most = 1s;
   s.hold_most = 20s;
   s.power_every = 2s;
-  // A lease that was handed over a moment ago has only the life of its queue entry.
+  // A lease that was handed over a moment ago has only the TTL of its queue entry.
   s.outage_most = s.wait_queue ? 1500ms : 5s;
   s.faults_stop = 16s;
   return s;

@@ -35,7 +35,7 @@ local function check()
   local out = resp(redis.pcall('MGET', 'redlock:guard', 'redlock:settling')) .. resp(redis.pcall('TIME'))
   local both = redis.pcall('INFO', 'replication', 'stats')
   if type(both) == 'string' and string.find(both, 'evicted_keys:', 1, true) then
-    -- For the receipts of mend.lua.
+    -- For the receipts of repair.lua.
     local errors = redis.pcall('INFO', 'errorstats')
     for receipt in string.gmatch(type(errors) == 'string' and errors or '', 'errorstat_REDLOCK_WATCH_.-\n') do
       both = both .. receipt

@@ -1,4 +1,4 @@
-#include "admin/nodes/probe_objection.h"
+#include "admin/nodes/probe_refusal.h"
 
 #include <optional>
 
@@ -13,8 +13,8 @@ std::optional<core::VoterRecord> copy_of_list(const NodeProbe& probe) {
 
 }  // namespace
 
-std::string objection_to_state(const std::vector<NodeProbe>& probes, std::size_t ours,
-                               const ClientOptions& options) {
+std::string refusal_of_state(const std::vector<NodeProbe>& probes, std::size_t ours,
+                             const ClientOptions& options) {
   const NodeProbe& node = probes[ours];
   if (!node.known()) return message_of(node.cause, node.text);
   if (node.state == GuardState::mismatched && !node.repairable)
@@ -34,8 +34,8 @@ std::string objection_to_state(const std::vector<NodeProbe>& probes, std::size_t
   return {};
 }
 
-std::string objection_to_identity(const std::vector<NodeProbe>& probes, std::size_t ours,
-                                  const std::string& name) {
+std::string refusal_of_identity(const std::vector<NodeProbe>& probes, std::size_t ours,
+                                const std::string& name) {
   const auto copy = copy_of_list(probes[ours]);
   if (!copy || copy->server != probes[ours].found.server || !copy->place) return {};
   const auto place = copy->list.find(name);
