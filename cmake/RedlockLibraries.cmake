@@ -16,10 +16,13 @@ endforeach()
 list(APPEND redlock_mariadb_needs OpenSSL::Crypto)
 
 set(redlock_lock_layers core config client redis os net api)
-set(redlock_all_layers ${redlock_lock_layers} record sql admin)
+set(redlock_all_layers ${redlock_lock_layers} record url sql admin databases)
 
 function(redlock_library target kind) # SHARED or STATIC, then the layers
   list(TRANSFORM ARGN REPLACE ".+" "$<TARGET_OBJECTS:redlock_\\0>" OUTPUT_VARIABLE objects)
+  if(url IN_LIST ARGN) # a linker would take the first definition that it finds in an archive, even a weak one
+    list(TRANSFORM objects REPLACE ".+" "$<FILTER:\\0,EXCLUDE,/no_databases[.]cpp[.]o$>")
+  endif()
   add_library(${target} ${kind} ${redlock_hiredis_object} ${objects})
   set_target_properties(${target} PROPERTIES OUTPUT_NAME redlock EXPORT_NAME redlock LINKER_LANGUAGE CXX)
   target_compile_features(${target} INTERFACE cxx_std_20)

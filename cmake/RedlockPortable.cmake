@@ -12,9 +12,13 @@ target_compile_options(redlock_foreign PRIVATE -w -O2 -fstack-protector-strong -
 set_target_properties(redlock_foreign PROPERTIES UNITY_BUILD OFF)
 
 # The layers are linked as files, since their targets would bring the shared libraries along.
-get_directory_property(layers DIRECTORY src BUILDSYSTEM_TARGETS)
+set(layers "")
+foreach(directory src src/lock src/admin src/databases src/agent)
+  get_directory_property(targets DIRECTORY ${directory} BUILDSYSTEM_TARGETS)
+  list(APPEND layers ${targets})
+endforeach()
 list(TRANSFORM redlock_drivers PREPEND redlock_ OUTPUT_VARIABLE linked_drivers)
-list(REMOVE_ITEM layers redlock redlock_testing redlock_on_demand ${linked_drivers})
+list(REMOVE_ITEM layers redlock redlock_lock redlock_testing redlock_on_demand ${linked_drivers})
 list(APPEND layers redlock_cli redlock_foreign)
 list(TRANSFORM layers REPLACE ".+" "$<TARGET_FILE:\\0>" OUTPUT_VARIABLE files)
 foreach(library uv_a lua5.1 lua5.1-cjson ssl crypto)
@@ -33,7 +37,8 @@ function(redlock_archive_binary name)
   add_executable(redlock_${name} EXCLUDE_FROM_ALL ${ARG_SOURCES})
   add_dependencies(redlock_${name} ${layers} ${ARG_LAYER})
   target_link_libraries(redlock_${name} PRIVATE redlock_main -Wl,--start-group ${files} -Wl,--end-group)
-  target_link_options(redlock_${name} PRIVATE ${ARG_OPTIONS} -s LINKER:--gc-sections,-z,relro,-z,now ${ARG_DRIVERS})
+  target_link_options(redlock_${name} PRIVATE ${ARG_OPTIONS} -s LINKER:--gc-sections,-z,relro,-z,now ${ARG_DRIVERS}
+    LINKER:--undefined=redlock_database_urls)
   set_target_properties(redlock_${name} PROPERTIES OUTPUT_NAME redlock RUNTIME_OUTPUT_DIRECTORY ${name} LINK_DEPENDS "${files}")
 endfunction()
 

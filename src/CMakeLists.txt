@@ -6,14 +6,14 @@ endif()
 add_subdirectory(admin)
 add_subdirectory(databases)
 add_subdirectory(agent)
-redlock_layer(testing testing COLD LINK redlock_config Threads::Threads)
+redlock_layer(testing testing COLD LINK redlock_url Threads::Threads)
 if(redlock_with_prometheus)
   redlock_layer(prometheus prometheus LINK redlock_core PkgConfig::prometheus)
 endif()
 
 # The whole library as one static target. cmake/RedlockLibraries.cmake defines the names that users link.
 add_library(redlock INTERFACE)
-target_link_libraries(redlock INTERFACE redlock_admin redlock_lock)
+target_link_libraries(redlock INTERFACE redlock_databases redlock_admin redlock_lock)
 
 if(REDLOCK_BUILD_CLI)
   add_subdirectory(cli)

@@ -1,2 +1,2 @@
 # Administration: what `redlock status`, `init`, `break`, `doctor` and the like do.
-redlock_layer(admin . COLD LINK redlock_sql)
+redlock_layer(admin . COLD LINK redlock_net)

@@ -1,6 +1,8 @@
 # The quorum lock, lowest layer first. It builds without the other directories of src.
 redlock_layer(core core LINK tl::expected)
 redlock_layer(config config COLD LINK redlock_core)
+# The whole library leaves this object file out, or overrides it with src/databases/url.
+set_source_files_properties(config/no_databases.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 redlock_layer(client client LINK redlock_core)
 redlock_layer(redis redis LINK redlock_core OpenSSL::Crypto)
 target_sources(redlock_redis PRIVATE ${redlock_hiredis_object})

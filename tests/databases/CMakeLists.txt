@@ -2,6 +2,7 @@
 # ThreadSanitizer runs none with our drivers: the client libraries are not
 # built for it, so it takes a file descriptor that they close, and that another thread gets anew, for a race.
 redlock_test(record_test GROUP quick FOLDERS record LINK redlock_record)
+redlock_test(database_url_test GROUP quick FOLDERS url LINK redlock_url)
 redlock_test(sql_test GROUP quick FOLDERS sql LINK redlock_sql)
 
 if(NOT TARGET redlock_sqlite OR NOT TARGET redlock_mariadb OR NOT TARGET redlock_postgresql OR NOT TARGET redlock_program)

@@ -6,6 +6,7 @@
 redlock_test(core_test GROUP quick LABELS computes FOLDERS core/* client client/nodes LINK redlock_client redlock_verify)
 redlock_test(threads_test GROUP quick LABELS threads FOLDERS net api/blocking LINK redlock::lock PkgConfig::hiredis)
 redlock_test(unit_test GROUP quick FOLDERS config redis LINK redlock::redlock PkgConfig::hiredis)
+redlock_test(no_databases_test GROUP quick FOLDERS config/no_databases LINK redlock::lock)
 # It replaces operator new to count allocations.
 redlock_test(memory_test GROUP quick OPTIMISED LABELS computes FOLDERS redis/memory LINK redlock_redis)
 

@@ -1,5 +1,4 @@
-// Sends commands to all nodes at the same time and collects the replies. The commands for one node are a
-// Question, and its replies are an Answer.
+// Sends commands to all nodes at the same time and collects the replies.
 #pragma once
 
 #include <string>
@@ -19,22 +18,18 @@ struct Question {
   int replies = 0;
 
   // Appends a command that has one reply.
-  Question& add(const std::vector<std::string_view>& words);
+  Question& add(const std::vector<std::string_view>& arguments);
 };
 
-// The replies of one node.
-struct Answer {
-  net::RawAnswer raw;
-
-  [[nodiscard]] bool whole() const { return raw.cause == Cause::none; }
-};
+// Whether the node answered, and its reply to the command at this position has this type.
+bool has_reply(const net::RawAnswer& answer, redis::Value::Type type, std::size_t position = 0);
 
 // Sends each node its question, and returns when all of them have answered or timed out. `questions` has one
 // entry for each node, in the order of ClientOptions::nodes. A node whose question has no commands gets an
 // empty answer. The time for connecting to a node does not count towards `timeout`.
-std::vector<Answer> ask(OneShot& shot, const std::vector<Question>& questions, core::Millis timeout);
+std::vector<net::RawAnswer> ask(OneShot& shot, const std::vector<Question>& questions, core::Millis timeout);
 
 // Sends the same question to every node.
-std::vector<Answer> ask_all(OneShot& shot, const Question& question, core::Millis timeout);
+std::vector<net::RawAnswer> ask_all(OneShot& shot, const Question& question, core::Millis timeout);
 
 }  // namespace redlock::admin

@@ -23,6 +23,14 @@ KeyState state_without_answer(Cause cause) {
   }
 }
 
+NodeKey failed_key(Cause cause, std::string text) {
+  NodeKey key;
+  key.state = state_without_answer(cause);
+  key.cause = cause;
+  key.text = std::move(text);
+  return key;
+}
+
 std::vector<Inspection> probe_keys(OneShot& shot, const ClientOptions& options,
                                    std::span<const LockName> names, const LeftOut& left_out) {
   const auto& labels = shot.engine().labels();

@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <span>
+#include <string>
 #include <vector>
 
 #include "admin/access/one_shot.h"
@@ -19,5 +20,6 @@ std::vector<Inspection> probe_keys(OneShot& shot, const ClientOptions& options,
 
 // Returns the state to show for a key if the node did not answer. `cause` is the reason why it did not.
 KeyState state_without_answer(Cause cause);
+NodeKey failed_key(Cause cause, std::string text);
 
 }  // namespace redlock::admin

@@ -1,5 +1,5 @@
 // The interface through which administration calls talk to one node. It is implemented with commands for Redis
-// servers (redis_admin.h), and with SQL statements for databases (database_admin.h).
+// servers (redis_admin.h), and with SQL statements for databases (src/databases/admin).
 //
 // Each call returns at once. `done` is called exactly once, perhaps from inside the call. If the node does not answer
 // within the connect timeout, the answer passed to `done` has a Cause that says so. Requests to one node are executed
@@ -38,8 +38,8 @@ struct HolderAnswer {
 // Takes a lock from its owner, for `redlock break`.
 struct TakeOver {
   Token token;  // the new owner
-  core::Millis ttl{
-      0};  // the key's new ttl; a key that has more time left keeps that time, unless it is an agent's
+  // The key's new TTL. A key that has more time left keeps that time, unless it is an agent's.
+  core::Millis ttl{0};
   std::vector<std::string> owners;  // only locks of these owners may be taken
 };
 struct TakenOver {
@@ -108,10 +108,13 @@ struct Written {
   std::string refusal{};  // the node's error if it refused the write, for example because its disk is full
 };
 
+// Who checks for writes. An operator may be logged in as a read-only user, which says nothing about the clients' user.
+enum class CheckAs : bool { operator_user, lock_client };
+
 class NodeAdmin {
  public:
-  template <class Answer>
-  using Done = std::function<void(Answer)>;
+  template <class Result>
+  using Done = std::function<void(Result)>;
 
   NodeAdmin() = default;
   NodeAdmin(const NodeAdmin&) = delete;
@@ -148,8 +151,13 @@ class NodeAdmin {
   // `guarded` says whether the guard is on. If so, a server whose INFO lacks fields that the guard needs counts as
   // refused.
   virtual void probe(bool guarded, Done<NodeProbe> done) = 0;
+  // Finds out whether the node would store a lock, without changing any data. If writes are paused, later requests on
+  // the node's connection are blocked as well, so run this check last.
+  virtual void check_writes(CheckAs user, Done<WriteError> done) = 0;
+  // Checks a database user's privileges, which takes three statements. On Redis, check_writes() covers the ACL.
+  virtual void check_privileges(CheckAs /*user*/, Done<WriteError> done) { done({}); }
   // Returns the GRANT statements that the user of a database still needs, or an empty text.
-  virtual void missing_grants(Done<std::string> done) { done({}); }
+  virtual void missing_grants(const NodeProbe& /*probe*/, Done<std::string> done) { done({}); }
   // Returns why the database's missing tables would not be created, or why its tables are ambiguous, or an empty text.
   virtual void table_conflict(Done<std::string> done) { done({}); }
   virtual void read_clock(Done<ClockAnswer> done) = 0;

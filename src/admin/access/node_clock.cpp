@@ -28,12 +28,13 @@ void read(NodeAdmin& node, const std::function<void(std::optional<NodeClock>)>& 
 
 }  // namespace
 
-std::vector<std::optional<NodeClock>> read_clocks_of_nodes(OneShot& shot, const std::vector<bool>& wanted) {
-  std::vector<std::optional<NodeClock>> best(wanted.size());
+std::vector<std::optional<NodeClock>> read_clocks_of_nodes(OneShot& shot,
+                                                           const std::vector<NodeProbe>& probes) {
+  std::vector<std::optional<NodeClock>> best(probes.size());
   for (int sample = 0; sample < kSamples; ++sample) {
     const auto answers = shot.ask_all<std::optional<NodeClock>>(
-        [&](std::size_t i, auto done) { wanted[i] ? read(shot.node(i), done) : done(std::nullopt); });
-    for (std::size_t i = 0; i < wanted.size(); ++i) {
+        [&](std::size_t i, auto done) { probes[i].known() ? read(shot.node(i), done) : done(std::nullopt); });
+    for (std::size_t i = 0; i < probes.size(); ++i) {
       const auto& seen = answers[i];
       if (!seen) continue;
       if (!best[i]) best[i] = seen;

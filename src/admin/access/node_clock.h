@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "admin/access/one_shot.h"
+#include "admin/access/node_probe.h"
 
 namespace redlock::admin {
 
@@ -15,8 +15,9 @@ struct NodeClock {
   core::Micros round_trip{0};
 };
 
-// Asks the nodes for which `wanted` is true. The entry of any other node is empty, and so is that of a node
+// Asks the nodes that answered their probe. The entry of any other node is empty, and so is that of a node
 // that did not answer.
-std::vector<std::optional<NodeClock>> read_clocks_of_nodes(OneShot& shot, const std::vector<bool>& wanted);
+std::vector<std::optional<NodeClock>> read_clocks_of_nodes(OneShot& shot,
+                                                           const std::vector<NodeProbe>& probes);
 
 }  // namespace redlock::admin

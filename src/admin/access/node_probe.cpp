@@ -1,12 +1,8 @@
-// Finds the state of each node, such as `ready` or `settling`. To agree with a client's guard, state_of() applies the
-// rules of lock/core/guard/guard.cpp in the same order. But this file checks a node only once. The guard checks every vote,
-// so it may detect more.
 #include "admin/access/node_probe.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "admin/access/bad_nodes.h"
 #include "admin/access/key_probe.h"
 #include "admin/access/node_admin.h"
 #include "lock/core/guard/voters.h"
@@ -15,80 +11,6 @@
 #include "redlock/node_url.h"
 
 namespace redlock::admin {
-namespace {
-
-// Finds nodes that are not on the list of those that vote.
-void find_unlisted(std::vector<NodeProbe>& probes, const core::Voters& voters, const net::Engine& engine) {
-  const std::string& machine = engine.machine();
-  if (voters.list() == nullptr || voters.undecided()) return;
-  const core::VoterList& list = *voters.list();
-  const auto shown = [&](std::string text) { return core::without_host(std::move(text), machine); };
-  std::string leaving, joining;
-  for (const core::VoterNode& node : list.nodes) {
-    if (!node.leaving) continue;
-    leaving = shown(node.label());
-    joining = shown(printable(node.successor));
-  }
-  const std::vector<std::string> names = core::names_on_list(engine.labels(), machine);
-  const auto place = [&](std::size_t i) { return list.find(names[i]); };
-  bool any_listed = false;
-  for (std::size_t i = 0; i < probes.size(); ++i) any_listed = any_listed || place(i);
-  std::size_t unlisted = 0;
-  for (std::size_t i = 0; i < probes.size(); ++i) {
-    NodeProbe& probe = probes[i];
-    probe.leaving = leaving;
-    probe.joining = joining;
-    const bool leaves = place(i) && list.nodes[*place(i)].leaving;
-    if (leaves) probe.successor = joining;
-    probe.stranger = any_listed && !place(i);
-    probe.joins = !place(i) && shown(names[i]) == joining;
-    const bool gone = probe.state == GuardState::unreachable && probe.stranger;
-    const bool fit = probe.state == GuardState::ready || probe.state == GuardState::settling ||
-                     probe.state == GuardState::unmarked || probe.state == GuardState::changed;
-    if (!gone && !(fit && voters.unlisted().has(core::node_at(static_cast<int>(i))))) continue;
-    ++unlisted;
-    probe.unlisted = true;
-    probe.list_text = leaves ? "it is being replaced by " + joining
-                      : probe.joins
-                          ? "it is replacing " + leaving + " and will vote when 'redlock replace' finishes"
-                          : "the voting nodes are " + shown(core::names_of(list));
-    if (gone) continue;
-    probe.state = GuardState::not_listed;
-    probe.text = probe.list_text;
-  }
-  for (NodeProbe& probe : probes) probe.too_few_listed = unlisted > (probes.size() - 1) / 2;
-}
-
-}  // namespace
-
-core::Voters voters_of(const std::vector<NodeProbe>& probes, const ClientOptions& options,
-                       const net::Engine& engine) {
-  core::Voters voters(
-      {core::Deployment(options.guard.deployment), core::names_on_list(engine.labels(), engine.machine())});
-  for (std::size_t i = 0; i < probes.size(); ++i)
-    if (probes[i].known())
-      voters.read(core::node_at(static_cast<int>(i)), probes[i].found.server, probes[i].found.voters, false);
-  return voters;
-}
-
-GuardState state_of(const NodeProbe& probe, const ClientOptions& options) {
-  const core::Verification& found = probe.found;
-  const core::Reading& reading = found.reading;
-  if (probe.role == "replica") return GuardState::replica;
-  if (probe.write_error.cause != Cause::none) return GuardState::refused;
-  if (!options.guard.enabled || probe.unguarded) return GuardState::off;
-  if (reading.mark_state == core::MarkState::garbled) return GuardState::mismatched;
-  const bool present = reading.mark_state == core::MarkState::present;
-  if (present && reading.mark.settings != settings_of(options)) return GuardState::mismatched;
-  if (found.evicts) return GuardState::evicting;
-  if (!present) return GuardState::unmarked;
-  // A new replication id does not prove that the node was promoted: a master also gets one when a replica is
-  // attached. So also check whether the node was a replica before. Only a promoted replica may lack locks.
-  const bool promoted = reading.mark.history != reading.history && reading.was_replica;
-  if (reading.mark.server != found.server || promoted || found.may_have_lost_keys())
-    return GuardState::changed;
-  return reading.settling ? GuardState::settling : GuardState::ready;
-}
 
 std::vector<NodeProbe> probe_nodes(OneShot& shot, const ClientOptions& options) {
   auto probes = shot.ask_all<NodeProbe>(
@@ -97,15 +19,28 @@ std::vector<NodeProbe> probe_nodes(OneShot& shot, const ClientOptions& options) 
   return probes;
 }
 
-void set_states(std::vector<NodeProbe>& probes, const ClientOptions& options, const net::Engine& engine) {
-  for (std::size_t i = 0; i < probes.size(); ++i) probes[i].node = engine.labels()[i];
-  for (NodeProbe& probe : probes)
-    if (probe.known()) probe.state = state_of(probe, options);
-  find_aliases(probes, core::names_on_list(engine.labels(), engine.machine()), options.guard.enabled);
-  if (!options.guard.enabled) return;
-  const core::Voters voters = voters_of(probes, options, engine);
-  find_unlisted(probes, voters, engine);
-  weigh_mismatches(probes, settings_of(options), voters);
+void check_writes(OneShot& shot, core::NodeSet nodes, std::vector<NodeProbe>& probes) {
+  auto errors = shot.ask_all<WriteError>([&](std::size_t i, auto done) {
+    if (!nodes.has(core::node_at(static_cast<int>(i))) || !will_vote(probes[i].state)) return done({});
+    // The probe of a database has already checked for blocked writes.
+    if (probes[i].database) return shot.node(i).check_privileges(CheckAs::operator_user, std::move(done));
+    shot.node(i).check_writes(CheckAs::operator_user, std::move(done));
+  });
+  for (std::size_t i = 0; i < probes.size(); ++i) {
+    WriteError& error = errors[i];
+    if (error.cause == Cause::none) continue;
+    if (error.cause != Cause::timed_out && state_without_answer(error.cause) == KeyState::unreachable) {
+      probes[i].fail(error.cause, std::move(error.text));
+    } else {
+      probes[i].state = GuardState::refused;
+      probes[i].write_error = std::move(error);
+    }
+  }
+}
+
+bool will_vote(GuardState state) {
+  return state == GuardState::ready || state == GuardState::off || state == GuardState::settling ||
+         state == GuardState::unmarked || state == GuardState::changed;
 }
 
 expected<std::size_t, Error> find_node(const std::string& name, const std::vector<std::string>& labels) {
@@ -189,9 +124,9 @@ std::string message_of(Cause cause, std::string_view text) {
   // Do not add the server's own message: it says the same.
   if (cause == Cause::loading) return "the node is still loading its data";
   if (cause == Cause::other && !text.empty()) return std::string(text);
-  std::string words(to_string(cause));
-  std::replace(words.begin(), words.end(), '_', ' ');
-  return text.empty() ? words : words.append(": ").append(text);
+  std::string name(to_string(cause));
+  std::replace(name.begin(), name.end(), '_', ' ');
+  return text.empty() ? name : name.append(": ").append(text);
 }
 
 std::string_view to_string(GuardState state) {

@@ -1,4 +1,4 @@
-// Asks each node for its state, and finds out how a client's guard treats the node. `redlock init`, `status`
+// Asks each node for its state, and finds out how a client's guard treats the node (guard_view.cpp). `redlock init`, `status`
 // and `doctor` begin with this.
 #pragma once
 
@@ -35,7 +35,7 @@ struct NodeProbe {
   core::InfoLines missing;
   core::Verification found;
   std::string mark;       // the guard's mark as it is stored on the node; empty if there is none
-  std::string mark_name;  // where the mark is stored, in words for messages
+  std::string mark_name;  // where the mark is stored, for messages
   std::string run_id;     // empty for a database, like `uptime`
   std::optional<std::chrono::seconds> uptime;
   Product product;
@@ -67,6 +67,10 @@ struct NodeProbe {
 std::vector<NodeProbe> probe_nodes(OneShot& shot, const ClientOptions& options);
 // The second half of probe_nodes(): sets the names and states of nodes that NodeAdmin::probe() has read.
 void set_states(std::vector<NodeProbe>& probes, const ClientOptions& options, const net::Engine& engine);
+// Checks whether those of `nodes` that will vote also accept writes, and sets the state of each one that does not.
+void check_writes(OneShot& shot, core::NodeSet nodes, std::vector<NodeProbe>& probes);
+// Whether a node in this state votes now, or will after settling.
+bool will_vote(GuardState state);
 // Returns the position of the node that has this URL or label. Error: invalid.
 expected<std::size_t, Error> find_node(const std::string& name, const std::vector<std::string>& labels);
 // Returns for each node whether `names` lists it. If `names` is empty, that means all nodes. Error: invalid.

@@ -1,13 +1,13 @@
 #include "admin/access/one_shot.h"
 
 #include <algorithm>
+#include <array>
+#include <atomic>
 #include <utility>
 
-#include "admin/access/database_admin.h"
 #include "admin/access/node_admin.h"
 #include "admin/access/redis_admin.h"
-#include "databases/sql/database_node.h"
-#include "lock/net/link/node_link.h"
+#include "admin/admin.h"
 
 namespace redlock::admin {
 namespace {
@@ -17,7 +17,19 @@ constexpr core::Millis kDrainLimit{200};
 // vote, because it tries again. An administration call does not.
 constexpr core::Millis kMinNodeTimeout{500};
 
+constinit std::array<std::atomic<Backend>, 16> backends{};  // by transport
+
 }  // namespace
+
+void add_backend(NodeUrl::Transport transport, Backend backend) {
+  backends.at(static_cast<std::size_t>(transport)) = backend;
+}
+
+std::unique_ptr<NodeAdmin> make_node_admin(net::UvHost& host, core::Node node, const NodeUrl& url,
+                                           const ClientOptions& options) {
+  const Backend backend = backends.at(static_cast<std::size_t>(url.transport));
+  return backend != nullptr ? backend(host.link(node), url) : make_redis_admin(host, node, url, options);
+}
 
 ClientOptions without_guard(const ClientOptions& options) {
   ClientOptions plain = options;
@@ -26,10 +38,10 @@ ClientOptions without_guard(const ClientOptions& options) {
 }
 
 expected<OneShot, Error> OneShot::open(const ClientOptions& options, bool read_only) {
-  ClientOptions patient = options;
-  patient.min_node_timeout = std::max(options.min_node_timeout, kMinNodeTimeout);
+  ClientOptions adjusted = options;
+  adjusted.min_node_timeout = std::max(options.min_node_timeout, kMinNodeTimeout);
   auto engine = net::Engine::create(
-      patient, read_only ? net::Engine::Purpose::looking : net::Engine::Purpose::administration);
+      adjusted, read_only ? net::Engine::Purpose::looking : net::Engine::Purpose::administration);
   if (!engine) return unexpected<Error>(std::move(engine.error()));
   (*engine)->start();
   return OneShot(std::move(*engine), options);
@@ -38,13 +50,8 @@ expected<OneShot, Error> OneShot::open(const ClientOptions& options, bool read_o
 OneShot::OneShot(std::unique_ptr<net::Engine> engine, const ClientOptions& options)
     : engine_(std::move(engine)) {
   net::UvHost& host = engine_->host();
-  for (std::size_t i = 0; i < engine_->labels().size(); ++i) {
-    const core::Node node = core::node_at(static_cast<int>(i));
-    if (auto* database = dynamic_cast<sql::DatabaseNode*>(&host.link(node)))
-      nodes_.push_back(make_database_admin(*database));
-    else
-      nodes_.push_back(make_redis_admin(host, node, engine_->urls()[i], options));
-  }
+  for (std::size_t i = 0; i < engine_->labels().size(); ++i)
+    nodes_.push_back(make_node_admin(host, core::node_at(static_cast<int>(i)), engine_->urls()[i], options));
 }
 
 OneShot::OneShot(OneShot&&) noexcept = default;

@@ -23,8 +23,11 @@ class NodeAdmin;
 // forgotten locks. Calls that only read, clean up or mark nodes themselves must not do that.
 ClientOptions without_guard(const ClientOptions& options);
 
+inline unexpected<Error> failure(ErrorCode code, std::string why) {
+  return unexpected<Error>(Error{code, std::move(why), {}, {}});
+}
 inline unexpected<Error> invalid(std::string why) {
-  return unexpected<Error>(Error{ErrorCode::invalid, std::move(why), {}, {}});
+  return failure(ErrorCode::invalid, std::move(why));
 }
 
 class OneShot {
@@ -33,7 +36,7 @@ class OneShot {
   // resources.
   static expected<OneShot, Error> open(const ClientOptions& options) { return open(options, false); }
   // Like open(), for a call that only reads. It turns the guard off, and creates no SQLite file and no tables.
-  static expected<OneShot, Error> open_to_look(const ClientOptions& options) {
+  static expected<OneShot, Error> open_read_only(const ClientOptions& options) {
     return open(without_guard(options), true);
   }
   OneShot(OneShot&&) noexcept;

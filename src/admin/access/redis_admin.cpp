@@ -12,8 +12,6 @@
 
 #include "admin/access/ask.h"
 #include "admin/access/key_probe.h"
-#include "admin/access/redis_index.h"
-#include "admin/access/redis_probe.h"
 #include "admin/base/verdict.h"
 #include "lock/core/guard/replacement.h"
 #include "lock/core/messages/holder_note.h"
@@ -76,22 +74,17 @@ TakenOver read_taken_over(const net::RawAnswer& answer) {
   result.done = taken.cause == Cause::none && taken.done;
   result.of_agent = taken.of_agent;
   NodeKey& key = result.before;
-  key.elapsed = answer.elapsed;
   if (taken.cause != Cause::none) {
-    key.state = state_without_answer(taken.cause);
-    key.cause = taken.cause;
-    key.text = taken.text;
+    key = failed_key(taken.cause, taken.text);
   } else if (taken.type == "none") {
     key.state = KeyState::free;
   } else if (taken.type != "string") {
     key.state = KeyState::wrong_type;
     key.type = redis::clean_text(taken.type);
   } else {
-    key.owner = taken.owner;
-    read_holders(key, taken.ttl.count());
-    key.state = taken.ttl < Millis{0} ? KeyState::no_expiry : KeyState::held;
-    if (key.state == KeyState::held) key.time_left = taken.ttl;
+    read_owner(key, taken.owner, taken.ttl);
   }
+  key.elapsed = answer.elapsed;
   return result;
 }
 
@@ -122,9 +115,10 @@ std::string master_of(const net::Slot& slot) {
 
 void add_slot_facts(net::Slot& slot, NodeProbe& probe) {
   slot.watch.complete(probe.found);
-  const core::Reading& reading = probe.found.reading;
-  const auto is_recent = [](const std::optional<core::Instant>& named) {
-    return named && core::elapsed(*named, net::read_clocks()) <= core::kNamedFor;
+  core::Reading& reading = probe.found.reading;
+  reading.sent = reading.received = net::read_clocks();
+  const auto is_recent = [&](const std::optional<core::Instant>& named) {
+    return named && core::elapsed(*named, reading.received) <= core::kNamedFor;
   };
   if (reading.failed != Cause::none)
     return probe.fail(reading.failed, "the node's INFO output has no commandstats section");
@@ -140,13 +134,14 @@ void add_slot_facts(net::Slot& slot, NodeProbe& probe) {
 
 class RedisAdmin final : public NodeAdmin {
  public:
-  RedisAdmin(net::UvHost& host, core::Node node, std::uint32_t database, Millis timeout)
+  RedisAdmin(net::UvHost& host, core::Node node, std::uint32_t database, const ClientOptions& options)
       : host_(host),
         node_(node),
         link_(dynamic_cast<net::RedisNode&>(host.link(node))),
         slot_(link_.slot()),
         database_(database),
-        timeout_(timeout) {}
+        prefix_(options.prefix),
+        timeout_(options.connect_timeout) {}
 
   // Each node gets the three commands for a key in one write, but not as a transaction. So the key may change
   // between two commands. The result may then combine one owner with the time left of the next owner. That is
@@ -156,14 +151,11 @@ class RedisAdmin final : public NodeAdmin {
     const Question question = Question().add({"TYPE", key}).add({"GET", key}).add({"PTTL", key});
     send(question, [done = std::move(done)](const net::RawAnswer& answer) {
       NodeKey found;
-      found.elapsed = answer.elapsed;
-      if (answer.cause == Cause::none) {
+      if (answer.cause == Cause::none)
         admin::read_key(answer.values, found);
-      } else {
-        found.state = state_without_answer(answer.cause);
-        found.cause = answer.cause;
-        found.text = answer.text;
-      }
+      else
+        found = failed_key(answer.cause, answer.text);
+      found.elapsed = answer.elapsed;
       done(std::move(found));
     });
   }
@@ -242,6 +234,10 @@ class RedisAdmin final : public NodeAdmin {
     });
   }
 
+  void check_writes(CheckAs user, Done<WriteError> done) override {
+    check_redis_writes(host_, node_, prefix_, user, timeout_, std::move(done));
+  }
+
   void read_clock(Done<ClockAnswer> done) override {
     send(Question().add({"TIME"}), [done = std::move(done)](const net::RawAnswer& answer) {
       done({answer.cause == Cause::none ? redis::read_time(answer.values.front()) : std::nullopt,
@@ -316,6 +312,7 @@ class RedisAdmin final : public NodeAdmin {
   net::RedisNode& link_;
   net::Slot* const slot_;  // null unless the node is a slot of a cluster
   const std::uint32_t database_;
+  const std::string prefix_;
   const Millis timeout_;
 };
 
@@ -323,7 +320,7 @@ class RedisAdmin final : public NodeAdmin {
 
 std::unique_ptr<NodeAdmin> make_redis_admin(net::UvHost& host, core::Node node, const NodeUrl& url,
                                             const ClientOptions& options) {
-  return std::make_unique<RedisAdmin>(host, node, url.database, options.connect_timeout);
+  return std::make_unique<RedisAdmin>(host, node, url.database, options);
 }
 
 }  // namespace redlock::admin

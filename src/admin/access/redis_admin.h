@@ -1,17 +1,29 @@
-// Administration of one Redis server: sends commands, and reads their replies.
+// The NodeAdmin for a Redis server, and those of its parts that have a source file of their own.
 #pragma once
 
 #include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
 
 #include "admin/access/node_admin.h"
-#include "lock/core/base/node.h"
 #include "lock/net/uv_host.h"
 #include "redlock/options.h"
 
 namespace redlock::admin {
 
-// `host` must stay alive while requests are in flight.
 std::unique_ptr<NodeAdmin> make_redis_admin(net::UvHost& host, core::Node node, const NodeUrl& url,
                                             const ClientOptions& options);
+
+// Decodes the replies to redis::verification_commands(), as NodeAdmin::probe() specifies.
+NodeProbe read_probe(const net::RawAnswer& answer, bool guarded);
+
+void read_redis_index(net::UvHost& host, core::Node node, core::IndexRange range, core::Millis timeout,
+                      NodeAdmin::Done<IndexAnswer> done);
+
+void check_redis_writes(net::UvHost& host, core::Node node, const std::string& prefix, CheckAs user,
+                        core::Millis timeout, NodeAdmin::Done<WriteError> done);
+// The commands that a client needs to acquire, extend and release a lock. They have no effect unless `key` exists.
+std::vector<std::vector<std::string_view>> lock_commands(std::string_view key);
 
 }  // namespace redlock::admin

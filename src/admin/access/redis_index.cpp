@@ -1,6 +1,6 @@
 // The agents' script reads the index together with the keys. A read-only user may run no script, so it reads only the
-// index, and takes its entries at their word.
-#include "admin/access/redis_index.h"
+// index, and trusts its entries.
+#include "admin/access/redis_admin.h"
 
 #include <algorithm>
 #include <chrono>
@@ -34,9 +34,9 @@ std::optional<IndexAnswer> index_failure(const net::RawAnswer& answer) {
 }
 
 Question ask_for_buckets(int first, int count) {
-  std::vector<std::string> words{"MGET"};
-  for (int i = 0; i < count; ++i) words.push_back(bucket_key(first + i));
-  return Question().add({words.begin(), words.end()}).add({"TIME"}).add({"PTTL", redis::kAgentKey});
+  std::vector<std::string> arguments{"MGET"};
+  for (int i = 0; i < count; ++i) arguments.push_back(bucket_key(first + i));
+  return Question().add({arguments.begin(), arguments.end()}).add({"TIME"}).add({"PTTL", redis::kAgentKey});
 }
 
 // Converts the stored lines, "END TOKEN VERSION KEY", to the text of a page.

@@ -1,4 +1,6 @@
-#include "admin/access/redis_probe.h"
+// Decodes the state of a Redis server, such as its mark, role, version and memory. Administration sends the same
+// commands by which a client's guard verifies a node, so both see the same facts.
+#include "admin/access/redis_admin.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -19,11 +21,11 @@ WriteError memory_shortage(std::string_view info) {
   const auto bytes = [&](std::string_view name) {
     return redis::parse_number<std::int64_t>(info_field(info, name)).value_or(0);
   };
-  const std::int64_t most = bytes("maxmemory");
+  const std::int64_t limit = bytes("maxmemory");
   const std::int64_t used = bytes("used_memory") - bytes("mem_not_counted_for_evict");
-  if (most == 0 || used <= most || info_field(info, "maxmemory_policy") != "noeviction") return {};
+  if (limit == 0 || used <= limit || info_field(info, "maxmemory_policy") != "noeviction") return {};
   return {Cause::out_of_memory, "the node is out of memory and cannot grant locks (maxmemory " +
-                                    std::to_string(most >> 10U) + " KiB, used " +
+                                    std::to_string(limit >> 10U) + " KiB, used " +
                                     std::to_string(used >> 10U) + " KiB)"};
 }
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "admin/access/one_shot.h"
+#include "admin/access/node_probe.h"
 #include "redlock/options.h"
 
 namespace redlock::admin {
@@ -16,8 +16,9 @@ struct Scan {
   std::vector<std::string> keys;
 };
 
-// Searches the nodes for which `wanted` is true. `wanted` has one entry for each node. The search of a node
+// Searches the nodes that answered their probe. The search of a node
 // stops after 20 000 keys, since its result is only a number to show, or a sample to check.
-std::vector<Scan> scan_locks(OneShot& shot, const ClientOptions& options, const std::vector<bool>& wanted);
+std::vector<Scan> scan_locks(OneShot& shot, const ClientOptions& options,
+                             const std::vector<NodeProbe>& probes);
 
 }  // namespace redlock::admin

@@ -1,12 +1,12 @@
-// Finds out who holds a lock, and which faults its keys have. Only a quorum of all configured nodes can tell
+// Finds out who holds a lock, and what is abnormal about its keys. Only a quorum of all configured nodes can tell
 // who holds the lock: silent nodes may store any key.
 //
-// A fault is a state that no client leaves behind:
+// Inspection::faults lists states that no client leaves behind:
 // - a key that never expires
 // - a key of another type than a lock's
 // - votes that are split so that nobody has the lock
 //
-// It is no fault if a minority of the nodes has the key of another owner. The key may come from a failed
+// It is normal if a minority of the nodes has the key of another owner. The key may come from a failed
 // attempt, and will be removed soon.
 #include "admin/base/verdict.h"
 
@@ -44,20 +44,14 @@ void refuse(NodeKey& key, Cause cause, const std::string& text) {
 // Owners are told apart by token and by the number of their permit, which is 0 if they have none.
 using Votes = std::map<std::pair<std::string, int>, std::vector<milliseconds>>;
 
-Votes count_shares(const std::vector<NodeKey>& nodes) {
+Votes count(const std::vector<NodeKey>& nodes, bool only_shares) {
   Votes votes;
-  for (const auto& key : nodes)
+  for (const auto& key : nodes) {
     for (const Holder& holder : key.holders) votes[{holder.token, holder.permit}].push_back(holder.time_left);
-  for (auto& [owner, lives] : votes) std::sort(lives.rbegin(), lives.rend());
-  return votes;
-}
-
-Votes count(const std::vector<NodeKey>& nodes) {
-  Votes votes = count_shares(nodes);
-  for (const auto& key : nodes)
-    if (holds_vote(key) && key.holders.empty())
+    if (!only_shares && holds_vote(key) && key.holders.empty())
       votes[{key.owner, 0}].push_back(key.time_left.value_or(kForever));
-  for (auto& [owner, lives] : votes) std::sort(lives.rbegin(), lives.rend());
+  }
+  for (auto& [owner, ttls] : votes) std::sort(ttls.rbegin(), ttls.rend());
   return votes;
 }
 
@@ -76,22 +70,16 @@ void name_faults_of_nodes(Inspection& inspection) {
 
 void name_split(Inspection& inspection, const Votes& votes, std::size_t free) {
   std::string line = "split votes:";
-  for (const auto& [owner, lives] : votes)
-    line += " " + std::to_string(lives.size()) + " for " + printable(owner.first) + ",";
+  for (const auto& [owner, ttls] : votes)
+    line += " " + std::to_string(ttls.size()) + " for " + printable(owner.first) + ",";
   inspection.faults.push_back(line + " " + std::to_string(free) + " free; nobody holds the lock");
-}
-
-std::string all_tokens(const std::vector<Holder>& holders) {
-  std::string text;
-  for (const Holder& holder : holders) text += (text.empty() ? "" : " ") + holder.token;
-  return text;
 }
 
 // Lists the clients that hold a shared lock on a majority of the nodes. Their `time_left` says how long each
 // one still has that majority.
 void set_holders(Inspection& inspection, std::size_t quorum) {
-  for (const auto& [who, lives] : count_shares(inspection.nodes))
-    if (lives.size() >= quorum) inspection.holders.push_back({who.first, who.second, lives[quorum - 1]});
+  for (const auto& [who, ttls] : count(inspection.nodes, true))
+    if (ttls.size() >= quorum) inspection.holders.push_back({who.first, who.second, ttls[quorum - 1]});
   std::stable_sort(inspection.holders.begin(), inspection.holders.end(),
                    [](const Holder& a, const Holder& b) { return a.time_left > b.time_left; });
 }
@@ -101,21 +89,25 @@ void set_holders(Inspection& inspection, std::size_t quorum) {
 void set_shares(NodeKey& key, std::vector<Holder> holders) {
   std::sort(holders.begin(), holders.end(),
             [](const Holder& a, const Holder& b) { return a.token < b.token; });
-  key.owner = all_tokens(holders);
+  key.owner.clear();
+  for (const Holder& holder : holders) key.owner += (key.owner.empty() ? "" : " ") + holder.token;
   key.holders = std::move(holders);
 }
 
-// The key of a shared lock stores for each holder when its share ends, by the node's clock. This program does
+// The key of a shared lock stores for each holder when its share ends, by the node's clock. The client does
 // not know that clock. But it knows how long the key still lives, and the key expires together with the last
 // share. So a share that ends 2 s before the last one lives 2 s less than the key.
-void read_holders(NodeKey& key, std::int64_t ttl) {
+void read_owner(NodeKey& key, const std::string& value, milliseconds ttl) {
+  key.owner = value;
+  key.state = ttl < milliseconds{0} ? KeyState::no_expiry : KeyState::held;
+  if (key.state == KeyState::held) key.time_left = ttl;
   const auto records = redis::read_shared_lock(key.owner);
   if (records.empty()) return;
   std::vector<Holder> holders;
   milliseconds latest{0};
   for (const auto& record : records) latest = std::max(latest, record.ends);
   for (const auto& record : records) {
-    const milliseconds left = record.ends - latest + milliseconds{ttl};
+    const milliseconds left = record.ends - latest + ttl;
     const int permit = record.share == core::Share::reader ? 0 : static_cast<int>(record.share);
     if (left > milliseconds{0}) holders.push_back({record.token.to_string(), permit, left});
   }
@@ -147,10 +139,7 @@ void read_key(const std::vector<redis::Value>& values, NodeKey& key) {
     if (key.state == KeyState::wrong_type) key.type = redis::clean_text(type.text);
     return;
   }
-  key.owner = owner.text;
-  read_holders(key, ttl.integer);
-  key.state = ttl.integer < 0 ? KeyState::no_expiry : KeyState::held;
-  if (key.state == KeyState::held) key.time_left = milliseconds{ttl.integer};
+  read_owner(key, owner.text, milliseconds{ttl.integer});
 }
 
 bool expected_owner(const NodeKey& key, const std::vector<std::string>& owners) {
@@ -170,7 +159,7 @@ void set_verdict(Inspection& inspection) {
   };
   const std::size_t free = number_of([](const NodeKey& key) { return key.state == KeyState::free; });
   const std::size_t unheard = number_of(silent);
-  const Votes votes = count(nodes);
+  const Votes votes = count(nodes, false);
 
   name_faults_of_nodes(inspection);
   set_holders(inspection, quorum);
@@ -180,20 +169,20 @@ void set_verdict(Inspection& inspection) {
     inspection.time_left = inspection.holders.front().time_left;
     return;
   }
-  std::size_t most = 0;
-  for (const auto& [owner, lives] : votes) {
-    most = std::max(most, lives.size());
-    if (lives.size() < quorum) continue;
+  std::size_t max_votes = 0;
+  for (const auto& [owner, ttls] : votes) {
+    max_votes = std::max(max_votes, ttls.size());
+    if (ttls.size() < quorum) continue;
     inspection.verdict = Verdict::held;
     inspection.owner = owner.first;
-    // `lives` is sorted, the longest TTL first. So the owner has a quorum until entry number `quorum`
+    // `ttls` is sorted, the longest TTL first. So the owner has a quorum until entry number `quorum`
     // expires.
-    if (const auto until = lives[quorum - 1]; until != kForever) inspection.time_left = until;
+    if (const auto until = ttls[quorum - 1]; until != kForever) inspection.time_left = until;
     return;
   }
   if (free >= quorum) {
     inspection.verdict = Verdict::free;
-  } else if (free + unheard < nodes.size() && most + unheard < quorum) {
+  } else if (free + unheard < nodes.size() && max_votes + unheard < quorum) {
     inspection.verdict = Verdict::split;
     name_split(inspection, votes, free);
   } else {

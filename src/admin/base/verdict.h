@@ -1,7 +1,7 @@
 // Derives the state of a lock from its keys on the nodes, without I/O.
 #pragma once
 
-#include <cstdint>
+#include <chrono>
 #include <string>
 #include <vector>
 
@@ -17,9 +17,8 @@ inline constexpr int kInspectReplies = 3;
 // Sets the key's state, owner, type and time left, or its error, from the replies of one node.
 void read_key(const std::vector<redis::Value>& values, NodeKey& key);
 
-// If `key` belongs to a shared lock, fills `key.holders`, and sets `key.owner` to the tokens of all holders.
-// `ttl` is the remaining TTL of the key in ms.
-void read_holders(NodeKey& key, std::int64_t ttl);
+// Sets the state, owner and time left of a string key, and the holders if it is a shared lock. `ttl` is from PTTL.
+void read_owner(NodeKey& key, const std::string& value, std::chrono::milliseconds ttl);
 
 // ---- for any node
 // Sets the holders of a shared lock, and the key's owner to all their tokens.

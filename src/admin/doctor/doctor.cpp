@@ -1,12 +1,63 @@
 // The library's part of `redlock doctor`: reads facts from the nodes, then checks them.
-#include "admin/access/one_shot.h"
-#include "admin/doctor/doctor_facts.h"
+#include <cstddef>
+#include <utility>
+
+#include "admin/access/node_admin.h"
+#include "admin/doctor/doctor_checks.h"
+#include "admin/locks/long_locks.h"
 #include "redlock/guard_admin.h"
 
 namespace redlock::admin {
 
+std::vector<NodeFacts> gather_facts(const ClientOptions& options, OneShot& shot, const DoctorOptions& call) {
+  auto probes = probe_nodes(shot, options);
+  const auto clocks = read_clocks_of_nodes(shot, probes);
+  auto scans = scan_locks(shot, options, probes);
+  auto grants = shot.ask_all<std::string>(
+      [&](std::size_t i, auto done) { shot.node(i).missing_grants(probes[i], std::move(done)); });
+  auto conflicts = shot.ask_all<std::string>([&](std::size_t i, auto done) {
+    probes[i].known() ? shot.node(i).table_conflict(std::move(done)) : done(std::string());
+  });
+  std::vector<NodeFacts> nodes(probes.size());
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    nodes[i].probe = probes[i];
+    nodes[i].table_conflict = std::move(conflicts[i]);
+    nodes[i].missing_grants = std::move(grants[i]);
+    nodes[i].clock = clocks[i];
+    nodes[i].scan = std::move(scans[i]);
+  }
+  add_redis_facts(options, shot, call, nodes);
+  find_other_databases(options, shot, nodes);
+  add_replica_facts(options, shot, nodes);
+  check_writes(shot, core::NodeSet::first(static_cast<int>(probes.size())), probes);
+  const MissingCopies missing = count_missing_copies(shot, probes, options.max_ttl);
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    nodes[i].probe = std::move(probes[i]);
+    nodes[i].missing_long_locks = missing.locks[i];
+    nodes[i].has_agent = missing.has_agent;
+  }
+  return nodes;
+}
+
+std::vector<Finding> run_checks(const ClientOptions& options, const std::vector<NodeFacts>& nodes) {
+  Findings out(options);
+  check_options(out);
+  for (const NodeFacts& node : nodes)
+    for (const auto check : {check_state, check_eviction, check_hidden_replication, check_replicas,
+                             check_backlog, check_persistence, check_distance, check_connections,
+                             check_certificate, check_access, check_keys, check_version, check_unknown})
+      check(node, out);
+  for (const NodeFacts& node : nodes) check_long_locks(node, out);
+  check_clocks(nodes, out);
+  check_hosts(nodes, out);
+  check_slots(nodes, out);
+  check_lock_space(nodes, out);
+  check_versions(nodes, out);
+  return out.sorted();
+}
+
 expected<std::vector<Finding>, Error> doctor(const ClientOptions& options, const DoctorOptions& call) {
-  auto shot = OneShot::open_to_look(options);
+  auto shot = OneShot::open_read_only(options);
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   return run_checks(options, gather_facts(options, *shot, call));
 }

@@ -1,6 +1,6 @@
 // The checks of `redlock doctor`. Each one examines the facts that were read from the nodes, and adds its
 // findings to a list. A healthy deployment, such as the one in docs/operate/redis.md, has at most one kind of
-// finding. This is a note that a server's version number does not show whether a known fault is fixed.
+// finding. This is a note that a server's version number does not show whether a known vulnerability is fixed.
 #pragma once
 
 #include <algorithm>
@@ -64,7 +64,7 @@ void check_persistence(const NodeFacts& node, Findings& out);
 // In doctor_replicas.cpp: can a failover cause split brain?
 void check_replicas(const NodeFacts& node, Findings& out);
 
-// In doctor_environment.cpp: clocks, round trips, access rights, and keys.
+// In doctor_environment.cpp: clocks, round trips, permissions, and keys.
 void check_clocks(const std::vector<NodeFacts>& nodes, Findings& out);
 void check_distance(const NodeFacts& node, Findings& out);
 void check_connections(const NodeFacts& node, Findings& out);
@@ -75,9 +75,13 @@ void check_unknown(const NodeFacts& node, Findings& out);
 
 // In doctor_deployment.cpp: the list of nodes, and the versions of the servers.
 void check_options(Findings& out);
+void check_long_locks(const NodeFacts& node, Findings& out);
 void check_hosts(const std::vector<NodeFacts>& nodes, Findings& out);
 void check_slots(const std::vector<NodeFacts>& nodes, Findings& out);
 void check_version(const NodeFacts& node, Findings& out);
 void check_versions(const std::vector<NodeFacts>& nodes, Findings& out);
+
+// In lock_space.cpp: does this client share its locks with the others?
+void check_lock_space(const std::vector<NodeFacts>& nodes, Findings& out);
 
 }  // namespace redlock::admin

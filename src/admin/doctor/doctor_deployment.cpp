@@ -1,12 +1,10 @@
-// Checks for `redlock doctor`: the list of nodes, and the versions of the servers. run_checks() at the end
-// runs these and all other checks.
+// Checks for `redlock doctor`: the list of nodes, and the versions of the servers.
 #include "admin/doctor/doctor_checks.h"
 
 #include <cstddef>
 #include <string_view>
 
-#include "admin/doctor/known_faults.h"
-#include "admin/doctor/lock_space.h"
+#include "admin/doctor/vulnerabilities.h"
 #include "admin/locks/long_locks.h"
 #include "lock/redis/info.h"
 #include "redlock/name.h"
@@ -28,13 +26,13 @@ bool speaks_tls(const Findings& out, const NodeFacts& node) {
                              [&](const NodeUrl& url) { return url.tls && url.label() == node.probe.node; });
 }
 
-// Reports known security faults of the server's version. Linux distributions fix faults without changing the
-// version number. So for a version that they ship, the finding is only a note: the fault may be fixed.
-void check_faults(const NodeFacts& node, Way way, const std::string& what, Findings& out) {
+// Reports known vulnerabilities of the server's version. Linux distributions fix vulnerabilities without changing the
+// version number. So for a version that they ship, the finding is only a note: the vulnerability may be fixed.
+void check_vulnerabilities(const NodeFacts& node, Via via, const std::string& what, Findings& out) {
   const Product& product = node.probe.product;
-  const auto faults = known_faults(product, way);
-  if (faults.empty()) return;
-  const std::string text = product.label() + ": " + what + " (" + list(faults) + ")";
+  const auto vulnerabilities = known_vulnerabilities(product, via);
+  if (vulnerabilities.empty()) return;
+  const std::string text = product.label() + ": " + what + " (" + list(vulnerabilities) + ")";
   if (!is_shipped_by_distributions(product))
     return out.add(Severity::warning, "version-faulty", node, text,
                    "upgrade to the latest patch release of a maintained version");
@@ -43,8 +41,10 @@ void check_faults(const NodeFacts& node, Way way, const std::string& what, Findi
       text +
           ", unless the fix was backported (Debian and Ubuntu backport fixes without changing the version)",
       "check for the fix on that host: cd /usr/share/doc/" + product.name + "-server && zgrep " +
-          std::string(faults.back()) + " changelog.Debian.gz");
+          std::string(vulnerabilities.back()) + " changelog.Debian.gz");
 }
+
+}  // namespace
 
 // A node that settles while an agent runs is being repaired, as after any restart.
 void check_long_locks(const NodeFacts& node, Findings& out) {
@@ -57,8 +57,6 @@ void check_long_locks(const NodeFacts& node, Findings& out) {
       std::string(node.has_agent ? "make sure that an agent has this node in its list" : "start an agent") +
           ", and wait for 'redlock probe' to succeed before you restart or replace another node");
 }
-
-}  // namespace
 
 void check_options(Findings& out) {
   const auto n = out.options.nodes.size();
@@ -106,10 +104,10 @@ void check_hosts(const std::vector<NodeFacts>& nodes, Findings& out) {
 void check_slots(const std::vector<NodeFacts>& nodes, Findings& out) {
   for (const NodeFacts& node : nodes) {
     if (!node.probe.known() || !node.probe.found.reading.ownership) continue;
-    const auto is_beside = [&](const NodeFacts& other) {
+    const auto is_colocated = [&](const NodeFacts& other) {
       return &other != &node && other.probe.run_id == node.probe.run_id;
     };
-    if (std::any_of(nodes.begin(), nodes.end(), is_beside))
+    if (std::any_of(nodes.begin(), nodes.end(), is_colocated))
       out.add(Severity::warning, "same-master", node, "several slots share a master and would fail together",
               "move one of these slots to another master; for a new deployment, run 'redlock slots' to find "
               "slots on different masters");
@@ -132,10 +130,11 @@ void check_version(const NodeFacts& node, Findings& out) {
   if (product.preview)
     out.add(Severity::warning, "version-faulty", node,
             product.label() + " is a release candidate or a development build", "use a stable release");
-  check_faults(node, Way::script,
-               "any user who is allowed to acquire locks can use a script to take over the server", out);
+  check_vulnerabilities(node, Via::script,
+                        "any user who is allowed to acquire locks can use a script to take over the server",
+                        out);
   if (speaks_tls(out, node))
-    check_faults(node, Way::tls, "a client can take over the server through its TLS port", out);
+    check_vulnerabilities(node, Via::tls, "a client can take over the server through its TLS port", out);
   // Before Redis 7.0, a server with I/O threads could grant a lock before storing it on disk. This happened
   // even with `appendfsync always`. After a crash, the server had forgotten the lock.
   const bool threaded = parse_number<int>(node.setting("io-threads")).value_or(1) > 1;
@@ -158,23 +157,6 @@ void check_versions(const std::vector<NodeFacts>& nodes, Findings& out) {
                    "this node runs " + version + ", but others run " + first,
                    "run the same version on all nodes, except during an upgrade");
   }
-}
-
-std::vector<Finding> run_checks(const ClientOptions& options, const std::vector<NodeFacts>& nodes) {
-  Findings out(options);
-  check_options(out);
-  for (const NodeFacts& node : nodes)
-    for (const auto check : {check_state, check_eviction, check_hidden_replication, check_replicas,
-                             check_backlog, check_persistence, check_distance, check_connections,
-                             check_certificate, check_access, check_keys, check_version, check_unknown})
-      check(node, out);
-  for (const NodeFacts& node : nodes) check_long_locks(node, out);
-  check_clocks(nodes, out);
-  check_hosts(nodes, out);
-  check_slots(nodes, out);
-  check_lock_space(nodes, out);
-  check_versions(nodes, out);
-  return out.sorted();
 }
 
 }  // namespace redlock::admin

@@ -1,4 +1,4 @@
-// Checks for `redlock doctor`: clocks, round trips, access rights, and keys that have the prefix of locks but
+// Checks for `redlock doctor`: clocks, round trips, permissions, and keys that have the prefix of locks but
 // live too long for a lock.
 #include "admin/doctor/doctor_checks.h"
 
@@ -69,10 +69,10 @@ void check_distance(const NodeFacts& node, Findings& out) {
 // Warns at 80 % of maxclients. A client that the node turns away gets no vote from it. After a network failure, many
 // clients reconnect at once, so the limit needs headroom.
 void check_connections(const NodeFacts& node, Findings& out) {
-  if (node.most_connections == 0 || node.connections < node.most_connections * 8LL / 10) return;
+  if (node.max_connections == 0 || node.connections < node.max_connections * 8LL / 10) return;
   out.add(Severity::warning, "connections", node,
           "the node has " + std::to_string(node.connections) + " connections, and maxclients is " +
-              std::to_string(node.most_connections) + "; new clients are rejected once that limit is reached",
+              std::to_string(node.max_connections) + "; new clients are rejected once that limit is reached",
           "raise maxclients and the server's open file limit, or share connections through 'redlock agent'");
 }
 
@@ -93,7 +93,7 @@ void check_certificate(const NodeFacts& node, Findings& out) {
           "connect");
 }
 
-// ---- access rights ---------------------------------------------------------------------------------------
+// ---- permissions -----------------------------------------------------------------------------------------
 
 void check_access(const NodeFacts& node, Findings& out) {
   if (node.open)
@@ -115,7 +115,7 @@ void check_unknown(const NodeFacts& node, Findings& out) {
   if (!node.probe.known() || node.probe.database) return;
   if (!node.dangerous)
     out.add(Severity::note, "rights-unknown", node,
-            "could not read the lock user's ACL (" + node.rights_refusal + ")",
+            "could not read the lock user's ACL (" + node.acl_refusal + ")",
             "grant +acl|whoami and +acl|dryrun (Redis 6: +acl|getuser), or connect as an administrator and "
             "specify the user to check with --lock-user NAME");
   if (!node.config_refusal.empty())
@@ -131,12 +131,12 @@ void check_unknown(const NodeFacts& node, Findings& out) {
 
 void check_keys(const NodeFacts& node, Findings& out) {
   std::vector<std::string> endless, lasting, forgotten;
-  const Millis longest = core::max_key_lifetime(out.options.max_ttl);
-  for (const auto& [key, left, owner, renewed_for, of_agent] : node.lives) {
+  const Millis max_lifetime = core::max_key_lifetime(out.options.max_ttl);
+  for (const auto& [key, left, owner, renewed_for, of_agent] : node.keys) {
     if (renewed_for > std::chrono::hours(1)) forgotten.push_back(key);
     if (!left)
       endless.push_back(key);
-    else if (*left > longest && !of_agent)
+    else if (*left > max_lifetime && !of_agent)
       lasting.push_back(key);
   }
   if (!endless.empty())
@@ -153,7 +153,7 @@ void check_keys(const NodeFacts& node, Findings& out) {
   if (!lasting.empty())
     out.add(Severity::warning, "lasting-keys", node,
             "some keys with the lock prefix have a longer TTL than max_ttl allows (" +
-                core::duration_text(longest) + "): " + some(lasting),
+                core::duration_text(max_lifetime) + "): " + some(lasting),
             "check whether a client uses a different max_ttl, or whether the node's clock was set back");
 }
 

@@ -38,7 +38,7 @@ struct NodeFacts {
   NodeProbe probe;
   std::optional<NodeClock> clock;
   Scan scan;
-  std::vector<KeyTtl> lives;
+  std::vector<KeyTtl> keys;
   ServerConfig config;
 
   int known_replicas = 0;  // according to Sentinel or the cluster, including those that are down
@@ -51,18 +51,18 @@ struct NodeFacts {
 
   bool skips_transactions = false;  // when it loads its append-only file
   std::string config_refusal;       // why CONFIG GET was refused
-  std::string user;                 // the Redis user whose rights were checked
-  // The harmful commands that `user` may run, although locks do not need them. Not set if the rights of
-  // `user` are unknown; `rights_refusal` then says why.
+  std::string user;                 // the Redis user whose permissions were checked
+  // The harmful commands that `user` may run, although locks do not need them. Not set if the permissions of
+  // `user` are unknown; `acl_refusal` then says why.
   std::optional<std::vector<std::string>> dangerous;
-  std::string rights_refusal;
+  std::string acl_refusal;
   std::string missing_grants;  // how to grant the privileges that the lock user lacks
   std::string limited_keys;    // the pattern of the lock keys, if the lock user may not access all of them
   std::string table_conflict;  // see NodeAdmin::table_conflict()
   bool open = false;           // the node serves clients without a password
   int connections = 0;
-  int most_connections = 0;                    // 0: not known
-  std::vector<std::uint32_t> other_databases;  // of this server, in which the same deployment exists
+  int max_connections = 0;                     // 0: not known
+  std::vector<std::uint32_t> other_databases;  // that the user may select, and that have our deployment
 
   // Returns the value of this server setting, as CONFIG GET reported it; empty if it is not known.
   [[nodiscard]] std::string setting(std::string_view name) const {
@@ -72,6 +72,11 @@ struct NodeFacts {
 };
 
 std::vector<NodeFacts> gather_facts(const ClientOptions& options, OneShot& shot, const DoctorOptions& call);
+// The steps of gather_facts() for Redis servers that have answered.
+void add_redis_facts(const ClientOptions& options, OneShot& shot, const DoctorOptions& call,
+                     std::vector<NodeFacts>& nodes);
+void find_other_databases(const ClientOptions& options, OneShot& shot, std::vector<NodeFacts>& nodes);
+void add_replica_facts(const ClientOptions& options, OneShot& shot, std::vector<NodeFacts>& nodes);
 
 // Evaluates the facts, without I/O. The most severe findings come first. If several nodes have the same
 // finding, it is listed once.

@@ -1,10 +1,11 @@
-#include "admin/doctor/lock_space.h"
-
+// Checks for `redlock doctor`: does a database number or a mistyped prefix separate this client's locks from those of
+// the other clients?
 #include <algorithm>
 #include <cstdint>
 #include <string>
 
 #include "admin/access/ask.h"
+#include "admin/doctor/doctor_checks.h"
 #include "lock/config/text/prefix.h"
 #include "lock/redis/guard_wire.h"
 #include "lock/redis/other_databases.h"
@@ -26,8 +27,8 @@ std::vector<DatabaseNumbers> other_databases_with_keys(const ClientOptions& opti
   const auto answers = ask(shot, questions, options.connect_timeout);
   std::vector<DatabaseNumbers> databases(nodes.size());
   for (std::size_t i = 0; i < nodes.size(); ++i) {
-    if (questions[i].replies == 0 || !answers[i].whole()) continue;
-    databases[i] = redis::read_keyspace(answers[i].raw.values.front().text);
+    if (!has_reply(answers[i], redis::Value::Type::bulk)) continue;
+    databases[i] = redis::read_keyspace(answers[i].values.front().text);
     std::erase(databases[i], shot.engine().urls()[i].database);
   }
   return databases;
@@ -39,7 +40,7 @@ std::vector<DatabaseNumbers> other_databases_with_keys(const ClientOptions& opti
 void find_other_databases(const ClientOptions& options, OneShot& shot, std::vector<NodeFacts>& nodes) {
   const auto databases = other_databases_with_keys(options, shot, nodes);
   if (std::ranges::all_of(databases, [](const DatabaseNumbers& numbers) { return numbers.empty(); })) return;
-  auto separate = OneShot::open_to_look(options);
+  auto separate = OneShot::open_read_only(options);
   if (!separate) return;
   std::vector<Question> questions(nodes.size());
   for (std::size_t i = 0; i < nodes.size(); ++i)
@@ -47,9 +48,9 @@ void find_other_databases(const ClientOptions& options, OneShot& shot, std::vect
       questions[i].add({"SELECT", std::to_string(number)}).add({"GET", redis::kGuardKey});
   const auto answers = ask(*separate, questions, options.connect_timeout);
   for (std::size_t i = 0; i < nodes.size(); ++i) {
-    const auto& replies = answers[i].raw.values;
-    for (std::size_t k = 0; answers[i].whole() && k < databases[i].size(); ++k)
-      if (replies[2 * k].type == redis::Value::Type::status &&
+    const auto& replies = answers[i].values;
+    for (std::size_t k = 0; k < databases[i].size(); ++k)
+      if (has_reply(answers[i], redis::Value::Type::status, 2 * k) &&
           redis::is_current_mark(replies[2 * k + 1].text, nodes[i].probe.found.server,
                                  options.guard.deployment))
         nodes[i].other_databases.push_back(databases[i][k]);

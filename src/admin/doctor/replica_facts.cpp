@@ -1,7 +1,8 @@
+// Finds the replicas that a master does not list, because they are down or follow another replica, and reads the
+// settings that a replica would apply after its promotion.
+//
 // Only replicas that a Sentinel can reach are contacted. Clients would send them the password after a failover anyway,
 // whereas an address from a master's INFO may belong to a stranger in our own network.
-#include "admin/doctor/replica_facts.h"
-
 #include <algorithm>
 #include <array>
 #include <optional>
@@ -11,6 +12,7 @@
 #include <utility>
 
 #include "admin/access/ask.h"
+#include "admin/doctor/doctor_facts.h"
 #include "lock/net/loop/clocks.h"
 #include "lock/net/redis/redis_node.h"
 #include "lock/net/redis/sentinel_query.h"
@@ -51,15 +53,14 @@ std::optional<ReplicaFacts> read_replica(const ClientOptions& options, const Nod
     direct.password_file.reset();
     direct.credentials = {};
   }
-  auto shot = OneShot::open_to_look(direct);
+  auto shot = OneShot::open_read_only(direct);
   if (!shot) return std::nullopt;
   Question question;
   for (const auto name : kReplicaSettings) question.add({"CONFIG", "GET", name});
-  const Answer answer =
-      ask_all(*shot, question.add({"INFO", "replication"}), options.connect_timeout).front();
-  if (!answer.whole() || answer.raw.values.back().type != redis::Value::Type::bulk) return std::nullopt;
-  ReplicaFacts facts{replica.label(), answer.raw.values.back().text, {}};
-  for (const redis::Value& reply : answer.raw.values)
+  const auto answer = ask_all(*shot, question.add({"INFO", "replication"}), options.connect_timeout).front();
+  if (!has_reply(answer, redis::Value::Type::bulk, kReplicaSettings.size())) return std::nullopt;
+  ReplicaFacts facts{replica.label(), answer.values.back().text, {}};
+  for (const redis::Value& reply : answer.values)
     if (reply.items.size() == 2) facts.config[reply.items[0].text] = reply.items[1].text;
   return facts;
 }
@@ -109,8 +110,8 @@ void add_replica_facts(const ClientOptions& options, OneShot& shot, std::vector<
   }
   const auto answers = ask(shot, questions, options.connect_timeout);
   for (std::size_t i = 0; i < nodes.size(); ++i)
-    if (questions[i].replies > 0 && answers[i].whole())
-      nodes[i].known_replicas = count_cluster_replicas(answers[i].raw.values.front().text);
+    if (has_reply(answers[i], redis::Value::Type::bulk))
+      nodes[i].known_replicas = count_cluster_replicas(answers[i].values.front().text);
 }
 
 }  // namespace redlock::admin

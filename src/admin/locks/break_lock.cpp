@@ -48,6 +48,7 @@ constexpr Millis kMargin{2000};
 // How often `progress` is called and `stop` is checked during the wait.
 constexpr Millis kTick{100};
 constexpr int kMaxTakeovers = 3;
+constexpr const char* kHolderChanged = "the holder has changed, so the lock was not broken; inspect it again";
 
 Millis with_drift(Millis ttl) {
   return std::chrono::ceil<Millis>(ttl + core::drift(ttl));
@@ -110,8 +111,7 @@ Millis Breaker::longest() const {
 }
 
 std::size_t Breaker::number_broken() const {
-  return static_cast<std::size_t>(std::count_if(result_.nodes.begin(), result_.nodes.end(),
-                                                [](const BrokenKey& key) { return key.broken; }));
+  return static_cast<std::size_t>(std::ranges::count_if(result_.nodes, &BrokenKey::broken));
 }
 
 std::vector<NodeReport> Breaker::reports() const {
@@ -129,13 +129,9 @@ std::vector<NodeReport> Breaker::reports() const {
 
 Error Breaker::not_enough() const {
   auto nodes = reports();
-  const auto foreign = static_cast<std::size_t>(std::count_if(
-      nodes.begin(), nodes.end(), [](const NodeReport& node) { return node.cause == Cause::held; }));
+  const auto foreign = static_cast<std::size_t>(std::ranges::count(nodes, Cause::held, &NodeReport::cause));
   if (foreign == 0 || number_broken() + foreign < quorum()) return unanswered(std::move(nodes));
-  return Error{ErrorCode::contended,
-               "the holder has changed, so the lock was not broken; inspect it again",
-               std::move(nodes),
-               {}};
+  return Error{ErrorCode::contended, kHolderChanged, std::move(nodes), {}};
 }
 
 // Finds the owners whose keys will be taken over. Returns an error if the lock cannot be broken. Leaves
@@ -162,11 +158,7 @@ std::optional<Error> Breaker::probe_first() {
     return unanswered(reports());
   }
   if (!any) return doubt_absence();
-  if (!expected)
-    return Error{ErrorCode::contended,
-                 "the holder has changed, so the lock was not broken; inspect it again",
-                 reports(),
-                 {}};
+  if (!expected) return Error{ErrorCode::contended, kHolderChanged, reports(), {}};
   result_.result = BreakResult::broken;
   return std::nullopt;
 }
@@ -284,13 +276,13 @@ expected<Break, Error> Breaker::run() {
   if (auto error = probe_first()) return unexpected<Error>(std::move(*error));
   if (result_.result == BreakResult::nothing) return std::move(result_);
   read_marks();
-  if (call_.stop.stop_requested()) return unexpected<Error>(Error{ErrorCode::cancelled, {}, {}, {}});
+  if (call_.stop.stop_requested()) return failure(ErrorCode::cancelled, {});
   request_.token = shot_.engine().host().random().token;
   const Millis ttl = with_drift(options_.max_ttl) + kMargin;
   for (int takeovers = 0; takeovers < kMaxTakeovers; ++takeovers) {
     take_over(ttl);
     // The new keys must outlive the holder's lease. The holder may have other settings than this client, and a
-    // ttl above our max_ttl. Then take the keys over again, with a longer TTL.
+    // TTL above our max_ttl. Then take the keys over again, with a longer TTL.
     if (!call_.now && with_drift(longest()) + kMargin > ttl) take_over(with_drift(longest()) + kMargin);
     if (number_broken() < quorum()) {
       Error error = not_enough();
@@ -308,18 +300,15 @@ expected<Break, Error> Breaker::run() {
     }
     for (BrokenKey& key : result_.nodes) key.broken = false;
   }
-  return unexpected<Error>(
-      Error{ErrorCode::no_quorum,
-            "the lock may still be held, because the nodes lost data during every attempt to break it",
-            {},
-            {}});
+  return failure(ErrorCode::no_quorum,
+                 "the lock may still be held, because the nodes lost data during every attempt to break it");
 }
 
 // Returns an error if the only node is a database without redlock's tables. Otherwise a mistyped URL would create the
 // tables in the wrong database, and `break` would report that nobody holds the lock.
 std::optional<Error> missing_tables(const ClientOptions& options) {
   const auto url = parse_node_url(options.nodes.size() == 1 ? options.nodes.front() : "");
-  auto shot = url && url->is_database() ? std::optional(OneShot::open_to_look(options)) : std::nullopt;
+  auto shot = url && url->is_database() ? std::optional(OneShot::open_read_only(options)) : std::nullopt;
   if (!shot || !*shot) return std::nullopt;
   const NodeProbe probe = probe_nodes(**shot, options).front();
   if (!probe.lacks_tables) return std::nullopt;

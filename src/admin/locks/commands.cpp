@@ -39,7 +39,7 @@ expected<Extension, Error> extend(const ClientOptions& options, const LockName& 
                                   std::chrono::milliseconds ttl) {
   AcquireOptions call;
   call.ttl = ttl;
-  if (auto fault = validate(call, options)) return unexpected<Error>(std::move(*fault));
+  if (auto error = validate(call, options)) return unexpected<Error>(std::move(*error));
   auto shot = OneShot::open(options);
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   await_logins(*shot, options);

@@ -74,8 +74,7 @@ class Search {
 };
 
 std::size_t Search::count(Phase phase) const {
-  return static_cast<std::size_t>(std::count_if(
-      nodes_.begin(), nodes_.end(), [phase](const SearchedNode& node) { return node.phase == phase; }));
+  return static_cast<std::size_t>(std::ranges::count(nodes_, phase, &SearchedNode::phase));
 }
 
 void Search::fail(std::size_t i, Cause cause, const std::string& text) {
@@ -166,10 +165,8 @@ FoundLocks Search::run() {
 }  // namespace
 
 expected<FoundLocks, Error> find_locks(const ClientOptions& options, const FindOptions& call) {
-  if (call.pattern.empty())
-    return unexpected<Error>(
-        Error{ErrorCode::invalid, "the pattern is empty; use '*' to match all locks", {}, {}});
-  auto shot = OneShot::open_to_look(options);
+  if (call.pattern.empty()) return invalid("the pattern is empty; use '*' to match all locks");
+  auto shot = OneShot::open_read_only(options);
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   return Search(*shot, options, call).run();
 }

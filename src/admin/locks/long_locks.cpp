@@ -42,11 +42,6 @@ IndexScan scan_indexes(OneShot& shot, core::NodeSet nodes, core::Millis max_ttl,
   return scan;
 }
 
-bool should_have_locks(GuardState state) {
-  return state == GuardState::ready || state == GuardState::off || state == GuardState::settling ||
-         state == GuardState::unmarked || state == GuardState::changed;
-}
-
 }  // namespace
 
 std::string long_locks_text(std::size_t count) {
@@ -87,7 +82,7 @@ MissingCopies count_missing_copies(OneShot& shot, const std::vector<NodeProbe>& 
   const int size = static_cast<int>(probes.size());
   const core::NodeSet nodes = core::NodeSet::first(size).where([&](core::Node node) {
     const NodeProbe& probe = probes[static_cast<std::size_t>(core::index(node))];
-    return should_have_locks(probe.state) && !probe.unguarded;
+    return will_vote(probe.state) && !probe.unguarded;
   });
   MissingCopies missing{std::vector<std::size_t>(probes.size())};
   if (nodes.count() < 2) return missing;

@@ -6,17 +6,11 @@
 #include "admin/access/node_admin.h"
 #include "admin/access/node_probe.h"
 #include "admin/access/one_shot.h"
-#include "lock/core/base/hex.h"
+#include "lock/config/text/url_parts.h"
 #include "redlock/node_url.h"
 
 namespace redlock::admin {
 namespace {
-
-std::string encoded(std::string_view text) {
-  std::string result;
-  for (std::size_t i = 0; i < text.size(); ++i) result += '%' + core::hex(text.substr(i, 1));
-  return result;
-}
 
 // Returns the first of the node's listed names that this machine can use as a network address, if there is one.
 std::optional<std::string> address_of(const core::VoterNode& node, const std::string& machine) {
@@ -50,8 +44,9 @@ std::string url_like(const std::vector<std::string>& urls, const std::string& ad
       like = *parsed;
   if (!like || !url) return "redis://" + address;
   const NodeUrl& own = url->has_password ? *url : *like;
-  const std::string login =
-      own.has_password ? encoded(own.user) + ":" + encoded(own.password) + "@" : std::string();
+  const std::string login = own.has_password
+                                ? options::encoded(own.user) + ":" + options::encoded(own.password) + "@"
+                                : std::string();
   const auto database = address.find('/') == std::string::npos ? like->database : url->database;
   return (like->tls ? "rediss://" : "redis://") + login + NodeUrl::Endpoint{url->host, url->port}.label() +
          '/' + std::to_string(database);
@@ -69,7 +64,7 @@ std::size_t add_node(std::vector<std::string>& urls, const std::string& url) {
 }
 
 expected<ListedNodes, Error> nodes_that_vote(const ClientOptions& options) {
-  auto shot = OneShot::open_to_look(options);
+  auto shot = OneShot::open_read_only(options);
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   const auto probes = probe_nodes(*shot, options);
   std::vector<std::optional<core::VoterRecord>> records;

@@ -1,4 +1,4 @@
-// Finds the nodes that vote, by the list that is stored on the nodes. After a `redlock replace`, this program's
+// Finds the nodes that vote, by the list that is stored on the nodes. After a `redlock replace`, this client's
 // settings may be outdated and name other nodes.
 #pragma once
 

@@ -1,17 +1,17 @@
 // The library's part of `redlock probe`. An ordinary client runs, and its guard makes the node settle and decides
 // whether it votes. But this client may write to one server only, and only after a *survey* of all nodes has found
-// no objection. The survey is that of `redlock status`, and also explains why a node does not vote.
+// no problem. The survey is that of `redlock status`, and also explains why a node does not vote. It can only turn the
+// guard's yes into a no.
 #include "redlock/probe.h"
 
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "admin/access/node_admin.h"
 #include "admin/access/one_shot.h"
-#include "admin/access/write_check.h"
 #include "admin/locks/long_locks.h"
-#include "admin/nodes/probe_refusal.h"
 #include "admin/nodes/repair_watch.h"
 #include "lock/core/guard/voter_list.h"
 #include "lock/net/link/node_link.h"
@@ -32,6 +32,53 @@ constexpr milliseconds kPauseBetweenSurveys{1000};
 // The pause while the node does not answer. Its settling cannot begin before the next survey.
 constexpr milliseconds kShortPause{200};
 constexpr milliseconds kStopNoticedIn{100};
+
+std::optional<core::VoterRecord> copy_of_list(const NodeProbe& probe) {
+  return probe.known() ? core::parse_voters(probe.found.voters.value_or("")) : std::nullopt;
+}
+
+// Returns why no client with these options gets the vote of node `ours`, however long it waits. Empty if there is no
+// such reason.
+std::string refusal_of_state(const std::vector<NodeProbe>& probes, std::size_t ours,
+                             const ClientOptions& options) {
+  const NodeProbe& node = probes[ours];
+  if (!node.known()) return message_of(node.cause, node.text);
+  if (node.state == GuardState::mismatched && !node.repairable)
+    return mismatch_text(node, settings_of(options));
+  if (node.state == GuardState::not_listed) return "the node is not listed: " + node.list_text;
+  if (node.state == GuardState::replica) return "the node is a replica";
+  if (node.state == GuardState::refused) return node.write_error.text;
+  if (node.state == GuardState::same_server)
+    return node.same_as + " points to the same server as the probed node";
+  for (const NodeProbe& other : probes) {
+    if (&other == &node || !other.stops_clients) continue;
+    if (other.state == GuardState::mismatched)
+      return other.node + " has different settings: " + mismatch_text(other, settings_of(options));
+    if (other.state == GuardState::same_server)
+      return other.node + " points to the same server as another node";
+  }
+  return {};
+}
+
+// Returns why the server that answered as node `ours` may be another one, as when DNS still has an old address. Empty
+// if its copy of the list of nodes fits, or if it has none for this run. `name` is the node's name on that list.
+std::string refusal_of_identity(const std::vector<NodeProbe>& probes, std::size_t ours,
+                                const std::string& name) {
+  const auto copy = copy_of_list(probes[ours]);
+  if (!copy || copy->server != probes[ours].found.server || !copy->place) return {};
+  const auto place = copy->list.find(name);
+  std::string answers_as =
+      "the server at this address identifies itself as " + copy->list.nodes[*copy->place].label();
+  if (place && place != copy->place) return answers_as;
+  std::size_t same = 0, different = 0;
+  for (std::size_t i = 0; i < probes.size(); ++i)
+    if (const auto other = i == ours ? std::nullopt : copy_of_list(probes[i]))
+      ++(other->list.id == copy->list.id ? same : different);
+  if (different > probes.size() / 2) return answers_as + " of another deployment";
+  if (!place && same == 0)
+    return answers_as + ", but no other node confirms that it belongs to this deployment";
+  return {};
+}
 
 class NodeWatch {
  public:
@@ -139,13 +186,13 @@ class NodeWatch {
 
   // Reads all nodes. Those that answer too late count as unreachable.
   std::vector<NodeProbe> read_nodes() {
-    using Answer = std::optional<NodeProbe>;
-    const auto answers = std::make_shared<std::vector<Answer>>(shot_.size());
+    using Result = std::optional<NodeProbe>;
+    const auto answers = std::make_shared<std::vector<Result>>(shot_.size());
     for (std::size_t i = 0; i < shot_.size(); ++i)
       shot_.node(i).probe(options_.guard.enabled,
                           [answers, i](NodeProbe probe) { (*answers)[i] = std::move(probe); });
-    const Answer& own = (*answers)[ours_];
-    const auto has_mark = [](const Answer& one) {
+    const Result& own = (*answers)[ours_];
+    const auto has_mark = [](const Result& one) {
       return one && one->known() && one->found.reading.mark_state != core::MarkState::missing;
     };
     const auto all_done = [&] {
@@ -171,9 +218,7 @@ class NodeWatch {
   Probed survey() {
     approved_.reset();
     auto probes = read_nodes();
-    core::NodeSet probed;
-    probed.add(node());
-    check_writes(shot_, options_, probed, probes);
+    check_writes(shot_, core::NodeSet::of(node()), probes);
     certificate_expiry_ = probes[ours_].certificate_expiry;
     for (std::size_t i = 0; i < probes.size(); ++i)
       if (probes[i].cause != Cause::not_connected) repairs_.note_present(core::node_at(static_cast<int>(i)));

@@ -67,11 +67,9 @@ class ReplaceCall {
                                        [](const std::string& refusal) { return !refusal.empty(); });
       if (step.kind != Kind::write || refused) shot_.run_for(kPause);
     }
-    return unexpected<Error>(Error{ErrorCode::cancelled,
-                                   "the replacement was interrupted (the nodes are still serving clients); "
-                                   "run the same command again to complete it",
-                                   {},
-                                   {}});
+    return failure(ErrorCode::cancelled,
+                   "the replacement was interrupted (the nodes are still serving clients); "
+                   "run the same command again to complete it");
   }
 
  private:

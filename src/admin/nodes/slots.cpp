@@ -23,10 +23,10 @@ std::vector<const ClusterMaster*> choose_masters(const redis::ClusterView& view)
   for (const ClusterMaster& master : view.masters) all.push_back(&master);
   std::ranges::sort(all, {}, [](const ClusterMaster* master) { return master->slots.front(); });
   for (const ClusterMaster* master : all) {
-    const auto is_beside = [&](const ClusterMaster* one) {
+    const auto is_colocated = [&](const ClusterMaster* one) {
       return one->address.host == master->address.host;
     };
-    (std::ranges::any_of(chosen, is_beside) ? later : chosen).push_back(master);
+    (std::ranges::any_of(chosen, is_colocated) ? later : chosen).push_back(master);
   }
   chosen.insert(chosen.end(), later.begin(), later.end());
   const std::size_t wanted = chosen.size() >= 5 ? 5 : chosen.size() >= 3 ? 3 : 1;
@@ -54,17 +54,18 @@ std::vector<ProposedSlot> slots_on(const redis::ClusterView& view, const NodeUrl
 expected<std::vector<ProposedSlot>, Error> propose_slots(const ClientOptions& options) {
   ClientOptions first = options;
   first.nodes.resize(std::min<std::size_t>(first.nodes.size(), 1));
-  auto shot = OneShot::open_to_look(first);
+  auto shot = OneShot::open_read_only(first);
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   const NodeUrl url = *parse_node_url(first.nodes.front());
   if (url.transport != NodeUrl::Transport::cluster)
     return invalid(url.label() + " is not a cluster URL; use the form redis+cluster://host:6379/locks");
-  const Answer answer = ask_all(*shot, Question().add({"CLUSTER", "NODES"}), first.connect_timeout).front();
-  const auto view = answer.whole() ? redis::read_cluster_view(answer.raw.values.front().text) : std::nullopt;
+  const net::RawAnswer answer =
+      ask_all(*shot, Question().add({"CLUSTER", "NODES"}), first.connect_timeout).front();
+  const auto view =
+      answer.cause == Cause::none ? redis::read_cluster_view(answer.values.front().text) : std::nullopt;
   if (view) return slots_on(*view, url);
-  const Cause cause = answer.whole() ? Cause::protocol : answer.raw.cause;
-  return unexpected<Error>(
-      Error{ErrorCode::no_quorum, url.label() + ": " + message_of(cause, answer.raw.text), {}, {}});
+  const Cause cause = answer.cause == Cause::none ? Cause::protocol : answer.cause;
+  return failure(ErrorCode::no_quorum, url.label() + ": " + message_of(cause, answer.text));
 }
 
 }  // namespace redlock::admin

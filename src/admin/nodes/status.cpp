@@ -6,7 +6,6 @@
 #include "admin/access/node_clock.h"
 #include "admin/access/node_probe.h"
 #include "admin/access/scan.h"
-#include "admin/access/write_check.h"
 #include "admin/locks/long_locks.h"
 #include "redlock/guard_admin.h"
 #include "redlock/slots.h"
@@ -15,10 +14,6 @@ namespace redlock::admin {
 namespace {
 
 using std::chrono::milliseconds;
-
-bool votes(GuardState state) {
-  return state == GuardState::ready || state == GuardState::off;
-}
 
 NodeStatus status_of(const NodeProbe& probe, const ClientOptions& options) {
   NodeStatus node;
@@ -48,7 +43,7 @@ void sum_up(Status& status, bool client_refused) {
   status.quorum = static_cast<int>(status.nodes.size() / 2 + 1);
   std::vector<milliseconds> waits;
   for (const NodeStatus& node : status.nodes) {
-    if (votes(node.state)) ++status.voting;
+    if (node.state == GuardState::ready || node.state == GuardState::off) ++status.voting;
     if (node.settling_left) waits.push_back(*node.settling_left);
   }
   if (client_refused) status.voting = 0;
@@ -73,15 +68,12 @@ expected<Status, Error> status(const ClientOptions& options, const StatusOptions
 
 expected<StatusWithMasters, Error> status_with_masters(const ClientOptions& options,
                                                        const StatusOptions& call) {
-  auto shot = OneShot::open_to_look(options);
+  auto shot = OneShot::open_read_only(options);
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   auto probes = probe_nodes(*shot, options);
-  std::vector<bool> known;
-  for (const NodeProbe& probe : probes) known.push_back(probe.known());
-  const auto clocks = read_clocks_of_nodes(*shot, known);
-  const auto scans =
-      scan_locks(*shot, options, call.count_locks ? known : std::vector<bool>(known.size(), false));
-  check_writes(*shot, options, core::NodeSet::first(static_cast<int>(probes.size())), probes);
+  const auto clocks = read_clocks_of_nodes(*shot, probes);
+  const auto scans = call.count_locks ? scan_locks(*shot, options, probes) : std::vector<Scan>(probes.size());
+  check_writes(*shot, core::NodeSet::first(static_cast<int>(probes.size())), probes);
   const auto missing =
       call.count_locks ? count_missing_copies(*shot, probes, options.max_ttl) : MissingCopies{};
   StatusWithMasters found;
@@ -99,12 +91,9 @@ expected<StatusWithMasters, Error> status_with_masters(const ClientOptions& opti
     node.more_locks = scans[i].permitted && scans[i].cut;
     if (call.count_locks) node.missing_long_locks = missing.locks[i];
   }
-  if (!probes.empty()) {
-    result.leaving = probes.front().leaving;
-    result.joining = probes.front().joining;
-  }
-  sum_up(result, std::any_of(probes.begin(), probes.end(),
-                             [](const NodeProbe& probe) { return probe.stops_clients; }));
+  result.leaving = probes.front().leaving;
+  result.joining = probes.front().joining;
+  sum_up(result, std::ranges::any_of(probes, &NodeProbe::stops_clients));
   return found;
 }
 

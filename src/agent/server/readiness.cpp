@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "admin/access/write_check.h"
+#include "admin/admin.h"
 #include "lock/core/vote/quorum.h"
 #include "redlock/node_url.h"
 
@@ -47,8 +47,12 @@ std::string explain_verdict(Cause verdict, const core::Verification& found, cons
 }  // namespace
 
 Readiness::Readiness(uv_loop_t* loop, net::UvHost& host, ClientOptions client, Report report)
-    : host_(host), client_(std::move(client)), report_(std::move(report)) {
-  for (const std::string& url : client_.nodes) nodes_.push_back({parse_node_url(url)->label()});
+    : client_(std::move(client)), report_(std::move(report)) {
+  for (const std::string& text : client_.nodes) {
+    const NodeUrl url = *parse_node_url(text);
+    const core::Node node = core::node_at(static_cast<int>(nodes_.size()));
+    nodes_.push_back({url.label(), admin::make_node_admin(host, node, url, client_)});
+  }
   uv_timer_init(loop, &timer_);
   timer_.data = this;
   uv_timer_start(
@@ -69,8 +73,7 @@ void Readiness::on_verdict(core::Node node, const core::Verification& found, Cau
 }
 
 void Readiness::check_nodes() {
-  for (std::size_t i = 0; i < nodes_.size(); ++i) {
-    NodeState& state = nodes_[i];
+  for (NodeState& state : nodes_) {
     if (std::exchange(state.is_checking, true)) continue;
     const auto done = [this, &state](const admin::WriteError& error) {
       state.is_checking = false;
@@ -78,18 +81,17 @@ void Readiness::check_nodes() {
       const std::string text = lacks_text ? admin::message_of(error.cause, "") : error.text;
       if (std::exchange(state.write_error, text) != text) publish();
     };
-    const core::Node node = core::node_at(static_cast<int>(i));
-    const auto then_privileges = [this, &state, node, done](const admin::WriteError& error) {
+    const auto then_privileges = [this, &state, done](const admin::WriteError& error) {
       if (error.cause != Cause::none || !report_ || Clock::now() < state.privileges_valid_until)
         return done(error);
-      admin::check_privileges(host_, node, admin::CheckAs::lock_client,
-                              [&state, done](const admin::WriteError& denied) {
-                                if (denied.cause == Cause::none)
-                                  state.privileges_valid_until = Clock::now() + kPrivilegeCheckInterval;
-                                done(denied);
-                              });
+      state.checks->check_privileges(
+          admin::CheckAs::lock_client, [&state, done](const admin::WriteError& denied) {
+            if (denied.cause == Cause::none)
+              state.privileges_valid_until = Clock::now() + kPrivilegeCheckInterval;
+            done(denied);
+          });
     };
-    admin::check_writes(host_, node, client_, admin::CheckAs::lock_client, then_privileges);
+    state.checks->check_writes(admin::CheckAs::lock_client, then_privileges);
   }
   publish();
 }

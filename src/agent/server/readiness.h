@@ -6,10 +6,12 @@
 
 #include <chrono>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "admin/access/node_admin.h"
 #include "lock/core/guard/guard.h"
 #include "lock/net/uv_host.h"
 #include "redlock/options.h"
@@ -35,6 +37,7 @@ class Readiness {
 
   struct NodeState {
     std::string label;
+    std::unique_ptr<admin::NodeAdmin> checks;
     Cause verdict = Cause::unverified;
     std::string verdict_text{};
     Clock::time_point verified_at{};
@@ -48,7 +51,6 @@ class Readiness {
   void publish();
   void log_outage(const std::string& reasons);
 
-  net::UvHost& host_;
   const ClientOptions client_;
   Report report_;  // empty after close()
   std::vector<NodeState> nodes_;

@@ -7,7 +7,7 @@
 #include <cctype>
 
 #include "cli/settings/secrets.h"
-#include "lock/config/connection_string.h"
+#include "lock/config/database_urls.h"
 #include "lock/config/node_url_list.h"
 #include "lock/config/redis_string.h"
 #include "lock/config/text/url_parts.h"
@@ -71,7 +71,8 @@ expected<std::string, std::string> url_of_host(const options::ListEntry& entry, 
 
 bool is_written_in_full(const std::string& node) {
   return node.find("://") != std::string::npos || node.starts_with("sqlite:") ||
-         options::is_connection_string(node) || (!options::is_host_and_port(node) && parse_node_url(node));
+         options::kDatabaseUrls.is_connection_string(node) ||
+         (!options::is_host_and_port(node) && parse_node_url(node));
 }
 
 }  // namespace
@@ -97,7 +98,7 @@ expected<std::vector<std::string>, std::string> parse_nodes(std::string_view whe
     const auto node = is_full ? entry.text : url_of_host(entry, named == 1);
     const auto url = node.and_then(parse_node_url);
     const bool is_one_word = entry.is_redis_string || entry.text.find_first_of(",;") == std::string::npos ||
-                             options::is_connection_string(entry.text);
+                             options::kDatabaseUrls.is_connection_string(entry.text);
     if (!url)
       return fault(named == 1 && is_one_word ? url.error() : fmt::format("URL {}: {}", number, url.error()));
     if (!is_full && first_host == 0) first_host = number;

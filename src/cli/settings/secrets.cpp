@@ -53,7 +53,7 @@ std::size_t password_after_key(std::string_view text, const std::vector<Range>& 
     // Messages advise to write ?sentinel_password=..., which is a secret only within a URL.
     const bool is_in_url = (opening == '?' || opening == '&') && before.find("://") != std::string_view::npos;
     // libpq separates its keys with spaces, and people write them in place of commas.
-    const std::string last_word = options::lower(name.substr(name.find_last_of(options::kBlanks) + 1));
+    const std::string last_word = options::lower(name.substr(name.find_last_of(options::kWhitespace) + 1));
     if (last_word == "password" || last_word == "sslpassword") return equals + 1;
     if ((opening == ',' || is_in_url) && options::names_password(name)) return equals + 1;
     std::string key;

@@ -176,11 +176,7 @@ void MariadbConnection::finish() {
   if (ends_connection(error)) {
     const Failure failure{cause_of(error), prepared.error_text()};
     if (prepared.was_sent()) {
-      sql::Outcome outcome;
-      outcome.cause = failure.cause;
-      outcome.text = failure.text;
-      const Done done = std::exchange(call_.done, nullptr);
-      done(std::move(outcome));
+      std::exchange(call_.done, nullptr)({sql::Outcome::End::unknown, failure.cause, failure.text});
     } else {
       calls_.push_front(std::move(call_));
     }
@@ -207,11 +203,7 @@ void MariadbConnection::end(const Failure& failure) {
   while (!is_closing_ && !calls_.empty()) {
     const Call call = std::move(calls_.front());
     calls_.pop_front();
-    sql::Outcome outcome;
-    outcome.end = sql::Outcome::End::refused;
-    outcome.cause = Cause::not_connected;
-    outcome.text = failure.text;
-    call.done(std::move(outcome));
+    call.done({sql::Outcome::End::refused, Cause::not_connected, failure.text});
   }
   uv_check_stop(&soon_);
   uv_idle_stop(&no_sleep_);

@@ -12,7 +12,6 @@
 #include <vector>
 
 #include "databases/mariadb/errors.h"
-#include "databases/mariadb/parameters.h"
 #include "databases/mariadb/product.h"
 #include "databases/mariadb/session.h"
 #include "lock/os/bell.h"
@@ -21,6 +20,15 @@
 #include "redlock/options.h"
 
 namespace redlock::mariadb {
+
+// What a node's URL and the TLS options mean for a connection.
+struct Parameters {
+  std::string host;       // empty: the server's Unix socket
+  std::string socket;     // its path; empty: the default of the client library
+  bool with_tls = false;  // use TLS if the server offers it
+  bool needs_tls = false;
+  TlsOptions tls;
+};
 
 struct Connected {
   Session session;         // null if the attempt failed

@@ -5,7 +5,7 @@
 //                       If somebody deletes all rows, the mark is gone as well, and the node settles.
 //   redlock:note:TOKEN  more: a holder's note about itself
 //
-// To read the table in the program mariadb:
+// To read the table with the client `mariadb`:
 //
 //   SELECT name, owner, FROM_UNIXTIME(expires / 1000) AS expires, fence FROM redlock_locks WHERE expires > 0;
 //
@@ -20,7 +20,7 @@
 namespace redlock::mariadb {
 namespace {
 
-constexpr sql::Word kWords[] = {
+constexpr sql::Placeholder kPlaceholders[] = {
     // For sql::add_queue_statements().
     {"{queue expiry}", "SUBSTRING_INDEX(SUBSTRING_INDEX(more, 'queue ', -1), '\\n', 1)"},
     {"{last arrival}",
@@ -47,7 +47,7 @@ constexpr sql::Word kWords[] = {
      "@@server_id/*!80000 , '.', @@server_uuid*/))"},
     {"{insert}", "INSERT INTO redlock_locks (name, version, owner, expires, fence, more, used) SELECT"},
     {"{else}", "FROM DUAL WHERE {writable} ON DUPLICATE KEY UPDATE"},
-    // Whether the row may be changed. The assignments behind ON DUPLICATE KEY UPDATE are executed in their order,
+    // Whether the row may be changed. The assignments after ON DUPLICATE KEY UPDATE are executed in their order,
     // and see the new values of the earlier ones. So the columns that these conditions read come last.
     {"{free}", "(redlock_locks.more IS NULL AND redlock_locks.expires < VALUES(used))"},
     {"{ours}", "(redlock_locks.owner = VALUES(owner) AND redlock_locks.expires >= VALUES(used))"},
@@ -81,7 +81,7 @@ constexpr sql::Word kWords[] = {
      " CONVERT(CAST($1 AS BINARY) USING latin1), CONCAT('redlock:', SHA2(CAST($1 AS BINARY), 224)))"}};
 
 std::string text(std::string written) {
-  return sql::expanded(std::move(written), kWords);
+  return sql::expanded(std::move(written), kPlaceholders);
 }
 
 void add_tables(sql::Dialect& d) {
@@ -117,7 +117,7 @@ void add_records(sql::Dialect& d) {
   d.renew = {
       text("UPDATE redlock_locks SET version = version + 1, expires = $5, fence = $6, used = {now}"
            " WHERE name = $1 AND owner = $2 AND expires = $3 AND fence = $4 AND {writable}")};
-  sql::add_queue_statements(d, kWords, [](int /*source*/) { return std::string("{writable}"); });
+  sql::add_queue_statements(d, kPlaceholders, [](int /*source*/) { return std::string("{writable}"); });
 }
 
 void add_simple_case(sql::Dialect& d) {

@@ -1,4 +1,4 @@
-// Makes MariaDB known to the library when the program starts.
+// Makes MariaDB known to the library at startup.
 #include "databases/sql/driver/driver.h"
 #include "databases/mariadb/connection.h"
 #include "databases/mariadb/dialect.h"
@@ -7,12 +7,10 @@ namespace redlock::mariadb {
 namespace {
 
 const bool kAdded = [] {
-  sql::Driver driver;
-  driver.transport = NodeUrl::Transport::mariadb;
-  driver.dialect = &dialect();
-  driver.sessions = &session_dialect();
-  driver.connect = &connect;
-  sql::add_driver(driver);
+  sql::add_driver({.transport = NodeUrl::Transport::mariadb,
+                   .dialect = &dialect(),
+                   .sessions = &session_dialect(),
+                   .connect = &connect});
   return true;
 }();
 

@@ -99,17 +99,11 @@ bool ends_connection(unsigned number) {
 }
 
 sql::Outcome refusal(unsigned number, std::string text) {
-  sql::Outcome outcome;
+  using End = sql::Outcome::End;
   // Only the statement `insert` can meet a duplicate key, and is then meant to succeed without a change.
-  if (number == ER_DUP_ENTRY) {
-    outcome.end = sql::Outcome::End::done;
-    return outcome;
-  }
-  outcome.end = is_conflict(number) ? sql::Outcome::End::conflict : sql::Outcome::End::refused;
-  outcome.cause = cause_of(number);
-  outcome.text = std::move(text);
-  if (number == ER_NO_SUCH_TABLE) outcome.text += "; run 'redlock init' to create the table";
-  return outcome;
+  if (number == ER_DUP_ENTRY) return {End::done};
+  if (number == ER_NO_SUCH_TABLE) text += "; run 'redlock init' to create the table";
+  return {is_conflict(number) ? End::conflict : End::refused, cause_of(number), std::move(text)};
 }
 
 }  // namespace redlock::mariadb

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <type_traits>
 #include <utility>
 #include <variant>
 
@@ -23,28 +22,17 @@ std::size_t skip_quoted(std::string_view text, std::size_t at) {
 
 // The library only reads what these pointers point to.
 void bind(MYSQL_BIND& value, const sql::Parameter& parameter) {
-  std::visit(
-      [&](const auto& one) {
-        using Type = std::decay_t<decltype(one)>;
-        if constexpr (std::is_same_v<Type, std::nullptr_t>) {
-          value.buffer_type = MYSQL_TYPE_NULL;
-        } else if constexpr (std::is_same_v<Type, std::int64_t>) {
-          value.buffer_type = MYSQL_TYPE_LONGLONG;
-          value.buffer = const_cast<std::int64_t*>(&one);
-        } else {
-          const std::string* bytes = nullptr;
-          if constexpr (std::is_same_v<Type, sql::Bytes>) {
-            value.buffer_type = MYSQL_TYPE_BLOB;
-            bytes = &one.bytes;
-          } else {
-            value.buffer_type = MYSQL_TYPE_STRING;
-            bytes = &one;
-          }
-          value.buffer = const_cast<char*>(bytes->data());
-          value.buffer_length = bytes->size();
-        }
-      },
-      parameter);
+  const auto* const bytes = std::get_if<sql::Bytes>(&parameter);
+  if (const auto* text = bytes != nullptr ? &bytes->bytes : std::get_if<std::string>(&parameter)) {
+    value.buffer_type = bytes != nullptr ? MYSQL_TYPE_BLOB : MYSQL_TYPE_STRING;
+    value.buffer = const_cast<char*>(text->data());
+    value.buffer_length = text->size();
+  } else if (const auto* number = std::get_if<std::int64_t>(&parameter)) {
+    value.buffer_type = MYSQL_TYPE_LONGLONG;
+    value.buffer = const_cast<std::int64_t*>(number);
+  } else {
+    value.buffer_type = MYSQL_TYPE_NULL;
+  }
 }
 
 // Puts the facts server, history, writable, mark and settles in the place of the column `guard` (dialect.h). The
@@ -198,8 +186,7 @@ sql::Row Prepared::row() {
 }
 
 sql::Outcome Prepared::outcome() {
-  sql::Outcome outcome;
-  outcome.end = sql::Outcome::End::done;
+  sql::Outcome outcome{sql::Outcome::End::done};
   if (step_ == Step::execute) {
     outcome.changed = static_cast<std::int64_t>(mysql_stmt_affected_rows(statement_.get()));
     // The server counts a row twice if ON DUPLICATE KEY UPDATE has changed it.

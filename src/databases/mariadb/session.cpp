@@ -20,7 +20,7 @@ bool is_pending() {
 }
 
 // At its first use, the client library makes the whole process ignore SIGPIPE, and with it all programs that the
-// process starts later. This restores the program's own handling of that signal.
+// process starts later. This restores the application's own handling of that signal.
 void start_library() {
   static std::once_flag once;
   std::call_once(once, [] {

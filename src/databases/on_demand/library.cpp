@@ -10,7 +10,7 @@
 namespace redlock::on_demand {
 
 std::optional<std::string> Library::open() {
-  // With RTLD_GLOBAL, the library's plug-ins find its symbols, as if the program had linked it.
+  // With RTLD_GLOBAL, the library's plug-ins find its symbols, as if the CLI had linked it.
   void* const handle = dlopen(file_, RTLD_LAZY | RTLD_GLOBAL);
   if (handle == nullptr)
     return std::string("this database needs ") + file_ + "; install the package " + package_ + " (" +
@@ -21,7 +21,7 @@ std::optional<std::string> Library::open() {
       return std::string(file_) + " lacks the function " + function +
              "; install a newer version of the package " + package_;
   }
-  // If the program has OpenSSL linked in, the library brings a second copy. Like ours, that must not free its memory at
+  // If the CLI has OpenSSL linked in, the library brings a second copy. Like ours, that must not free its memory at
   // exit, while a thread may still be connecting.
   if (void* const init = dlsym(handle, "OPENSSL_init_crypto"))
     reinterpret_cast<decltype(&OPENSSL_init_crypto)>(init)(OPENSSL_INIT_NO_ATEXIT, nullptr);
@@ -29,13 +29,13 @@ std::optional<std::string> Library::open() {
 }
 
 const std::optional<std::string>& Library::load() {
-  std::call_once(tried_, [this] { fault_ = open(); });
-  return fault_;
+  std::call_once(tried_, [this] { error_ = open(); });
+  return error_;
 }
 
 void Library::require() {
-  if (const auto& fault = load()) {
-    static_cast<void>(std::fputs(("redlock: " + *fault + "\n").c_str(), stderr));
+  if (const auto& error = load()) {
+    static_cast<void>(std::fputs(("redlock: " + *error + "\n").c_str(), stderr));
     std::_Exit(EX_USAGE);
   }
 }

@@ -1,7 +1,7 @@
-// The client libraries of databases, which the program loads only when a URL asks for them. Linking them would load
-// some 20 more shared libraries at each start, and the program would not start where one of them is missing.
+// The client libraries of databases, which the CLI loads only when a URL asks for them. Linking them would load
+// some 20 more shared libraries at each start, and the CLI would not start where one of them is missing.
 //
-// Only the program does this. A user's program that links redlock::postgresql also links libpq, and so chooses which
+// Only the CLI does this. A user's program that links redlock::postgresql also links libpq, and so chooses which
 // copy it gets. That matters for SQLite: two copies in one process break each other's file locks.
 #pragma once
 
@@ -34,10 +34,10 @@ class Library {
   const char* package_;
   std::vector<std::pair<const char*, void**>> needed_;
   std::once_flag tried_;
-  std::optional<std::string> fault_;
+  std::optional<std::string> error_;
 };
 
-// They are never destroyed or unloaded, since threads may still use them when the program ends.
+// They are never destroyed or unloaded, since threads may still use them when the process exits.
 inline Library& libpq() {
   static auto& library = *new Library("libpq.so.5", "libpq5");
   return library;

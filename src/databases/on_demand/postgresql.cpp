@@ -1,4 +1,4 @@
-// The functions of libpq that src/databases/postgresql calls. If one is missing here, the program does not link.
+// The functions of libpq that src/databases/postgresql calls. If one is missing here, the CLI does not link.
 #include <libpq-fe.h>
 
 #include "databases/on_demand/forward.h"

@@ -1,4 +1,4 @@
-// The functions of libsqlite3 that src/databases/sqlite calls. If one is missing here, the program does not link.
+// The functions of libsqlite3 that src/databases/sqlite calls. If one is missing here, the CLI does not link.
 #include <sqlite3.h>
 
 #include <cstdarg>

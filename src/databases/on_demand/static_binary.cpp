@@ -6,12 +6,12 @@ namespace redlock::on_demand {
 const std::optional<std::string>& Library::load() {
   std::call_once(tried_, [this] {
     if (this == &libsqlite3()) return;
-    fault_ = std::string("this database needs ") + file_ +
+    error_ = std::string("this database needs ") + file_ +
              ", which the static binary cannot load; download redlock-VERSION-linux-ARCH.tar.gz (without "
              "-static) or redlock's Debian package instead, and install " +
              package_;
   });
-  return fault_;
+  return error_;
 }
 
 }  // namespace redlock::on_demand

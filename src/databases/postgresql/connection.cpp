@@ -43,20 +43,14 @@ class PgConnection final : public sql::Connection {
                    [this](PGconn* made, const Failure& failure) { connected(made, failure); }) {}
 
   void execute(const sql::Statement& statement, sql::Parameters parameters, Done done) override {
-    Call call;
-    call.statement = &statement;
-    call.parameters = std::move(parameters);
-    call.done = std::move(done);
-    start(std::move(call));
+    start({.statement = &statement, .parameters = std::move(parameters), .done = std::move(done)});
   }
 
   bool listen(std::string_view channel, Done done) override {
     if (pooled_ || db_ == nullptr || channel.empty() || channel.size() > kMaxChannel) return false;
     char* const quoted = PQescapeIdentifier(db_, channel.data(), channel.size());
     if (quoted == nullptr) return false;  // not UTF-8
-    Call call;
-    call.text = std::string("LISTEN ") + quoted;
-    call.done = std::move(done);
+    Call call{.text = std::string("LISTEN ") + quoted, .done = std::move(done)};
     PQfreemem(quoted);
     start(std::move(call));
     return true;

@@ -22,7 +22,7 @@ namespace {
 using sql::same_source;
 using sql::Statement;
 
-constexpr sql::Word kWords[] = {
+constexpr sql::Placeholder kPlaceholders[] = {
     {"{old row}", "used < {ms} - 86400000 AND {old note}"},
     {"{old note}", "expires < {ms} - 86400000"},
     {"{indexed key}", "decode(substr(n.note, 73), 'hex')"},
@@ -82,14 +82,12 @@ constexpr sql::Word kWords[] = {
     {"{note}", "note"}};
 
 Statement make(std::string text) {
-  return {sql::expanded(std::move(text), kWords)};
+  return {sql::expanded(std::move(text), kPlaceholders)};
 }
 
 Statement make(std::string text, std::string_view messages) {
-  auto made = make(std::move(text));
-  constexpr std::string_view kMessages = "{messages}";
-  made.text.replace(made.text.find(kMessages), kMessages.size(), messages);
-  return made;
+  const sql::Placeholder parameter[] = {{"{messages}", messages}};
+  return {sql::expanded(make(std::move(text)).text, parameter)};
 }
 
 // Free space on each page lets the server change a row in place, without a new entry in the index.
@@ -133,7 +131,7 @@ void add_any_request(sql::Dialect& d) {
       "WHERE name = $1::bytea AND version = $2::bigint AND " +
           same_source(8) + " RETURNING {notify}",
       "$7");
-  sql::add_queue_statements(d, kWords, same_source);
+  sql::add_queue_statements(d, kPlaceholders, same_source);
   d.write_front = make(d.write_front.text + " RETURNING {notify}", "$12");
   // A heartbeat, which keeps the version, may safely be lost in a crash. If it waited for the disk or a replica, it would
   // keep the row locked meanwhile, and many waiters would delay the holder.
@@ -297,7 +295,7 @@ Statement make_set_up_transaction(Identity identity) {
 
 const sql::Dialect& dialect() {
   static const auto& texts = *new sql::Dialect([] {
-    sql::Dialect made = sql::common_statements(kWords);
+    sql::Dialect made = sql::common_statements(kPlaceholders);
     made.create = create();
     add_any_request(made);
     add_simple_case(made);

@@ -1,4 +1,4 @@
-// Makes PostgreSQL known to the library when the program starts.
+// Makes PostgreSQL known to the library at startup.
 #include "databases/sql/driver/driver.h"
 #include "databases/postgresql/connection.h"
 #include "databases/postgresql/dialect.h"
@@ -7,12 +7,10 @@ namespace redlock::postgresql {
 namespace {
 
 const bool kAdded = [] {
-  sql::Driver driver;
-  driver.transport = NodeUrl::Transport::postgresql;
-  driver.dialect = &dialect();
-  driver.sessions = &session_dialect();
-  driver.connect = &connect;
-  sql::add_driver(driver);
+  sql::add_driver({.transport = NodeUrl::Transport::postgresql,
+                   .dialect = &dialect(),
+                   .sessions = &session_dialect(),
+                   .connect = &connect});
   return true;
 }();
 

@@ -18,8 +18,7 @@ bool is_conflict(std::string_view state) {
 std::string one_line(std::string_view text) {
   std::string line;
   for (const char c : text) {
-    const bool blank = static_cast<unsigned char>(c) <= ' ';
-    if (!blank) {
+    if (static_cast<unsigned char>(c) > ' ') {
       line += c;
     } else if (!line.empty() && line.back() != ' ') {
       line += ' ';
@@ -57,13 +56,9 @@ Cause cause_of(std::string_view state) {
   return Cause::other;
 }
 
-std::string_view state_of(const PGresult* error) {
-  const char* state = PQresultErrorField(error, PG_DIAG_SQLSTATE);
-  return state == nullptr ? std::string_view() : state;
-}
-
 void refuse(const PGresult* error, sql::Outcome& outcome) {
-  const auto state = state_of(error);
+  const char* const code = PQresultErrorField(error, PG_DIAG_SQLSTATE);
+  const std::string_view state = code != nullptr ? code : "";
   const char* text = PQresultErrorField(error, PG_DIAG_MESSAGE_PRIMARY);
   outcome.end = is_conflict(state) ? sql::Outcome::End::conflict : sql::Outcome::End::refused;
   outcome.cause = cause_of(state);

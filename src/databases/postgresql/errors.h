@@ -15,8 +15,6 @@ namespace redlock::postgresql {
 Cause cause_of(std::string_view state);
 // Fills in `end`, `cause` and `text` for a statement that the server refused.
 void refuse(const PGresult* error, sql::Outcome& outcome);
-// The SQLSTATE of an error result, or nothing.
-std::string_view state_of(const PGresult* error);
 
 struct Failure {
   Cause cause = Cause::not_connected;

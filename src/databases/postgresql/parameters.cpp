@@ -1,4 +1,4 @@
-// src/lock/config has checked the parameters of the URL, and has translated their names to those of libpq.
+// src/databases/url has checked the parameters of the URL, and has translated their names to those of libpq.
 #include "databases/postgresql/parameters.h"
 
 #include <libpq-fe.h>
@@ -102,7 +102,7 @@ Parameters parameters_of(const NodeUrl& url, const TlsOptions& tls) {
   // Without any setting for TLS, libpq uses it if the server does, and checks no certificate.
   if (url.tls || !tls.ca_file.empty()) otherwise("sslmode", tls.verify ? "verify-full" : "require");
   otherwise("sslrootcert", tls.ca_file);
-  // With `require`, libpq silently skips the check of the certificate if the authority's file is missing. And a user
+  // With `require`, libpq silently skips the check of the certificate if the CA file is missing. And a user
   // who sets tls.server_name expects the name to be checked, which only `verify-full` does.
   for (auto& [name, value] : made.others) {
     if (name == "sslmode" && value == "require" && has("sslrootcert")) value = "verify-ca";

@@ -5,7 +5,7 @@
 namespace redlock::postgresql {
 namespace {
 
-constexpr sql::Word kChoiceWords[] = {
+constexpr sql::Placeholder kChoicePlaceholders[] = {
     // The current settings, the schema in which they find or would create the tables, and the access that they give.
     {"{view}",
      "SELECT session_user::text AS login, current_setting('role') AS role, current_user::text AS actor,"
@@ -49,15 +49,16 @@ std::string choice_text() {
 }  // namespace
 
 const std::array<sql::Statement, 2>& examine_session() {
-  static const auto& texts = *new std::array{
-      sql::Statement{"SELECT set_config('search_path', $1::text, true) WHERE $1::text <> ''"},
-      sql::Statement{sql::expanded(
-          "SELECT set_config('redlock.session', to_json(s)::text, true) FROM ({view}) s", kChoiceWords)}};
+  static const auto& texts =
+      *new std::array{sql::Statement{"SELECT set_config('search_path', $1::text, true) WHERE $1::text <> ''"},
+                      sql::Statement{sql::expanded(
+                          "SELECT set_config('redlock.session', to_json(s)::text, true) FROM ({view}) s",
+                          kChoicePlaceholders)}};
   return texts;
 }
 
 const sql::Statement& choose_tables() {
-  static const auto& text = *new sql::Statement{sql::expanded(choice_text(), kChoiceWords)};
+  static const auto& text = *new sql::Statement{sql::expanded(choice_text(), kChoicePlaceholders)};
   return text;
 }
 

@@ -81,7 +81,7 @@ class Execution {
   // The time until a share of the kind `sharing` could become free.
   [[nodiscard]] core::Millis time_left(const Entry& key, core::Sharing sharing, core::Millis max_ttl) const;
   static bool has_share(const Holders& holders, Token token);
-  // Returns the share that the client of `token` can get beside `holders`, if any.
+  // Returns the share that the client of `token` can get alongside `holders`, if any.
   static std::optional<core::Share> free_share(const Holders& holders, core::Sharing sharing, Token token);
   // Stores these holders in the key. Deletes the key if there are none.
   void store(Holders holders);

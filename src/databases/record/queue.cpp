@@ -146,7 +146,7 @@ core::Reply Execution::position(const core::EnterRequest& request, const WaitQue
       std::count_if(queue.entries.begin(), queue.entries.end(),
                     [&](const auto& queued) { return before(queued.second.arrival, queued.first); }));
   // There may be no entry of this client. Either the queue is full, or the hand-over removed the entry since
-  // another one with the same token got a share. The client then ranks behind all others.
+  // another one with the same token got a share. The client then ranks after all others.
   if (!queue.entries.contains(request.waiter)) reply.rank = static_cast<std::uint16_t>(queue.entries.size());
   const auto has_it = [&](Token token) {
     return key->owner == token || (scripts_.shares && has_share(key->holders, token));

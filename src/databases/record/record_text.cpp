@@ -20,9 +20,9 @@ using core::Sharing;
 
 constexpr std::string_view kVersion = "1";
 
-// Appends a field of a line, and the blank behind it.
-void append(std::string& out, std::string_view word) {
-  out.append(word).push_back(' ');
+// Appends a field of a line, and a space after it.
+void append(std::string& out, std::string_view field) {
+  out.append(field).push_back(' ');
 }
 void append(std::string& out, std::uint64_t number) {
   std::array<char, 20> digits{};
@@ -87,32 +87,32 @@ std::string_view cut(std::string_view& rest, char end) {
   return first;
 }
 
-// The words of one line. After a word that does not fit, `good` is false.
+// The fields of one line. After a field that does not fit, `good` is false.
 struct Line {
   std::string_view rest;
   bool good = true;
 
-  std::string_view word() { return cut(rest, ' '); }
-  std::uint64_t number(std::uint64_t least, std::uint64_t most) {
-    const auto digits = word();
+  std::string_view field() { return cut(rest, ' '); }
+  std::uint64_t number(std::uint64_t min, std::uint64_t max) {
+    const auto digits = field();
     std::uint64_t value = 0;
     const auto read = std::from_chars(digits.data(), digits.data() + digits.size(), value);
-    good = good && read.ec == std::errc{} && least <= value && value <= most;
-    return good ? value : least;
+    good = good && read.ec == std::errc{} && min <= value && value <= max;
+    return good ? value : min;
   }
   // Times and arrivals have the same limit as fencing tokens. So sums of them cannot overflow.
   std::int64_t time() { return static_cast<std::int64_t>(number(0, core::kMaxFencing)); }
   Millis millis() { return Millis{time()}; }
   core::Waiter waiter() { return core::Waiter{number(0, UINT64_MAX)}; }
   Token token() {
-    const auto read = Token::parse(word());
+    const auto read = Token::parse(field());
     good = good && read && *read != Token{};
     return good ? *read : Token{};
   }
   std::uint16_t permits() { return static_cast<std::uint16_t>(number(1, core::kMaxPermits)); }
   Sharing sharing() {
     const auto before = rest;
-    const auto first = word();
+    const auto first = field();
     if (first == "lock") return Sharing::exclusive;
     if (first == "reader") return Sharing::readers;
     rest = before;
@@ -120,7 +120,7 @@ struct Line {
   }
   bool flag(std::string_view name) {
     if (!rest.starts_with(name)) return false;
-    word();
+    field();
     return true;
   }
 };
@@ -141,7 +141,7 @@ void read_entry(Line& line, WaitQueue& queue) {
 }
 
 bool read_line(Line line, More& more) {
-  const auto kind = line.word();
+  const auto kind = line.field();
   if (kind == "reader" || kind == "permit") {
     Holder& holder = more.holders.emplace_back();
     if (kind == "permit") holder.share = Share{line.permits()};
@@ -162,7 +162,7 @@ bool read_line(Line line, More& more) {
   return line.good;
 }
 
-// Readers hold a lock only beside readers, and two clients never have the same permit (rule S10 in
+// Readers hold a lock only alongside readers, and two clients never have the same permit (rule S10 in
 // docs/internals/protocol.md).
 bool compatible(const Holders& holders) {
   std::vector<Share> shares;

@@ -6,10 +6,10 @@
 //   permit NUMBER TOKEN ENDS                              a client with this permit
 //   queue EXPIRES                                         the wait queue; the lines below follow it
 //   last TOKEN ARRIVAL WAITER                             the client that got the lock in the last hand-over
-//   waits TOKEN ARRIVAL WAITER HEARTBEAT LIFE EXPIRES WANTS [fenced] [check] [polls]
+//   waits TOKEN ARRIVAL WAITER HEARTBEAT TTL EXPIRES WANTS [fenced] [check] [polls]
 //
 // Clients that wait are in order of arrival. WANTS is `lock`, `reader`, or the number of permits that there
-// are. Tokens have 32 hexadecimal digits, and numbers are decimal. ENDS, EXPIRES and LIFE are in ms, ARRIVAL
+// are. Tokens have 32 hexadecimal digits, and numbers are decimal. ENDS, EXPIRES and TTL are in ms, ARRIVAL
 // in microseconds. Each line ends with a line feed.
 #pragma once
 

@@ -15,13 +15,13 @@ using Step = core::ValueRequest::Step;
 
 struct ValueExecution {
   LockRecord& lock;
-  Beside& beside;
+  ValueContext& context;
   const core::ValueRequest& request;
   Millis now;
 
-  [[nodiscard]] bool is_refused() const { return beside.record && beside.record->refuses(request.version); }
+  [[nodiscard]] bool is_refused() const { return context.record && context.record->refuses(request.version); }
 
-  [[nodiscard]] bool is_counter() const { return beside.counter_ttl > Millis{0}; }
+  [[nodiscard]] bool is_counter() const { return context.counter_ttl > Millis{0}; }
 
   [[nodiscard]] Millis stay() const { return core::max_key_lifetime(request.max_ttl); }
 
@@ -44,7 +44,7 @@ struct ValueExecution {
     core::Found found;
     if (lock.key) {
       found.owner = lock.key->shared() ? core::kOtherOwner : lock.key->owner;
-      found.contested = !beside.owner_has_record && !core::is_for_poller(found.owner);
+      found.contested = !context.owner_has_record && !core::is_for_poller(found.owner);
     }
     if (lock.queue)
       for (const auto& [waiter, entry] : lock.queue->entries) {
@@ -52,10 +52,10 @@ struct ValueExecution {
         ++found.waiting;
         found.contested = found.contested || !core::is_for_poller(entry.token);
       }
-    found.record = beside.record;
+    found.record = context.record;
     found.is_counter = is_counter();
     if (request.step != Step::write && request.step != Step::release) {
-      if (lock.key) found.note = beside.note;
+      if (lock.key) found.note = context.note;
     } else if (found.record) {
       found.record->body.clear();
     }
@@ -65,11 +65,11 @@ struct ValueExecution {
   }
 
   ValueResult promise() {
-    const bool promises = !beside.record || beside.record->promised < request.version.epoch;
+    const bool promises = !context.record || context.record->promised < request.version.epoch;
     if (promises) {
-      if (!beside.record) beside.record.emplace();
-      beside.record->promised = request.version.epoch;
-      if (lock.key && lock.key->owner == request.token) beside.owner_has_record = true;
+      if (!context.record) context.record.emplace();
+      context.record->promised = request.version.epoch;
+      if (lock.key && lock.key->owner == request.token) context.owner_has_record = true;
     }
     ValueResult result = found();
     result.stores = promises;
@@ -77,8 +77,8 @@ struct ValueExecution {
   }
 
   ValueResult mark_counter() {
-    const bool changes = request.shortens || beside.counter_ttl < request.ttl;
-    if (changes) beside.counter_ttl = request.ttl;
+    const bool changes = request.shortens || context.counter_ttl < request.ttl;
+    if (changes) context.counter_ttl = request.ttl;
     ValueResult result = found();
     result.stores_counter = changes;
     return result;
@@ -86,18 +86,18 @@ struct ValueExecution {
 
   [[nodiscard]] bool may_set_key() const {
     const bool in_time = request.sets_until == Millis{0} || now <= request.sets_until;
-    return request.sets_key && in_time && !(beside.record && beside.record->outlasts_key(now));
+    return request.sets_key && in_time && !(context.record && context.record->outlasts_key(now));
   }
 
   ValueResult write() {
     if (is_refused() || (lock.key ? lock.key->owner != request.token : !may_set_key())) return found();
     if (request.version == core::kFirstVersion && is_counter()) return found();
     Millis end = now + request.ttl;
-    const bool is_repeated = lock.key && beside.record && beside.record->version == request.version;
+    const bool is_repeated = lock.key && context.record && context.record->version == request.version;
     if (is_repeated && (request.rest == Millis{0} || lock.key->expires >= end))
       return reply(ReplyKind::granted);
     // The node may have forgotten this lock's release. Then the key must expire before the node votes again.
-    if (lock.key && end > lock.key->expires && request.unconfirmed && beside.settling) return found();
+    if (lock.key && end > lock.key->expires && request.unconfirmed && context.settling) return found();
     // A client without records may have extended the key. More than that is left over from an earlier version.
     if (lock.key && !request.shortens) end = std::max(end, std::min(lock.key->expires, now + stay()));
     lock.key = Entry{request.token, end};
@@ -113,26 +113,26 @@ struct ValueExecution {
     const core::RemoveRequest remove{request.token, request.hand_over, core::kNobody, request.proposal,
                                      request.max_ttl};
     record::execute(lock, remove, clock, publish, scripts);
-    result.stores = request.tombstone || beside.record;
+    result.stores = request.tombstone || context.record;
     result.applied = true;
     result.record_ttl = stay();
-    request.tombstone ? store(Millis{0}) : beside.record.reset();
+    request.tombstone ? store(Millis{0}) : context.record.reset();
     return result;
   }
 
   void store(Millis key_end) {
-    beside.record = {request.version.epoch, key_end, request.version, request.texts->body};
+    context.record = {request.version.epoch, key_end, request.version, request.texts->body};
   }
 };
 
 }  // namespace
 
-ValueResult execute(LockRecord& lock, Beside& beside, const core::ValueRequest& request, core::Micros now,
-                    const Publish& publish, Scripts scripts) {
-  ValueExecution execution{lock, beside, request, std::chrono::floor<Millis>(now)};
+ValueResult execute(LockRecord& lock, ValueContext& context, const core::ValueRequest& request,
+                    core::Micros now, const Publish& publish, Scripts scripts) {
+  ValueExecution execution{lock, context, request, std::chrono::floor<Millis>(now)};
   if (lock.key && execution.now > lock.key->expires) {
     lock.key.reset();
-    if (request.token == Token{}) beside.record.reset();
+    if (request.token == Token{}) context.record.reset();
   }
   if (request.step == Step::promise) return execution.promise();
   if (request.step == Step::mark_counter) return execution.mark_counter();

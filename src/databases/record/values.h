@@ -12,7 +12,7 @@
 namespace redlock::record {
 
 // The data outside the LockRecord that a ValueRequest needs. The node reads them before it calls execute().
-struct Beside {
+struct ValueContext {
   // The record of the request's token. If that token is {}, the record of the token that has the lock.
   std::optional<core::ValueRecord> record{};
   bool owner_has_record = false;
@@ -24,16 +24,16 @@ struct Beside {
 struct ValueResult {
   core::Reply reply{};
   std::string text{};  // the result of core::found_text(); empty if the request was granted
-  // `Beside::record` has changed. The node must store it together with the lock, and keep it for `record_ttl`.
+  // `ValueContext::record` has changed. The node must store it together with the lock, and keep it for `record_ttl`.
   bool stores = false;
   // A write or a release was accepted. The node must then also update the holder note and its directories of long locks.
   bool applied = false;
   core::Millis record_ttl{0};   // also that of the holder note
-  bool stores_counter = false;  // `Beside::counter_ttl` has changed
+  bool stores_counter = false;  // `ValueContext::counter_ttl` has changed
 };
 
 // Executes any step but a listing, at the time `now` of the node's clock.
-ValueResult execute(LockRecord& lock, Beside& beside, const core::ValueRequest& request, core::Micros now,
-                    const Publish& publish = {}, Scripts scripts = {});
+ValueResult execute(LockRecord& lock, ValueContext& context, const core::ValueRequest& request,
+                    core::Micros now, const Publish& publish = {}, Scripts scripts = {});
 
 }  // namespace redlock::record

@@ -184,12 +184,12 @@ void DatabaseNode::add(Request request) {
 // their order.
 void DatabaseNode::start(const std::shared_ptr<Request>& request) {
   request->started = true;
-  const auto answered = [this, request](const Answer& answer) { finish(*request, answer); };
+  const auto answered = [this, request](const LockReply& answer) { finish(*request, answer); };
   if (sessions_) return sessions_->execute(request->request, request->key, answered);
   table_.execute(*link_.connection(), request->request, request->key, answered);
 }
 
-void DatabaseNode::finish(const Request& request, const Answer& answer) {
+void DatabaseNode::finish(const Request& request, const LockReply& answer) {
   // The connection has ended. Its other requests get their answers in on_down(), in the right order.
   if (tables_ && answer.reply.cause == Cause::disconnected) return;
   // Somebody has dropped the tables. Once they exist again, the guard lets the node settle.
@@ -342,9 +342,7 @@ void DatabaseNode::verify() {
   const core::Instant sent = net::read_clocks();
   verified_at_ = sent;
   link_.connection()->execute(facts(), {}, [this, sent](const Outcome& outcome) {
-    const auto found = outcome.end == End::done && !outcome.rows.empty()
-                           ? read_facts(outcome.rows.front(), sent, net::read_clocks())
-                           : std::nullopt;
+    const auto found = outcome.end == End::done ? facts_of(outcome, sent, net::read_clocks()) : std::nullopt;
     if (found && found->server != server_) return link_.cut(kReplaced);
     if (found && !found->reading.master && link_.leave_standby()) return;
     if (found && found->reading.master && !found->reading.settling && outcome.rows.front()[kFacts - 1])

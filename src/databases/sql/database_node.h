@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "databases/sql/access/link.h"
-#include "databases/sql/access/locks.h"
+#include "databases/sql/access/lock_reply.h"
 #include "databases/sql/driver/driver.h"
 #include "databases/sql/session/session_locks.h"
 #include "databases/sql/table/cleaner.h"
@@ -85,7 +85,7 @@ class DatabaseNode final : public net::NodeLink {
   [[nodiscard]] std::string timeout_hint() const;
   void add(Request request);
   void start(const std::shared_ptr<Request>& request);
-  void finish(const Request& request, const Answer& answer);
+  void finish(const Request& request, const LockReply& answer);
   void answer(const client::RequestTag& tag, const core::Reply& reply, std::string text);
   void answer(const Request& request, const core::Reply& reply, std::string text) {
     if (!request.repeated) answer(request.tag, reply, std::move(text));

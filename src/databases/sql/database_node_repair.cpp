@@ -24,9 +24,7 @@ void DatabaseNode::repair(const core::GuardOrder& order) {
 void DatabaseNode::settle(const core::GuardOrder& order, int tries) {
   if (tries == 0 || link_.connection() == nullptr) return repaired(core::RepairResult::failed);
   link_.connection()->execute(driver_.dialect->facts, {}, [this, order, tries](const Outcome& outcome) {
-    const auto found = outcome.end == End::done && !outcome.rows.empty()
-                           ? read_facts(outcome.rows.front(), {}, {})
-                           : std::nullopt;
+    const auto found = facts_of(outcome);
     if (!found || !found->reading.master || link_.connection() == nullptr)
       return repaired(core::RepairResult::failed);
     const core::Reading& reading = found->reading;

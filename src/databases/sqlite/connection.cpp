@@ -68,7 +68,7 @@ void Connection::deliver() {
     if (!closing_) done({sql::Outcome::End::done});
   for (sql::Outcome& outcome : news.outcomes)
     if (!closing_) answer(std::move(outcome));
-  if (news.fault) end(*news.fault);
+  if (news.failure) end(*news.failure);
   file_closed_ = file_closed_ || news.closed;
   if (closing_ && news.closed) close_handles();
 }
@@ -79,10 +79,10 @@ void Connection::answer(sql::Outcome outcome) {
   done(std::move(outcome));
 }
 
-void Connection::end(const Fault& fault) {
+void Connection::end(const Failure& failure) {
   ended_ = true;
-  while (!closing_ && !unanswered_.empty()) answer({sql::Outcome::End::unknown, fault.cause, fault.text});
-  if (!closing_) events_.ended(fault.cause, fault.text);
+  while (!closing_ && !unanswered_.empty()) answer({sql::Outcome::End::unknown, failure.cause, failure.text});
+  if (!closing_) events_.ended(failure.cause, failure.text);
 }
 
 void Connection::close(std::function<void()> closed) {

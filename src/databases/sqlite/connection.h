@@ -33,7 +33,7 @@ class Connection final : public sql::Connection {
  private:
   void deliver();
   void answer(sql::Outcome outcome);
-  void end(const Fault& fault);
+  void end(const Failure& failure);
   void stay_awake();
   void while_awake();
   void close_handles();

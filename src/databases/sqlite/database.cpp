@@ -68,45 +68,45 @@ void from_hex(sqlite3_context* context, int /*count*/, sqlite3_value** arguments
 }  // namespace
 
 Database::Database(const std::string& path, bool read_only)
-    // Make the path absolute: the program may change its working directory later, and SQLite treats names like
+    // Make the path absolute: the application may change its working directory later, and SQLite treats names like
     // :memory: specially.
     : link_(std::filesystem::absolute(path).string()), read_only_(read_only) {}
 
-std::optional<Fault> Database::open() {
+std::optional<Failure> Database::open() {
   const NoFork no_fork;
   close_inherited();
   path_ = resolved(link_);
-  std::optional<Fault> fault = check_file(path_);
-  if (!fault && read_only_) return open_to_look();
-  if (!fault) fault = make_file(path_);
-  if (!fault) fault = connect(path_, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE);
-  if (!fault) fault = identify();
-  if (!fault) fault = set_up();
-  if (!fault) fault = find_tables();
-  return fault;
+  std::optional<Failure> failure = check_file(path_);
+  if (!failure && read_only_) return open_read_only();
+  if (!failure) failure = make_file(path_);
+  if (!failure) failure = connect(path_, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE);
+  if (!failure) failure = identify();
+  if (!failure) failure = set_up();
+  if (!failure) failure = find_tables();
+  return failure;
 }
 
 // Opens the file without leaving a trace. A missing file is read like an empty one. Reading a database creates its -wal
 // and -shm files, and only a connection that may write deletes them again. But such a connection would also checkpoint
 // an existing WAL, so it is used only if there is none. A user who may not write opens the file as immutable in that
 // case, without any locks. Otherwise it would leave files behind that the owner could not use.
-std::optional<Fault> Database::open_to_look() {
+std::optional<Failure> Database::open_read_only() {
   file_text_ = path_;
   if (!look_at(path_)) return connect(":memory:", SQLITE_OPEN_READONLY);
   const bool has_journal = look_at(path_ + "-wal") || look_at(path_ + "-journal");
-  std::optional<Fault> fault =
+  std::optional<Failure> failure =
       has_journal        ? connect(path_, SQLITE_OPEN_READONLY)
       : may_write(path_) ? connect(path_, SQLITE_OPEN_READWRITE)
                          : connect(uri_of(path_) + "?immutable=1", SQLITE_OPEN_READONLY | SQLITE_OPEN_URI);
-  if (!fault) fault = identify();
+  if (!failure) failure = identify();
   for (const char* statement : {"PRAGMA query_only = ON", "PRAGMA schema_version"})
-    if (const auto answer = fault ? Answer{} : once(statement); answer.code != SQLITE_OK)
-      fault = fault_of(answer);
+    if (const auto status = failure ? Status{} : once(statement); status.code != SQLITE_OK)
+      failure = failure_of(status);
   share_side_files(path_);
-  return fault;
+  return failure;
 }
 
-std::optional<Fault> Database::connect(const std::string& name, int flags) {
+std::optional<Failure> Database::connect(const std::string& name, int flags) {
   const int code =
       sqlite3_open_v2(name.c_str(), &database_, flags | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_EXRESCODE, nullptr);
   if (database_ != nullptr) remember_open(database_);  // also after most errors
@@ -150,12 +150,12 @@ void Database::add_functions() {
   sqlite3_create_function(database_, "from_hex", 1, kFunction, nullptr, from_hex, nullptr, nullptr);
 }
 
-std::optional<Fault> Database::identify() {
+std::optional<Failure> Database::identify() {
   const auto found = look_at(path_);
   int moved = 0;
   sqlite3_file_control(database_, "main", SQLITE_FCNTL_HAS_MOVED, &moved);
   if (!found || moved != 0)
-    return Fault{Cause::disconnected, "the database file was replaced while it was being opened"};
+    return Failure{Cause::disconnected, "the database file was replaced while it was being opened"};
   // A device may get another number when the machine restarts. So that number is used only if the file has
   // no creation time.
   const auto& id = found->id;
@@ -167,25 +167,26 @@ std::optional<Fault> Database::identify() {
   return {};
 }
 
-std::optional<Fault> Database::set_up() {
+std::optional<Failure> Database::set_up() {
   // Each commit writes at least one page, and a lock needs a tenth of one. This changes only a new file.
-  if (const auto answer = once("PRAGMA page_size = 1024"); answer.code != SQLITE_OK) return fault_of(answer);
+  if (const auto status = once("PRAGMA page_size = 1024"); status.code != SQLITE_OK)
+    return failure_of(status);
   std::string mode;
-  if (const auto answer = once("PRAGMA journal_mode = WAL", &mode); answer.code != SQLITE_OK)
-    return fault_of(answer);
-  if (mode != "wal") return Fault{Cause::other, "SQLite cannot use WAL mode for this file"};
+  if (const auto status = once("PRAGMA journal_mode = WAL", &mode); status.code != SQLITE_OK)
+    return failure_of(status);
+  if (mode != "wal") return Failure{Cause::other, "SQLite cannot use WAL mode for this file"};
   if (sqlite3_db_readonly(database_, "main") != 0) return explain(path_, "the file is read-only");
-  if (const auto answer = once("PRAGMA synchronous = NORMAL"); answer.code != SQLITE_OK)
-    return fault_of(answer);
+  if (const auto status = once("PRAGMA synchronous = NORMAL"); status.code != SQLITE_OK)
+    return failure_of(status);
   return {};
 }
 
-std::optional<Fault> Database::find_tables() {
+std::optional<Failure> Database::find_tables() {
   if (once(kServer, &server_).code != SQLITE_OK || server_.empty()) {
     for (const auto& statement : dialect().create)
-      if (const auto answer = once(statement.text); answer.code != SQLITE_OK) return fault_of(answer);
+      if (const auto status = once(statement.text); status.code != SQLITE_OK) return failure_of(status);
   }
-  if (auto fault = note_schema(server_)) return fault;
+  if (auto failure = note_schema(server_)) return failure;
   share_side_files(path_);
   epoch_ = epoch_in_file(database_, server_);
   if (epoch_ == 0) {  // a new file: all its data are still in the WAL
@@ -197,18 +198,18 @@ std::optional<Fault> Database::find_tables() {
 }
 
 // Updates the note about the schema (schema_note.h), which may give the data a new id. Reads that id into `server`.
-std::optional<Fault> Database::note_schema(std::string& server) {
+std::optional<Failure> Database::note_schema(std::string& server) {
   std::string read;
-  Answer answer = once(kReadSchema, &read);
+  Status status = once(kReadSchema, &read);
   const SchemaNote note = check_schema(read);
-  if (answer.code == SQLITE_OK && !note.statements.empty()) answer = once(note.statements);
-  if (answer.code == SQLITE_OK) answer = once(kServer, &server);
-  if (answer.code != SQLITE_OK) return fault_of(answer);
+  if (status.code == SQLITE_OK && !note.statements.empty()) status = once(note.statements);
+  if (status.code == SQLITE_OK) status = once(kServer, &server);
+  if (status.code != SQLITE_OK) return failure_of(status);
   schema_version_ = note.version;
   return {};
 }
 
-std::optional<Fault> Database::check_restore() {
+std::optional<Failure> Database::check_restore() {
   const NoFork no_fork;
   std::vector<sql::Row> rows;
   if (!read_version_.ready()) read_version_.prepare(database_, "PRAGMA schema_version");
@@ -216,26 +217,26 @@ std::optional<Fault> Database::check_restore() {
       rows.at(0).at(0) == schema_version_)
     return {};
   std::string server;
-  if (auto fault = note_schema(server)) return fault;
+  if (auto failure = note_schema(server)) return failure;
   if (server == server_) return {};
-  return Fault{Cause::disconnected, "the file was restored from a backup or rewritten by VACUUM"};
+  return Failure{Cause::disconnected, "the file was restored from a backup or rewritten by VACUUM"};
 }
 
 // Several processes may open a new file at the same moment. While one of them switches it to a WAL, SQLite refuses the
 // others without asking the busy handler. So this tries again for about 0.1 s.
-Answer Database::once(const std::string& text, std::string* cell) {
+Status Database::once(const std::string& text, std::string* cell) {
   Prepared statement;
-  Answer answer;
+  Status status;
   std::vector<sql::Row> rows;
   for (int tries = 0; tries < 11; ++tries) {
     if (tries > 0) std::this_thread::sleep_for(std::chrono::microseconds(50 << tries));
-    answer = statement.ready() ? Answer{} : statement.prepare(database_, text);
-    if (answer.code == SQLITE_OK) answer = statement.run({}, rows);
-    if (!is_busy(answer.code) || hurried_) break;
+    status = statement.ready() ? Status{} : statement.prepare(database_, text);
+    if (status.code == SQLITE_OK) status = statement.run({}, rows);
+    if (!is_busy(status.code) || hurried_) break;
   }
   if (cell != nullptr && !rows.empty()) *cell = rows.front().front().value_or("");
   statement.finalize();
-  return answer;
+  return status;
 }
 
 sql::Outcome Database::execute(const sql::Statement& statement, const sql::Parameters& parameters) {
@@ -246,14 +247,14 @@ sql::Outcome Database::execute(const sql::Statement& statement, const sql::Param
   if (&statement != &dialect().release) must_look_ = true;
   sql::Outcome outcome;
   Prepared& prepared = prepared_[&statement];
-  Answer answer;
-  if (!prepared.ready()) answer = prepared.prepare(database_, statement.text);
+  Status status;
+  if (!prepared.ready()) status = prepared.prepare(database_, statement.text);
   const auto before = sqlite3_total_changes64(database_);
-  if (answer.code == SQLITE_OK) answer = prepared.run(parameters, outcome.rows);
-  if (answer.code == SQLITE_OK) {
+  if (status.code == SQLITE_OK) status = prepared.run(parameters, outcome.rows);
+  if (status.code == SQLITE_OK) {
     outcome.end = End::done;
     outcome.changed = sqlite3_total_changes64(database_) - before;
-    patient_ = true;
+    may_wait_ = true;
     const bool may_send = &statement == &dialect().write || &statement == &dialect().insert ||
                           &statement == &dialect().write_value;
     // The messages precede the last parameter, which is the row's source.
@@ -262,33 +263,33 @@ sql::Outcome Database::execute(const sql::Statement& statement, const sql::Param
         send_messages(identity(), *messages);
     return outcome;
   }
-  if (is_busy(answer.code)) {
+  if (is_busy(status.code)) {
     outcome.end = End::conflict;
-    patient_ = false;  // the next statements need not wait as long for the same process
+    may_wait_ = false;  // the next statements need not wait as long for the same process
   } else {
-    auto fault = fault_of(answer);
-    outcome.end = is_fatal(answer.code) ? End::unknown : End::refused;
-    outcome.cause = fault.cause;
-    if (is_fatal(answer.code)) broken_ = std::move(fault);
+    auto failure = failure_of(status);
+    outcome.end = is_fatal(status.code) ? End::unknown : End::refused;
+    outcome.cause = failure.cause;
+    if (is_fatal(status.code)) broken_ = std::move(failure);
   }
-  outcome.text = std::move(answer.text);
+  outcome.text = std::move(status.text);
   return outcome;
 }
 
-Fault Database::fault_of(const Answer& answer) const {
-  if (is_busy(answer.code)) return {Cause::timed_out, "another program has locked the file"};
-  switch (answer.code & 0xff) {
+Failure Database::failure_of(const Status& status) const {
+  if (is_busy(status.code)) return {Cause::timed_out, "another program has locked the file"};
+  switch (status.code & 0xff) {
     case SQLITE_FULL:
     case SQLITE_IOERR:
-      return {Cause::misconfigured, answer.text};
+      return {Cause::misconfigured, status.text};
     case SQLITE_NOMEM:
-      return {Cause::out_of_memory, answer.text};
+      return {Cause::out_of_memory, status.text};
     case SQLITE_READONLY:
     case SQLITE_CANTOPEN:
     case SQLITE_PERM:
-      return explain(path_, answer.text);
+      return explain(path_, status.text);
     default:
-      return {answer.text.starts_with("no such table") ? Cause::missing : Cause::other, answer.text};
+      return {status.text.starts_with("no such table") ? Cause::missing : Cause::other, status.text};
   }
 }
 
@@ -296,31 +297,31 @@ Fault Database::fault_of(const Answer& answer) const {
 bool Database::wait(int count) {
   const auto now = std::chrono::steady_clock::now();
   if (count == 0) busy_since_ = now;
-  if (hurried_ || (count > 0 && !patient_) || now - busy_since_ > kMaxWait) return false;
+  if (hurried_ || (count > 0 && !may_wait_) || now - busy_since_ > kMaxWait) return false;
   std::this_thread::sleep_for(std::chrono::microseconds(20 << std::min(count, 6)));
   return true;
 }
 
-std::optional<Fault> Database::check() {
-  patient_ = true;
+std::optional<Failure> Database::check() {
+  may_wait_ = true;
   if (broken_) return broken_;
   if (!std::exchange(must_look_, false) || read_only_) return {};
   switch (watch_.look()) {
     case Watch::Change::written:
-      if (auto fault = check_epoch()) return fault;
+      if (auto failure = check_epoch()) return failure;
       [[fallthrough]];
     case Watch::Change::none:
       return check_restore();
     case Watch::Change::replaced:
-      return Fault{Cause::disconnected, "the file was moved, deleted or replaced"};
+      return Failure{Cause::disconnected, "the file was moved, deleted or replaced"};
     case Watch::Change::parted:
-      return Fault{Cause::disconnected, "the database's -wal or -shm file was deleted"};
+      return Failure{Cause::disconnected, "the database's -wal or -shm file was deleted"};
   }
   return {};
 }
 
 // The file was written: by a checkpoint, or by somebody who copied another file over it.
-std::optional<Fault> Database::check_epoch() {
+std::optional<Failure> Database::check_epoch() {
   const NoFork no_fork;
   const auto epoch = epoch_in_file(database_, server_);
   if (epoch >= epoch_) {
@@ -329,7 +330,7 @@ std::optional<Fault> Database::check_epoch() {
   }
   // A new id tells every client that these are not the data that it knows. Only the first process to notice changes it.
   once("UPDATE redlock_node SET server = lower(hex(randomblob(16))) WHERE server = '" + server_ + "'");
-  return Fault{Cause::disconnected, "the file was overwritten with an older copy"};
+  return Failure{Cause::disconnected, "the file was overwritten with an older copy"};
 }
 
 void Database::checkpoint() {

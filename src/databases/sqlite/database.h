@@ -31,12 +31,12 @@ class Database {
   Database& operator=(const Database&) = delete;
 
   // Opens the file. Makes it and its tables if they do not exist.
-  std::optional<Fault> open();
+  std::optional<Failure> open();
   // Also sends the messages among the parameters, once the statement is committed.
   sql::Outcome execute(const sql::Statement& statement, const sql::Parameters& parameters);
-  // Call this after executing statements, before anybody learns their outcome. Returns a fault if other processes may
+  // Call this after executing statements, before anybody learns their outcome. Returns a failure if other processes may
   // not see their changes, for instance because the file was replaced. The connection must then end.
-  std::optional<Fault> check();
+  std::optional<Failure> check();
   void close();
   // Identifies the file to all its users. Does not change between open() and close().
   [[nodiscard]] std::string identity() const { return server_ + file_text_; }
@@ -51,19 +51,19 @@ class Database {
   [[nodiscard]] bool hurried() const { return hurried_; }
 
  private:
-  std::optional<Fault> connect(const std::string& name, int flags);
+  std::optional<Failure> connect(const std::string& name, int flags);
   void add_functions();
-  std::optional<Fault> identify();
-  std::optional<Fault> open_to_look();
-  std::optional<Fault> set_up();
-  std::optional<Fault> find_tables();
-  std::optional<Fault> note_schema(std::string& server);
-  std::optional<Fault> check_restore();
+  std::optional<Failure> identify();
+  std::optional<Failure> open_read_only();
+  std::optional<Failure> set_up();
+  std::optional<Failure> find_tables();
+  std::optional<Failure> note_schema(std::string& server);
+  std::optional<Failure> check_restore();
   void raise_epoch();
   void write_back();
-  Answer once(const std::string& text, std::string* cell = nullptr);
-  Fault fault_of(const Answer& answer) const;
-  std::optional<Fault> check_epoch();
+  Status once(const std::string& text, std::string* cell = nullptr);
+  Failure failure_of(const Status& status) const;
+  std::optional<Failure> check_epoch();
   bool wait(int count);
 
   std::string link_;  // the path as it was given
@@ -78,12 +78,12 @@ class Database {
   std::int64_t epoch_ = 0;
   std::string schema_version_;
   Prepared read_version_;
-  std::optional<Fault> broken_;
+  std::optional<Failure> broken_;
   bool must_look_ = false;  // whether check() must look at the file
 
   std::int64_t clock_ = 0;  // what now_us() returns in this statement; 0 before the first call
   std::atomic<bool> hurried_ = false;
-  bool patient_ = true;
+  bool may_wait_ = true;
   std::chrono::steady_clock::time_point busy_since_;
   int frames_ = 0;  // the length of the WAL
   int checkpoint_at_ = 0;

@@ -8,7 +8,7 @@
 namespace redlock::sqlite {
 namespace {
 
-constexpr sql::Word kWords[] = {
+constexpr sql::Placeholder kPlaceholders[] = {
     {"{old row}", "used < {ms} - 86400000 AND ifnull(expires, 0) < {ms} - 86400000"},
     {"{old note}", "expires < {ms} - 86400000"},
     {"{indexed key}", "from_hex(substr(n.text, 73))"},
@@ -36,7 +36,7 @@ constexpr sql::Word kWords[] = {
     {"{note}", "text"}};
 
 sql::Statement text(std::string written) {
-  return {sql::expanded(std::move(written), kWords)};
+  return {sql::expanded(std::move(written), kPlaceholders)};
 }
 
 // A table without rowid is a single tree, so a statement finds a row and writes it in one place.
@@ -102,9 +102,9 @@ void add_administration(sql::Dialect& d) {
 }  // namespace
 
 const sql::Dialect& dialect() {
-  // Never destroyed: a lock manager in a static object may release its locks when the program ends.
+  // Never destroyed: a lock manager in a static object may release its locks when the process exits.
   static const auto& statements = *new sql::Dialect([] {
-    sql::Dialect d = sql::common_statements(kWords);
+    sql::Dialect d = sql::common_statements(kPlaceholders);
     add_tables(d);
     add_records(d);
     add_simple_case(d);

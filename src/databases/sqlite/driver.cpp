@@ -1,4 +1,4 @@
-// Makes SQLite known to the library when the program starts.
+// Makes SQLite known to the library at startup.
 #include "databases/sql/driver/driver.h"
 
 #include <memory>
@@ -16,11 +16,7 @@ std::unique_ptr<sql::Connection> connect(uv_loop_t* loop, const NodeUrl& url, co
 }
 
 const bool kAdded = [] {
-  sql::Driver driver;
-  driver.transport = NodeUrl::Transport::sqlite;
-  driver.dialect = &dialect();
-  driver.connect = &connect;
-  sql::add_driver(driver);
+  sql::add_driver({.transport = NodeUrl::Transport::sqlite, .dialect = &dialect(), .connect = &connect});
   return true;
 }();
 

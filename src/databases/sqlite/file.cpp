@@ -22,8 +22,8 @@
 #include <linux/stat.h>
 #include <sys/syscall.h>
 
-static int statx(int folder, const char* path, int flags, unsigned mask, struct statx* found) {
-  return static_cast<int>(syscall(SYS_statx, folder, path, flags, mask, found));
+static int statx(int directory, const char* path, int flags, unsigned mask, struct statx* found) {
+  return static_cast<int>(syscall(SYS_statx, directory, path, flags, mask, found));
 }
 #endif
 
@@ -34,7 +34,7 @@ std::string reason(int error) {
   return std::generic_category().message(error);
 }
 
-std::string folder_of(const std::string& path) {
+std::string directory_of(const std::string& path) {
   const auto slash = path.rfind('/');
   if (slash == std::string::npos) return ".";
   return slash == 0 ? "/" : path.substr(0, slash);
@@ -45,34 +45,35 @@ std::string file_system(dev_t device) {
   const auto wanted = std::to_string(major(device)) + ":" + std::to_string(minor(device));
   std::ifstream mounts("/proc/self/mountinfo");  // proc(5): id, parent, device, ..., "-", name, ...
   for (std::string line; std::getline(mounts, line);) {
-    std::istringstream words(line);
-    std::string word;
-    words >> word >> word >> word;
-    if (word != wanted) continue;
-    while (words >> word && word != "-") {
+    std::istringstream fields(line);
+    std::string field;
+    fields >> field >> field >> field;
+    if (field != wanted) continue;
+    while (fields >> field && field != "-") {
     }
-    words >> word;
-    return word;
+    fields >> field;
+    return field;
   }
   return {};
 }
 
-std::optional<Fault> check_folder(const std::string& folder) {
+std::optional<Failure> check_directory(const std::string& directory) {
   struct stat found {};
-  if (stat(folder.c_str(), &found) != 0) {
-    if (errno == ENOENT) return Fault{Cause::other, "the directory " + folder + " does not exist; create it"};
-    return Fault{errno == EACCES ? Cause::permission : Cause::other,
-                 "the directory " + folder + " is not accessible: " + reason(errno)};
+  if (stat(directory.c_str(), &found) != 0) {
+    if (errno == ENOENT)
+      return Failure{Cause::other, "the directory " + directory + " does not exist; create it"};
+    return Failure{errno == EACCES ? Cause::permission : Cause::other,
+                   "the directory " + directory + " is not accessible: " + reason(errno)};
   }
-  if (!S_ISDIR(found.st_mode)) return Fault{Cause::other, folder + " is not a directory"};
+  if (!S_ISDIR(found.st_mode)) return Failure{Cause::other, directory + " is not a directory"};
   struct statfs system {};
-  if (statfs(folder.c_str(), &system) != 0) return {};
+  if (statfs(directory.c_str(), &system) != 0) return {};
   const auto type = static_cast<std::uint32_t>(system.f_type);
   const auto name = type == FUSE_SUPER_MAGIC ? file_system(found.st_dev) : std::string();
   if (is_local(type, name)) return {};
-  return Fault{Cause::other, folder + " is on a network file system" +
-                                 (name.empty() ? "" : " (" + name + ")") +
-                                 ", where SQLite's locks do not work; use a directory on a local disk"};
+  return Failure{Cause::other, directory + " is on a network file system" +
+                                   (name.empty() ? "" : " (" + name + ")") +
+                                   ", where SQLite's locks do not work; use a directory on a local disk"};
 }
 
 // statx() reports a mount point from Linux 5.8 on. On older kernels, this searches the list of mounts.
@@ -88,30 +89,31 @@ bool is_mount_point(const std::string& path) {
               : c == '\n' ? "\\012"
               : c == '\\' ? "\\134"
                           : std::string(1, c);
-  std::ifstream mounts("/proc/self/mountinfo");  // the mount point is the fifth word
-  for (std::string line, word; std::getline(mounts, line);)
-    if (std::istringstream words(line); words >> word >> word >> word >> word >> word && word == wanted)
+  std::ifstream mounts("/proc/self/mountinfo");  // the mount point is the fifth field
+  for (std::string line, field; std::getline(mounts, line);)
+    if (std::istringstream fields(line);
+        fields >> field >> field >> field >> field >> field && field == wanted)
       return true;
   return false;
 }
 
-// Gives the new file the rights and the group of its folder.
-void share(int file, const struct stat& folder) {
-  mode_t mode = (folder.st_mode & 0666) | 0600;
-  // Everybody may create files in a sticky folder, such as /tmp, but not change those of others.
-  if ((folder.st_mode & S_ISVTX) != 0) mode &= ~022U;
-  // Only root may give a file to another user. The service that owns the folder needs the file.
-  const uid_t owner = geteuid() == 0 ? folder.st_uid : static_cast<uid_t>(-1);
+// Gives the new file the permissions and the group of its directory.
+void share(int file, const struct stat& directory) {
+  mode_t mode = (directory.st_mode & 0666) | 0600;
+  // Everybody may create files in a sticky directory, such as /tmp, but not change those of others.
+  if ((directory.st_mode & S_ISVTX) != 0) mode &= ~022U;
+  // Only root may give a file to another user. The service that owns the directory needs the file.
+  const uid_t owner = geteuid() == 0 ? directory.st_uid : static_cast<uid_t>(-1);
   struct stat made {};
-  const bool in_group = fstat(file, &made) == 0 && made.st_gid == folder.st_gid;
-  if (fchown(file, owner, folder.st_gid) != 0 && !in_group) mode &= ~070U;
+  const bool in_group = fstat(file, &made) == 0 && made.st_gid == directory.st_gid;
+  if (fchown(file, owner, directory.st_gid) != 0 && !in_group) mode &= ~070U;
   static_cast<void>(fchmod(file, mode));
 }
 
-std::optional<FileLook> look_at(int folder, const char* path, int flags) {
+std::optional<FileLook> look_at(int directory, const char* path, int flags) {
   constexpr std::int64_t kSecond = 1'000'000'000;
   struct statx found {};
-  if (statx(folder, path, flags, STATX_INO | STATX_CTIME | STATX_BTIME, &found) != 0) return {};
+  if (statx(directory, path, flags, STATX_INO | STATX_CTIME | STATX_BTIME, &found) != 0) return {};
   FileLook look;
   look.id = {makedev(found.stx_dev_major, found.stx_dev_minor), found.stx_ino, 0};
   if ((found.stx_mask & STATX_BTIME) != 0)
@@ -135,46 +137,47 @@ std::string resolved(const std::string& path) {
   std::error_code error;
   for (int links = 0; links < kMaxLinks && std::filesystem::is_symlink(file, error); ++links)
     file = file.parent_path() / std::filesystem::read_symlink(file, error);
-  const auto folder = std::filesystem::canonical(file.parent_path(), error);
-  return (error ? file : folder / file.filename()).string();
+  const auto directory = std::filesystem::canonical(file.parent_path(), error);
+  return (error ? file : directory / file.filename()).string();
 }
 
-std::optional<Fault> check_file(const std::string& path) {
-  if (auto fault = check_folder(folder_of(path))) return fault;
+std::optional<Failure> check_file(const std::string& path) {
+  if (auto failure = check_directory(directory_of(path))) return failure;
   struct stat file {};
   if (stat(path.c_str(), &file) != 0)
     return errno == ENOENT
                ? std::nullopt
-               : std::optional(Fault{Cause::permission, "cannot access the file: " + reason(errno)});
-  if (!S_ISREG(file.st_mode)) return Fault{Cause::other, "it is not a regular file"};
-  // SQLite keeps the WAL beside the path that it opened. With a file that is mounted alone or has hard links,
+               : std::optional(Failure{Cause::permission, "cannot access the file: " + reason(errno)});
+  if (!S_ISREG(file.st_mode)) return Failure{Cause::other, "it is not a regular file"};
+  // SQLite keeps the WAL next to the path that it opened. With a file that is mounted alone or has hard links,
   // processes would use different WALs, and miss each other's locks.
   if (is_mount_point(path))
-    return Fault{Cause::other,
-                 "the file is mounted without its directory, so other clients cannot see the locks stored in "
-                 "the accompanying -wal and -shm files; mount the directory instead"};
+    return Failure{
+        Cause::other,
+        "the file is mounted without its directory, so other clients cannot see the locks stored in "
+        "the accompanying -wal and -shm files; mount the directory instead"};
   // make_file() in another process gives a new file two names for a moment, so wait for that to end.
   for (int tries = 0; tries < 20 && file.st_nlink > 1 && file.st_size == 0; ++tries) {
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
     if (stat(path.c_str(), &file) != 0) break;
   }
   if (file.st_nlink <= 1) return {};
-  return Fault{Cause::other,
-               "the file has several hard links, so clients that use different paths would not see each "
-               "other's locks; replace the extra links with symbolic links (to share the file with a "
-               "container, mount the directory)"};
+  return Failure{Cause::other,
+                 "the file has several hard links, so clients that use different paths would not see each "
+                 "other's locks; replace the extra links with symbolic links (to share the file with a "
+                 "container, mount the directory)"};
 }
 
-std::optional<Fault> make_file(const std::string& path) {
+std::optional<Failure> make_file(const std::string& path) {
   struct stat found {};
-  if (access(path.c_str(), F_OK) == 0 || stat(folder_of(path).c_str(), &found) != 0) return {};
+  if (access(path.c_str(), F_OK) == 0 || stat(directory_of(path).c_str(), &found) != 0) return {};
 
   // The file gets its name when it is complete and closed. SQLite may then open it at once in another thread.
   std::string unnamed = path + ".XXXXXX";
   const int made = mkostemp(unnamed.data(), O_CLOEXEC);
   if (made < 0) {
     const auto cause = errno == EACCES || errno == EPERM ? Cause::permission : Cause::misconfigured;
-    return Fault{cause, "cannot create the file: " + reason(errno)};
+    return Failure{cause, "cannot create the file: " + reason(errno)};
   }
   share(made, found);
   close(made);
@@ -189,9 +192,8 @@ void share_side_files(const std::string& path) {
   if (stat(path.c_str(), &file) != 0 || (file.st_mode & S_IWGRP) == 0) return;
   for (const auto* end : {"-wal", "-shm"}) {
     const auto name = path + end;
-    struct stat beside {};
-    if (lstat(name.c_str(), &beside) != 0 || beside.st_gid == file.st_gid || beside.st_uid != geteuid())
-      continue;
+    struct stat side {};
+    if (lstat(name.c_str(), &side) != 0 || side.st_gid == file.st_gid || side.st_uid != geteuid()) continue;
     // If this fails, the next user is told that the file cannot be opened.
     if (lchown(name.c_str(), static_cast<uid_t>(-1), file.st_gid) != 0) return;
   }
@@ -199,22 +201,22 @@ void share_side_files(const std::string& path) {
 
 bool may_write(const std::string& path) {
   return faccessat(AT_FDCWD, path.c_str(), W_OK, AT_EACCESS) == 0 &&
-         faccessat(AT_FDCWD, folder_of(path).c_str(), W_OK, AT_EACCESS) == 0;
+         faccessat(AT_FDCWD, directory_of(path).c_str(), W_OK, AT_EACCESS) == 0;
 }
 
-Fault explain(const std::string& path, std::string_view message) {
-  const auto folder = folder_of(path);
+Failure explain(const std::string& path, std::string_view message) {
+  const auto directory = directory_of(path);
   const auto may = [](const std::string& name, int mode) {
     return faccessat(AT_FDCWD, name.c_str(), mode, AT_EACCESS) == 0;
   };
   struct statvfs system {};
-  if (statvfs(folder.c_str(), &system) == 0 && (system.f_flag & ST_RDONLY) != 0)
+  if (statvfs(directory.c_str(), &system) == 0 && (system.f_flag & ST_RDONLY) != 0)
     return {Cause::misconfigured, "the file system is read-only"};
   for (const auto& name : {path, path + "-wal", path + "-shm"})
     if (may(name, F_OK) && !may(name, R_OK | W_OK))
       return {Cause::permission, "the current user cannot write to " + name};
-  if (!may(folder, W_OK | X_OK))
-    return {Cause::permission, "the current user cannot create files in " + folder +
+  if (!may(directory, W_OK | X_OK))
+    return {Cause::permission, "the current user cannot create files in " + directory +
                                    ", where SQLite keeps its -wal and -shm files"};
   return {Cause::other, std::string(message)};
 }
@@ -229,7 +231,7 @@ bool is_local(std::uint32_t type, std::string_view name) {
       AFS_FS_MAGIC,    CODA_SUPER_MAGIC, CEPH_SUPER_MAGIC, V9FS_MAGIC,       OCFS2_SUPER_MAGIC,
       0x01161970,  // GFS2
       0x0BD00BD0,  // Lustre
-      0x786f4256,  // shared folders of VirtualBox
+      0x786f4256,  // shared directories of VirtualBox
   };
   return std::find(kRemote.begin(), kRemote.end(), type) == kRemote.end();
 }

@@ -14,7 +14,7 @@
 
 namespace redlock::sqlite {
 
-struct Fault {
+struct Failure {
   Cause cause = Cause::none;
   std::string text;  // one line: what is wrong and how to correct it
 };
@@ -29,31 +29,31 @@ struct FileId {
 };
 struct FileLook {
   FileId id;
-  std::int64_t changed = 0;  // when content or rights were last changed, in ns since 1970
+  std::int64_t changed = 0;  // when content or permissions were last changed, in ns since 1970
 };
 
 // Returns nothing if the path names no file.
 std::optional<FileLook> look_at(const std::string& path);
 std::optional<FileLook> look_at(int descriptor);
 
-// Follows symbolic links, also one whose file does not exist yet. SQLite keeps -wal and -shm beside the file itself.
+// Follows symbolic links, also one whose file does not exist yet. SQLite keeps -wal and -shm next to the file itself.
 std::string resolved(const std::string& path);
 
-// Checks the folder, and the file if there is one. `path` is resolved.
-std::optional<Fault> check_file(const std::string& path);
+// Checks the directory, and the file if there is one. `path` is resolved.
+std::optional<Failure> check_file(const std::string& path);
 
-// Makes an empty file if there is none. Whoever may create files in the folder may use
-// the locks: the file gets the folder's rights and group, whatever the umask is.
-std::optional<Fault> make_file(const std::string& path);
+// Makes an empty file if there is none. Whoever may create files in the directory may use
+// the locks: the file gets the directory's permissions and group, whatever the umask is.
+std::optional<Failure> make_file(const std::string& path);
 
-// Gives the files that SQLite keeps beside the database (-wal, -shm) the database's group. SQLite copies only the
-// rights, so other users of the group could not open them.
+// Gives the files that SQLite keeps next to the database (-wal, -shm) the database's group. SQLite copies only the
+// permissions, so other users of the group could not open them.
 void share_side_files(const std::string& path);
 
 bool may_write(const std::string& path);
 
 // Says why SQLite could not open or write the file.
-Fault explain(const std::string& path, std::string_view message);
+Failure explain(const std::string& path, std::string_view message);
 
 // Returns whether SQLite's locks work on a file system. `type` is statfs' f_type. `name` is only needed for FUSE,
 // whose file systems all have the same type.

@@ -15,7 +15,7 @@ struct Open {
   std::vector<sqlite3*> inherited;
 };
 Open& open_now() {
-  static auto* const open = new Open;  // never destroyed: threads may still use it when the program ends
+  static auto* const open = new Open;  // never destroyed: threads may still use it when the process exits
   return *open;
 }
 

@@ -14,7 +14,7 @@ namespace redlock::sqlite {
 namespace {
 
 // A hand-over message has twice the length of the lock's key, which is at most 1 kB and a prefix, and some numbers.
-constexpr std::size_t kMax = 8192;
+constexpr std::size_t kMaxMessage = 8192;
 // Each message costs a read of the file. Messages above this rate are dropped; the client then relies on polling.
 constexpr int kMaxPerSecond = 5000;
 // After this many messages, the loop handles its other events.
@@ -88,7 +88,7 @@ bool Inbox::open(uv_loop_t* loop, const std::string& file) {
 }
 
 void Inbox::receive() {
-  std::array<char, kMax> buffer;
+  std::array<char, kMaxMessage> buffer;
   for (int i = 0; i < kMaxAtOnce && open_; ++i) {
     // With MSG_TRUNC, this is the length of the message, even if it is longer than the buffer.
     const ssize_t size = recv(socket_, buffer.data(), buffer.size(), MSG_DONTWAIT | MSG_TRUNC);

@@ -45,16 +45,16 @@ void Prepared::finalize() {
   for (const Part& part : std::exchange(parts_, {})) sqlite3_finalize(part.statement);
 }
 
-Answer Prepared::prepare(sqlite3* database, const std::string& text) {
+Status Prepared::prepare(sqlite3* database, const std::string& text) {
   database_ = database;
   std::vector<Part> parts;
   for (const char* rest = text.c_str(); *rest != '\0';) {
     sqlite3_stmt* statement = nullptr;
     const int code = sqlite3_prepare_v3(database, rest, -1, SQLITE_PREPARE_PERSISTENT, &statement, &rest);
     if (code != SQLITE_OK) {
-      Answer answer{code, sqlite3_errmsg(database)};
+      Status status{code, sqlite3_errmsg(database)};
       for (const Part& part : parts) sqlite3_finalize(part.statement);
-      return answer;
+      return status;
     }
     Part part{statement, {}};
     for (int place = 1; place <= sqlite3_bind_parameter_count(statement); ++place)
@@ -65,21 +65,21 @@ Answer Prepared::prepare(sqlite3* database, const std::string& text) {
   return {};
 }
 
-Answer Prepared::run(const sql::Parameters& parameters, std::vector<sql::Row>& rows) {
+Status Prepared::run(const sql::Parameters& parameters, std::vector<sql::Row>& rows) {
   if (parts_.size() == 1) return run(parts_.front(), parameters, rows);
-  Answer answer = execute("BEGIN IMMEDIATE");
-  if (answer.code != SQLITE_OK) return answer;
+  Status status = execute("BEGIN IMMEDIATE");
+  if (status.code != SQLITE_OK) return status;
   for (const Part& part : parts_) {
-    answer = run(part, parameters, rows);
-    if (answer.code != SQLITE_OK) break;
+    status = run(part, parameters, rows);
+    if (status.code != SQLITE_OK) break;
   }
-  if (answer.code == SQLITE_OK) answer = execute("COMMIT");
+  if (status.code == SQLITE_OK) status = execute("COMMIT");
   // Some errors have ended the transaction already.
-  if (answer.code != SQLITE_OK && sqlite3_get_autocommit(database_) == 0) execute("ROLLBACK");
-  return answer;
+  if (status.code != SQLITE_OK && sqlite3_get_autocommit(database_) == 0) execute("ROLLBACK");
+  return status;
 }
 
-Answer Prepared::run(const Part& part, const sql::Parameters& parameters, std::vector<sql::Row>& rows) {
+Status Prepared::run(const Part& part, const sql::Parameters& parameters, std::vector<sql::Row>& rows) {
   int place = 0;
   for (const auto number : part.parameters) {
     if (number == 0 || number > parameters.size()) return {SQLITE_RANGE, "a statement parameter is missing"};
@@ -89,18 +89,18 @@ Answer Prepared::run(const Part& part, const sql::Parameters& parameters, std::v
   // The change is committed when the last row has been read.
   int code = sqlite3_step(part.statement);
   for (; code == SQLITE_ROW; code = sqlite3_step(part.statement)) rows.push_back(row_of(part.statement));
-  Answer answer;
+  Status status;
   if (code != SQLITE_DONE) {
-    answer = {code, sqlite3_errmsg(database_)};
+    status = {code, sqlite3_errmsg(database_)};
     rows.clear();
   }
   sqlite3_reset(part.statement);
-  return answer;
+  return status;
 }
 
-Answer Prepared::execute(const char* text) {
+Status Prepared::execute(const char* text) {
   const int code = sqlite3_exec(database_, text, nullptr, nullptr, nullptr);
-  return code == SQLITE_OK ? Answer{} : Answer{code, sqlite3_errmsg(database_)};
+  return code == SQLITE_OK ? Status{} : Status{code, sqlite3_errmsg(database_)};
 }
 
 }  // namespace redlock::sqlite

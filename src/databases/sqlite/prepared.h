@@ -14,7 +14,7 @@
 namespace redlock::sqlite {
 
 // What SQLite returned. The text is empty if the code is SQLITE_OK.
-struct Answer {
+struct Status {
   int code = SQLITE_OK;
   std::string text;
 };
@@ -22,9 +22,9 @@ struct Answer {
 class Prepared {
  public:
   [[nodiscard]] bool ready() const { return !parts_.empty(); }
-  Answer prepare(sqlite3* database, const std::string& text);
+  Status prepare(sqlite3* database, const std::string& text);
   // Executes and commits. Adds the rows that were returned.
-  Answer run(const sql::Parameters& parameters, std::vector<sql::Row>& rows);
+  Status run(const sql::Parameters& parameters, std::vector<sql::Row>& rows);
   // Call this only if the connection stays open. Closing the connection finalizes its statements anyway.
   void finalize();
 
@@ -33,8 +33,8 @@ class Prepared {
     sqlite3_stmt* statement = nullptr;
     std::vector<std::size_t> parameters;  // for each of SQLite's parameters, its number n in $n
   };
-  Answer run(const Part& part, const sql::Parameters& parameters, std::vector<sql::Row>& rows);
-  Answer execute(const char* text);
+  Status run(const Part& part, const sql::Parameters& parameters, std::vector<sql::Row>& rows);
+  Status execute(const char* text);
 
   sqlite3* database_ = nullptr;
   std::vector<Part> parts_;

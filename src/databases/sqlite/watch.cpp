@@ -11,7 +11,7 @@ namespace {
 
 // File systems round times to the kernel's tick, which is at most 10 ms. So two changes may have the same time.
 constexpr std::chrono::nanoseconds kTick = std::chrono::milliseconds(20);
-// How soon a change is noticed that touches neither the folder nor the file, as when a parent folder is replaced.
+// How soon a change is noticed that touches neither the directory nor the file, as when a parent directory is replaced.
 constexpr std::chrono::seconds kLookUpEvery{1};
 
 void open_path(int& descriptor, const std::string& path) {
@@ -28,7 +28,7 @@ bool same(const std::optional<FileLook>& found, const FileId& id) {
 void Watch::begin(const std::string& path, const std::string& link) {
   link_ = link == path ? "" : link;
   path_ = path;
-  open_path(folder_, path.substr(0, path.rfind('/') + 1));
+  open_path(directory_, path.substr(0, path.rfind('/') + 1));
   open_path(file_, path);
   wal_ = look_at(path_ + "-wal").value_or(FileLook{}).id;
   shm_ = look_at(path_ + "-shm").value_or(FileLook{}).id;
@@ -37,22 +37,22 @@ void Watch::begin(const std::string& path, const std::string& link) {
 }
 
 void Watch::end() {
-  open_path(folder_, {});
+  open_path(directory_, {});
   open_path(file_, {});
 }
 
 Watch::Change Watch::look() {
   if (!link_.empty() && !same(look_at(link_), file_seen_.id)) return Change::replaced;
-  const auto folder = look_at(folder_), file = look_at(file_);
-  const bool unchanged =
-      folder && file && folder->changed == folder_seen_.changed && file->changed == file_seen_.changed;
+  const auto directory = look_at(directory_), file = look_at(file_);
+  const bool unchanged = directory && file && directory->changed == directory_seen_.changed &&
+                         file->changed == file_seen_.changed;
   const auto now = std::chrono::steady_clock::now();
   if (unchanged && sure_ && now - looked_up_ < kLookUpEvery) return Change::none;
   looked_up_ = now;
-  if (!folder || !file) return Change::replaced;
-  const auto latest = std::max(folder->changed, file->changed);
+  if (!directory || !file) return Change::replaced;
+  const auto latest = std::max(directory->changed, file->changed);
   sure_ = std::chrono::system_clock::now().time_since_epoch() - std::chrono::nanoseconds(latest) > kTick;
-  folder_seen_ = *folder;
+  directory_seen_ = *directory;
   const bool written = file->changed != file_seen_.changed;
   file_seen_ = *file;
   const auto change = look_up();

@@ -42,8 +42,8 @@ std::shared_ptr<Worker> Worker::start(const std::string& path, bool read_only,
   const bool hangs = worker->hanging_ >= kMaxHanging;
   if (hangs || !os::start_thread("redlock-sqlite", [worker] { worker->run(); }))
     worker->tell([&](News& news) {
-      news.fault =
-          Fault{Cause::not_connected, hangs ? "the file system is not responding" : os::kThreadLimit};
+      news.failure =
+          Failure{Cause::not_connected, hangs ? "the file system is not responding" : os::kThreadLimit};
       news.closed = true;
     });
   return worker;
@@ -92,13 +92,13 @@ void Worker::tell(Change&& change) {
 }
 
 void Worker::run() {
-  auto fault = database_.open();
-  if (!fault) tell([&](News& news) { news.opened = database_.identity(); });
-  while (!fault && !database_.hurried()) {
+  auto failure = database_.open();
+  if (!failure) tell([&](News& news) { news.opened = database_.identity(); });
+  while (!failure && !database_.hurried()) {
     if (database_.needs_checkpoint()) database_.checkpoint();
-    fault = execute(next_jobs());
+    failure = execute(next_jobs());
   }
-  if (fault) tell([&](News& news) { news.fault = std::move(fault); });
+  if (failure) tell([&](News& news) { news.failure = std::move(failure); });
   database_.close();
   tell([&](News& news) {
     news.closed = ended_ = true;
@@ -116,14 +116,14 @@ std::vector<Worker::Job> Worker::next_jobs() {
   return std::exchange(waiting_, {});
 }
 
-std::optional<Fault> Worker::execute(const std::vector<Job>& jobs) {
+std::optional<Failure> Worker::execute(const std::vector<Job>& jobs) {
   for (std::size_t first = 0; first < jobs.size(); first += kAtOnce) {
     std::vector<sql::Outcome> outcomes;
     for (std::size_t i = first; i < std::min(first + kAtOnce, jobs.size()); ++i) {
       if (database_.hurried()) return std::nullopt;  // nobody waits for the outcomes any more
       outcomes.push_back(database_.execute(*jobs[i].statement, jobs[i].parameters));
     }
-    if (auto fault = database_.check()) return fault;
+    if (auto failure = database_.check()) return failure;
     tell([&](News& news) { std::move(outcomes.begin(), outcomes.end(), std::back_inserter(news.outcomes)); });
   }
   return std::nullopt;

@@ -33,7 +33,7 @@ class Worker {
   struct News {
     std::optional<std::string> opened;   // Database::identity()
     std::vector<sql::Outcome> outcomes;  // in the order of the jobs
-    std::optional<Fault> fault;          // no further job gets an outcome
+    std::optional<Failure> failure;      // no further job gets an outcome
     bool closed = false;                 // the thread uses the file no more
   };
 
@@ -57,7 +57,7 @@ class Worker {
  private:
   void run();
   std::vector<Job> next_jobs();
-  std::optional<Fault> execute(const std::vector<Job>& jobs);
+  std::optional<Failure> execute(const std::vector<Job>& jobs);
   template <class Change>
   void tell(Change&& change);
 

@@ -1,4 +1,4 @@
-// The structured result behind validate(const ClientOptions&).
+// The structured result after validate(const ClientOptions&).
 #pragma once
 
 #include <optional>
@@ -13,7 +13,7 @@ namespace redlock::options {
 
 struct Checked {
   std::optional<Error> error;
-  bool has_bad_nodes = false;  // the error begins with a fault in ClientOptions::nodes
+  bool has_bad_nodes = false;  // the error begins with an error in ClientOptions::nodes
   std::vector<NodeUrl> urls;   // one for each node, unless there is an error
 };
 

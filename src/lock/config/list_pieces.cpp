@@ -42,7 +42,7 @@ std::size_t end_of_unquoted(std::string_view text) {
     if (!is_redis_string(line.substr(0, at))) line = line.substr(0, at);
     break;
   }
-  return line.find_last_not_of(is_redis_string(line) ? kBlanks : kGap) + 1;
+  return line.find_last_not_of(is_redis_string(line) ? kWhitespace : kGap) + 1;
 }
 
 std::vector<std::string_view> outer_pieces(std::string_view list) {

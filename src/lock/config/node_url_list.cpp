@@ -1,16 +1,14 @@
 // Splits a list of node URLs at the commas between them. A URL that names several Sentinels contains commas,
 // too. The text around a comma shows whether a new URL begins there.
 //
-// People also write lists with semicolons, blanks or line ends between the URLs, with quotes around them, or
+// People also write lists with semicolons, spaces or line ends between the URLs, with quotes around them, or
 // with a comma in a password. If a part of the list is no valid URL, these forms are tried.
 #include "lock/config/node_url_list.h"
 
 #include <algorithm>
 #include <cctype>
 
-#include "lock/config/connection_string.h"
-#include "lock/config/database_parameters.h"
-#include "lock/config/database_url.h"
+#include "lock/config/database_urls.h"
 #include "lock/config/list_pieces.h"
 #include "lock/config/redis_parameters.h"
 #include "lock/config/redis_string.h"
@@ -28,12 +26,15 @@ constexpr std::string_view kSeparators = ",; \t\r\n\"'";
 // Returns the scheme in lower case, without "://". Empty if `text` does not begin with one.
 std::string scheme_of(std::string_view text) {
   if (lower(text.substr(0, 5)) == "jdbc:") text.remove_prefix(5);
-  std::string scheme(text.substr(0, std::min(text.find("://"), text.size())));
+  const auto scheme = text.substr(0, text.find("://"));
   const auto fits = [](unsigned char c) { return std::isalnum(c) != 0 || c == '+' || c == '-' || c == '.'; };
   if (scheme.size() == text.size() || !std::all_of(scheme.begin(), scheme.end(), fits)) return {};
-  std::transform(scheme.begin(), scheme.end(), scheme.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return scheme;
+  return lower(scheme);
+}
+
+bool names_database_server(std::string_view text) {
+  const std::string start = lower(text.substr(0, 11));
+  return kDatabaseUrls.has_scheme(text) && !start.starts_with("sqlite") && start != "jdbc:sqlite";
 }
 
 // Whether this comma separates two schema names in the value of a search_path parameter.
@@ -46,7 +47,7 @@ bool goes_on_with_schemas(std::string_view list, std::size_t comma) {
 }
 
 // Whether this comma lies within the value of a parameter such as password. A host without a scheme cannot follow such a
-// URL. But a mistake must stay an error, so the text behind the comma must look neither like a node nor like an option.
+// URL. But a mistake must stay an error, so the text after the comma must look neither like a node nor like an option.
 bool goes_on_with_password(std::string_view list, std::size_t comma) {
   const auto url = list.substr(0, comma);
   const auto name = url.find_last_of("?&");
@@ -62,14 +63,13 @@ bool goes_on_with_password(std::string_view list, std::size_t comma) {
 
 // Returns the position of the comma after the first URL, or the end of the list.
 std::size_t end_of_first(std::string_view list) {
-  const auto begin = std::min(list.find_first_not_of(kBlanks), list.size());
+  const auto begin = std::min(list.find_first_not_of(kWhitespace), list.size());
   const auto scheme = scheme_of(list.substr(begin));
   auto comma = std::min(list.find(','), list.size());
   // The URL of a database goes on at least to the '/' before the database, so a comma before it may be in the
   // password.
-  const bool has_path =
-      scheme.ends_with("+sentinel") || scheme.ends_with("+cluster") ||
-      database_of(list.substr(begin)).value_or(NodeUrl::Transport::sqlite) != NodeUrl::Transport::sqlite;
+  const bool has_path = scheme.ends_with("+sentinel") || scheme.ends_with("+cluster") ||
+                        names_database_server(list.substr(begin));
   const auto hosts_end =
       has_path ? std::min(list.find_first_of("/?#", list.find("://") + 3), list.size()) : 0;
   while ((comma < hosts_end || (has_path && goes_on_with_schemas(list, comma)) ||
@@ -128,8 +128,8 @@ std::size_t end_of_entry(std::string_view text) {
   const std::size_t word = end_of_word(text, 0);
   const std::size_t scheme = text.substr(0, word).find("://");
   if (scheme == std::string_view::npos && !text.starts_with("sqlite:")) return word;
-  const std::size_t blank = std::min(text.find_first_of("; \t\r\n"), text.size());
-  if (const auto url = without_quotes(text.substr(0, end_of_first(text.substr(0, blank)))); is_url(url))
+  const std::size_t space = std::min(text.find_first_of("; \t\r\n"), text.size());
+  if (const auto url = without_quotes(text.substr(0, end_of_first(text.substr(0, space)))); is_url(url))
     return url.size();
   if (const std::size_t next = text.find("://", word); next != std::string_view::npos)
     text = text.substr(0, text.find_last_not_of(kSeparators, text.find_last_of(kSeparators, next)) + 1);
@@ -152,7 +152,7 @@ bool has_empty_quotes(std::string_view text, std::size_t from, std::size_t to) {
   return false;
 }
 
-// Splits `text` at semicolons, blanks and quotes, and appends the parts to `entries`. An empty entry next to a
+// Splits `text` at semicolons, spaces and quotes, and appends the parts to `entries`. An empty entry next to a
 // semicolon is kept: it may come from a variable that was not set. Returns the position of the first comma that is part
 // of no entry, or the end of the text.
 std::size_t split_at_others(std::string_view text, std::vector<ListEntry>& entries) {
@@ -204,8 +204,8 @@ std::size_t joined(const std::vector<std::string_view>& parts, std::size_t first
 
 // Splits a list that has no connection string of StackExchange.Redis.
 std::vector<ListEntry> url_entries(std::string_view list, Split split) {
-  if (const auto whole = unquoted(list); is_connection_string(whole))
-    return {{is_url(whole) ? *url_of_connection_string(whole) : std::string(whole)}};
+  if (const auto whole = unquoted(list); kDatabaseUrls.is_connection_string(whole))
+    return {{is_url(whole) ? *kDatabaseUrls.url_of_connection_string(whole) : std::string(whole)}};
   auto parts = split_at_commas(list);
   // The last URL may be valid with the closing quote, which would then become part of its host or path.
   if (parts.size() > 1 && is_quoted(list)) parts.back() = without_quotes(parts.back());
@@ -228,11 +228,11 @@ std::vector<ListEntry> url_entries(std::string_view list, Split split) {
       }
       entries.insert(entries.end(), found.begin(), found.end());
       while (i + 1 < parts.size() && parts[i + 1].data() <= end) ++i;
-      // If that comma lies within a part, the text behind it is read next. No node may be left out.
+      // If that comma lies within a part, the text after it is read next. No node may be left out.
       const auto read = static_cast<std::size_t>(end - parts[i].data());
       if (read < parts[i].size()) {
-        const auto behind = split_at_commas(parts[i].substr(read + 1));
-        parts.insert(parts.begin() + static_cast<std::ptrdiff_t>(i) + 1, behind.begin(), behind.end());
+        const auto after = split_at_commas(parts[i].substr(read + 1));
+        parts.insert(parts.begin() + static_cast<std::ptrdiff_t>(i) + 1, after.begin(), after.end());
       }
       ++i;
     }
@@ -245,7 +245,8 @@ std::vector<ListEntry> url_entries(std::string_view list, Split split) {
 std::vector<ListEntry> list_entries(std::string_view list, Split split) {
   auto urls = url_entries(list, split);
   const auto is_valid = [](const ListEntry& entry) { return is_url(entry.text); };
-  if (is_connection_string(unquoted(list)) || std::all_of(urls.begin(), urls.end(), is_valid)) return urls;
+  if (kDatabaseUrls.is_connection_string(unquoted(list)) || std::all_of(urls.begin(), urls.end(), is_valid))
+    return urls;
   const auto pieces = list_pieces(list);
   if (std::none_of(pieces.begin(), pieces.end(), is_redis_string)) return urls;
   std::vector<ListEntry> entries;

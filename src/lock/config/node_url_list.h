@@ -1,4 +1,4 @@
-// Splits a list of nodes into its entries. The public split_node_urls() returns only their texts. The program `redlock`
+// Splits a list of nodes into its entries. The public split_node_urls() returns only their texts. The CLI
 // also accepts hosts without redis://, and for that it needs to know which separators surround an entry.
 #pragma once
 

@@ -43,7 +43,7 @@ bool seems_utf16(std::string_view line) {
 // Returns the first line of `bytes`, which are the first kMaxPassword + 1 bytes of the file. Fails if the
 // line may be longer than `bytes`. A server would refuse a truncated password, and nobody could see why.
 expected<std::string, std::string> first_line(std::string_view bytes) {
-  const auto fault = [](const char* why) { return unexpected<std::string>(why); };
+  const auto failure = [](const char* why) { return unexpected<std::string>(why); };
   const bool little = bytes.starts_with("\xff\xfe");
   const bool utf16 = little || bytes.starts_with("\xfe\xff");
   const std::size_t unit = utf16 ? 2 : 1;
@@ -51,17 +51,17 @@ expected<std::string, std::string> first_line(std::string_view bytes) {
   std::size_t end = 0;
   while (end < bytes.size() && bytes.substr(end, unit) != newline) end += unit;
   if (end >= bytes.size() && bytes.size() > kMaxPassword)
-    return fault("its first line is longer than 4095 bytes");
+    return failure("its first line is longer than 4095 bytes");
   auto line = without_mark(bytes.substr(0, end));
-  if (!line) return fault("its first line is invalid UTF-16; save the file as UTF-8");
+  if (!line) return failure("its first line is invalid UTF-16; save the file as UTF-8");
   if (!utf16 && seems_utf16(*line))
-    return fault("it seems to be UTF-16 without a byte-order mark; save it as UTF-8");
+    return failure("it seems to be UTF-16 without a byte-order mark; save it as UTF-8");
   return std::move(*line);
 }
 
 }  // namespace
 
-std::optional<std::string> file_fault(const std::string& path) {
+std::optional<std::string> file_error(const std::string& path) {
   std::error_code error;
   const auto status = std::filesystem::status(path, error);
   if (error) return cannot_read(path, error.message());
@@ -71,7 +71,7 @@ std::optional<std::string> file_fault(const std::string& path) {
 }
 
 expected<std::string, std::string> read_password_file(const std::string& path) {
-  if (auto fault = file_fault(path)) return unexpected<std::string>(std::move(*fault));
+  if (auto error = file_error(path)) return unexpected<std::string>(std::move(*error));
   return read_password_once(path);
 }
 
@@ -96,8 +96,8 @@ expected<std::string, std::string> read_password_once(const std::string& path) {
 
 std::string doubt_about_password(std::string_view password) {
   if (password.empty()) return {};
-  if (kBlanks.find(password.front()) != std::string_view::npos ||
-      kBlanks.find(password.back()) != std::string_view::npos)
+  if (kWhitespace.find(password.front()) != std::string_view::npos ||
+      kWhitespace.find(password.back()) != std::string_view::npos)
     return "; note that the password includes leading or trailing whitespace";
   if (!is_utf8(password)) return "; the password is not valid UTF-8, so check the password file's encoding";
   const bool quoted = password.size() > 1 && password.front() == password.back() &&

@@ -15,7 +15,7 @@ namespace redlock::options {
 inline constexpr std::string_view kNoPassword{"\0", 1};
 
 // Returns why `path` cannot be read as a regular file, or nothing if it can.
-std::optional<std::string> file_fault(const std::string& path);
+std::optional<std::string> file_error(const std::string& path);
 
 // Returns the first line of a file, without a byte-order mark. The file may be in UTF-8, or in UTF-16 as
 // Windows programs save it. The error is one line, which contains the path but never text from the file.

@@ -31,7 +31,7 @@ enum class Meaning : std::uint8_t {
 
 struct KnownParameter {
   Meaning meaning;
-  std::string_view names;      // as plain_name() returns them, with blanks between them
+  std::string_view names;      // as plain_name() returns them, with spaces between them
   std::string_view advice{};   // if it is refused: the text that follows its name
   std::string_view setting{};  // the field whose name ends the advice
 };

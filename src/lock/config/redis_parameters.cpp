@@ -7,7 +7,6 @@
 #include <set>
 #include <utility>
 
-#include "lock/config/database_parameters.h"
 #include "lock/config/redis_parameter_names.h"
 #include "lock/config/redis_string.h"
 #include "redlock/duration.h"
@@ -31,11 +30,11 @@ constexpr const char* kKeyFile = "ssl_keyfile";
 const KnownParameter* find_parameter(std::string_view name) {
   const std::string plain = plain_name(name);
   for (const KnownParameter& known : kKnownParameters)
-    if (has_word(known.names, plain)) return &known;
+    if (has_term(known.names, plain)) return &known;
   return nullptr;
 }
 
-// An unknown name may be a password that lacks its key, or has no '=' behind its key. Base64 ends with '='.
+// An unknown name may be a password that lacks its key, or has no '=' after its key. Base64 ends with '='.
 bool is_safe_to_show(const Parameter& parameter) {
   const auto fits = [](unsigned char c) {
     return std::isalpha(c) != 0 ||
@@ -47,7 +46,7 @@ bool is_safe_to_show(const Parameter& parameter) {
          (!parameter.value.empty() || name.starts_with('$')) && !parameter.value.starts_with('=');
 }
 
-Fault parse_database_number(std::string_view digits, std::uint32_t& out) {
+ParseError parse_database_number(std::string_view digits, std::uint32_t& out) {
   const auto database = parse_number(digits, kMaxDatabase);
   if (!database) return "the database must be a number, such as 0";
   out = *database;
@@ -69,13 +68,13 @@ class RedisReader {
       : url_(url), values_(values), has_database_(has_database) {}
 
   // Returns the text that follows the parameter's name in the error.
-  Fault take(const KnownParameter& known, std::string_view name, const std::string& value) {
+  ParseError take(const KnownParameter& known, std::string_view name, const std::string& value) {
     const Meaning meaning = known.meaning;
     if (meaning == Meaning::no_effect) return std::nullopt;
     if (meaning == Meaning::refused)
       return std::string(known.advice) + (known.setting.empty() ? "" : setting_name(known.setting));
     if (meaning == Meaning::refused_if_on)
-      return value.empty() || has_word("false 0 no off none", lower(value)) ? Fault()
+      return value.empty() || has_term("false 0 no off none", lower(value)) ? ParseError()
                                                                             : std::string(known.advice);
     if (meaning == Meaning::verify || meaning == Meaning::skip_verify)
       return take_check(meaning, name, value);
@@ -107,16 +106,16 @@ class RedisReader {
         if (values_ != Values::plain)
           return "is only valid in a StackExchange.Redis connection string; remove it from the URL, and use "
                  "rediss:// if you relied on it to enable TLS";
-        return has_word("amr azure rediscloud enterprise", lower(value))
-                   ? Fault()
+        return has_term("amr azure rediscloud enterprise", lower(value))
+                   ? ParseError()
                    : "must be amr, azure, rediscloud or enterprise";
       default:
         // The client speaks both versions of the protocol, and locks work the same with each.
-        return has_word("2 3 resp2 resp3", lower(value)) ? Fault() : "must be 2 or 3";
+        return has_term("2 3 resp2 resp3", lower(value)) ? ParseError() : "must be 2 or 3";
     }
   }
 
-  Fault finish() {
+  ParseError finish() {
     if (seen_.contains(Meaning::sentinel_user) && !url_.has_sentinel_password)
       return "sentinel_user requires sentinel_password";
     if (!url_.tls && !needs_tls_.empty())
@@ -128,16 +127,16 @@ class RedisReader {
 
  private:
   // Clients disagree on whether the path or the parameter counts.
-  Fault take_database(std::string_view digits) {
+  ParseError take_database(std::string_view digits) {
     if (values_ == Values::plain && digits == "-1") return std::nullopt;  // .NET's value for "not set"
     const std::uint32_t before = url_.database;
-    if (auto fault = parse_database_number(digits, url_.database)) return "is invalid: " + *fault;
+    if (auto error = parse_database_number(digits, url_.database)) return "is invalid: " + *error;
     if (has_database_ && url_.database != before)
       return "conflicts with the database in the path; remove one of them";
     return std::nullopt;
   }
 
-  Fault take_login_part(Meaning meaning, const std::string& value) {
+  ParseError take_login_part(Meaning meaning, const std::string& value) {
     if (value.empty()) return std::nullopt;
     const bool is_user = meaning == Meaning::user;
     if (is_user ? !url_.user.empty() : std::exchange(url_.has_password, true))
@@ -146,7 +145,7 @@ class RedisReader {
     return std::nullopt;
   }
 
-  Fault take_sentinel_login(Meaning meaning, const std::string& value) {
+  ParseError take_sentinel_login(Meaning meaning, const std::string& value) {
     if (url_.transport != NodeUrl::Transport::sentinel)
       return "is for Sentinel; use redis+sentinel://host1,host2/mymaster";
     url_.has_sentinel_password = url_.has_sentinel_password || meaning == Meaning::sentinel_password;
@@ -154,7 +153,7 @@ class RedisReader {
     return std::nullopt;
   }
 
-  Fault take_tls(const std::string& value) {
+  ParseError take_tls(const std::string& value) {
     const auto on = truth_of(lower(value));
     if (!on) return "must be true or false";
     if (url_.tls && !*on) return "disables TLS, but the URL scheme enables it; change one of them";
@@ -164,12 +163,12 @@ class RedisReader {
   }
 
   // The client checks a certificate and its name together. If the parameters ask for one of them, it checks both.
-  Fault take_check(Meaning meaning, std::string_view name, const std::string& value) {
+  ParseError take_check(Meaning meaning, std::string_view name, const std::string& value) {
     const std::string plain = plain_name(value);
     auto on = truth_of(plain);
-    if (meaning == Meaning::verify && has_word("required certrequired optional certoptional full ca", plain))
+    if (meaning == Meaning::verify && has_term("required certrequired optional certoptional full ca", plain))
       on = true;
-    if (meaning == Meaning::verify && has_word("none certnone", plain)) on = false;
+    if (meaning == Meaning::verify && has_term("none certnone", plain)) on = false;
     if (!on)
       return meaning == Meaning::verify ? "must be required, none, true or false" : "must be true or false";
     const bool verify = *on == (meaning == Meaning::verify);
@@ -178,7 +177,7 @@ class RedisReader {
     return std::nullopt;
   }
 
-  Fault keep_for_tls(const char* ours, std::string_view name, const std::string& value) {
+  ParseError keep_for_tls(const char* ours, std::string_view name, const std::string& value) {
     if (value.empty()) return std::nullopt;
     needs_tls_ = name;
     url_.parameters.emplace_back(ours, value);
@@ -186,18 +185,18 @@ class RedisReader {
   }
 
   // The value is a set such as Tls12|Tls13, or its number in .NET's SslProtocols. None leaves the choice to the system.
-  Fault take_tls_versions(std::string_view name, std::string versions) {
+  ParseError take_tls_versions(std::string_view name, std::string versions) {
     constexpr std::uint32_t kTls12 = 3072;
     const auto flags = parse_number(versions, UINT16_MAX);
     if (versions == "none" || flags == 0U) return std::nullopt;
     needs_tls_ = name;
     std::replace(versions.begin(), versions.end(), '|', ' ');
-    if (has_word(versions, "tls12") || (flags.value_or(0) & kTls12) == kTls12) return std::nullopt;
+    if (has_term(versions, "tls12") || (flags.value_or(0) & kTls12) == kTls12) return std::nullopt;
     return "must include Tls12, because TLS 1.2 cannot be disabled in this client; to require TLS 1.3, "
            "configure the server";
   }
 
-  Fault take_connect_timeout(std::string_view name, const std::string& value) {
+  ParseError take_connect_timeout(std::string_view name, const std::string& value) {
     const auto time = milliseconds_of(name, value);
     if (!time)
       return lower(name) == "connecttimeout"
@@ -230,13 +229,13 @@ bool is_free_text(const Parameter& parameter) {
   const std::string_view value = parameter.value;
   const bool may_end_with_node =
       value.find_first_of(":.!", value.find_first_of(" |")) != std::string_view::npos;
-  return has_word("name channelprefix configchannel tiebreaker", plain_name(parameter.name)) &&
+  return has_term("name channelprefix configchannel tiebreaker", plain_name(parameter.name)) &&
          value.find_first_of("=;\"'\t\r\n") == std::string_view::npos && !may_end_with_node;
 }
 
 // After a wrong separator, a value has the next node or parameter in it. If the value is ignored, the client would
 // silently use other nodes, another database, or no TLS. Returns the text that follows the parameter's name in the error.
-Fault swallows_more(const KnownParameter& known, const Parameter& parameter) {
+ParseError swallows_more(const KnownParameter& known, const Parameter& parameter) {
   const auto has = [&](std::string_view any) {
     return parameter.value.find_first_of(any) != std::string_view::npos;
   };
@@ -252,7 +251,7 @@ Fault swallows_more(const KnownParameter& known, const Parameter& parameter) {
   return std::nullopt;
 }
 
-Fault unknown_parameter(const Parameter& parameter, std::size_t number, bool follows_password) {
+ParseError unknown_parameter(const Parameter& parameter, std::size_t number, bool follows_password) {
   if (follows_password)
     return "unknown parameter after the password; if the password contains ',' or '&', use a URL and encode "
            "',' as %2C and '&' as %26";
@@ -265,8 +264,8 @@ Fault unknown_parameter(const Parameter& parameter, std::size_t number, bool fol
 
 }  // namespace
 
-Fault take_redis_parameters(const std::vector<Parameter>& parameters, Values values, bool has_database,
-                            NodeUrl& url) {
+ParseError take_redis_parameters(const std::vector<Parameter>& parameters, Values values, bool has_database,
+                                 NodeUrl& url) {
   RedisReader reader(url, values, has_database);
   for (std::size_t i = 0; i < parameters.size(); ++i) {
     const auto& [name, written] = parameters[i];
@@ -281,17 +280,17 @@ Fault take_redis_parameters(const std::vector<Parameter>& parameters, Values val
     const bool is_any_text = values == Values::plain ? is_free_text(parameters[i])
                                                      : known->meaning == Meaning::sentinel_user ||
                                                            known->meaning == Meaning::sentinel_password;
-    if (auto fault = is_any_text ? Fault() : swallows_more(*known, parameters[i]))
-      return start + ' ' + *fault;
+    if (auto error = is_any_text ? ParseError() : swallows_more(*known, parameters[i]))
+      return start + ' ' + *error;
     std::string value(written);
     if (values == Values::percent_encoded)
-      if (auto fault = decode(written, start, value)) return fault;
-    if (auto fault = reader.take(*known, name, value)) return start + ' ' + *fault;
+      if (auto error = decode(written, start, value)) return error;
+    if (auto error = reader.take(*known, name, value)) return start + ' ' + *error;
   }
   return reader.finish();
 }
 
-Fault parse_redis_query(std::string_view rest, NodeUrl& url) {
+ParseError parse_redis_query(std::string_view rest, NodeUrl& url) {
   const bool is_insecure = rest.ends_with(kInsecure) && url.transport != NodeUrl::Transport::sentinel;
   if (is_insecure) rest.remove_suffix(kInsecure.size());
   const auto query = std::min(rest.find('?'), rest.size());
@@ -299,7 +298,7 @@ Fault parse_redis_query(std::string_view rest, NodeUrl& url) {
     return "only a database number and parameters may follow the address, as in "
            "redis://host:6379/0?protocol=3";
   if (query > 1)
-    if (auto fault = parse_database_number(rest.substr(1, query - 1), url.database)) return fault;
+    if (auto error = parse_database_number(rest.substr(1, query - 1), url.database)) return error;
   std::vector<Parameter> parameters;
   if (query < rest.size())
     for (const auto part : split_at(rest.substr(query + 1), '&')) {
@@ -334,7 +333,7 @@ bool contains_parameter(std::string_view text) {
   return false;
 }
 
-Fault tls_mismatch(const NodeUrl& url, const TlsOptions& tls, const SettingNames& setting) {
+ParseError tls_mismatch(const NodeUrl& url, const TlsOptions& tls, const SettingNames& setting) {
   const auto differs = [](const std::string& name, const std::string& option) {
     return "the parameter '" + name + "' must match " + option + ", which applies to all nodes";
   };

@@ -26,11 +26,11 @@ enum class Values { plain, percent_encoded };
 
 // Applies parameters to `url`, which has the transport, TLS and login that the text before them gave it.
 // `has_database` says whether that text named a database. The error contains no value.
-Fault take_redis_parameters(const std::vector<Parameter>& parameters, Values values, bool has_database,
-                            NodeUrl& url);
+ParseError take_redis_parameters(const std::vector<Parameter>& parameters, Values values, bool has_database,
+                                 NodeUrl& url);
 
 // Reads the end of a URL of any Redis scheme: [/database][?parameters][#insecure]. Call it last.
-Fault parse_redis_query(std::string_view rest, NodeUrl& url);
+ParseError parse_redis_query(std::string_view rest, NodeUrl& url);
 
 // Whether a parameter of this name has a password for its value.
 bool names_password(std::string_view name);
@@ -40,7 +40,8 @@ bool is_redis_parameter(std::string_view name);
 bool contains_parameter(std::string_view text);
 
 // Returns what is wrong if the URL of a Redis node asks for other TLS settings than `tls`.
-Fault tls_mismatch(const NodeUrl& url, const TlsOptions& tls, const SettingNames& setting = setting_name);
+ParseError tls_mismatch(const NodeUrl& url, const TlsOptions& tls,
+                        const SettingNames& setting = setting_name);
 
 // Returns the time for connecting that the URL of a Redis node asks for, or 0.
 std::chrono::milliseconds connect_timeout_of(const NodeUrl& url);

@@ -1,5 +1,5 @@
 // The grammar is that of ConfigurationOptions.Parse(): commas separate the parts, a key ends at the first '=' and has
-// any case, blanks around keys and values do not count, and nothing can be escaped. This file is stricter where the
+// any case, spaces around keys and values do not count, and nothing can be escaped. This file is stricter where the
 // rest of a password, or another node, could be taken for a host or a value.
 #include "lock/config/redis_string.h"
 
@@ -9,7 +9,6 @@
 #include <utility>
 #include <vector>
 
-#include "lock/config/database_parameters.h"
 #include "lock/config/redis_parameters.h"
 #include "lock/config/text_file.h"
 
@@ -55,7 +54,7 @@ struct StringParts {
   }
 };
 
-Fault read_parts(std::string_view text, StringParts& parts) {
+ParseError read_parts(std::string_view text, StringParts& parts) {
   // The host may come from a variable that was not set.
   if (trimmed(text).starts_with(',')) return "a connection string must start with a host";
   for (auto part : split_at(text, ',')) {
@@ -86,14 +85,14 @@ Fault read_parts(std::string_view text, StringParts& parts) {
 }
 
 // Reads host and port with the rules of URLs. A port that is left out stays as it is in `out`.
-Fault read_host(std::string_view host, NodeUrl::Endpoint& out) {
+ParseError read_host(std::string_view host, NodeUrl::Endpoint& out) {
   if (host.find_first_of("; \t\r\n\"'%@") != std::string_view::npos)
     return "invalid character in the host part of the connection string; " + std::string(kSeveralStrings);
   return parse_endpoint(host, out);
 }
 
 // Sentinels and sockets are written as a URL, so that its parser checks them. A single host without a port gets port 0.
-Fault read_address(const StringParts& parts, std::string_view master, NodeUrl& url) {
+ParseError read_address(const StringParts& parts, std::string_view master, NodeUrl& url) {
   std::string text;
   if (!master.empty()) {
     // Messages show the name, so it must not include the next key and its value.
@@ -101,7 +100,7 @@ Fault read_address(const StringParts& parts, std::string_view master, NodeUrl& u
       return "the parameter 'serviceName' contains '=', ';' or a quote; separate parameters with commas";
     for (const auto host : parts.hosts) {
       NodeUrl::Endpoint ignored;
-      if (auto fault = read_host(host, ignored)) return fault;
+      if (auto error = read_host(host, ignored)) return error;
       (text += text.empty() ? "redis+sentinel://" : ",") += host;
     }
     text += '/' + encoded(master);
@@ -115,7 +114,7 @@ Fault read_address(const StringParts& parts, std::string_view master, NodeUrl& u
     text = "unix:///" + encoded(parts.hosts.front().substr(2));
   } else {
     NodeUrl::Endpoint endpoint;
-    if (auto fault = read_host(parts.hosts.front(), endpoint)) return fault;
+    if (auto error = read_host(parts.hosts.front(), endpoint)) return error;
     url.host = std::move(endpoint.host);
     url.port = endpoint.port;
     return std::nullopt;
@@ -182,11 +181,11 @@ bool is_redis_string(std::string_view text) {
          begins_with_key(text.substr(comma + 1));
 }
 
-Fault parse_redis_string(std::string_view text, NodeUrl& url) {
+ParseError parse_redis_string(std::string_view text, NodeUrl& url) {
   StringParts parts;
-  if (auto fault = read_parts(text, parts)) return fault;
+  if (auto error = read_parts(text, parts)) return error;
   const auto master = parts.take("servicename").value_or("");
-  if (auto fault = read_address(parts, master, url)) return fault;
+  if (auto error = read_address(parts, master, url)) return error;
   const auto sentinel_user = master.empty() ? std::nullopt : parts.take("sentineluser");
   // It stays among the parameters, so that no error names what follows it.
   const auto own = parts.find("sentinelpassword");
@@ -195,7 +194,7 @@ Fault parse_redis_string(std::string_view text, NodeUrl& url) {
   const auto defaults = parts.find("defaults");
   const std::string provider = defaults == parts.parameters.end() ? "" : lower(defaults->value);
   url.tls = parts.find("ssl") == parts.parameters.end() && has_tls_by_default(url, provider);
-  if (auto fault = take_redis_parameters(parts.parameters, Values::plain, false, url)) return fault;
+  if (auto error = take_redis_parameters(parts.parameters, Values::plain, false, url)) return error;
   if (!master.empty()) set_sentinel_login(sentinel_user, has_own ? own_password : url.password, url);
   if (url.port == 0) url.port = url.tls ? kPortWithTls : NodeUrl().port;
   return std::nullopt;
@@ -203,7 +202,7 @@ Fault parse_redis_string(std::string_view text, NodeUrl& url) {
 
 expected<std::string, std::string> url_of_redis_string(std::string_view text) {
   NodeUrl url;
-  if (auto fault = parse_redis_string(text, url)) return unexpected<std::string>(std::move(*fault));
+  if (auto error = parse_redis_string(text, url)) return unexpected<std::string>(std::move(*error));
   return written_url(url);
 }
 

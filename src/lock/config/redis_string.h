@@ -15,7 +15,7 @@ namespace redlock::options {
 inline constexpr std::string_view kSeveralStrings =
     "in a list of nodes, put each connection string in quotes or on a line of its own";
 
-// Whether the text has the form of such a string: a host, and behind some comma a key with '='. Hosts alone are no
+// Whether the text has the form of such a string: a host, and after some comma a key with '='. Hosts alone are no
 // connection string, since host1,host2 is a list of two nodes.
 bool is_redis_string(std::string_view text);
 
@@ -23,7 +23,7 @@ bool is_redis_string(std::string_view text);
 bool begins_with_key(std::string_view text);
 
 // Reads a text for which is_redis_string() is true. The error quotes no value.
-Fault parse_redis_string(std::string_view text, NodeUrl& url);
+ParseError parse_redis_string(std::string_view text, NodeUrl& url);
 
 // Returns the URL that means the same.
 expected<std::string, std::string> url_of_redis_string(std::string_view text);

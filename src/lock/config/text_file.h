@@ -9,9 +9,9 @@
 
 namespace redlock::options {
 
-inline constexpr std::string_view kBlanks = " \t\r\n";
+inline constexpr std::string_view kWhitespace = " \t\r\n";
 
-// Returns `text` without blanks and line ends at its ends.
+// Returns `text` without spaces and line ends at its ends.
 std::string_view trimmed(std::string_view text);
 
 bool is_utf8(std::string_view bytes);
@@ -20,8 +20,7 @@ bool is_utf8(std::string_view bytes);
 // Returns nothing if that fails.
 std::optional<std::string> without_mark(std::string_view bytes);
 
-// Returns the text of a file as UTF-8, with "\n" at the end of each line. The error says how to save the file. It
-// begins with "it", to follow the name of the file.
+// Returns the text of a file as UTF-8, with "\n" at the end of each line. The error says how to save the file.
 expected<std::string, std::string> decoded(std::string_view bytes);
 
 }  // namespace redlock::options

@@ -65,7 +65,7 @@ struct TimestampReader {
     if (found) rest.remove_prefix(1);
     return found;
   }
-  int number(std::string_view separator, int digits, int most) {
+  int number(std::string_view separator, int digits, int max) {
     skip(separator);
     int value = 0;
     for (int i = 0; i < digits; ++i) {
@@ -73,7 +73,7 @@ struct TimestampReader {
       valid = skip("0123456789") && valid;
       value = value * 10 + (digit - '0');
     }
-    valid = valid && value <= most;
+    valid = valid && value <= max;
     return value;
   }
 };
@@ -109,8 +109,8 @@ std::optional<WallTime> read_timestamp(std::string_view text) {
 
 std::optional<WallTime> token_expiry(std::string_view token) {
   const auto signed_at = read_timestamp(query_value(token, "X-Amz-Date"));
-  if (const auto ttl = leading_number(query_value(token, "X-Amz-Expires")); signed_at && ttl)
-    return unix_time(std::chrono::system_clock::to_time_t(*signed_at) + *ttl);
+  if (const auto lifetime = leading_number(query_value(token, "X-Amz-Expires")); signed_at && lifetime)
+    return unix_time(std::chrono::system_clock::to_time_t(*signed_at) + *lifetime);
   if (std::count(token.begin(), token.end(), '.') != 2) return std::nullopt;
   const auto seconds = expiry_claim(from_base64url(token.substr(token.find('.') + 1)));
   return seconds ? unix_time(*seconds) : std::nullopt;

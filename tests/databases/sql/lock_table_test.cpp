@@ -37,7 +37,7 @@ class ContestedRow final : public Connection {
   int writes_of(const core::Request& request) {
     LockTable table(Driver{.dialect = &dialect_});
     bool is_answered = false;
-    table.execute(*this, request, "lock:a", [&](const Answer& /*answer*/) { is_answered = true; });
+    table.execute(*this, request, "lock:a", [&](const LockReply& /*answer*/) { is_answered = true; });
     for (; !statements_.empty(); statements_.pop_front())
       statements_.front().second(outcome_of(statements_.front().first));
     EXPECT_TRUE(is_answered);
@@ -113,7 +113,7 @@ class HandedOverRow final : public Connection {
 
   // Returns the statements with which the new holder checks the hand-over, extends the lock and releases it.
   std::vector<std::string> statements_of_a_turn(core::Fencing fencing) {
-    const auto expect_granted = [](const Answer& answer) {
+    const auto expect_granted = [](const LockReply& answer) {
       EXPECT_EQ(answer.reply.kind, core::ReplyKind::granted);
     };
     LockTable table(Driver{.dialect = &dialect_});

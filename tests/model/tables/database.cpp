@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "databases/record/record_text.h"
+#include "databases/sql/database_node.h"
+#include "lock/net/link/components.h"
 #include "tests/support/verify/history.h"
 
 namespace redlock::sim {
@@ -169,13 +171,20 @@ std::unique_ptr<sql::Connection> open_wire(uv_loop_t* loop, const NodeUrl& /*url
   return std::make_unique<SimulatedConnection>(*wires.back());
 }
 
+template <const sql::Dialect& dialect>
+std::unique_ptr<net::NodeLink> make_node(net::HostContext& shared, const NodeUrl& url,
+                                         net::NodeLink::Events events) {
+  static const sql::Driver driver{.dialect = &dialect, .connect = open_wire};
+  return std::make_unique<sql::DatabaseNode>(shared, url, std::move(events), driver);
+}
+
 }  // namespace
 
 Database::Database() {
   static const sql::Dialect kCurrent = simulated_dialect(true);
   static const sql::Dialect kOlder = simulated_dialect(false);
-  sql::add_driver({.transport = kCurrentDriver, .dialect = &kCurrent, .connect = open_wire});
-  sql::add_driver({.transport = kOlderDriver, .dialect = &kOlder, .connect = open_wire});
+  net::add_component(kCurrentDriver, make_node<kCurrent>);
+  net::add_component(kOlderDriver, make_node<kOlder>);
   database = this;
 }
 

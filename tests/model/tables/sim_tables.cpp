@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "databases/sql/access/facts.h"
-#include "databases/sql/access/words.h"
+#include "databases/sql/access/fields.h"
 #include "tests/model/tables/worker.h"
 #include "tests/support/verify/fencing_order.h"
 #include "tests/support/verify/mutual_exclusion.h"

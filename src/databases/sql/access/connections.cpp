@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "databases/sql/access/provided_login.h"
-#include "lock/config/database_parameters.h"
+#include "databases/url/database_parameters.h"
 #include "lock/config/password_file.h"
 #include "lock/os/descriptors.h"
 

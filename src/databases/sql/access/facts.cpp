@@ -2,7 +2,7 @@
 
 #include <chrono>
 
-#include "databases/sql/access/words.h"
+#include "databases/sql/access/fields.h"
 #include "redlock/token.h"
 
 namespace redlock::sql {
@@ -59,6 +59,12 @@ std::optional<core::Verification> read_facts(const Row& row, const core::Instant
   return found;
 }
 
+std::optional<core::Verification> facts_of(const Outcome& outcome, const core::Instant& sent,
+                                           const core::Instant& received) {
+  if (outcome.end != Outcome::End::done || outcome.rows.empty()) return std::nullopt;
+  return read_facts(outcome.rows.front(), sent, received);
+}
+
 std::string mark_text(const core::Mark& mark) {
   return "1 " + text_of(mark.server) + ' ' + text_of(mark.history) + ' ' +
          std::to_string(mark.settings.nodes) + ' ' + std::to_string(mark.settings.max_ttl.count()) + ' ' +
@@ -66,19 +72,19 @@ std::string mark_text(const core::Mark& mark) {
 }
 
 std::optional<core::Mark> read_mark(std::string_view text) {
-  const auto found = split_words<6>(text);
+  const auto found = split_fields<6>(text);
   if (!found) return std::nullopt;
-  const auto& words = *found;
-  const auto server = Token::parse(words[1]);
-  const auto history = Token::parse(words[2]);
-  const auto nodes = read_number<std::uint8_t>(words[3]);
-  const auto max_ttl = read_number<std::int64_t>(words[4]);
-  if (words[0] != "1" || !server || !history || !nodes || !max_ttl || !core::Deployment::fits(words[5]))
+  const auto& fields = *found;
+  const auto server = Token::parse(fields[1]);
+  const auto history = Token::parse(fields[2]);
+  const auto nodes = read_number<std::uint8_t>(fields[3]);
+  const auto max_ttl = read_number<std::int64_t>(fields[4]);
+  if (fields[0] != "1" || !server || !history || !nodes || !max_ttl || !core::Deployment::fits(fields[5]))
     return std::nullopt;
   core::Mark mark;
   mark.server = {server->high, server->low};
   mark.history = {history->high, history->low};
-  mark.settings = {*nodes, core::Millis{*max_ttl}, core::Deployment(words[5])};
+  mark.settings = {*nodes, core::Millis{*max_ttl}, core::Deployment(fields[5])};
   return mark;
 }
 

@@ -19,6 +19,9 @@ inline constexpr std::size_t kFacts = 6;  // the number of columns
 // statement. Returns nothing if the row is not as the dialect promises.
 std::optional<core::Verification> read_facts(const Row& row, const core::Instant& sent,
                                              const core::Instant& received);
+// The same for the first row of a statement that was executed.
+std::optional<core::Verification> facts_of(const Outcome& outcome, const core::Instant& sent = {},
+                                           const core::Instant& received = {});
 
 // The guard's mark as one line of text: the version of this format, the server and its history as
 // hexadecimal numbers, and the deployment settings. For instance:

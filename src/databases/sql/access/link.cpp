@@ -86,8 +86,7 @@ void Link::read_facts() {
     // The tables are locked. The connect timeout limits the wait.
     if (outcome.end == End::conflict && outcome.cause == Cause::timed_out) return read_facts();
     if (outcome.end != End::done) return refuse(outcome);
-    const auto facts =
-        outcome.rows.empty() ? std::nullopt : sql::read_facts(outcome.rows.front(), sent, net::read_clocks());
+    const auto facts = facts_of(outcome, sent, net::read_clocks());
     if (!facts) return fail(Cause::protocol, "the server status query returned no valid result");
     if (const Row& row = outcome.rows.front(); row.size() > kFacts && row[kFacts])
       return fail(Cause::other, *row[kFacts]);

@@ -157,7 +157,7 @@ struct Dialect {
   // ---- the guard
   // $1 expected mark, $2 new mark. Changes the mark if it is as expected.
   Statement remark;
-  // $1 expected mark or NULL, $2 new mark, $3 TTL in ms. Sets the mark if it is as expected, and makes the node
+  // $1 expected mark or NULL, $2 new mark, $3 duration in ms. Sets the mark if it is as expected, and makes the node
   // settle at least that long from now.
   Statement settle;
   // $1 expected mark or NULL, $2 new mark. Sets the mark if it is as expected, and ends settling.
@@ -263,10 +263,8 @@ struct Driver {
   [[nodiscard]] bool has(Statement Dialect::*statement) const { return !(dialect->*statement).text.empty(); }
 };
 
-// Makes the driver known to the library. A component calls this when the program starts. Ignores a driver of
+// Makes the driver known to the library. A component calls this at startup. Ignores a driver of
 // another version: a URL of its kind is then refused.
 REDLOCK_API void add_driver(const Driver& driver);
-// Returns null if the program was not linked with this driver.
-const Driver* find_driver(NodeUrl::Transport transport);
 
 }  // namespace redlock::sql

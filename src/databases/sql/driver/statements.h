@@ -12,16 +12,16 @@ namespace redlock::sql {
 
 // A placeholder, which is a name in braces, and the SQL that it stands for in one dialect. That SQL may contain
 // placeholders that come later in the same list.
-struct Word {
+struct Placeholder {
   std::string_view name;
-  std::string_view meaning;
+  std::string_view replacement;
 };
-using Words = std::span<const Word>;
+using Placeholders = std::span<const Placeholder>;
 
-inline std::string expanded(std::string text, Words words) {
-  for (const auto& [name, meaning] : words)
-    for (auto at = text.find(name); at != std::string::npos; at = text.find(name, at + meaning.size()))
-      text.replace(at, name.size(), meaning);
+inline std::string expanded(std::string text, Placeholders placeholders) {
+  for (const auto& [name, replacement] : placeholders)
+    for (auto at = text.find(name); at != std::string::npos; at = text.find(name, at + replacement.size()))
+      text.replace(at, name.size(), replacement);
   return text;
 }
 
@@ -30,7 +30,7 @@ inline std::string same_source(int parameter) {
   return "({source} <> $" + std::to_string(parameter) + "{text}) IS NOT TRUE";
 }
 
-// The statements for a database that has a separate table for notes (PostgreSQL, SQLite). `words` must define:
+// The statements for a database that has a separate table for notes (PostgreSQL, SQLite). `placeholders` must define:
 //
 //   {bytes} {text} {bigint} {integer}   a cast of the preceding value, if the database needs one
 //   {us} {ms}                           the server's clock, in microseconds and in milliseconds since 1970
@@ -42,8 +42,10 @@ inline std::string same_source(int parameter) {
 //   {with lock}                         the FROM clause for {facts}, with the row of the key $1, or NULLs, as `l`
 //   {returned facts}                    the facts in a RETURNING clause
 //   {old row} {old note}                the condition that nobody has used this row or note for a day
-inline Dialect common_statements(Words words) {
-  const auto make = [words](const std::string& text) { return Statement{expanded(text, words)}; };
+inline Dialect common_statements(Placeholders placeholders) {
+  const auto make = [placeholders](const std::string& text) {
+    return Statement{expanded(text, placeholders)};
+  };
   const std::string if_ours = " WHERE name = $1{bytes} AND owner = $2{text} AND expires >= {ms}";
   const std::string row = "SELECT {facts}, l.version, l.owner, l.expires, l.fence, l.more";
   const std::string live_note = " FROM redlock_notes WHERE expires >= {ms} AND token = ";
@@ -93,18 +95,18 @@ inline Dialect common_statements(Words words) {
   return d;
 }
 
-// Adds the statements that change single lines of `more`. Besides the casts and {ms}, `words` must define:
+// Adds the statements that change single lines of `more`. Besides the casts and {ms}, `placeholders` must define:
 //
 //   {queue expiry}   the number in the line `queue`, as text
 //   {ahead}          the part of `more` before $2, or all of it
 //   {last arrival}   the arrival of the last waiter in {ahead}, as a number
 //
 // `guard` returns a further condition for each statement, given the number of its source parameter.
-inline void add_queue_statements(Dialect& d, Words words, std::string (*guard)(int)) {
+inline void add_queue_statements(Dialect& d, Placeholders placeholders, std::string (*guard)(int)) {
   const auto update = [&](const std::string& changes, const std::string& conditions, int source) {
     return Statement{expanded("UPDATE redlock_locks SET used = {ms}, " + changes +
                                   " WHERE name = $1{bytes} AND " + conditions + " AND " + guard(source),
-                              words)};
+                              placeholders)};
   };
   const std::string prolonged =
       "replace(more, concat('queue ', {queue expiry}), concat('queue ', greatest({queue expiry}, $4{text})))";

@@ -34,22 +34,22 @@ bool says(const Outcome& outcome, std::string_view number) {
 constexpr const char* kReadOnly =
     "the server is a replica or is read-only, so it cannot see the primary's locks";
 
-Answer read_only() {
+LockReply read_only() {
   return {{ReplyKind::failed, Cause::read_only}, kReadOnly};
 }
 
 // The server does not say who has the lock. The client needs some number to know that there is a holder.
-Answer held(std::string text = {}) {
+LockReply held(std::string text = {}) {
   core::Reply reply{ReplyKind::held, Cause::held};
   reply.holder = 1;
   return {reply, std::move(text)};
 }
 
-Answer missing() {
+LockReply missing() {
   return {{ReplyKind::missing, Cause::missing}};
 }
 
-Answer refused(std::string text) {
+LockReply refused(std::string text) {
   return {{ReplyKind::failed, Cause::other}, std::move(text)};
 }
 
@@ -59,7 +59,7 @@ SessionLocks::SessionLocks(net::HostContext& shared, const NodeUrl& url, const D
     : events_(std::move(events)),
       driver_(driver),
       dialect_(*driver.sessions),
-      most_(url.connections),
+      max_connections_(url.connections),
       table_(driver),
       connections_(shared, url, driver),
       answer_time_(std::max(kMinAnswerTime, connections_.timeout())),
@@ -106,7 +106,7 @@ void SessionLocks::close() {
 
 void SessionLocks::begin(Lock wanted, Answered done) {
   auto lock = std::make_unique<Lock>(std::move(wanted));
-  if (auto fault = connect(*lock)) return answer_later(done, refused(std::move(*fault)));
+  if (auto error = connect(*lock)) return answer_later(done, refused(std::move(*error)));
   lock->done = std::move(done);
   lock->until = net::read_clocks() + answer_time_;
   take(*locks_.emplace_back(std::move(lock)));
@@ -123,8 +123,8 @@ std::optional<std::string> SessionLocks::connect(Lock& lock) {
   }
   const auto others =
       std::count_if(locks_.begin(), locks_.end(), [&](const auto& other) { return other.get() != &lock; });
-  if (static_cast<std::size_t>(others) >= most_)
-    return "the limit on lock connections (" + std::to_string(most_) +
+  if (static_cast<std::size_t>(others) >= max_connections_)
+    return "the limit on lock connections (" + std::to_string(max_connections_) +
            ") has been reached; increase the 'connections' parameter in the node URL";
   lock.connection = std::make_unique<LockConnection>(connections_, dialect_);
   return lock.connection->open();
@@ -176,14 +176,14 @@ void SessionLocks::confirm(Lock& lock, Millis silence, std::function<void()> con
   lock.connection->limit_silence(silence, [this, &lock](const Outcome& outcome) {
     if (outcome.end != End::done) drop(lock, failure(outcome));
   });
-  lock.connection->execute(
-      dialect_.facts, {}, [this, &lock, confirmed = std::move(confirmed)](const Outcome& outcome) {
-        if (outcome.end != End::done) return drop(lock, failure(outcome));
-        const auto facts = outcome.rows.empty() ? std::nullopt : read_facts(outcome.rows.front(), {}, {});
-        if (facts && facts->reading.master) return confirmed();
-        if (lock.state == State::held) events_.lost(lock.key, lock.token, kReadOnly);
-        drop(lock, read_only());
-      });
+  lock.connection->execute(dialect_.facts, {},
+                           [this, &lock, confirmed = std::move(confirmed)](const Outcome& outcome) {
+                             if (outcome.end != End::done) return drop(lock, failure(outcome));
+                             const auto facts = facts_of(outcome);
+                             if (facts && facts->reading.master) return confirmed();
+                             if (lock.state == State::held) events_.lost(lock.key, lock.token, kReadOnly);
+                             drop(lock, read_only());
+                           });
 }
 
 // Raises the fencing counter in the lock's row, which clients with lock=table use as well. The session lock is held
@@ -193,7 +193,7 @@ void SessionLocks::count(Lock& lock, bool may_create) {
   if (lock.proposal == core::kNoFencing) return won(lock);
   const core::AcquireRequest raise{lock.token, kLongAgo, false, lock.proposal, lock.max_ttl};
   table_.execute(
-      lock.connection->connection(), raise, lock.key, [this, &lock, may_create](const Answer& answer) {
+      lock.connection->connection(), raise, lock.key, [this, &lock, may_create](const LockReply& answer) {
         if (answer.reply.kind == ReplyKind::granted) {
           lock.fencing = answer.reply.fencing;
           return won(lock);
@@ -250,16 +250,18 @@ void SessionLocks::raise(Lock& lock, const core::RaiseRequest& request, Answered
   lock.done = std::move(done);
   // A raised counter may be twice as far ahead of the clock as a proposal.
   const core::AcquireRequest counting{lock.token, kLongAgo, false, request.fencing, 2 * request.max_ttl};
-  table_.execute(lock.connection->connection(), counting, lock.key, [&lock, request](const Answer& answer) {
-    const bool is_raised = answer.reply.kind == ReplyKind::granted && answer.reply.fencing >= request.fencing;
-    if (is_raised) lock.fencing = std::max(lock.fencing, request.fencing);
-    core::Reply reply{ReplyKind::granted};
-    reply.fencing = lock.fencing;
-    if (const Answered answered = std::exchange(lock.done, nullptr))
-      answered(is_raised ? Answer{reply}
-                         : refused("could not increment the fencing counter" +
-                                   (answer.text.empty() ? "" : ": " + answer.text)));
-  });
+  table_.execute(lock.connection->connection(), counting, lock.key,
+                 [&lock, request](const LockReply& answer) {
+                   const bool is_raised =
+                       answer.reply.kind == ReplyKind::granted && answer.reply.fencing >= request.fencing;
+                   if (is_raised) lock.fencing = std::max(lock.fencing, request.fencing);
+                   core::Reply reply{ReplyKind::granted};
+                   reply.fencing = lock.fencing;
+                   if (const Answered answered = std::exchange(lock.done, nullptr))
+                     answered(is_raised ? LockReply{reply}
+                                        : refused("could not increment the fencing counter" +
+                                                  (answer.text.empty() ? "" : ": " + answer.text)));
+                 });
 }
 
 void SessionLocks::give(Lock& lock, Answered done) {
@@ -279,7 +281,7 @@ void SessionLocks::on_ended(Lock& lock, Cause cause, const std::string& text) {
   // The server had closed this idle connection before it was reused. Try again with another one.
   if (lock.state == State::taking && lock.reused) {
     lock.connection.reset();
-    if (auto fault = connect(lock)) return drop(lock, refused(std::move(*fault)));
+    if (auto error = connect(lock)) return drop(lock, refused(std::move(*error)));
     return take(lock);
   }
   if (lock.state == State::held) {
@@ -308,7 +310,7 @@ std::unique_ptr<SessionLocks::Lock> SessionLocks::extract(const Lock& lock) {
 }
 
 // Closes the lock's connection, which frees the lock. Answers its request, if there is one.
-void SessionLocks::drop(const Lock& lock, Answer answer) {
+void SessionLocks::drop(const Lock& lock, LockReply answer) {
   const Answered done = std::move(extract(lock)->done);
   if (done) done(std::move(answer));
 }
@@ -323,7 +325,7 @@ void SessionLocks::keep(const Lock& lock) {
   set_timer();
 }
 
-void SessionLocks::answer_later(const Answered& done, Answer answer) {
+void SessionLocks::answer_later(const Answered& done, LockReply answer) {
   events_.later([done, answer = std::move(answer)] { done(answer); });
 }
 

@@ -19,7 +19,7 @@
 #include <vector>
 
 #include "databases/sql/access/connections.h"
-#include "databases/sql/access/locks.h"
+#include "databases/sql/access/lock_reply.h"
 #include "databases/sql/driver/driver.h"
 #include "databases/sql/session/lock_connection.h"
 #include "databases/sql/table/lock_table.h"
@@ -92,17 +92,17 @@ class SessionLocks {
 
   Lock* find(const std::string& key, Token token);
   std::unique_ptr<Lock> extract(const Lock& lock);
-  void drop(const Lock& lock, Answer answer);
+  void drop(const Lock& lock, LockReply answer);
   void keep(const Lock& lock);
-  void answer_later(const Answered& done, Answer answer);
+  void answer_later(const Answered& done, LockReply answer);
   void set_timer();
   void on_timer();
 
   Events events_;
   const Driver& driver_;
   const SessionDialect& dialect_;
-  const std::size_t most_;  // the limit of connections
-  LockTable table_;         // has the fencing counters
+  const std::size_t max_connections_;
+  LockTable table_;  // has the fencing counters
   Connections connections_;
   const core::Millis answer_time_;  // how long a statement may take that does not wait for a lock
   net::WakeTimer timer_;

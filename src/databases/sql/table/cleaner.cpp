@@ -11,7 +11,7 @@ namespace {
 
 // A new connection costs the server more than a page of rows does. So a busy client lets the work add up for this long.
 constexpr core::Millis kCleanerPause{5000};
-constexpr core::Millis kMaxPage{15000};
+constexpr core::Millis kPageTimeout{15000};
 
 }  // namespace
 
@@ -35,10 +35,6 @@ void Cleaner::on_new_row() {
   if (!pauses_) begin();
 }
 
-void Cleaner::hurry() {
-  begin();
-}
-
 void Cleaner::on_timer() {
   pauses_ = false;
   if (!is_busy()) return begin();
@@ -57,12 +53,12 @@ void Cleaner::begin() {
   auto opened = link_.connections().open(std::move(events));
   if (!opened) return debt_.forgive();
   connection_ = std::move(*opened);
-  timer_.set(net::read_clocks() + kMaxPage);
+  timer_.set(net::read_clocks() + kPageTimeout);
 }
 
 void Cleaner::next_page() {
   if (!debt_.is_due()) return end();
-  timer_.set(net::read_clocks() + kMaxPage);
+  timer_.set(net::read_clocks() + kPageTimeout);
   const auto done = [this](Swept swept) {
     if (swept != Swept::page) debt_.forgive();
     next_page();

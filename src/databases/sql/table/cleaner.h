@@ -24,7 +24,7 @@ class Cleaner {
 
   void on_new_row();
   // Call this when the client ends: it starts the work that is due without waiting for the pause.
-  void hurry();
+  void hurry() { begin(); }
   [[nodiscard]] bool is_busy() const { return connection_ != nullptr; }
   void close();
 

@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-#include "databases/sql/access/words.h"
+#include "databases/sql/access/fields.h"
 #include "lock/core/base/hex.h"
 #include "redlock/token.h"
 
@@ -19,15 +19,15 @@ std::string hand_over_text(std::string_view key, const core::HandOverMessage& me
 }
 
 std::optional<HeardHandOver> read_hand_over_text(std::string_view text) {
-  const auto found = split_words<6>(text);
+  const auto found = split_fields<6>(text);
   if (!found) return std::nullopt;
-  const auto& words = *found;
-  const auto token = Token::parse(words[1]);
-  const auto heartbeat = read_number<std::uint32_t>(words[2]);
-  const auto fencing = read_number<core::Fencing>(words[3]);
-  const auto share = read_number<std::uint16_t>(words[4]);
-  auto key = core::unhex(words[5]);
-  if (words[0] != "1" || !token || !heartbeat || !fencing || !share || !key || key->empty())
+  const auto& fields = *found;
+  const auto token = Token::parse(fields[1]);
+  const auto heartbeat = read_number<std::uint32_t>(fields[2]);
+  const auto fencing = read_number<core::Fencing>(fields[3]);
+  const auto share = read_number<std::uint16_t>(fields[4]);
+  auto key = core::unhex(fields[5]);
+  if (fields[0] != "1" || !token || !heartbeat || !fencing || !share || !key || key->empty())
     return std::nullopt;
   return HeardHandOver{std::move(*key), {*token, core::Round{*heartbeat}, *fencing, core::Share{*share}}};
 }

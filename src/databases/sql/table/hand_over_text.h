@@ -17,7 +17,7 @@ struct HeardHandOver {
 
 // The channel on which this client gets its messages.
 std::string channel_of(core::Waiter waiter);
-// Letters, digits and blanks only, so it needs no escapes. The key is hexadecimal.
+// Letters, digits and spaces only, so it needs no escapes. The key is hexadecimal.
 std::string hand_over_text(std::string_view key, const core::HandOverMessage& message);
 std::optional<HeardHandOver> read_hand_over_text(std::string_view text);
 

@@ -28,7 +28,6 @@ void HandOvers::begin(bool listens) {
   if (subscribed_ || link_.connection() == nullptr) return;
   listens_ = listens;
   asks_ = !(listens && link_.connection()->hears_all());
-  if (!listens_ && !asks_) return;
   subscribed_ = true;
   events_.subscribed(true);
 }
@@ -44,7 +43,7 @@ void HandOvers::on_message(std::string_view payload) {
   const auto heard = read_hand_over_text(payload);
   if (!heard || link_.connection() == nullptr) return;
   locks_.read_hand_over(*link_.connection(), heard->key, heard->message,
-                        [this, heard = *heard](const Answer& found) {
+                        [this, heard = *heard](const LockReply& found) {
                           if (found.reply.kind != ReplyKind::granted || !found.facts) return;
                           inquiries_.end(heard.key, heard.message.token);
                           events_.found(heard.key, heard.message, found.facts->reading);
@@ -58,7 +57,7 @@ void HandOvers::on_request(const std::string& key, core::Request& request) {
   inquiries_.on_request(key, request, net::transport_clock());
 }
 
-void HandOvers::on_answer(const std::string& key, const core::Request& request, const Answer& answer,
+void HandOvers::on_answer(const std::string& key, const core::Request& request, const LockReply& answer,
                           bool repeated) {
   const auto* heartbeat = std::get_if<core::EnterRequest>(&request);
   if (heartbeat == nullptr) return;

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "databases/sql/access/link.h"
-#include "databases/sql/access/locks.h"
+#include "databases/sql/access/lock_reply.h"
 #include "databases/sql/table/inquiries.h"
 #include "databases/sql/table/lock_table.h"
 #include "lock/core/base/time.h"
@@ -37,7 +37,8 @@ class HandOvers {
   // Call this before a request of the client is executed. It may change the request.
   void on_request(const std::string& key, core::Request& request);
   // `repeated` is true if the request was a heartbeat from inquire(), and not one that the client sent.
-  void on_answer(const std::string& key, const core::Request& request, const Answer& answer, bool repeated);
+  void on_answer(const std::string& key, const core::Request& request, const LockReply& answer,
+                 bool repeated);
   [[nodiscard]] std::optional<core::Micros> deadline() const { return inquiries_.deadline(); }
   // Returns the keys and heartbeats that the node must send again now.
   std::vector<std::pair<std::string, core::EnterRequest>> inquire(core::Micros now) {

@@ -11,8 +11,8 @@ using core::Micros;
 // The pauses of the first client in the queue. It asks again after an eighth of the time that it has waited for the
 // same holder, so it notices a hand-over later by a sixteenth of that time on average.
 constexpr int kParts = 8;
-constexpr Micros kMin{5000};
-constexpr Micros kMax{100000};
+constexpr Micros kMinPause{5000};
+constexpr Micros kMaxPause{100000};
 // A client that waits for more locks than this asks for each of them less often.
 constexpr std::size_t kManyLocks = 8;
 constexpr Micros kAbandonedMargin{1500000};
@@ -52,9 +52,9 @@ void Inquiries::on_refusal(const std::string& key, const core::EnterRequest& hea
   waiting.holder = reply.holder;
   waiting.rank = reply.rank;
   const auto crowd = static_cast<int>(1 + waiting_.size() / kManyLocks);
-  const Micros pause = std::clamp((now - *waiting.moved) / kParts, kMin, kMax);
+  const Micros pause = std::clamp((now - *waiting.moved) / kParts, kMinPause, kMaxPause);
   // The queue may speed up at any time, but no hand-over is faster than a round trip.
-  const Micros max_step = std::max(kMax / 2, now - waiting.asked);
+  const Micros max_step = std::max(kMaxPause / 2, now - waiting.asked);
   const Micros step = std::max(pause, std::min(waiting.pace / 2, max_step));
   waiting.next = now + (pause + step * reply.rank) * crowd;
 }

@@ -3,7 +3,7 @@
 //
 // The client sends a heartbeat every second. In between, its latest heartbeat is sent again, which usually only reads
 // the lock's row. A hand-over should be noticed soon, but many waiting clients must not load the server. So:
-//   - The first in the queue asks most often, and each client behind it less. While the queue moves, a client asks again
+//   - The first in the queue asks most often, and each client after it less. While the queue moves, a client asks again
 //     when about half of those before it should have had their turn.
 //   - The pauses grow with the time since the queue last moved. Locks that are held for a short time are handed over
 //     quickly, and one that is held for long costs few requests.

@@ -71,7 +71,7 @@ bool has_lock(const record::LockRecord& record, const core::HandOverMessage& mes
 // One request, from the first statement to the answer.
 class LockTable::Call : public std::enable_shared_from_this<Call> {
  public:
-  Call(LockTable& table, Connection& connection, const core::Request& request, std::string key, Done done)
+  Call(LockTable& table, Connection& connection, const core::Request& request, std::string key, Answered done)
       : table_(table),
         connection_(connection),
         dialect_(table.dialect_),
@@ -129,7 +129,7 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
       return outcome.changed == 1 ? done_({{ReplyKind::granted}}) : read();
     if (outcome.rows.empty()) return read();
     const Row& row = outcome.rows.front();
-    Answer answer{{ReplyKind::granted}};
+    LockReply answer{{ReplyKind::granted}};
     answer.facts = read_facts(row, sent_, net::read_clocks());
     if (!answer.facts) return done_(strange());
     const auto* acquire = std::get_if<core::AcquireRequest>(&request_);
@@ -154,8 +154,7 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
   void read() { execute(dialect_.read, {Bytes{key_}}, &Call::on_read); }
 
   void on_read(const Outcome& outcome) {
-    if (outcome.rows.empty()) return done_(strange());
-    answer_.facts = read_facts(outcome.rows.front(), sent_, net::read_clocks());
+    answer_.facts = facts_of(outcome, sent_, net::read_clocks());
     if (!answer_.facts) return done_(strange());
     if (table_.server_ && answer_.facts->server != *table_.server_)
       return done_({{ReplyKind::failed, Cause::unverified}, {}, answer_.facts});
@@ -210,10 +209,10 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
     done_({{ReplyKind::failed, Cause::other}, "too many concurrent changes to this lock"});
   }
 
-  static Answer strange() {
+  static LockReply strange() {
     return {{ReplyKind::unknown, Cause::protocol}, "the query result does not include the server status"};
   }
-  static Answer wrong_row() {
+  static LockReply wrong_row() {
     return {{ReplyKind::failed, Cause::wrong_type},
             "the lock's row contains data that redlock did not write"};
   }
@@ -223,16 +222,16 @@ class LockTable::Call : public std::enable_shared_from_this<Call> {
   const Dialect& dialect_;
   core::Request request_;
   const std::string key_;
-  const Done done_;
+  const Answered done_;
   core::Instant sent_;  // when the latest statement was sent
   const core::Instant began_ = net::read_clocks();
   int tries_ = 0;
   bool only_waits_ = false;
-  Answer answer_;    // valid once the row is written
-  Snapshot result_;  // likewise
+  LockReply answer_;  // valid once the row is written
+  Snapshot result_;   // likewise
 };
 
-Answer failure(const Outcome& outcome) {
+LockReply failure(const Outcome& outcome) {
   if (outcome.end == End::unknown) return {{ReplyKind::unknown, Cause::disconnected}, outcome.text};
   const Cause cause = outcome.cause == Cause::none ? Cause::other : outcome.cause;
   return {{ReplyKind::failed, cause}, outcome.text};
@@ -250,7 +249,7 @@ void LockTable::remember(const std::string& key, Snapshot snapshot) {
 }
 
 void LockTable::execute(Connection& connection, const core::Request& request, const std::string& key,
-                        Done done) {
+                        Answered done) {
   const auto snapshot = snapshots_.extract(key);
   const auto* value = std::get_if<core::ValueRequest>(&request);
   if (value != nullptr) return execute_value(connection, driver_, *value, key, std::move(done));
@@ -259,12 +258,12 @@ void LockTable::execute(Connection& connection, const core::Request& request, co
 }
 
 void LockTable::read_hand_over(Connection& connection, const std::string& key,
-                               const core::HandOverMessage& message, Done done) {
+                               const core::HandOverMessage& message, Answered done) {
   const core::Instant sent = net::read_clocks();
   connection.execute(dialect_.read, {Bytes{key}}, [=, this, done = std::move(done)](const Outcome& outcome) {
-    if (outcome.end != End::done || outcome.rows.empty()) return done(failure(outcome));
-    Answer answer{{ReplyKind::held, Cause::held}};
-    answer.facts = read_facts(outcome.rows.front(), sent, net::read_clocks());
+    if (outcome.end != End::done) return done(failure(outcome));
+    LockReply answer{{ReplyKind::held, Cause::held}};
+    answer.facts = facts_of(outcome, sent, net::read_clocks());
     if (!answer.facts) return done(failure(outcome));
     const auto now = std::chrono::floor<core::Millis>(answer.facts->reading.node_time);
     auto row = read_row(outcome.rows.front(), now);
@@ -282,13 +281,13 @@ void LockTable::trim(Connection& connection, const std::string& key, const core:
       [this, &connection, key, ours](const Outcome& outcome) {
         if (outcome.end != End::done || outcome.rows.empty()) return;
         Row cells = outcome.rows.front();
-        const auto facts = cells.size() > kFacts + kColumnsBeside ? read_facts(cells, {}, {}) : std::nullopt;
+        const auto facts = cells.size() > kFacts + kNoteColumns ? read_facts(cells, {}, {}) : std::nullopt;
         if (!facts || facts->reading.mark.settings != ours) return;
         // No other library writes to this table, so every row but the agent's long locks is a lease.
         const auto value =
-            core::read_record(core::unhex(cells[cells.size() - kColumnsBeside].value_or("")).value_or(""));
+            core::read_record(core::unhex(cells[cells.size() - kNoteColumns].value_or("")).value_or(""));
         if (value && value->is_long()) return;
-        cells.resize(cells.size() - kColumnsBeside);
+        cells.resize(cells.size() - kNoteColumns);
         const core::Micros clock = facts->reading.node_time;
         auto row = read_row(cells, std::chrono::floor<core::Millis>(clock));
         if (!row || !row->version) return;

@@ -14,7 +14,7 @@
 #include <string>
 #include <unordered_map>
 
-#include "databases/sql/access/locks.h"
+#include "databases/sql/access/lock_reply.h"
 #include "databases/sql/driver/driver.h"
 #include "databases/sql/table/row.h"
 #include "lock/core/base/time.h"
@@ -24,19 +24,17 @@ namespace redlock::sql {
 
 class LockTable {
  public:
-  using Done = Answered;
-
   explicit LockTable(const Driver& driver) : driver_(driver), dialect_(*driver.dialect) {}
 
   // Call this for each new connection. If a row then comes from other tables, as during a restore, it is not written.
   void expect_server(core::ServerId server);
 
   // Calls `done` exactly once, never from inside the call. The connection must last until then.
-  void execute(Connection& connection, const core::Request& request, const std::string& key, Done done);
+  void execute(Connection& connection, const core::Request& request, const std::string& key, Answered done);
   // Checks a hand-over message. The answer is `granted` if the message's token has the lock.
   void read_hand_over(Connection& connection, const std::string& key, const core::HandOverMessage& message,
-                      Done done);
-  // Shortens the TTL of a lock to `longest` if it is longer.
+                      Answered done);
+  // Shortens the TTL of a lock to what `ours` allows if it is longer.
   void trim(Connection& connection, const std::string& key, const core::DeploymentSettings& ours);
 
  private:

@@ -9,13 +9,13 @@
 #include <utility>
 #include <vector>
 
-#include "databases/sql/access/words.h"
+#include "databases/sql/access/fields.h"
 #include "lock/core/base/hex.h"
 
 namespace redlock::sql {
 namespace {
 
-// This note has the last examined key of each of the two tables, in hexadecimal, with a blank between them.
+// This note has the last examined key of each of the two tables, in hexadecimal, with a space between them.
 constexpr const char* kPlaceNote = "clean1";
 constexpr std::chrono::milliseconds kPlaceTtl = std::chrono::days(30);
 
@@ -45,8 +45,8 @@ class Sweep : public std::enable_shared_from_this<Sweep> {
 
   void on_place(const Outcome& outcome) {
     const std::string text = outcome.rows.empty() ? "" : outcome.rows.front().at(0).value_or("");
-    if (const auto words = split_words<2>(text))
-      for (std::size_t i = 0; i < from_.size(); ++i) from_.at(i) = core::unhex(words->at(i)).value_or("");
+    if (const auto fields = split_fields<2>(text))
+      for (std::size_t i = 0; i < from_.size(); ++i) from_.at(i) = core::unhex(fields->at(i)).value_or("");
     read_page();
   }
 
@@ -88,7 +88,7 @@ class Sweep : public std::enable_shared_from_this<Sweep> {
 }  // namespace
 
 std::int64_t SweepDebt::take_page() {
-  const std::int64_t page = std::min(rows_ - rows_ % kMinPage, kLargestPage);
+  const std::int64_t page = std::min(rows_ - rows_ % kMinPage, kMaxPage);
   rows_ -= page;
   return page;
 }

@@ -14,7 +14,7 @@ namespace redlock::sql {
 // row is deleted about 1/n of a day after it has become old.
 class SweepDebt {
  public:
-  // A client that takes a single lock would never owe a whole page. So each client starts with a random part of a page.
+  // A client that takes a single lock would never reach a whole page. So each client starts with a random part of a page.
   explicit SweepDebt(std::uint64_t random) : rows_(static_cast<std::int64_t>(random % kMinPage)) {}
 
   void add_row() { rows_ += kRowsForEach; }
@@ -27,7 +27,7 @@ class SweepDebt {
  private:
   static constexpr std::int64_t kRowsForEach = 16;
   static constexpr std::int64_t kMinPage = 256;
-  static constexpr std::int64_t kLargestPage = 1024;
+  static constexpr std::int64_t kMaxPage = 1024;
 
   std::int64_t rows_;
 };

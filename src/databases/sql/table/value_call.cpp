@@ -103,7 +103,7 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
   }
 
   void on_overdue(const Outcome& outcome) {
-    Answer answer{{core::ReplyKind::granted}};
+    LockReply answer{{core::ReplyKind::granted}};
     for (const Row& row : outcome.rows) answer.text += row.at(0).value_or("") + '\n';
     done_(std::move(answer));
   }
@@ -127,27 +127,27 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
   void on_read(const Outcome& outcome) {
     Row cells = outcome.rows.empty() ? Row() : outcome.rows.front();
     answer_.facts =
-        cells.size() > kFacts + kColumnsBeside ? read_facts(cells, sent_, net::read_clocks()) : std::nullopt;
+        cells.size() > kFacts + kNoteColumns ? read_facts(cells, sent_, net::read_clocks()) : std::nullopt;
     if (!answer_.facts)
       return done_({{core::ReplyKind::unknown, Cause::protocol},
                     "the query result does not include the server status"});
-    const Row notes(cells.end() - kColumnsBeside, cells.end());
-    cells.resize(cells.size() - kColumnsBeside);
+    const Row notes(cells.end() - kNoteColumns, cells.end());
+    cells.resize(cells.size() - kNoteColumns);
     const core::Micros clock = answer_.facts->reading.node_time;
     auto row = read_row(cells, std::chrono::floor<core::Millis>(clock));
-    record::Beside beside{{},
-                          notes[1].has_value(),
-                          notes[2].value_or(""),
-                          answer_.facts->reading.settling,
-                          core::Millis{number(notes[3]).value_or(0)}};
-    if (notes[0]) beside.record = core::read_record(core::unhex(*notes[0]).value_or(""));
-    if (!row || beside.record.has_value() != notes[0].has_value())
+    record::ValueContext context{{},
+                                 notes[1].has_value(),
+                                 notes[2].value_or(""),
+                                 answer_.facts->reading.settling,
+                                 core::Millis{number(notes[3]).value_or(0)}};
+    if (notes[0]) context.record = core::read_record(core::unhex(*notes[0]).value_or(""));
+    if (!row || context.record.has_value() != notes[0].has_value())
       return done_({{core::ReplyKind::failed, Cause::wrong_type},
                     "the lock's rows contain data that redlock did not write"});
     was_long_ = row->record.key && row->record.key->expires - clock > stay();
     HandOverList messages;
     record::ValueResult result =
-        record::execute(row->record, beside, request_, clock,
+        record::execute(row->record, context, request_, clock,
                         [&](core::Waiter waiter, const core::HandOverMessage& message, bool /*with_check*/) {
                           messages.add(waiter, key_, message);
                           return true;
@@ -157,9 +157,9 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
     record_ttl_ = result.record_ttl;
     answer_.reply = result.reply;
     answer_.text = std::move(result.text);
-    if (result.stores_counter) return store_counter(beside.counter_ttl);
+    if (result.stores_counter) return store_counter(context.counter_ttl);
     if (!result.stores && !result.applied) return done_(answer_);
-    if (row->version) return write(*row, beside, result.applied, messages.json());
+    if (row->version) return write(*row, context, result.applied, messages.json());
     RowUpdate empty_row = plan_rewrite(driver_, key_, *row, {});
     execute(*empty_row.statement, std::move(empty_row.parameters), &ValueCall::on_inserted);
   }
@@ -173,14 +173,14 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
 
   void on_inserted(const Outcome& /*outcome*/) { again(); }
 
-  void write(const LockRow& row, const record::Beside& beside, bool applied, std::string messages) {
+  void write(const LockRow& row, const record::ValueContext& context, bool applied, std::string messages) {
     afterwards_.clear();
-    if (applied) plan_notes(beside.record.has_value());
+    if (applied) plan_notes(context.record.has_value());
     Parameters parameters{Bytes{key_}, *row.version};
     append_columns(row.record, parameters);
     parameters.emplace_back("value1:" + token_);
-    parameters.emplace_back(beside.record ? core::hex(core::record_text(*beside.record)) : "");
-    parameters.emplace_back(beside.record ? record_ttl_.count() : -stay().count());
+    parameters.emplace_back(context.record ? core::hex(core::record_text(*context.record)) : "");
+    parameters.emplace_back(context.record ? record_ttl_.count() : -stay().count());
     parameters.emplace_back(std::move(messages));
     parameters.emplace_back(row.source);
     execute(dialect_.write_value, std::move(parameters), &ValueCall::on_written);
@@ -236,7 +236,7 @@ class ValueCall : public std::enable_shared_from_this<ValueCall> {
   bool was_long_ = false;  // the key had a long lifetime before this request
   core::Millis record_ttl_{0};
   core::IndexPage page_;
-  Answer answer_;  // valid once the rows are written
+  LockReply answer_;  // valid once the rows are written
   std::vector<std::pair<const Statement*, Parameters>> afterwards_;
 };
 

@@ -5,14 +5,14 @@
 
 #include <string>
 
-#include "databases/sql/access/locks.h"
+#include "databases/sql/access/lock_reply.h"
 #include "databases/sql/driver/driver.h"
 #include "lock/core/messages/request.h"
 
 namespace redlock::sql {
 
 // Dialect::read_value returns this many columns after those of the lock's row. The first is the agent's record.
-inline constexpr std::size_t kColumnsBeside = 4;
+inline constexpr std::size_t kNoteColumns = 4;
 
 // Calls `done` exactly once, never from inside the call. The connection must last until then.
 void execute_value(Connection& connection, const Driver& driver, const core::ValueRequest& request,

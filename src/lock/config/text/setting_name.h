@@ -1,4 +1,4 @@
-// What messages call a setting. The library names the field, such as `tls.ca_file`; the program names its own option,
+// What messages call a setting. The library names the field, such as `tls.ca_file`; the CLI names its own option,
 // such as `--tls-ca`. The name is chosen when a message is built, so finished messages are never edited.
 #pragma once
 
@@ -17,7 +17,7 @@ inline std::string setting_name(std::string_view field) {
   return program_setting_name != nullptr ? program_setting_name(field) : std::string(field);
 }
 
-// Says that certificates are not verified. The program's option is the negation of the field.
+// Says that certificates are not verified. The CLI's option is the negation of the field.
 inline std::string no_verify_text(const SettingNames& name, const char* state = " is false") {
   return name("tls.verify") + (program_setting_name != nullptr ? " is set" : state);
 }

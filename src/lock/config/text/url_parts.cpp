@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <charconv>
 
@@ -13,13 +14,6 @@ namespace {
 
 constexpr std::size_t kMaxHostBytes = 253;  // the limit for a DNS name
 
-int hex_value(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return -1;
-}
-
 bool is_ipv6(const std::string& host) {
   in6_addr address{};
   // A link-local address may end with the name of an interface: fe80::1%eth0. inet_pton() would refuse that,
@@ -27,33 +21,33 @@ bool is_ipv6(const std::string& host) {
   return inet_pton(AF_INET6, host.substr(0, host.find('%')).c_str(), &address) == 1 && host.back() != '%';
 }
 
-Fault parse_host(std::string_view text, bool bracketed, std::string& host) {
-  if (auto fault = decode(text, "the host", host)) return fault;
+ParseError parse_host(std::string_view text, bool bracketed, std::string& host) {
+  if (auto error = decode(text, "the host", host)) return error;
   if (host.empty()) return "missing host";
   if (host.size() > kMaxHostBytes) return "the host name is longer than 253 bytes";
   const auto bad = [](char c) {
     return c <= ' ' || c > '~' || std::string_view("/@[]?#&=\\\"").find(c) != std::string_view::npos;
   };
   if (std::any_of(host.begin(), host.end(), bad)) return "invalid character in the host";
-  if (bracketed) return is_ipv6(host) ? Fault{} : "invalid IPv6 address in brackets";
+  if (bracketed) return is_ipv6(host) ? ParseError{} : "invalid IPv6 address in brackets";
   if (host.find(':') != std::string::npos) return "an IPv6 address must be in brackets, as in //[::1]";
   return std::nullopt;
 }
 
 }  // namespace
 
-Fault decode(std::string_view part, std::string_view what, std::string& out) {
+ParseError decode(std::string_view part, std::string_view what, std::string& out) {
   out.clear();
   for (std::size_t i = 0; i < part.size(); ++i) {
     if (part[i] != '%') {
       out += part[i];
       continue;
     }
-    const int high = i + 2 < part.size() ? hex_value(part[i + 1]) : -1;
-    const int low = i + 2 < part.size() ? hex_value(part[i + 2]) : -1;
-    if (high < 0 || low < 0)
+    unsigned char byte = 0;
+    const char* const digits = part.data() + i + 1;
+    if (i + 2 >= part.size() || std::from_chars(digits, digits + 2, byte, 16).ptr != digits + 2)
       return std::string(what) + ": % must be followed by two hexadecimal digits (encode a literal % as %25)";
-    out += static_cast<char>(high * 16 + low);
+    out += static_cast<char>(byte);
     i += 2;
   }
   return std::nullopt;
@@ -82,6 +76,12 @@ std::string lower(std::string_view text) {
   return out;
 }
 
+std::string plain_name(std::string_view name) {
+  std::string plain = lower(name);
+  std::erase_if(plain, [](char c) { return c == '-' || c == '_' || c == ' '; });
+  return plain;
+}
+
 std::vector<std::string_view> split_at(std::string_view text, char separator) {
   std::vector<std::string_view> parts;
   for (auto end = text.find(separator); end != std::string_view::npos; end = text.find(separator)) {
@@ -92,23 +92,23 @@ std::vector<std::string_view> split_at(std::string_view text, char separator) {
   return parts;
 }
 
-bool has_word(std::string_view words, std::string_view word) {
-  if (word.find(' ') != std::string_view::npos) return false;
-  for (auto at = words.find(word); at != std::string_view::npos; at = words.find(word, at + 1)) {
-    const auto end = at + word.size();
-    if ((at == 0 || words[at - 1] == ' ') && (end == words.size() || words[end] == ' ')) return true;
+bool has_term(std::string_view terms, std::string_view term) {
+  if (term.find(' ') != std::string_view::npos) return false;
+  for (auto at = terms.find(term); at != std::string_view::npos; at = terms.find(term, at + 1)) {
+    const auto end = at + term.size();
+    if ((at == 0 || terms[at - 1] == ' ') && (end == terms.size() || terms[end] == ' ')) return true;
   }
   return false;
 }
 
 std::optional<bool> truth_of(const std::string& plain) {
-  if (has_word("true 1 on yes", plain)) return true;
-  return has_word("false 0 off no", plain) ? std::optional(false) : std::nullopt;
+  if (has_term("true 1 on yes", plain)) return true;
+  return has_term("false 0 off no", plain) ? std::optional(false) : std::nullopt;
 }
 
-Fault parse_login(std::string_view login, NodeUrl& url) {
+ParseError parse_login(std::string_view login, NodeUrl& url) {
   const auto colon = login.find(':');
-  if (auto fault = decode(login.substr(0, colon), "the user", url.user)) return fault;
+  if (auto error = decode(login.substr(0, colon), "the user", url.user)) return error;
   if (colon == std::string_view::npos) {
     if (url.user.empty()) return "missing credentials before the @";
     return std::nullopt;
@@ -119,24 +119,27 @@ Fault parse_login(std::string_view login, NodeUrl& url) {
   return decode(login.substr(colon + 1), "the password", url.password);
 }
 
-Fault take_login(std::string_view& authority, NodeUrl& url) {
-  const auto at = authority.find('@');
+ParseError take_authority(std::string_view& text, std::string_view& hosts, NodeUrl& url,
+                          const char* misplaced_at) {
+  hosts = take_segment(text);
+  if (text.find('@') != std::string_view::npos) return misplaced_at;
+  const auto at = hosts.find('@');
   if (at == std::string_view::npos) return std::nullopt;
-  if (auto fault = parse_login(authority.substr(0, at), url)) return fault;
-  authority.remove_prefix(at + 1);
-  if (authority.find('@') != std::string_view::npos)
+  if (auto error = parse_login(hosts.substr(0, at), url)) return error;
+  hosts.remove_prefix(at + 1);
+  if (hosts.find('@') != std::string_view::npos)
     return "more than one @; if the user name or password contains an @, encode it as %40";
   return std::nullopt;
 }
 
-Fault parse_port(std::string_view digits, std::uint16_t& out) {
+ParseError parse_port(std::string_view digits, std::uint16_t& out) {
   const auto port = parse_number(digits, 65535);
   if (!port || *port == 0) return "the port must be a number from 1 to 65535";
   out = static_cast<std::uint16_t>(*port);
   return std::nullopt;
 }
 
-Fault parse_endpoint(std::string_view endpoint, NodeUrl::Endpoint& out) {
+ParseError parse_endpoint(std::string_view endpoint, NodeUrl::Endpoint& out) {
   std::string_view host = endpoint;
   std::string_view rest;
   const bool bracketed = endpoint.starts_with('[');
@@ -152,9 +155,19 @@ Fault parse_endpoint(std::string_view endpoint, NodeUrl::Endpoint& out) {
     host = endpoint.substr(0, colon);
     rest = endpoint.substr(colon);
   }
-  if (auto fault = parse_host(host, bracketed, out.host)) return fault;
+  if (auto error = parse_host(host, bracketed, out.host)) return error;
   if (rest.empty()) return std::nullopt;
   return parse_port(rest.substr(1), out.port);
+}
+
+std::string canonical_address(const NodeUrl::Endpoint& endpoint) {
+  auto host = lower(endpoint.host);
+  in6_addr address{};
+  if (inet_pton(AF_INET6, host.c_str(), &address) == 1) {
+    std::array<char, INET6_ADDRSTRLEN> text{};
+    host = inet_ntop(AF_INET6, &address, text.data(), text.size());
+  }
+  return host + ":" + std::to_string(endpoint.port);
 }
 
 bool is_host_and_port(std::string_view text) {
@@ -163,9 +176,10 @@ bool is_host_and_port(std::string_view text) {
          text.find_first_of("/@?#,;='\"") == std::string_view::npos && !lower(text).starts_with("sqlite:");
 }
 
-std::string_view after_authority(std::string_view text) {
-  const auto end = text.find_first_of("/?#");
-  return end == std::string_view::npos ? std::string_view{} : text.substr(end);
+std::string_view take_segment(std::string_view& text) {
+  const auto segment = text.substr(0, text.find_first_of("/?#"));
+  text.remove_prefix(segment.size());
+  return segment;
 }
 
 }  // namespace redlock::options

@@ -36,7 +36,7 @@ Character printable_character(std::string_view text) {
   return overlong || surrogate || control || code > 0x10ffff ? Character{} : Character{length, code};
 }
 
-// Characters of Unicode that a reader cannot see or takes for a blank: spaces, joiners, direction marks and
+// Characters of Unicode that a reader cannot see or takes for a space: spaces, joiners, direction marks and
 // fillers.
 constexpr std::array<std::pair<std::uint32_t, std::uint32_t>, 19> kInvisible{{
     {0x00a0, 0x00a0}, {0x00ad, 0x00ad}, {0x034f, 0x034f}, {0x061c, 0x061c},   {0x115f, 0x1160},

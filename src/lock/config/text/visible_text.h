@@ -12,7 +12,7 @@ namespace redlock::options {
 // nothing if all of `text` is printable.
 std::optional<std::size_t> first_unprintable(std::string_view text);
 
-// Makes `text` safe to show in a message. An invisible character, or a blank other than the ordinary one,
+// Makes `text` safe to show in a message. An invisible character, or a space other than the ordinary one,
 // becomes its number, such as <U+00A0>. A byte that is not printable UTF-8 becomes \xNN.
 std::string visible(std::string_view text);
 

@@ -38,8 +38,8 @@ class ServerValues : public QueueFixture {
 
   record::ValueResult in_model(const Ask& request) {
     const Token owner = lock_.key ? lock_.key->owner : Token{};
-    record::Beside beside{records_[request.token == Token{} ? owner : request.token],
-                          records_[owner].has_value(), "note", settling_};
+    record::ValueContext beside{records_[request.token == Token{} ? owner : request.token],
+                                records_[owner].has_value(), "note", settling_};
     auto result = record::execute(lock_, beside, request, core::Micros{clock()});
     if (result.stores) records_[request.token] = beside.record;
     return result;
@@ -100,7 +100,7 @@ TEST_F(ServerValues, AnswerAsTheModelDoes) {
 
 TEST_F(ServerValues, CounterMarkerRefusesOnlyAcquisitions) {
   const std::string marker = "redlock:value1:counter:" + key_;
-  record::Beside beside;
+  record::ValueContext beside;
   const auto mark = [&](core::Millis ttl, bool shortens) {
     const Ask request{
         .step = Ask::Step::mark_counter, .shortens = shortens, .ttl = ttl, .max_ttl = kQueueMaxTtl};

@@ -134,7 +134,7 @@ record::ValueResult RedisModel::execute_value(core::Micros truth, const core::Va
   std::erase_if(data.values, [at](const auto& value) { return at > value.second.expires; });
   record::LockRecord lock = take(key);
   const Token owner = lock.key ? lock.key->owner : Token{};
-  record::Beside beside{.owner_has_record = data.values.contains(owner), .settling = settling(truth)};
+  record::ValueContext beside{.owner_has_record = data.values.contains(owner), .settling = settling(truth)};
   if (const auto found = data.values.find(request.token == Token{} ? owner : request.token);
       found != data.values.end())
     beside.record = found->second.record;
