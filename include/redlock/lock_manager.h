@@ -37,8 +37,9 @@
 namespace redlock {
 
 namespace detail {
+struct LockMode;
 class ManagerCore;
-}
+}  // namespace detail
 
 class REDLOCK_API LockManager {
  public:
@@ -132,21 +133,15 @@ class REDLOCK_API LockManager {
   friend class Mutex;
   friend class Semaphore;
   friend class SharedMutex;
-  // What acquire_from() acquires. By default that is the lock for one holder alone, with a new token.
-  struct Wanted {
-    std::optional<Detached> adopted{};
-    bool shared = false;
-    std::optional<int> permits{};
-    bool patient = false;  // the time in which another client has the lock does not count for options.wait
-  };
-  static expected<Lease, Error> acquire_from(std::shared_ptr<detail::ManagerCore> core, std::string_view name,
-                                             AcquireOptions options, Wanted wanted);
-  expected<void, Error> start_acquire(std::string_view name, AcquireOptions options, const Wanted& wanted,
-                                      AcquireCallback done);
-  // Returns a function for SharedMutex and Semaphore. Each call of it tries to acquire the lock. Its two
-  // arguments are used as options.wait and wanted.patient.
+  static expected<Lease, Error> acquire_from(const std::shared_ptr<detail::ManagerCore>& core,
+                                             std::string_view name, AcquireOptions&& options,
+                                             const detail::LockMode& mode);
+  expected<void, Error> start_acquire(std::string_view name, AcquireOptions&& options,
+                                      const detail::LockMode& mode, AcquireCallback done);
+  // Returns a function for Mutex, SharedMutex and Semaphore. Each call of it tries to acquire the lock. Its two
+  // arguments are used as options.wait and mode.patient.
   [[nodiscard]] std::function<expected<Lease, Error>(std::chrono::milliseconds, bool)> acquirer(
-      std::string name, AcquireOptions options, Wanted wanted) const;
+      std::string name, AcquireOptions options, const detail::LockMode& mode) const;
   explicit LockManager(std::shared_ptr<detail::ManagerCore> core);
   std::shared_ptr<detail::ManagerCore> core_;
 };

@@ -39,6 +39,10 @@
 #include "redlock/result.h"
 #include "redlock/token.h"
 
+namespace redlock::detail {
+struct LockMode;
+}
+
 namespace redlock::testing {
 
 namespace detail {
@@ -163,11 +167,8 @@ class REDLOCK_API LockManager {
 
  private:
   void finish() noexcept;
-  std::optional<Error> refuse(std::string_view name, const AcquireOptions& options) const;
-  [[nodiscard]] std::shared_ptr<detail::Held> new_lease(const std::string& name,
-                                                        const AcquireOptions& options) const;
-  expected<Lease, Error> acquire_as(std::string_view name, AcquireOptions options, bool shared,
-                                    std::optional<int> permits);
+  expected<Lease, Error> acquire_as(const std::vector<std::string>& names, AcquireOptions&& options,
+                                    const redlock::detail::LockMode& mode);
 
   std::shared_ptr<detail::Model> model_;
   // Identifies this manager, since the World also has calls and leases of other managers.

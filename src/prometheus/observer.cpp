@@ -2,7 +2,7 @@
 #include <chrono>
 #include <utility>
 
-#include "prometheus/shared_metrics.h"
+#include "prometheus/prometheus.h"
 #include "redlock/name.h"
 #include "redlock/prometheus.h"
 

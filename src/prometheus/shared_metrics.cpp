@@ -1,4 +1,4 @@
-#include "prometheus/shared_metrics.h"
+#include "prometheus/prometheus.h"
 
 #include <algorithm>
 #include <chrono>

@@ -1,7 +1,7 @@
 // The keys that the simulated nodes of model.h store, and whether these leave room for a call to get its lock.
 #include <algorithm>
 
-#include "testing/model.h"
+#include "testing/testing.h"
 
 namespace redlock::testing::detail {
 

@@ -1,6 +1,6 @@
 // The simulated nodes of the lock manager for unit tests. Public functions lock the mutex. Private functions expect
 // that it is locked.
-#include "testing/model.h"
+#include "testing/testing.h"
 
 #include <algorithm>
 #include <set>

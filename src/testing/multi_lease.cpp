@@ -3,10 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "lock/core/api/adapt_options.h"
-#include "lock/core/api/lock_names.h"
+#include "lock/core/api/lock_request.h"
 #include "redlock/testing.h"
-#include "testing/model.h"
+#include "testing/testing.h"
 
 namespace redlock::testing {
 
@@ -62,22 +61,11 @@ std::vector<Detached> MultiLease::detach() {
 
 expected<MultiLease, Error> LockManager::acquire_all(const std::vector<std::string>& names,
                                                      AcquireOptions options) {
-  const auto distinct = core::distinct_names(names);
-  if (!distinct) return unexpected<Error>(distinct.error());
-  core::adapt_options(options, options_);
-  if (auto why = refuse(distinct->front().str(), options)) return unexpected<Error>(std::move(*why));
-  const auto first = new_lease(distinct->front().str(), options);
-  for (std::size_t i = 1; i < distinct->size(); ++i) {
-    const auto other = new_lease((*distinct)[i].str(), options);
-    other->lost = first->lost;
-    other->first = first;
-    first->others.push_back(other);
-  }
-  const auto model = model_;  // the manager may be destroyed while this call waits
-  auto granted = model->acquire(first, options_.max_waiters_per_name);
-  if (!granted) return unexpected<Error>(std::move(granted.error()));
+  auto lease = acquire_as(names, std::move(options), {});
+  if (!lease) return unexpected<Error>(std::move(lease.error()));
+  const detail::HeldPtr first = lease->held_;
   MultiLease all;
-  all.leases_.push_back(Lease(first));
+  all.leases_.push_back(std::move(*lease));
   for (const auto& other : first->others) all.leases_.push_back(Lease(other));
   for (const Lease& lease : all.leases_) {
     all.names_.push_back(lease.name());

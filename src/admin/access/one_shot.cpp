@@ -29,9 +29,9 @@ expected<OneShot, Error> OneShot::open(const ClientOptions& options, bool read_o
   ClientOptions patient = options;
   patient.min_node_timeout = std::max(options.min_node_timeout, kMinNodeTimeout);
   auto engine = net::Engine::create(
-      patient, read_only ? net::Engine::Purpose::looking : net::Engine::Purpose::administration);
+      patient, read_only ? net::Engine::Purpose::reading : net::Engine::Purpose::administration);
   if (!engine) return unexpected<Error>(std::move(engine.error()));
-  (*engine)->start();
+  (*engine)->host().start();
   return OneShot(std::move(*engine), options);
 }
 
@@ -51,7 +51,7 @@ OneShot::OneShot(OneShot&&) noexcept = default;
 OneShot::~OneShot() = default;
 
 void OneShot::drain() {
-  engine_->drain({}, kDrainLimit);
+  engine_->host().drain({}, kDrainLimit);
   engine_->finish();
 }
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "lock/core/base/time.h"
-#include "lock/net/engine.h"
+#include "lock/lock.h"
 #include "redlock/error.h"
 #include "redlock/options.h"
 #include "redlock/result.h"
@@ -67,7 +67,7 @@ class OneShot {
     engine_->run_until([] { return false; }, time);
   }
   // Ends the client. Before that, waits up to 200 ms for silent nodes, so that requests on their way are not
-  // lost. Do not use node(), engine().host() and engine().client() afterwards.
+  // lost. Do not use node(), engine().host() and engine().host().client() afterwards.
   void drain();
 
  private:

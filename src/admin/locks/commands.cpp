@@ -44,7 +44,7 @@ expected<Extension, Error> extend(const ClientOptions& options, const LockName& 
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   await_logins(*shot, options);
   std::optional<expected<Extension, Error>> result;
-  shot->engine().client().extend_by_token(
+  shot->engine().host().client().extend_by_token(
       name, token, ttl, [&](const expected<core::Instant, Error>& until, std::vector<NodeReport> nodes) {
         if (until) {
           const auto left = core::remaining(*until, shot->engine().host().now());
@@ -66,9 +66,10 @@ expected<Release, Error> release(const ClientOptions& options, const LockName& n
   if (!shot) return unexpected<Error>(std::move(shot.error()));
   await_logins(*shot, options);
   std::optional<Release> result;
-  shot->engine().client().release_by_token(name, token, [&](Released what, std::vector<NodeReport> nodes) {
-    result = Release{what, std::move(nodes)};
-  });
+  shot->engine().host().client().release_by_token(name, token,
+                                                  [&](Released what, std::vector<NodeReport> nodes) {
+                                                    result = Release{what, std::move(nodes)};
+                                                  });
   shot->run_until([&] { return result.has_value(); });
   shot->drain();
   if (result->result == Released::unknown) return unexpected<Error>(unanswered(std::move(result->nodes)));

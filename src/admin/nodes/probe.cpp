@@ -41,7 +41,7 @@ class NodeWatch {
         ours_(ours),
         repairs_(call.stay, options.max_ttl),
         shot_(std::move(shot)) {
-    shot_.engine().client().set_guard_hooks(
+    shot_.engine().host().client().set_guard_hooks(
         {[this](core::Node to, core::ServerId server) {
            const bool allowed = addresses_.has(to) && approved_ == server;
            wrote_ = wrote_ || allowed;
@@ -206,7 +206,7 @@ class NodeWatch {
   // Lets the guard verify the node now. If it writes a mark then, waits until it has verified that, too.
   void ask_guard() {
     latest_.reset();
-    addresses_.each([this](core::Node address) { shot_.engine().host().verify(address); });
+    addresses_.each([this](core::Node address) { shot_.engine().host().link(address).verify(); });
     shot_.engine().run_until([this] { return latest_.has_value(); }, kMaxVerification);
     if (!wrote_) return;
     shot_.engine().run_until(

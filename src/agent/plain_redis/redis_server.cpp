@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "lock/net/configure.h"
-#include "lock/net/hosted_client.h"
+#include "lock/net/uv_host.h"
 #include "lock/redis/codec.h"
 #include "lock/redis/info.h"
 
@@ -30,7 +30,7 @@ auto configure(ClientOptions options) {
 
 struct RedisServer::Impl {
   Impl(uv_loop_t* loop, net::Configuration configuration)
-      : label(configuration.client.node_labels.front()), hosted(loop, std::move(configuration)) {}
+      : label(configuration.client.node_labels.front()), host(loop, std::move(configuration)) {}
 
   // Each error begins with the server's address, so that it is not mistaken for an error of a lock node.
   [[nodiscard]] expected<std::vector<Answer>, std::string> read(net::RawAnswer raw) const {
@@ -46,7 +46,7 @@ struct RedisServer::Impl {
   }
 
   std::string label;
-  net::HostedClient hosted;
+  net::UvHost host;
 };
 
 expected<std::unique_ptr<RedisServer>, Error> RedisServer::connect(uv_loop_t* loop,
@@ -54,7 +54,7 @@ expected<std::unique_ptr<RedisServer>, Error> RedisServer::connect(uv_loop_t* lo
   auto configuration = configure(options);
   if (!configuration) return unexpected<Error>(std::move(configuration.error()));
   auto impl = std::make_unique<Impl>(loop, std::move(*configuration));
-  impl->hosted.host().start();
+  impl->host.start();
   return std::unique_ptr<RedisServer>(new RedisServer(std::move(impl)));
 }
 
@@ -66,13 +66,13 @@ void RedisServer::ask(const std::vector<Command>& commands, std::chrono::millise
   std::string bytes;
   for (const Command& command : commands)
     redis::append_command(bytes, std::vector<std::string_view>(command.begin(), command.end()));
-  impl_->hosted.host().raw(
+  impl_->host.raw(
       core::node_at(0), bytes, static_cast<int>(commands.size()), timeout,
       [this, answered = std::move(answered)](net::RawAnswer raw) { answered(impl_->read(std::move(raw))); });
 }
 
 void RedisServer::close() {
-  impl_->hosted.close();
+  impl_->host.close();
 }
 
 bool is_cluster_member(const ClientOptions& options) {
@@ -81,16 +81,16 @@ bool is_cluster_member(const ClientOptions& options) {
   if (!configuration || uv_loop_init(&loop) != 0) return false;
   configuration->host.allows_cluster_members = true;
   const auto timeout = configuration->host.connect_timeout;
-  net::HostedClient hosted(&loop, std::move(*configuration));
-  hosted.host().start();
+  net::UvHost host(&loop, std::move(*configuration));
+  host.start();
   std::string command;
   redis::append_command(command, {"INFO", "server"});
   std::optional<bool> is_member;
-  hosted.host().raw(core::node_at(0), command, 1, timeout, [&is_member](const net::RawAnswer& info) {
+  host.raw(core::node_at(0), command, 1, timeout, [&is_member](const net::RawAnswer& info) {
     is_member = info.cause == Cause::none && redis::server_mode(info.values.front().text) == "cluster";
   });
   while (!is_member) uv_run(&loop, UV_RUN_ONCE);
-  hosted.close();
+  host.close();
   uv_run(&loop, UV_RUN_DEFAULT);
   uv_loop_close(&loop);
   return *is_member;

@@ -5,8 +5,7 @@
 #include <optional>
 #include <utility>
 
-#include "lock/core/api/lock_names.h"
-#include "lock/core/base/sharing.h"
+#include "lock/core/api/lock_request.h"
 #include "lock/core/messages/holder_note.h"
 
 namespace redlock::agent {

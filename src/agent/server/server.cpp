@@ -142,8 +142,8 @@ Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOption
     : loop_(loop),
       most_clients_(options.most_clients),
       journal_(statistics, client.log),
-      client_(loop, std::move(configuration)),
-      keeper_(client_.client(), noted_value,
+      host_(loop, std::move(configuration)),
+      keeper_(host_.client(), noted_value,
               [this](const std::string& name, Token token, std::string_view why) {
                 journal_.on_lost(name, why, Journal::Clock::now());
                 if (!keeper_.locks.losses().lose(name)) report_loss(name, token.to_string());
@@ -162,30 +162,30 @@ Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOption
   operations_.signalled = [this](const std::string& name) { channels_.signal(name); };
   // The channel is among those that the documented users may use. Deployments with other prefixes have other ones.
   keeper_.nodes.all().each([&](core::Node node) {
-    client_.host().link(node).listen("redlock:line:agents:" + core::hex(client.prefix),
-                                     [this](std::string_view notice) { channels_.on_notice(notice); });
+    host_.link(node).listen("redlock:line:agents:" + core::hex(client.prefix),
+                            [this](std::string_view notice) { channels_.on_notice(notice); });
   });
-  if (options.on_readiness) readiness_.emplace(loop, client_.host(), client, options.on_readiness);
+  if (options.on_readiness) readiness_.emplace(loop, host_, client, options.on_readiness);
   const auto on_verdict = [this, log_settling = settling_logger(client)](core::Node node,
                                                                          const core::Verification& found,
                                                                          core::NodeVerdict verdict) mutable {
     log_settling(node, verdict);
     if (readiness_) readiness_->on_verdict(node, found, verdict.cause);
   };
-  client_.client().set_guard_hooks({.on_verdict = on_verdict});
+  host_.client().set_guard_hooks({.on_verdict = on_verdict});
   shared_.password = options.password;
   uv_prepare_init(loop, &iteration_end_);
   uv_idle_init(loop, &no_sleep_);
   iteration_end_.data = this;
   uv_prepare_start(&iteration_end_,
                    [](uv_prepare_t* handle) { static_cast<Server*>(handle->data)->end_iteration(); });
-  client_.host().start();
+  host_.start();
 }
 
 Channels::Events Server::channel_events() {
   Channels::Events events;
   events.announce = [this](std::string_view notice) {
-    keeper_.nodes.all().each([&](core::Node node) { client_.host().link(node).announce(notice); });
+    keeper_.nodes.all().each([&](core::Node node) { host_.link(node).announce(notice); });
   };
   events.signalled = [this](const std::string& name) { signals_.on_signal(name); };
   events.released = [this](const std::string& name, Token token) { keeper_.leases.on_released(name, token); };
@@ -285,7 +285,7 @@ void Server::close() {
   if (readiness_) readiness_->close();
   if (moving_) moving_->close();
   keeper_.nodes.close();
-  client_.drain({});
+  host_.drain({});
 }
 
 }  // namespace redlock::agent

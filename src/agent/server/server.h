@@ -16,7 +16,7 @@
 #include "agent/server/moving_locks.h"
 #include "agent/server/readiness.h"
 #include "agent/server/session.h"
-#include "lock/net/hosted_client.h"
+#include "lock/net/uv_host.h"
 #include "redlock/options.h"
 #include "redlock/result.h"
 
@@ -90,7 +90,7 @@ class Server {
   std::size_t buffered_ = 0;              // bytes that all connections hold
   std::array<char, 32U << 10U> input_{};  // all connections read into it
   Journal journal_;
-  net::HostedClient client_;
+  net::UvHost host_;
   keeper::Keeper keeper_;
   std::unique_ptr<MovingLocks> moving_;  // null without --also
   keeper::Operations operations_;

@@ -4,7 +4,7 @@
 #include <initializer_list>
 #include <vector>
 
-#include "lock/core/api/lock_names.h"
+#include "lock/core/api/lock_request.h"
 #include "redlock/slots.h"
 
 namespace redlock::cli {

@@ -11,7 +11,7 @@
 #include "cli/display/mismatch.h"
 #include "cli/password/password_command.h"
 #include "cli/take/foreign_key.h"
-#include "lock/core/api/lock_names.h"
+#include "lock/core/api/lock_request.h"
 #include "redlock/admin.h"
 
 namespace redlock::cli {

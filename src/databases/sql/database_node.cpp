@@ -37,9 +37,9 @@ bool asks_for_lock(const core::Request& request) {
 
 }  // namespace
 
-DatabaseNode::DatabaseNode(net::HostContext& shared, const NodeUrl& url, Events events, const Driver& driver)
-    : shared_(shared),
-      events_(std::move(events)),
+DatabaseNode::DatabaseNode(net::HostContext& shared, const NodeUrl& url, core::Node node,
+                           const Driver& driver)
+    : NodeLink(shared, node),
       driver_(driver),
       tables_(!url.session_locks),
       table_(driver),
@@ -67,10 +67,10 @@ SessionLocks::Events DatabaseNode::session_events() {
   SessionLocks::Events events;
   events.later = [this](std::function<void()> event) { later(std::move(event)); };
   events.handed_over = [this](const std::string& key, const core::HandOverMessage& message) {
-    later([this, key, message] { events_.hand_over(key, message, nullptr); });
+    later([this, key, message] { client().on_hand_over(node_, key, message, nullptr); });
   };
   events.lost = [this](const std::string& key, Token token, const std::string& why) {
-    later([this, key, token, why] { events_.lost(key, token, why); });
+    later([this, key, token, why] { client().on_lost(node_, key, token, why); });
   };
   return events;
 }
@@ -78,11 +78,11 @@ SessionLocks::Events DatabaseNode::session_events() {
 HandOvers::Events DatabaseNode::hand_over_events() {
   HandOvers::Events events;
   events.subscribed = [this](bool subscribed) {
-    later([this, subscribed] { events_.subscribed(subscribed); });
+    later([this, subscribed] { client().on_subscribed(node_, subscribed); });
   };
   events.found = [this](const std::string& key, const core::HandOverMessage& message,
                         const core::Reading& reading) {
-    later([=, this] { events_.hand_over(key, message, events_.check ? &reading : nullptr); });
+    later([=, this] { client().on_hand_over(node_, key, message, shared_.guarded ? &reading : nullptr); });
   };
   return events;
 }
@@ -105,7 +105,7 @@ void DatabaseNode::on_up(const core::Verification& facts) {
   server_ = facts.server;
   table_.expect_server(server_);
   is_stalled_ = false;
-  later([this, facts] { events_.up(facts.server, events_.check ? &facts : nullptr); });
+  later([this, facts] { report_up(facts.server, shared_.guarded ? &facts : nullptr); });
   hand_overs_.on_up();
   // Requests that have waited for the first connection get their whole timeout from now on.
   for (auto& [key, queue] : requests_) {
@@ -126,7 +126,7 @@ void DatabaseNode::on_down(Cause cause, const std::string& text, bool was_up) {
   down_reply_ = not_sent;
   if (down_reply_.cause == Cause::connecting) down_reply_.cause = Cause::not_connected;
   down_text_ = text;
-  if (was_up) later([this] { events_.down(); });
+  if (was_up) later([this] { report_down(); });
 }
 
 // Answers all requests. Those that were started may or may not have been executed.
@@ -158,6 +158,7 @@ void DatabaseNode::close() {
 
 void DatabaseNode::send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
                         Micros timeout_cap) {
+  if (withholds(tag, request)) return;
   if (closed_) return;
   if (link_.connection() == nullptr && link_.tried()) return answer(tag, down_reply_, down_text_);
   if (pending_ >= (core::is_cleanup(request) ? 2 * kBacklog : kBacklog))
@@ -204,8 +205,8 @@ void DatabaseNode::finish(const Request& request, const Answer& answer) {
   if (queue == requests_.end() || queue->second.front().get() != &request) return;
   if (!request.repeated)
     later([this, tag = request.tag, answer] {
-      if (answer.facts && events_.check) check(*answer.facts);
-      events_.reply(tag, answer.reply, answer.text);
+      if (answer.facts && shared_.guarded) check(*answer.facts);
+      client().on_reply(node_, tag, answer.reply, answer.text);
     });
   if (tables_) hand_overs_.on_answer(request.key, request.request, answer, request.repeated);
   arm(hand_overs_.deadline());
@@ -227,7 +228,7 @@ void DatabaseNode::finish(const Request& request, const Answer& answer) {
 }
 
 void DatabaseNode::answer(const client::RequestTag& tag, const core::Reply& reply, std::string text) {
-  later([this, tag, reply, text = std::move(text)] { events_.reply(tag, reply, text); });
+  later([this, tag, reply, text = std::move(text)] { client().on_reply(node_, tag, reply, text); });
 }
 
 void DatabaseNode::drop_needless() {
@@ -332,13 +333,13 @@ void DatabaseNode::check_timers() {
 void DatabaseNode::check(const core::Verification& facts) {
   if (core::elapsed(verified_at_, facts.reading.sent) > core::Guard::kVerifyAgain) {
     verified_at_ = facts.reading.sent;
-    events_.verified(&facts);
+    client().on_verified(node_, &facts);
   }
-  events_.check(facts.reading);
+  client().on_check(node_, facts.reading);
 }
 
 void DatabaseNode::verify() {
-  if (link_.connection() == nullptr) return later([this] { events_.verified(nullptr); });
+  if (link_.connection() == nullptr) return later([this] { client().on_verified(node_, nullptr); });
   const core::Instant sent = net::read_clocks();
   verified_at_ = sent;
   link_.connection()->execute(facts(), {}, [this, sent](const Outcome& outcome) {
@@ -349,7 +350,7 @@ void DatabaseNode::verify() {
     if (found && !found->reading.master && link_.leave_standby()) return;
     if (found && found->reading.master && !found->reading.settling && outcome.rows.front()[kFacts - 1])
       execute(driver_.dialect->settled, {});
-    later([this, found] { events_.verified(found ? &*found : nullptr); });
+    later([this, found] { client().on_verified(node_, found ? &*found : nullptr); });
   });
 }
 
@@ -357,7 +358,7 @@ void DatabaseNode::verify() {
 
 // With session locks, the lock's own connection reports a hand-over, so no subscription is needed.
 void DatabaseNode::subscribe(core::Waiter waiter) {
-  tables_ ? hand_overs_.subscribe(waiter) : later([this] { events_.subscribed(true); });
+  tables_ ? hand_overs_.subscribe(waiter) : later([this] { client().on_subscribed(node_, true); });
 }
 
 void DatabaseNode::trim(std::string_view key, const core::DeploymentSettings& ours) {

@@ -27,7 +27,7 @@ namespace redlock::sql {
 
 class DatabaseNode final : public net::NodeLink {
  public:
-  DatabaseNode(net::HostContext& shared, const NodeUrl& url, Events events, const Driver& driver);
+  DatabaseNode(net::HostContext& shared, const NodeUrl& url, core::Node node, const Driver& driver);
 
   void start() override { link_.start(); }
   void send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
@@ -102,8 +102,6 @@ class DatabaseNode final : public net::NodeLink {
   void later(std::function<void()> event);
   void arm(std::optional<core::Micros> at);
 
-  net::HostContext& shared_;
-  Events events_;
   const Driver& driver_;
   const bool tables_;  // otherwise the locks belong to connections
   LockTable table_;

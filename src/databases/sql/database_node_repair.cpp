@@ -48,7 +48,7 @@ void DatabaseNode::settle(const core::GuardOrder& order, int tries) {
 }
 
 void DatabaseNode::repaired(core::RepairResult result) {
-  later([this, result] { events_.repaired(result); });
+  later([this, result] { client().on_repaired(node_, result); });
 }
 
 }  // namespace redlock::sql

@@ -11,7 +11,7 @@
 #include <mutex>
 
 #include "databases/sql/database_node.h"
-#include "lock/net/link/components.h"
+#include "lock/net/link/node_link.h"
 
 namespace redlock::sql {
 namespace {
@@ -29,10 +29,9 @@ struct Drivers {
   }
 };
 
-std::unique_ptr<net::NodeLink> make_node(net::HostContext& shared, const NodeUrl& url,
-                                         net::NodeLink::Events events) {
+std::unique_ptr<net::NodeLink> make_node(net::HostContext& shared, const NodeUrl& url, core::Node node) {
   const Driver* driver = find_driver(url.transport);  // configure() has checked that there is one
-  return std::make_unique<DatabaseNode>(shared, url, std::move(events), *driver);
+  return std::make_unique<DatabaseNode>(shared, url, node, *driver);
 }
 
 // A union does not destroy its member. In some standard libraries, a mutex has a destructor.

@@ -6,292 +6,294 @@
 #include <string>
 #include <utility>
 
-#include "lock/client/client_parts.h"
+#include "lock/core/vote/validity.h"
 
 namespace redlock::client {
+namespace {
 
-Client::Client(Host& host, ClientConfig config) : impl_(std::make_unique<Impl>(host, std::move(config))) {
-  REDLOCK_ASSERT(impl_->requests.nodes() >= 1 && impl_->requests.nodes() <= core::kMaxNodes);
+// Adds the number of nodes and max_ttl to the guard's settings. All clients of a deployment must use the same
+// values, and the guard checks that.
+ClientConfig with_guard_settings(ClientConfig config) {
+  config.guard.settings.nodes = static_cast<std::uint8_t>(config.node_labels.size());
+  config.guard.settings.max_ttl = config.max_ttl;
+  return config;
 }
 
-Client::~Client() = default;
+// Returns an error if the call needs something that a database with lock=session cannot do.
+std::optional<Error> refusal_of_session_locks(const core::LockRequest& request) {
+  const char* const why =
+      request.adopted ? "with lock=session, a lock cannot be transferred to another process"
+      : request.sharing != core::Sharing::exclusive ? "lock=session does not support shared locks or permits"
+      : request.options.min_hold > core::Millis{0}
+          ? "lock=session releases locks when this process exits, so it cannot honor min_hold"
+          : nullptr;
+  if (why == nullptr) return std::nullopt;
+  return Error{ErrorCode::invalid, std::string(why) + "; use lock=table", {}, {}};
+}
+
+}  // namespace
+
+Client::Client(Host& host, ClientConfig config) : context_{host, with_guard_settings(std::move(config))} {
+  REDLOCK_ASSERT(context_.nodes >= 1 && context_.nodes <= core::kMaxNodes);
+  if (config_.observer || config_.log) observed_.emplace(host, config_);
+  if (config_.observer) nodes_.emplace(config_);
+}
 
 // ---- calls -----------------------------------------------------------------------------------------------
 
-expected<CallId, Error> Client::acquire(LockName name, const AcquireOptions& options, AcquireCallback done,
-                                        LeaseEvents events, core::Sharing sharing, bool patient) {
-  REDLOCK_ASSERT(impl_->allows(options.ttl));
-  if (auto fault = impl_->refusal(options, sharing)) return unexpected<Error>(std::move(*fault));
-  return impl_->begin({&name, 1}, options, done, events, [&] {
-    return impl_->sessions.acquire(name, options, sharing, patient, std::move(done), std::move(events));
-  });
+// True if the ttl is longer than its drift and at most max_ttl. The callers only assert this, because the
+// public API refuses other values with an error message.
+bool Client::allows(core::Millis ttl) const {
+  return core::Micros{ttl} > core::drift(ttl) && ttl <= config_.max_ttl;
 }
 
-expected<CallId, Error> Client::acquire_all(std::vector<LockName> names, const AcquireOptions& options,
-                                            MultiCallback done, LeaseEvents events) {
-  REDLOCK_ASSERT(impl_->allows(options.ttl) && !names.empty());
-  if (auto fault = impl_->refusal(options, core::Sharing::exclusive))
-    return unexpected<Error>(std::move(*fault));
-  return impl_->begin(names, options, done, events, [&] {
-    return impl_->multi.acquire(std::move(names), options, std::move(done), std::move(events));
-  });
-}
-
-expected<CallId, Error> Client::adopt(LockName name, Token token, core::Fencing fencing,
-                                      const AcquireOptions& options, AcquireCallback done,
-                                      LeaseEvents events) {
-  REDLOCK_ASSERT(impl_->allows(options.ttl));
-  if (impl_->config.session_locks)
-    return unexpected<Error>(
-        Error{ErrorCode::invalid,
-              "with lock=session, a lock cannot be transferred to another process; use lock=table",
-              {},
-              {}});
-  return impl_->begin({&name, 1}, options, done, events, [&] {
-    return impl_->sessions.adopt(name, token, fencing, options, std::move(done), std::move(events));
-  });
+expected<CallId, Error> Client::acquire(const core::LockRequest& request, AcquireCallback done,
+                                        LeaseEvents events) {
+  REDLOCK_ASSERT(allows(request.options.ttl));
+  if (config_.session_locks)
+    if (auto why = refusal_of_session_locks(request)) return unexpected<Error>(std::move(*why));
+  // If there is an observer or a log, the callbacks report to them first.
+  ObservedCalls::RecordId record;
+  if (observed_) {
+    record = observed_->begin(request.names(), request.options);
+    done = observed_->watch(record, std::move(done));
+    events = observed_->watch(record, std::move(events));
+  }
+  auto call = request.all.empty() ? sessions_.acquire(request, std::move(done), std::move(events))
+                                  : multi_.acquire(request, std::move(done), std::move(events));
+  if (observed_ && !call) observed_->refused(record, call.error());
+  return call;
 }
 
 void Client::cancel(CallId call) {
-  if (MultiCalls::is_multi(call)) return impl_->multi.cancel(call);
-  impl_->sessions.cancel(call);
+  if (MultiCalls::is_multi(call)) return multi_.cancel(call);
+  sessions_.cancel(call);
 }
 
 expected<void, Error> Client::extend(CallId lease, std::optional<core::Millis> ttl, ExtendCallback done) {
-  REDLOCK_ASSERT(!ttl || impl_->allows(*ttl));
-  if (impl_->observed) done = impl_->observed->extending(lease, std::move(done));
-  if (MultiCalls::is_multi(lease)) return impl_->multi.extend(lease, ttl, std::move(done));
-  return impl_->sessions.extend(lease, ttl, std::move(done));
+  REDLOCK_ASSERT(!ttl || allows(*ttl));
+  if (observed_) done = observed_->extending(lease, std::move(done));
+  if (MultiCalls::is_multi(lease)) return multi_.extend(lease, ttl, std::move(done));
+  return sessions_.extend(lease, ttl, std::move(done));
 }
 
 void Client::release(CallId lease, ReleaseCallback done, bool at_once) {
-  if (impl_->observed) done = impl_->observed->releasing(lease, std::move(done));
-  if (MultiCalls::is_multi(lease)) return impl_->multi.release(lease, std::move(done), at_once);
-  const SessionSlot* held = impl_->sessions.held(lease);
+  if (observed_) done = observed_->releasing(lease, std::move(done));
+  if (MultiCalls::is_multi(lease)) return multi_.release(lease, std::move(done), at_once);
+  const SessionSlot* held = sessions_.held(lease);
   const core::Millis min_hold = held == nullptr ? core::Millis{0} : held->session.setup().min_hold;
-  if (min_hold > core::Millis{0}) impl_->stay_in_use(min_hold);
-  impl_->sessions.release(lease, std::move(done), at_once);
+  if (min_hold > core::Millis{0}) stay_in_use(min_hold);
+  sessions_.release(lease, std::move(done), at_once);
 }
 
 void Client::detach(CallId lease) {
-  if (impl_->observed) impl_->observed->detached(lease);
-  if (!MultiCalls::is_multi(lease)) return impl_->detach(lease);
-  for (const CallId one : impl_->multi.split(lease)) impl_->detach(one);
+  if (observed_) observed_->detached(lease);
+  if (!MultiCalls::is_multi(lease)) return detach_one(lease);
+  for (const CallId one : multi_.split(lease)) detach_one(one);
 }
 
-void Client::Impl::detach(CallId lease) {
-  sessions.leave_keys(lease);
-  scheduler.begin_later([this, lease] {
-    const SessionSlot* held = sessions.held(lease);
-    if (held == nullptr) return stay_in_use(config.max_ttl);  // the lease ended, but its keys may remain
+void Client::detach_one(CallId lease) {
+  sessions_.leave_keys(lease);
+  scheduler_.begin_later([this, lease] {
+    const SessionSlot* held = sessions_.held(lease);
+    if (held == nullptr) return stay_in_use(config_.max_ttl);  // the lease ended, but its keys may remain
     const core::Session& session = held->session;
     stay_in_use(session.setup().ttl);
     // After a hand-over, the keys live for only a few seconds until the watchdog extends them. The watchdog
     // stops when the lease is detached, so extend the keys to a full ttl now.
-    if (session.setup().watchdog) extensions.start(held->key, session.token(), session.setup().ttl, nullptr);
-    sessions.forget(lease);
+    if (session.setup().watchdog) extensions_.start(held->key, session.token(), session.setup().ttl, nullptr);
+    sessions_.forget(lease);
   });
 }
 
 void Client::extend_by_token(LockName name, Token token, core::Millis ttl, TokenExtendCallback done) {
-  REDLOCK_ASSERT(impl_->allows(ttl));
-  impl_->scheduler.begin_later(
-      [this, key = impl_->config.prefix + name.str(), token, ttl, done = std::move(done)]() mutable {
-        impl_->stay_in_use(ttl);
-        impl_->notes.prolong(token, ttl);
-        impl_->extensions.start(key, token, ttl, std::move(done));
+  REDLOCK_ASSERT(allows(ttl));
+  scheduler_.begin_later(
+      [this, key = config_.prefix + name.str(), token, ttl, done = std::move(done)]() mutable {
+        stay_in_use(ttl);
+        notes_.prolong(token, ttl);
+        extensions_.start(key, token, ttl, std::move(done));
       });
 }
 
 void Client::release_by_token(LockName name, Token token, ReleaseCallback done) {
-  impl_->scheduler.begin_later(
-      [this, key = impl_->config.prefix + name.str(), token, done = std::move(done)]() mutable {
-        impl_->notes.remove(token);
-        impl_->releases.start(key, token, std::move(done));
-      });
+  scheduler_.begin_later([this, key = config_.prefix + name.str(), token, done = std::move(done)]() mutable {
+    notes_.remove(token);
+    releases_.start(key, token, std::move(done));
+  });
 }
 
 void Client::close() {
-  if (impl_->observed) impl_->observed->close();
-  impl_->sessions.close();
-  impl_->multi.close();
-  impl_->guard.close();
+  if (observed_) observed_->close();
+  sessions_.close();
+  multi_.close();
+  guard_.close();
   // A closed client no longer verifies the nodes. So deliver the votes that wait for a verification now, as not
   // counted.
-  impl_->scheduler.begin_later([this] { deliver_early_votes(false); });
+  scheduler_.begin_later([this] { deliver_early_votes(false); });
 }
 
 bool Client::quiet() const {
-  const Impl& impl = *impl_;
-  return impl.multi.empty() && impl.sessions.empty() && impl.releases.empty() && impl.extensions.empty() &&
-         impl.scheduler.idle();
+  return multi_.empty() && sessions_.empty() && releases_.empty() && extensions_.empty() && scheduler_.idle();
 }
 
-std::uint64_t Client::confirmed_removals() const {
-  return impl_->releases.confirmed();
-}
-
-void Client::set_guard_hooks(GuardHooks hooks) {
-  impl_->guard.set_hooks(std::move(hooks));
+void Client::stay_in_use(core::Millis time) {
+  const core::Instant until = scheduler_.now() + core::Micros{time};
+  if (core::passed(in_use_until_, until)) in_use_until_ = until;
 }
 
 // ---- loop iterations and timers --------------------------------------------------------------------------
 
 void Client::on_iteration_end() {
-  impl_->scheduler.begin_calls();
+  scheduler_.begin_calls();
   // begin_heads() starts each call that has become the first of this client for its lock. It must come after
   // begin_calls(), which may release locks. So a node gets a release and the next call's request in one
   // write.
-  impl_->sessions.admission().begin_heads();
-  impl_->guard.end_rest();
-  impl_->scheduler.finish_event();
+  sessions_.admission().begin_heads();
+  guard_.end_rest();
+  scheduler_.finish_event();
 }
 
 void Client::on_wake() {
-  Impl& impl = *impl_;
-  impl.scheduler.fire_timers([&](TimerKey key, core::Instant now) {
+  scheduler_.fire_timers([&](TimerKey key, core::Instant now) {
     switch (key.machine) {
       case Machine::session:
-        impl.sessions.on_timer(key.slot);
+        sessions_.on_timer(key.slot);
         break;
       case Machine::release:
-        impl.releases.on_timer(key.slot);
+        releases_.on_timer(key.slot);
         break;
       case Machine::extension:
-        impl.extensions.on_timer(key.slot);
+        extensions_.on_timer(key.slot);
         break;
       case Machine::multi:
-        impl.multi.on_timer(key.slot);
+        multi_.on_timer(key.slot);
         break;
       case Machine::guest:
-        impl.guest->on_timer(key.slot);
+        guest_->on_timer(key.slot);
         break;
       case Machine::guard:
         deliver_early_votes(false);
-        impl.guard.on_timer(now, !quiet() || !core::passed(impl.in_use_until, now));
-        impl.run_guard_commands();
+        guard_.on_timer(now, !quiet() || !core::passed(in_use_until_, now));
+        run_guard_commands();
         break;
     }
   });
-  impl.scheduler.finish_event();
+  scheduler_.finish_event();
 }
 
 // ---- replies and hand-over messages ----------------------------------------------------------------------
 
 std::optional<core::Reply> Client::withheld(core::Node node, const core::Request& request) const {
-  auto reply = impl_->guard.withheld(node);
+  auto reply = guard_.withheld(node);
   return reply && core::is_vote(request) && !core::is_cleanup(request) ? reply : std::nullopt;
 }
 
 void Client::on_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text) {
-  Impl& impl = *impl_;
   if (tag.machine == Machine::release) {  // the reply to a removal is no vote, so the guard does not check it
-    impl.releases.on_reply(node, tag, reply, text);
-    return impl.scheduler.finish_event();
+    releases_.on_reply(node, tag, reply, text);
+    return scheduler_.finish_event();
   }
   if (tag.machine == Machine::guest) return on_guest_reply(node, tag, reply, text);
-  const bool is_extension = tag.machine == Machine::session && impl.sessions.holds(tag);
-  const core::Reply checked = impl.guard.check_vote(node, reply, is_extension);
+  const bool is_extension = tag.machine == Machine::session && sessions_.holds(tag);
+  const core::Reply checked = guard_.check_vote(node, reply, is_extension);
   // Hold the vote back until a majority of the nodes is verified and has reported the list of voting nodes. That
   // costs no time, since the client cannot win a lock earlier anyway. The vote was checked above, before it waits,
   // because a later check would not show whether the node had forgotten locks when it voted.
-  if (impl.guard.must_wait(checked)) return impl.early_votes.push_back({node, tag, checked, {}});
+  if (guard_.must_wait(checked)) return early_votes_.push_back({node, tag, checked, {}});
   std::string why;
-  if (!checked.counted && text.empty()) text = why = impl.guard.why_uncounted(node, checked.cause);
+  if (!checked.counted && text.empty()) text = why = guard_.why_uncounted(node, checked.cause);
   if (tag.machine == Machine::session) {
-    if (const std::string* key = impl.sessions.key_of(tag)) impl.guard.trim(node, *key, checked);
-    impl.sessions.on_reply(node, tag, checked, text);
+    if (const std::string* key = sessions_.key_of(tag)) guard_.trim(node, *key, checked);
+    sessions_.on_reply(node, tag, checked, text);
   } else if (tag.machine == Machine::multi) {
-    impl.multi.on_reply(node, tag, checked);
+    multi_.on_reply(node, tag, checked);
   } else {
-    impl.extensions.on_reply(node, tag, checked, text);
+    extensions_.on_reply(node, tag, checked, text);
   }
-  impl.scheduler.finish_event();
+  scheduler_.finish_event();
 }
 
 void Client::on_hand_over(core::Node node, std::string_view key, const core::HandOverMessage& hand_over,
                           const core::Reading* reading) {
-  Impl& impl = *impl_;
-  const auto call = impl.sessions.awaiting(key, hand_over.token);
+  const auto call = sessions_.awaiting(key, hand_over.token);
   if (!call) return;
-  const auto t0 = impl.sessions.t0_of(*call, hand_over.heartbeat);
-  impl.sessions.on_hand_over(*call, node, hand_over,
-                             impl.guard.check_hand_over(node, hand_over, reading, t0));
+  const auto t0 = sessions_.t0_of(*call, hand_over.heartbeat);
+  sessions_.on_hand_over(*call, node, hand_over, guard_.check_hand_over(node, hand_over, reading, t0));
   // The guard's commands end all leases if this machine's clock stood still, as in a paused virtual machine.
   // Run them only now, so that they also end a lease that this message has just won.
-  if (impl.guard.has_commands()) impl.run_guard_commands();
-  impl.scheduler.finish_event();
+  if (guard_.has_commands()) run_guard_commands();
+  scheduler_.finish_event();
 }
 
 void Client::on_subscribed(core::Node node, bool listening) {
-  impl_->subscriptions.set(node, listening);
-  impl_->sessions.on_subscription(node, listening);
-  impl_->scheduler.finish_event();
+  context_.subscriptions.set(node, listening);
+  sessions_.on_subscription(node, listening);
+  scheduler_.finish_event();
 }
 
 void Client::on_lost(core::Node node, std::string_view key, Token token, std::string_view why) {
-  impl_->sessions.on_lost(node, key, token, why);
-  impl_->scheduler.finish_event();
+  sessions_.on_lost(node, key, token, why);
+  scheduler_.finish_event();
 }
 
 // ---- nodes -----------------------------------------------------------------------------------------------
 
-void Client::on_identified(core::Node node, core::ServerId server) {
-  impl_->guard.on_identified(node, server);
-}
-
 void Client::on_node_up(core::Node node) {
-  impl_->notes.on_node_up(node);
-  if (impl_->nodes) impl_->nodes->on_up(node);
-  impl_->releases.on_node_up(node);
-  impl_->scheduler.finish_event();
+  notes_.on_node_up(node);
+  if (nodes_) nodes_->on_up(node);
+  releases_.on_node_up(node);
+  scheduler_.finish_event();
 }
 
 void Client::on_node_down(core::Node node) {
-  impl_->notes.on_node_down(node);
-  if (impl_->nodes) impl_->nodes->on_down(node);
-  impl_->guard.on_node_down(node);
+  notes_.on_node_down(node);
+  if (nodes_) nodes_->on_down(node);
+  guard_.on_node_down(node);
 }
 
 void Client::on_verified(core::Node node, const core::Verification* found) {
-  impl_->guard.on_verified(node, found);
-  if (impl_->nodes) {
-    const bool votes = found != nullptr && impl_->guard.votes(node, found->reading);
-    impl_->nodes->on_verified(
+  guard_.on_verified(node, found);
+  if (nodes_) {
+    const bool votes = found != nullptr && guard_.votes(node, found->reading);
+    nodes_->on_verified(
         node, votes,
         found ? std::optional(core::elapsed(found->reading.sent, found->reading.received)) : std::nullopt);
   }
-  impl_->run_guard_commands();
-  impl_->scheduler.finish_event();
+  run_guard_commands();
+  scheduler_.finish_event();
   // Deliver the votes that on_reply() held back. If this verification failed, the next one may be a second away, so
   // deliver them now as not counted.
-  const bool decided = !impl_->guard.undecided();
+  const bool decided = !guard_.undecided();
   if (decided || found == nullptr) deliver_early_votes(decided);
 }
 
 void Client::deliver_early_votes(bool counted) {
-  for (auto& [node, tag, reply, text] : std::exchange(impl_->early_votes, {})) {
+  for (auto& [node, tag, reply, text] : std::exchange(early_votes_, {})) {
     reply.counted = reply.counted && counted;
     if (!counted) reply.cause = Cause::unverified;
     on_reply(node, tag, reply, text);
   }
 }
 
-void Client::on_voters(core::Node node, const std::string* stored) {
-  impl_->guard.on_voters(node, stored);
+void Client::run_guard_commands() {
+  guard_.run_commands([this] {
+    sessions_.invalidate();
+    if (guest_ != nullptr) guest_->on_clock_stopped();
+  });
 }
 
 void Client::on_clock_read(core::Node node, const core::Reading* reading) {
-  impl_->guard.on_clock_read(node, reading);
-  impl_->run_guard_commands();
-  impl_->scheduler.finish_event();
+  guard_.on_clock_read(node, reading);
+  run_guard_commands();
+  scheduler_.finish_event();
 }
 
 void Client::on_repaired(core::Node node, core::RepairResult result) {
-  impl_->guard.on_repaired(node, result);
-  impl_->run_guard_commands();
-  impl_->scheduler.finish_event();
-  if (!impl_->guard.undecided()) deliver_early_votes(true);
+  guard_.on_repaired(node, result);
+  run_guard_commands();
+  scheduler_.finish_event();
+  if (!guard_.undecided()) deliver_early_votes(true);
 }
 
 // `reading` is what the node reported about itself, together with its votes. The host calls this before it
@@ -299,13 +301,12 @@ void Client::on_repaired(core::Node node, core::RepairResult result) {
 // nodes. All leases then end at once. They do not wait for the votes, because a node that refuses all
 // requests sends none.
 void Client::on_check(core::Node node, const core::Reading& reading) {
-  Impl& impl = *impl_;
-  impl.guard.on_check(node, reading);
+  guard_.on_check(node, reading);
   if (reading.failed == Cause::none)
-    impl.sessions.on_node_time(node, reading.sent, reading.received, reading.node_time);
-  if (!impl.guard.has_commands()) return;
-  impl.run_guard_commands();
-  impl.scheduler.finish_event();
+    sessions_.on_node_time(node, reading.sent, reading.received, reading.node_time);
+  if (!guard_.has_commands()) return;
+  run_guard_commands();
+  scheduler_.finish_event();
 }
 
 }  // namespace redlock::client

@@ -8,44 +8,39 @@
 #pragma once
 
 #include <cstdint>
-#include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
-#include "lock/client/interface/guard_hooks.h"
+#include "lock/client/calls/holder_notes.h"
+#include "lock/client/calls/releases.h"
+#include "lock/client/calls/sessions.h"
+#include "lock/client/calls/token_extensions.h"
 #include "lock/client/interface/guest.h"
-#include "lock/client/interface/host.h"
-#include "lock/client/interface/types.h"
-#include "lock/core/vote/live_votes.h"
+#include "lock/client/multi/multi_calls.h"
+#include "lock/client/nodes/context.h"
+#include "lock/client/nodes/node_guard.h"
+#include "lock/client/observe/observed_calls.h"
+#include "lock/client/observe/observed_nodes.h"
 
 namespace redlock::client {
 
 class Client {
  public:
   Client(Host& host, ClientConfig config);
-  ~Client();
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
 
   // ---- calls ----
-  // Acquires a lock. The caller must have validated `options`, and every ttl must be longer than its drift
-  // and at most max_ttl (asserted). The client does not watch options.stop: the caller does, and calls
-  // cancel(). A `patient` call waits without limit while another client has the lock. options.wait then
-  // limits only how long nodes may be missing or too slow.
-  expected<CallId, Error> acquire(LockName name, const AcquireOptions& options, AcquireCallback done,
-                                  LeaseEvents events, core::Sharing sharing = core::Sharing::exclusive,
-                                  bool patient = false);
-  // Acquires all of these locks or none; multi_calls.h says how. The names must differ. The returned id works
-  // in all other functions, like that of a call for one lock.
-  expected<CallId, Error> acquire_all(std::vector<LockName> names, const AcquireOptions& options,
-                                      MultiCallback done, LeaseEvents events);
-  // Takes over a lease that another process detached, by extending its keys once on all nodes. The lease then
-  // works like any other, and keeps its fencing token. The call does not queue behind other callers of the
-  // same lock, because the lease already has the lock. Errors passed to the callback: lost, denied, too_slow,
-  // no_quorum, cancelled.
-  expected<CallId, Error> adopt(LockName name, Token token, core::Fencing fencing,
-                                const AcquireOptions& options, AcquireCallback done, LeaseEvents events);
+  // Acquires a lock, or all of several locks or none (multi/multi_calls.h). `request` must be valid; see
+  // core::make_request(). The client does not watch options.stop: the caller does, and calls cancel().
+  //
+  // An adopted lease is taken over by extending its keys once on all nodes. It then works like any other, and keeps
+  // its fencing token. That call does not queue behind other callers of the same lock, because the lease already has
+  // the lock. Its callback may get these errors: lost, denied, too_slow, no_quorum, cancelled.
+  expected<CallId, Error> acquire(const core::LockRequest& request, AcquireCallback done, LeaseEvents events);
   // Ends a call that has not got its lock yet: it fails with `cancelled`. Has no effect on a lease or an
   // invalid id.
   void cancel(CallId call);
@@ -65,9 +60,9 @@ class Client {
   void close();
   [[nodiscard]] bool quiet() const;
   // How often a node has confirmed that it removed a key of this client, or has none.
-  [[nodiscard]] std::uint64_t confirmed_removals() const;
+  [[nodiscard]] std::uint64_t confirmed_removals() const { return releases_.confirmed(); }
   // Call this before the host passes the first event.
-  void set_guard_hooks(GuardHooks hooks);
+  void set_guard_hooks(GuardHooks hooks) { guard_.set_hooks(std::move(hooks)); }
 
   // ---- for a guest (guest.h) ----
   // Registers the guest. There can be only one, and it must exist as long as the host passes events.
@@ -75,27 +70,28 @@ class Client {
   // Call this if a lock remains on the nodes for `time` although this client has no lease for it. Until then, the
   // guard keeps verifying the nodes as if the client were in use.
   void stay_in_use(core::Millis time);
-  // Call this right after acquire() if the agent makes the call on behalf of a client that polls. The call's tokens
-  // then get core::kPollerMark (lock/core/messages/value.h).
-  void mark_for_poller(CallId call);
+  // Call this right after acquire(). The call's tokens then begin with these bits, by which others can recognize them.
+  void set_token_prefix(CallId call, std::uint32_t prefix) { sessions_.set_token_prefix(call, prefix); }
   // Forgets a lease at once, and leaves its keys to the guest. Call this only from inside an event.
   // Returns its votes, or nothing if the lease is lost.
   [[nodiscard]] std::optional<core::LiveVotes> abandon(CallId lease);
   // Shortens the TTL of a key if this reply shows that it is longer than any client asks for.
-  void trim(core::Node node, const std::string& key, const core::Reply& reply);
+  void trim(core::Node node, const std::string& key, const core::Reply& reply) {
+    guard_.trim(node, key, reply);
+  }
 
   // ---- events, from the host ----
   // Returns the reply to a request that must not be sent, because this client could not count the vote and its key would
   // only get in the way of others (rule I1).
   [[nodiscard]] std::optional<core::Reply> withheld(core::Node node, const core::Request& request) const;
   void on_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text);
-  void on_identified(core::Node node, core::ServerId server);
+  void on_identified(core::Node node, core::ServerId server) { guard_.on_identified(node, server); }
   // Delivers the answer to Host::verify(). `found` is null if the node did not answer.
   void on_verified(core::Node node, const core::Verification* found);
   void on_repaired(core::Node node, core::RepairResult result);
   // Delivers the answer to Host::write_voters(): the list that the node has now. It is null if the node did not
   // answer, or refused.
-  void on_voters(core::Node node, const std::string* stored);
+  void on_voters(core::Node node, const std::string* stored) { guard_.on_voters(node, stored); }
   // Delivers the answer to Host::read_clock(): only the times are set. It is null if the node did not answer.
   void on_clock_read(core::Node node, const core::Reading* reading);
   void on_check(core::Node node, const core::Reading& reading);
@@ -118,11 +114,35 @@ class Client {
   void on_iteration_end();
 
  private:
+  struct EarlyVote {
+    core::Node node{};
+    RequestTag tag;
+    core::Reply reply;
+    std::string text;  // the text of the reply; stored only for the guest's requests
+  };
+
+  [[nodiscard]] bool allows(core::Millis ttl) const;
+  void detach_one(CallId lease);
+  void run_guard_commands();
   void on_guest_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text);
   void deliver_early_votes(bool counted);
 
-  struct Impl;
-  std::unique_ptr<Impl> impl_;
+  // Each of these members may use those declared before it, but not those declared after it.
+  Context context_;
+  Scheduler& scheduler_ = context_.scheduler;
+  const ClientConfig& config_ = context_.config;
+  NodeGuard guard_{context_.host, scheduler_,
+                   config_};                        // decides whether votes count, and makes nodes settle
+  Releases releases_{context_};                     // removes keys that are no longer needed
+  TokenExtensions extensions_{context_};            // extends locks for callers that know only the token
+  HolderNotes notes_{context_.host, config_};       // tells other people who holds a lock
+  Sessions sessions_{context_, releases_, notes_};  // manages calls and leases
+  MultiCalls multi_{context_, sessions_};           // manages calls for several locks, one session for each
+  std::optional<ObservedCalls> observed_;           // reports calls and leases to the user's observer and log
+  std::optional<ObservedNodes> nodes_;              // reports the state of the nodes to the user's observer
+  core::Instant in_use_until_{};                    // the client counts as in use until then
+  std::vector<EarlyVote> early_votes_;              // held back until the list of voting nodes is known
+  Guest* guest_ = nullptr;
 };
 
 }  // namespace redlock::client

@@ -2,48 +2,35 @@
 // client's connections.
 #include <string>
 
-#include "lock/client/client_parts.h"
+#include "lock/client/client.h"
 
 namespace redlock::client {
 
 Hosting Client::admit(Guest& guest) {
-  REDLOCK_ASSERT(impl_->guest == nullptr);
-  impl_->guest = &guest;
-  return {impl_->host, impl_->scheduler, impl_->config, impl_->reporter};
-}
-
-void Client::stay_in_use(core::Millis time) {
-  impl_->stay_in_use(time);
-}
-
-void Client::mark_for_poller(CallId call) {
-  impl_->sessions.mark_for_poller(call);
+  REDLOCK_ASSERT(guest_ == nullptr);
+  guest_ = &guest;
+  return {context_.host, scheduler_, config_, context_.reporter};
 }
 
 std::optional<core::LiveVotes> Client::abandon(CallId lease) {
-  const SessionSlot* const held = impl_->sessions.held(lease);
+  const SessionSlot* const held = sessions_.held(lease);
   if (held == nullptr) return std::nullopt;
   const core::LiveVotes votes = held->session.live_votes();
-  if (impl_->observed) impl_->observed->detached(lease);
-  impl_->stay_in_use(impl_->config.max_ttl);
-  impl_->sessions.forget(lease);
+  if (observed_) observed_->detached(lease);
+  stay_in_use(config_.max_ttl);
+  sessions_.forget(lease);
   return votes;
 }
 
-void Client::trim(core::Node node, const std::string& key, const core::Reply& reply) {
-  impl_->guard.trim(node, key, reply);
-}
-
 void Client::on_guest_reply(core::Node node, RequestTag tag, core::Reply reply, std::string_view text) {
-  Impl& impl = *impl_;
   if (tag.round != Guest::kNoVote) {
-    reply = impl.guard.check_vote(node, reply);
-    if (impl.guard.must_wait(reply)) return impl.early_votes.push_back({node, tag, reply, std::string(text)});
+    reply = guard_.check_vote(node, reply);
+    if (guard_.must_wait(reply)) return early_votes_.push_back({node, tag, reply, std::string(text)});
   }
   std::string why;
-  if (!reply.counted) text = why = impl.guard.why_uncounted(node, reply.cause);
-  impl.guest->on_reply(node, tag, reply, text);
-  impl.scheduler.finish_event();
+  if (!reply.counted) text = why = guard_.why_uncounted(node, reply.cause);
+  guest_->on_reply(node, tag, reply, text);
+  scheduler_.finish_event();
 }
 
 }  // namespace redlock::client

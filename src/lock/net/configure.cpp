@@ -16,7 +16,7 @@
 #include "lock/config/check.h"
 #include "lock/config/redis_parameters.h"
 #include "lock/core/messages/holder_note.h"
-#include "lock/net/link/components.h"
+#include "lock/net/link/node_link.h"
 #include "lock/net/loop/process_id.h"
 #include "lock/net/socket/tls_context.h"
 #include "lock/redis/hiredis_reader.h"
@@ -59,7 +59,7 @@ void fill_in_login(NodeUrl& url, const ClientOptions& options) {
 
 // Reads the certificate files before anything connects. An invalid file is then reported as an error of the
 // options, not of the nodes.
-std::optional<Error> tls_fault(const ClientOptions& options, const std::vector<NodeUrl>& nodes) {
+std::optional<Error> tls_error(const ClientOptions& options, const std::vector<NodeUrl>& nodes) {
   const bool wanted = std::any_of(nodes.begin(), nodes.end(), [](const NodeUrl& url) { return url.tls; });
   if (!wanted) return std::nullopt;
   if (const auto context = TlsContext(options.tls).current(); !context)
@@ -98,8 +98,8 @@ expected<Configuration, Error> configure(const ClientOptions& options, bool admi
     made.client.node_labels.push_back(url.label());
     made.host.nodes.push_back(std::move(url));
   }
-  if (auto fault = tls_fault(options, made.host.nodes)) return unexpected<Error>(std::move(*fault));
-  made.host.tls = options.tls;
+  if (auto error = tls_error(options, made.host.nodes)) return unexpected<Error>(std::move(*error));
+  made.host.tls_options = options.tls;
   made.host.password_file = options.password_file.value_or("");
   made.host.credentials = options.credentials;
   made.host.connect_timeout = options.connect_timeout;

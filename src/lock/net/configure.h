@@ -1,9 +1,9 @@
 // Turns the public options into the settings of a UvHost (uv_host.h) and of its client::Client.
 #pragma once
 
-#include "lock/client/client.h"
+#include "lock/client/interface/types.h"
 #include "lock/core/base/time.h"
-#include "lock/net/uv_host.h"
+#include "lock/net/link/host_context.h"
 #include "redlock/error.h"
 #include "redlock/options.h"
 #include "redlock/result.h"

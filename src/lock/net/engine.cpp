@@ -28,12 +28,10 @@ Error cannot_start(const char* what, int status) {
 expected<std::unique_ptr<Engine>, Error> Engine::create(const ClientOptions& options, Purpose purpose) {
   auto configuration = configure(options, purpose != Purpose::locks);
   if (!configuration) return unexpected<Error>(std::move(configuration.error()));
-  configuration->host.read_only = purpose == Purpose::looking;
+  configuration->host.read_only = purpose == Purpose::reading;
   std::unique_ptr<Engine> engine(new Engine);
   engine->labels_ = configuration->client.node_labels;
-  engine->urls_ = configuration->host.nodes;
   engine->machine_ = configuration->client.machine;
-  engine->log_ = configuration->host.log;
 
   os::occupy_standard_descriptors();
   if (const int status = uv_loop_init(&engine->loop_); status != 0)
@@ -41,18 +39,14 @@ expected<std::unique_ptr<Engine>, Error> Engine::create(const ClientOptions& opt
   engine->open_ = true;
   uv_timer_init(&engine->loop_, &engine->limit_);
   engine->limit_.data = engine.get();
-  engine->hosted_.emplace(&engine->loop_, std::move(*configuration));
+  engine->host_.emplace(&engine->loop_, std::move(*configuration));
   return engine;
 }
 
 Engine::~Engine() {
   if (!open_) return;
-  hosted_->close();
+  host_->close();
   finish();
-}
-
-void Engine::start() {
-  host().start();
 }
 
 bool Engine::run_until(const std::function<bool()>& over, std::optional<core::Millis> limit) {
@@ -87,13 +81,9 @@ core::Millis Engine::rests_for() {
   return left < 0 ? core::Millis::max() : core::Millis{left};
 }
 
-void Engine::drain(HostedClient::End end, std::optional<core::Millis> limit) {
-  hosted_->drain(std::move(end), limit);
-}
-
 void Engine::finish() {
-  while (!hosted_->is_closed()) {
-    hosted_->check_drained();
+  while (!host_->is_closed()) {
+    host_->check_drained();
     uv_run(&loop_, UV_RUN_ONCE);
   }
   uv_close(reinterpret_cast<uv_handle_t*>(&limit_), nullptr);

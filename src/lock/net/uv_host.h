@@ -1,100 +1,107 @@
-// Connects one client::Client to libuv: it has the connections, timers and clocks that the client uses, and
-// calls the client when something happens.
+// A client::Client on a libuv loop, which the library or the user runs. The host has the connections, timers and clocks
+// that the client uses. Only the loop's thread may use it.
 //
-// libuv uses the memory of this object until all handles are closed. So call close(), and destroy the host in
-// its callback or later. Only the loop's thread may use the host.
+// It always shuts down in these steps:
+//
+//   1. The owner ends its leases, so that their holders know that they lost the locks, and calls drain().
+//      This comes first, since other clients can get the locks after the releases.
+//   2. The client answers the callers that wait for a lock, and sends the releases.
+//   3. The nodes have a limited time to answer. That time starts again whenever they confirm the removal of a key,
+//      so that even thousands of locks are released.
+//   4. If too few nodes have answered, some callers still wait for a result. The owner answers them now.
+//   5. Connections and timers close. With the last handle, the client is destroyed. libuv uses the host's memory
+//      until then.
 #pragma once
 
 #include <uv.h>
 
+#include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "lock/client/client.h"
-#include "lock/client/interface/host.h"
+#include "lock/net/configure.h"
+#include "lock/net/link/node_link.h"
 #include "lock/net/link/raw_answer.h"
 #include "lock/net/loop/clocks.h"  // IWYU pragma: export
-#include "redlock/node_url.h"
-#include "redlock/options.h"
+#include "lock/net/loop/wake_timer.h"
 
 namespace redlock::net {
 
-struct HostConfig {
-  std::vector<NodeUrl> nodes;  // each has the login from the options if its URL had none
-  TlsOptions tls;
-  std::string password_file;        // for nodes whose URL has no password; may be empty
-  CredentialsProvider credentials;  // likewise
-  core::Millis connect_timeout{1000};
-  core::Millis min_node_timeout{50};
-  std::string deployment;
-  bool guarded = false;
-  bool read_only = false;                               // the client creates no database file and no table
-  std::function<void(LogLevel, std::string_view)> log;  // may be empty
-  // A redis:// URL may name a member of a Redis Cluster. Never set this for a host that stores locks.
-  bool allows_cluster_members = false;
-};
-
-class NodeLink;
+class ClusterSurvey;
 
 class UvHost final : public client::Host {
  public:
-  UvHost(uv_loop_t* loop, HostConfig config);
+  UvHost(uv_loop_t* loop, Configuration configuration);
   ~UvHost() override;
 
-  // The client must exist until the host has closed.
-  void attach(client::Client& client);
-  // Creates a client and attaches it. If the client uses the nodes' wait queues, it gets a random id for
-  // them.
-  std::unique_ptr<client::Client> make_client(client::ClientConfig config);
-  // Begins to connect to every node. Call attach() or make_client() first.
-  void start();
-  // Closes connections and timers. Requests without an answer never get one. `closed` is called when libuv no
-  // longer uses this object.
-  void close(std::function<void()> closed);
+  [[nodiscard]] const HostConfig& config() const { return shared_; }
+  // These two are valid until is_closed() returns true.
+  [[nodiscard]] client::Client& client() { return *client_; }
+  [[nodiscard]] NodeLink& link(core::Node node) {
+    return *nodes_[static_cast<std::size_t>(core::index(node))];
+  }
 
+  // Logs the warnings about the options, and begins to connect to every node.
+  void start(const std::vector<std::string>& warnings = {});
   // Returns true if the client is connected to all nodes.
   [[nodiscard]] bool connected() const;
-  // Returns true if no node has an unanswered request.
-  [[nodiscard]] bool idle() const;
-  // Returns true while a database deletes old rows for this client.
-  [[nodiscard]] bool is_cleaning() const;
-
-  // Call this repeatedly while the client ends and waits for idle(). Requests to a node that was never
-  // connected are still unsent. They are dropped if together they would leave the node unchanged. So this
-  // node does not delay the end.
-  void drop_needless();
-
-  // Sends commands, as RESP, to a Redis server. Administration uses this. `done` is called exactly once, with all
-  // replies. Like other requests, the commands wait for the first connection, and `timeout` runs from the
-  // moment they are sent.
+  // Sends commands, as RESP, to a Redis server. `done` is called exactly once, with all replies. Like other requests,
+  // the commands wait for the first connection, and `timeout` runs from the moment they are sent.
   void raw(core::Node node, const std::string& resp, int replies, core::Micros timeout,
            std::function<void(RawAnswer)> done);
 
-  // The link to a node, for administration that depends on the kind of node.
-  [[nodiscard]] NodeLink& link(core::Node node);
+  struct End {
+    std::function<void()> unanswered;  // called in step 4; may be empty
+    std::function<void()> closed;      // called after step 5; may be empty, and may destroy this object
+  };
+  // Begins steps 2 to 5, which continue as the loop runs. Call it once at most, and not after close().
+  // `limit` is the time limit of step 3; the default comes from the configuration.
+  void drain(End end, std::optional<core::Millis> limit = std::nullopt);
+  // Ends step 3 if the nodes have answered, or if their time is over. A timer calls this every few
+  // milliseconds. An owner that runs the loop itself also calls it after each iteration, so as not to wait
+  // for the timer. Never call it from inside a callback of the client.
+  void check_drained();
+  // Does only step 5. Use it for a client that has nothing to release. Requests without an answer never get one.
+  void close();
+  [[nodiscard]] bool is_closed() const { return client_ == nullptr; }
 
-  [[nodiscard]] core::Instant now() override;
-  [[nodiscard]] core::Micros wall() override;
-  [[nodiscard]] std::string delay(core::Node node) override;
-  void send(core::Node node, client::RequestTag tag, const core::Request& request, std::string_view key,
-            core::Micros timeout_cap) override;
-  void wake_at(std::optional<core::Instant> at) override;
+  // ---- for the client
+  [[nodiscard]] core::Instant now() override { return read_clocks(); }
+  [[nodiscard]] core::Micros wall() override { return wall_clock(); }
+  [[nodiscard]] client::Random random() override { return shared_.random.draw(); }
   void subscribe(core::Waiter waiter) override;
+  void wake_at(std::optional<core::Instant> at) override { wake_.set(at); }
   void wake_at_iteration_end() override;
-  [[nodiscard]] client::Random random() override;
-  void verify(core::Node node) override;
-  void read_clock(core::Node node) override;
-  void repair(core::Node node, const core::GuardOrder& order) override;
-  void write_voters(core::Node node, const core::Voters::Write& write) override;
-  void trim(core::Node node, std::string_view key, const core::DeploymentSettings& ours) override;
-  void note_holder(core::Node node, const core::HolderNote& note) override;
 
  private:
-  struct Impl;
-  std::unique_ptr<Impl> impl_;
+  struct Drain {
+    core::Micros began;
+    core::Micros checked_at = began;
+    core::Micros silence{0};      // for how long the nodes have confirmed no removal
+    std::uint64_t confirmed = 0;  // the number of confirmed removals at the last check
+  };
+
+  ClusterSurvey* survey_for(const NodeUrl& url);
+  void end_iteration(bool after_poll);
+
+  Lifetime lifetime_;
+  IterationEnd iteration_end_;
+  WakeTimer wake_;
+  HostContext shared_;
+  std::vector<std::unique_ptr<ClusterSurvey>> surveys_;
+  std::vector<std::unique_ptr<NodeLink>> nodes_;
+  std::unique_ptr<client::Client> client_;
+  bool client_waits_for_end_ = false;
+  bool closing_ = false;
+
+  uv_timer_t drain_timer_{};
+  core::Millis drain_limit_;
+  std::optional<Drain> drain_;  // during step 3
+  End end_;
 };
 
 }  // namespace redlock::net

@@ -10,7 +10,7 @@ bool start_thread(const char* name, std::function<void()> work) {
   try {
     const SignalsBlocked blocked;
     std::thread([name, work = std::move(work)]() noexcept {
-      ::pthread_setname_np(::pthread_self(), name);
+      name_thread(name);
       work();
     }).detach();
     return true;

@@ -20,6 +20,11 @@ inline constexpr const char* kThreadLimit =
 // a literal of 15 bytes at most.
 [[nodiscard]] REDLOCK_API bool start_thread(const char* name, std::function<void()> work);
 
+// Names the calling thread, in 15 bytes at most.
+inline void name_thread(const char* name) noexcept {
+  ::pthread_setname_np(::pthread_self(), name);
+}
+
 // While this exists, the calling thread runs no signal handlers, except those for the signals in `except`. A thread
 // that it creates meanwhile inherits the blocked signals. If the new thread blocked them itself, some could arrive
 // before it does.

@@ -272,8 +272,11 @@ TEST_F(AsyncClientTest, EndingTheClientFailsWaitingCallsAndEndsLeases) {
   held.in_call = waits.in_call = begun.in_call = false;
   EXPECT_TRUE(lost.stop_requested());
   EXPECT_EQ(held.lease->valid_for(), 0ms);
-  EXPECT_EQ(held.lease->extend({}, [](const auto&) { FAIL(); }).error().code, ErrorCode::closed);
-  EXPECT_EQ(held.lease->release([](Released) { FAIL(); }).error().code, ErrorCode::closed);
+  const Error why = held.lease->extend({}, [](const auto&) { FAIL(); }).error();
+  EXPECT_EQ(why.code, ErrorCode::closed);
+  const Error refused = held.lease->release([](Released) { FAIL(); }).error();
+  EXPECT_EQ(refused.code, ErrorCode::closed);
+  EXPECT_EQ(refused.detail, why.detail) << "the same reason as for an extension";
   loop_.drain();
   EXPECT_EQ(waits.count, 1);
   EXPECT_EQ(waits.error->code, ErrorCode::closed);

@@ -13,7 +13,7 @@
 #include <string>
 #include <thread>
 
-#include "lock/api/blocking/calling_thread.h"
+#include "lock/os/calling_thread.h"
 #include "redlock/lock_manager.h"
 #include "redlock/mutex.h"
 #include "tests/support/five_masters.h"

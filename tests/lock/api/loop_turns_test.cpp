@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
-#include "lock/api/blocking/lease_state.h"
-#include "lock/api/blocking/mailbox.h"
+#include "lock/api/blocking/command.h"
+#include "lock/os/event_fd.h"
 #include "tests/support/five_masters.h"
 
 namespace redlock::detail {
@@ -30,12 +30,12 @@ struct Job : Command {
 class Loop {
  public:
   Loop() {
-    EXPECT_EQ(mailbox_.open(), 0);
+    EXPECT_EQ(wake_.open(), 0);
     thread_ = std::thread([this] {
       while (!ended_) {
-        pollfd fd{mailbox_.descriptor(), POLLIN, 0};
+        pollfd fd{wake_.descriptor(), POLLIN, 0};
         ::poll(&fd, 1, -1);  // a lost command would leave the thread here
-        execute(mailbox_.take());
+        execute(take());
         if (!ended_) turns_.lend(kNoTimer);
         ++returns;
       }
@@ -56,13 +56,13 @@ class Loop {
       push(job);
       return false;
     }
-    execute(mailbox_.take());
+    execute(take());
     execute(&job);
     turns_.give_back(false, kNoTimer);
     return true;
   }
   void push(Job& job) {
-    EXPECT_TRUE(mailbox_.push(job));
+    if (commands_.push(job) == CommandStack::Pushed::first) wake_.signal();
     turns_.recall_if_idle();
   }
   // Returns once the calling thread has the loop. A thread that stalls misses the time for which the loop is lent, and
@@ -85,6 +85,10 @@ class Loop {
   std::atomic<int> returns{0};             // how often the loop thread took the loop back
 
  private:
+  Command* take() {
+    wake_.clear();
+    return commands_.take();
+  }
   void execute(Command* command) {
     while (command != nullptr) {
       Job& job = static_cast<Job&>(*command);
@@ -95,8 +99,9 @@ class Loop {
     }
   }
 
-  Mailbox mailbox_;
-  LoopTurns turns_{mailbox_};
+  CommandStack commands_;
+  os::EventFd wake_;
+  LoopTurns turns_{commands_};
   std::atomic<bool> ended_{false};
   std::thread thread_;
 };

@@ -28,7 +28,7 @@ struct Caller {
 
   void acquire(const std::string& name, AcquireOptions options = {}) {
     in_call = true;
-    auto started = host.client->acquire(*LockName::make(name), options,
+    auto started = host.client->acquire({*LockName::make(name), options},
                                         [this](expected<Granted, Error> result) {
                                           EXPECT_FALSE(in_call);
                                           ++answers;

@@ -31,8 +31,9 @@ class LateDetachTest : public testing::TestWithParam<std::tuple<bool, bool>> {
     const LeaseEvents events{.extended = {}, .lost = [this](const Error&) { ++losses; }, .keys = keys};
     const auto done = [this](const auto& granted) { call = granted->call; };
     const std::vector names{*LockName::make("a"), *LockName::make("b")};
-    ASSERT_TRUE(std::get<0>(GetParam()) ? host.client->acquire_all(names, {}, done, events)
-                                        : host.client->acquire(names[0], {}, done, events));
+    core::LockRequest request{names[0]};
+    if (std::get<0>(GetParam())) request.all = names;
+    ASSERT_TRUE(host.client->acquire(request, done, events));
     answer(kGranted);
     ASSERT_NE(call, CallId{});
     ASSERT_TRUE(host.client->extend(call, {}, [](const auto&) {}));

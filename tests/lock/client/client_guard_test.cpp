@@ -252,7 +252,7 @@ TEST_F(ClientGuardTest, NamesThatCouldBeTheGuardsKeysAreRefused) {
   ClientConfig config;
   config.node_labels = {"a"};
   Client client(host, config);  // without a prefix, so the lock's key is just its name
-  const auto refused = client.acquire(*LockName::make("redlock:guard"), {}, [](const auto&) {}, {});
+  const auto refused = client.acquire({*LockName::make("redlock:guard")}, [](const auto&) {}, {});
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, ErrorCode::invalid);
 }

@@ -19,9 +19,9 @@ struct MultiCaller {
   void acquire(const std::vector<std::string>& names, const AcquireOptions& options = {}) {
     std::vector<LockName> locks;
     for (const std::string& name : names) locks.push_back(*LockName::make(name));
-    const auto begun = host.client->acquire_all(
-        std::move(locks), options,
-        [this](expected<MultiGranted, Error> result) {
+    const auto begun = host.client->acquire(
+        {.name = locks.front(), .options = options, .all = locks},
+        [this](expected<Granted, Error> result) {
           ++answers;
           if (result) {
             lease = std::move(*result);
@@ -37,7 +37,7 @@ struct MultiCaller {
   FakeHost& host;
   CallId call;
   int answers = 0;
-  std::optional<MultiGranted> lease;
+  std::optional<Granted> lease;
   std::optional<Error> error, lost;
   std::optional<core::Instant> extended;
 };
@@ -66,8 +66,8 @@ TEST_F(ClientMultiTest, FreeLocksAreTakenInOneWriteAndReleasedInOne) {
   EXPECT_EQ(both.answers, 0) << "a alone is not enough";
   all(kGranted);
   ASSERT_TRUE(both.lease);
-  EXPECT_EQ(both.lease->tokens.size(), 2U);
-  EXPECT_NE(both.lease->tokens[0], both.lease->tokens[1]);
+  EXPECT_EQ(both.lease->tokens().size(), 2U);
+  EXPECT_NE(both.lease->tokens()[0], both.lease->tokens()[1]);
   host.sent.clear();
   std::optional<Released> released;
   host.client->release(both.call, [&](Released result, const Reports&) { released = result; });

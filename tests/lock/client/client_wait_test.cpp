@@ -141,7 +141,7 @@ TEST_F(ClientWaitTest, AnAdoptedLeaseMayBeHandedToACallOfTheSameClient) {
   CallId adopted;
   const auto granted = [&](expected<Granted, Error> lease) { adopted = lease->call; };
   const Token token{7, 7};
-  ASSERT_TRUE(nodes->client->adopt(*LockName::make("x"), token, core::kNoFencing, {}, granted, {}));
+  ASSERT_TRUE(nodes->client->acquire({.name = *LockName::make("x"), .adopted = {{token, {}}}}, granted, {}));
   nodes->finish_iteration();
   each(kGranted);
   nodes->client->release(adopted, {});

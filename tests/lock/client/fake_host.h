@@ -19,6 +19,7 @@
 #include "lock/client/client.h"
 #include "lock/client/interface/host.h"
 #include "lock/core/messages/holder_note.h"
+#include "tests/support/node_host.h"
 
 namespace redlock::client::test {
 
@@ -52,7 +53,7 @@ struct Note {
   core::Millis ttl{0};
 };
 
-class FakeHost final : public Host {
+class FakeHost final : public redlock::test::NodeHost {
  public:
   explicit FakeHost(int nodes, std::size_t max_waiters = 10000, core::Guard::Setup guard = {},
                     core::Waiter waiter = core::kNobody,

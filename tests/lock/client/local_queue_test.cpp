@@ -9,16 +9,16 @@
 namespace redlock::client {
 namespace {
 
-using Admission = LocalQueue::Admission;
+using Entered = LocalQueue::Admission;
 CallId call(std::uint32_t slot) {
   return {slot, 1};
 }
 
 TEST(LocalQueue, TheFirstIsTheHeadAndTheRestWaitInOrder) {
   LocalQueue queue;
-  EXPECT_EQ(queue.enter("x", call(1), 10), Admission::head);
-  EXPECT_EQ(queue.enter("x", call(2), 10), Admission::waiting);
-  EXPECT_EQ(queue.enter("x", call(3), 10), Admission::waiting);
+  EXPECT_EQ(queue.enter("x", call(1), 10), Entered::head);
+  EXPECT_EQ(queue.enter("x", call(2), 10), Entered::waiting);
+  EXPECT_EQ(queue.enter("x", call(3), 10), Entered::waiting);
   EXPECT_EQ(queue.head("x"), call(1));
   EXPECT_EQ(queue.leave("x", call(1)), call(2));
   EXPECT_EQ(queue.leave("x", call(2)), call(3));
@@ -28,8 +28,8 @@ TEST(LocalQueue, TheFirstIsTheHeadAndTheRestWaitInOrder) {
 
 TEST(LocalQueue, EachNameHasAQueueOfItsOwn) {
   LocalQueue queue;
-  EXPECT_EQ(queue.enter("x", call(1), 10), Admission::head);
-  EXPECT_EQ(queue.enter("y", call(2), 10), Admission::head);
+  EXPECT_EQ(queue.enter("x", call(1), 10), Entered::head);
+  EXPECT_EQ(queue.enter("y", call(2), 10), Entered::head);
   EXPECT_EQ(queue.leave("x", call(2)), std::nullopt);  // call 2 is in the queue of another name
   EXPECT_EQ(queue.head("y"), call(2));
 }
@@ -44,13 +44,13 @@ TEST(LocalQueue, LeavingTheMiddleKeepsTheOrder) {
 
 TEST(LocalQueue, TheLimitDoesNotCountTheHead) {
   LocalQueue queue;
-  EXPECT_EQ(queue.enter("x", call(1), 0), Admission::head);
-  EXPECT_EQ(queue.enter("x", call(2), 0), Admission::full);
-  EXPECT_EQ(queue.enter("x", call(3), 1), Admission::waiting);
-  EXPECT_EQ(queue.enter("x", call(4), 1), Admission::full);
+  EXPECT_EQ(queue.enter("x", call(1), 0), Entered::head);
+  EXPECT_EQ(queue.enter("x", call(2), 0), Entered::full);
+  EXPECT_EQ(queue.enter("x", call(3), 1), Entered::waiting);
+  EXPECT_EQ(queue.enter("x", call(4), 1), Entered::full);
   EXPECT_EQ(queue.leave("x", call(4)), std::nullopt);  // it was refused, and is not in the queue
   EXPECT_EQ(queue.leave("x", call(1)), call(3));
-  EXPECT_EQ(queue.enter("x", call(5), 1), Admission::waiting);
+  EXPECT_EQ(queue.enter("x", call(5), 1), Entered::waiting);
 }
 
 TEST(LocalQueue, TheSameSlotInAnotherGenerationIsAnotherCall) {
@@ -66,9 +66,9 @@ TEST(LocalQueue, AnEmptiedQueueServesAnyOtherName) {
   LocalQueue queue;
   for (std::uint32_t i = 0; i < 1000; ++i) {
     const std::string name = std::string(i % 60, 'x') + std::to_string(i);
-    EXPECT_EQ(queue.enter(name, call(3 * i), 1), Admission::head);
-    EXPECT_EQ(queue.enter(name, call(3 * i + 1), 1), Admission::waiting);
-    EXPECT_EQ(queue.enter(name, call(3 * i + 2), 1), Admission::full);
+    EXPECT_EQ(queue.enter(name, call(3 * i), 1), Entered::head);
+    EXPECT_EQ(queue.enter(name, call(3 * i + 1), 1), Entered::waiting);
+    EXPECT_EQ(queue.enter(name, call(3 * i + 2), 1), Entered::full);
     EXPECT_EQ(queue.leave(name, call(3 * i)), call(3 * i + 1));
     EXPECT_EQ(queue.leave(name, call(3 * i + 1)), std::nullopt);
     EXPECT_EQ(queue.head(name), std::nullopt);
@@ -82,7 +82,7 @@ TEST(LocalQueue, TheOrderHoldsWhileCallersComeAndGo) {
   for (std::uint32_t head = 0; head < 1000; ++head) {
     // Two callers enter for each one that leaves, up to the limit.
     for (int i = 0; i < 2; ++i)
-      if (queue.enter("x", call(last + 1), 50) == Admission::waiting) ++last;
+      if (queue.enter("x", call(last + 1), 50) == Entered::waiting) ++last;
     ASSERT_EQ(queue.head("x"), call(head));
     ASSERT_EQ(queue.leave("x", call(head)), call(head + 1));
     EXPECT_EQ(queue.leave("x", call(head)), std::nullopt);  // it has left already

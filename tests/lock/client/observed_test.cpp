@@ -151,9 +151,9 @@ TEST_F(ObservedTest, AnExtensionOfTheHolderIsReportedOnce) {
 }
 
 TEST_F(ObservedTest, EachOfSeveralLocksHasItsOwnEvents) {
-  std::optional<MultiGranted> lease;
-  host.client->acquire_all({*LockName::make("a"), *LockName::make("b")}, {},
-                           [&](expected<MultiGranted, Error> result) { lease = *result; }, {});
+  std::optional<Granted> lease;
+  host.client->acquire({.name = *LockName::make("a"), .all = {*LockName::make("a"), *LockName::make("b")}},
+                       [&](expected<Granted, Error> result) { lease = *result; }, {});
   host.finish_iteration();
   while (host.answer(node_at(0), kGranted) && host.answer(node_at(1), kGranted) &&
          host.answer(node_at(2), kGranted))
@@ -162,16 +162,16 @@ TEST_F(ObservedTest, EachOfSeveralLocksHasItsOwnEvents) {
   EXPECT_EQ(recorder->kinds(), "requested requested acquired acquired");
   EXPECT_EQ(recorder->locks[2].name, "a");
   EXPECT_EQ(recorder->locks[3].name, "b");
-  EXPECT_EQ(recorder->locks[3].token, lease->tokens[1].to_string().substr(0, 8));
+  EXPECT_EQ(recorder->locks[3].token, lease->tokens()[1].to_string().substr(0, 8));
   EXPECT_EQ(last().locks_held, 2U);
   host.client->detach(lease->call);
   EXPECT_EQ(recorder->kinds(), "requested requested acquired acquired detached detached");
 }
 
 TEST_F(ObservedTest, ACommonLeaseIsValidUntilItsFirstLockEnds) {
-  std::optional<MultiGranted> lease;
-  host.client->acquire_all({*LockName::make("a"), *LockName::make("b")}, {},
-                           [&](expected<MultiGranted, Error> result) { lease = *result; }, {});
+  std::optional<Granted> lease;
+  host.client->acquire({.name = *LockName::make("a"), .all = {*LockName::make("a"), *LockName::make("b")}},
+                       [&](expected<Granted, Error> result) { lease = *result; }, {});
   host.finish_iteration();
   for (int lock = 0; lock < 2; ++lock) all(kGranted);
   ASSERT_TRUE(lease);

@@ -78,7 +78,7 @@ Script::Pending Script::acquire(int agent) {
     const auto lost = [state](const Error& /*why*/) { *state = "lost"; };
     at(agent).call = at(agent)
                          .process->client()
-                         .acquire(*LockName::make("n"), {.ttl = 10s, .wait = 1h}, granted, {{}, lost})
+                         .acquire({*LockName::make("n"), {.ttl = 10s, .wait = 1h}}, granted, {{}, lost})
                          .value();
   });
   return state;

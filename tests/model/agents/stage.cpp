@@ -7,6 +7,7 @@
 
 #include "tests/model/sim/clients/agent_workload.h"
 #include "tests/model/sim/nodes/redis_model.h"
+#include "tests/support/node_host.h"
 
 namespace redlock::agents {
 namespace {
@@ -39,7 +40,7 @@ struct Network {
 };
 
 // Without the guard and the wait queue, which the other searches cover.
-class Player final : public client::Host {
+class Player final : public test::NodeHost {
  public:
   Player(Network& network, int id)
       : network_(network), id_(id), client_(std::make_unique<client::Client>(*this, config())) {
@@ -202,7 +203,7 @@ class Stage {
     };
     REDLOCK_ASSERT(players_[kLibrary]
                        .client()
-                       .acquire(*LockName::make("n"), {.wait = 0ms, .watchdog = false}, granted, {})
+                       .acquire({*LockName::make("n"), {.wait = 0ms, .watchdog = false}}, granted, {})
                        .has_value());
   }
 

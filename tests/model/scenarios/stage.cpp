@@ -256,9 +256,9 @@ void Stage::acquire(const std::string& who, const Words& words) {
   };
   client::Client& client = *host().client;
   const LockName lock = name(word(words, 2));
-  auto started = adopting ? client.adopt(lock, token(word(words, 3)), adopted, options, std::move(done),
-                                         std::move(events))
-                          : client.acquire(lock, options, std::move(done), std::move(events));
+  core::LockRequest request{lock, options};
+  if (adopting) request.adopted = {token(word(words, 3)), client::from_fencing(adopted)};
+  auto started = client.acquire(request, std::move(done), std::move(events));
   if (!started) return fail(who, "refused, ", started.error());
   callers_[who].call = *started;
   ++callers_[who].owed;

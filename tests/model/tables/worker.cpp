@@ -21,14 +21,13 @@ Worker::Worker(Database& database, Workload& workload, NodeUrl::Transport driver
   client.guard.on = client.waiting_line = true;
   client.guard.settings.deployment = core::Deployment("default");
   loop_.run([&] {
-    client_ = host_.emplace(&loop_.handle, host).make_client(client);
-    host_->start();
+    host_.emplace(&loop_.handle, net::Configuration{host, client}).start();
     begin_job();
   });
 }
 
 Worker::~Worker() {
-  loop_.run([this] { host_->close({}); });
+  loop_.run([this] { host_->close(); });
 }
 
 void Worker::kill() {
@@ -53,7 +52,8 @@ void Worker::begin_job() {
     workload_.arrivals.push_back(arrival);
     on_granted(*result);
   };
-  const auto call = client_->acquire(*LockName::make(job_.name), job_.options, done, events, job_.sharing);
+  const auto call =
+      host_->client().acquire({*LockName::make(job_.name), job_.options, job_.sharing}, done, events);
   if (!call) database_.fail("progress", call.error().message());
 }
 
@@ -66,7 +66,7 @@ void Worker::on_granted(const client::Granted& granted) {
   check_stored(granted.valid_until);
   loop_.post(now() + job_.hold, [this, call = granted.call] {
     workload_.history.ended(now(), token_.to_string(), verify::Ending::released);
-    client_->release(call, [this](Released, const client::Reports&) { end_job(); });
+    host_->client().release(call, [this](Released, const client::Reports&) { end_job(); });
   });
 }
 

@@ -54,7 +54,6 @@ class Worker {
   const std::string name_;
   VirtualLoop loop_;
   std::optional<net::UvHost> host_;
-  std::unique_ptr<client::Client> client_;
   Job job_;
   Token token_;
   bool is_done_ = false;

@@ -25,27 +25,24 @@ constexpr int kNodes = 5;
 constexpr int kCrowd = 64;
 constexpr int kLeases = 1000;
 constexpr int kWarm = 50;
+constexpr core::Millis kTtl{10000};
 
 class Worker {
  public:
   Worker(Loopback& host, int number, bool fenced, core::Sharing sharing = core::Sharing::exclusive)
       : host_(host),
-        name_(*LockName::make("jobs/nightly/worker-" + std::to_string(number))),
-        sharing_(sharing) {
-    options_.ttl = core::Millis{10000};
-    options_.wait = core::Millis{0};
-    options_.fencing = fenced;
-  }
+        request_{*LockName::make("jobs/nightly/worker-" + std::to_string(number)),
+                 {.ttl = kTtl, .wait = core::Millis{0}, .fencing = fenced},
+                 sharing} {}
   void acquire(int pairs) {
     left_ = pairs;
-    (void)host_.client().acquire(
-        name_, options_,
-        [this](const expected<client::Granted, Error>& granted) {
-          REDLOCK_ASSERT(granted.has_value());
-          call_ = granted->call;
-          if (left_ > 0) release();
-        },
-        {[](core::Instant) {}, [](const Error&) { std::abort(); }}, sharing_);
+    (void)host_.client().acquire(request_,
+                                 [this](const expected<client::Granted, Error>& granted) {
+                                   REDLOCK_ASSERT(granted.has_value());
+                                   call_ = granted->call;
+                                   if (left_ > 0) release();
+                                 },
+                                 {[](core::Instant) {}, [](const Error&) { std::abort(); }});
   }
 
  private:
@@ -57,9 +54,7 @@ class Worker {
   }
 
   Loopback& host_;
-  LockName name_;
-  core::Sharing sharing_;
-  AcquireOptions options_;
+  core::LockRequest request_;
   client::CallId call_;
   int left_ = 0;
 };
@@ -121,10 +116,13 @@ int extensions(int rounds) {
 // Takes three locks and releases them, again and again.
 class Trio {
  public:
-  Trio(Loopback& host, bool together) : host_(host), together_(together) {
-    for (int i = 0; i < 3; ++i) names_.push_back(*LockName::make("jobs/nightly/worker-" + std::to_string(i)));
-    options_.ttl = core::Millis{10000};
-    options_.wait = core::Millis{0};
+  Trio(Loopback& host, bool together) : host_(host) {
+    const AcquireOptions options{.ttl = kTtl, .wait = core::Millis{0}};
+    std::vector<LockName> names;
+    for (int i = 0; i < 3; ++i) names.push_back(*LockName::make("jobs/nightly/worker-" + std::to_string(i)));
+    if (together) requests_.push_back({.name = names.front(), .options = options, .all = names});
+    for (const LockName& name : names)
+      if (!together) requests_.push_back({name, options});
   }
   void acquire(int times) {
     left_ = times;
@@ -138,19 +136,12 @@ class Trio {
   void next() {
     if (left_-- == 0) return;
     calls_.clear();
-    if (!together_) return take_next();
-    (void)host_.client().acquire_all(
-        names_, options_,
-        [this](const expected<client::MultiGranted, Error>& granted) {
-          calls_.push_back(granted->call);
-          release();
-        },
-        events());
+    take_next();
   }
   void take_next() {
-    if (calls_.size() == names_.size()) return release();
+    if (calls_.size() == requests_.size()) return release();
     (void)host_.client().acquire(
-        names_[calls_.size()], options_,
+        requests_[calls_.size()],
         [this](const expected<client::Granted, Error>& granted) {
           calls_.push_back(granted->call);
           take_next();
@@ -166,9 +157,7 @@ class Trio {
   }
 
   Loopback& host_;
-  bool together_;
-  std::vector<LockName> names_;
-  AcquireOptions options_;
+  std::vector<core::LockRequest> requests_;
   std::vector<client::CallId> calls_;
   std::size_t released_ = 0;
   int left_ = 0;

@@ -13,10 +13,11 @@
 #include "lock/client/interface/host.h"
 #include "lock/net/redis/pipeline.h"
 #include "lock/redis/codec.h"
+#include "tests/support/node_host.h"
 
 namespace redlock::cost {
 
-class Loopback final : public client::Host {
+class Loopback final : public test::NodeHost {
  public:
   Loopback(int nodes, bool guarded);
 

@@ -8,6 +8,7 @@ list(TRANSFORM shipped REPLACE ".+" "$<TARGET_FILE:\\0>" OUTPUT_VARIABLE compone
 redlock_python_test(package_symbols GROUP main FILE test_symbols.py NEEDS redlock_shared redlock_static ${shipped}
   ARGUMENTS $<TARGET_FILE:redlock_shared> $<TARGET_FILE:redlock_static> "${PROJECT_SOURCE_DIR}/include" libredlock.so.${redlock_abi}
   ${components})
+redlock_python_test(package_lock_only GROUP main LABELS computes SECONDS 60 FILE test_lock_only.py ARGUMENTS "${PROJECT_SOURCE_DIR}")
 redlock_python_test(package_versions GROUP packages FILE test_versions.py ARGUMENTS "${PROJECT_SOURCE_DIR}/cmake")
 redlock_python_test(package_warnings GROUP packages LABELS computes SECONDS 600 FILE test_warnings.py)
 redlock_python_test(package_added GROUP packages FILE test_added.py ARGUMENTS "${PROJECT_SOURCE_DIR}")
@@ -24,7 +25,7 @@ if(TARGET redlock_program)
     list(APPEND parts Package.test_packages)
   endif()
   redlock_python_test(package_installed GROUP packages SECONDS 100 FILE test_package.py ARGUMENTS ${parts}
-    NEEDS redlock_shared redlock_static ${shipped} redlock_program redlock_man_page redlock_completions
+    NEEDS redlock_shared redlock_static redlock_lock_only ${shipped} redlock_program redlock_man_page redlock_completions
     ENVIRONMENT "REDLOCK_SOURCE=${PROJECT_SOURCE_DIR}" "REDLOCK_BUILD=${PROJECT_BINARY_DIR}")
   # It takes the object files of a unity build with all parts, as the preset dev configures it.
   if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/dev")

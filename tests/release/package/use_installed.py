@@ -60,6 +60,8 @@ def with_cmake(prefix, compiler, version, work):
     for kind in ("shared", "static"):
         runs(build / kind / f"consumer_{kind}", version, kind == "shared")
         has_a_driver(build / kind / f"database_{kind}")
+    run(build / "lock/consumer_lock")
+    check("libredlock" not in run("ldd", build / "lock/consumer_lock"), "redlock::lock needs no other library of ours")
 
 
 def with_pkg_config(prefix, libraries, compiler, version, work):

@@ -7,7 +7,7 @@
 
 #include "agent/keeper/state/drift.h"
 #include "agent/keeper/state/value.h"
-#include "lock/core/api/lock_names.h"
+#include "lock/core/api/lock_request.h"
 #include "lock/core/guard/guard_facts.h"
 #include "redlock/duration.h"
 

@@ -66,21 +66,14 @@ void Leases::acquire(std::uint64_t client, Wish wish, const Acquired& done) {
     *token = lease->token;
     done(std::move(*lease));
   };
-  const auto all_granted = [granted](expected<client::MultiGranted, Error> all) {
-    granted(std::move(all).map([](client::MultiGranted&& one) {
-      return client::Granted{one.call, one.tokens.front(), one.valid_until, one.fencing,
-                             std::move(one.nodes)};
-    }));
-  };
   client::LeaseEvents events;
   if (!is_plain)
     events.lost = [this, token](const Error& why) {
       if (leases_.contains(*token)) lost_(drop(*token), *token, why.message());
     };
-  client::Client& library = nodes_.client();
-  const auto call = wish.names.size() == 1
-                        ? library.acquire(wish.names.front(), options, granted, events, wish.sharing)
-                        : library.acquire_all(std::move(wish.names), options, all_granted, events);
+  core::LockRequest request{wish.names.front(), options, wish.sharing};
+  if (wish.names.size() > 1) request.all = std::move(wish.names);
+  const auto call = nodes_.client().acquire(request, granted, events);
   if (!call) return done(unexpected<std::string>(error_text(call.error())));
   holders_[client].calls.emplace(number, *call);
 }
@@ -129,7 +122,7 @@ void Leases::count(const LockName& name, const FenceJob::Done& done) {
       });
     });
   };
-  if (const auto call = nodes_.client().acquire(name, options, granted, {}); !call)
+  if (const auto call = nodes_.client().acquire({name, options}, granted, {}); !call)
     done(unexpected<std::string>(error_text(call.error())));
 }
 

@@ -84,8 +84,8 @@ void Nodes::ask(const SharedRound& round, NodeSet nodes, const Setting& setting)
       return later([=, this] { on_reply(node, tag, {ReplyKind::unknown, Cause::backlog}, {}); });
     request.sets_key = setting.nodes.has(node);
     request.sets_until = request.sets_key ? on_clock_of(node, setting.until) : Millis{0};
-    hosting_.host.send(node, tag, round->plain_request.value_or(request), round->key,
-                       core::longest_node_timeout(config().max_ttl));
+    hosting_.host.link(node).send(tag, round->plain_request.value_or(request), round->key,
+                                  core::longest_node_timeout(config().max_ttl));
   });
 }
 
@@ -93,8 +93,8 @@ void Nodes::remove_key(const Round& release, Node node) {
   if (closed_) return;
   const core::ValueRequest& of = release.request;
   const core::RemoveRequest request{of.token, of.hand_over, core::kNobody, of.proposal, config().max_ttl};
-  hosting_.host.send(node, {kNoSlot, 0, kNoVote, client::Machine::guest}, request, release.key,
-                     core::longest_node_timeout(config().max_ttl));
+  hosting_.host.link(node).send({kNoSlot, 0, kNoVote, client::Machine::guest}, request, release.key,
+                                core::longest_node_timeout(config().max_ttl));
 }
 
 void Nodes::record(Round& round, Node node, const core::Reply& reply, std::string_view text) {

@@ -1,19 +1,13 @@
 // The public classes AsyncClient and AsyncLease. They pass their calls on to AsyncCore.
 #include "redlock/async_client.h"
 
-#include <algorithm>
-
 #include "lock/api/async/async_core.h"
 
 namespace redlock {
 namespace {
 
-Error empty_lease() {
-  return Error{ErrorCode::lost, "the lease is empty", {}, {}};
-}
-
-Error client_moved_from() {
-  return Error{ErrorCode::closed, "the client was moved from", {}, {}};
+unexpected<Error> client_moved_from() {
+  return unexpected<Error>(Error{ErrorCode::closed, "the client was moved from", {}, {}});
 }
 
 using Ended = expected<std::function<void()>, Error>;
@@ -25,15 +19,24 @@ Ended begun(const expected<void, Error>& call) {
   return std::function<void()>();
 }
 
-AsyncWait<AsyncLease> wait_for_lease(std::shared_ptr<detail::AsyncCore> core, std::string_view name,
-                                     detail::AsyncCore::Wanted wanted, AcquireOptions options) {
-  return AsyncWait<AsyncLease>([core = std::move(core), name = std::string(name), wanted = std::move(wanted),
-                                options = std::move(options)](AsyncClient::AcquireCallback done) -> Ended {
-    if (!core) return unexpected<Error>(client_moved_from());
-    const auto call = core->acquire(name, wanted, options, std::move(done));
-    if (!call) return unexpected<Error>(call.error());
-    return std::function<void()>([core, call = *call] { core->cancel(call); });
-  });
+// Returns an awaitable that begins its call with `begin(core, callback)`.
+template <class Lease, class Begin>
+AsyncWait<Lease> wait_for(const std::shared_ptr<detail::AsyncCore>& core, Begin begin) {
+  return AsyncWait<Lease>(
+      [core, begin = std::move(begin)](typename AsyncWait<Lease>::Callback done) -> Ended {
+        if (!core) return client_moved_from();
+        const auto call = begin(*core, std::move(done));
+        if (!call) return unexpected<Error>(call.error());
+        return std::function<void()>([core, call = *call] { core->cancel(call); });
+      });
+}
+
+AsyncWait<AsyncLease> wait_for_lease(const std::shared_ptr<detail::AsyncCore>& core, std::string_view name,
+                                     detail::LockMode mode, AcquireOptionsView options) {
+  return wait_for<AsyncLease>(
+      core, [name = std::string(name), mode, options = options.copy()](auto& client, auto done) {
+        return client.acquire(name, AcquireOptions(options), mode, std::move(done));
+      });
 }
 
 }  // namespace
@@ -42,7 +45,7 @@ AsyncWait<AsyncLease> wait_for_lease(std::shared_ptr<detail::AsyncCore> core, st
 
 void AsyncLease::part() noexcept {
   const auto state = std::exchange(state_, nullptr);
-  if (state && !state->core->closing()) state->core->release(*state, {});
+  if (state && !state->core->closing()) (void)state->core->release(*state, {});
 }
 
 AsyncLease& AsyncLease::operator=(AsyncLease&& other) noexcept {
@@ -57,31 +60,24 @@ AsyncLease::~AsyncLease() {
 }
 
 const std::string& AsyncLease::name() const {
-  static const std::string& none = *new std::string;  // never freed: static leases may use it at exit
-  return state_ ? state_->name.str() : none;
+  return detail::LeaseRecord::name_of(state_.get());
 }
 
 Token AsyncLease::token() const {
-  return state_ ? state_->token : Token{};
+  return state_ ? state_->grant.token : Token{};
 }
 
 std::optional<std::uint64_t> AsyncLease::fencing_token() const {
-  return state_ ? state_->fencing : std::nullopt;
+  return state_ ? client::from_fencing(state_->grant.fencing) : std::nullopt;
 }
 
 std::chrono::milliseconds AsyncLease::valid_for() const {
   // A child after fork does not hold its parent's locks, so it gets 0, too: closing() is true there.
-  if (!state_ || state_->over || state_->core->closing()) return std::chrono::milliseconds{0};
-  // Rounds down, so that the lock is held for at least the returned time.
-  const auto left = core::remaining(state_->valid_until, net::read_clocks());
-  return std::max(std::chrono::floor<core::Millis>(left), core::Millis{0});
+  return state_ && !state_->core->closing() ? state_->valid_for() : std::chrono::milliseconds{0};
 }
 
 const std::vector<NodeReport>& AsyncLease::nodes() const {
-  static const auto& none = *new std::vector<NodeReport>;
-  if (!state_) return none;
-  if (state_->reports_listed.empty()) state_->reports_listed = state_->reports.list();
-  return state_->reports_listed;
+  return detail::LeaseRecord::nodes_of(state_.get());
 }
 
 std::stop_token AsyncLease::lost() const {
@@ -89,23 +85,21 @@ std::stop_token AsyncLease::lost() const {
 }
 
 expected<void, Error> AsyncLease::extend(std::optional<std::chrono::milliseconds> ttl, ExtendCallback done) {
-  if (!state_) return unexpected<Error>(empty_lease());
+  if (!state_) return detail::empty_lease();
   return state_->core->extend(state_, ttl, std::move(done));
 }
 
 AsyncWait<std::chrono::milliseconds> AsyncLease::extend(std::optional<std::chrono::milliseconds> ttl) {
   return AsyncWait<std::chrono::milliseconds>([state = state_, ttl](ExtendCallback done) -> Ended {
-    if (!state) return unexpected<Error>(empty_lease());
+    if (!state) return detail::empty_lease();
     return begun(state->core->extend(state, ttl, std::move(done)));
   });
 }
 
 expected<void, Error> AsyncLease::release(ReleaseCallback done) {
   const auto state = std::exchange(state_, nullptr);
-  if (!state) return unexpected<Error>(empty_lease());
-  if (state->core->closing()) return unexpected<Error>(client_moved_from());
-  state->core->release(*state, std::move(done));
-  return {};
+  if (!state) return detail::empty_lease();
+  return state->core->release(*state, std::move(done));
 }
 
 // The returned object owns the lease. If nobody awaits that object, its destructor destroys the lease, and
@@ -131,17 +125,12 @@ Detached AsyncLease::detach() {
   if (!state_) return {};
   Detached given{name(), token(), state_->keys.detach(valid_for()), fencing_token()};
   const auto state = std::exchange(state_, nullptr);
-  if (!state->core->closing()) state->core->detach(*state);
+  state->core->detach(*state);
   return given;
 }
 
 std::vector<Detached> AsyncMultiLease::detach() {
-  const Detached all = lease_.detach();
-  std::vector<Detached> each;
-  for (std::size_t i = 0; i < names_.size(); ++i)
-    each.push_back({std::move(names_[i]), tokens_[i], all.validity, all.fencing_token});
-  forget();
-  return each;
+  return detail::detach_each(lease_.detach(), names_, tokens_);
 }
 
 // ---- client
@@ -169,49 +158,46 @@ AsyncClient::~AsyncClient() {
 
 expected<AsyncCall, Error> AsyncClient::acquire(std::string_view name, AcquireOptions options,
                                                 AcquireCallback done) {
-  if (!core_) return unexpected<Error>(client_moved_from());
-  return core_->acquire(name, {}, std::move(options), std::move(done));
+  if (!core_) return client_moved_from();
+  return core_->acquire(name, std::move(options), {}, std::move(done));
 }
 
 AsyncWait<AsyncLease> AsyncClient::acquire(std::string_view name, AcquireOptionsView options) {
-  return wait_for_lease(core_, name, {}, options.copy());
+  return wait_for_lease(core_, name, {}, options);
 }
 
 expected<AsyncCall, Error> AsyncClient::acquire_shared(std::string_view name, AcquireOptions options,
                                                        AcquireCallback done) {
-  if (!core_) return unexpected<Error>(client_moved_from());
-  return core_->acquire(name, {.shared = true}, std::move(options), std::move(done));
+  if (!core_) return client_moved_from();
+  return core_->acquire(name, std::move(options), {.shared = true}, std::move(done));
 }
 
 AsyncWait<AsyncLease> AsyncClient::acquire_shared(std::string_view name, AcquireOptionsView options) {
-  return wait_for_lease(core_, name, {.shared = true}, options.copy());
+  return wait_for_lease(core_, name, {.shared = true}, options);
 }
 
 expected<AsyncCall, Error> AsyncClient::acquire_permit(std::string_view name, int permits,
                                                        AcquireOptions options, AcquireCallback done) {
-  if (!core_) return unexpected<Error>(client_moved_from());
-  return core_->acquire(name, {.permits = permits}, std::move(options), std::move(done));
+  if (!core_) return client_moved_from();
+  return core_->acquire(name, std::move(options), {.permits = permits}, std::move(done));
 }
 
 AsyncWait<AsyncLease> AsyncClient::acquire_permit(std::string_view name, int permits,
                                                   AcquireOptionsView options) {
-  return wait_for_lease(core_, name, {.permits = permits}, options.copy());
+  return wait_for_lease(core_, name, {.permits = permits}, options);
 }
 
 expected<AsyncCall, Error> AsyncClient::acquire_all(std::vector<std::string> names, AcquireOptions options,
                                                     AcquireAllCallback done) {
-  if (!core_) return unexpected<Error>(client_moved_from());
+  if (!core_) return client_moved_from();
   return core_->acquire_all(names, std::move(options), std::move(done));
 }
 
 AsyncWait<AsyncMultiLease> AsyncClient::acquire_all(std::vector<std::string> names,
                                                     AcquireOptionsView options) {
-  return AsyncWait<AsyncMultiLease>(
-      [core = core_, names = std::move(names), options = options.copy()](AcquireAllCallback done) -> Ended {
-        if (!core) return unexpected<Error>(client_moved_from());
-        const auto call = core->acquire_all(names, options, std::move(done));
-        if (!call) return unexpected<Error>(call.error());
-        return std::function<void()>([core, call = *call] { core->cancel(call); });
+  return wait_for<AsyncMultiLease>(
+      core_, [names = std::move(names), options = options.copy()](auto& client, auto done) {
+        return client.acquire_all(names, AcquireOptions(options), std::move(done));
       });
 }
 
@@ -222,8 +208,8 @@ expected<AsyncCall, Error> AsyncClient::adopt(std::string_view name, const Token
 
 expected<AsyncCall, Error> AsyncClient::adopt(const Detached& lease, AcquireOptions options,
                                               AcquireCallback done) {
-  if (!core_) return unexpected<Error>(client_moved_from());
-  return core_->acquire(lease.name, {.adopted = lease}, std::move(options), std::move(done));
+  if (!core_) return client_moved_from();
+  return core_->acquire(lease.name, std::move(options), {.adopted = &lease}, std::move(done));
 }
 
 AsyncWait<AsyncLease> AsyncClient::adopt(std::string_view name, const Token& token,
@@ -232,12 +218,14 @@ AsyncWait<AsyncLease> AsyncClient::adopt(std::string_view name, const Token& tok
 }
 
 AsyncWait<AsyncLease> AsyncClient::adopt(const Detached& lease, AcquireOptionsView options) {
-  return wait_for_lease(core_, lease.name, {.adopted = lease}, options.copy());
+  return wait_for<AsyncLease>(core_, [lease, options = options.copy()](auto& client, auto done) {
+    return client.acquire(lease.name, AcquireOptions(options), {.adopted = &lease}, std::move(done));
+  });
 }
 
 expected<void, Error> AsyncClient::release(std::string_view name, const Token& token,
                                            AsyncLease::ReleaseCallback done) {
-  if (!core_) return unexpected<Error>(client_moved_from());
+  if (!core_) return client_moved_from();
   return core_->release(name, token, std::move(done));
 }
 

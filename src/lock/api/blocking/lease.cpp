@@ -3,14 +3,10 @@
 // leases, since the event loop belongs to its parent.
 #include "redlock/lease.h"
 
-#include <algorithm>
 #include <string>
 #include <utility>
 
-#include "lock/api/blocking/lease_state.h"
 #include "lock/api/blocking/manager_core.h"
-#include "lock/net/uv_host.h"
-#include "redlock/options.h"
 
 namespace redlock {
 namespace {
@@ -19,11 +15,6 @@ using detail::Call;
 using detail::Command;
 using detail::LeaseState;
 using detail::ManagerCore;
-
-// Rounds down, so that the lock is held for at least the returned time.
-std::chrono::milliseconds whole_millis_left(core::Micros left) {
-  return std::max(std::chrono::floor<core::Millis>(left), core::Millis{0});
-}
 
 void end_lease(std::shared_ptr<LeaseState>& state, Command::Kind how) noexcept {
   const std::shared_ptr<ManagerCore> core = state->core;
@@ -43,7 +34,7 @@ void end_lease(std::shared_ptr<LeaseState>& state, Command::Kind how) noexcept {
 }  // namespace
 
 void detail::LeaseState::give_up() noexcept {
-  given_up_ = true;
+  given_up = true;
   if (on_give_up.stop_possible() && core->in_own_process()) on_give_up.request_stop();
 }
 
@@ -59,22 +50,20 @@ Lease::~Lease() {
 }
 
 const std::string& Lease::name() const {
-  static const std::string& none = *new std::string;  // never freed: static leases may use it at exit
-  return state_ ? state_->name.str() : none;
+  return LeaseState::name_of(state_.get());
 }
 
 Token Lease::token() const {
-  return state_ ? state_->token : Token{};
+  return state_ ? state_->grant.token : Token{};
 }
 
 std::optional<std::uint64_t> Lease::fencing_token() const {
-  return state_ ? state_->fencing : std::nullopt;
+  return state_ ? client::from_fencing(state_->grant.fencing) : std::nullopt;
 }
 
 std::chrono::milliseconds Lease::valid_for() const {
   // A child after fork does not hold its parent's locks, so it gets 0.
-  if (!state_ || !state_->core->in_own_process()) return std::chrono::milliseconds{0};
-  return whole_millis_left(state_->left(net::read_clocks()));
+  return state_ && state_->core->in_own_process() ? state_->valid_for() : std::chrono::milliseconds{0};
 }
 
 std::stop_token Lease::lost() const {
@@ -94,18 +83,15 @@ std::stop_token Lease::given_up() const {
 #pragma GCC diagnostic pop
 
 expected<std::chrono::milliseconds, Error> Lease::extend(std::optional<std::chrono::milliseconds> ttl) {
-  if (!state_) return unexpected<Error>(Error{ErrorCode::lost, "the lease is empty", {}, {}});
-  if (ttl) {
-    AcquireOptions options;
-    options.ttl = *ttl;
-    if (auto fault = validate(options, state_->core->options())) return unexpected<Error>(std::move(*fault));
-  }
+  if (!state_) return detail::empty_lease();
+  if (auto error = core::validate_ttl(ttl, state_->core->options()))
+    return unexpected<Error>(std::move(*error));
   Call call(Command::Kind::extend);
   call.command.lease = state_;
   call.ttl = ttl;
   if (auto refused = state_->core->ask(call)) return unexpected<Error>(std::move(*refused));
   if (call.error) return unexpected<Error>(std::move(*call.error));
-  return whole_millis_left(core::remaining(call.valid_until, net::read_clocks()));
+  return detail::time_until(call.valid_until);
 }
 
 Released Lease::release() {
@@ -136,10 +122,7 @@ Detached Lease::detach() {
 }
 
 const std::vector<NodeReport>& Lease::nodes() const {
-  static const auto& none = *new std::vector<NodeReport>;
-  if (!state_) return none;
-  if (state_->reports_listed.empty()) state_->reports_listed = state_->reports.list();
-  return state_->reports_listed;
+  return LeaseState::nodes_of(state_.get());
 }
 
 }  // namespace redlock

@@ -5,17 +5,28 @@
 #include <string>
 #include <utility>
 
-#include "lock/api/blocking/lease_state.h"
 #include "lock/api/blocking/manager_core.h"
-#include "lock/core/api/adapt_options.h"
-#include "lock/core/base/sharing.h"
-#include "redlock/name.h"
 
 namespace redlock {
 namespace {
 
-Error moved_from() {
-  return Error{ErrorCode::closed, "this LockManager was used after being moved", {}, {}};
+// Waits for the answer to a request that make_request() has checked. The lease keeps the manager's state alive, since the
+// manager may be destroyed during this call.
+expected<std::shared_ptr<detail::LeaseState>, Error> await_lease(
+    std::shared_ptr<detail::ManagerCore> core, expected<core::LockRequest, Error>& request) {
+  if (!request) return unexpected<Error>(std::move(request.error()));
+  auto lease = std::make_shared<detail::LeaseState>(std::move(core), request->name);
+  detail::Call call(detail::Command::Kind::acquire);
+  call.request = &*request;
+  call.command.lease = lease;
+  if (auto refused = lease->core->ask(call, request->options.stop))
+    return unexpected<Error>(std::move(*refused));
+  if (call.error) return unexpected<Error>(std::move(*call.error));
+  return lease;
+}
+
+unexpected<Error> moved_from() {
+  return unexpected<Error>(Error{ErrorCode::closed, "this LockManager was used after being moved", {}, {}});
 }
 
 // Ends the manager. In a child after fork, its state is never freed: the std::thread in it belongs to a
@@ -56,7 +67,7 @@ LockManager::~LockManager() {
 
 expected<Lease, Error> LockManager::try_acquire(std::string_view name, AcquireOptions options) {
   options.wait = std::chrono::milliseconds{0};
-  return acquire(name, std::move(options));
+  return acquire_from(core_, name, std::move(options), {});
 }
 
 expected<Lease, Error> LockManager::acquire(std::string_view name, AcquireOptions options) {
@@ -77,46 +88,36 @@ expected<Lease, Error> LockManager::adopt(std::string_view name, const Token& to
 }
 
 expected<Lease, Error> LockManager::adopt(const Detached& lease, AcquireOptions options) {
-  options.wait.reset();
-  return acquire_from(core_, lease.name, std::move(options), {.adopted = lease});
+  return acquire_from(core_, lease.name, std::move(options), {.adopted = &lease});
 }
 
-// Takes `core` by value, since the manager may be destroyed while this call waits.
-expected<Lease, Error> LockManager::acquire_from(std::shared_ptr<detail::ManagerCore> core,
-                                                 std::string_view name, AcquireOptions options,
-                                                 Wanted wanted) {
-  if (!core) return unexpected<Error>(moved_from());
-  auto lock_name = LockName::make(std::string(name));
-  if (!lock_name) return unexpected<Error>(std::move(lock_name.error()));
-  core::adapt_options(options, core->options());
-  if (auto fault = validate(options, core->options())) return unexpected<Error>(std::move(*fault));
-  auto sharing = core::sharing_of(wanted.shared, wanted.permits);
-  if (!sharing) return unexpected<Error>(std::move(sharing.error()));
-  if (options.stop.stop_requested())
-    return unexpected<Error>(
-        Error{ErrorCode::cancelled, "a stop was requested before the call started", {}, {}});
+expected<Lease, Error> LockManager::acquire_from(const std::shared_ptr<detail::ManagerCore>& core,
+                                                 std::string_view name, AcquireOptions&& options,
+                                                 const detail::LockMode& mode) {
+  if (!core) return moved_from();
+  auto request = core::make_request(name, std::move(options), mode, core->options());
+  auto lease = await_lease(core, request);
+  if (!lease) return unexpected<Error>(std::move(lease.error()));
+  return Lease(std::move(*lease));
+}
 
-  const auto lease = std::make_shared<detail::LeaseState>(core, std::move(*lock_name));
-  detail::Call call(detail::Command::Kind::acquire);
-  call.options = &options;
-  if (wanted.adopted) call.adopted = &*wanted.adopted;
-  call.sharing = *sharing;
-  call.patient = wanted.patient;
-  call.command.lease = lease;
-  if (auto refused = core->ask(call, options.stop)) return unexpected<Error>(std::move(*refused));
-  if (call.error) return unexpected<Error>(std::move(*call.error));
-  return Lease(lease);
+expected<MultiLease, Error> LockManager::acquire_all(const std::vector<std::string>& names,
+                                                     AcquireOptions options) {
+  if (!core_) return moved_from();
+  auto request = core::make_request(names, std::move(options), {}, core_->options());
+  auto lease = await_lease(core_, request);
+  if (!lease) return unexpected<Error>(std::move(lease.error()));
+  return MultiLease(Lease(*lease), detail::names_of(*request), detail::tokens_of(**lease));
 }
 
 std::function<expected<Lease, Error>(std::chrono::milliseconds, bool)> LockManager::acquirer(
-    std::string name, AcquireOptions options, Wanted wanted) const {
-  return [core = core_, name = std::move(name), options = std::move(options), wanted = std::move(wanted)](
+    std::string name, AcquireOptions options, const detail::LockMode& mode) const {
+  return [core = core_, name = std::move(name), options = std::move(options), mode](
              std::chrono::milliseconds wait, bool patient) {
     AcquireOptions now = options;
     now.wait = wait;
-    Wanted all = wanted;
-    all.patient = patient;
-    return acquire_from(core, name, std::move(now), std::move(all));
+    return acquire_from(core, name, std::move(now),
+                        {.shared = mode.shared, .permits = mode.permits, .patient = patient});
   };
 }
 

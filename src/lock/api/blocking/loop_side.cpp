@@ -11,20 +11,6 @@
 namespace redlock::detail {
 namespace {
 
-template <class T>
-void link(T*& head, T& item) {
-  item.previous = nullptr;
-  item.following = head;
-  if (head != nullptr) head->previous = &item;
-  head = &item;
-}
-
-template <class T>
-void unlink(T*& head, T& item) {
-  (item.previous != nullptr ? item.previous->following : head) = item.following;
-  if (item.following != nullptr) item.following->previous = item.previous;
-}
-
 // A client lends its loop only after this many quick calls. One that seldom needs a lock would gain nothing: the
 // loop thread would have to wake once more after each call.
 constexpr int kQuickCalls = 4;
@@ -46,79 +32,70 @@ bool can_lend(const ClientOptions& options) {
 
 }  // namespace
 
-Error closed_error() {
-  return Error{ErrorCode::closed, "the lock manager was destroyed or belongs to another process", {}, {}};
-}
-
-LoopSide::LoopSide(std::unique_ptr<net::Engine> engine, Mailbox& mailbox, Wakeups& wakeups, LoopTurns& turns,
-                   const ClientOptions& options)
+LoopSide::LoopSide(std::unique_ptr<net::Engine> engine, ManagerCore& manager)
     : engine_(std::move(engine)),
-      mailbox_(mailbox),
-      wakeups_(wakeups),
-      turns_(turns),
-      lends_(can_lend(options)),
-      warnings_(warnings(options)) {}
+      client_(engine_->host().client()),
+      manager_(manager),
+      lends_(can_lend(manager.options())),
+      warnings_(warnings(manager.options())) {}
 
 LoopSide::~LoopSide() {
-  unwatch_mailbox();
+  unwatch_commands();
   engine_.reset();  // before poll_ is destroyed, since this still runs the loop
 }
 
-int LoopSide::watch_mailbox() {
-  const int status = uv_poll_init(engine_->loop(), &poll_, mailbox_.descriptor());
+int LoopSide::watch_commands() {
+  const int status = uv_poll_init(engine_->loop(), &poll_, manager_.has_commands_.descriptor());
   if (status != 0) return status;
   poll_.data = this;
   watching_ = true;
   return uv_poll_start(&poll_, UV_READABLE, [](uv_poll_t* poll, int, int) noexcept {
     auto* self = static_cast<LoopSide*>(poll->data);
-    if (!self->closing_ && !self->only_sends_) self->execute(self->mailbox_.take());
+    if (self->closing() || self->only_sends_) return;
+    self->manager_.has_commands_.clear();
+    self->execute(self->manager_.commands_.take());
   });
 }
 
-void LoopSide::unwatch_mailbox() {
+void LoopSide::unwatch_commands() {
   if (!watching_) return;
   watching_ = false;
   uv_close(reinterpret_cast<uv_handle_t*>(&poll_), nullptr);
 }
 
 void LoopSide::run() {
-  if (engine_->log()) {
-    for (const auto& line : warnings_) engine_->log()(LogLevel::warning, line);
-  }
-  engine_->start();
-  while (!closing_) {
+  engine_->host().start(warnings_);
+  while (!closing()) {
     engine_->run_until([this] {
       wakeups_.wake();
-      return closing_ || may_lend();
+      return closing() || may_lend();
     });
-    if (closing_) break;
+    if (closing()) break;
     turns_.lend(engine_->rests_for());
     quick_calls_ = std::min(quick_calls_, kQuickCalls - 1);  // if nobody calls any more, do not lend it again
   }
-  unwatch_mailbox();
+  unwatch_commands();
   engine_->finish();
 }
 
 // ---- who runs the loop -----------------------------------------------------------------------------------
 
 // A thread of the program may run the loop only if no other thread waits for an answer or holds a lease. Otherwise the
-// other threads would depend on how much processor time this one gets.
+// other threads would depend on how much CPU time this one gets.
 bool LoopSide::is_alone() const {
-  const bool waits_alone = waiting_ == nullptr || (waiting_ == here_ && waiting_->following == nullptr);
-  const bool holds_alone = leases_ == nullptr || (leases_ == here_lease_ && leases_->following == nullptr);
-  return waits_alone && holds_alone;
+  return waiting_.has_only(here_) && leases_.list().has_only(here_lease_);
 }
 
 // A single lease does not prevent lending: its holder will probably make the next call, to release it. A
-// disconnected node does. The loop thread must reconnect, since a thread of the program may have fewer rights, or
+// disconnected node does. The loop thread must reconnect, since a thread of the program may have fewer permissions, or
 // another network namespace.
 bool LoopSide::may_lend() const {
-  return lends_ && quick_calls_ >= kQuickCalls && waiting_ == nullptr &&
-         (leases_ == nullptr || leases_->following == nullptr) && engine_->host().connected();
+  return lends_ && quick_calls_ >= kQuickCalls && waiting_.first() == nullptr &&
+         leases_.list().has_only(leases_.list().first()) && engine_->host().connected();
 }
 
 void LoopSide::give_back() {
-  const bool needed = closing_ || !may_lend();
+  const bool needed = closing() || !may_lend();
   here_ = nullptr;
   here_lease_ = nullptr;
   turns_.give_back(needed, engine_->rests_for());  // the loop thread may destroy this object from now on
@@ -126,7 +103,7 @@ void LoopSide::give_back() {
 
 bool LoopSide::start_here(Command& command) noexcept {
   here_lease_ = command.lease.get();
-  if (closing_ || mailbox_.has_commands() || !is_alone()) {
+  if (closing() || !manager_.commands_.empty() || !is_alone()) {
     quick_calls_ = 0;
     give_back();
     return false;
@@ -140,7 +117,7 @@ bool LoopSide::answer_here() noexcept {
   engine_->run_until(
       [this] {
         wakeups_.wake();
-        return here_ == nullptr || closing_ || !is_alone();
+        return here_ == nullptr || closing() || !is_alone();
       },
       LoopTurns::kPause);
   const bool answered = here_ == nullptr;
@@ -173,8 +150,8 @@ void LoopSide::execute_one(Command& command) {
   const std::shared_ptr<LeaseState> lease =
       command.kind == Command::Kind::acquire ? command.lease : std::move(command.lease);
   Call* const call = command.call;
-  if (call != nullptr) expect(*call);
-  if (closing_) {
+  if (call != nullptr) waiting_.add(*call);
+  if (closing()) {
     if (call != nullptr) fail(*call, closed_error());
     return;
   }
@@ -185,7 +162,7 @@ void LoopSide::execute_one(Command& command) {
     case Command::Kind::cancel:
       // Commands are executed in the order of their arrival, so the acquire came before this cancel. If the
       // acquire has already ended, the cancel has no effect.
-      engine_->client().cancel(lease->call);
+      client_.cancel(lease->call);
       break;
     case Command::Kind::extend:
       extend(*call, lease);
@@ -194,8 +171,8 @@ void LoopSide::execute_one(Command& command) {
       release(call, *lease);
       break;
     case Command::Kind::detach:
-      let_go(*lease);
-      engine_->client().detach(lease->call);
+      leases_.remove(*lease);
+      client_.detach(lease->call);
       break;
     case Command::Kind::shut_down:
       shut_down();
@@ -204,84 +181,34 @@ void LoopSide::execute_one(Command& command) {
 }
 
 void LoopSide::acquire(Call& call, const std::shared_ptr<LeaseState>& lease) {
-  client::LeaseEvents events;
-  events.keys = {lease, &lease->keys};
-  events.extended = [lease](core::Instant until) { lease->set_valid_until(until); };
-  events.lost = [this, lease](Error why) {
-    lease->loss = std::move(why);
-    let_go(*lease);
-    lease->end();
-    wakeups_.wake();  // a waiting thread may have locked what the callbacks need
-    turns_.run_on_own_thread([lease] { lease->tell_holder(); });
-  };
-  if (call.names != nullptr) return acquire_all(call, lease, std::move(events));
-  auto done = [this, &call](expected<client::Granted, Error> result) {
-    granted(call, *call.command.lease, std::move(result));
-  };
-  client::Client& client = engine_->client();
-  auto started = call.adopted ? client.adopt(lease->name, call.adopted->token,
-                                             client::to_fencing(call.adopted->fencing_token), *call.options,
-                                             std::move(done), std::move(events))
-                              : client.acquire(lease->name, *call.options, std::move(done), std::move(events),
-                                               call.sharing, call.patient);
-  if (started) {
-    lease->call = *started;
-  } else {
-    fail(call, std::move(started.error()));
-  }
-}
-
-void LoopSide::acquire_all(Call& call, const std::shared_ptr<LeaseState>& lease, client::LeaseEvents events) {
-  auto done = [this, &call](expected<client::MultiGranted, Error> result) {
+  const auto done = [this, &call](expected<client::Granted, Error> result) {
     if (!result) return fail(call, std::move(result.error()));
-    call.tokens = std::move(result->tokens);
-    granted(call, *call.command.lease,
-            client::Granted{result->call, call.tokens.front(), result->valid_until, result->fencing,
-                            std::move(result->nodes)});
+    leases_.add(*call.command.lease, std::move(*result));
+    answer(call);
   };
-  auto started =
-      engine_->client().acquire_all(*call.names, *call.options, std::move(done), std::move(events));
-  if (started) {
-    lease->call = *started;
-  } else {
-    fail(call, std::move(started.error()));
-  }
-}
-
-void LoopSide::granted(Call& call, LeaseState& lease, expected<client::Granted, Error> result) {
-  if (!result) return fail(call, std::move(result.error()));
-  lease.call = result->call;
-  lease.token = result->token;
-  lease.fencing = client::from_fencing(result->fencing);
-  lease.reports = std::move(result->nodes);
-  lease.set_valid_until(result->valid_until);
-  // If the manager began to end after this lock was granted, the lease is lost at once. The client releases
-  // the lock.
-  if (closing_) {
-    lease.end();
-    lease.tell_holder();
-  } else {
-    hold(lease);
-  }
-  answer(call);
+  const auto on_lost = [this](const std::shared_ptr<LeaseState>& lost) {
+    wakeups_.wake();  // a waiting thread may have locked what the callbacks need
+    turns_.run_on_own_thread([lost] { lost->tell_holder(); });
+  };
+  auto started = client_.acquire(*call.request, done, leases_.events_for(lease, on_lost));
+  if (!started) return fail(call, std::move(started.error()));
+  lease->call = *started;
 }
 
 void LoopSide::extend(Call& call, const std::shared_ptr<LeaseState>& lease) {
   if (lease->loss) return fail(call, *lease->loss);
-  auto started = engine_->client().extend(lease->call, call.ttl,
-                                          [this, &call, lease](expected<core::Instant, Error> until) {
-                                            if (until && lease->is_over())
-                                              until = unexpected<Error>(Error{ErrorCode::lost, "", {}, {}});
-                                            if (!until) return fail(call, std::move(until.error()));
-                                            lease->set_valid_until(*until);
-                                            call.valid_until = *until;
-                                            answer(call);
-                                          });
+  auto started =
+      client_.extend(lease->call, call.ttl, [this, &call, lease](expected<core::Instant, Error> result) {
+        auto until = HeldLeases::extend(*lease, std::move(result));
+        if (!until) return fail(call, std::move(until.error()));
+        call.valid_until = *until;
+        answer(call);
+      });
   if (!started) fail(call, std::move(started.error()));
 }
 
 void LoopSide::release(Call* call, LeaseState& lease) {
-  let_go(lease);
+  leases_.remove(lease);
   client::ReleaseCallback done;
   if (call != nullptr) {
     done = [this, call](Released result, const client::Reports&) {
@@ -289,41 +216,29 @@ void LoopSide::release(Call* call, LeaseState& lease) {
       answer(*call);
     };
   }
-  engine_->client().release(lease.call, std::move(done), lease.frees_at_once);
+  client_.release(lease.call, std::move(done), lease.frees_at_once);
 }
 
-// Ends all leases first, so that their holders learn of the loss. Then ends the client, in the steps that
-// lock/net/hosted_client.h lists.
+// The steps are listed in lock/net/uv_host.h.
 void LoopSide::shut_down() {
-  closing_ = true;
-  while (leases_ != nullptr) {
-    LeaseState& lease = *leases_;
-    let_go(lease);
-    lease.end();
-    wakeups_.wake();
-    lease.tell_holder();
-  }
-  engine_->drain({.unanswered =
-                      [this] {
-                        while (waiting_ != nullptr) fail(*waiting_, closed_error());
-                      },
-                  .closed = {}});
-  execute(mailbox_.close());
-}
-
-void LoopSide::expect(Call& call) {
-  link(waiting_, call);
+  wakeups_.wake();  // a waiting thread may have locked what the holders' callbacks need
+  leases_.close();
+  const auto fail_all = [this] {
+    while (Call* const call = waiting_.first()) fail(*call, closed_error());
+  };
+  engine_->host().drain({.unanswered = fail_all, .closed = {}});
+  execute(manager_.commands_.close());
 }
 
 void LoopSide::answer(Call& call) {
-  unlink(waiting_, call);
+  waiting_.remove(call);
   if (call.on_answer != nullptr) {
     quick_calls_ = 0;  // this caller will not run the loop
     wakeups_.wake();   // a waiting thread may have locked what the callback needs
     return turns_.run_on_own_thread([&call] { call.on_answer(call); });
   }
   const std::uint64_t now = uv_now(engine_->loop());
-  const bool quick = waiting_ == nullptr && now - last_answer_ < LoopTurns::kPause.count();
+  const bool quick = waiting_.first() == nullptr && now - last_answer_ < LoopTurns::kPause.count();
   quick_calls_ = quick ? std::min(quick_calls_ + 1, kQuickCalls) : 0;
   last_answer_ = now;
   if (&call == here_) {
@@ -331,23 +246,12 @@ void LoopSide::answer(Call& call) {
     return;
   }
   wakeups_.note(call.answered);
-  if (closing_) wakeups_.wake();  // run() no longer wakes threads once closing_ is set
+  if (closing()) wakeups_.wake();  // run() no longer wakes threads once the manager is closing
 }
 
 void LoopSide::fail(Call& call, Error error) {
   call.error = std::move(error);
   answer(call);
-}
-
-void LoopSide::hold(LeaseState& lease) {
-  lease.held = true;
-  link(leases_, lease);
-}
-
-void LoopSide::let_go(LeaseState& lease) {
-  if (!lease.held) return;
-  lease.held = false;
-  unlink(leases_, lease);
 }
 
 }  // namespace redlock::detail

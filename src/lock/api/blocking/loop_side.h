@@ -1,33 +1,28 @@
 // The part of the manager that only the thread that runs the loop may use (loop_turns.h). It executes the commands
-// that threads put into the mailbox, and passes the results to these threads. It also keeps a list of the held
-// leases, to end them when the manager ends.
+// of other threads, and passes the results to them.
 #pragma once
 
 #include <uv.h>
 
 #include <cstdint>
 #include <memory>
+#include <string>
 #include <vector>
 
-#include "lock/api/blocking/lease_state.h"
-#include "lock/api/blocking/mailbox.h"
 #include "lock/api/blocking/manager_core.h"
-#include "lock/client/client.h"
 #include "lock/net/engine.h"
-#include "redlock/error.h"
 
 namespace redlock::detail {
 
 class LoopSide {
  public:
-  LoopSide(std::unique_ptr<net::Engine> engine, Mailbox& mailbox, Wakeups& wakeups, LoopTurns& turns,
-           const ClientOptions& options);
+  LoopSide(std::unique_ptr<net::Engine> engine, ManagerCore& manager);
   ~LoopSide();
   LoopSide(const LoopSide&) = delete;
   LoopSide& operator=(const LoopSide&) = delete;
 
-  // Makes the loop watch the mailbox. Returns zero, or libuv's error number.
-  int watch_mailbox();
+  // Makes the loop watch for commands. Returns zero, or libuv's error number.
+  int watch_commands();
   // The body of the loop thread. Runs the loop, or lends it to callers, until a shut_down command arrives and the
   // client has ended.
   void run();
@@ -43,36 +38,32 @@ class LoopSide {
   void send_here() noexcept;
 
  private:
+  [[nodiscard]] bool closing() const { return leases_.is_closed(); }
   [[nodiscard]] bool may_lend() const;
   [[nodiscard]] bool is_alone() const;
   void give_back();
   void execute(Command* oldest);
   void execute_one(Command& command);
   void acquire(Call& call, const std::shared_ptr<LeaseState>& lease);
-  void acquire_all(Call& call, const std::shared_ptr<LeaseState>& lease, client::LeaseEvents events);
-  void granted(Call& call, LeaseState& lease, expected<client::Granted, Error> result);
   void extend(Call& call, const std::shared_ptr<LeaseState>& lease);
   void release(Call* call, LeaseState& lease);
   void shut_down();
 
-  void expect(Call& call);
   void answer(Call& call);
   void fail(Call& call, Error error);
-  void hold(LeaseState& lease);
-  void let_go(LeaseState& lease);
-  void unwatch_mailbox();
+  void unwatch_commands();
 
   std::unique_ptr<net::Engine> engine_;
-  Mailbox& mailbox_;
-  Wakeups& wakeups_;  // of the threads that wait for answers
-  LoopTurns& turns_;
+  client::Client& client_;
+  ManagerCore& manager_;
+  Wakeups& wakeups_ = manager_.wakeups_;  // of the threads that wait for answers
+  LoopTurns& turns_ = manager_.turns_;
   const bool lends_;
-  std::vector<std::string> warnings_;
+  const std::vector<std::string> warnings_;
   uv_poll_t poll_{};
   bool watching_ = false;
-  bool closing_ = false;
-  Call* waiting_ = nullptr;       // calls that are not answered yet
-  LeaseState* leases_ = nullptr;  // granted leases that are not yet released, detached or lost
+  LinkedList<Call> waiting_;  // calls that are not answered yet
+  HeldLeases leases_;
   // Calls in a row that overlapped no other, and came within kPause; at most kQuickCalls.
   int quick_calls_ = 0;
   std::uint64_t last_answer_ = 0;  // when the last call was answered, in ms of uv_now()
@@ -82,7 +73,5 @@ class LoopSide {
   bool only_sends_ = false;                 // it does not wait for an answer
   const LeaseState* here_lease_ = nullptr;  // the lease that it asks for, or holds
 };
-
-Error closed_error();
 
 }  // namespace redlock::detail

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "lock/api/blocking/futex.h"
-#include "lock/api/blocking/happens_before.h"
+#include "lock/api/happens_before.h"
+#include "lock/os/futex.h"
 
 namespace redlock::detail {
 
@@ -23,7 +23,7 @@ bool LoopTurns::try_take() noexcept {
 
 void LoopTurns::ring() noexcept {
   rings_.fetch_add(1, std::memory_order_release);
-  futex_wake(rings_);
+  os::futex_wake(rings_);
 }
 
 void LoopTurns::set_due(std::chrono::milliseconds rest) noexcept {
@@ -36,7 +36,7 @@ void LoopTurns::give_back(bool needed, std::chrono::milliseconds rest) noexcept 
   set_due(rest);
   happens_before(this);
   runner_.store(Runner::nobody, std::memory_order_seq_cst);
-  if (needed || mailbox_.has_commands()) recalled_.store(true, std::memory_order_seq_cst);
+  if (needed || !commands_.empty()) recalled_.store(true, std::memory_order_seq_cst);
   if (recalled_.load(std::memory_order_seq_cst) ||
       due_.load(std::memory_order_relaxed) < awake_.load(std::memory_order_seq_cst))
     ring();
@@ -71,7 +71,7 @@ void LoopTurns::lend(std::chrono::milliseconds rest) {
   recalled_.store(false, std::memory_order_relaxed);
   happens_before(this);
   runner_.store(Runner::nobody, std::memory_order_seq_cst);
-  if (mailbox_.has_commands()) recalled_.store(true, std::memory_order_seq_cst);
+  if (!commands_.empty()) recalled_.store(true, std::memory_order_seq_cst);
   while (true) {
     const int rings = rings_.load(std::memory_order_acquire);
     const unsigned turns = turns_.load(std::memory_order_relaxed);
@@ -79,14 +79,14 @@ void LoopTurns::lend(std::chrono::milliseconds rest) {
     // If a caller is running the loop when it is recalled, that caller wakes this thread when it gives the loop back.
     if (recalled_.load(std::memory_order_seq_cst)) {
       if (take(Runner::own_thread)) return run_tasks();
-      futex_wait(rings_, rings);
+      os::futex_wait(rings_, rings);
       continue;
     }
     const auto now = Clock::now();
     awake_.store(now + kPause, std::memory_order_seq_cst);
     const auto until = std::min(now + kPause, due_.load(std::memory_order_seq_cst));
     awake_.store(until, std::memory_order_relaxed);
-    if (!futex_wait_until(rings_, rings, until)) continue;
+    if (!os::futex_wait_until(rings_, rings, until)) continue;
     const bool unused = turns_.load(std::memory_order_relaxed) == turns;
     if (unused || due_.load(std::memory_order_relaxed) <= Clock::now())
       recalled_.store(true, std::memory_order_seq_cst);

@@ -15,7 +15,7 @@
 #include <mutex>
 #include <vector>
 
-#include "lock/api/blocking/mailbox.h"
+#include "lock/api/blocking/command.h"
 
 namespace redlock::detail {
 
@@ -24,7 +24,7 @@ class LoopTurns {
   // If nobody calls for this long, the loop thread takes the loop back. Until then, nobody reads from the nodes.
   static constexpr std::chrono::milliseconds kPause{10};
 
-  explicit LoopTurns(const Mailbox& mailbox) : mailbox_(mailbox) {}
+  explicit LoopTurns(const CommandStack& commands) : commands_(commands) {}
 
   // ---- for callers
   // Whether the loop is lent, and nobody runs it or has recalled it.
@@ -35,9 +35,9 @@ class LoopTurns {
   // Returns true if the loop is free. The calling thread may then run it until give_back().
   bool try_take() noexcept;
   // Ends the caller's run; the loop stays free for the next caller. `rest` is the time until the loop's next timer, at
-  // which the loop thread takes it back. It does so at once if `needed` is true, or if the mailbox has commands.
+  // which the loop thread takes it back. It does so at once if `needed` is true, or if commands are waiting.
   void give_back(bool needed, std::chrono::milliseconds rest) noexcept;
-  // Any thread must call this after it has put a command into the mailbox. If nobody runs the loop, the loop thread
+  // Any thread must call this after it has pushed a command. If nobody runs the loop, the loop thread
   // takes it back.
   void recall_if_idle() noexcept;
 
@@ -62,7 +62,7 @@ class LoopTurns {
   void run_tasks();
   void set_due(std::chrono::milliseconds rest) noexcept;
 
-  const Mailbox& mailbox_;
+  const CommandStack& commands_;
   std::atomic<Runner> runner_{Runner::own_thread};
   std::atomic<bool> recalled_{false};       // whoever gives the loop back must wake the loop thread
   std::atomic<unsigned> turns_{0};          // how often callers have run the loop

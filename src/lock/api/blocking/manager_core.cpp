@@ -2,7 +2,6 @@
 // the program's signal handlers run on the program's own threads.
 #include "lock/api/blocking/manager_core.h"
 
-#include <pthread.h>
 #include <signal.h>
 
 #include <cerrno>
@@ -13,11 +12,11 @@
 #include <system_error>
 #include <utility>
 
-#include "lock/api/blocking/lease_state.h"
 #include "lock/api/blocking/loop_side.h"
 #include "lock/api/blocking/observer_thread.h"
 #include "lock/net/engine.h"
 #include "lock/net/loop/process_id.h"
+#include "lock/os/calling_thread.h"
 
 namespace redlock::detail {
 namespace {
@@ -57,7 +56,7 @@ expected<std::unique_ptr<net::Engine>, Error> make_engine(ClientOptions options,
   options.log = on_loop_thread(options.log, turns, wakeups);
   if (!options.observer) return net::Engine::create(options);
   try {
-    const SignalsBlocked blocked;
+    const os::SignalsBlocked blocked;
     options.observer = on_own_thread(std::move(options.observer));
   } catch (const std::system_error&) {
     return unexpected<Error>(cannot_start("cannot start the observer thread", os::kThreadLimit));
@@ -67,27 +66,28 @@ expected<std::unique_ptr<net::Engine>, Error> make_engine(ClientOptions options,
 
 }  // namespace
 
-ManagerCore::ManagerCore(ClientOptions options) : options_(std::move(options)), process_(net::process_id()) {
-  shut_down_.kind = Command::Kind::shut_down;
+Error closed_error() {
+  return Error{ErrorCode::closed, "the lock manager was destroyed or belongs to another process", {}, {}};
 }
+
+ManagerCore::ManagerCore(ClientOptions options) : options_(std::move(options)), process_(net::process_id()) {}
 
 expected<std::shared_ptr<ManagerCore>, Error> ManagerCore::start(ClientOptions options) {
   auto core = std::make_shared<ManagerCore>(std::move(options));
   auto engine = make_engine(core->options_, core->turns_, core->wakeups_);
   if (!engine) return unexpected<Error>(std::move(engine.error()));
-  if (const int status = core->mailbox_.open(); status != 0)
+  if (const int status = core->has_commands_.open(); status != 0)
     return unexpected<Error>(cannot_start("cannot create an eventfd", std::strerror(status)));
-  auto side = std::make_unique<LoopSide>(std::move(*engine), core->mailbox_, core->wakeups_, core->turns_,
-                                         core->options_);
+  auto side = std::make_unique<LoopSide>(std::move(*engine), *core);
   core->side_ = side.get();
-  if (const int status = side->watch_mailbox(); status != 0)
+  if (const int status = side->watch_commands(); status != 0)
     return unexpected<Error>(cannot_start("cannot poll the eventfd", uv_strerror(status)));
   try {
-    const SignalsBlocked blocked;
+    const os::SignalsBlocked blocked;
     // The loop thread keeps a reference to the core, because the manager may be destroyed on this thread. The
     // core must then exist until the loop has ended.
     core->thread_ = std::thread([core, side = std::move(side)]() mutable noexcept {
-      pthread_setname_np(pthread_self(), "redlock");
+      os::name_thread("redlock");
       side->run();
       side.reset();
     });
@@ -106,20 +106,15 @@ std::optional<Error> ManagerCore::ask(Call& call, const std::stop_token& stop) {
   if (!in_own_process()) return closed_error();
   if (on_loop_thread())
     return Error{ErrorCode::wrong_thread, "this would deadlock; use a different thread", {}, {}};
-  const NotCancelled here;
+  const os::NotCancelled here;
   // An extension is always left to the loop thread. If it finds that the lease is lost, the holder's callbacks must run
   // before the lock is freed. This thread could not wait for them, since it may have locked what they need.
-  std::optional<SignalsBlocked> signals;
+  std::optional<os::SignalsBlocked> signals;
   const bool runs_loop = call.command.kind != Command::Kind::extend && start_here(call.command, signals);
   if (!runs_loop && !push(call.command)) return closed_error();
-  // The loop executes commands in order: first the acquire, then its cancel. The cancel command is a part of
-  // the lease, because the loop may execute it after this function has returned.
-  const auto cancel = [this, &lease = call.command.lease] {
-    lease->cancel.lease = lease;
-    if (!push(lease->cancel)) lease->cancel.lease.reset();
-  };
-  std::optional<std::stop_callback<decltype(cancel)>> on_stop;
-  if (stop.stop_possible()) on_stop.emplace(stop, cancel);
+  const auto on_cancel = [this, &call] { cancel(call.command.lease); };
+  std::optional<std::stop_callback<decltype(on_cancel)>> on_stop;
+  if (stop.stop_possible()) on_stop.emplace(stop, on_cancel);
   const bool answered = runs_loop && side_->answer_here();
   signals.reset();
   if (!answered) wakeups_.wait(call.answered);
@@ -127,9 +122,9 @@ std::optional<Error> ManagerCore::ask(Call& call, const std::stop_token& stop) {
 }
 
 bool ManagerCore::post(Command& command) noexcept {
-  const NotCancelled here;
+  const os::NotCancelled here;
   const int error = errno;  // a destructor must not change it
-  std::optional<SignalsBlocked> signals;
+  std::optional<os::SignalsBlocked> signals;
   const bool sends = start_here(command, signals);
   if (sends) side_->send_here();
   signals.reset();
@@ -138,8 +133,8 @@ bool ManagerCore::post(Command& command) noexcept {
   return posted;
 }
 
-bool ManagerCore::start_here(Command& command, std::optional<SignalsBlocked>& signals) noexcept {
-  if (!turns_.is_free() || on_loop_thread() || !has_stack_for_loop()) return false;
+bool ManagerCore::start_here(Command& command, std::optional<os::SignalsBlocked>& signals) noexcept {
+  if (!turns_.is_free() || on_loop_thread() || !os::has_stack_for_loop()) return false;
   signals.emplace(kNeverBlocked);
   if (turns_.try_take() && side_->start_here(command)) return true;
   signals.reset();
@@ -147,9 +142,19 @@ bool ManagerCore::start_here(Command& command, std::optional<SignalsBlocked>& si
 }
 
 bool ManagerCore::push(Command& command) noexcept {
-  if (!mailbox_.push(command)) return false;
+  const auto pushed = commands_.push(command);
+  if (pushed == CommandStack::Pushed::refused) return false;
+  // Only the first command wakes the loop. It then takes all of them, including those that other threads have added
+  // meanwhile.
+  if (pushed == CommandStack::Pushed::first) has_commands_.signal();
   turns_.recall_if_idle();
   return true;
+}
+
+// The command is a part of the lease, because the loop may execute it after the acquire has returned.
+void ManagerCore::cancel(const std::shared_ptr<LeaseState>& lease) noexcept {
+  lease->cancel.lease = lease;
+  if (!push(lease->cancel)) lease->cancel.lease.reset();
 }
 
 void ManagerCore::shut_down() {

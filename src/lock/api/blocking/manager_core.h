@@ -1,6 +1,6 @@
-// The state that a LockManager, its leases and its loop thread share: the mailbox, and which process and
-// thread may use it. The loop thread is the library's own and talks to the nodes. This state exists as long
-// as any lease. After the loop has ended, every call gets `closed`.
+// The state that a LockManager, its leases and its loop thread share, and how a thread gets a command executed: it runs
+// the loop itself if that is free, and otherwise queues the command. The loop thread is the library's own and talks to
+// the nodes. This state exists as long as any lease. After the loop has ended, every call gets `closed`.
 #pragma once
 
 #include <sys/types.h>
@@ -10,27 +10,36 @@
 #include <stop_token>
 #include <thread>
 #include <utility>
-#include <vector>
 
-#include "lock/api/blocking/calling_thread.h"
+#include "lock/api/blocking/command.h"
 #include "lock/api/blocking/loop_turns.h"
-#include "lock/api/blocking/mailbox.h"
 #include "lock/api/blocking/wakeups.h"
-#include "lock/core/base/share.h"
-#include "lock/core/base/time.h"
-#include "redlock/detached.h"
-#include "redlock/error.h"
-#include "redlock/lease.h"
-#include "redlock/name.h"
-#include "redlock/options.h"
-#include "redlock/result.h"
-#include "redlock/token.h"
+#include "lock/api/leases.h"
+#include "lock/os/event_fd.h"
+#include "lock/os/thread.h"
 
 namespace redlock::detail {
 
+class ManagerCore;
+
+// What a Lease shares with the loop.
+struct LeaseState : LeaseRecord {
+  LeaseState(std::shared_ptr<ManagerCore> owner, LockName lock_name)
+      : LeaseRecord(std::move(lock_name)), core(std::move(owner)) {}
+
+  // Call this when the holder gives up the lease.
+  void give_up() noexcept;
+
+  const std::shared_ptr<ManagerCore> core;
+  std::stop_source on_give_up{std::nostopstate};  // created when the holder first asks
+  // ---- commands to the loop for which no caller waits; each is posted once at most
+  Command cancel{Command::Kind::cancel};
+  Command ending;  // release or detach
+};
+
 // A request from a thread to the loop. It is stored on the stack of that thread, which waits for the answer.
 // The loop answers each call exactly once, so the thread needs no timeout of its own.
-struct Call {
+struct Call : ListItem<Call> {
   explicit Call(Command::Kind kind) {
     command.kind = kind;
     command.call = this;
@@ -38,15 +47,8 @@ struct Call {
 
   // ---- set by the caller
   Command command;
-  const AcquireOptions* options = nullptr;           // for an acquire
-  const Detached* adopted = nullptr;                 // for an acquire that adopts this detached lease
-  core::Sharing sharing = core::Sharing::exclusive;  // for an acquire
-  // For an acquire: if true, AcquireOptions::wait does not limit how long the call waits for another holder.
-  // It limits only how long the call waits for nodes that are missing or too slow.
-  bool patient = false;
-  std::optional<core::Millis> ttl;  // for an extend
-  // For an acquire of several locks: their names. The name of the lease is ignored then.
-  const std::vector<LockName>* names = nullptr;
+  const core::LockRequest* request = nullptr;  // for an acquire
+  std::optional<core::Millis> ttl;             // for an extend
   // For a non-blocking call, which is on the heap: runs on the loop thread instead of waking a caller.
   void (*on_answer)(Call&) noexcept = nullptr;
 
@@ -54,11 +56,6 @@ struct Call {
   std::optional<Error> error;
   core::Instant valid_until;              // for an extend
   Released released = Released::unknown;  // for a release
-  std::vector<Token> tokens;              // for an acquire of several locks, in the order of the names
-
-  // ---- for the thread that runs the loop: links of the list of unanswered calls
-  Call* previous = nullptr;
-  Call* following = nullptr;
 
   Answered answered;
 };
@@ -84,6 +81,8 @@ class ManagerCore {
   bool post(Command& command) noexcept;
   // Like post(), but never runs the loop on the calling thread.
   bool push(Command& command) noexcept;
+  // Cancels the acquire that would get this lease. Call it after that was pushed, since the loop keeps the order.
+  void cancel(const std::shared_ptr<LeaseState>& lease) noexcept;
   // Ends the loop and waits for its thread. If this runs on the loop thread itself, it returns at once, and
   // the loop ends later.
   void shut_down();
@@ -92,20 +91,25 @@ class ManagerCore {
   void abandon(std::shared_ptr<ManagerCore> itself) { abandoned_ = std::move(itself); }
 
  private:
+  friend class LoopSide;
+
   // Returns true if this thread has taken the loop and executed the command. Signals are then blocked by `signals`,
   // which the caller must keep until the loop is given back.
-  [[nodiscard]] bool start_here(Command& command, std::optional<SignalsBlocked>& signals) noexcept;
+  [[nodiscard]] bool start_here(Command& command, std::optional<os::SignalsBlocked>& signals) noexcept;
 
   const ClientOptions options_;
   const pid_t process_;
-  Mailbox mailbox_;
+  CommandStack commands_;
+  os::EventFd has_commands_;  // wakes the loop
   Wakeups wakeups_;
-  LoopTurns turns_{mailbox_};
+  LoopTurns turns_{commands_};
   LoopSide* side_ = nullptr;  // only for the thread that runs the loop
-  Command shut_down_;
+  Command shut_down_{Command::Kind::shut_down};
   std::thread thread_;
   std::thread::id loop_thread_id_;  // kept here, since thread_ has no id after join()
   std::shared_ptr<ManagerCore> abandoned_;
 };
+
+Error closed_error();
 
 }  // namespace redlock::detail

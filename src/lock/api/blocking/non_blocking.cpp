@@ -4,11 +4,9 @@
 #include <memory>
 #include <utility>
 
-#include "lock/api/blocking/happens_before.h"
-#include "lock/api/blocking/loop_side.h"
-#include "lock/core/api/adapt_options.h"
-#include "lock/core/api/lock_names.h"
-#include "lock/core/base/sharing.h"
+#include "lock/api/blocking/manager_core.h"
+#include "lock/api/happens_before.h"
+#include "lock/os/calling_thread.h"
 #include "redlock/lock_manager.h"
 
 namespace redlock {
@@ -20,8 +18,7 @@ struct PendingCall : detail::Call {
   ~PendingCall() { detail::happens_after(this); }
 
   std::shared_ptr<PendingCall> self;  // until the call is answered
-  AcquireOptions own_options;
-  std::vector<LockName> own_names;
+  std::optional<core::LockRequest> own_request;
   std::function<void(Call&)> done;
   std::optional<std::stop_callback<std::function<void()>>> on_stop;
 };
@@ -34,7 +31,7 @@ void complete(detail::Call& answered) noexcept {
 
 expected<void, Error> submit(const std::shared_ptr<PendingCall>& call,
                              const std::shared_ptr<detail::LeaseState>& lease) {
-  const detail::NotCancelled here;
+  const os::NotCancelled here;
   call->command.lease = lease;
   call->on_answer = complete;
   call->self = call;
@@ -43,37 +40,29 @@ expected<void, Error> submit(const std::shared_ptr<PendingCall>& call,
     return unexpected<Error>(detail::closed_error());
   }
   // Registered only now, so that the loop gets the acquire before its cancel.
-  if (call->own_options.stop.stop_possible())
-    call->on_stop.emplace(call->own_options.stop, [state = call.get()] {
-      const auto& wanted = state->command.lease;
-      wanted->cancel.lease = wanted;
-      if (!wanted->core->push(wanted->cancel)) wanted->cancel.lease.reset();
-    });
+  if (call->own_request && call->own_request->options.stop.stop_possible())
+    call->on_stop.emplace(call->own_request->options.stop,
+                          [&lease = call->command.lease] { lease->core->cancel(lease); });
   detail::happens_before(call.get());
   return {};
 }
 
-expected<void, Error> submit_acquire(const std::shared_ptr<detail::ManagerCore>& manager,
-                                     std::vector<LockName> names, core::Sharing sharing,
-                                     AcquireOptions options, std::function<void(detail::Call&)> done) {
+// `names` is one name or a list. `make` turns the answered call into what `done` gets.
+template <class Names, class Done, class Make>
+expected<void, Error> submit_acquire(const std::shared_ptr<detail::ManagerCore>& manager, const Names& names,
+                                     AcquireOptions&& options, const detail::LockMode& mode, Done done,
+                                     Make make) {
+  if (!done) return unexpected<Error>(Error{ErrorCode::invalid, "the callback is empty", {}, {}});
   if (!manager || !manager->in_own_process()) return unexpected<Error>(detail::closed_error());
-  core::adapt_options(options, manager->options());
-  if (auto error = validate(options, manager->options())) return unexpected<Error>(std::move(*error));
-  if (options.stop.stop_requested())
-    return unexpected<Error>(
-        Error{ErrorCode::cancelled, "a stop was requested before the call started", {}, {}});
+  auto request = core::make_request(names, std::move(options), mode, manager->options());
+  if (!request) return unexpected<Error>(std::move(request.error()));
   const auto call = std::make_shared<PendingCall>(detail::Command::Kind::acquire);
-  call->own_options = std::move(options);
-  call->own_names = std::move(names);
-  call->options = &call->own_options;
-  if (call->own_names.size() > 1) call->names = &call->own_names;
-  call->sharing = sharing;
-  call->done = std::move(done);
-  return submit(call, std::make_shared<detail::LeaseState>(manager, call->own_names.front()));
-}
-
-unexpected<Error> empty_callback() {
-  return unexpected<Error>(Error{ErrorCode::invalid, "the callback is empty", {}, {}});
+  call->request = &call->own_request.emplace(std::move(*request));
+  call->done = [done = std::move(done), make](detail::Call& answered) {
+    if (answered.error) return done(unexpected<Error>(std::move(*answered.error)));
+    done(make(answered));
+  };
+  return submit(call, std::make_shared<detail::LeaseState>(manager, call->request->name));
 }
 
 }  // namespace
@@ -93,39 +82,22 @@ expected<void, Error> LockManager::acquire_permit_async(std::string_view name, i
   return start_acquire(name, std::move(options), {.permits = permits}, std::move(done));
 }
 
-expected<void, Error> LockManager::start_acquire(std::string_view name, AcquireOptions options,
-                                                 const Wanted& wanted, AcquireCallback done) {
-  if (!done) return empty_callback();
-  auto lock_name = LockName::make(std::string(name));
-  if (!lock_name) return unexpected<Error>(std::move(lock_name.error()));
-  auto sharing = core::sharing_of(wanted.shared, wanted.permits);
-  if (!sharing) return unexpected<Error>(std::move(sharing.error()));
-  auto answered = [done = std::move(done)](detail::Call& call) {
-    if (call.error) return done(unexpected<Error>(std::move(*call.error)));
-    done(Lease(call.command.lease));
-  };
-  return submit_acquire(core_, {std::move(*lock_name)}, *sharing, std::move(options), std::move(answered));
+expected<void, Error> LockManager::start_acquire(std::string_view name, AcquireOptions&& options,
+                                                 const detail::LockMode& mode, AcquireCallback done) {
+  return submit_acquire(core_, name, std::move(options), mode, std::move(done),
+                        [](const detail::Call& call) { return Lease(call.command.lease); });
 }
 
 expected<void, Error> LockManager::acquire_all_async(const std::vector<std::string>& names,
                                                      AcquireOptions options, AcquireAllCallback done) {
-  if (!done) return empty_callback();
-  auto distinct = core::distinct_names(names);
-  if (!distinct) return unexpected<Error>(std::move(distinct.error()));
-  auto answered = [done = std::move(done)](detail::Call& call) {
-    if (call.error) return done(unexpected<Error>(std::move(*call.error)));
-    Lease lease(call.command.lease);
-    if (call.names == nullptr) return done(MultiLease(std::move(lease)));
-    std::vector<std::string> held;
-    for (const LockName& name : *call.names) held.push_back(name.str());
-    done(MultiLease(std::move(lease), std::move(held), std::move(call.tokens)));
-  };
-  return submit_acquire(core_, std::move(*distinct), core::Sharing::exclusive, std::move(options),
-                        std::move(answered));
+  return submit_acquire(core_, names, std::move(options), {}, std::move(done), [](const detail::Call& call) {
+    const auto& lease = call.command.lease;
+    return MultiLease(Lease(lease), detail::names_of(*call.request), detail::tokens_of(*lease));
+  });
 }
 
 expected<void, Error> Lease::release_async(std::function<void(Released)> done) {
-  if (!state_) return unexpected<Error>(Error{ErrorCode::lost, "the lease is empty", {}, {}});
+  if (!state_) return detail::empty_lease();
   if (!state_->core->in_own_process()) {
     *this = Lease();
     return unexpected<Error>(detail::closed_error());

@@ -1,7 +1,5 @@
 #include "lock/api/blocking/observer_thread.h"
 
-#include <pthread.h>
-
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
@@ -10,6 +8,8 @@
 #include <thread>
 #include <utility>
 #include <variant>
+
+#include "lock/os/thread.h"
 
 namespace redlock::detail {
 namespace {
@@ -97,7 +97,7 @@ class ThreadedObserver final : public Observer {
   explicit ThreadedObserver(std::shared_ptr<Observer> observer)
       : logs_(observer->logs_locks()), events_(std::make_shared<Events>(std::move(observer))) {
     thread_ = std::thread([events = events_]() noexcept {
-      pthread_setname_np(pthread_self(), "redlock-events");
+      os::name_thread("redlock-events");
       events->deliver();
     });
   }

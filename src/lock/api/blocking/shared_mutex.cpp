@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "lock/api/blocking/thread_leases.h"
+#include "lock/core/api/lock_request.h"
 
 namespace redlock {
 

@@ -13,8 +13,8 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "lock/api/blocking/futex.h"
-#include "lock/api/blocking/happens_before.h"
+#include "lock/api/happens_before.h"
+#include "lock/os/futex.h"
 
 namespace redlock::detail {
 
@@ -44,7 +44,7 @@ class Wakeups {
     while (true) {
       const int seen = round.load(std::memory_order_acquire);
       if (answer.noted_.load(std::memory_order_acquire)) return happens_after(&round);
-      futex_wait(round, seen, bit(answer));
+      os::futex_wait(round, seen, bit(answer));
     }
   }
 
@@ -60,7 +60,7 @@ class Wakeups {
     for (; groups_ != 0; groups_ &= groups_ - 1) {
       const auto group = static_cast<std::size_t>(std::countr_zero(groups_));
       rounds_[group].fetch_add(1, std::memory_order_release);
-      futex_wake(rounds_[group], bits_[group]);
+      os::futex_wake(rounds_[group], bits_[group]);
       bits_[group] = 0;
     }
   }

@@ -9,7 +9,7 @@ using core::EventKind;
 using Phase = core::Session::Phase;
 
 bool Admission::enter(Entry& entry) {
-  return enqueue(entry, config_.max_waiters_per_name) != LocalQueue::Admission::full ||
+  return enqueue(entry, context_.config.max_waiters_per_name) != LocalQueue::Admission::full ||
          entry.value.session.setup().once;
 }
 
@@ -65,7 +65,7 @@ void Admission::try_again(CallId call) {
     if (queue_.enter(name_of(*entry), call, 0) == LocalQueue::Admission::head) {
       heads_.add(call);
     } else if (entry->value.session.setup().sharing != core::Sharing::exclusive) {
-      begin_beside_the_queue(*entry);
+      begin_outside_the_queue(*entry);
     } else {
       expire_in_queue(*entry);
     }
@@ -111,7 +111,7 @@ void Admission::begin(Entry& entry) {
 // Starts a call with `wait` = 0 that wants a share of the lock, while another caller in this process asks for
 // the lock. Both may get a share. The nodes' wait queues have only one entry for each client, so this call
 // must not use them.
-void Admission::begin_beside_the_queue(Entry& entry) {
+void Admission::begin_outside_the_queue(Entry& entry) {
   core::Session::Setup setup = entry.value.session.setup();
   setup.queue = false;
   entry.value.session = core::Session(setup);
@@ -133,8 +133,8 @@ void Admission::expire_in_queue(Entry& entry) {
       first->value.session.last_error() != ErrorCode::contended;
   if (waits_on_in_queue(entry, failing)) return;
   if (failing)
-    why = reporter_.error(first->value.session.last_error(), first->value.session.votes(),
-                          first->value.messages);
+    why = context_.reporter.error(first->value.session.last_error(), first->value.session.votes(),
+                                  first->value.messages);
   owner_.reject(entry, std::move(why));
 }
 

@@ -12,10 +12,9 @@
 #include "lock/client/calls/contended.h"
 #include "lock/client/calls/local_queue.h"
 #include "lock/client/calls/session_slot.h"
-#include "lock/client/loop/scheduler.h"
 #include "lock/client/loop/slots.h"
 #include "lock/client/loop/work_list.h"
-#include "lock/client/nodes/reporter.h"
+#include "lock/client/nodes/context.h"
 
 namespace redlock::client {
 
@@ -31,9 +30,8 @@ class Admission {
     virtual void reject(Entry& entry, Error why) = 0;
   };
 
-  Admission(Owner& owner, Slots<SessionSlot>& slots, const ClientConfig& config, Scheduler& scheduler,
-            const Reporter& reporter)
-      : owner_(owner), slots_(slots), config_(config), scheduler_(scheduler), reporter_(reporter) {}
+  Admission(Owner& owner, Slots<SessionSlot>& slots, Context& context)
+      : owner_(owner), slots_(slots), context_(context) {}
 
   // Returns false if too many calls already wait for this name.
   [[nodiscard]] bool enter(Entry& entry);
@@ -59,21 +57,20 @@ class Admission {
  private:
   [[nodiscard]] Entry* find(CallId call) { return slots_.find(call.slot, call.generation); }
   [[nodiscard]] std::string_view name_of(const Entry& entry) const {
-    return std::string_view(entry.value.key).substr(config_.prefix.size());
+    return std::string_view(entry.value.key).substr(context_.config.prefix.size());
   }
   LocalQueue::Admission enqueue(Entry& entry, std::size_t max_waiters);
   void try_again(CallId call);
   void let_precede(const Entry& waiting, core::Arrival arrival);
   void begin(Entry& entry);
-  void begin_beside_the_queue(Entry& entry);
+  void begin_outside_the_queue(Entry& entry);
   void expire_in_queue(Entry& entry);
   bool waits_on_in_queue(Entry& entry, bool nodes_failed);
 
   Owner& owner_;
   Slots<SessionSlot>& slots_;
-  const ClientConfig& config_;
-  Scheduler& scheduler_;
-  const Reporter& reporter_;
+  Context& context_;
+  Scheduler& scheduler_ = context_.scheduler;
   LocalQueue queue_;
   WorkList<CallId> heads_;  // calls that became the first for their name, and have not started yet
   Contended contended_;

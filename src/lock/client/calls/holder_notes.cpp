@@ -50,7 +50,7 @@ bool HolderNotes::is_everywhere(const SessionSlot& slot) const {
 
 void HolderNotes::send(const core::HolderNote& note) {
   if (config_.holder.empty()) return;
-  connected_.each([&](core::Node node) { host_.note_holder(node, note); });
+  connected_.each([&](core::Node node) { host_.link(node).note_holder(note); });
 }
 
 }  // namespace redlock::client

@@ -18,7 +18,7 @@ void Releases::start(const Origin& origin, const std::string& key, const core::A
   if (session >= successors_.size()) successors_.resize(session + 1);
   successors_[session] = {entry.slot, entry.generation};
   const core::Instant now = scheduler_.now();
-  entry.value.release = core::Release(requests_.nodes(), clean.token, clean.hand_over, clean.ttl,
+  entry.value.release = core::Release(context_.nodes, clean.token, clean.hand_over, clean.ttl,
                                       clean.write_set, now, actions_, clean.end, clean.share);
   run(entry, now);
 }
@@ -28,7 +28,7 @@ void Releases::start(const std::string& key, Token token, ReleaseCallback done) 
   entry.value.key = key;
   entry.value.done = std::move(done);
   const core::Instant now = scheduler_.now();
-  entry.value.release = core::Release(requests_.nodes(), token, now, actions_);
+  entry.value.release = core::Release(context_.nodes, token, now, actions_);
   run(entry, now);
 }
 
@@ -80,11 +80,11 @@ void Releases::run(Entry& entry, core::Instant now) {
   Slot& slot = entry.value;
   for (const core::Action& action : actions_) {
     if (action.kind == ActionKind::send) {
-      requests_.send(action, slot.key, {entry.slot, entry.generation, {}, Machine::release}, slot.waiter);
+      send(context_, action, slot.key, {entry.slot, entry.generation, {}, Machine::release}, slot.waiter);
     } else if (action.kind == ActionKind::released && slot.done) {
       scheduler_.call_back(
           [done = std::move(slot.done), result = action.result,
-           nodes = reporter_.reports(slot.release.votes(), slot.messages)] { done(result, nodes); });
+           nodes = context_.reporter.reports(slot.release.votes(), slot.messages)] { done(result, nodes); });
       slot.done = nullptr;
     }
   }

@@ -12,12 +12,8 @@
 #include <string_view>
 #include <vector>
 
-#include "lock/client/interface/host.h"
-#include "lock/client/interface/types.h"
-#include "lock/client/loop/scheduler.h"
 #include "lock/client/loop/slots.h"
-#include "lock/client/nodes/reporter.h"
-#include "lock/client/nodes/request_sender.h"
+#include "lock/client/nodes/context.h"
 #include "lock/core/lease/release.h"
 #include "lock/core/messages/action.h"
 
@@ -32,8 +28,7 @@ class Releases {
     std::optional<core::Round> raised;  // the round that raised fencing counters, if any; it left no key
   };
 
-  Releases(Scheduler& scheduler, const RequestSender& requests, const Reporter& reporter)
-      : scheduler_(scheduler), requests_(requests), reporter_(reporter) {}
+  explicit Releases(Context& context) : context_(context) {}
 
   // Removes the keys of a token. `clean` is the action by which the session asks for this. The nodes may then
   // hand the lock to any waiting client except `waiter`. `done` may be empty.
@@ -79,9 +74,8 @@ class Releases {
 
   void run(Entry& entry, core::Instant now);
 
-  Scheduler& scheduler_;
-  const RequestSender& requests_;
-  const Reporter& reporter_;
+  Context& context_;
+  Scheduler& scheduler_ = context_.scheduler;
   Slots<Slot> slots_;
   std::vector<Successor> successors_;  // the latest release from each session, by the session's slot
   core::Actions actions_;              // the actions of the current step

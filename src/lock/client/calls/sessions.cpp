@@ -1,6 +1,7 @@
-// Long, since it has a case for every call, event and action of a session.
+// The calls of Sessions: what its owner may ask of a session.
 #include "lock/client/calls/sessions.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -8,27 +9,23 @@
 
 namespace redlock::client {
 
-using core::ActionKind;
-using core::EventKind;
-using Phase = core::Session::Phase;
-
 // ---- calls -----------------------------------------------------------------------------------------------
 
 std::optional<Error> Sessions::refusal(const LockName& name) const {
-  if (config_.prefix.empty() && name.str().starts_with(core::kOwnKeys))
+  if (context_.config.prefix.empty() && name.str().starts_with(core::kOwnKeys))
     return Error{ErrorCode::invalid,
                  "a lock name cannot start with '" + std::string(core::kOwnKeys) +
                      "' when the prefix is empty, because such names are reserved for internal keys",
                  {},
                  {}};
   if (admission_.is_closed()) return Error{ErrorCode::closed, "", {}, {}};
-  if (pending_ < config_.max_pending_calls) return std::nullopt;
+  if (pending_ < context_.config.max_pending_calls) return std::nullopt;
   return Error{ErrorCode::overloaded, "too many calls are pending (max_pending_calls)", {}, {}};
 }
 
 core::Session::Setup Sessions::setup_for(const AcquireOptions& options) const {
   core::Session::Setup setup;
-  setup.nodes = requests_.nodes();
+  setup.nodes = context_.nodes;
   setup.ttl = options.ttl;
   setup.min_validity = options.min_validity;
   setup.once = options.wait && options.wait->count() == 0;
@@ -38,8 +35,8 @@ core::Session::Setup Sessions::setup_for(const AcquireOptions& options) const {
   setup.watchdog = options.watchdog;
   setup.want_time_left = options.want_time_left;
   setup.fenced = options.fencing;
-  setup.queue = subscriptions_.waiter() != core::kNobody;
-  setup.max_ttl = config_.max_ttl;
+  setup.queue = context_.subscriptions.waiter() != core::kNobody;
+  setup.max_ttl = context_.config.max_ttl;
   return setup;
 }
 
@@ -48,7 +45,7 @@ Sessions::Entry& Sessions::add(const LockName& name, const AcquireOptions& optio
   Entry& entry = slots_.add();
   SessionSlot& slot = entry.value;
   slot.session = core::Session(setup);
-  slot.key.assign(config_.prefix).append(name.str());
+  slot.key.assign(context_.config.prefix).append(name.str());
   slot.acquired = std::move(done);
   slot.events = std::move(events);
   slot.give_up_at = setup.give_up_at;
@@ -59,32 +56,26 @@ Sessions::Entry& Sessions::add(const LockName& name, const AcquireOptions& optio
   return entry;
 }
 
-expected<CallId, Error> Sessions::acquire(const LockName& name, const AcquireOptions& options,
-                                          core::Sharing sharing, bool patient, AcquireCallback done,
+expected<CallId, Error> Sessions::acquire(const core::LockRequest& request, AcquireCallback done,
                                           LeaseEvents events) {
-  if (auto why = refusal(name)) return unexpected<Error>(std::move(*why));
-  core::Session::Setup setup = setup_for(options);
-  setup.sharing = sharing;
-  if (patient) setup.outage_timeout = options.wait;
-  Entry& entry = add(name, options, setup, std::move(done), std::move(events));
-  if (admission_.enter(entry)) return CallId{entry.slot, entry.generation};
+  if (auto why = refusal(request.name)) return unexpected<Error>(std::move(*why));
+  core::Session::Setup setup = setup_for(request.options);
+  setup.sharing = request.sharing;
+  if (request.patient) setup.outage_timeout = request.options.wait;
+  Entry& entry = add(request.name, request.options, setup, std::move(done), std::move(events));
+  const CallId call{entry.slot, entry.generation};
+  if (request.adopted) {
+    scheduler_.begin_later([this, call, lease = *request.adopted] {
+      if (Entry* entry = find(call))
+        step(*entry, {.kind = EventKind::adopt, .token = lease.token, .fencing = to_fencing(lease.fencing)});
+    });
+    return call;
+  }
+  if (admission_.enter(entry)) return call;
   --pending_;
   slots_.remove(entry);
   return unexpected<Error>(Error{
       ErrorCode::overloaded, "too many callers are waiting for this lock (max_waiters_per_name)", {}, {}});
-}
-
-expected<CallId, Error> Sessions::adopt(const LockName& name, Token token, core::Fencing fencing,
-                                        const AcquireOptions& options, AcquireCallback done,
-                                        LeaseEvents events) {
-  if (auto why = refusal(name)) return unexpected<Error>(std::move(*why));
-  const Entry& entry = add(name, options, setup_for(options), std::move(done), std::move(events));
-  const CallId call{entry.slot, entry.generation};
-  scheduler_.begin_later([this, call, token, fencing] {
-    if (Entry* entry = find(call))
-      step(*entry, {.kind = EventKind::adopt, .token = token, .fencing = fencing});
-  });
-  return call;
 }
 
 void Sessions::cancel(CallId call) {
@@ -158,286 +149,11 @@ void Sessions::forget(CallId lease) {
   drop(*entry);
 }
 
-// ---- events ----------------------------------------------------------------------------------------------
-
-void Sessions::on_timer(std::uint32_t slot) {
-  slots_.each_at(slot, [&](Entry& entry) {
-    if (entry.value.session.phase() != Phase::idle) return step(entry, {});
-    admission_.on_timer(entry);
-  });
-}
-
-const std::string* Sessions::key_of(RequestTag tag) {
-  const Entry* entry = slots_.find(tag.slot, tag.generation);
-  return entry ? &entry->value.key : nullptr;
-}
-
-bool Sessions::holds(RequestTag tag) {
-  const Entry* entry = slots_.find(tag.slot, tag.generation);
-  return entry != nullptr && entry->value.session.phase() == Phase::held;
-}
-
-void Sessions::on_reply(core::Node node, RequestTag tag, const core::Reply& reply, std::string_view text) {
-  Entry* entry = slots_.find(tag.slot, tag.generation);
-  if (entry == nullptr || !entry->value.session.concerned_by(tag.round))
-    releases_.on_reply_to_origin(node, tag, reply);
-  if (entry == nullptr) return;
-  SessionSlot& slot = entry->value;
-  if (reply.node_time != core::Micros{0})
-    if (const auto t0 = slot.session.t0_of(tag.round))
-      node_clocks_.sample(node, *t0, scheduler_.now(), reply.node_time);
-  if (tag.round == slot.session.round()) note(slot.messages, node, text);
-  core::Event event;
-  event.kind = EventKind::reply;
-  event.node = node;
-  event.round = tag.round;
-  event.reply = reply;
-  step(*entry, event);
-}
-
-void Sessions::on_subscription(core::Node node, bool subscribed) {
-  slots_.each([&](Entry& entry) {
-    if (entry.value.awaits_hand_over)
-      step(entry, {.kind = EventKind::subscribed, .node = node, .subscribed = subscribed});
-  });
-}
-
-// Called when this machine's clock stood still, as in a paused virtual machine. Votes and leases are then
-// unreliable. Calls that wait only in the local queue have neither, so they go on as before.
-void Sessions::invalidate() {
-  slots_.each([&](Entry& entry) {
-    const core::Session& session = entry.value.session;
-    entry.value.clock_failed = session.phase() == Phase::held;
-    if (session.phase() == Phase::held || session.waits_in_queue())
-      step(entry, {.kind = EventKind::invalidate});
-  });
-}
-
-void Sessions::on_lost(core::Node node, std::string_view key, Token token, std::string_view why) {
-  slots_.each([&](Entry& entry) {
-    const core::Session& session = entry.value.session;
-    if (session.phase() != Phase::held || session.token() != token || entry.value.key != key) return;
-    note(entry.value.messages, node, why);
-    step(entry, {.kind = EventKind::invalidate});
-  });
-}
-
-// ---- hand-over messages ----------------------------------------------------------------------------------
-
-std::optional<CallId> Sessions::awaiting(std::string_view key, Token token) {
-  if (!key.starts_with(config_.prefix)) return std::nullopt;
-  const auto share = handed_shares_.find(token);
-  const auto call =
-      share != handed_shares_.end() ? share->second : admission_.head(key.substr(config_.prefix.size()));
-  const Entry* entry = call ? find(*call) : nullptr;
-  if (entry == nullptr || entry->value.key != key) return std::nullopt;
-  const core::Session& session = entry->value.session;
-  const bool needs_votes = session.waits_in_queue() || (session.queued() && session.phase() == Phase::held);
-  return needs_votes && session.token() == token ? call : std::nullopt;
-}
-
-std::optional<core::Instant> Sessions::t0_of(CallId call, core::Round heartbeat) {
-  const Entry* entry = find(call);
-  return entry ? entry->value.session.t0_of(heartbeat) : std::nullopt;
-}
-
-void Sessions::on_hand_over(CallId call, core::Node node, const core::HandOverMessage& message,
-                            const core::Reply& vote) {
-  if (Entry* entry = find(call))
-    step(*entry, {.kind = EventKind::hand_over,
-                  .node = node,
-                  .round = message.heartbeat,
-                  .reply = vote,
-                  .token = message.token});
-}
-
-// ---- carrying out the actions of a session's step
-
-void Sessions::step(Entry& entry, const core::Event& event) {
-  const core::Instant now = scheduler_.now();
-  actions_.clear();
-  entry.value.session.step(event, now, actions_);
-  run(entry, now);
-}
-
-// Starts an attempt to get the lock. The lease counts from T0, which step() reads before it sends anything
-// (rule S2 in docs/internals/protocol.md). Getting random bits takes time. Do it before T0, since after T0 it would
-// shorten the lease.
-void Sessions::attempt(Entry& entry) {
-  notes_.on_ended(entry.value);  // deletes the note of the previous attempt's token
-  const Random random = host_.random();
-  core::Event event;
-  event.kind = core::EventKind::attempt;
-  event.token = entry.value.for_poller ? core::for_poller(random.token) : random.token;
-  event.jitter = random.jitter;
-  if (entry.value.session.setup().fenced) event.wall = host_.wall();
-  event.nodes = subscriptions_.nodes();
-  if (entry.value.session.queued()) event.arrival = node_clocks_.now(requests_.nodes(), scheduler_.now());
-  entry.value.messages.clear();
-  step(entry, event);
-}
-
-void Sessions::run(Entry& entry, core::Instant now) {
-  for (const core::Action& action : actions_) {
-    if (log_.enabled()) log_.trace(entry.value, action);
-    // attempt() overwrites actions_. This is safe, because want_attempt is always the last action. attempt()
-    // may also end the session, so do not use `entry` afterwards.
-    if (action.kind == ActionKind::want_attempt) return attempt(entry);
-    run(entry, action, now);
-  }
-  if (log_.enabled()) log_.check(entry.value, now);
-  if (entry.value.session.phase() == Phase::ended) return drop(entry);
-  if (entry.value.events.watchdog) report_watchdog(entry.value, now, false);
-  entry.value.awaits_hand_over = entry.value.session.waits_in_queue();
-  if (entry.value.awaits_hand_over) subscriptions_.start();
-  scheduler_.set_timer({Machine::session, entry.slot}, entry.value.session.deadline(now));
-}
-
-void Sessions::run(Entry& entry, const core::Action& action, core::Instant now) {
-  SessionSlot& slot = entry.value;
-  switch (action.kind) {
-    case ActionKind::send:
-      if (std::holds_alternative<core::ExtendRequest>(action.request)) slot.messages.clear();
-      if (std::holds_alternative<core::AcquireRequest>(action.request)) notes_.on_attempt(slot, now);
-      requests_.send(action, slot.key, {entry.slot, entry.generation, {}, Machine::session},
-                     subscriptions_.waiter());
-      break;
-    case ActionKind::granted:
-      log_.granted();
-      slot.granted_at = now.boot;
-      if (slot.session.adopted()) notes_.on_extended(slot, now);
-      notes_.on_granted(slot, now);
-      answer(entry, Granted{{entry.slot, entry.generation},
-                            slot.session.token(),
-                            action.end,
-                            slot.session.fencing(),
-                            reporter_.reports(slot.session.votes(), slot.messages)});
-      if (slot.session.setup().sharing == core::Sharing::exclusive) break;
-      admission_.leave(entry);
-      if (slot.session.queued()) handed_shares_[slot.session.token()] = {entry.slot, entry.generation};
-      break;
-    case ActionKind::failed:
-      notes_.on_ended(slot);
-      answer(entry, unexpected<Error>(reporter_.error(action.error, slot.session.votes(), slot.messages)));
-      break;
-    case ActionKind::extended:
-      notes_.on_extended(slot, now);
-      answer_extension(slot, action.end);
-      break;
-    case ActionKind::extend_failed:
-      slot.failed_extension = slot.session.extension().round();
-      answer_extension(
-          slot, unexpected<Error>(
-                    action.error == ErrorCode::lost
-                        ? reporter_.loss(slot.session, slot.messages, now)
-                        : reporter_.error(action.error, slot.session.extension().votes(), slot.messages)));
-      break;
-    case ActionKind::renewed:
-      notes_.on_extended(slot, now);
-      if (slot.events.watchdog) report_watchdog(slot, now, true);
-      if (slot.events.extended)
-        scheduler_.call_back([this, call = CallId{entry.slot, entry.generation}, end = action.end] {
-          if (const Entry* held = find(call); held && held->value.events.extended)
-            held->value.events.extended(end);
-        });
-      break;
-    case ActionKind::lost:
-      if (slot.begin_removal() && slot.events.lost)
-        scheduler_.call_back([lost = std::move(slot.events.lost),
-                              why = slot.clock_failed
-                                        ? reporter_.clock_loss()
-                                        : reporter_.loss(slot.session, slot.messages, now)] { lost(why); });
-      break;
-    case ActionKind::clean:
-      if (slot.session.phase() != Phase::ended || slot.begin_removal()) remove_keys(entry, action);
-      break;
-    case ActionKind::want_attempt:
-    case ActionKind::released:
-      break;
-  }
-}
-
-// Reports the watchdog's latest extension to the user's observer. With `extended`, reports its success. Otherwise
-// reports a failure if too few nodes answered, but only once for each extension.
-void Sessions::report_watchdog(SessionSlot& slot, core::Instant now, bool extended) {
-  const core::Session& session = slot.session;
-  if (session.phase() != Phase::held) return;
-  const core::Extend& extension = session.extension();
-  std::optional<ErrorCode> failure;
-  if (!extended) {
-    const bool failed =
-        extension.outcome() == core::Extend::Outcome::unknown && extension.round() > session.first_round();
-    if (!failed || slot.failed_extension == extension.round()) return;
-    slot.failed_extension = extension.round();
-    failure = extension.reason();
-  }
-  const WatchdogExtension report{slot.key, session.valid_until(), core::elapsed(extension.t0(), now),
-                                 failure};
-  slot.events.watchdog(report);
-}
-
-void Sessions::remove_keys(Entry& entry, const core::Action& action) {
-  // If the nodes keep the lock until min_hold is over, they also keep the note about its holder.
-  if (action.end == core::Instant{}) {
-    notes_.on_ended(entry.value);
-  } else {
-    const core::Instant now = scheduler_.now();
-    notes_.store(entry.value, now, std::chrono::ceil<core::Millis>(core::remaining(action.end, now)));
-  }
-  const core::Session& session = entry.value.session;
-  const RequestTag acquired{entry.slot, entry.generation, session.first_round(), Machine::session};
-  // The nodes never hand the lock to the client `waiter`. Normally that is this client, because the next
-  // caller in its local queue asks for the lock anyway. But an adopted lease, a share, or a lease after
-  // hand_on() is not in the local queue. Another call of this client may then wait on the nodes. So `waiter`
-  // is kNobody, and that call can get the lock.
-  const bool others_may_wait =
-      session.adopted() || entry.value.hands_on || session.setup().sharing != core::Sharing::exclusive;
-  const core::Waiter waiter = others_may_wait ? core::kNobody : subscriptions_.waiter();
-  // Pass on the callback of the user's release() only if the lease was still valid. If
-  // it had expired, its keys are removed as after a failed attempt, and release() reports already_gone.
-  const bool released = action.hand_over == core::HandOver::ours_or_free;
-  releases_.start({acquired, session.raise_round()}, entry.value.key, action, waiter,
-                  released ? std::exchange(entry.value.released, nullptr) : nullptr);
-}
-
-// Answers the user's call. The callback is cleared, so that it runs only once.
-void Sessions::answer(Entry& entry, expected<Granted, Error> result) {
-  auto done = std::exchange(entry.value.acquired, nullptr);
-  if (!done) return;
-  --pending_;
-  scheduler_.call_back(
-      [done = std::move(done), result = std::move(result)]() mutable { done(std::move(result)); });
-}
-
-void Sessions::reject(Entry& entry, Error why) {
-  answer(entry, unexpected<Error>(std::move(why)));
-  drop(entry);
-}
-
-void Sessions::answer_extension(SessionSlot& slot, expected<core::Instant, Error> result) {
-  if (auto done = std::exchange(slot.extended, nullptr))
-    scheduler_.call_back([done = std::move(done), result = std::move(result)] { done(result); });
-}
-
-// Ends a session. The next caller for the same lock starts in this loop iteration. Its requests reach each
-// node after those that remove the keys of this session.
-void Sessions::drop(Entry& entry) {
-  scheduler_.clear_timer({Machine::session, entry.slot});
-  if (entry.value.extended)
-    answer_extension(entry.value, unexpected<Error>(Error{ErrorCode::lost, "", {}, {}}));
-  // remove_keys() has taken this callback unless the lease was already lost.
-  if (auto done = std::exchange(entry.value.released, nullptr))
-    scheduler_.call_back([done = std::move(done)] { done(Released::already_gone, {}); });
-  admission_.on_ended(entry);
-  if (!handed_shares_.empty()) handed_shares_.erase(entry.value.session.token());
-  slots_.remove(entry);
-}
-
 // ---- parts of a call for several locks
 
 core::Arrival Sessions::arrival_at(core::Instant then) const {
   const core::Instant now = scheduler_.now();
-  const core::Arrival time = node_clocks_.now(requests_.nodes(), now);
+  const core::Arrival time = node_clocks_.now(context_.nodes, now);
   return time == core::kNoArrival ? time
                                   : std::max<core::Arrival>(time - core::elapsed(then, now).count(), 1);
 }

@@ -1,6 +1,6 @@
 // Manages the calls for locks, and the leases that they win. Each call has a *session*, a state machine that
-// makes the decisions (lock/core/session.h). This class passes events to the sessions, and carries out their
-// actions. Admission (admission.h) decides when a session starts.
+// makes the decisions (lock/core/session.h). This class passes events to the sessions (session_events.cpp), and carries out their
+// actions (session_actions.cpp). Admission (admission.h) decides when a session starts.
 #pragma once
 
 #include <cstddef>
@@ -16,43 +16,29 @@
 #include "lock/client/calls/lock_log.h"
 #include "lock/client/calls/releases.h"
 #include "lock/client/calls/session_slot.h"
-#include "lock/client/interface/host.h"
-#include "lock/client/interface/types.h"
-#include "lock/client/loop/scheduler.h"
 #include "lock/client/loop/slots.h"
-#include "lock/client/nodes/reporter.h"
-#include "lock/client/nodes/request_sender.h"
-#include "lock/client/nodes/subscriptions.h"
+#include "lock/client/nodes/context.h"
 #include "lock/core/queue/arrival_clock.h"
 
 namespace redlock::client {
 
 class Sessions final : private Admission::Owner {
  public:
-  Sessions(Host& host, const ClientConfig& config, Scheduler& scheduler, Subscriptions& subscriptions,
-           const RequestSender& requests, const Reporter& reporter, Releases& releases, HolderNotes& notes)
-      : host_(host),
-        config_(config),
-        scheduler_(scheduler),
-        subscriptions_(subscriptions),
-        requests_(requests),
-        reporter_(reporter),
+  Sessions(Context& context, Releases& releases, HolderNotes& notes)
+      : context_(context),
         releases_(releases),
         notes_(notes),
-        log_(config, reporter),
-        admission_(*this, slots_, config, scheduler, reporter) {}
+        log_(context.config, context.reporter),
+        admission_(*this, slots_, context) {}
 
   // ---- calls; client.h describes them
-  expected<CallId, Error> acquire(const LockName& name, const AcquireOptions& options, core::Sharing sharing,
-                                  bool patient, AcquireCallback done, LeaseEvents events);
-  expected<CallId, Error> adopt(const LockName& name, Token token, core::Fencing fencing,
-                                const AcquireOptions& options, AcquireCallback done, LeaseEvents events);
+  expected<CallId, Error> acquire(const core::LockRequest& request, AcquireCallback done, LeaseEvents events);
   void cancel(CallId call);
   expected<void, Error> extend(CallId lease, std::optional<core::Millis> ttl, ExtendCallback done);
   void release(CallId lease, ReleaseCallback done, bool at_once);
   void close();
-  void mark_for_poller(CallId call) {
-    if (Entry* entry = find(call)) entry->value.for_poller = true;
+  void set_token_prefix(CallId call, std::uint32_t prefix) {
+    if (Entry* entry = find(call)) entry->value.token_prefix = prefix;
   }
 
   // Returns the error if a call for this name cannot begin now, otherwise nothing.
@@ -123,6 +109,8 @@ class Sessions final : private Admission::Owner {
 
  private:
   using Entry = Slots<SessionSlot>::Entry;
+  using EventKind = core::EventKind;
+  using Phase = core::Session::Phase;
 
   [[nodiscard]] Entry* find(CallId call) { return slots_.find(call.slot, call.generation); }
   [[nodiscard]] core::Session::Setup setup_for(const AcquireOptions& options) const;
@@ -142,12 +130,8 @@ class Sessions final : private Admission::Owner {
   void report_watchdog(SessionSlot& slot, core::Instant now, bool extended);
   void drop(Entry& entry);
 
-  Host& host_;
-  const ClientConfig& config_;
-  Scheduler& scheduler_;
-  Subscriptions& subscriptions_;
-  const RequestSender& requests_;
-  const Reporter& reporter_;
+  Context& context_;
+  Scheduler& scheduler_ = context_.scheduler;
   Releases& releases_;
   HolderNotes& notes_;
   LockLog log_;

@@ -8,10 +8,10 @@ namespace redlock::client {
 void TokenExtensions::start(const std::string& key, Token token, core::Millis ttl, TokenExtendCallback done) {
   Entry& entry = slots_.add();
   entry.value.done = std::move(done);
-  entry.value.extend = core::Extend(requests_.nodes(), token, ttl, std::nullopt, core::Round{1},
+  entry.value.extend = core::Extend(context_.nodes, token, ttl, std::nullopt, core::Round{1},
                                     scheduler_.now(), actions_, {.share = core::Share::any});
   for (const core::Action& action : actions_)
-    requests_.send(action, key, {entry.slot, entry.generation, {}, Machine::extension}, core::kNobody);
+    send(context_, action, key, {entry.slot, entry.generation, {}, Machine::extension});
   actions_.clear();
   scheduler_.set_timer({Machine::extension, entry.slot}, entry.value.extend.deadline(scheduler_.now()));
 }
@@ -36,10 +36,11 @@ void TokenExtensions::end_if_decided(Entry& entry) {
   Slot& slot = entry.value;
   if (slot.extend.outcome() == core::Extend::Outcome::pending) return;
   if (slot.done) {
-    auto nodes = reporter_.reports(slot.extend.votes(), slot.messages);
+    auto nodes = context_.reporter.reports(slot.extend.votes(), slot.messages);
     expected<core::Instant, Error> result = slot.extend.valid_until();
     if (slot.extend.outcome() != core::Extend::Outcome::extended)
-      result = unexpected<Error>(reporter_.error(slot.extend.reason(), slot.extend.votes(), slot.messages));
+      result = unexpected<Error>(
+          context_.reporter.error(slot.extend.reason(), slot.extend.votes(), slot.messages));
     scheduler_.call_back([done = std::move(slot.done), result = std::move(result), nodes = std::move(nodes)] {
       done(result, nodes.list());
     });

@@ -7,12 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "lock/client/interface/host.h"
-#include "lock/client/interface/types.h"
-#include "lock/client/loop/scheduler.h"
 #include "lock/client/loop/slots.h"
-#include "lock/client/nodes/reporter.h"
-#include "lock/client/nodes/request_sender.h"
+#include "lock/client/nodes/context.h"
 #include "lock/core/lease/extend.h"
 #include "lock/core/messages/action.h"
 
@@ -20,8 +16,7 @@ namespace redlock::client {
 
 class TokenExtensions {
  public:
-  TokenExtensions(Scheduler& scheduler, const RequestSender& requests, const Reporter& reporter)
-      : scheduler_(scheduler), requests_(requests), reporter_(reporter) {}
+  explicit TokenExtensions(Context& context) : context_(context) {}
 
   // Extends the lock once. The callback may be empty.
   void start(const std::string& key, Token token, core::Millis ttl, TokenExtendCallback done);
@@ -41,9 +36,8 @@ class TokenExtensions {
 
   void end_if_decided(Entry& entry);
 
-  Scheduler& scheduler_;
-  const RequestSender& requests_;
-  const Reporter& reporter_;
+  Context& context_;
+  Scheduler& scheduler_ = context_.scheduler;
   Slots<Slot> slots_;
   core::Actions actions_;  // the actions of the current step
 };

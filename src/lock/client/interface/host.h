@@ -1,7 +1,7 @@
-// The interface between Client (client.h) and its environment: clocks, random numbers, timers and requests to
-// nodes. There are implementations for libuv, the simulator and unit tests.
+// The interface between Client (client.h) and its environment. A Host has the clocks, random numbers and timers, and
+// a NodeInterface for each node. There are implementations for libuv, the simulator and unit tests.
 //
-// Replies to send(): the host answers each request by calling Client::on_reply, but never from inside send():
+// Replies to NodeInterface::send(): the host answers each request by calling Client::on_reply, but never from inside send():
 //   - at most once with {unknown, timed_out}, if the node did not reply within its timeout (at most
 //     `timeout_cap`);
 //   - exactly once with a final reply. This is the node's own reply, however late; or {unknown, disconnected}
@@ -30,6 +30,8 @@
 // then on_node_up. When the connection ends, it calls on_node_down before any later event of that node.
 #pragma once
 
+#include <array>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -63,36 +65,49 @@ struct Random {
   std::uint64_t jitter;  // for random pauses; need not be secure
 };
 
+// The way to one node.
+class NodeInterface {
+ public:
+  virtual ~NodeInterface() = default;
+
+  // `key` is the prefix and the lock's name. It is valid only during the call.
+  virtual void send(const RequestTag& tag, const core::Request& request, std::string_view key,
+                    core::Micros timeout_cap) = 0;
+  // Reads the facts about the node that the guard needs. The link answers once through Client::on_verified,
+  // and never from inside the call. The client uses this only if the guard is on.
+  virtual void verify() = 0;
+  // Reads the node's clock. The link answers once through Client::on_clock_read, and never from inside the call.
+  // If reading it costs as much as a verification, the link may verify the node instead.
+  virtual void read_clock() = 0;
+  // Makes the node settle, or stores a new mark on it, as `order` says. The link answers once through
+  // Client::on_repaired, and never from inside the call. The client uses this only if the guard is on.
+  virtual void repair(const core::GuardOrder& order) = 0;
+  // Replaces the node's list of the nodes that vote (lock/core/guard/voters.h). The link answers once through
+  // Client::on_voters, and never from inside the call. Only nodes that report a list get this request.
+  virtual void write_voters(const core::Voters::Write& /*write*/) {}
+  // Cuts a key's TTL to max_ttl, if the node is marked with our settings and the key is provably a lease. Keys live too
+  // long after a node's clock was set back. The client does not wait for an answer.
+  virtual void trim(std::string_view key, const core::DeploymentSettings& ours) = 0;
+  // Stores, prolongs or deletes the note that says who holds a lock; see lock/core/messages/holder_note.h. `note` is valid
+  // only during the call. The client does not wait for an answer.
+  virtual void note_holder(const core::HolderNote& note) = 0;
+  // For errors: says why requests are not sent yet, if the node is not the reason. Usually empty.
+  [[nodiscard]] virtual std::string delay() const { return {}; }
+};
+
 class Host {
  public:
   virtual ~Host() = default;
+
+  [[nodiscard]] NodeInterface& link(core::Node node) const {
+    return *links_[static_cast<std::size_t>(core::index(node))];
+  }
 
   // Reads the clocks. Must not return a time that the event loop has cached, since that may be too old.
   [[nodiscard]] virtual core::Instant now() = 0;
   // The wall clock, as the time since 1970. It is used to propose fencing tokens and for timestamps, never to
   // measure durations.
   [[nodiscard]] virtual core::Micros wall() = 0;
-  // `key` is the prefix and the lock's name. It is valid only during the call.
-  virtual void send(core::Node node, RequestTag tag, const core::Request& request, std::string_view key,
-                    core::Micros timeout_cap) = 0;
-  // Reads the facts about the node that the guard needs. The host answers once through Client::on_verified,
-  // and never from inside the call. The client uses this only if the guard is on.
-  virtual void verify(core::Node node) = 0;
-  // Reads the node's clock. The host answers once through Client::on_clock_read, and never from inside the call.
-  // If reading it costs as much as a verification, the host may verify the node instead.
-  virtual void read_clock(core::Node node) = 0;
-  // Makes the node settle, or stores a new mark on it, as `order` says. The host answers once through
-  // Client::on_repaired, and never from inside the call. The client uses this only if the guard is on.
-  virtual void repair(core::Node node, const core::GuardOrder& order) = 0;
-  // Replaces the node's list of the nodes that vote (lock/core/guard/voters.h). The host answers once through
-  // Client::on_voters, and never from inside the call. Only nodes that report a list get this request.
-  virtual void write_voters(core::Node /*node*/, const core::Voters::Write& /*write*/) {}
-  // Cuts a key's TTL to max_ttl, if the node is marked with our settings and the key is provably a lease. Keys live too
-  // long after a node's clock was set back. The client does not wait for an answer.
-  virtual void trim(core::Node node, std::string_view key, const core::DeploymentSettings& ours) = 0;
-  // Stores, prolongs or deletes the note that says who holds a lock; see lock/core/messages/holder_note.h. `note` is valid
-  // only during the call. The client does not wait for an answer.
-  virtual void note_holder(core::Node node, const core::HolderNote& note) = 0;
   // Subscribes to hand-over messages on every node, and renews subscriptions that end. In such a message, the
   // node tells a waiting client that it got a lock. `waiter` is this client's id in the wait queues, and a
   // part of the name of the Redis channel for its messages. The client calls this once, when its first call
@@ -106,8 +121,9 @@ class Host {
   // Asks the host to call Client::on_iteration_end once, at the end of this loop iteration.
   virtual void wake_at_iteration_end() = 0;
   [[nodiscard]] virtual Random random() = 0;
-  // For errors: says why requests to this node are not sent yet, if the node is not the reason. Usually empty.
-  [[nodiscard]] virtual std::string delay(core::Node /*node*/) { return {}; }
+
+ protected:
+  std::array<NodeInterface*, core::kMaxNodes> links_{};
 };
 
 }  // namespace redlock::client

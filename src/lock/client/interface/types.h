@@ -5,12 +5,14 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "lock/client/interface/key_fate.h"
 #include "lock/client/interface/reports.h"
+#include "lock/core/api/lock_request.h"
 #include "lock/core/base/time.h"
 #include "lock/core/guard/guard.h"
 #include "lock/core/messages/request.h"
@@ -31,12 +33,16 @@ struct CallId {
   friend bool operator==(const CallId&, const CallId&) = default;
 };
 
+// The lease of one lock, or the common lease of several, which ends for all of them together.
 struct Granted {
   CallId call;
-  Token token;
+  Token token;  // of the first lock
   core::Instant valid_until;
   core::Fencing fencing = core::kNoFencing;  // set if the caller wants one, or the adopted lease has one
-  Reports nodes;
+  Reports nodes;                             // the nodes' answers about the first lock
+  std::vector<Token> all{};                  // for several locks, their tokens in the order of the names
+
+  [[nodiscard]] std::span<const Token> tokens() const { return all.empty() ? std::span(&token, 1) : all; }
 };
 
 // Converts a fencing token from the form of src/lock/core, where 0 means none, to that of the public API.
@@ -49,17 +55,7 @@ inline core::Fencing to_fencing(std::optional<std::uint64_t> value) {
   return static_cast<core::Fencing>(value.value_or(core::kNoFencing));
 }
 
-// The common lease of several locks, which ends for all of them together.
-struct MultiGranted {
-  CallId call;
-  std::vector<Token> tokens;  // in the order of the names
-  core::Instant valid_until;
-  core::Fencing fencing = core::kNoFencing;  // one token for all locks
-  Reports nodes;                             // the nodes' answers about the first lock
-};
-
 using AcquireCallback = std::function<void(expected<Granted, Error>)>;
-using MultiCallback = std::function<void(expected<MultiGranted, Error>)>;
 // Called after an extension. Gets the new end of the lease's validity, or an error.
 using ExtendCallback = std::function<void(expected<core::Instant, Error>)>;
 using ReleaseCallback = std::function<void(Released, const Reports&)>;

@@ -74,7 +74,7 @@ class Scheduler {
   // The standard libraries differ in the size of a std::function, and in its alignment.
   static constexpr std::size_t kLarger = sizeof(std::function<void()>) > 32 ? 48 : 0;
   using CallTask = Task<96 + kLarger>;
-  using CallbackTask = Task<560 + kLarger>;
+  using CallbackTask = Task<584 + kLarger>;
 
   Host& host_;
   WorkList<CallTask> calls_;

@@ -4,18 +4,19 @@
 #include <string>
 #include <utility>
 
-#include "lock/core/api/lock_names.h"
+#include "lock/core/api/lock_request.h"
 
 namespace redlock::client {
 
-expected<CallId, Error> MultiCalls::acquire(std::vector<LockName> names, const AcquireOptions& options,
-                                            MultiCallback done, LeaseEvents events) {
-  for (const LockName& name : names)
+expected<CallId, Error> MultiCalls::acquire(const core::LockRequest& request, AcquireCallback done,
+                                            LeaseEvents events) {
+  const AcquireOptions& options = request.options;
+  for (const LockName& name : request.all)
     if (auto why = sessions_.refusal(name)) return unexpected<Error>(std::move(*why));
   CallEntry& entry = calls_.add();
   Call& call = entry.value;
-  call.parts.resize(names.size());
-  call.names = std::move(names);
+  call.parts.resize(request.all.size());
+  call.names = request.all;
   call.options = options;
   call.options.stop = {};
   call.done = std::move(done);
@@ -27,8 +28,8 @@ expected<CallId, Error> MultiCalls::acquire(std::vector<LockName> names, const A
   setup.once = options.wait && options.wait->count() == 0;
   if (options.wait && !setup.once) call.give_up_at = call.began + core::Micros{*options.wait};
   setup.give_up_at = call.give_up_at;
-  setup.has_queue = config_.waiter != core::kNobody;
-  setup.jitter = host_.random().jitter;
+  setup.has_queue = context_.config.waiter != core::kNobody;
+  setup.jitter = context_.host.random().jitter;
   call.machine = core::MultiAcquisition(setup);
   call.machine.begin(call.began, actions_);
   run(entry);
@@ -196,9 +197,10 @@ void MultiCalls::look(Call& call) {
     const SessionSlot* held = part.value.held ? sessions_.held(part.value.session) : nullptr;
     if (held == nullptr) return;
     part.value.round = core::next(part.value.round);
-    requests_.send(core::send_action(core::NodeSet::first(requests_.nodes()), part.value.round,
-                                     core::LookRequest{part.value.token}, call.options.ttl),
-                   held->key, {part.slot, part.generation, {}, Machine::multi}, core::kNobody);
+    send(context_,
+         core::send_action(core::NodeSet::first(context_.nodes), part.value.round,
+                           core::LookRequest{part.value.token}, call.options.ttl),
+         held->key, {part.slot, part.generation, {}, Machine::multi});
   });
 }
 
@@ -220,7 +222,7 @@ void MultiCalls::on_reply(core::Node node, RequestTag tag, const core::Reply& re
   // Give way only if the earlier client waits on a majority of the nodes. On fewer nodes, it could not get
   // the lock.
   part->value.has_earlier.add(node);
-  if (part->value.has_earlier.count() >= core::quorum_of(requests_.nodes())) make_way(entry);
+  if (part->value.has_earlier.count() >= core::quorum_of(context_.nodes)) make_way(entry);
 }
 
 // Call this if an earlier client waits for a lock that this call holds. The call may then give up its locks.

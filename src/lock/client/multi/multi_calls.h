@@ -16,11 +16,8 @@
 #include <vector>
 
 #include "lock/client/calls/sessions.h"
-#include "lock/client/interface/host.h"
-#include "lock/client/interface/types.h"
-#include "lock/client/loop/scheduler.h"
 #include "lock/client/loop/slots.h"
-#include "lock/client/nodes/request_sender.h"
+#include "lock/client/nodes/context.h"
 #include "lock/core/acquire/multi_acquisition.h"
 #include "lock/core/vote/counter_raise.h"
 
@@ -28,16 +25,13 @@ namespace redlock::client {
 
 class MultiCalls {
  public:
-  MultiCalls(Host& host, Scheduler& scheduler, const RequestSender& requests, Sessions& sessions,
-             const ClientConfig& config)
-      : host_(host), scheduler_(scheduler), requests_(requests), sessions_(sessions), config_(config) {}
+  MultiCalls(Context& context, Sessions& sessions) : context_(context), sessions_(sessions) {}
 
   // ---- calls; client.h describes them. This bit is set in their slots, so their ids never equal those of
   // calls for one lock.
   static constexpr std::uint32_t kMulti = std::uint32_t{1} << 31U;
   [[nodiscard]] static bool is_multi(CallId call) { return (call.slot & kMulti) != 0; }
-  expected<CallId, Error> acquire(std::vector<LockName> names, const AcquireOptions& options,
-                                  MultiCallback done, LeaseEvents events);
+  expected<CallId, Error> acquire(const core::LockRequest& request, AcquireCallback done, LeaseEvents events);
   void cancel(CallId call);
   expected<void, Error> extend(CallId lease, std::optional<core::Millis> ttl, ExtendCallback done);
   void release(CallId lease, ReleaseCallback done, bool at_once);
@@ -71,7 +65,7 @@ class MultiCalls {
     std::vector<LockName> names;
     std::vector<PartId> parts;  // one for each name; generation 0: the call neither has nor awaits this lock
     AcquireOptions options;
-    MultiCallback done;
+    AcquireCallback done;
     LeaseEvents events;
     std::optional<core::Instant> give_up_at;
     core::Instant began;
@@ -125,11 +119,9 @@ class MultiCalls {
   void on_extended(PartId id, core::Instant end);
   void answer_extension(CallId lease, Extension& all);
 
-  Host& host_;
-  Scheduler& scheduler_;
-  const RequestSender& requests_;
+  Context& context_;
+  Scheduler& scheduler_ = context_.scheduler;
   Sessions& sessions_;
-  const ClientConfig& config_;
   Slots<Call> calls_;
   Slots<Part> parts_;
   core::MultiActions actions_;  // the actions of the current step

@@ -48,10 +48,11 @@ void MultiCalls::begin_raise(PartEntry& part, Call& call) {
   if (held == nullptr) return;
   ++call.rounds;
   part.value.round = core::next(part.value.round);
-  part.value.raise = core::CounterRaise(requests_.nodes(), part.value.token, call.fencing, config_.max_ttl,
-                                        call.options.ttl, part.value.round, scheduler_.now(), sends_);
-  for (const core::Action& send : sends_)
-    requests_.send(send, held->key, {part.slot, part.generation, {}, Machine::multi}, core::kNobody);
+  part.value.raise =
+      core::CounterRaise(context_.nodes, part.value.token, call.fencing, context_.config.max_ttl,
+                         call.options.ttl, part.value.round, scheduler_.now(), sends_);
+  for (const core::Action& action : sends_)
+    send(context_, action, held->key, {part.slot, part.generation, {}, Machine::multi});
   sends_.clear();
 }
 
@@ -88,15 +89,16 @@ void MultiCalls::grant(CallEntry& entry) {
   common.max_hold = call.options.max_hold;
   common.min_hold = call.options.min_hold;
   common.fencing = call.fencing;
-  MultiGranted granted;
+  Granted granted;
   granted.call = {entry.slot | kMulti, entry.generation};
   granted.fencing = call.fencing;
   granted.nodes = std::move(call.nodes);
   each_part(call, [&](PartEntry& part) {
     part.value.valid_until = sessions_.join(part.value.session, common, call.events.keys);
-    granted.tokens.push_back(part.value.token);
+    granted.all.push_back(part.value.token);
   });
   find_end(call);
+  granted.token = granted.all.front();
   granted.valid_until = call.valid_until;
   call.held = true;
   scheduler_.clear_timer({Machine::multi, entry.slot});

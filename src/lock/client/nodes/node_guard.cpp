@@ -112,7 +112,7 @@ void NodeGuard::write_lists() {
     const auto write = writing ? std::nullopt : voters_.write(node);
     if (!write || !may_write(node, voters_.server(node))) return;
     writing = write->text;
-    host_.write_voters(node, *write);
+    host_.link(node).write_voters(*write);
   });
 }
 
@@ -277,7 +277,7 @@ std::string NodeGuard::why_uncounted(core::Node node, Cause cause) const {
 void NodeGuard::trim(core::Node node, const std::string& key, const core::Reply& reply) {
   if (!config_.guard.on || reply.kind != ReplyKind::held || !reply.counted) return;
   if (reply.time_left > core::max_key_lifetime(config_.max_ttl))
-    host_.trim(node, key, config_.guard.settings);
+    host_.link(node).trim(key, config_.guard.settings);
 }
 
 // ---- the guard's commands --------------------------------------------------------------------------------
@@ -285,9 +285,9 @@ void NodeGuard::trim(core::Node node, const std::string& key, const core::Reply&
 void NodeGuard::run(const GuardCommand& command) {
   switch (command.kind) {
     case GuardCommand::Kind::verify:
-      return host_.verify(command.node);
+      return host_.link(command.node).verify();
     case GuardCommand::Kind::read_clock:
-      return host_.read_clock(command.node);
+      return host_.link(command.node).read_clock();
     case GuardCommand::Kind::repair:
       return send_order(command);
     case GuardCommand::Kind::clock_stopped:
@@ -306,7 +306,7 @@ void NodeGuard::send_order(const GuardCommand& command) {
   const core::Instant now = scheduler_.now();
   if (is_first_mark && !marks_.may_mark_empty_nodes(now)) return deferred_.push_back(command);
   log_.order(command.node, command.order, now);
-  host_.repair(command.node, command.order);
+  host_.link(command.node).repair(command.order);
 }
 
 void NodeGuard::log_unlisted() {

@@ -13,7 +13,7 @@ Error Reporter::error(ErrorCode code, const core::Votes& votes, const Messages& 
   error.nodes = reports(votes, messages).list();
   for (int i = 0; NodeReport & report : error.nodes) {
     const core::Node node = core::node_at(i++);
-    if (report.vote == Vote::pending && report.text.empty()) report.text = host_.delay(node);
+    if (report.vote == Vote::pending && report.text.empty()) report.text = host_.link(node).delay();
   }
   if (code == ErrorCode::contended && votes.time_left() >= core::Millis{0})
     error.time_left = votes.time_left();

@@ -105,21 +105,7 @@ AcquireCallback ObservedCalls::watch(RecordId id, AcquireCallback done) {
     Entry* entry = find(id);
     const AcquireCallback done = std::move(entry->value.acquired);
     if (result) {
-      granted(*entry, result->call, {&result->token, 1}, result->valid_until);
-    } else {
-      refused(id, result.error());
-    }
-    done(std::move(result));
-  };
-}
-
-MultiCallback ObservedCalls::watch(RecordId id, MultiCallback done) {
-  find(id)->value.all_acquired = std::move(done);
-  return [this, id](expected<MultiGranted, Error> result) {
-    Entry* entry = find(id);
-    const MultiCallback done = std::move(entry->value.all_acquired);
-    if (result) {
-      granted(*entry, result->call, result->tokens, result->valid_until);
+      granted(*entry, result->call, result->tokens(), result->valid_until);
     } else {
       refused(id, result.error());
     }

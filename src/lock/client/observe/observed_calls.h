@@ -38,7 +38,6 @@ class ObservedCalls {
   RecordId begin(std::span<const LockName> names, const AcquireOptions& options);
   void refused(RecordId id, const Error& why);
   AcquireCallback watch(RecordId id, AcquireCallback done);
-  MultiCallback watch(RecordId id, MultiCallback done);
   LeaseEvents watch(RecordId id, LeaseEvents events);
 
   // Return the callback to use instead of `done` when the caller extends or releases a lease.
@@ -54,7 +53,6 @@ class ObservedCalls {
     State state = State::waiting;
     std::vector<LockEvent> locks;  // one for each lock; reused for all its events, to save allocations
     AcquireCallback acquired;
-    MultiCallback all_acquired;
     ReleaseCallback release_done;
     LeaseEvents events;
     core::Instant began;
@@ -66,7 +64,6 @@ class ObservedCalls {
     void recycle() {  // keeps the memory of `locks`
       state = State::waiting;
       if (acquired) acquired = nullptr;
-      if (all_acquired) all_acquired = nullptr;
       if (release_done) release_done = nullptr;
       if (events.extended) events.extended = nullptr;
       if (events.lost) events.lost = nullptr;

@@ -24,15 +24,15 @@ constexpr std::array<Unit, 4> kUnits{{{"h", 3600000}, {"m", 60000}, {"s", 1000},
 
 constexpr std::int64_t kMaxHours = 10000;
 
-unexpected<std::string> fault(std::string_view text, std::string_view what) {
+unexpected<std::string> invalid_duration(std::string_view text, std::string_view what) {
   constexpr std::size_t kShown = 40;
   return unexpected<std::string>("\"" + printable(text.substr(0, kShown)) +
                                  (text.size() > kShown ? "...\" " : "\" ") + std::string(what));
 }
 
 unexpected<std::string> syntax_fault(std::string_view text, std::string_view what) {
-  return fault(text,
-               std::string(what) + "; use a number followed by ms, s, m or h, such as 250ms, 10s or 1h30m");
+  return invalid_duration(
+      text, std::string(what) + "; use a number followed by ms, s, m or h, such as 250ms, 10s or 1h30m");
 }
 
 constexpr std::string_view kDecimals = "0123456789";
@@ -95,11 +95,11 @@ expected<std::chrono::milliseconds, std::string> parse_duration(std::string_view
     const auto read = std::from_chars(digits.data(), digits.data() + digits.size(), count);
     const std::int64_t most = kMaxHours * kUnits[0].milliseconds;
     if (read.ec != std::errc{} || count > most / unit->milliseconds)
-      return fault(text, "is longer than 10000h");
+      return invalid_duration(text, "is longer than 10000h");
     const auto part = fraction(after_point, unit->milliseconds);
-    if (!part) return fault(text, "is not a whole number of milliseconds");
+    if (!part) return invalid_duration(text, "is not a whole number of milliseconds");
     sum += count * unit->milliseconds + *part;
-    if (sum > most) return fault(text, "is longer than 10000h");
+    if (sum > most) return invalid_duration(text, "is longer than 10000h");
     rest.remove_prefix(name.size());
     skip_blanks(rest);
     last = &*unit;

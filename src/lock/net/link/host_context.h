@@ -6,6 +6,8 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "lock/core/base/time.h"
 #include "lock/net/loop/iteration_end.h"
@@ -14,31 +16,54 @@
 #include "lock/net/socket/stream.h"
 #include "lock/net/socket/tls_context.h"
 #include "lock/redis/codec.h"
+#include "redlock/node_url.h"
 #include "redlock/options.h"
+
+namespace redlock::client {
+class Client;
+}
 
 namespace redlock::net {
 
-struct HostContext {
+// The options of a host; see configure.h.
+struct HostConfig {
+  std::vector<NodeUrl> nodes;  // each has the credentials from the options if its URL had none
+  TlsOptions tls_options;
+  std::string password_file;        // for nodes whose URL has no password; may be empty
+  CredentialsProvider credentials;  // likewise
+  core::Millis connect_timeout{1000};
+  core::Millis min_node_timeout{50};
+  std::string deployment;
+  bool guarded = false;
+  bool read_only = false;                               // the client creates no database file and no table
+  std::function<void(LogLevel, std::string_view)> log;  // may be empty
+  // A redis:// URL may name a member of a Redis Cluster. Never set this for a host that stores locks.
+  bool allows_cluster_members = false;
+};
+
+struct HostContext : HostConfig {
+  explicit HostContext(HostConfig config = {}) : HostConfig(std::move(config)) {}
+
   uv_loop_t* loop = nullptr;
   Lifetime* lifetime = nullptr;
   IterationEnd* iteration_end = nullptr;
-  core::Millis connect_timeout{1000};
-  core::Millis min_node_timeout{50};
+  client::Client* client = nullptr;  // the links report their events to it
   // How often the client asks the Sentinels whether the master has changed. After a failover, the client may request
   // locks from the old master until it asks again. The new master must not vote before these locks have expired, so it
   // settles longer by GuardOptions::grace. This interval must be well below that grace.
   core::Millis ask_again{5000};
-  std::function<void(LogLevel, std::string_view)> log;
-  TlsContext tls{TlsOptions{}};
-  std::string password_file;        // for nodes whose URL has no password; may be empty
-  CredentialsProvider credentials;  // likewise
-  bool read_only = false;           // the client creates no database file and no table
-  std::string deployment;
+  TlsContext tls{tls_options};
   bool warned_of_database = false;  // see lock/redis/other_databases.h
   redis::Encoder encoder;
-  bool allows_cluster_members = false;  // see HostConfig
   RandomPool random;
   ReadBuffer read_buffer{};
+  // The replies to requests that were not sent (Client::withheld). They are delivered at the end of the iteration.
+  struct Withheld {
+    core::Node node;
+    client::RequestTag tag;
+    core::Reply reply;
+  };
+  std::vector<Withheld> withheld;
 };
 
 }  // namespace redlock::net

@@ -1,69 +1,31 @@
-// The interface through which the host (uv_host.h) uses a node. A link takes typed requests in order, answers each of
-// them, and reports when the node is up. RedisNode implements it for Redis servers, sql::DatabaseNode for databases.
+// A client's link to one node, on libuv. It takes typed requests in order, and reports the replies and the node's state
+// directly to the client: from the event loop, and never from inside a function that makes a request.
+// lock/client/interface/host.h specifies the order of these events.
 //
-// lock/client/interface/host.h specifies the order of replies, checks and other events.
+// RedisNode implements it for Redis servers. Other kinds of nodes plug in as *components*.
 #pragma once
 
 #include <functional>
+#include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
-#include "lock/client/interface/host.h"
-#include "lock/core/base/time.h"
-#include "lock/core/guard/guard.h"
-#include "lock/core/messages/holder_note.h"
-#include "lock/core/messages/request.h"
+#include "lock/client/client.h"
 #include "lock/net/link/host_context.h"
 #include "redlock/node_url.h"
-#include "redlock/options.h"
 
 namespace redlock::net {
 
-class NodeLink {
+class NodeLink : public client::NodeInterface {
  public:
-  // Called from the event loop, never from inside send() or another function that makes a request.
-  struct Events {
-    std::function<void(const client::RequestTag&, const core::Reply&, std::string_view text)> reply;
-    // The result of the guard's check of the votes that follow. Empty if the guard is off.
-    std::function<void(const core::Reading&)> check;
-    // The node is up. All requests on the previous connection have been answered. `server` identifies the running
-    // server. The second argument is what the node reported for the guard, or null if the guard is off.
-    std::function<void(core::ServerId server, const core::Verification*)> up;
-    std::function<void()> down;
-    std::function<void(const core::Verification*)> verified;  // the answer to verify(); null if there is none
-    std::function<void(core::RepairResult)> repaired;         // the answer to repair()
-    std::function<void(const std::string* stored)>
-        voters;  // the answer to write_voters(); null if there is none
-    // The answer to read_clock(), in which only the times are set; null if there is none.
-    std::function<void(const core::Reading*)> clock_read;
-    // A lock was handed to a waiting call of this client. `reading` is the guard's check, or null.
-    std::function<void(std::string_view key, const core::HandOverMessage&, const core::Reading* reading)>
-        hand_over;
-    std::function<void(bool subscribed)> subscribed;
-    // The node has freed a lock before its time, since the connection to which the lock belonged has ended.
-    std::function<void(std::string_view key, Token token, std::string_view why)> lost;
-  };
-
-  NodeLink() = default;
+  NodeLink(HostContext& shared, core::Node node) : shared_(shared), node_(node) {}
   NodeLink(const NodeLink&) = delete;
   NodeLink& operator=(const NodeLink&) = delete;
-  virtual ~NodeLink() = default;
 
   virtual void start() = 0;
-  virtual void send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
-                    core::Micros timeout_cap) = 0;
-  // Removes those of the requests stored for the first connection for which `remove` returns true. The link does not
-  // answer them. Call this from inside Events::up. A link to a database has already started them by then.
-  using RequestFilter = std::function<bool(const client::RequestTag&, const core::Request&)>;
-  virtual void withdraw(const RequestFilter& /*remove*/) {}
-  virtual void verify() = 0;
-  // Asks for the node's time. A link that has no cheaper request for that verifies the node instead.
-  virtual void read_clock() { verify(); }
-  virtual void repair(const core::GuardOrder& order) = 0;
-  // Replaces the node's stored list of the nodes that vote. Called only if its verifications contain such a list.
-  virtual void write_voters(const core::Voters::Write& /*write*/) {}
-  virtual void trim(std::string_view key, const core::DeploymentSettings& ours) = 0;
-  virtual void note_holder(const core::HolderNote& note) = 0;
+  // A link that has no cheaper request for the node's time verifies the node instead.
+  void read_clock() override { verify(); }
   // Asks for hand-over messages to this client, now and after each new connection.
   virtual void subscribe(core::Waiter waiter) = 0;
   // *Notices* are texts that each agent sends to all agents, itself included. They may be lost. Only Redis carries them.
@@ -74,8 +36,7 @@ class NodeLink {
   // Drops requests that wait for the first connection, if together they would leave the node unchanged.
   virtual void drop_needless() = 0;
   [[nodiscard]] virtual bool idle() const = 0;  // no request awaits an answer
-  // Says that the link waits for a credentials provider; otherwise empty.
-  [[nodiscard]] virtual std::string delay() const { return {}; }
+  [[nodiscard]] bool is_up() const { return is_up_; }
   // Whether the link is deleting old rows of a database. A client that ends waits a moment for that.
   [[nodiscard]] virtual bool is_cleaning() const { return false; }
   // Whether the link is connected to a server on this machine. Only links to Redis can tell.
@@ -89,6 +50,36 @@ class NodeLink {
   virtual void check_timers() = 0;
   virtual void deliver() = 0;
   virtual void flush() = 0;
+
+  using RequestFilter = std::function<bool(const client::RequestTag&, const core::Request&)>;
+
+ protected:
+  [[nodiscard]] client::Client& client() const { return *shared_.client; }
+  // send() calls this first. If it returns true, the request must not be sent; the host answers it.
+  [[nodiscard]] bool withholds(const client::RequestTag& tag, const core::Request& request);
+  // Call this when all requests on the previous connection have been answered. `server` identifies the running server.
+  // `found` is what the node reported for the guard, or null if the guard is off.
+  void report_up(core::ServerId server, const core::Verification* found);
+  void report_down();
+  // Removes those of the requests stored for the first connection for which `remove` returns true. The link does not
+  // answer them. A link to a database has already started them when it is up.
+  virtual void withdraw(const RequestFilter& /*remove*/) {}
+
+  HostContext& shared_;
+  const core::Node node_;
+
+ private:
+  bool is_up_ = false;
 };
+
+// ---- components. Each kind of database needs one, which registers here when the program starts.
+
+using Component = std::unique_ptr<NodeLink> (*)(HostContext& shared, const NodeUrl& url, core::Node node);
+
+void add_component(NodeUrl::Transport database, Component component);
+// Returns null if the program was not linked with the component for this database.
+Component component_for(NodeUrl::Transport database);
+// If the node is a database and the program lacks its component, returns one line that says what to link.
+std::optional<std::string> missing_component(const NodeUrl& url);
 
 }  // namespace redlock::net

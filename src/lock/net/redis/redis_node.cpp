@@ -32,77 +32,67 @@ void check_other_databases(HostContext& shared, Connection& connection, core::Se
 
 }  // namespace
 
-RedisNode::RedisNode(HostContext& shared, const NodeUrl& url, Events events, ClusterSurvey* survey)
-    : shared_(shared),
-      events_(std::move(events)),
+RedisNode::RedisNode(HostContext& shared, const NodeUrl& url, core::Node node, ClusterSurvey* survey)
+    : NodeLink(shared, node),
       slot_(survey != nullptr ? std::make_unique<Slot>(*survey, url.tag) : nullptr),
-      subscription_(url.label(), subscription_events(shared)),
-      notices_(url.label(), subscription_events(shared)),
+      subscription_(url.label(), subscription_events()),
+      notices_(url.label(), subscription_events()),
       replica_check_(replica_check_events()),
-      connection_(shared, url, connection_events(shared, url), slot_.get()) {}
+      connection_(shared, url, connection_events(), slot_.get()) {}
 
-Connection::Events RedisNode::connection_events(HostContext& shared, const NodeUrl& url) {
-  watch_verifications(url.database);
-  if (slot_) watch_slot();
+Connection::Events RedisNode::connection_events() {
   Connection::Events events;
-  events.reply = std::move(events_.reply);
-  events.check = std::move(events_.check);
-  events.verified = [this](const core::Verification& found) { events_.verified(&found); };
+  events.reply = [this](const client::RequestTag& tag, const core::Reply& reply, std::string_view text) {
+    client().on_reply(node_, tag, reply, text);
+  };
+  if (shared_.guarded)
+    events.check = [this](const core::Reading& checked) {
+      if (!slot_) return client().on_check(node_, checked);
+      core::Reading reading = checked;
+      slot_->watch.complete(reading);
+      doubt(reading);
+      client().on_check(node_, reading);
+    };
+  events.verified = [this](const core::Verification& found) { on_verified(found); };
   events.heard = [this](const redis::Value& value) {
     return subscription_.on_push(value) || notices_.on_push(value);
   };
-  events.up = [this, &shared](core::ServerId run_id, const core::Verification* found) {
+  events.up = [this](core::ServerId run_id, const core::Verification* found) {
     subscription_.on_up();
     notices_.on_up();
     if (found != nullptr && found->reading.failed == Cause::none && !slot_)
-      check_other_databases(shared, connection_, run_id);
-    events_.up(run_id, found);
+      check_other_databases(shared_, connection_, run_id);
+    const core::ServerId server = slot_ ? slot_->watch.node_id(run_id) : run_id;
+    if (found == nullptr) return report_up(server, nullptr);
+    const core::Verification whole = completed(*found);
+    report_up(server, &whole);
   };
   events.down = [this] {
     subscription_.on_down();
     notices_.on_down();
-    events_.down();
+    report_down();
   };
   return events;
 }
 
-// Adds to each verification what only the connection knows.
-void RedisNode::watch_verifications(std::uint32_t database) {
-  const auto completed = [this, database](core::Verification found) {
-    found.receipt.space = database;
-    settles_ = found.reading.settling;
-    if (slot_) {
-      slot_->watch.complete(found);
-      doubt(found.reading);
-    } else if (shared_.log) {
-      replica_check_.on_verified(found);  // in a cluster, the other masters prevent split brain
-    }
-    if (found.reading.failed == Cause::none) receipt_ = found.needed_receipt();
-    if (receipt_) connection_.verified_at({});  // for requests that the connection has queued, or repeats
-    return found;
-  };
-  events_.verified = [completed, verified = std::move(events_.verified)](const core::Verification* found) {
-    if (found == nullptr) return verified(nullptr);
-    const core::Verification whole = completed(*found);
-    verified(&whole);
-  };
-  events_.up = [this, completed, up = std::move(events_.up)](core::ServerId run_id,
-                                                             const core::Verification* found) {
-    const core::ServerId server = slot_ ? slot_->watch.node_id(run_id) : run_id;
-    if (found == nullptr) return up(server, nullptr);
-    const core::Verification whole = completed(*found);
-    up(server, &whole);
-  };
+// Adds to a verification what only the connection knows.
+core::Verification RedisNode::completed(core::Verification found) {
+  found.receipt.space = connection_.url().database;
+  settles_ = found.reading.settling;
+  if (slot_) {
+    slot_->watch.complete(found);
+    doubt(found.reading);
+  } else if (shared_.log) {
+    replica_check_.on_verified(found);  // in a cluster, the other masters prevent split brain
+  }
+  if (found.reading.failed == Cause::none) receipt_ = found.needed_receipt();
+  if (receipt_) connection_.verified_at({});  // for requests that the connection has queued, or repeats
+  return found;
 }
 
-// Makes each check pass through the slot's watch.
-void RedisNode::watch_slot() {
-  if (events_.check)
-    events_.check = [this, check = std::move(events_.check)](core::Reading reading) {
-      slot_->watch.complete(reading);
-      doubt(reading);
-      check(reading);
-    };
+void RedisNode::on_verified(const core::Verification& found) {
+  const core::Verification whole = completed(found);
+  client().on_verified(node_, &whole);
 }
 
 void RedisNode::doubt(const core::Reading& reading) {
@@ -110,7 +100,7 @@ void RedisNode::doubt(const core::Reading& reading) {
   if (slot_->watch.is_migrating()) connection_.verified_at({});
 }
 
-Subscription::Events RedisNode::subscription_events(const HostContext& shared) {
+Subscription::Events RedisNode::subscription_events() {
   Subscription::Events events;
   events.ask = [this](const std::string& resp, core::Micros timeout, std::function<void(RawAnswer)> done) {
     connection_.raw(resp, 1, timeout, std::move(done));
@@ -120,10 +110,10 @@ Subscription::Events RedisNode::subscription_events(const HostContext& shared) {
     if (heard.reading && slot_) slot_->watch.complete(*heard.reading);
     if (heard.reading && receipt_ && std::ranges::count(heard.receipted_spaces, receipt_->space) == 0)
       heard.reading->failed = Cause::unverified;
-    events_.hand_over(heard.key, heard.hand_over, heard.reading ? &*heard.reading : nullptr);
+    client().on_hand_over(node_, heard.key, heard.hand_over, heard.reading ? &*heard.reading : nullptr);
   };
-  events.changed = [this](bool subscribed) { events_.subscribed(subscribed); };
-  events.log = shared.log;
+  events.changed = [this](bool subscribed) { client().on_subscribed(node_, subscribed); };
+  events.log = shared_.log;
   return events;
 }
 
@@ -143,6 +133,7 @@ redis::ReplicaCheck::Events RedisNode::replica_check_events() {
 
 void RedisNode::send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
                      core::Micros timeout_cap) {
+  if (withholds(tag, request)) return;
   if (std::holds_alternative<core::EnterRequest>(request)) subscription_.on_enter();
   // A node that settles renews a vote only if a whole verification follows it.
   if (settles_ && std::holds_alternative<core::ExtendRequest>(request)) connection_.verified_at({});
@@ -161,12 +152,12 @@ void RedisNode::verify() {
             answer.cause == Cause::none ? redis::read_verification(answer.values.data()) : std::nullopt;
         if (!found) {
           connection_.verified_at({});
-          return events_.verified(nullptr);
+          return client().on_verified(node_, nullptr);
         }
         if (found->reading.failed == Cause::none && !found->reading.master) connection_.on_replica();
         found->reading.sent = sent;
         found->reading.received = read_clocks();
-        events_.verified(&*found);
+        on_verified(*found);
       });
 }
 
@@ -179,7 +170,7 @@ void RedisNode::read_clock() {
     const auto time = answer.cause == Cause::none ? redis::read_time(answer.values.front()) : std::nullopt;
     reading.received = read_clocks();
     reading.node_time = time.value_or(core::Micros{0});
-    events_.clock_read(time ? &reading : nullptr);
+    client().on_clock_read(node_, time ? &reading : nullptr);
   });
 }
 
@@ -189,7 +180,7 @@ void RedisNode::repair(const core::GuardOrder& order) {
   raw(resp, 1, core::Guard::kVerifyEvery, [this](const RawAnswer& answer) {
     const auto result =
         answer.cause == Cause::none ? redis::read_repair(answer.values.front()) : std::nullopt;
-    events_.repaired(result.value_or(core::RepairResult::failed));
+    client().on_repaired(node_, result.value_or(core::RepairResult::failed));
   });
 }
 
@@ -199,7 +190,7 @@ void RedisNode::write_voters(const core::Voters::Write& write) {
   raw(resp, 1, core::Guard::kVerifyEvery, [this](const RawAnswer& answer) {
     const auto stored =
         answer.cause == Cause::none ? redis::read_voters(answer.values.front()) : std::nullopt;
-    events_.voters(stored ? &*stored : nullptr);
+    client().on_voters(node_, stored ? &*stored : nullptr);
   });
 }
 

@@ -19,7 +19,7 @@ namespace redlock::net {
 class RedisNode final : public NodeLink {
  public:
   // `survey` is set if the node is a slot of that cluster.
-  RedisNode(HostContext& shared, const NodeUrl& url, Events events, ClusterSurvey* survey);
+  RedisNode(HostContext& shared, const NodeUrl& url, core::Node node, ClusterSurvey* survey);
 
   // Null unless the node is a slot of a cluster.
   [[nodiscard]] Slot* slot() { return slot_.get(); }
@@ -41,7 +41,6 @@ class RedisNode final : public NodeLink {
   void raw(const std::string& resp, int replies, core::Micros timeout, std::function<void(RawAnswer)> done) {
     connection_.raw(resp, replies, timeout, std::move(done));
   }
-  void withdraw(const RequestFilter& remove) override { connection_.withdraw(remove); }
   void drop_needless() override { connection_.drop_needless(); }
   [[nodiscard]] std::string delay() const override { return connection_.delay(); }
   [[nodiscard]] bool idle() const override { return connection_.unanswered() == 0; }
@@ -56,16 +55,15 @@ class RedisNode final : public NodeLink {
   void flush() override { connection_.flush(); }
 
  private:
-  Connection::Events connection_events(HostContext& shared, const NodeUrl& url);
-  Subscription::Events subscription_events(const HostContext& shared);
+  void withdraw(const RequestFilter& remove) override { connection_.withdraw(remove); }
+  Connection::Events connection_events();
+  Subscription::Events subscription_events();
   redis::ReplicaCheck::Events replica_check_events();
 
-  void watch_verifications(std::uint32_t database);
-  void watch_slot();
+  core::Verification completed(core::Verification found);
+  void on_verified(const core::Verification& found);
   void doubt(const core::Reading& reading);
 
-  HostContext& shared_;
-  Events events_;
   std::unique_ptr<Slot> slot_;
   bool closed_ = false;
   bool settles_ = false;  // as of the latest verification

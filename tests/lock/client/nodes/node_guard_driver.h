@@ -10,6 +10,7 @@
 #include "lock/client/nodes/node_guard.h"
 #include "tests/lock/core/shorthand.h"
 #include "tests/support/mentions.h"
+#include "tests/support/node_host.h"
 
 namespace redlock::client::test {
 
@@ -17,7 +18,7 @@ using namespace std::chrono_literals;
 using core::test::kA, core::test::kB, core::test::kC, core::test::Lines;
 using redlock::test::mentions;
 
-class RecordingHost final : public Host {
+class RecordingHost final : public redlock::test::NodeHost {
  public:
   core::Instant now() override { return time; }
   void verify(core::Node node) override { record("verify", node); }

@@ -1,5 +1,5 @@
 // The names of a call for several locks: duplicates, one name, none, too many.
-#include "lock/core/api/lock_names.h"
+#include "lock/core/api/lock_request.h"
 
 #include <gtest/gtest.h>
 

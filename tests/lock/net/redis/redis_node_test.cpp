@@ -9,6 +9,7 @@
 #include <functional>
 #include <thread>
 
+#include "lock/net/uv_host.h"
 #include "tests/support/fake_server.h"
 #include "tests/support/transport.h"
 
@@ -26,28 +27,14 @@ TEST(RedisNode, TheNextVotesBringWhatAFailedVerificationDidNot) {
   }));
   uv_loop_t loop;
   ASSERT_EQ(uv_loop_init(&loop), 0);
-  net::Lifetime lifetime;
-  std::function<void(bool)> end = [](bool) {};
-  net::IterationEnd iteration_end(&loop, lifetime, [&](bool after_poll) { end(after_poll); });
-  net::HostContext shared;
-  shared.loop = &loop;
-  shared.lifetime = &lifetime;
-  shared.iteration_end = &iteration_end;
-  shared.log = [](LogLevel, std::string_view) {};
-  bool up = false;
-  int failed = 0;
-  net::NodeLink::Events events;
-  events.reply = [](const client::RequestTag&, const core::Reply&, std::string_view) {};
-  events.check = [](const core::Reading&) {};
-  events.up = [&](core::ServerId, const core::Verification*) { up = true; };
-  events.down = [] {};
-  events.verified = [&](const core::Verification* found) { failed += found == nullptr ? 1 : 0; };
-  net::RedisNode node(shared, tcp_url(server.port()), std::move(events), nullptr);
-  end = [&](bool after_poll) {
-    if (after_poll) node.check_timers();
-    node.deliver();
-    node.flush();
-  };
+  // The client's own guard is off, so that only the test asks for verifications.
+  net::Configuration configuration;
+  configuration.host.nodes = {tcp_url(server.port())};
+  configuration.host.guarded = true;
+  configuration.host.log = [](LogLevel, std::string_view) {};
+  configuration.client.node_labels = {"node"};
+  net::UvHost host(&loop, configuration);
+  net::NodeLink& node = host.link(core::node_at(0));
   const auto run_until = [&](const std::function<bool()>& over) {
     const auto limit = std::chrono::steady_clock::now() + kPatience;
     while (!over() && std::chrono::steady_clock::now() < limit) {
@@ -56,11 +43,11 @@ TEST(RedisNode, TheNextVotesBringWhatAFailedVerificationDidNot) {
     }
     return over();
   };
-  node.start();
-  ASSERT_TRUE(run_until([&] { return up; }));
+  host.start();
+  ASSERT_TRUE(run_until([&] { return node.is_up() && node.idle(); }));
   confused = true;
   node.verify();
-  ASSERT_TRUE(run_until([&] { return failed == 1; }));
+  ASSERT_TRUE(run_until([&] { return node.idle(); }));
   const int lists = server.count("GET");
   const int checks = server.count("MGET");
   confused = false;
@@ -69,8 +56,7 @@ TEST(RedisNode, TheNextVotesBringWhatAFailedVerificationDidNot) {
   EXPECT_TRUE(run_until([&] { return server.count("GET") > lists; })) << "the check is no whole verification";
   EXPECT_EQ(server.accepted(), 1) << "a new connection would bring one in any case";
   end = [](bool) {};
-  node.close();
-  iteration_end.close();
+  host.close();
   uv_run(&loop, UV_RUN_DEFAULT);
   EXPECT_EQ(uv_loop_close(&loop), 0) << "a handle is left";
 }

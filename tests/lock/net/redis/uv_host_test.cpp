@@ -27,18 +27,14 @@ class HostOnALoop {
     host_config.nodes = std::move(nodes);
     host_config.connect_timeout = core::Millis{20000};
     host_config.min_node_timeout = core::Millis{20000};
-    host = std::make_unique<UvHost>(&loop, std::move(host_config));
-    client = std::make_unique<client::Client>(*host, std::move(client_config));
-    host->attach(*client);
+    host = std::make_unique<UvHost>(&loop, Configuration{host_config, client_config});
+    client = &host->client();
   }
   ~HostOnALoop() {
-    int closed = 0;
-    host->close([this, &closed] {
-      ++closed;
-      host.reset();  // the callback may destroy the host
-    });
+    host->close();
+    EXPECT_FALSE(host->is_closed());
     uv_run(&loop, UV_RUN_DEFAULT);
-    EXPECT_EQ(closed, 1);
+    EXPECT_TRUE(host->is_closed());
     EXPECT_EQ(uv_loop_close(&loop), 0);
   }
 
@@ -59,7 +55,7 @@ class HostOnALoop {
       granted = result.has_value();
       if (granted) lease = result->call;
     };
-    EXPECT_TRUE(client->acquire(*LockName::make(name), options, done, {}));
+    EXPECT_TRUE(client->acquire({*LockName::make(name), options}, done, {}));
     EXPECT_FALSE(over) << "a callback before the call returned";
     EXPECT_TRUE(run_until([&] { return over; }));
     if (!granted) return false;
@@ -71,7 +67,7 @@ class HostOnALoop {
 
   uv_loop_t loop{};
   std::unique_ptr<UvHost> host;
-  std::unique_ptr<client::Client> client;
+  client::Client* client = nullptr;
 };
 
 std::ptrdiff_t open_descriptors() {
@@ -115,7 +111,7 @@ TEST(UvHost, ManyCallsAtOnceReachTheNodeOnceEach) {
     AcquireOptions options;
     options.watchdog = false;
     const auto done = [&](const expected<client::Granted, Error>& result) { granted += result ? 1 : 0; };
-    EXPECT_TRUE(running.client->acquire(*LockName::make("lock" + std::to_string(i)), options, done, {}));
+    EXPECT_TRUE(running.client->acquire({*LockName::make("lock" + std::to_string(i)), options}, done, {}));
   }
   EXPECT_TRUE(running.run_until([&] { return granted == 20; }));
   EXPECT_EQ(sets, 20);

@@ -116,8 +116,7 @@ void MultiWorkload::acquire(std::size_t who) {
     actors_[who].holds = false;
     think(who);
   };
-  auto done = [this, who, id,
-               least = options.min_validity](const expected<client::MultiGranted, Error>& result) {
+  auto done = [this, who, id, least = options.min_validity](const expected<client::Granted, Error>& result) {
     answered(id);
     if (result) return on_granted(who, *result, least);
     observer_.crossings().gives_up(actors_[who].waits);
@@ -125,8 +124,8 @@ void MultiWorkload::acquire(std::size_t who) {
                  result.error().detail);
     think(who);
   };
-  const auto call =
-      process_.client().acquire_all(std::move(names), options, std::move(done), std::move(events));
+  const auto call = process_.client().acquire({.name = names.front(), .options = options, .all = names},
+                                              std::move(done), std::move(events));
   if (!call) {
     answered(id);
     observer_.crossings().gives_up(actor.waits);
@@ -137,14 +136,14 @@ void MultiWorkload::acquire(std::size_t who) {
     later(dice_.skewed(Micros{1000000}), who, &MultiWorkload::cancel);
 }
 
-void MultiWorkload::on_granted(std::size_t who, const client::MultiGranted& grant, Millis min_validity) {
+void MultiWorkload::on_granted(std::size_t who, const client::Granted& grant, Millis min_validity) {
   auto& actor = actors_[who];
   const auto& s = world_.swarm;
-  actor.tokens = grant.tokens;
+  actor.tokens = grant.all;
   actor.holds = true;
   for (std::size_t i = 0; i < actor.names.size(); ++i)
     observer_.granted(process_, actor.names[i],
-                      {grant.call, grant.tokens.at(i), grant.valid_until, grant.fencing, {}}, min_validity);
+                      {grant.call, grant.all.at(i), grant.valid_until, grant.fencing, {}}, min_validity);
   observer_.crossings().granted(actor.waits, process_.truth());
   ++actor.turn;
   if (s.ring_sections > 0)

@@ -44,7 +44,7 @@ class MultiWorkload {
 
   void think(std::size_t who);
   void acquire(std::size_t who);
-  void on_granted(std::size_t who, const client::MultiGranted& grant, core::Millis min_validity);
+  void on_granted(std::size_t who, const client::Granted& grant, core::Millis min_validity);
   void extend(std::size_t who);
   void release(std::size_t who);
   void detach(std::size_t who);

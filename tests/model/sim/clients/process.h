@@ -28,10 +28,11 @@
 #include "tests/model/sim/nodes/subscription.h"
 #include "tests/model/sim/world/clock.h"
 #include "tests/model/sim/world/world.h"
+#include "tests/support/node_host.h"
 
 namespace redlock::sim {
 
-class Process final : public client::Host, public Listener, public Subscriber {
+class Process final : public test::NodeHost, public Listener, public Subscriber {
  public:
   // `list` has the servers of this process's settings, by their position in `servers`.
   Process(World& world, Observer& observer, std::vector<std::unique_ptr<Server>>& servers,

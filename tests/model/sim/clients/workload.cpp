@@ -122,9 +122,13 @@ void Workload::call(std::size_t who, const std::string& name, const AcquireOptio
   in_call_ = true;
   auto lock = *LockName::make(name);
   auto& client = process_.client();
-  auto call = adopted ? client.adopt(std::move(lock), *adopted, actor.fencing, options, std::move(done),
-                                     std::move(events))
-                      : client.acquire(std::move(lock), options, std::move(done), std::move(events), sharing);
+  core::LockRequest request{std::move(lock), options};
+  if (adopted) {
+    request.adopted = {*adopted, client::from_fencing(actor.fencing)};
+  } else {
+    request.sharing = sharing;
+  }
+  auto call = client.acquire(request, std::move(done), std::move(events));
   in_call_ = false;
   if (call) {
     actor.call = *call;

@@ -1,4 +1,4 @@
-#include "lock/net/link/components.h"
+#include "lock/net/link/node_link.h"
 
 #include <array>
 #include <atomic>
@@ -16,6 +16,27 @@ std::atomic<Component>& place(NodeUrl::Transport database) {
 }
 
 }  // namespace
+
+bool NodeLink::withholds(const client::RequestTag& tag, const core::Request& request) {
+  const auto reply = client().withheld(node_, request);
+  if (!reply) return false;
+  shared_.withheld.push_back({node_, tag, *reply});
+  shared_.iteration_end->request();
+  return true;
+}
+
+void NodeLink::report_up(core::ServerId server, const core::Verification* found) {
+  is_up_ = true;
+  client().on_identified(node_, server);
+  if (found != nullptr) client().on_verified(node_, found);
+  withdraw(std::bind_front(&NodeLink::withholds, this));
+  client().on_node_up(node_);
+}
+
+void NodeLink::report_down() {
+  is_up_ = false;
+  client().on_node_down(node_);
+}
 
 void add_component(NodeUrl::Transport database, Component component) {
   place(database) = component;

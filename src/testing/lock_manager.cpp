@@ -1,11 +1,9 @@
 // The public classes of redlock/testing.h, a lock manager in memory for unit tests. They pass their calls on
-// to the simulated nodes in testing/model.h.
+// to the simulated nodes in testing/testing.h.
 #include "redlock/testing.h"
 
-#include "lock/core/api/adapt_options.h"
-#include "lock/core/base/sharing.h"
-#include "redlock/name.h"
-#include "testing/model.h"
+#include "lock/core/api/lock_request.h"
+#include "testing/testing.h"
 
 namespace redlock::testing {
 namespace {
@@ -85,12 +83,10 @@ std::stop_token Lease::lost() const {
 expected<std::chrono::milliseconds, Error> Lease::extend(std::optional<std::chrono::milliseconds> ttl) {
   if (!held_) return unexpected<Error>(Error{ErrorCode::lost, "the lease is empty", {}, {}});
   if (detail::in_callback()) return unexpected<Error>(wrong_thread());
-  AcquireOptions options;
-  options.ttl = ttl.value_or(held_->options.ttl);
   ClientOptions client;
   client.max_ttl = held_->max_ttl;
-  if (auto fault = validate(options, client)) return unexpected<Error>(std::move(*fault));
-  return held_->model->extend(*held_, options.ttl);
+  if (auto error = core::validate_ttl(ttl, client)) return unexpected<Error>(std::move(*error));
+  return held_->model->extend(*held_, ttl.value_or(held_->options.ttl));
 }
 
 namespace {
@@ -148,25 +144,39 @@ void LockManager::finish() noexcept {
   if (const auto model = std::exchange(model_, nullptr)) model->close(identity_);
 }
 
-std::optional<Error> LockManager::refuse(std::string_view name, const AcquireOptions& options) const {
-  if (!model_) return Error{ErrorCode::closed, "the lock manager was moved from", {}, {}};
-  if (auto checked = LockName::make(std::string(name)); !checked) return checked.error();
-  if (auto fault = validate(options, options_)) return fault;
-  if (options.stop.stop_requested())
-    return Error{ErrorCode::cancelled, "a stop was requested before the call started", {}, {}};
-  if (detail::in_callback()) return wrong_thread();
-  return std::nullopt;
-}
-
-std::shared_ptr<detail::Held> LockManager::new_lease(const std::string& name,
-                                                     const AcquireOptions& options) const {
-  auto lease = std::make_shared<detail::Held>();
-  lease->model = model_;
-  lease->manager = identity_;
-  lease->name = name;
-  lease->options = options;
-  lease->max_ttl = options_.max_ttl;
-  return lease;
+expected<Lease, Error> LockManager::acquire_as(const std::vector<std::string>& names,
+                                               AcquireOptions&& options,
+                                               const redlock::detail::LockMode& mode) {
+  if (!model_) return unexpected<Error>(Error{ErrorCode::closed, "the lock manager was moved from", {}, {}});
+  auto request = core::make_request(names, std::move(options), mode, options_);
+  if (!request) return unexpected<Error>(std::move(request.error()));
+  if (detail::in_callback()) return unexpected<Error>(wrong_thread());
+  detail::HeldPtr first;
+  for (const LockName& name : request->names()) {
+    const auto lease = std::make_shared<detail::Held>();
+    lease->model = model_;
+    lease->manager = identity_;
+    lease->name = name.str();
+    lease->options = request->options;
+    lease->sharing = request->sharing;
+    lease->max_ttl = options_.max_ttl;
+    if (first) {
+      lease->lost = first->lost;
+      lease->first = first;
+      first->others.push_back(lease);
+    } else {
+      first = lease;
+    }
+  }
+  if (request->adopted) {
+    first->token = request->adopted->token;
+    first->fencing = request->adopted->fencing;
+  }
+  const auto model = model_;  // the manager may be destroyed while this call waits
+  auto granted =
+      request->adopted ? model->adopt(first) : model->acquire(first, options_.max_waiters_per_name);
+  if (!granted) return unexpected<Error>(std::move(granted.error()));
+  return Lease(std::move(*granted));
 }
 
 expected<Lease, Error> LockManager::try_acquire(std::string_view name, AcquireOptions options) {
@@ -175,30 +185,16 @@ expected<Lease, Error> LockManager::try_acquire(std::string_view name, AcquireOp
 }
 
 expected<Lease, Error> LockManager::acquire(std::string_view name, AcquireOptions options) {
-  return acquire_as(name, std::move(options), false, std::nullopt);
+  return acquire_as({std::string(name)}, std::move(options), {});
 }
 
 expected<Lease, Error> LockManager::acquire_shared(std::string_view name, AcquireOptions options) {
-  return acquire_as(name, std::move(options), true, std::nullopt);
+  return acquire_as({std::string(name)}, std::move(options), {.shared = true});
 }
 
 expected<Lease, Error> LockManager::acquire_permit(std::string_view name, int permits,
                                                    AcquireOptions options) {
-  return acquire_as(name, std::move(options), false, permits);
-}
-
-expected<Lease, Error> LockManager::acquire_as(std::string_view name, AcquireOptions options, bool shared,
-                                               std::optional<int> permits) {
-  core::adapt_options(options, options_);
-  if (auto why = refuse(name, options)) return unexpected<Error>(std::move(*why));
-  const auto sharing = core::sharing_of(shared, permits);
-  if (!sharing) return unexpected<Error>(sharing.error());
-  auto lease = new_lease(std::string(name), options);
-  lease->sharing = *sharing;
-  const auto model = model_;  // the manager may be destroyed while this call waits
-  auto granted = model->acquire(std::move(lease), options_.max_waiters_per_name);
-  if (!granted) return unexpected<Error>(std::move(granted.error()));
-  return Lease(std::move(*granted));
+  return acquire_as({std::string(name)}, std::move(options), {.permits = permits});
 }
 
 expected<Lease, Error> LockManager::adopt(std::string_view name, const Token& token, AcquireOptions options) {
@@ -206,20 +202,7 @@ expected<Lease, Error> LockManager::adopt(std::string_view name, const Token& to
 }
 
 expected<Lease, Error> LockManager::adopt(const Detached& from, AcquireOptions options) {
-  options.wait.reset();
-  core::adapt_options(options, options_);
-  if (auto why = refuse(from.name, options)) return unexpected<Error>(std::move(*why));
-  auto lease = std::make_shared<detail::Held>();
-  lease->model = model_;
-  lease->manager = identity_;
-  lease->name = from.name;
-  lease->token = from.token;
-  lease->fencing = from.fencing_token;
-  lease->options = std::move(options);
-  lease->max_ttl = options_.max_ttl;
-  auto granted = model_->adopt(std::move(lease));
-  if (!granted) return unexpected<Error>(std::move(granted.error()));
-  return Lease(std::move(*granted));
+  return acquire_as({from.name}, std::move(options), {.adopted = &from});
 }
 
 }  // namespace redlock::testing

@@ -1,4 +1,7 @@
-// Simulates the nodes for redlock/testing.h, the lock manager for users' unit tests. Each lock has one key
+// The test double: a lock manager in memory for users' unit tests (redlock/testing.h). Start reading here.
+// lock_manager.cpp and multi_lease.cpp have the public classes, which pass their calls on to a Model.
+//
+// The Model simulates the nodes. Each lock has one key
 // here, instead of one on each of N nodes. Time passes only when the test moves the clock. A thread that
 // changes a key or moves the clock also grants locks to waiting calls, and ends expired leases. Waiting
 // threads only fetch their result.
@@ -105,7 +108,7 @@ class Model : public std::enable_shared_from_this<Model> {
   void remove_key(const Held& lease);
   void erase_key(const Held& lease);
   Key* find_key(const Held& lease);
-  // Whether the lease can have its share beside those that others hold.
+  // Whether the lease can have its share alongside those that others hold.
   bool fits(const Held& lease) const;
   std::optional<core::Share> free_share(const std::string& name, core::Sharing sharing) const;
   bool must_wait(const Held& lease) const;

@@ -1,9 +1,9 @@
-#include "lock/api/blocking/calling_thread.h"
+#include "lock/os/calling_thread.h"
 
 #include <cstddef>
 #include <cstdint>
 
-namespace redlock::detail {
+namespace redlock::os {
 namespace {
 
 // libuv alone needs 12 kB in each iteration. The rest is a reserve.
@@ -34,4 +34,4 @@ bool has_stack_for_loop() noexcept {
   return here < stack.end && here >= stack.lowest + kStackOfLoop;
 }
 
-}  // namespace redlock::detail
+}  // namespace redlock::os

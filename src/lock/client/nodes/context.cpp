@@ -1,25 +1,27 @@
-#include "lock/client/nodes/request_sender.h"
+#include "lock/client/nodes/context.h"
 
 #include "lock/core/vote/fencing.h"
 #include "lock/core/vote/validity.h"
 
 namespace redlock::client {
 
-void RequestSender::send(const core::Action& action, const std::string& key, RequestTag tag,
-                         core::Waiter waiter) const {
+void send(const Context& context, const core::Action& action, const std::string& key, RequestTag tag,
+          core::Waiter waiter) {
+  const core::Millis max_ttl = context.config.max_ttl;
+  const bool guarded = context.config.guard.on;
   tag.round = action.round;
   core::Request request = action.request;
   // The client waits for a reply at most a quarter of the request's ttl. A KeepRequest keeps the key after an
   // early release, until min_hold is over. That may be only a few ms, too short to wait for a reply. So the
   // limit is then a quarter of max_ttl.
   const bool keeps = std::holds_alternative<core::KeepRequest>(request);
-  const core::Micros timeout_cap = core::longest_node_timeout(keeps ? max_ttl_ : action.ttl);
+  const core::Micros timeout_cap = core::longest_node_timeout(keeps ? max_ttl : action.ttl);
   auto* enter = std::get_if<core::EnterRequest>(&request);
   if (enter != nullptr) {
     enter->waiter = waiter;
-    enter->with_check = guarded_;
-  } else if (auto* extend = std::get_if<core::ExtendRequest>(&request); extend != nullptr && guarded_) {
-    extend->max_ttl = max_ttl_;
+    enter->with_check = guarded;
+  } else if (auto* extend = std::get_if<core::ExtendRequest>(&request); extend != nullptr && guarded) {
+    extend->max_ttl = max_ttl;
     // Only the holder may cut its key. A client that merely knows the token may have too short a max_ttl.
     extend->trims_ttl = extend->heal;
   } else if (auto* remove = std::get_if<core::RemoveRequest>(&request);
@@ -27,12 +29,12 @@ void RequestSender::send(const core::Action& action, const std::string& key, Req
     // The node may hand the lock to a waiting client that wants a fencing token. Propose the same token to
     // all nodes, so that their counters agree.
     remove->waiter = waiter;
-    remove->proposal = core::proposal(host_.wall());
-    remove->max_ttl = max_ttl_;
+    remove->proposal = core::proposal(context.host.wall());
+    remove->max_ttl = max_ttl;
   }
   action.nodes.each([&](core::Node node) {
-    if (enter != nullptr) enter->polls = !subscriptions_.nodes().has(node);
-    host_.send(node, tag, request, key, timeout_cap);
+    if (enter != nullptr) enter->polls = !context.subscriptions.nodes().has(node);
+    context.host.link(node).send(tag, request, key, timeout_cap);
   });
 }
 

@@ -1,11 +1,9 @@
-// Helpers for a thread of the program that runs the event loop for a while (loop_turns.h), or creates the loop thread.
+// Helpers for an application's thread that runs the event loop for a while.
 #pragma once
 
 #include <pthread.h>
 
-#include "lock/os/thread.h"
-
-namespace redlock::detail {
+namespace redlock::os {
 
 // Returns whether the calling thread has enough stack left for the event loop. On the stack of a fiber, it returns
 // false, since nothing tells how large that is.
@@ -24,6 +22,4 @@ class NotCancelled {
   int before_ = PTHREAD_CANCEL_ENABLE;
 };
 
-using os::SignalsBlocked;
-
-}  // namespace redlock::detail
+}  // namespace redlock::os

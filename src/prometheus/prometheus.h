@@ -1,4 +1,7 @@
-// The metrics of all observers that share a registry and have the same labels. An observer adds what its
+// Client metrics for Prometheus (redlock/prometheus.h). They plug into the lock as an Observer, and use only public
+// names. Start reading at observer.cpp, which counts a client's events. kind.cpp decides which locks share a label.
+//
+// This header has the metrics of all observers that share a registry and have the same labels. An observer adds what its
 // client did. What several clients report about one node is combined here.
 #pragma once
 

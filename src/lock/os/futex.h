@@ -13,7 +13,7 @@
 #include <ctime>
 #include <limits>
 
-namespace redlock::detail {
+namespace redlock::os {
 
 static_assert(sizeof(std::atomic<int>) == sizeof(int) && std::atomic<int>::is_always_lock_free);
 
@@ -41,4 +41,4 @@ inline void futex_wake(std::atomic<int>& number, std::uint32_t bits = FUTEX_BITS
             bits);
 }
 
-}  // namespace redlock::detail
+}  // namespace redlock::os

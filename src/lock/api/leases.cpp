@@ -1,0 +1,76 @@
+#include "lock/api/leases.h"
+
+namespace redlock::detail {
+
+const std::string& LeaseRecord::name_of(const LeaseRecord* lease) {
+  static const std::string& none = *new std::string;  // never freed: static leases may use it at exit
+  return lease != nullptr ? lease->name.str() : none;
+}
+
+const std::vector<NodeReport>& LeaseRecord::nodes_of(LeaseRecord* lease) {
+  static const auto& none = *new std::vector<NodeReport>;
+  if (lease == nullptr) return none;
+  if (lease->nodes_.empty()) lease->nodes_ = lease->grant.nodes.list();
+  return lease->nodes_;
+}
+
+void HeldLeases::add(LeaseRecord& lease, client::Granted&& grant) {
+  lease.grant = std::move(grant);
+  lease.call = lease.grant.call;
+  {
+    const std::lock_guard lock(lease.mutex_);
+    lease.valid_until_ = lease.grant.valid_until;
+    lease.over_ = closed_;
+  }
+  if (closed_) return lease.tell_holder();
+  lease.held_ = true;
+  list_.add(lease);
+}
+
+expected<core::Instant, Error> HeldLeases::extend(LeaseRecord& lease, expected<core::Instant, Error> until) {
+  if (!until) return until;
+  const std::lock_guard lock(lease.mutex_);
+  if (lease.over_) return unexpected<Error>(Error{ErrorCode::lost, "", {}, {}});
+  return lease.valid_until_ = *until;
+}
+
+void HeldLeases::remove(LeaseRecord& lease) {
+  if (std::exchange(lease.held_, false)) list_.remove(lease);
+}
+
+void HeldLeases::end(LeaseRecord& lease) {
+  remove(lease);
+  const std::lock_guard lock(lease.mutex_);
+  lease.over_ = true;
+}
+
+void HeldLeases::close() {
+  closed_ = true;
+  while (LeaseRecord* const lease = list_.first()) {
+    end(*lease);
+    lease->tell_holder();
+  }
+}
+
+std::vector<std::string> names_of(const core::LockRequest& request) {
+  std::vector<std::string> names;
+  for (const LockName& name : request.names()) names.push_back(name.str());
+  return names;
+}
+
+std::vector<Token> tokens_of(const LeaseRecord& lease) {
+  const auto tokens = lease.grant.tokens();
+  return {tokens.begin(), tokens.end()};
+}
+
+std::vector<Detached> detach_each(const Detached& all, std::vector<std::string>& names,
+                                  std::vector<Token>& tokens) {
+  std::vector<Detached> each;
+  for (std::size_t i = 0; i < names.size(); ++i)
+    each.push_back({std::move(names[i]), tokens[i], all.validity, all.fencing_token});
+  names.clear();
+  tokens.clear();
+  return each;
+}
+
+}  // namespace redlock::detail

@@ -1,0 +1,31 @@
+// What the parts of a client share, and how their requests reach the nodes.
+#pragma once
+
+#include <string>
+
+#include "lock/client/interface/host.h"
+#include "lock/client/interface/types.h"
+#include "lock/client/loop/scheduler.h"
+#include "lock/client/nodes/reporter.h"
+#include "lock/client/nodes/subscriptions.h"
+#include "lock/core/messages/action.h"
+
+namespace redlock::client {
+
+struct Context {
+  Host& host;
+  const ClientConfig config;
+  const int nodes = static_cast<int>(config.node_labels.size());
+  Scheduler scheduler{host};                         // decides when calls, timers and users' callbacks run
+  Subscriptions subscriptions{host, config.waiter};  // the nodes that can send this client hand-over messages
+  const Reporter reporter{host,
+                          config.node_labels};  // makes errors and reports that contain the nodes' names
+};
+
+// Sends the request of `action` to each node that `action` lists. It adds what the core does not know: the
+// deployment's settings, and `waiter`, the id of a client in the wait queues. A request to join a queue adds this
+// client to it. A release never hands the lock to this client. `tag` names the state machine that sends the request.
+void send(const Context& context, const core::Action& action, const std::string& key, RequestTag tag,
+          core::Waiter waiter = core::kNobody);
+
+}  // namespace redlock::client

@@ -1,0 +1,111 @@
+// How an acquisition makes an attempt, and what it does after a failed one. A *single try* is a call that does not
+// wait if another client has the lock.
+#include <algorithm>
+
+#include "lock/core/acquire/acquisition.h"
+
+namespace redlock::core {
+namespace {
+
+// How long a single try waits for the remaining nodes after a majority has refused it. It waits as long as
+// the attempt has taken so far, within these limits.
+constexpr Micros kMinWait{1000};
+constexpr Micros kMaxWait{50000};
+// If the votes are split, a single try waits until some client has the lock, but no longer than this. The
+// clients with the other votes may have died. Then nobody gets the lock until their keys expire.
+constexpr Micros kUndecided{1000000};
+
+// When two nodes' clocks disagree, the guard discards the votes in flight while it finds out which one is wrong. One bad
+// node must not fail a call (rule I3), so even a single try repeats such an attempt. The bad node
+// may be disputed with each of the others in turn.
+constexpr Round kMaxTryRounds{4};
+bool was_discarded(const Votes& votes) {
+  const int possible = (votes.tally().granted() | votes.tally().pending()).count();
+  const bool lacks_votes = votes.reason() == ErrorCode::no_quorum || votes.reason() == ErrorCode::settling;
+  return lacks_votes && possible + votes.count(Cause::unverified) >= votes.tally().quorum();
+}
+
+}  // namespace
+
+void Acquisition::begin_attempt(const Event& event, Instant now, Actions& out) {
+  state_ = State::attempting;
+  claim_.last = claim_.first = next(claim_.last);
+  claim_.raised.reset();
+  answers_until_.reset();
+  Attempt::Setup setup{setup_.nodes, setup_.ttl, setup_.min_validity, setup_.want_time_left || retrying_};
+  if (setup_.fenced) setup.fencing = proposal(event.wall);
+  setup.max_ttl = setup_.max_ttl;
+  setup.sharing = setup_.sharing;
+  round_.emplace<Attempt>(setup, claim_.token, claim_.last, now, out);
+  claim_.write_set = WriteSet();
+  claim_.sent(setup_.nodes, setup_.ttl, now);
+}
+
+void Acquisition::after_attempt(Instant now, Actions& out) {
+  switch (running<Attempt>().verdict()) {
+    case Verdict::pending:
+      return;
+    case Verdict::lost:
+      if (!waits_for_more_answers(now)) fail_attempt(running<Attempt>().reason(), now, out);
+      return;
+    case Verdict::won:
+      break;
+  }
+  claim_.fencing = running<Attempt>().fencing();
+  claim_.share = running<Attempt>().share();
+  const Instant t0 = running<Attempt>().t0();
+  if (!win(running<Attempt>().valid_until(), t0 + Micros{setup_.ttl} / 3, t0, now, out))
+    fail_attempt(ErrorCode::too_slow, now, out);
+}
+
+// Returns true while a single try waits for more answers, although a majority has refused it.
+//
+// Clients that try at the same moment may split the votes, so that a majority refuses each of them. If all of
+// them gave up, nobody would do the job that the lock protects.
+//
+// So a single try gives up only if certainly no node voted for it. To find that out, it waits for the
+// remaining nodes. If one of them may have voted for it, the call joins the queue, and waits until some
+// client has the lock. At least one of the clients has a vote, so at least one of them continues.
+bool Acquisition::waits_for_more_answers(Instant now) {
+  const Attempt& attempt = running<Attempt>();
+  const bool decided = !attempt.votes().tally().granted().empty() || claim_.write_set.unanswered().empty();
+  if (!setup_.once || !setup_.queue || setup_.attempt_only) return false;
+  if (attempt.reason() != ErrorCode::contended || decided) return false;
+  const Micros as_long = std::clamp(elapsed(attempt.t0(), now), kMinWait, kMaxWait);
+  if (!answers_until_) answers_until_ = sooner(now + as_long, attempt.deadline(), now);
+  return !passed(*answers_until_, now);
+}
+
+void Acquisition::fail_attempt(ErrorCode why, Instant now, Actions& out) {
+  last_error_ = why;
+  const bool votes_shared = setup_.queue && !setup_.attempt_only && why == ErrorCode::contended &&
+                            !claim_.write_set.touched().empty();
+  const bool is_repeated =
+      !setup_.attempt_only && claim_.last < kMaxTryRounds && was_discarded(running<Attempt>().votes());
+  const bool tries_again = votes_shared || is_repeated;
+  if (setup_.once && tries_again && !retrying_)
+    setup_.give_up_at = sooner(now + kUndecided, running<Attempt>().deadline(), now);
+  const bool too_late = gives_up(now);
+  if ((setup_.once && !tries_again) || is_hopeless(why) || too_late) return fail(why, now, out);
+  claim_.clean(removal(), setup_.ttl, out);
+  if (setup_.queue && why == ErrorCode::contended) {
+    claim_.queued = true;
+    take_free_ = false;
+    return await_token(out);
+  }
+  retrying_ = true;
+  pause(why, running<Attempt>().last_votes().time_left(), now);
+}
+
+// Decides which client gets the keys of the failed attempt. If another client may hold the lock, perhaps
+// on nodes that have failed, nobody gets our keys: the holder will set its key on the nodes that
+// become free. Without such a holder, the first client in the queue gets our keys, because
+// they may have kept it from winning.
+HandOver Acquisition::removal() const {
+  const int refused = running<Attempt>().votes().count(Cause::held);
+  const int unknown = running<Attempt>().votes().tally().unknown().count();
+  const bool has_majority = refused > 0 && refused + unknown > setup_.nodes - quorum_of(setup_.nodes);
+  return setup_.queue && !has_majority ? HandOver::ours : HandOver::not_queued;
+}
+
+}  // namespace redlock::core

@@ -1,0 +1,3 @@
+find_package(redlock CONFIG REQUIRED COMPONENTS lock)
+add_executable(consumer_lock main.cpp)
+target_link_libraries(consumer_lock PRIVATE redlock::lock)
