@@ -1,7 +1,5 @@
 // The look-up of a node's name while the name server hangs. This program has its own getaddrinfo(), which answers
 // when the test says so.
-#include "lock/net/socket/dialer.h"
-
 #include <gtest/gtest.h>
 #include <netdb.h>
 
@@ -10,6 +8,7 @@
 #include <string>
 
 #include "lock/net/loop/clocks.h"
+#include "lock/net/socket/stream.h"
 #include "redlock/node_url.h"
 
 namespace {
@@ -39,23 +38,23 @@ NodeUrl url(const std::string& text) {
   return *parse_node_url(text);
 }
 
-TEST(Dialer, AttemptsShareALookUpThatHangs) {
+TEST(Dialing, AttemptsShareALookUpThatHangs) {
   uv_loop_t loop{};
   uv_loop_init(&loop);
   Lifetime lifetime;
-  ReadBuffer buffer{};
+  StreamContext context{&loop, &lifetime};
   const NodeUrl node = url("redis://node.test");
   int attempts = 0;
   std::string error;
   {
-    Dialer dialer(&loop, lifetime, buffer, node, [] {});
+    const auto failed = [&](const StreamError& why) {
+      ++attempts;
+      error = why.text;
+    };
+    Stream stream(context, {.moved = [] {}, .opened = {}, .received = {}, .failed = failed});
     const auto attempt = [&] {
-      dialer.aim_at(node);
-      dialer.dial(transport_clock(), [&](Dialed dialed) {
-        ++attempts;
-        error = dialed.error;
-      });
-      dialer.expire(transport_clock());
+      stream.open(node, transport_clock());
+      stream.expire(transport_clock());
     };
     for (int i = 0; i < 10; ++i) attempt();
     EXPECT_EQ(attempts, 10);
@@ -66,8 +65,7 @@ TEST(Dialer, AttemptsShareALookUpThatHangs) {
       EXPECT_EQ(look_ups, 1);
     }
     // The last attempt gets the answer to the first look-up.
-    dialer.aim_at(node);
-    dialer.dial(transport_clock() + std::chrono::minutes(1), [&](Dialed dialed) { error = dialed.error; });
+    stream.open(node, transport_clock() + std::chrono::minutes(1));
     {
       const std::lock_guard lock(mutex);
       answers = true;

@@ -43,7 +43,7 @@ TEST(Reconnect, AGoodConnectionResetsThePause) {
   Reconnect reconnect;
   for (int i = 0; i < 10; ++i) reconnect.after_failure(0);
   EXPECT_GE(reconnect.after_loss(Millis{10}, 0), Reconnect::kMaxWait / 2);
-  EXPECT_EQ(reconnect.after_loss(Reconnect::kGoodTtl, 0), Millis{0});
+  EXPECT_EQ(reconnect.after_loss(Reconnect::kStableAfter, 0), Millis{0});
   EXPECT_EQ(reconnect.after_failure(0), Reconnect::kFirstWait / 2);
 }
 

@@ -172,31 +172,32 @@ TEST_F(StreamTest, DeliversTheLastBytesBeforeAReset) {
   ASSERT_EQ(getsockname(listener, reinterpret_cast<sockaddr*>(&address), &size), 0);
   ASSERT_EQ(listen(listener, 1), 0);
 
-  ReadBuffer buffer{};
-  std::optional<int> opened;
-  std::optional<int> ended;
-  std::string heard;
-  int status = 0;
-  auto stream = Stream::connect(
-      &loop_, lifetime_, buffer, address, [&](int result) { opened = result; }, status);
-  ASSERT_TRUE(stream);
-  const auto run_until = [&](const std::optional<int>& event) {
+  StreamContext context{&loop_, &lifetime_};
+  bool opened = false;
+  bool ended = false;
+  redis::Value heard;
+  Stream stream(context, {.moved = [] {},
+                          .opened = [&] { opened = true; },
+                          .received = [&] { stream.next(heard); },
+                          .failed = [&](const StreamError&) { ended = true; }});
+  stream.open(*parse_node_url("redis://127.0.0.1:" + std::to_string(ntohs(ipv4.sin_port))),
+              transport_clock() + std::chrono::seconds(10));
+  const auto run_until = [&](const bool& event) {
     const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(10);
     while (!event && std::chrono::steady_clock::now() < end) uv_run(&loop_, UV_RUN_NOWAIT);
-    return event.has_value();
+    return event;
   };
   ASSERT_TRUE(run_until(opened));
-  stream->read([&](std::string_view bytes) { heard += bytes; }, [&](int result) { ended = result; });
 
   const int peer = accept(listener, nullptr, nullptr);
-  ASSERT_EQ(send(peer, "last words", 10, MSG_NOSIGNAL), 10);
+  ASSERT_EQ(send(peer, "+last reply\r\n", 13, MSG_NOSIGNAL), 13);
   const linger reset{.l_onoff = 1, .l_linger = 0};
   setsockopt(peer, SOL_SOCKET, SO_LINGER, &reset, sizeof reset);
   close(peer);
   close(listener);
   EXPECT_TRUE(run_until(ended));
-  EXPECT_EQ(heard, "last words");
-  stream.reset();
+  EXPECT_EQ(heard.text, "last reply");
+  stream.close();
   drain();
 }
 

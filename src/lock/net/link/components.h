@@ -1,5 +1,5 @@
-// The registry of the kinds of databases that the program can use. Each kind needs an optional component, which
-// registers here through src/databases/sql when the program starts. src/lock/net cannot call src/databases/sql, since that depends on src/lock/net.
+// The registry of the kinds of databases that the application can use. Each kind needs an optional component, which
+// registers here through src/databases/sql at startup. src/lock/net cannot call src/databases/sql, since that depends on src/lock/net.
 #pragma once
 
 #include <memory>
@@ -17,10 +17,10 @@ using Component = std::unique_ptr<NodeLink> (*)(HostContext& shared, const NodeU
                                                 NodeLink::Events events);
 
 void add_component(NodeUrl::Transport database, Component component);
-// Returns null if the program was not linked with the component for this database.
+// Returns null if the application was not linked with the component for this database.
 Component component_for(NodeUrl::Transport database);
 
-// If the node is a database and the program lacks its component, returns one line that says what to link.
+// If the node is a database and the application lacks its component, returns one line that says what to link.
 std::optional<std::string> missing_component(const NodeUrl& url);
 
 }  // namespace redlock::net

@@ -130,7 +130,7 @@ void CredentialsCache::start(const CredentialsProvider& provider, core::Micros n
 }
 
 // A call that has timed out may still return credentials. They are used unless a later call was faster, so that a
-// provider that is always too slow does not keep the client out for ever.
+// provider that is always too slow does not keep the client out forever.
 void CredentialsCache::run(const CredentialsProvider& provider, const CredentialsRequest& request,
                            std::uint64_t number) {
   auto result = call_provider(provider, request);
@@ -147,8 +147,8 @@ void CredentialsCache::run(const CredentialsProvider& provider, const Credential
   }
 }
 
-// The next call is due after a quarter to a third of the remaining TTL. Tools keep a token in a cache of their own until
-// shortly before its end, so the calls must become more frequent then. The share is random, so that the nodes do not all
+// The next call is due after a quarter to a third of the token's remaining validity. Tools keep a token in a cache of their own until
+// shortly before it expires, so the calls must become more frequent then. The share is random, so that the nodes do not all
 // check a login at the same moment.
 void CredentialsCache::store(Credentials credentials, const CredentialsOptions& options, core::Micros now) {
   const auto expires = credentials.expires;
@@ -162,11 +162,11 @@ void CredentialsCache::store(Credentials credentials, const CredentialsOptions& 
     return;
   }
   failures_ = 0;
-  const core::Micros longest =
+  const core::Micros max_reuse =
       expires ? std::min(std::chrono::duration_cast<core::Micros>(*expires - wall) / 3, kMaxReuse)
               : core::Micros{options.refresh};
   const std::int64_t jitter = now.count() % 250;
-  due_ = now + std::max(longest - longest / 1000 * jitter, kMinReuse);
+  due_ = now + std::max(max_reuse - max_reuse / 1000 * jitter, kMinReuse);
 }
 
 void CredentialsCache::fail(std::string error, bool timed_out, core::Micros now) {

@@ -1,26 +1,20 @@
 // What all connections of one UvHost (uv_host.h) share: those to nodes and those to Sentinels.
 #pragma once
 
-#include <uv.h>
-
 #include <functional>
 #include <string>
 #include <string_view>
 
 #include "lock/core/base/time.h"
 #include "lock/net/loop/iteration_end.h"
-#include "lock/net/loop/lifetime.h"
 #include "lock/net/loop/random_pool.h"
 #include "lock/net/socket/stream.h"
-#include "lock/net/socket/tls_context.h"
 #include "lock/redis/codec.h"
 #include "redlock/options.h"
 
 namespace redlock::net {
 
-struct HostContext {
-  uv_loop_t* loop = nullptr;
-  Lifetime* lifetime = nullptr;
+struct HostContext : StreamContext {
   IterationEnd* iteration_end = nullptr;
   core::Millis connect_timeout{1000};
   core::Millis min_node_timeout{50};
@@ -29,7 +23,6 @@ struct HostContext {
   // settles longer by GuardOptions::grace. This interval must be well below that grace.
   core::Millis ask_again{5000};
   std::function<void(LogLevel, std::string_view)> log;
-  TlsContext tls{TlsOptions{}};
   std::string password_file;        // for nodes whose URL has no password; may be empty
   CredentialsProvider credentials;  // likewise
   bool read_only = false;           // the client creates no database file and no table
@@ -38,7 +31,6 @@ struct HostContext {
   redis::Encoder encoder;
   bool allows_cluster_members = false;  // see HostConfig
   RandomPool random;
-  ReadBuffer read_buffer{};
 };
 
 }  // namespace redlock::net

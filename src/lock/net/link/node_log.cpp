@@ -29,9 +29,9 @@ void NodeLog::down(const std::string& why, core::Millis wait, core::Micros now) 
   write(LogLevel::warning, why + "; " + next_try_text(wait));
 }
 
-void NodeLog::worry(const std::string& why) {
-  if (!why.empty() && last_worry_.empty()) write(LogLevel::warning, why);
-  last_worry_ = why;
+void NodeLog::warn_once(const std::string& why) {
+  if (!why.empty() && last_warning_.empty()) write(LogLevel::warning, why);
+  last_warning_ = why;
 }
 
 void NodeLog::write(LogLevel level, const std::string& what) {

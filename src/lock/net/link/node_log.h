@@ -25,7 +25,7 @@ class NodeLog {
   void down(const std::string& why, core::Millis wait, core::Micros now);
   // Logs a problem that does not end the connection, but only once. Call this with an empty text when the
   // problem is over, so that the next one is logged again.
-  void worry(const std::string& why);
+  void warn_once(const std::string& why);
 
  private:
   static constexpr core::Millis kRepeatAfter{60000};
@@ -36,7 +36,7 @@ class NodeLog {
   std::string label_;
   std::string last_why_;
   std::string last_shortcomings_;
-  std::string last_worry_;
+  std::string last_warning_;
   core::Micros logged_at_{0};
 };
 

@@ -1,5 +1,5 @@
 // Computes how long to wait before the next attempt to connect. If a connection is lost that lasted at least
-// kGoodTtl, the first attempt is made at once: usually the server restarted, or a middlebox dropped the
+// kStableAfter, the first attempt is made at once: usually the server restarted, or a middlebox dropped the
 // connection. If attempts fail, the waits double, up to 2 s. Jitter keeps many clients from reconnecting to a
 // restarted server at the same moment.
 #pragma once
@@ -17,7 +17,7 @@ class Reconnect {
   static constexpr core::Millis kMaxWait{2000};
   // Reconnect at once only if the lost connection lasted this long. Otherwise a server that accepts
   // connections and closes them at once would cause a busy loop.
-  static constexpr core::Millis kGoodTtl{1000};
+  static constexpr core::Millis kStableAfter{1000};
 
   // Returns how long the next handshake may take, once the server has accepted the connection. No call waits
   // for it. After a failure of the network, the server may be busy for seconds with the TLS handshakes of
@@ -40,8 +40,8 @@ class Reconnect {
   }
 
   // Call this if an established connection was lost.
-  core::Millis after_loss(core::Micros lived, std::uint64_t jitter) {
-    if (lived >= kGoodTtl) failures_ = 0;
+  core::Millis after_loss(core::Micros lasted, std::uint64_t jitter) {
+    if (lasted >= kStableAfter) failures_ = 0;
     return wait(jitter);
   }
 

@@ -27,16 +27,9 @@ bool is_unsolicited(const redis::Value& value) {
 }
 
 // The slots of a cluster report the failures of its witnesses (cluster_survey.h), if these matter.
-bool is_witness(const NodeUrl& url) {
-  return url.transport == NodeUrl::Transport::cluster && url.tag.empty();
-}
-const NodeLog::Log& no_log() {
+const NodeLog::Log& log_for(const HostContext& shared, const NodeUrl& url) {
   static const auto& none = *new NodeLog::Log;
-  return none;
-}
-
-std::string status_text(int status) {
-  return status == UV_EOF ? "closed by the server" : uv_strerror(status);
+  return url.transport == NodeUrl::Transport::cluster && url.tag.empty() ? none : shared.log;
 }
 
 }  // namespace
@@ -46,14 +39,21 @@ Connection::Connection(HostContext& shared, const NodeUrl& url, Events events, S
       events_(std::move(events)),
       url_(url),
       slot_(slot),
-      log_(is_witness(url) ? no_log() : shared.log, url.label()),
-      locator_(shared, url, slot, log_, locator_events()),
-      dialer_(shared.loop, *shared.lifetime, shared.read_buffer, url, [this] { arm(dialer_.deadline()); }),
-      probe_(shared, url, [this] { arm(probe_.deadline()); }),
+      log_(log_for(shared, url), url.label()),
+      locator_(shared, url, slot, log_,
+               {.moved = [this] { arm(locator_.deadline()); },
+                .leave = [this](Failure failure) { go_down(std::move(failure)); }}),
       handshake_(url, static_cast<bool>(events_.check)),
       pipeline_(shared.encoder, shared.min_node_timeout, locator_.watched(events_.reply),
                 locator_.watched(events_.check), events_.verified),
-      login_(shared, url_, [this] { renew_login(); }) {
+      stream_(shared, {.moved = [this] { arm(stream_.deadline()); },
+                       .opened = [this] { log_in(); },
+                       .received = [this] { on_received(); },
+                       .failed = [this](const StreamError& error) { on_stream_error(error); },
+                       .drained = [this] { shared_.iteration_end->request(); }}),
+      login_(shared, url_, [this] { renew_login(); }),
+      probe_(shared, locator_.address(), login_,
+             {[this](Micros at) { arm(at); }, [this] { check_timers_soon(); }}) {
   if (locator_.has_sentinels()) handshake_.want_master();
   if (shared.allows_cluster_members) handshake_.allow_cluster_member();
   if (slot == nullptr) pipeline_.skip_migrations();
@@ -62,18 +62,9 @@ Connection::Connection(HostContext& shared, const NodeUrl& url, Events events, S
   shared_.lifetime->add();
 }
 
-MasterLocator::Events Connection::locator_events() {
-  return {.moved = [this] { arm(locator_.deadline()); },
-          .leave = [this](Failure failure) { go_down(std::move(failure)); }};
-}
-
 // ---- requests --------------------------------------------------------------------------------------------
 
-bool Connection::keeps_requests() const {
-  return state_ == State::up || !tried_;
-}
-
-void Connection::answer_later(Answer answer) {
+void Connection::answer_later(LocalAnswer answer) {
   answers_.push_back(std::move(answer));
   shared_.iteration_end->request();
 }
@@ -118,25 +109,21 @@ void Connection::check_timers() {
       locator_.expire(now);
       if (state_ == State::locating) arm(locator_.deadline());
       break;
-    case State::dialing:
-      dialer_.expire(now);
-      if (state_ == State::dialing) arm(dialer_.deadline());
+    case State::connecting:
+      stream_.expire(now);
+      if (state_ == State::connecting) arm(stream_.deadline());
       break;
-    case State::handshaking:
-      if (now < attempt_limit_) return arm(attempt_limit_);
-      return on_silence();
     case State::waiting:
       if (now < retry_at_) return arm(retry_at_);
       return attempt();
     case State::up:
-      if (write_failed_ && now >= *write_failed_ + kReadAfterFailure) return on_ended(stream_->write_error());
+      if (write_failed_ && now >= *write_failed_ + kReadAfterFailure) return stream_.stop_reading();
       pipeline_.expire(now);
       if (state_ != State::up) return;
       locator_.expire(now);
       if (state_ != State::up) return;
       arm(locator_.deadline());
-      check_silence(now);
-      if (state_ != State::up) return;
+      if (probe_.finds_dead(now, pipeline_)) return on_dead();
       if (write_failed_) arm(*write_failed_ + kReadAfterFailure);
       arm(pipeline_.next_deadline());
       break;
@@ -177,21 +164,19 @@ void Connection::flush() {
     write(pipeline_.out());
     arm(pipeline_.next_deadline());
   }
-  if (stream_->write_error() == 0 || write_failed_) return;
+  if (!stream_.has_write_failed() || write_failed_) return;
   write_failed_ = transport_clock();
   arm(*write_failed_ + kReadAfterFailure);
 }
 
 void Connection::write(std::string& out) {
-  if (stream_->busy()) return;
+  if (stream_.busy()) return;
   ++writes_;
-  if (slot_ == nullptr) return stream_->write(out);
+  if (slot_ == nullptr) return stream_.write(out);
   slot_->tagged.rewrite(out, tagged_);
   out.clear();
-  stream_->write(tagged_);
+  stream_.write(tagged_);
 }
-
-// ---- TTL ------------------------------------------------------------------------------------------------
 
 // Makes the timer fire at `at` or earlier. Does nothing if `at` is empty.
 void Connection::arm(std::optional<Micros> at) {
@@ -202,32 +187,110 @@ void Connection::arm(std::optional<Micros> at) {
   const auto on_timer = [](uv_timer_t* timer) noexcept {
     auto& self = *static_cast<Connection*>(timer->data);
     self.armed_for_.reset();
-    self.timer_due_ = true;
-    self.shared_.iteration_end->request_after_poll();
+    self.check_timers_soon();
   };
   uv_timer_start(&timer_, on_timer, timer_ms(*at - transport_clock()), 0);
 }
 
-void Connection::start() {
-  if (state_ == State::idle) attempt();
+void Connection::check_timers_soon() {
+  timer_due_ = true;
+  shared_.iteration_end->request_after_poll();
 }
 
-void Connection::on_bytes(std::string_view bytes) {
-  decoder_.feed(bytes);
+// ---- connecting ------------------------------------------------------------------------------------------
+
+void Connection::attempt() {
+  state_ = State::locating;
+  locator_.locate([this](std::optional<Failure> failure) {
+    if (failure || login_.provider() == nullptr) return connect(std::move(failure));
+    state_ = State::awaiting_credentials;
+    login_.provider()->get(locator_.address(), std::bind_front(&Connection::connect, this));
+  });
+}
+
+std::string Connection::delay() const {
+  if (login_.provider() == nullptr) return {};
+  return slot_ != nullptr && state_ == State::locating ? slot_->survey.delay() : login_.provider()->delay();
+}
+
+// `failure` says why the address or the credentials are not known.
+void Connection::connect(std::optional<Failure> failure) {
+  if (failure) return go_down(std::move(*failure));
+  state_ = State::connecting;
+  // Calls wait for the first attempt, so it keeps the connect timeout. Later handshakes may take longer.
+  stream_.open(locator_.address(), transport_clock() + shared_.connect_timeout,
+               tried_ ? reconnect_.handshake_timeout(shared_.connect_timeout) : core::Millis{0});
+}
+
+void Connection::log_in() {
+  auto hello = login_.begin(handshake_);
+  if (!hello) return go_down(std::move(hello.error()));
+  handshake_sent_ = transport_clock();
+  hello_sent_ = read_clocks();
+  write(*hello);
+}
+
+void Connection::on_handshake(const redis::Value& value) {
+  const Handshake::Step step = handshake_.on_value(value);
+  if (step == Handshake::Step::ready) return on_ready();
+  if (step == Handshake::Step::refused) return on_handshake_failed();
+  if (step == Handshake::Step::protocol_error)
+    on_protocol_error("unexpected reply type during the handshake");
+}
+
+void Connection::on_handshake_failed() {
+  if (!login_.retry(handshake_, std::bind_front(&Connection::connect, this)))
+    return go_down(login_.failure_of(handshake_));
+  state_ = State::awaiting_credentials;
+  stream_.close();
+}
+
+void Connection::on_ready() {
+  if (!locator_.confirm_member(handshake_.member()))
+    return go_down({unknown(Cause::no_owner), "this address now belongs to another cluster member"});
+  state_ = State::up;
+  tried_ = true;
+  up_since_ = transport_clock();
+  probe_.connected(up_since_);
+  reconnect_.connected();
+  pipeline_.rtt().sample(up_since_ - handshake_sent_);
+  pipeline_.ask_by(handshake_.sections());
+  if (leftover_ && leftover_->same_server(handshake_.identity()))
+    pipeline_.push_silent(leftover_->kill_command());
+  leftover_.reset();
+  log_.connected(locator_.named(), handshake_.shortcomings());
+  verification_ = handshake_.verification();
+  verification_.reading.sent = hello_sent_;
+  pipeline_.verified_at(hello_sent_);
+  verification_.reading.received = read_clocks();
+  up_event_due_ = true;
+  shared_.iteration_end->request();
+  locator_.connected();
+  login_.on_accepted();
+  renew_login();
+}
+
+void Connection::renew_login() {
+  if (state_ == State::up) login_.renew(pipeline_, reconnect_.handshake_timeout(shared_.connect_timeout));
+}
+
+// ---- replies and failures --------------------------------------------------------------------------------
+
+void Connection::on_received() {
   const Micros now = transport_clock();
-  silence_.heard(now);
-  while (state_ == State::handshaking || state_ == State::up) {
-    redis::Value& value = state_ == State::handshaking ? value_ : pipeline_.slot();
-    switch (decoder_.next(value)) {
+  probe_.heard(now);
+  while (state_ == State::connecting || state_ == State::up) {
+    redis::Value& value = state_ == State::connecting ? value_ : pipeline_.slot();
+    switch (stream_.next(value)) {
       case redis::Decoder::Status::need_more:
         if (!pipeline_.out().empty())
           shared_.iteration_end->request();  // the server lacks a script, and out() now has its full text
         return;
       case redis::Decoder::Status::broken:
-        return on_protocol_error(decoder_.problem());
+        return on_protocol_error(stream_.problem());
       case redis::Decoder::Status::value:
         if (state_ == State::up) login_.on_reply(value);
-        if (state_ == State::handshaking) {
+        if (state_ == State::connecting) {
           on_handshake(value);
         } else if (is_unsolicited(value)) {
           if (!events_.heard || !events_.heard(value)) return on_protocol_error("unsolicited message");
@@ -238,63 +301,35 @@ void Connection::on_bytes(std::string_view bytes) {
   }
 }
 
-void Connection::on_ended(int status) {
-  if (state_ == State::handshaking && handshake_.turned_away()) return on_handshake_failed();
-  if (const auto problem = stream_->tls_problem(); !problem.empty()) {
-    const Cause cause = stream_->tls_cause();
-    return go_down({unknown(cause), problem, (cause == Cause::tls ? "TLS: " : "refused: ") + problem});
+void Connection::on_stream_error(const StreamError& error) {
+  using Kind = StreamError::Kind;
+  const auto fail = [&](const char* step, const std::string& why) {
+    go_down({unknown(error.cause), why, step + why});
+  };
+  if (error.kind == Kind::unreachable) return fail("cannot connect: ", error.text);
+  if (error.kind == Kind::tls_setup) return fail("TLS: ", error.text);
+  if (error.kind == Kind::timeout || error.kind == Kind::tls_timeout) {
+    reconnect_.handshake_unanswered();
+    return fail("", error.kind == Kind::timeout
+                        ? "the handshake timed out"
+                        : "the TLS handshake timed out; if this is not a TLS port, use redis://");
   }
-  std::string why = status_text(status);
-  // A server that expects TLS closes an unencrypted connection without an answer. So the message suggests
-  // TLS.
-  if (state_ == State::handshaking && handshake_.heard_nothing() && !url_.tls &&
-      !locator_.address().host.empty())
+  if (state_ == State::connecting && handshake_.turned_away()) return on_handshake_failed();
+  if (error.kind == Kind::tls) return fail("TLS: ", error.text);
+  if (error.kind == Kind::refused) return fail("refused: ", error.text);
+  if (state_ == State::up) return fail("connection lost: ", error.text);
+  // A server that expects TLS closes an unencrypted connection without an answer.
+  std::string why = error.text;
+  if (handshake_.heard_nothing() && !url_.tls && !locator_.address().host.empty())
     why += " before any reply arrived; if the server uses TLS on this port, use rediss://";
-  if (state_ == State::handshaking)
-    return go_down({unknown(Cause::not_connected), why, "connection lost during the handshake: " + why});
-  go_down({unknown(Cause::not_connected), why, "connection lost: " + why});
-}
-
-void Connection::on_silence() {
-  reconnect_.handshake_unanswered();
-  const std::string what = stream_->is_securing()
-                               ? "the TLS handshake timed out; if this is not a TLS port, use redis://"
-                               : "the handshake timed out";
-  go_down({unknown(Cause::connecting), what, what});
-}
-
-// Called while requests wait for replies. If nothing arrives for too long, either the server hangs, or the
-// connection is broken although neither side has closed it. A probe on a second connection shows which.
-void Connection::check_silence(Micros now) {
-  probe_.expire(now);
-  if (probe_.is_asking()) arm(probe_.deadline());
-  if (!pipeline_.awaits_answers()) return;
-  const Micros since = pipeline_.awaits_since();
-  const Micros timeout = pipeline_.rtt().timeout(shared_.min_node_timeout, Micros::max());
-  switch (silence_.next(now, since, timeout)) {
-    case client::Silence::Step::wait:
-      break;
-    case client::Silence::Step::ask:
-      if (login_.provider()) probe_.use_login(login_.provider()->latest());
-      probe_.ask(locator_.address(), now + shared_.connect_timeout,
-                 silence_.probe_time(shared_.connect_timeout), [this](bool answers) {
-                   const Micros then = transport_clock();
-                   answers ? silence_.answered(then) : silence_.unanswered(then, shared_.random.bits());
-                   timer_due_ = true;
-                   shared_.iteration_end->request_after_poll();
-                 });
-      break;
-    case client::Silence::Step::replace:
-      return on_dead();
-  }
-  arm(probe_.is_asking() ? probe_.deadline() : silence_.due(since, timeout));
+  fail("connection lost during the handshake: ", why);
 }
 
 void Connection::on_dead() {
   const std::string what =
       "this connection stopped responding although other connections to the server still work; a proxy, load "
       "balancer or router probably dropped it";
-  stream_->end_by_reset();
+  stream_.reset_on_close();
   go_down({unknown(Cause::not_connected), what, "connection lost: " + what});
 }
 
@@ -317,12 +352,10 @@ void Connection::go_down(Failure failure) {
   }
   state_ = State::waiting;
   tried_ = true;
-  stream_.reset();
+  stream_.close();
   locator_.cancel();
-  dialer_.stop();
   probe_.cancel();
   if (login_.provider()) login_.provider()->cancel();
-  decoder_ = redis::Decoder();
   write_failed_.reset();
   up_event_due_ = false;
 
@@ -349,9 +382,8 @@ void Connection::go_down(Failure failure) {
 void Connection::close() {
   if (state_ == State::closed) return;
   state_ = State::closed;
-  stream_.reset();
+  stream_.close();
   locator_.cancel();
-  dialer_.stop();
   probe_.cancel();
   login_.close();
   pipeline_.clear();

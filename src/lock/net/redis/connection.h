@@ -1,16 +1,16 @@
 // The connection to one node. It connects, logs in and carries requests. When it breaks, it connects again,
 // with growing pauses, until its host (uv_host.h) closes it.
 //
-//   idle --start--> locating --> dialing --open--> handshaking --ready--> up
-//                    ^ |            |                   |                 |
-//                    | +------------+-----failed--------+------lost-------+
-//                    |                                  v
-//                    +------------backoff----------- waiting         (closed, from everywhere, for good)
+//   idle --start--> locating --> connecting --handshake--> up
+//                    ^ |             |                     |
+//                    | +---failed----+--------lost---------+
+//                    |               v
+//                    +--backoff-- waiting                  (closed, from everywhere, for good)
 //
 // MasterLocator finds the address, from the URL or from Sentinels. The connection is also replaced if nothing
-// arrives on it while the server answers on a new one (lock/client/nodes/silence.h).
+// arrives on it while the server answers on a new one (probe.h).
 //
-// If a provider gives the credentials, the connection awaits them between locating and dialing.
+// If a provider gives the credentials, the connection awaits them between locating and connecting.
 //
 // Until the first attempt to connect has ended, requests are kept. After that, requests are sent if the
 // connection is up. If it is down, they fail at once with the reason, and nothing is queued.
@@ -26,7 +26,6 @@
 #include <string_view>
 #include <vector>
 
-#include "lock/client/nodes/silence.h"
 #include "lock/net/link/failure.h"
 #include "lock/net/link/host_context.h"
 #include "lock/net/link/node_log.h"
@@ -36,7 +35,6 @@
 #include "lock/net/redis/master_locator.h"
 #include "lock/net/redis/pipeline.h"
 #include "lock/net/redis/probe.h"
-#include "lock/net/socket/dialer.h"
 #include "lock/net/socket/stream.h"
 #include "redlock/node_url.h"
 
@@ -64,7 +62,9 @@ class Connection {
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
-  void start();
+  void start() {
+    if (state_ == State::idle) attempt();
+  }
   void send(const client::RequestTag& tag, const core::Request& request, std::string_view key,
             core::Micros timeout_cap);
   void raw(std::string_view resp, int replies, core::Micros timeout, std::function<void(RawAnswer)> done);
@@ -92,47 +92,33 @@ class Connection {
 
   [[nodiscard]] const NodeUrl& url() const { return url_; }
   [[nodiscard]] bool is_up() const { return state_ == State::up; }
-  [[nodiscard]] bool is_local() const { return is_up() && stream_->is_local(); }
+  [[nodiscard]] bool is_local() const { return is_up() && stream_.is_local(); }
   [[nodiscard]] std::optional<std::chrono::sys_seconds> certificate_expiry() const {
-    return is_up() ? stream_->certificate_expiry() : std::nullopt;
+    return is_up() ? stream_.certificate_expiry() : std::nullopt;
   }
   [[nodiscard]] std::size_t unanswered() const { return pipeline_.size(); }
   [[nodiscard]] std::uint64_t writes() const { return writes_; }
   [[nodiscard]] std::string delay() const;  // see NodeLink::delay()
 
  private:
-  enum class State : std::uint8_t {
-    idle,
-    locating,
-    awaiting_credentials,
-    dialing,
-    handshaking,
-    up,
-    waiting,
-    closed
-  };
+  enum class State : std::uint8_t { idle, locating, awaiting_credentials, connecting, up, waiting, closed };
 
-  [[nodiscard]] bool keeps_requests() const;
-  void answer_later(Answer answer);
-  MasterLocator::Events locator_events();
+  [[nodiscard]] bool keeps_requests() const { return state_ == State::up || !tried_; }
+  void answer_later(LocalAnswer answer);
   void attempt();
-  void dial();
-  void on_dialed(Dialed dialed);
-  bool secure();
+  void connect(std::optional<Failure> failure);
   void log_in();
-  void on_credentials(std::optional<Failure> failure);
-  void renew_login();
-  void on_bytes(std::string_view bytes);
   void on_handshake(const redis::Value& value);
-  void on_ready();
-  void on_ended(int status);
-  void on_protocol_error(const std::string& problem);
   void on_handshake_failed();
-  void on_silence();
-  void check_silence(core::Micros now);
+  void on_ready();
+  void renew_login();
+  void on_received();
+  void on_stream_error(const StreamError& error);
+  void on_protocol_error(const std::string& problem);
   void on_dead();
   void go_down(Failure failure);
   void arm(std::optional<core::Micros> at);
+  void check_timers_soon();
   void write(std::string& out);
 
   HostContext& shared_;
@@ -144,21 +130,17 @@ class Connection {
   State state_ = State::idle;
   bool tried_ = false;  // the first attempt to connect has ended
   MasterLocator locator_;
-  Dialer dialer_;
-  Probe probe_;
-  client::Silence silence_;
   Handshake handshake_;
   Pipeline pipeline_;
   Reconnect reconnect_;
-  redis::Decoder decoder_;
   redis::Value value_;  // the current reply in the handshake
-  StreamPtr stream_;
+  Stream stream_;
   Authenticator login_;
+  Probe probe_;
 
   uv_timer_t timer_{};
   std::optional<core::Micros> armed_for_;
   bool timer_due_ = false;
-  core::Micros attempt_limit_{0};
   core::Micros handshake_sent_{0};
   core::Micros up_since_{0};
   core::Micros retry_at_{0};
@@ -169,8 +151,8 @@ class Connection {
   bool down_event_due_ = false;
   core::Instant hello_sent_;
   core::Verification verification_;
-  std::vector<Answer> answers_;
-  std::vector<Answer> delivering_;
+  std::vector<LocalAnswer> answers_;
+  std::vector<LocalAnswer> delivering_;
   core::Reply down_reply_;
   std::string down_text_;
   std::optional<Identity> leftover_;  // the previous connection, if it must be killed on the server

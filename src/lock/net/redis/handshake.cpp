@@ -20,7 +20,7 @@ constexpr std::string_view kClientName = "redlock";
 constexpr std::string_view kNoScript = "0000000000000000000000000000000000000000";
 
 // Returns whether the error says that the server does not know the command. Redis, its forks, and proxies in
-// front of them use different words for it.
+// front of them phrase that differently.
 bool is_unknown_command(std::string text) {
   std::transform(text.begin(), text.end(), text.begin(), [](unsigned char c) { return std::tolower(c); });
   return text.find("unknown") != std::string::npos || text.find("unsupported") != std::string::npos ||
@@ -33,11 +33,13 @@ bool is_temporary_login_error(std::string_view text) {
          text.find("Exceeded limit of IAM Authentication requests") != std::string_view::npos;
 }
 
-bool fits(redis::Value::Type type, redis::Value::Type wanted) {
-  return type == wanted || type == redis::Value::Type::error;
-}
-
 }  // namespace
+
+std::string Identity::kill_command() const {
+  std::string resp;
+  redis::append_command(resp, {"CLIENT", "KILL", "ID", std::to_string(client_id)});
+  return resp;
+}
 
 std::string Handshake::begin() {
   expected_.clear();
@@ -47,21 +49,21 @@ std::string Handshake::begin() {
   complaint_.clear();
   shortcomings_.clear();
   std::string out;
-  const auto say = [&](Command command, const std::vector<std::string_view>& words) {
+  const auto add = [&](Command command, const std::vector<std::string_view>& args) {
     expected_.push_back(command);
-    redis::append_command(out, words);
+    redis::append_command(out, args);
   };
   if (!url_.user.empty())
-    say(Command::auth, {"AUTH", url_.user, url_.password});
+    add(Command::auth, {"AUTH", url_.user, url_.password});
   else if (url_.has_password)
-    say(Command::auth, {"AUTH", url_.password});
-  if (url_.database != 0) say(Command::select, {"SELECT", std::to_string(url_.database)});
-  say(Command::client_id, {"CLIENT", "ID"});
-  say(Command::set_name, {"CLIENT", "SETNAME", kClientName});
-  say(Command::info, {"INFO", "server"});
-  if (wants_master_) say(Command::replication, {"INFO", "replication"});
-  if (!url_.tag.empty()) say(Command::member, {"CLUSTER", "MYID"});
-  say(Command::script, {"EVALSHA", kNoScript, "0"});
+    add(Command::auth, {"AUTH", url_.password});
+  if (url_.database != 0) add(Command::select, {"SELECT", std::to_string(url_.database)});
+  add(Command::client_id, {"CLIENT", "ID"});
+  add(Command::set_name, {"CLIENT", "SETNAME", kClientName});
+  add(Command::info, {"INFO", "server"});
+  if (wants_master_) add(Command::replication, {"INFO", "replication"});
+  if (!url_.tag.empty()) add(Command::member, {"CLUSTER", "MYID"});
+  add(Command::script, {"EVALSHA", kNoScript, "0"});
   facts_.clear();
   if (guarded_) {
     expected_.push_back(Command::sections);
@@ -86,19 +88,20 @@ Handshake::Step Handshake::on_value(const redis::Value& value) {
                       : is_info                     ? Type::bulk
                       : command == Command::script  ? Type::error
                                                     : Type::status;
-  if (!fits(value.type, wanted)) return Step::protocol_error;
+  if (value.type != wanted && value.type != Type::error) return Step::protocol_error;
+  Step step = Step::more;
   if (value.type == Type::error) {
-    if (const Step step = on_error(command, value.text); step != Step::more) return step;
+    step = on_error(command, value.text);
   } else if (command == Command::client_id) {
     identity_.client_id = value.integer;
   } else if (command == Command::member) {
     member_ = redis::parse_server_id(value.text);
   } else if (command == Command::info) {
-    if (const Step step = on_info(value.text); step != Step::more) return step;
+    step = on_info(value.text);
   } else if (command == Command::replication) {
-    if (const Step step = on_replication(value.text); step != Step::more) return step;
+    step = on_replication(value.text);
   }
-  return at_ == expected_.size() ? Step::ready : Step::more;
+  return step == Step::more && at_ == expected_.size() ? Step::ready : step;
 }
 
 // Takes a reply to one of the guard's commands. An error does not end the handshake. But the guard then
@@ -147,34 +150,32 @@ Handshake::Step Handshake::on_member_info(std::string_view info) {
 Handshake::Step Handshake::on_replication(std::string_view info) {
   const auto role = redis::info_field(info, "role");
   if (role.empty() || role == "master") return Step::more;
-  refuse("the Sentinels report this server as the master, but it is a replica");
-  cause_ = Cause::read_only;
-  return Step::refused;
+  return refuse("the Sentinels report this server as the master, but it is a replica", Cause::read_only);
 }
 
-Handshake::Step Handshake::refuse(std::string why) {
-  cause_ = Cause::other;
+Handshake::Step Handshake::refuse(std::string why, Cause cause) {
+  cause_ = cause;
   complaint_ = std::move(why);
   return Step::refused;
 }
 
 Handshake::Step Handshake::on_error(Command command, std::string_view text) {
   if (command == Command::script && text.starts_with("NOSCRIPT")) return Step::more;
+  const std::string quoted = text_without(std::string(text), url_.password);
   Cause cause = redis::cause_of_error(text);
   // Unless it is temporary, any error in reply to AUTH means that the login is wrong, even "unknown command".
   if (command == Command::auth && cause == Cause::other && !is_temporary_login_error(text))
     cause = Cause::authentication;
   if (complaint_.empty()) {
     cause_ = cause;
-    complaint_ = without_secrets(text);
+    complaint_ = quoted;
     if (cause == Cause::authentication) complaint_ += options::doubt_about_password(url_.password);
   }
   if (command == Command::script && is_unknown_command(std::string(text)))
     return refuse(
-        "EVALSHA is unavailable (" + without_secrets(text) +
+        "EVALSHA is unavailable (" + quoted +
         "), so locks cannot be released; use a Redis master or proxy that supports EVAL and EVALSHA");
-  if (const auto what = shortcoming(command); !what.empty())
-    add_shortcoming(what + " (" + without_secrets(text) + ")");
+  if (const auto what = shortcoming(command); !what.empty()) add_shortcoming(what + " (" + quoted + ")");
   const bool must_succeed =
       command == Command::auth || command == Command::select || command == Command::member;
   const bool hopeless = cause == Cause::authentication || cause == Cause::max_clients;
@@ -189,8 +190,7 @@ std::string Handshake::shortcoming(Command command) {
   switch (command) {
     case Command::client_id:
       return "CLIENT ID is unavailable, so the client cannot ask the server to close a broken connection, "
-             "and "
-             "requests sent on it may be executed late";
+             "and requests sent on it may be executed late";
     case Command::info:
       return "INFO is unavailable, so the client can neither detect cluster mode nor ask the server to close "
              "a broken connection; requests sent on such a connection may be executed late";
@@ -207,10 +207,6 @@ core::Reply Handshake::refusal() const {
   const bool definite =
       cause_ == Cause::authentication || cause_ == Cause::permission || cause_ == Cause::read_only;
   return {definite ? core::ReplyKind::failed : core::ReplyKind::unknown, cause_, core::kNoTimeLeft};
-}
-
-std::string Handshake::without_secrets(std::string_view text) const {
-  return text_without(std::string(text), url_.password);
 }
 
 std::string text_without(std::string text, const std::string& password) {

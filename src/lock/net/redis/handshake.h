@@ -12,7 +12,6 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -36,6 +35,8 @@ struct Identity {
   [[nodiscard]] bool same_server(const Identity& other) const {
     return !run_id.empty() && run_id == other.run_id;
   }
+  // The command that makes the server close this connection.
+  [[nodiscard]] std::string kill_command() const;
 };
 
 // Removes the password from a server's error message, so that the message may be logged. A server that does
@@ -102,10 +103,9 @@ class Handshake {
   Step on_member_info(std::string_view info);
   Step on_replication(std::string_view info);
   Step on_fact(const redis::Value& value);
-  Step refuse(std::string why);
+  Step refuse(std::string why, Cause cause = Cause::other);
   void add_shortcoming(const std::string& what);
   [[nodiscard]] static std::string shortcoming(Command command);
-  [[nodiscard]] std::string without_secrets(std::string_view text) const;
 
   NodeUrl url_;
   bool guarded_;

@@ -25,12 +25,12 @@ bool refuses_to_write(Cause cause) {
 
 MasterLocator::MasterLocator(HostContext& shared, const NodeUrl& url, Slot* slot, NodeLog& log, Events events)
     : shared_(shared),
-      url_(url),
+      has_sentinels_(url.transport == NodeUrl::Transport::sentinel),
       address_(url),
       slot_(slot),
       log_(log),
       events_(std::move(events)),
-      query_(shared, url, [this] { events_.moved(); }) {}
+      query_(shared, url, events_.moved) {}
 
 // Ask the Sentinels before each attempt: the master may have moved even if the last attempt reached it.
 void MasterLocator::locate(Done done) {
@@ -116,7 +116,7 @@ void MasterLocator::ask_again(Micros now) {
   asked_at_ = now;
   ask_at_ = now + shared_.ask_again;
   query_.ask(now + shared_.connect_timeout, [this](const SentinelAnswer& found) {
-    log_.worry(found.master ? "" : kNobodyKnows + found.error + "; keeping the current connection");
+    log_.warn_once(found.master ? "" : kNobodyKnows + found.error + "; keeping the current connection");
     if (!found.master || *found.master == NodeUrl::Endpoint{address_.host, address_.port})
       return events_.moved();
     events_.leave(
@@ -136,6 +136,55 @@ void MasterLocator::cancel() {
   connected_ = is_replica_ = false;
   locating_ = nullptr;
   query_.cancel();
+}
+
+// ---- the owner of a hash slot
+
+void MasterLocator::locate_owner(Done done) {
+  address_.host.clear();
+  locating_ = std::move(done);
+  const core::Micros now = transport_clock();
+  // Only answers from now on show where the owner is: a stranger may have taken over its address.
+  asked_at_ = now;
+  // A first search connects twice: to a member, and then to the masters that it names.
+  ask_at_ = now + 2 * shared_.connect_timeout;
+  slot_->survey.hurry();
+  slot_->survey.expire(now);
+  follow_owner(now);
+  events_.moved();
+}
+
+void MasterLocator::follow_owner(core::Micros now) {
+  if (!locating_ && !connected_) return;
+  ClusterSurvey& survey = slot_->survey;
+  // The time that the witnesses wait for a credentials provider does not count.
+  const bool delayed = locating_ && !survey.delay().empty();
+  if (std::exchange(was_delayed_, delayed) || delayed) ask_at_ = now + 2 * shared_.connect_timeout;
+  const auto owner = slot_->watch.owner(read_clocks());
+  const auto address = owner && (locating_ || *owner != member_) && survey.is_usable()
+                           ? survey.address_of(*owner, asked_at_)
+                           : std::nullopt;
+  if (connected_) {
+    if (address) events_.leave({unknown(Cause::no_owner), "the slot has moved to " + address->label()});
+  } else if (address) {
+    member_ = *owner;
+    address_.host = address->host;
+    address_.port = address->port;
+    std::exchange(locating_, nullptr)(std::nullopt);
+  } else if (now >= ask_at_ || (survey.is_complete() && survey.due() > now + std::chrono::seconds(1))) {
+    std::exchange(locating_, nullptr)(survey.failure(slot_->number));
+  }
+}
+
+bool MasterLocator::confirm_member(core::ServerId member) {
+  if (slot_ == nullptr) return true;
+  member == member_ ? slot_->watch.connected(member) : doubt_owner();
+  return member == member_;
+}
+
+void MasterLocator::doubt_owner() {
+  slot_->survey.hurry();
+  events_.moved();
 }
 
 }  // namespace redlock::net

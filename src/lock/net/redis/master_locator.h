@@ -36,7 +36,7 @@ class MasterLocator {
   MasterLocator(HostContext& shared, const NodeUrl& url, Slot* slot, NodeLog& log, Events events);
 
   // Returns whether Sentinels name the address. If not, the URL contains it, and it never changes.
-  [[nodiscard]] bool has_sentinels() const { return url_.transport == NodeUrl::Transport::sentinel; }
+  [[nodiscard]] bool has_sentinels() const { return has_sentinels_; }
 
   // Finds the address. Call this before each attempt to connect. `done` is called once, perhaps before
   // locate() returns, but not after cancel().
@@ -46,8 +46,8 @@ class MasterLocator {
   // The master's "host:port", as the Sentinels named it. Empty if the URL contains the address, or if no
   // Sentinel knew the master.
   [[nodiscard]] std::string named() const;
-  // For a slot: the id that the server at address() has in the cluster.
-  [[nodiscard]] core::ServerId member() const { return member_; }
+  // Call this with the cluster id of the server that answered at address(). Returns false if that is not the slot's owner.
+  [[nodiscard]] bool confirm_member(core::ServerId member);
   // For a slot: call this if it may have a new owner or epoch.
   void doubt_owner();
 
@@ -75,10 +75,10 @@ class MasterLocator {
   void follow_owner(core::Micros now);
 
   HostContext& shared_;
-  const NodeUrl url_;
+  const bool has_sentinels_;
   NodeUrl address_;
   Slot* slot_;
-  core::ServerId member_;
+  core::ServerId member_;     // the cluster id of the server at address()
   Done locating_;             // while the slot's owner is searched, until ask_at_
   bool was_delayed_ = false;  // that search has been waiting for a credentials provider
   NodeLog& log_;

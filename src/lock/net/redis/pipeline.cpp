@@ -178,7 +178,7 @@ bool Pipeline::note_script(const redis::Script* script) {
   return false;
 }
 
-// Sends the oldest request again, behind all others, because the server did not know its script or refused its batch. Its
+// Sends the oldest request again, after all others, because the server did not know its script or refused its batch. Its
 // timeout does not change.
 //
 // An acquire consists of a SET and the script for the fencing counter. The server has executed the SET, so
@@ -242,7 +242,7 @@ void Pipeline::expire(Micros now) {
   }
 }
 
-// The node answered the requests for votes, but not the guard's check behind them. Without the check the
+// The node answered the requests for votes, but not the guard's check after them. Without the check the
 // votes do not count, so they time out.
 void Pipeline::expire_votes() {
   for (std::size_t i = 0; i < votes_.size(); ++i) {
@@ -263,7 +263,7 @@ bool Pipeline::is_needless() {
 }
 
 void Pipeline::fail_all(core::Reply when_sent, core::Reply when_not, std::optional<core::Reply> front,
-                        const std::string& text, std::vector<Answer>& answers) {
+                        const std::string& text, std::vector<LocalAnswer>& answers) {
   for (Vote& vote : votes_) answers.push_back({vote.tag, when_sent, text, nullptr});
   votes_.clear();
   for (std::size_t i = 0; i < pending_.size(); ++i) {

@@ -31,7 +31,7 @@ namespace redlock::net {
 
 // An answer that does not come from the node: the node is down, or the request could not be sent. The
 // connection delivers it at the end of the loop iteration.
-struct Answer {
+struct LocalAnswer {
   client::RequestTag tag{};
   core::Reply reply{};
   std::string text;
@@ -103,7 +103,7 @@ class Pipeline {
   // resets the pipeline. The answer is `when_sent` if the request was sent, otherwise `when_not`. If an
   // invalid reply to the oldest request ended the connection, that request gets `front`.
   void fail_all(core::Reply when_sent, core::Reply when_not, std::optional<core::Reply> front,
-                const std::string& text, std::vector<Answer>& answers);
+                const std::string& text, std::vector<LocalAnswer>& answers);
   void clear();
 
   // Sets whether this server can return several sections of INFO in one reply; the guard's checks need two.

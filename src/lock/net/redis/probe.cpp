@@ -1,84 +1,55 @@
 #include "lock/net/redis/probe.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "lock/net/loop/clocks.h"
-#include "lock/net/redis/handshake.h"
-#include "lock/net/redis/login.h"
-#include "lock/redis/codec.h"
 
 namespace redlock::net {
 
-struct Probe::Dialogue {
-  explicit Dialogue(const NodeUrl& url) : handshake(url) {}
-  Handshake handshake;
-  redis::Decoder decoder;
-  redis::Value value;
-};
-
-Probe::Probe(HostContext& shared, const NodeUrl& url, std::function<void()> moved)
+Probe::Probe(HostContext& shared, const NodeUrl& server, const Authenticator& login, Events events)
     : shared_(shared),
-      url_(url),
-      dialer_(shared.loop, *shared.lifetime, shared.read_buffer, url, std::move(moved)) {}
+      server_(server),
+      login_(login),
+      events_(std::move(events)),
+      stream_(shared, {.moved = [this] { events_.check_at(stream_.deadline()); },
+                       .opened = [this] { log_in(); },
+                       .received = [this] { on_received(); },
+                       .failed = [this](const StreamError&) { finish(false); }}) {}
 
-Probe::~Probe() = default;
-
-void Probe::ask(const NodeUrl& server, core::Micros limit, core::Millis handshake_timeout, Done done) {
-  cancel();
-  limit_ = limit;
-  handshake_timeout_ = handshake_timeout;
-  host_ = server.host;
-  done_ = std::move(done);
-  dialer_.aim_at(server);
-  dialer_.dial(limit, [this](Dialed dialed) { on_dialed(std::move(dialed)); });
-}
-
-void Probe::on_dialed(Dialed dialed) {
-  if (!dialed.stream) return finish(false);
-  stream_ = std::move(dialed.stream);
-  limit_ = std::max(limit_, transport_clock() + handshake_timeout_);
-  dialogue_ = std::make_unique<Dialogue>(url_);
-  if (url_.tls) {
-    const auto context = shared_.tls.current();
-    if (!context) return finish(false);
-    stream_->secure(std::make_unique<Tls>(*context, shared_.tls.options(), host_), [this] { log_in(); });
+bool Probe::finds_dead(core::Micros now, Pipeline& pipeline) {
+  stream_.expire(now);
+  if (stream_.is_open()) events_.check_at(stream_.deadline());
+  if (!pipeline.awaits_answers()) return false;
+  const core::Micros since = pipeline.awaits_since();
+  const core::Micros timeout = pipeline.rtt().timeout(shared_.min_node_timeout, core::Micros::max());
+  const client::Silence::Step step = silence_.next(now, since, timeout);
+  if (step == client::Silence::Step::replace) return true;
+  if (step == client::Silence::Step::ask) {
+    if (login_.provider() != nullptr) credentials_ = login_.provider()->latest();
+    stream_.open(server_, now + shared_.connect_timeout, silence_.probe_time(shared_.connect_timeout));
   }
-  stream_->read([this](std::string_view bytes) { on_bytes(bytes); }, [this](int) { finish(false); });
-  if (!url_.tls) log_in();
+  if (!stream_.is_open()) events_.check_at(silence_.due(since, timeout));
+  return false;
 }
 
 void Probe::log_in() {
-  auto hello = begin_login(shared_, url_, login_.get(), dialogue_->handshake);
+  auto hello = begin_login(shared_, server_, credentials_.get(), handshake_.emplace(server_));
   if (!hello) return finish(false);
-  stream_->write(*hello);
+  stream_.write(*hello);
 }
 
-void Probe::on_bytes(std::string_view bytes) {
-  dialogue_->decoder.feed(bytes);
-  while (dialogue_->decoder.next(dialogue_->value) == redis::Decoder::Status::value) {
-    const auto step = dialogue_->handshake.on_value(dialogue_->value);
+void Probe::on_received() {
+  for (redis::Value reply; stream_.next(reply) == redis::Decoder::Status::value;) {
+    const auto step = handshake_->on_value(reply);
     if (step != Handshake::Step::more) return finish(step == Handshake::Step::ready);
   }
 }
 
-void Probe::expire(core::Micros now) {
-  if (!is_asking() || now < deadline()) return;
-  if (stream_) return finish(false);
-  dialer_.expire(now);
-}
-
-void Probe::cancel() {
-  dialer_.stop();
-  stream_.reset();
-  dialogue_.reset();
-  done_ = nullptr;
-}
-
-void Probe::finish(bool answers) {
-  stream_.reset();
-  dialogue_.reset();
-  if (const auto done = std::exchange(done_, nullptr)) done(answers);
+void Probe::finish(bool has_answered) {
+  stream_.close();
+  const core::Micros now = transport_clock();
+  has_answered ? silence_.answered(now) : silence_.unanswered(now, shared_.random.bits());
+  events_.check_soon();
 }
 
 }  // namespace redlock::net

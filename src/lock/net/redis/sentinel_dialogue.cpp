@@ -2,10 +2,10 @@
 #include "lock/net/redis/sentinel_dialogue.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "lock/net/redis/handshake.h"
+#include "lock/redis/info.h"
 #include "redlock/name.h"
 
 namespace redlock::net {
@@ -21,29 +21,35 @@ bool is_host(std::string_view text) {
 }
 
 std::uint16_t port_of(std::string_view text) {
-  std::uint16_t port = 0;
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), port);
-  return read.ec == std::errc() && read.ptr == text.data() + text.size() ? port : std::uint16_t{0};
+  return redis::parse_number<std::uint16_t>(text).value_or(0);
 }
 
 }  // namespace
 
-std::string SentinelDialogue::begin() {
-  return question(url_.sentinel_user);
+SentinelDialogue::SentinelDialogue(StreamContext& context, const NodeUrl& url, NodeUrl::Endpoint sentinel,
+                                   Topic topic, std::function<void()> moved, Ended ended)
+    : url_(url),
+      sentinel_(std::move(sentinel)),
+      topic_(topic),
+      ended_(std::move(ended)),
+      stream_(context, {.moved = std::move(moved),
+                        .opened = [this] { ask(url_.sentinel_user); },
+                        .received = [this] { on_received(); },
+                        .failed = [this](const StreamError& error) { on_stream_error(error); }}) {}
+
+void SentinelDialogue::begin(core::Micros limit) {
+  NodeUrl server;
+  server.host = sentinel_.host;
+  server.port = sentinel_.port;
+  server.tls = url_.tls;
+  stream_.open(server, limit);
 }
 
-std::string SentinelDialogue::again() {
-  return question({});
-}
-
-std::string SentinelDialogue::question(std::string_view user) {
-  at_ = 0;
+// The question fits into the buffer of any socket, so it is written at once.
+void SentinelDialogue::ask(std::string_view user) {
+  replies_ = 0;
   sent_user_ = !user.empty();
   lacks_users_ = false;
-  master_ = {};
-  replicas_.clear();
-  cause_ = Cause::none;
-  why_.clear();
   std::string out;
   if (sent_user_)
     redis::append_command(out, {"AUTH", user, url_.sentinel_password});
@@ -51,52 +57,62 @@ std::string SentinelDialogue::question(std::string_view user) {
     redis::append_command(out, {"AUTH", url_.sentinel_password});
   redis::append_command(
       out, {"SENTINEL", topic_ == Topic::master ? "get-master-addr-by-name" : "replicas", url_.master});
-  return out;
+  stream_.write(out);
 }
 
-SentinelDialogue::Step SentinelDialogue::on_value(const redis::Value& value) {
-  const bool in_login = at_++ == 0 && url_.has_sentinel_password;
-  if (value.type == Type::error) return on_error(value.text, in_login);
-  if (!in_login) return topic_ == Topic::master ? on_address(value) : on_replicas(value);
-  return value.type == Type::status ? Step::more : fail(Cause::protocol, "sent an invalid reply to AUTH");
+void SentinelDialogue::on_received() {
+  for (redis::Value reply; stream_.is_connected(); on_reply(reply)) {
+    const auto status = stream_.next(reply);
+    if (status == redis::Decoder::Status::need_more) return;
+    if (status == redis::Decoder::Status::broken)
+      return fail(Cause::protocol, "sent an invalid reply: " + stream_.problem());
+  }
 }
 
-SentinelDialogue::Step SentinelDialogue::on_error(std::string_view text, bool in_login) {
-  const auto words = text_without(std::string(text), url_.sentinel_password);
+void SentinelDialogue::on_reply(const redis::Value& reply) {
+  const bool in_login = replies_++ == 0 && url_.has_sentinel_password;
+  if (reply.type == Type::error) return on_error(reply.text, in_login);
+  if (!in_login) return topic_ == Topic::master ? on_address(reply) : on_replicas(reply);
+  if (reply.type != Type::status) fail(Cause::protocol, "sent an invalid reply to AUTH");
+}
+
+void SentinelDialogue::on_error(std::string_view text, bool in_login) {
+  const auto quoted = text_without(std::string(text), url_.sentinel_password);
   const Cause cause = redis::cause_of_error(text);
   // Such a Sentinel answers the question if it has no password. Otherwise it gets the password alone.
   if (in_login && sent_user_ && url_.sentinel_user == "default" &&
       text.starts_with("ERR wrong number of arguments")) {
     lacks_users_ = true;
-    return Step::more;
+    return;
   }
-  if (lacks_users_ && cause == Cause::authentication) return Step::again;
+  if (lacks_users_ && cause == Cause::authentication) return ask({});
   if (in_login)
     return fail(cause == Cause::other ? Cause::authentication : cause,
-                "rejected the URL's sentinel_password: " + words);
+                "rejected the URL's sentinel_password: " + quoted);
   if (cause == Cause::authentication)
-    return fail(cause, "requires a password (add ?sentinel_password=... to the URL): " + words);
+    return fail(cause, "requires a password (add ?sentinel_password=... to the URL): " + quoted);
   if (text.find("unknown command") != std::string_view::npos)
-    return fail(Cause::other, "is not a Sentinel (the usual port is 26379): " + words);
-  return fail(cause, "returned an error: " + words);
+    return fail(Cause::other, "is not a Sentinel (the usual port is 26379): " + quoted);
+  fail(cause, "returned an error: " + quoted);
 }
 
-SentinelDialogue::Step SentinelDialogue::on_address(const redis::Value& value) {
-  if (value.type == Type::nil)
+void SentinelDialogue::on_address(const redis::Value& reply) {
+  if (reply.type == Type::nil)
     return fail(Cause::not_connected, "has no master named " + printable(url_.master));
-  const bool two = value.type == Type::array && value.items.size() == 2 &&
-                   value.items[0].type == Type::bulk && value.items[1].type == Type::bulk;
+  const bool two = reply.type == Type::array && reply.items.size() == 2 &&
+                   reply.items[0].type == Type::bulk && reply.items[1].type == Type::bulk;
   if (!two) return fail(Cause::protocol, "returned no address");
-  master_ = {value.items[0].text, port_of(value.items[1].text)};
-  if (is_host(master_.host) && master_.port != 0) return Step::found;
-  return fail(Cause::protocol, "returned an invalid address: \"" + redis::clean_text(value.items[0].text) +
-                                   "\", port \"" + redis::clean_text(value.items[1].text) + "\"");
+  const NodeUrl::Endpoint master{reply.items[0].text, port_of(reply.items[1].text)};
+  if (is_host(master.host) && master.port != 0) return end({.master = master});
+  fail(Cause::protocol, "returned an invalid address: \"" + redis::clean_text(master.host) + "\", port \"" +
+                            redis::clean_text(reply.items[1].text) + "\"");
 }
 
-SentinelDialogue::Step SentinelDialogue::on_replicas(const redis::Value& value) {
-  if (value.type != Type::array) return fail(Cause::protocol, "returned no list of replicas");
-  for (const redis::Value& entry : value.items) {
-    SentinelReplica& replica = replicas_.emplace_back();
+void SentinelDialogue::on_replicas(const redis::Value& reply) {
+  if (reply.type != Type::array) return fail(Cause::protocol, "returned no list of replicas");
+  SentinelAnswer found;
+  for (const redis::Value& entry : reply.items) {
+    SentinelReplica& replica = found.replicas.emplace_back();
     for (std::size_t i = 0; i + 1 < entry.items.size(); i += 2) {
       const std::string &name = entry.items[i].text, &text = entry.items[i + 1].text;
       if (name == "ip") replica.address.host = text;
@@ -105,13 +121,43 @@ SentinelDialogue::Step SentinelDialogue::on_replicas(const redis::Value& value) 
     }
     if (!is_host(replica.address.host)) return fail(Cause::protocol, "returned a replica without an address");
   }
-  return Step::found;
+  end(std::move(found));
 }
 
-SentinelDialogue::Step SentinelDialogue::fail(Cause cause, std::string why) {
-  cause_ = cause;
-  why_ = std::move(why);
-  return Step::failed;
+void SentinelDialogue::on_stream_error(const StreamError& error) {
+  const std::string hint =
+      url_.tls || replies_ > 0
+          ? ""
+          : " before any reply arrived; if the Sentinel uses TLS on this port, use rediss+sentinel://";
+  switch (error.kind) {
+    case StreamError::Kind::unreachable:
+      return fail(error.cause, "cannot be reached: " + error.text);
+    case StreamError::Kind::tls_setup:
+      return fail(error.cause, "cannot be reached over TLS: " + error.text);
+    case StreamError::Kind::tls:
+      return fail(error.cause, "TLS: " + error.text);
+    case StreamError::Kind::refused:
+      return fail(error.cause, "refused the connection: " + error.text);
+    case StreamError::Kind::closed:
+      return fail(error.cause, "closed the connection" + hint);
+    case StreamError::Kind::broken:
+      return fail(error.cause, "failed: " + error.text + hint);
+    case StreamError::Kind::tls_timeout:
+      return fail(error.cause,
+                  "timed out during the TLS handshake; if this is not a TLS port, use redis+sentinel://");
+    case StreamError::Kind::timeout:
+      return fail(error.cause, "is not responding");
+  }
+}
+
+void SentinelDialogue::fail(Cause cause, const std::string& why) {
+  end({.cause = cause, .error = sentinel_.label() + " " + why});
+}
+
+void SentinelDialogue::end(SentinelAnswer answer) {
+  stream_.close();
+  answer_ = std::move(answer);
+  ended_(*this);
 }
 
 }  // namespace redlock::net

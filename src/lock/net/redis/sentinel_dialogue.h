@@ -1,13 +1,16 @@
-// The dialogue with one Sentinel: log in if the node's URL has a password for Sentinels, and ask for the
-// master's address or its replicas. This class does no I/O: it returns the bytes to send, takes the replies,
-// and has the answer or the reason why there is none.
+// The dialogue with one Sentinel: connect, log in if the node's URL has a password for Sentinels, and ask for the
+// master's address or its replicas.
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "lock/core/base/time.h"
+#include "lock/net/socket/stream.h"
 #include "lock/redis/codec.h"
 #include "redlock/error.h"
 #include "redlock/node_url.h"
@@ -19,45 +22,50 @@ struct SentinelReplica {
   bool is_up = false;
 };
 
+struct SentinelAnswer {
+  std::optional<NodeUrl::Endpoint> master{};  // for Topic::master
+  std::vector<SentinelReplica> replicas{};    // for Topic::replicas
+  Cause cause = Cause::none;                  // why there is no answer
+  std::string error{};                        // what each Sentinel answered, for logs and errors
+};
+
 class SentinelDialogue {
  public:
-  enum class Step : std::uint8_t { more, again, found, failed };
   enum class Topic : std::uint8_t { master, replicas };
+  using Ended = std::function<void(SentinelDialogue&)>;
 
-  // A Sentinel gets its own password only, never the master's.
-  explicit SentinelDialogue(const NodeUrl& url, Topic topic = Topic::master) : url_(url), topic_(topic) {}
+  // `url` is the node's, and must outlive this object. A Sentinel gets its own password only, never the master's.
+  // `moved` is that of Stream::Events.
+  SentinelDialogue(StreamContext& context, const NodeUrl& url, NodeUrl::Endpoint sentinel, Topic topic,
+                   std::function<void()> moved, Ended ended);
 
-  // Starts a new dialogue and returns the bytes to send.
-  std::string begin();
-  Step on_value(const redis::Value& value);
-  // Returns the bytes to send after on_value() returned `again`.
-  std::string again();
-  [[nodiscard]] bool heard_nothing() const { return at_ == 0; }
-
-  // After on_value() returned `found`, the one that matches the topic is valid.
-  [[nodiscard]] const NodeUrl::Endpoint& master() const { return master_; }
-  [[nodiscard]] const std::vector<SentinelReplica>& replicas() const { return replicas_; }
-  // Why there is no address. Valid after on_value() returned `failed`. The text of why() continues a sentence
-  // that begins with the Sentinel's address.
-  [[nodiscard]] Cause cause() const { return cause_; }
-  [[nodiscard]] const std::string& why() const { return why_; }
+  // Asks until `limit`. `ended` is called once, perhaps before begin() returns, unless the stream is closed before.
+  void begin(core::Micros limit);
+  // Open while the dialogue lasts. The owner must observe its deadline.
+  [[nodiscard]] Stream& stream() { return stream_; }
+  [[nodiscard]] const SentinelAnswer& answer() const { return answer_; }
 
  private:
-  std::string question(std::string_view user);
-  Step fail(Cause cause, std::string why);
-  Step on_error(std::string_view text, bool in_login);
-  Step on_address(const redis::Value& value);
-  Step on_replicas(const redis::Value& value);
+  void ask(std::string_view user);
+  void on_received();
+  void on_reply(const redis::Value& reply);
+  void on_error(std::string_view text, bool in_login);
+  void on_address(const redis::Value& reply);
+  void on_replicas(const redis::Value& reply);
+  void on_stream_error(const StreamError& error);
+  // `why` continues a sentence that begins with the Sentinel's address.
+  void fail(Cause cause, const std::string& why);
+  void end(SentinelAnswer answer);
 
-  NodeUrl url_;
-  Topic topic_;
-  int at_ = 0;
+  const NodeUrl& url_;
+  const NodeUrl::Endpoint sentinel_;
+  const Topic topic_;
+  const Ended ended_;
+  int replies_ = 0;  // since ask()
   bool sent_user_ = false;
   bool lacks_users_ = false;  // a Sentinel of Redis 6.0, whose AUTH takes only a password
-  NodeUrl::Endpoint master_;
-  std::vector<SentinelReplica> replicas_;
-  Cause cause_ = Cause::none;
-  std::string why_;
+  SentinelAnswer answer_;
+  Stream stream_;
 };
 
 }  // namespace redlock::net

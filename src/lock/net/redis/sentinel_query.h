@@ -6,35 +6,22 @@
 
 #include <functional>
 #include <memory>
-#include <optional>
-#include <string>
-#include <string_view>
 #include <vector>
 
 #include "lock/core/base/time.h"
 #include "lock/net/link/host_context.h"
 #include "lock/net/redis/sentinel_dialogue.h"
-#include "lock/net/socket/dialer.h"
-#include "redlock/error.h"
 #include "redlock/node_url.h"
 
 namespace redlock::net {
-
-struct SentinelAnswer {
-  std::optional<NodeUrl::Endpoint> master;  // for Topic::master
-  std::vector<SentinelReplica> replicas;    // for Topic::replicas
-  Cause cause = Cause::none;                // why there is no answer
-  std::string error;                        // what each Sentinel answered, for logs and errors
-};
 
 class SentinelQuery {
  public:
   using Done = std::function<void(SentinelAnswer)>;
 
   // `moved` is called when deadline() may have become earlier, so that the owner can set its timer again.
-  SentinelQuery(HostContext& shared, const NodeUrl& url, std::function<void()> moved,
+  SentinelQuery(HostContext& shared, const NodeUrl& url, const std::function<void()>& moved,
                 SentinelDialogue::Topic topic = SentinelDialogue::Topic::master);
-  ~SentinelQuery();
   SentinelQuery(const SentinelQuery&) = delete;
   SentinelQuery& operator=(const SentinelQuery&) = delete;
 
@@ -47,24 +34,15 @@ class SentinelQuery {
   [[nodiscard]] bool is_asking() const { return static_cast<bool>(done_); }
 
  private:
-  struct Call;
-
   void begin_next();
-  void on_dialed(Call& call, Dialed dialed);
-  void say(Call& call);
-  void on_bytes(Call& call, std::string_view bytes);
-  void on_ended(Call& call, int status);
-  void on_found(Call& call);
-  void fail(Call& call, Cause cause, std::string why);
-  void give_up();
+  void on_ended(SentinelDialogue& dialogue);
   void finish(SentinelAnswer found);
 
-  HostContext& shared_;
-  std::function<void()> moved_;
-  const bool tls_;
-  std::vector<std::unique_ptr<Call>> calls_;  // in the order in which the next query asks them
-  std::size_t begun_ = 0;                     // how many were asked in this query, from the front of calls_
-  Done done_;                                 // empty while no query is running
+  const NodeUrl url_;
+  std::vector<std::unique_ptr<SentinelDialogue>>
+      dialogues_;          // in the order in which the next query begins them
+  std::size_t begun_ = 0;  // how many were asked in this query, from the front
+  Done done_;              // empty while no query is running
   core::Micros limit_{0};
   core::Micros share_{0};
   core::Micros next_at_{0};  // when to ask the next Sentinel, if none has answered

@@ -18,9 +18,9 @@ constexpr core::Millis kAskAgain{10000};
 // flood the client.
 constexpr std::int64_t kUnexpected = 1000;
 
-std::string command(const std::vector<std::string_view>& words) {
+std::string command(const std::vector<std::string_view>& args) {
   std::string resp;
-  redis::append_command(resp, words);
+  redis::append_command(resp, args);
   return resp;
 }
 

@@ -1,24 +1,17 @@
-// The callbacks are std::functions. They are called once per event, not once per request, so their cost does not
-// matter. They are destroyed in libuv's close callback, which never runs inside one of them.
+// Any callback may close the stream. It can connect again only in a later event of the loop, so after a callback,
+// is_connected_ tells whether to go on.
 #include "lock/net/socket/stream.h"
 
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <sys/un.h>
 #include <unistd.h>
 
-#include <cerrno>
-#include <utility>
+#include <algorithm>
+
+#include "lock/net/loop/clocks.h"
+#include "lock/os/descriptors.h"
 
 namespace redlock::net {
 namespace {
-
-// A machine that died does not close its connections. So the kernel probes an idle connection after this
-// time.
-constexpr int kKeepAliveSeconds = 5;
-// If data is not acknowledged within this time, the kernel ends the connection. By default it would retry for
-// a quarter of an hour.
-constexpr int kUnacknowledgedMillis = 10000;
 
 // The limit of reads from one socket in a loop iteration. A server that never stops sending must not keep the
 // loop from serving the other nodes.
@@ -39,89 +32,110 @@ void empty(std::string& buffer) {
   }
 }
 
-socklen_t size_of(const sockaddr_storage& address) {
-  switch (address.ss_family) {
-    case AF_INET:
-      return sizeof(sockaddr_in);
-    case AF_INET6:
-      return sizeof(sockaddr_in6);
-    default:
-      return sizeof(sockaddr_un);
+// Returns the address of the URL's socket, or that of `host` if this is an IP address. Then no look-up is needed.
+std::optional<sockaddr_storage> known_address(const NodeUrl& url, const std::string& host) {
+  sockaddr_storage address{};
+  if (url.transport == NodeUrl::Transport::unix_socket) {
+    auto& socket = reinterpret_cast<sockaddr_un&>(address);
+    socket.sun_family = AF_UNIX;
+    url.path.copy(socket.sun_path, sizeof socket.sun_path - 1);
+    return address;
   }
-}
-
-template <class Call>
-auto uninterrupted(Call call) {
-  auto result = call();
-  while (result < 0 && errno == EINTR) result = call();
-  return result;
+  if (uv_ip4_addr(host.c_str(), url.port, reinterpret_cast<sockaddr_in*>(&address)) == 0) return address;
+  address = {};
+  if (uv_ip6_addr(host.c_str(), url.port, reinterpret_cast<sockaddr_in6*>(&address)) == 0) return address;
+  return std::nullopt;
 }
 
 }  // namespace
 
-StreamPtr Stream::connect(uv_loop_t* loop, Lifetime& lifetime, ReadBuffer& buffer,
-                          const sockaddr_storage& address, std::function<void(int)> opened, int& status) {
-  status = 0;
-  const int fd = socket(address.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-  if (fd < 0) {
-    status = uv_translate_sys_error(errno);
-    return nullptr;
-  }
-  const int connected = ::connect(fd, reinterpret_cast<const sockaddr*>(&address), size_of(address));
-  // If a signal interrupts connect() (EINTR), the kernel continues to connect. So that is no failure.
-  if (connected != 0 && errno != EINPROGRESS && errno != EINTR) {
-    status = uv_translate_sys_error(errno);
-    ::close(fd);
-    return nullptr;
-  }
-  auto* stream = new Stream(lifetime, buffer, fd);
-  status = uv_poll_init(loop, &stream->poll_, fd);
-  if (status != 0) {
-    ::close(fd);
-    delete stream;
-    return nullptr;
-  }
-  lifetime.add();
-  stream->poll_.data = stream;
-  stream->opened_ = std::move(opened);
-  if (address.ss_family != AF_UNIX) stream->set_tcp_options();
-  stream->poll(UV_WRITABLE);
-  return StreamPtr(stream);
+// ---- connecting
+
+void Stream::open(const NodeUrl& server, core::Micros limit, core::Micros min_handshake) {
+  close();
+  server_ = server;
+  limit_ = deadline_ = limit;
+  min_handshake_ = min_handshake;
+  if (server.path.size() >= sizeof(sockaddr_un::sun_path))
+    return fail({StreamError::Kind::unreachable, Cause::not_connected, "the path is too long"});
+  os::occupy_standard_descriptors();
+  if (known_address(server, server.host)) return on_looked_up({{server.host}, {}});
+  context_.lifetime->add();
+  lookup_ = os::look_up(context_.loop, server.host, std::bind_front(&Stream::on_looked_up, this),
+                        [lifetime = context_.lifetime] { lifetime->drop(); });
+  events_.moved();
 }
 
-// If the destination is an address of this machine, the kernel takes it as the source address, too. Only for
-// 127.0.0.2 and the like does it take another one.
-bool Stream::is_local() const {
-  const auto address_by = [this](auto get) {
-    sockaddr_storage address{};
-    socklen_t size = sizeof address;
-    std::array<char, INET6_ADDRSTRLEN> text{};
-    if (get(fd_, reinterpret_cast<sockaddr*>(&address), &size) != 0) return std::string();
-    if (address.ss_family == AF_UNIX) return std::string("unix");
-    if (address.ss_family == AF_INET6)
-      uv_ip6_name(reinterpret_cast<const sockaddr_in6*>(&address), text.data(), text.size());
-    else
-      uv_ip4_name(reinterpret_cast<const sockaddr_in*>(&address), text.data(), text.size());
-    return std::string(text.data());
-  };
-  const std::string peer = address_by(::getpeername);
-  return !peer.empty() && (peer.starts_with("127.") || peer == address_by(::getsockname));
+void Stream::on_looked_up(const os::Found& found) {
+  lookup_.reset();
+  last_error_ = found.error.empty() ? "the host name does not resolve to any address" : found.error;
+  for (const std::string& numeric : found.addresses)
+    if (const auto address = known_address(server_, numeric)) addresses_.push_back(*address);
+  try_next_address();
 }
 
-void Stream::set_tcp_options() const {
-  // The socket works without any of these options, so failures are ignored.
-  const auto set = [this](int level, int name, int value) {
-    setsockopt(fd_, level, name, &value, sizeof value);
-  };
-  set(IPPROTO_TCP, TCP_NODELAY, 1);
-  set(SOL_SOCKET, SO_KEEPALIVE, 1);
-  set(IPPROTO_TCP, TCP_KEEPIDLE, kKeepAliveSeconds);
-  set(IPPROTO_TCP, TCP_KEEPINTVL, kKeepAliveSeconds);
-  set(IPPROTO_TCP, TCP_USER_TIMEOUT, kUnacknowledgedMillis);
+void Stream::try_next_address() {
+  while (!addresses_.empty()) {
+    const core::Micros now = transport_clock();
+    deadline_ = now + (limit_ - now) / std::ssize(addresses_);
+    const int status = connect(addresses_.front());
+    addresses_.erase(addresses_.begin());
+    if (status == 0) return events_.moved();
+    last_error_ = uv_strerror(status);
+  }
+  fail({StreamError::Kind::unreachable, Cause::not_connected, last_error_});
 }
+
+// Returns 0, or the error if the attempt failed at once.
+int Stream::connect(const sockaddr_storage& address) {
+  const int fd = os::begin_connecting(address);
+  if (fd < 0) return fd;
+  auto socket = std::make_unique<Socket>(Socket{fd, *context_.lifetime});
+  if (const int status = uv_poll_init(context_.loop, &socket->poll, fd); status != 0) {
+    ::close(fd);
+    return status;
+  }
+  context_.lifetime->add();
+  socket->poll.data = this;
+  socket_.reset(socket.release());
+  poll(UV_WRITABLE);
+  return 0;
+}
+
+void Stream::on_connected() {
+  if (const int status = os::connect_result(socket_->fd); status != 0) {
+    last_error_ = uv_strerror(status);
+    socket_.reset();
+    return try_next_address();
+  }
+  if (server_.tls) {
+    const auto context = context_.tls.current();
+    if (!context) return fail({StreamError::Kind::tls_setup, Cause::tls, context.error()});
+    tls_ = std::make_unique<Tls>(*context, context_.tls.options(), server_.host);
+  }
+  is_connected_ = true;
+  decoder_.emplace();
+  deadline_ = std::max(limit_, transport_clock() + min_handshake_);
+  poll(UV_READABLE);
+  events_.moved();
+  if (!tls_) return events_.opened();
+  tls_->shake_hands();
+  send_wire();
+}
+
+void Stream::expire(core::Micros now) {
+  using Kind = StreamError::Kind;
+  if (!is_open() || now < deadline_) return;
+  if (is_connected_) return fail({is_securing() ? Kind::tls_timeout : Kind::timeout, Cause::connecting});
+  if (now < limit_ && !addresses_.empty()) return try_next_address();
+  fail({Kind::unreachable, Cause::connecting,
+        lookup_ ? "the DNS lookup of " + server_.host + " timed out" : "no response"});
+}
+
+// ---- receiving
 
 void Stream::poll(int events) {
-  uv_poll_start(&poll_, events, [](uv_poll_t* handle, int status, int happened) noexcept {
+  uv_poll_start(&socket_->poll, events, [](uv_poll_t* handle, int status, int happened) noexcept {
     static_cast<Stream*>(handle->data)->on_event(status, happened);
   });
 }
@@ -130,81 +144,50 @@ void Stream::poll(int events) {
 // other event. So read the socket to its end, to get the data that arrived before the error, and the error
 // itself.
 void Stream::on_event(int status, int events) {
-  if (closing_) return;
-  if (!is_open_) return on_opened();
+  if (!is_connected_) return on_connected();
   if (status < 0 || (events & UV_READABLE) != 0) on_readable(status < 0);
-  if (closing_ || status < 0) return;
-  if ((events & UV_WRITABLE) != 0 && busy()) write_rest();
-}
-
-void Stream::on_opened() {
-  int error = 0;
-  socklen_t size = sizeof error;
-  if (getsockopt(fd_, SOL_SOCKET, SO_ERROR, &error, &size) != 0) error = errno;
-  uv_poll_stop(&poll_);
-  is_open_ = error == 0;
-  opened_(error == 0 ? 0 : uv_translate_sys_error(error));
-}
-
-void Stream::secure(std::unique_ptr<Tls> tls, std::function<void()> secured) {
-  tls_ = std::move(tls);
-  secured_ = std::move(secured);
-}
-
-std::string Stream::tls_problem() const {
-  if (is_securing()) return tls_->silence();
-  return tls_ ? tls_->problem() : std::string();
-}
-
-void Stream::read(std::function<void(std::string_view)> bytes, std::function<void(int)> ended) {
-  bytes_ = std::move(bytes);
-  ended_ = std::move(ended);
-  poll(UV_READABLE);
-  if (!tls_) return;
-  tls_->shake_hands();
-  send_wire();
+  if (status >= 0 && (events & UV_WRITABLE) != 0 && busy()) write_rest();
 }
 
 void Stream::on_readable(bool to_the_end) {
+  auto& buffer = context_.read_buffer;
   for (int i = 0; to_the_end || i < kReadsPerIteration; ++i) {
-    const auto size = uninterrupted([this] { return recv(fd_, buffer_.data(), buffer_.size(), 0); });
-    if (size < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) return;
-    if (size <= 0) {
-      const int status = size == 0 ? static_cast<int>(UV_EOF) : uv_translate_sys_error(errno);
-      uv_poll_stop(&poll_);
-      return ended_(status);
-    }
-    const std::string_view got(buffer_.data(), static_cast<std::size_t>(size));
-    if (tls_)
-      on_wire(got);
-    else
-      bytes_(got);
+    const ssize_t size = os::receive_some(socket_->fd, buffer);
+    if (size == UV_EAGAIN) return;
+    if (size <= 0) return on_ended(size == 0 ? UV_EOF : static_cast<int>(size));
+    const std::string_view got(buffer.data(), static_cast<std::size_t>(size));
+    tls_ ? on_wire(got) : on_plain(got);
     // A partly filled buffer means that the socket is empty; another call would only return EAGAIN.
-    if (closing_ || (!to_the_end && static_cast<std::size_t>(size) < buffer_.size())) return;
+    if (!is_connected_ || (!to_the_end && got.size() < buffer.size())) return;
   }
 }
 
-// `wire` is a part of buffer_. Tls::feed() copies these encrypted bytes first. So the decrypted bytes can
-// overwrite them in buffer_.
+void Stream::on_plain(std::string_view bytes) {
+  decoder_->feed(bytes);
+  events_.received();
+}
+
+// `wire` is a part of the read buffer. Tls::feed() copies these encrypted bytes first. So the decrypted bytes can
+// overwrite them.
 void Stream::on_wire(std::string_view wire) {
   tls_->feed(wire);
-  if (tls_->state() == Tls::State::handshake) {
+  if (is_securing()) {
     tls_->shake_hands();
-    if (tls_->state() == Tls::State::open)
-      secured_();  // what this callback writes is sent together with the end of the handshake
+    // What this callback writes is sent together with the end of the handshake.
+    if (tls_->state() == Tls::State::open) events_.opened();
   }
-  while (!closing_) {
-    const auto plain = tls_->read(buffer_.data(), buffer_.size());
+  while (is_connected_) {
+    const auto plain = tls_->read(context_.read_buffer.data(), context_.read_buffer.size());
     if (plain.empty()) break;
-    bytes_(plain);
+    on_plain(plain);
   }
-  if (closing_) return;
+  if (!is_connected_) return;
   send_wire();
-  const auto state = tls_->state();
-  if (state != Tls::State::closed && state != Tls::State::failed) return;
-  uv_poll_stop(&poll_);
-  ended_(state == Tls::State::closed ? UV_EOF : UV_EPROTO);
+  if (tls_->state() == Tls::State::closed) return on_ended(UV_EOF);
+  if (tls_->state() == Tls::State::failed) on_ended(UV_EPROTO);
 }
+
+// ---- sending
 
 // Sends the encrypted bytes that TLS has produced: requests, or messages of TLS itself, such as a handshake.
 // If an earlier write is incomplete, the new bytes are appended to its unsent rest.
@@ -216,9 +199,9 @@ void Stream::send_wire() {
 
 // Returns how many bytes the kernel accepted. Stores an error in write_error_.
 std::size_t Stream::send_some(std::string_view bytes) {
-  const auto sent = uninterrupted([&] { return send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL); });
+  const ssize_t sent = os::send_some(socket_->fd, bytes);
   if (sent >= 0) return static_cast<std::size_t>(sent);
-  if (errno != EAGAIN && errno != EWOULDBLOCK) write_error_ = uv_translate_sys_error(errno);
+  if (sent != UV_EAGAIN) write_error_ = static_cast<int>(sent);
   return 0;
 }
 
@@ -247,21 +230,44 @@ void Stream::write_rest() {
   if (rest_sent_ < rest_.size() && write_error_ == 0) return;
   empty(rest_);
   poll(UV_READABLE);
-  if (drained_) drained_();
+  if (events_.drained) events_.drained();
 }
 
-void Stream::end_by_reset() const {
-  const linger reset{.l_onoff = 1, .l_linger = 0};
-  setsockopt(fd_, SOL_SOCKET, SO_LINGER, &reset, sizeof reset);
+// ---- closing
+
+void Stream::on_ended(int status) {
+  using Kind = StreamError::Kind;
+  const std::string problem = !tls_ ? "" : is_securing() ? tls_->silence() : tls_->problem();
+  if (!problem.empty())
+    return fail({tls_->cause() == Cause::tls ? Kind::tls : Kind::refused, tls_->cause(), problem});
+  if (status == UV_EOF) return fail({Kind::closed, Cause::not_connected, "closed by the server"});
+  fail({Kind::broken, Cause::not_connected, uv_strerror(status)});
+}
+
+void Stream::fail(const StreamError& error) {
+  close();
+  events_.failed(error);
 }
 
 void Stream::close() {
-  closing_ = true;
-  uv_close(reinterpret_cast<uv_handle_t*>(&poll_), [](uv_handle_t* handle) noexcept {
-    auto* self = static_cast<Stream*>(handle->data);
-    Lifetime& lifetime = self->lifetime_;
-    ::close(self->fd_);
-    delete self;
+  lookup_.reset();
+  addresses_.clear();
+  socket_.reset();
+  is_connected_ = false;
+  tls_.reset();
+  decoder_.reset();
+  write_error_ = 0;
+  std::string().swap(rest_);
+  std::string().swap(wire_);
+}
+
+void Stream::Close::operator()(Socket* socket) const {
+  socket->poll.data = socket;
+  uv_close(reinterpret_cast<uv_handle_t*>(&socket->poll), [](uv_handle_t* handle) noexcept {
+    auto* const closed = static_cast<Socket*>(handle->data);
+    Lifetime& lifetime = closed->lifetime;
+    ::close(closed->fd);
+    delete closed;
     lifetime.drop();
   });
 }

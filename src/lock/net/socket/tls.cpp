@@ -1,4 +1,4 @@
-// OpenSSL keeps one error queue per thread, and the program may use OpenSSL as well. So the queue is emptied
+// OpenSSL keeps one error queue per thread, and the application may use OpenSSL as well. So the queue is emptied
 // before each call whose result matters: neither side must read the other's errors.
 #include "lock/net/socket/tls.h"
 
@@ -62,7 +62,7 @@ void Tls::expect_name(const TlsOptions& options, const std::string& host) {
   REDLOCK_ASSERT(SSL_set_tlsext_host_name(ssl_, name_.c_str()) == 1);
 }
 
-// OpenSSL calls this function for each certificate of the chain, and once more for each fault. The function
+// OpenSSL calls this function for each certificate of the chain, and once more for each error. The function
 // does not change OpenSSL's verdict. It only writes the error message, since the certificate is no longer
 // available after a failed handshake.
 int Tls::on_certificate(int ok, X509_STORE_CTX* store) {

@@ -1,4 +1,4 @@
-// The TLS settings that all connections of a host share: trusted authorities and the client's own
+// The TLS settings that all connections of a host share: trusted CAs and the client's own
 // certificate, read from the files that the options name. Changed files are read again for the next
 // connection; existing connections are not affected.
 #pragma once

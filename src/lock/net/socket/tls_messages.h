@@ -9,7 +9,7 @@
 namespace redlock::net {
 
 // The message if the server's certificate was rejected. `error` is one of X509_V_ERR_*. `certificate` is the
-// certificate at fault, or null. `name` is the name that it should have.
+// offending certificate, or null. `name` is the name that it should have.
 std::string rejection_message(int error, X509* certificate, const std::string& name);
 
 // The message if the handshake or a later record failed with OpenSSL's error `code`.
