@@ -1,8 +1,7 @@
 # `redlock agent`. Only the server needs Lua, so the simulator can always run the keeper.
 redlock_layer(keeper keeper LINK redlock_client)
 if(redlock_with_agent)
-  redlock_layer(plain_redis plain_redis LINK redlock_net)
-  redlock_layer(agent server LINK redlock_admin redlock_keeper redlock_plain_redis PkgConfig::lua)
+  redlock_layer(agent server LINK redlock_admin redlock_keeper PkgConfig::lua)
   if(lua_cjson_FOUND)
     target_link_libraries(redlock_agent PUBLIC PkgConfig::lua_cjson)
     target_compile_definitions(redlock_agent PRIVATE REDLOCK_HAS_CJSON)

@@ -80,9 +80,9 @@ void Connection::execute_all() {
   executing_ = true;
   const auto self = shared_from_this();
   while (!closed_ && !over_ && !is_full()) {
-    auto words = parser_.next();
-    if (words && !*words) break;
-    words ? execute(std::move(**words)) : refuse(std::move(words.error()));
+    auto args = parser_.next();
+    if (args && !*args) break;
+    args ? execute(std::move(**args)) : refuse(std::move(args.error()));
   }
   count();
   if (!over_ && server_.is_short() && (is_full() ? 0 : parser_.held()) + session_->held() > kSureBytes)
@@ -92,17 +92,17 @@ void Connection::execute_all() {
   pause_or_go_on();
 }
 
-void Connection::execute(Words words) {
+void Connection::execute(Arguments args) {
   const std::uint64_t number = first_ + answers_.size();
-  const std::string name = upper(words.front().substr(0, 16));
-  Pending& pending = answers_.emplace_back(Pending{cost_of(words) + (name == "EXEC" ? session_->held() : 0)});
+  const std::string name = upper(args.front().substr(0, 16));
+  Pending& pending = answers_.emplace_back(Pending{cost_of(args) + (name == "EXEC" ? session_->held() : 0)});
   pending.is_quiet = name == "AUTH" || name == "HELLO" || name == "CLIENT" || name == "CONFIG" ||
                      name == "CLUSTER" || name == "SENTINEL";
-  if (!OwnCommands::waits(words)) pending.began = Journal::Clock::now();
+  if (!OwnCommands::waits(args)) pending.began = Journal::Clock::now();
   pending_ += pending.cost;
   count();
   // The connection's memory stays counted until its last command has ended, even if the client goes before.
-  session_->execute(std::move(words), [self = shared_from_this(), number](Reply reply, auto good_until) {
+  session_->execute(std::move(args), [self = shared_from_this(), number](Reply reply, auto good_until) {
     self->answer(number, std::move(reply), good_until);
   });
   over_ = over_ || session_->is_over();

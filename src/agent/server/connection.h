@@ -56,7 +56,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   void on_read(const char* bytes, ssize_t size);
   void execute_all();
-  void execute(Words words);
+  void execute(Arguments args);
   void answer(std::uint64_t number, Reply reply, std::optional<core::Instant> good_until);
   void refuse(std::string error);
   // Tells the server how much memory the connection holds.

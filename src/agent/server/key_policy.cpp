@@ -9,20 +9,20 @@
 namespace redlock::agent {
 namespace {
 
-Words keys_named_by(const Words& words) {
-  if (words.size() < 2) return {};
-  const std::string name = upper(words.front());
-  if (name == "WATCH") return {words.begin() + 1, words.end()};
-  if (name == "BLPOP" || name == "BRPOP") return {words.begin() + 1, words.end() - 1};
-  if (name == "INCR" || name.starts_with("REDLOCK.")) return OwnCommands::keys_of(words);
-  return keeper::keys_of(words);
+Arguments keys_named_by(const Arguments& args) {
+  if (args.size() < 2) return {};
+  const std::string name = upper(args.front());
+  if (name == "WATCH") return {args.begin() + 1, args.end()};
+  if (name == "BLPOP" || name == "BRPOP") return {args.begin() + 1, args.end() - 1};
+  if (name == "INCR" || name.starts_with("REDLOCK.")) return OwnCommands::keys_of(args);
+  return keeper::keys_of(args);
 }
 
-bool is_unconditional_write(const std::string& name, const Words& words) {
-  if (words.size() < 3) return false;
+bool is_unconditional_write(const std::string& name, const Arguments& args) {
+  if (args.size() < 3) return false;
   if (name != "SET") return name == "SETEX" || name == "PSETEX" || name == "MSET";
-  return std::none_of(words.begin() + 3, words.end(), [](const std::string& word) {
-    const std::string option = upper(word);
+  return std::none_of(args.begin() + 3, args.end(), [](const std::string& argument) {
+    const std::string option = upper(argument);
     return option == "NX" || option == "XX" || option == "IFEQ";
   });
 }
@@ -35,9 +35,9 @@ std::string abbreviated(const std::string& key) {
 
 }  // namespace
 
-std::optional<std::string> KeyPolicy::refusal(const Words& words) const {
+std::optional<std::string> KeyPolicy::refusal(const Arguments& args) const {
   if (patterns_.empty()) return std::nullopt;
-  for (const std::string& key : keys_named_by(words))
+  for (const std::string& key : keys_named_by(args))
     if (std::ranges::none_of(patterns_,
                              [&](const std::string& pattern) { return admin::matches(pattern, key); }))
       return "NOPERM the key " + abbreviated(key) +
@@ -45,11 +45,11 @@ std::optional<std::string> KeyPolicy::refusal(const Words& words) const {
   return std::nullopt;
 }
 
-void KeyPolicy::warn_of_misuse(const std::string& name, const Words& words) {
-  const bool is_counter = name == "INCR" && words.size() == 2;
-  if (!patterns_.empty() || !(is_counter || is_unconditional_write(name, words))) return;
+void KeyPolicy::warn_of_misuse(const std::string& name, const Arguments& args) {
+  const bool is_counter = name == "INCR" && args.size() == 2;
+  if (!patterns_.empty() || !(is_counter || is_unconditional_write(name, args))) return;
   journal_.on_misuse(is_counter ? Journal::Misuse::counter : Journal::Misuse::cache,
-                     name + " " + abbreviated(words[1]), Journal::Clock::now());
+                     name + " " + abbreviated(args[1]), Journal::Clock::now());
 }
 
 }  // namespace redlock::agent

@@ -20,9 +20,9 @@ class KeyPolicy {
 
   // Returns the error for a command that names a key outside the patterns. A script is checked call by call, because
   // it may use keys that it does not declare, and declare channels as keys.
-  [[nodiscard]] std::optional<std::string> refusal(const Words& words) const;
+  [[nodiscard]] std::optional<std::string> refusal(const Arguments& args) const;
   // Logs a warning if the command is typical of a cache or a counter. `name` is in upper case.
-  void warn_of_misuse(const std::string& name, const Words& words);
+  void warn_of_misuse(const std::string& name, const Arguments& args);
 
  private:
   std::vector<std::string> patterns_;

@@ -38,7 +38,7 @@ void MovingLocks::make(const Change& change, Made done) {
   });
 }
 
-// Lengthens the TTL, so that the key on the old server outlives the keys on the nodes. While the nodes have a lock,
+// Lengthens the TTL, so that the key on the old server outlasts the keys on the nodes. While the nodes have a lock,
 // it is then never free on the old server.
 Change MovingLocks::for_old(Change change) const {
   if (change.ttl != keeper::kEndless) change.ttl += change.ttl / 50 + 2 * keeper_.nodes.margin();

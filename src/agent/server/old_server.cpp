@@ -1,15 +1,14 @@
 #include "agent/server/old_server.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
+#include "lock/redis/info.h"
 #include "redlock/node_url.h"
 
 namespace redlock::agent {
 namespace {
-
-using plain::Answer;
-using Answers = std::vector<Answer>;
 
 // After this time the client gets an error, rather than waiting for a silent server until its own timeout.
 constexpr Millis kTimeout{1000};
@@ -27,51 +26,85 @@ constexpr std::string_view kRelease = R"(
 if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end
 return redis.call('DEL', KEYS[1]))";
 
-std::string refusal(const std::string& text) {
-  return "NOQUORUM the --also server failed: " + text;
+auto configuration_for(ClientOptions client, const std::string& url) {
+  client.nodes = {url};
+  client.user.reset();  // the credentials are for the nodes alone
+  client.password.reset();
+  client.observer.reset();
+  client.password_file.reset();
+  client.credentials = {};
+  if (!parse_node_url(url)->tls) client.tls = {};  // the TLS settings are meant for the nodes
+  client.guard.enabled = false;                    // the guard would store its mark on this server
+  client.waiting_line = false;
+  return net::configure(client);
 }
 
-Words with_ttl(Words words, Millis ttl) {
-  if (ttl != keeper::kEndless) words.insert(words.end(), {"PX", std::to_string(ttl.count())});
-  return words;
+unexpected<std::string> failure(const std::string& text) {
+  return unexpected<std::string>("NOQUORUM the --also server failed: " + text);
+}
+
+std::int64_t integer_of(const redis::Value& reply) {
+  return reply.type == redis::Value::Type::integer ? reply.integer : 0;
+}
+
+Arguments with_ttl(Arguments args, Millis ttl) {
+  if (ttl != keeper::kEndless) args.insert(args.end(), {"PX", std::to_string(ttl.count())});
+  return args;
 }
 
 }  // namespace
 
-expected<std::unique_ptr<OldServer>, Error> OldServer::connect(uv_loop_t* loop,
-                                                               const ClientOptions& options) {
-  auto server = plain::RedisServer::connect(loop, options);
-  if (!server) return unexpected<Error>(std::move(server.error()));
-  std::unique_ptr<OldServer> old(
-      new OldServer(std::move(*server), parse_node_url(options.nodes.front())->database));
-  old->find_mistake();
-  return old;
+expected<std::unique_ptr<OldServer>, Error> OldServer::connect(uv_loop_t* loop, const ClientOptions& client,
+                                                               const std::string& url) {
+  if (url.empty()) return nullptr;
+  auto configuration = configuration_for(client, url);
+  if (!configuration) return unexpected<Error>(std::move(configuration.error()));
+  return std::unique_ptr<OldServer>(
+      new OldServer(loop, std::move(*configuration), parse_node_url(url)->database));
 }
 
-// Detects that --also names a redlock agent by mistake. Each lock would then be taken twice on the same nodes, and
-// the second attempt would always fail.
-void OldServer::find_mistake() {
-  server_->ask({{"INFO", "server"}}, kTimeout, [this](const expected<Answers, std::string>& answers) {
-    if (answers && answers->front().text.find("redlock_version:") != std::string::npos)
+OldServer::OldServer(uv_loop_t* loop, net::Configuration configuration, std::uint32_t database)
+    : label_(configuration.client.node_labels.front()),
+      database_(database),
+      hosted_(loop, std::move(configuration)) {
+  hosted_.host().start();
+  // Detects that --also names a redlock agent by mistake. Each lock would then be taken twice on the same nodes, and
+  // the second attempt would always fail.
+  ask({{"INFO", "server"}}, [this](const Replies& replies) {
+    if (replies && replies->front().text.find("redlock_version:") != std::string::npos)
       mistake_ = "this server is a redlock agent; specify the Redis server that you are migrating from";
   });
 }
 
-plain::RedisServer::Command OldServer::select(std::uint32_t database) const {
+// The server's errors begin with its address, so that they are not mistaken for those of a lock node.
+void OldServer::ask(const std::vector<Arguments>& commands, std::function<void(Replies)> done) {
+  if (!mistake_.empty()) return done(failure(mistake_));
+  std::string resp;
+  for (const Arguments& command : commands)
+    redis::append_command(resp, std::vector<std::string_view>(command.begin(), command.end()));
+  auto answered = [this, done = std::move(done)](net::RawAnswer raw) {
+    if (raw.cause != Cause::none)
+      return done(failure(label_ + ": " + (raw.text.empty() ? std::string(to_string(raw.cause)) : raw.text)));
+    for (const redis::Value& reply : raw.values)
+      if (reply.type == redis::Value::Type::error) return done(failure(label_ + ": " + reply.text));
+    done(std::move(raw.values));
+  };
+  hosted_.host().raw(core::node_at(0), resp, static_cast<int>(commands.size()), kTimeout,
+                     std::move(answered));
+}
+
+Arguments OldServer::select(std::uint32_t database) const {
   return {"SELECT", std::to_string(database == 0 ? database_ : database)};
 }
 
-void OldServer::run(std::string_view script, const std::string& name,
-                    const std::vector<std::string>& arguments, const Done& done) {
-  if (!mistake_.empty()) return done(unexpected<std::string>(refusal(mistake_)));
+void OldServer::run(std::string_view script, const std::string& name, const Arguments& args,
+                    const Done& done) {
   const LockPlace place = LockPlace::of(name);
-  plain::RedisServer::Command command{"EVAL", std::string(script), "1", place.key};
-  command.insert(command.end(), arguments.begin(), arguments.end());
-  server_->ask({select(place.database), std::move(command)}, kTimeout,
-               [done](expected<Answers, std::string> answers) {
-                 if (!answers) return done(unexpected<std::string>(refusal(answers.error())));
-                 done(answers->back().number == 1);
-               });
+  Arguments command{"EVAL", std::string(script), "1", place.key};
+  command.insert(command.end(), args.begin(), args.end());
+  ask({select(place.database), std::move(command)}, [done](const Replies& replies) {
+    done(replies.map([](const auto& all) { return integer_of(all.back()) == 1; }));
+  });
 }
 
 void OldServer::take(const Change& change, const Done& done) {
@@ -88,19 +121,40 @@ void OldServer::release(const std::string& name, const std::string& before, cons
 }
 
 void OldServer::look(const std::string& name, keeper::Looked looked) {
-  if (!mistake_.empty()) return looked(unexpected<std::string>(refusal(mistake_)));
   const LockPlace place = LockPlace::of(name);
-  server_->ask({select(place.database), {"PTTL", place.key}, {"GET", place.key}}, kTimeout,
-               [looked = std::move(looked)](expected<Answers, std::string> answers) {
-                 if (!answers) return looked(unexpected<std::string>(refusal(answers.error())));
-                 const std::int64_t left = answers->at(1).number;
-                 if (answers->at(2).kind != Answer::Kind::text)
-                   return looked(KeyState{KeyState::Kind::missing});
-                 looked(KeyState{KeyState::Kind::held,
-                                 {},
-                                 std::move(answers->at(2).text),
-                                 left == -1 ? keeper::kEndless : std::max(Millis{left}, Millis{1})});
-               });
+  const auto state_of = [](const std::vector<redis::Value>& replies) {
+    const std::int64_t ttl = integer_of(replies.at(1));
+    const redis::Value& value = replies.at(2);
+    if (value.type != redis::Value::Type::bulk && value.type != redis::Value::Type::status)
+      return KeyState{KeyState::Kind::missing};
+    return KeyState{KeyState::Kind::held,
+                    {},
+                    value.text,
+                    ttl == -1 ? keeper::kEndless : std::max(Millis{ttl}, Millis{1})};
+  };
+  ask({select(place.database), {"PTTL", place.key}, {"GET", place.key}},
+      [state_of, looked = std::move(looked)](const Replies& replies) { looked(replies.map(state_of)); });
+}
+
+bool is_cluster_member(const ClientOptions& client, const std::string& url) {
+  auto configuration = configuration_for(client, url);
+  uv_loop_t loop{};
+  if (!configuration || uv_loop_init(&loop) != 0) return false;
+  configuration->host.allows_cluster_members = true;
+  const auto timeout = configuration->host.connect_timeout;
+  net::HostedClient hosted(&loop, std::move(*configuration));
+  hosted.host().start();
+  std::string command;
+  redis::append_command(command, {"INFO", "server"});
+  std::optional<bool> is_member;
+  hosted.host().raw(core::node_at(0), command, 1, timeout, [&is_member](const net::RawAnswer& info) {
+    is_member = info.cause == Cause::none && redis::server_mode(info.values.front().text) == "cluster";
+  });
+  while (!is_member) uv_run(&loop, UV_RUN_ONCE);
+  hosted.close();
+  uv_run(&loop, UV_RUN_DEFAULT);
+  uv_loop_close(&loop);
+  return *is_member;
 }
 
 }  // namespace redlock::agent

@@ -1,6 +1,8 @@
 // The Redis server that clients used before the agent (--also). While a running system moves to the agent, some of
 // its instances still lock there. So a lock of the agent is taken there as well, with the client's own value. Clients
 // of the agent can also extend and release locks that others have taken there.
+//
+// Its connection works like that to a node: it takes the same URLs, logs in, and reconnects when it breaks.
 #pragma once
 
 #include <uv.h>
@@ -11,8 +13,10 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/plain_redis/redis_server.h"
 #include "agent/server/base/names.h"
+#include "lock/net/configure.h"
+#include "lock/net/hosted_client.h"
+#include "lock/redis/codec.h"
 #include "redlock/error.h"
 #include "redlock/options.h"
 #include "redlock/result.h"
@@ -24,8 +28,9 @@ class OldServer {
   // Gets whether the take, extension or release succeeded. An error is the text of the reply to the client.
   using Done = std::function<void(expected<bool, std::string>)>;
 
-  // `options.nodes` must contain only the old server's URL. Clients in database 0 use the URL's database there.
-  static expected<std::unique_ptr<OldServer>, Error> connect(uv_loop_t* loop, const ClientOptions& options);
+  // Returns null if `url` is empty. The agent's clients in database 0 use the URL's database there.
+  static expected<std::unique_ptr<OldServer>, Error> connect(uv_loop_t* loop, const ClientOptions& client,
+                                                             const std::string& url);
 
   // These functions identify a lock by its name on the nodes. `before` is the value that its key must have now.
   void take(const Change& change, const Done& done);
@@ -34,20 +39,26 @@ class OldServer {
   void release(const std::string& name, const std::string& before, const Done& done);
   // The state is `missing`, or `held` without a token.
   void look(const std::string& name, keeper::Looked looked);
-  void close() { server_->close(); }
+  // Run the loop until all handles are closed before destroying this object.
+  void close() { hosted_.close(); }
 
  private:
-  OldServer(std::unique_ptr<plain::RedisServer> server, std::uint32_t database)
-      : server_(std::move(server)), database_(database) {}
-  plain::RedisServer::Command select(std::uint32_t database) const;
-  void run(std::string_view script, const std::string& name, const std::vector<std::string>& arguments,
-           const Done& done);
+  using Replies = expected<std::vector<redis::Value>, std::string>;
 
-  void find_mistake();
+  OldServer(uv_loop_t* loop, net::Configuration configuration, std::uint32_t database);
+  // Sends the commands in one write. If one of them fails, `done` gets the error reply for the client.
+  void ask(const std::vector<Arguments>& commands, std::function<void(Replies)> done);
+  [[nodiscard]] Arguments select(std::uint32_t database) const;
+  void run(std::string_view script, const std::string& name, const Arguments& args, const Done& done);
 
-  std::unique_ptr<plain::RedisServer> server_;
+  const std::string label_;
+  const std::uint32_t database_;
+  net::HostedClient hosted_;
   std::string mistake_;  // why this cannot be the server that clients used before
-  std::uint32_t database_;
 };
+
+// Asks the server at `url` whether it belongs to a Redis Cluster, and blocks until it answers. Returns false if it does not
+// answer within the connect timeout.
+bool is_cluster_member(const ClientOptions& client, const std::string& url);
 
 }  // namespace redlock::agent

@@ -9,7 +9,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <string>
 
 #include "agent/keeper/keeper.h"
@@ -20,7 +19,6 @@ namespace redlock::agent {
 
 class OwnCommands {
  public:
-  using Answer = std::function<void(Reply)>;
   struct Caller {
     std::uint64_t client;
     std::uint32_t database;
@@ -30,23 +28,17 @@ class OwnCommands {
   OwnCommands(keeper::Keeper& keeper, ClientOptions options, bool old_server)
       : keeper_(keeper), options_(std::move(options)), old_server_(old_server) {}
 
-  void execute(Caller caller, const Words& words, Answer answer);
+  void execute(Caller caller, const Arguments& args, OnReply answer);
   // Whether the answer to this command may take long.
-  static bool waits(const Words& words);
+  static bool waits(const Arguments& args);
   // The keys that such a command names. It must have at least one argument.
-  static Words keys_of(const Words& words);
-  // The client has gone, so its leases are released.
-  void end(std::uint64_t client) { keeper_.leases.end(client); }
-  // The agent ends the client's connection. The client may still be at work, so its leases are left to expire.
-  void turn_away(std::uint64_t client) {
-    keeper_.leases.lose_all_of(client, "the agent closed the holder's connection");
-  }
+  static Arguments keys_of(const Arguments& args);
 
  private:
-  void acquire(Caller caller, const Words& words, Answer answer);
-  void release(const LockName& name, const std::string& token, Answer answer);
-  void fence(const LockName& name, const Words& words, const Answer& answer);
-  void inspect(const LockName& name, Answer answer);
+  void acquire(Caller caller, const Arguments& args, OnReply answer);
+  void release(const LockName& name, const std::string& token, OnReply answer);
+  void fence(const LockName& name, const Arguments& args, const OnReply& answer);
+  void inspect(const LockName& name, OnReply answer);
 
   keeper::Keeper& keeper_;
   const ClientOptions options_;

@@ -1,91 +1,14 @@
 #include "agent/server/request_parser.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 namespace redlock::agent {
 namespace {
 
-unexpected<std::string> fault(std::string text) {
-  return unexpected<std::string>("ERR Protocol error: " + std::move(text));
-}
-
-}  // namespace
-
-// Returns the next line without its end, which is CR LF, or LF alone.
-RequestParser::Line RequestParser::line() {
-  const std::string_view rest = std::string_view(bytes_).substr(at_);
-  const auto end = rest.find('\n');
-  if (std::min(end, rest.size()) > kMaxLine) return fault("too big inline request");
-  if (end == std::string_view::npos) return std::optional<std::string_view>();
-  at_ += end + 1;
-  const bool has_cr = end > 0 && rest[end - 1] == '\r';
-  return rest.substr(0, end - (has_cr ? 1 : 0));
-}
-
-// Reads a line such as "*3" or "$5".
-expected<std::optional<std::size_t>, std::string> RequestParser::length(char type, std::size_t most,
-                                                                        const char* what) {
-  const std::size_t before = at_;
-  const auto read = line();
-  if (!read) return unexpected<std::string>(read.error());
-  if (!*read) return std::optional<std::size_t>();
-  const std::string_view text = **read;
-  std::size_t number = 0;
-  const char* const end = text.data() + text.size();
-  const bool has_type = !text.empty() && text.front() == type;
-  if (!has_type) {
-    at_ = before;
-    return fault(std::string("expected '") + type + "'");
-  }
-  const auto parsed = std::from_chars(text.data() + 1, end, number);
-  if (parsed.ec != std::errc{} || parsed.ptr != end || number > most)
-    return fault(std::string("invalid ") + what);
-  return number;
-}
-
-expected<std::optional<Words>, std::string> RequestParser::next() {
-  while (missing_ == 0) {
-    if (at_ == bytes_.size()) {
-      drop_read();
-      return std::optional<Words>();
-    }
-    if (bytes_[at_] != '*') {
-      const auto read = line();
-      if (!read) return unexpected<std::string>(read.error());
-      if (!*read) return std::optional<Words>();
-      if (auto words = typed(**read)) return words;
-      continue;  // an empty line
-    }
-    const auto count = length('*', kMaxWords, "multibulk length");
-    if (!count) return unexpected<std::string>(count.error());
-    if (!*count) return std::optional<Words>();
-    missing_ = **count;
-    size_ = 0;
-    words_.clear();
-  }
-  while (missing_ > 0) {
-    const std::size_t begin = at_;
-    const auto size = length('$', kMaxBytes - size_, "bulk length");
-    if (!size) return unexpected<std::string>(size.error());
-    if (!*size || bytes_.size() - at_ < **size + 2) {
-      at_ = begin;
-      drop_read();
-      return std::optional<Words>();
-    }
-    words_.push_back(bytes_.substr(at_, **size));
-    at_ += **size + 2;
-    size_ += **size;
-    --missing_;
-  }
-  drop_read();
-  return std::exchange(words_, {});
-}
-
-// Words are separated by blanks. Quotes keep blanks inside a word.
-std::optional<Words> RequestParser::typed(std::string_view line) {
-  Words words;
+// Arguments are separated by spaces. Quotes keep spaces inside an argument.
+Arguments split_inline(std::string_view line) {
+  Arguments args;
   for (std::size_t i = 0; i < line.size();) {
     if (line[i] == ' ' || line[i] == '\t') {
       ++i;
@@ -95,11 +18,78 @@ std::optional<Words> RequestParser::typed(std::string_view line) {
     const auto begin = i + (quoted ? 1 : 0);
     const auto end =
         std::min(quoted ? line.find(line[i], begin) : line.find_first_of(" \t", begin), line.size());
-    words.emplace_back(line.substr(begin, end - begin));
+    args.emplace_back(line.substr(begin, end - begin));
     i = end + (quoted ? 1 : 0);
   }
-  if (words.empty()) return std::nullopt;
-  return words;
+  return args;
+}
+
+}  // namespace
+
+std::nullopt_t RequestParser::fail(const std::string& problem) {
+  error_ = "ERR Protocol error: " + problem;
+  return std::nullopt;
+}
+
+// Returns the next line without its end, which is CR LF, or LF alone.
+std::optional<std::string_view> RequestParser::line() {
+  const std::string_view rest = std::string_view(bytes_).substr(at_);
+  const auto end = rest.find('\n');
+  if (std::min(end, rest.size()) > kMaxLine) return fail("too big inline request");
+  if (end == std::string_view::npos) return std::nullopt;
+  at_ += end + 1;
+  const bool has_cr = end > 0 && rest[end - 1] == '\r';
+  return rest.substr(0, end - (has_cr ? 1 : 0));
+}
+
+// Reads a line such as "*3" or "$5".
+std::optional<std::size_t> RequestParser::length(char type, std::size_t max, const char* what) {
+  const auto text = line();
+  if (!text) return std::nullopt;
+  if (!text->starts_with(type)) return fail(std::string("expected '") + type + "'");
+  const auto number = read_number<std::size_t>(text->substr(1));
+  if (!number || *number > max) return fail(std::string("invalid ") + what);
+  return number;
+}
+
+expected<std::optional<Arguments>, std::string> RequestParser::next() {
+  auto args = command();
+  if (!error_.empty()) return unexpected<std::string>(error_);
+  return args;
+}
+
+std::optional<Arguments> RequestParser::command() {
+  while (missing_ == 0) {
+    if (at_ == bytes_.size()) {
+      drop_read();
+      return std::nullopt;
+    }
+    if (bytes_[at_] != '*') {
+      const auto text = line();
+      if (!text) return std::nullopt;
+      if (Arguments args = split_inline(*text); !args.empty()) return args;
+      continue;  // an empty line
+    }
+    const auto count = length('*', kMaxArguments, "multibulk length");
+    if (!count) return std::nullopt;
+    missing_ = *count;
+    size_ = 0;
+    args_.clear();
+  }
+  for (; missing_ > 0; --missing_) {
+    const std::size_t begin = at_;
+    const auto size = length('$', kMaxBytes - size_, "bulk length");
+    if (!size || bytes_.size() - at_ < *size + 2) {
+      at_ = begin;
+      drop_read();
+      return std::nullopt;
+    }
+    args_.push_back(bytes_.substr(at_, *size));
+    at_ += *size + 2;
+    size_ += *size;
+  }
+  drop_read();
+  return std::exchange(args_, {});
 }
 
 // Removes parsed bytes from the buffer. Many commands often arrive together, so to avoid moving the rest after each
@@ -110,6 +100,17 @@ void RequestParser::drop_read() {
   at_ = 0;
   constexpr std::size_t kKept = 2048;  // the buffer capacity that an idle connection may keep
   if (bytes_.capacity() > kKept && bytes_.size() < bytes_.capacity() / 4) bytes_.shrink_to_fit();
+}
+
+std::size_t cost_of(const Arguments& args) {
+  constexpr std::size_t kOfACommand = 1024;
+  constexpr std::size_t kOfAnArgument = 96;
+  constexpr std::size_t kOfAScript = 32U << 10U;
+  std::size_t bytes = 0;
+  for (const std::string& argument : args) bytes += kOfAnArgument + 2 * argument.size();
+  const bool has_script =
+      args.size() > 2 && args[0].size() <= 7 && upper(args[0].substr(0, 4)) == "EVAL" && args[1].size() != 40;
+  return kOfACommand + bytes + (has_script ? kOfAScript + 8 * args[1].size() : 0);
 }
 
 }  // namespace redlock::agent

@@ -15,7 +15,6 @@
 #include "lock/core/base/hex.h"
 #include "lock/net/link/node_link.h"
 #include "redlock/duration.h"
-#include "redlock/node_url.h"
 
 namespace redlock::agent {
 
@@ -55,13 +54,13 @@ bool is_stale(const std::string& path) {
   return refused;
 }
 
-// Makes the folder of a socket if it is missing. Returns why the socket cannot be there.
+// Creates the directory of a socket if it is missing. Returns why the socket cannot be there.
 std::optional<std::string> prepare(const std::string& path) {
   namespace fs = std::filesystem;
   std::error_code error;
-  const fs::path folder = fs::path(path).parent_path();
-  if (!fs::exists(folder, error) && !fs::create_directory(folder, error))
-    return "cannot create the directory " + folder.string() + ": " + error.message();
+  const fs::path directory = fs::path(path).parent_path();
+  if (!fs::exists(directory, error) && !fs::create_directory(directory, error))
+    return "cannot create the directory " + directory.string() + ": " + error.message();
   const fs::file_status found = fs::symlink_status(path, error);
   if (fs::exists(found) && !fs::is_socket(found)) return "the path exists and is not a socket";
   if (is_stale(path)) unlink(path.c_str());
@@ -76,24 +75,7 @@ std::uint16_t port_of(const uv_tcp_t& tcp) {
                                           : reinterpret_cast<const sockaddr_in&>(name).sin_port);
 }
 
-ClientOptions old_server_options(ClientOptions client, const std::string& url) {
-  client.nodes = {url};
-  client.user.reset();  // the login is for the nodes alone
-  client.password.reset();
-  client.observer.reset();
-  client.password_file.reset();
-  client.credentials = {};
-  if (!parse_node_url(url)->tls) client.tls = {};  // the TLS settings are meant for the nodes
-  return client;
-}
-
-expected<std::unique_ptr<OldServer>, Error> connect_old(uv_loop_t* loop, const ClientOptions& client,
-                                                        const std::string& url) {
-  if (url.empty()) return nullptr;
-  return OldServer::connect(loop, old_server_options(client, url));
-}
-
-// Returns a hook for the guard that logs when no lock can be given because nodes settle. The level is `error`, as for
+// Returns a hook for the guard that logs when no lock can be granted because nodes settle. The level is `error`, as for
 // all that the agent logs without -v.
 auto settling_logger(const ClientOptions& client) {
   return [log = client.log, watch = SettlingWatch(client.nodes.size())](core::Node node,
@@ -111,10 +93,6 @@ auto settling_logger(const ClientOptions& client) {
 
 }  // namespace
 
-bool is_cluster_member(const ClientOptions& client, const std::string& url) {
-  return plain::is_cluster_member(old_server_options(client, url));
-}
-
 expected<std::unique_ptr<Server>, std::string> Server::start(uv_loop_t* loop, const ServerOptions& options,
                                                              const ClientOptions& client,
                                                              Statistics& statistics) {
@@ -123,15 +101,15 @@ expected<std::unique_ptr<Server>, std::string> Server::start(uv_loop_t* loop, co
   if (configuration->client.session_locks)
     return unexpected<std::string>(
         "with lock=session, locks would be lost when the agent exits; use lock=table");
-  auto old = connect_old(loop, client, options.also);
+  auto old = OldServer::connect(loop, client, options.also);
   if (!old) return unexpected<std::string>("--also: " + old.error().message());
   std::unique_ptr<Server> server(
       new Server(loop, options, client, std::move(*configuration), std::move(*old), statistics));
   for (const Address& address : options.listen)
-    if (auto fault = server->listen(address)) {
+    if (auto error = server->listen(address)) {
       server->close();
       uv_run(loop, UV_RUN_DEFAULT);
-      return unexpected<std::string>("cannot listen on " + address.text() + ": " + *fault +
+      return unexpected<std::string>("cannot listen on " + address.text() + ": " + *error +
                                      "; choose another address with --listen");
     }
   return server;
@@ -140,25 +118,29 @@ expected<std::unique_ptr<Server>, std::string> Server::start(uv_loop_t* loop, co
 Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOptions& client,
                net::Configuration configuration, std::unique_ptr<OldServer> old, Statistics& statistics)
     : loop_(loop),
-      most_clients_(options.most_clients),
+      max_clients_(options.max_clients),
       journal_(statistics, client.log),
       client_(loop, std::move(configuration)),
       keeper_(client_.client(), noted_value,
               [this](const std::string& name, Token token, std::string_view why) {
                 journal_.on_lost(name, why, Journal::Clock::now());
-                if (!keeper_.locks.losses().lose(name)) report_loss(name, token.to_string());
+                if (!keeper_.locks.losses().lose(name)) channels_.report_loss(name, token.to_string());
               }),
       moving_(old ? std::make_unique<MovingLocks>(keeper_, std::move(old)) : nullptr),
       operations_(keeper_.nodes, moving_ ? static_cast<keeper::Store&>(*moving_) : keeper_.locks,
                   options.strict_ttl),
       own_(keeper_, client, moving_ != nullptr),
       signals_(keeper_.nodes, operations_),
-      channels_(keeper_.nodes, channel_events()),
-      shared_{operations_, own_, channels_, signals_, journal_, KeyPolicy(options.keys, journal_)} {
+      channels_(keeper_, signals_, std::bind_front(&Server::announce, this)),
+      shared_{operations_,
+              keeper_.leases,
+              own_,
+              channels_,
+              signals_,
+              journal_,
+              KeyPolicy(options.keys, journal_)} {
   operations_.publish = [this](const keeper::Message& message) { channels_.publish(message); };
-  keeper_.leases.released_for_another = [this](const std::string& name, Token token) {
-    channels_.announce_release(name, token);
-  };
+  keeper_.leases.released_for_another = std::bind_front(&Channels::announce_release, &channels_);
   operations_.signalled = [this](const std::string& name) { channels_.signal(name); };
   // The channel is among those that the documented users may use. Deployments with other prefixes have other ones.
   keeper_.nodes.all().each([&](core::Node node) {
@@ -182,24 +164,8 @@ Server::Server(uv_loop_t* loop, const ServerOptions& options, const ClientOption
   client_.host().start();
 }
 
-Channels::Events Server::channel_events() {
-  Channels::Events events;
-  events.announce = [this](std::string_view notice) {
-    keeper_.nodes.all().each([&](core::Node node) { client_.host().link(node).announce(notice); });
-  };
-  events.signalled = [this](const std::string& name) { signals_.on_signal(name); };
-  events.released = [this](const std::string& name, Token token) { keeper_.leases.on_released(name, token); };
-  events.hears_losses = [this](bool hears) {
-    const auto report = [this](const std::string& name, const std::string& owner) {
-      report_loss(name, owner);
-    };
-    keeper_.locks.losses().report_to(hears ? keeper::Losses::Report(report) : nullptr);
-  };
-  return events;
-}
-
-void Server::report_loss(const std::string& name, const std::string& owner) {
-  channels_.deliver({Channels::kLost, LockPlace::of(name).key + " " + owner});
+void Server::announce(std::string_view notice) {
+  keeper_.nodes.all().each([&](core::Node node) { client_.host().link(node).announce(notice); });
 }
 
 void Server::end_iteration() {
@@ -224,7 +190,7 @@ std::optional<std::string> Server::listen(const Address& address) {
   if (listener.is_local) {
     uv_pipe_init(loop_, &listener.pipe, 0);
     listener.stream()->data = &listener;
-    if (auto fault = prepare(address.path)) return fault;
+    if (auto error = prepare(address.path)) return error;
     // Create the socket with mode 0660, so that members of its group can connect too.
     const mode_t before = umask(0117);
     status = uv_pipe_bind(&listener.pipe, address.path.c_str());
@@ -254,9 +220,9 @@ void Server::accept(Listener& listener) {
       std::make_shared<Connection>(*this, shared_, listener.is_local, listener.says_unavailable);
   connections_[connection.get()] = connection;
   const bool accepted = uv_accept(listener.stream(), connection->stream()) == 0;
-  const bool is_too_many = connections_.size() > most_clients_;
+  const bool is_too_many = connections_.size() > max_clients_;
   if (is_too_many)
-    journal_.on_turned_away("the limit of " + std::to_string(most_clients_) + " clients was reached",
+    journal_.on_turned_away("the limit of " + std::to_string(max_clients_) + " clients was reached",
                             Journal::Clock::now());
   if (!accepted || is_too_many) return connection->close();
   connection->start();
@@ -265,10 +231,6 @@ void Server::accept(Listener& listener) {
 void Server::write_later(std::shared_ptr<Connection> connection) {
   if (writing_.empty()) uv_idle_start(&no_sleep_, [](uv_idle_t*) {});
   writing_.push_back(std::move(connection));
-}
-
-void Server::forget(const Connection& connection) {
-  connections_.erase(&connection);
 }
 
 void Server::close() {

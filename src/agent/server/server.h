@@ -9,9 +9,11 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <unordered_map>
 #include <vector>
 
+#include "agent/agent.h"
 #include "agent/server/base/statistics.h"
 #include "agent/server/moving_locks.h"
 #include "agent/server/readiness.h"
@@ -22,30 +24,15 @@
 
 namespace redlock::agent {
 
-// Where clients connect.
-struct Address {
-  std::string path{};  // of a Unix socket; if it is set, the others have no meaning
-  std::string host{};  // an IP address
-  std::uint16_t port = 0;
-  // Errors begin with UNAVAILABLE here. Some clients mistake ERR and NOQUORUM for a lock that is taken.
-  bool says_unavailable = false;
-
-  // unix:PATH, or HOST:PORT with brackets around an IPv6 address
-  [[nodiscard]] std::string text() const;
-};
-
 struct ServerOptions {
   std::vector<Address> listen{};
   std::vector<std::string> keys{};  // patterns of the keys that clients may use; empty: all
   std::string password{};
   bool strict_ttl = false;  // refuse locks that last longer than max_ttl
   std::string also{};       // the URL of a server where other clients still lock; empty: there is none
-  std::size_t most_clients = 20'000;
+  std::size_t max_clients = 20'000;
   Readiness::Report on_readiness{};  // empty: readiness is not checked
 };
-
-// Asks the server of ServerOptions::also whether it belongs to a Redis Cluster. Blocks for up to the connect timeout.
-bool is_cluster_member(const ClientOptions& client, const std::string& url);
 
 class Connection;
 
@@ -76,17 +63,16 @@ class Server {
          net::Configuration configuration, std::unique_ptr<OldServer> old, Statistics& statistics);
   [[nodiscard]] bool is_short() const { return buffered_ > kMaxBuffered; }
   [[nodiscard]] core::Instant now() const { return keeper_.nodes.now(); }
-  Channels::Events channel_events();
-  void report_loss(const std::string& name, const std::string& owner);
+  void announce(std::string_view notice);
   void end_iteration();
   std::optional<std::string> listen(const Address& address);
   void accept(Listener& listener);
-  void forget(const Connection& connection);
+  void forget(const Connection& connection) { connections_.erase(&connection); }
   // Lets the connection write its answers at the end of this loop iteration, all in one packet.
   void write_later(std::shared_ptr<Connection> connection);
 
   uv_loop_t* loop_;
-  const std::size_t most_clients_;
+  const std::size_t max_clients_;
   std::size_t buffered_ = 0;              // bytes that all connections hold
   std::array<char, 32U << 10U> input_{};  // all connections read into it
   Journal journal_;

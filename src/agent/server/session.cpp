@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "agent/server/base/digest.h"
 #include "redlock/version.h"
 
 namespace redlock::agent {
@@ -25,70 +26,83 @@ std::string info() {
 }  // namespace
 
 Session::Session(Shared& shared, std::function<void(Reply)> push)
-    : shared_(shared), push_(std::move(push)), id_(++shared.clients), logged_in_(shared.password.empty()) {}
+    : shared_(shared),
+      push_(std::move(push)),
+      id_(++shared.clients),
+      logged_in_(shared.password.empty()),
+      multi_(shared.keys, std::bind_front(&Session::run, this)) {}
 
 Session::~Session() {
-  shared_.own.end(id_);
+  shared_.leases.end(id_);
   shared_.channels.end(id_);
   shared_.signals.end(id_);
 }
 
-std::size_t cost_of(const Words& words) {
-  constexpr std::size_t kOfACommand = 1024;
-  constexpr std::size_t kOfAWord = 96;
-  constexpr std::size_t kOfAScript = 32U << 10U;
-  std::size_t bytes = 0;
-  for (const std::string& word : words) bytes += kOfAWord + 2 * word.size();
-  const bool has_script = words.size() > 2 && words[0].size() <= 7 &&
-                          upper(words[0].substr(0, 4)) == "EVAL" && words[1].size() != 40;
-  return kOfACommand + bytes + (has_script ? kOfAScript + 8 * words[1].size() : 0);
-}
-
-void Session::execute(Words words, Answer answer) {
+void Session::execute(Arguments args, Respond answer) {
   // This is how redis-py and others send INCR.
-  if (words.size() == 3 && words[2] == "1" && upper(words[0]) == "INCRBY") words = {"INCR", words[1]};
-  const std::string name = upper(words.front());
+  if (args.size() == 3 && args[2] == "1" && upper(args[0]) == "INCRBY") args = {"INCR", args[1]};
+  const std::string name = upper(args.front());
   if (!logged_in_ && name != "AUTH" && name != "HELLO" && name != "QUIT" && name != "RESET")
     return answer(Reply::error("NOAUTH Authentication required."), {});
-  if (!watched_) shared_.keys.warn_of_misuse(name, words);  // WATCH makes a plain write conditional
-  if (name == "EXEC") return execute_queue(std::move(answer));
-  if (queued_ && name != "DISCARD" && name != "MULTI" && name != "WATCH" && name != "RESET" && name != "QUIT")
-    return answer(queue(std::move(words)), {});
-  if (name == "WATCH") return watch(words, std::move(answer));
-  if (auto reply = answer_at_once(name, words)) return answer(std::move(*reply), {});
-  if (auto refusal = shared_.keys.refusal(words)) return answer(Reply::error(std::move(*refusal)), {});
+  if (!multi_.is_watching())
+    shared_.keys.warn_of_misuse(name, args);  // WATCH makes a plain write conditional
+  if (name == "EXEC") return multi_.execute(database_, std::move(answer));
+  if (multi_.is_queuing() && name != "DISCARD" && name != "MULTI" && name != "WATCH" && name != "RESET" &&
+      name != "QUIT")
+    return answer(multi_.queue(std::move(args), std::bind_front(&Session::program_of, this)), {});
+  if (name == "WATCH") return multi_.watch(args, database_, std::move(answer));
+  if (auto reply = answer_at_once(name, args)) return answer(std::move(*reply), {});
+  if (auto refusal = shared_.keys.refusal(args)) return answer(Reply::error(std::move(*refusal)), {});
   if (name.starts_with("REDLOCK.") || name == "INCR" || name == "BLPOP" || name == "BRPOP")
-    return execute_own(name, words, std::move(answer));
-  if (name == "PUBLISH" && words.size() == 3 &&
-      words[1].size() + words[2].size() <= keeper::Message::kMaxBytes)
-    return after_programs([this, words = std::move(words), answer = std::move(answer)] {
-      answer(Reply::integer(static_cast<std::int64_t>(shared_.channels.publish({words[1], words[2]}))), {});
+    return execute_own(name, args, std::move(answer));
+  if (name == "PUBLISH" && args.size() == 3 && args[1].size() + args[2].size() <= keeper::Message::kMaxBytes)
+    return after_programs([this, args = std::move(args), answer = std::move(answer)] {
+      answer(Reply::integer(static_cast<std::int64_t>(shared_.channels.publish({args[1], args[2]}))), {});
     });
-  auto program = program_of(std::move(words), false);
+  auto program = program_of(std::move(args));
   if (!program) return answer(std::move(program.error()), {});
   run(std::move(*program), std::move(answer));
 }
 
-void Session::execute_own(const std::string& name, const Words& words, Answer answer) {
-  const bool counts = name == "INCR" && words.size() == 2;
-  const std::uint64_t number = counts || OwnCommands::waits(words) ? *waiting_.insert(++waits_).first : 0;
-  if (counts) counting_.emplace(number, words[1]);
+void Session::execute_own(const std::string& name, const Arguments& args, Respond answer) {
+  const bool counts = name == "INCR" && args.size() == 2;
+  const std::uint64_t number = counts || OwnCommands::waits(args) ? *waiting_.insert(++waits_).first : 0;
+  if (counts) counting_.emplace(number, args[1]);
   const auto answered = [weak = weak_from_this(), number, answer = std::move(answer)](Reply reply) {
     answer(std::move(reply), {});
     const auto self = weak.lock();
     if (!self || self->waiting_.erase(number) == 0) return;
     self->counting_.erase(number);
     auto& deferred = self->deferred_;
-    for (; !deferred.empty() && self->waiting_.begin() == self->waiting_.upper_bound(deferred.front().behind);
+    for (; !deferred.empty() && self->waiting_.begin() == self->waiting_.upper_bound(deferred.front().after);
          deferred.pop_front())
       self->shared_.operations.start(std::move(deferred.front().program), std::move(deferred.front().answer));
   };
-  if (name == "BLPOP" || name == "BRPOP") return shared_.signals.wait(id_, database_, words, answered);
+  if (name == "BLPOP" || name == "BRPOP") return shared_.signals.wait(id_, database_, args, answered);
   const OwnCommands::Caller caller{id_, database_};
   // A fencing token must come after the take that the client has sent before.
   if (name == "INCR" || name == "REDLOCK.FENCE")
-    return after_programs([=, this] { shared_.own.execute(caller, words, answered); });
-  shared_.own.execute(caller, words, answered);
+    return after_programs([=, this] { shared_.own.execute(caller, args, answered); });
+  shared_.own.execute(caller, args, answered);
+}
+
+expected<Program, Reply> Session::program_of(Arguments args) {
+  const std::string name = upper(args.front());
+  if (name == "EVAL" || name == "EVAL_RO" || name == "EVALSHA" || name == "EVALSHA_RO")
+    return shared_.scripts.program_of(
+        std::move(args), database_, pause_,
+        [&policy = shared_.keys](const Arguments& command) { return policy.refusal(command); });
+  // These come here only from inside a transaction.
+  if (name == "PING" || name == "ECHO" || name == "UNWATCH") {
+    Reply reply = name == "UNWATCH" ? Reply::ok() : *answer_at_once(name, args);
+    return Program{{}, database_, [reply = std::move(reply)](Transaction&) { return reply; }};
+  }
+  Arguments keys = keeper::keys_of(args);
+  return Program{
+      std::move(keys), database_, [args = std::move(args)](Transaction& transaction) {
+        transaction.reveal_by([&args](const std::string& noted) { return value_among(args, noted); });
+        return transaction.execute(args);
+      }};
 }
 
 void Session::after_programs(std::function<void()> work) {
@@ -108,7 +122,7 @@ void Session::on_program_ended(std::uint64_t number) {
 // the client gets the answer. Therefore postpone a program that would take a lock, and all later programs on its
 // keys. Programs that extend or release other locks run at once. A program on the key of an earlier INCR is postponed
 // too, since it must find the counter.
-void Session::run(Program program, Answer answer) {
+void Session::run(Program program, Respond answer) {
   running_.insert(++programs_);
   answer = [weak = weak_from_this(), number = programs_, inner = std::move(answer)](Reply reply,
                                                                                     auto good_until) {
@@ -129,43 +143,29 @@ void Session::run(Program program, Answer answer) {
 
 // ---- commands that need no lock
 
-std::optional<Reply> Session::answer_at_once(const std::string& name, const Words& words) {
-  const std::size_t size = words.size();
-  if (name == "PING" && protocol_ == 2 && shared_.channels.has(id_) && !queued_)
-    return Reply::array({Reply::bulk("pong"), Reply::bulk(size > 1 ? words[1] : "")});
-  if (name == "PING") return size > 1 ? Reply::bulk(words[1]) : Reply::status("PONG");
-  if (name == "ECHO") return size == 2 ? Reply::bulk(words[1]) : wrong_number(words);
-  if (name == "HELLO") return hello(words);
-  if (name == "AUTH") return size == 2 || size == 3 ? log_in(words, 1) : wrong_number(words);
-  if (name == "SELECT") return select(words);
-  if (name == "CLIENT") return client(words);
-  if (name == "CONFIG") return config(words);
+std::optional<Reply> Session::answer_at_once(const std::string& name, const Arguments& args) {
+  const std::size_t size = args.size();
+  if (name == "PING" && protocol_ == 2 && shared_.channels.has(id_) && !multi_.is_queuing())
+    return Reply::array({Reply::bulk("pong"), Reply::bulk(size > 1 ? args[1] : "")});
+  if (name == "PING") return size > 1 ? Reply::bulk(args[1]) : Reply::status("PONG");
+  if (name == "ECHO") return size == 2 ? Reply::bulk(args[1]) : wrong_number(args);
+  if (name == "HELLO") return hello(args);
+  if (name == "AUTH") return size == 2 || size == 3 ? log_in(args, 1) : wrong_number(args);
+  if (name == "SELECT") return select(args);
+  if (name == "CLIENT") return client(args);
+  if (name == "CONFIG") return config(args);
   if (name == "INFO") return Reply::bulk(info());
   if (name == "COMMAND") return Reply::array({});
-  if (name == "SCRIPT") return script(words);
-  if (name.ends_with("SUBSCRIBE")) return subscribe(name, words);
+  if (name == "SCRIPT") return shared_.scripts.manage(args);
+  if (name.ends_with("SUBSCRIBE")) return subscribe(name, args);
   if (name == "CLUSTER") return Reply::error("ERR This instance has cluster support disabled");
   if (name == "READONLY" || name == "READWRITE") return Reply::ok();
-  if (name == "GET" && size == 2 && words[1] == kTieBreaker) return Reply::nil();
-  if (name == "MULTI") {
-    if (queued_) return Reply::error("ERR MULTI calls can not be nested");
-    queued_.emplace();
-    queue_is_broken_ = false;
-    return Reply::ok();
-  }
-  if (name == "DISCARD") {
-    if (!queued_) return Reply::error("ERR DISCARD without MULTI");
-    end_transaction();
-    return Reply::ok();
-  }
-  if (name == "UNWATCH") {
-    end_transaction();
-    return Reply::ok();
-  }
-  if (name == "RESET") {
-    reset();
-    return Reply::status("RESET");
-  }
+  if (name == "GET" && size == 2 && args[1] == kTieBreaker) return Reply::nil();
+  if (name == "MULTI") return multi_.begin();
+  if (name == "DISCARD")
+    return multi_.is_queuing() ? multi_.clear() : Reply::error("ERR DISCARD without MULTI");
+  if (name == "UNWATCH") return multi_.clear();
+  if (name == "RESET") return reset();
   if (name == "QUIT") {
     over_ = true;
     return Reply::ok();
@@ -173,31 +173,32 @@ std::optional<Reply> Session::answer_at_once(const std::string& name, const Word
   return std::nullopt;
 }
 
-void Session::reset() {
-  end_transaction();
+Reply Session::reset() {
+  multi_.clear();
   database_ = 0;
   name_.clear();
   shared_.channels.end(id_);
   protocol_ = 2;
   logged_in_ = shared_.password.empty();
+  return Reply::status("RESET");
 }
 
-Reply Session::hello(const Words& words) {
+Reply Session::hello(const Arguments& args) {
   int protocol = protocol_;
   std::size_t at = 1;
-  if (at < words.size()) {
-    if (words[at] != "2" && words[at] != "3") return Reply::error("NOPROTO unsupported protocol version");
-    protocol = words[at++] == "2" ? 2 : 3;
+  if (at < args.size()) {
+    if (args[at] != "2" && args[at] != "3") return Reply::error("NOPROTO unsupported protocol version");
+    protocol = args[at++] == "2" ? 2 : 3;
   }
-  for (; at < words.size(); ++at) {
-    const std::string option = upper(words[at]);
-    if (option == "AUTH" && at + 2 < words.size()) {
-      if (Reply refused = log_in(words, at + 1); refused.is_error()) return refused;
+  for (; at < args.size(); ++at) {
+    const std::string option = upper(args[at]);
+    if (option == "AUTH" && at + 2 < args.size()) {
+      if (Reply refused = log_in(args, at + 1); refused.is_error()) return refused;
       at += 2;
-    } else if (option == "SETNAME" && at + 1 < words.size()) {
-      name_ = words[++at];
+    } else if (option == "SETNAME" && at + 1 < args.size()) {
+      name_ = args[++at];
     } else {
-      return Reply::error("ERR Syntax error in HELLO option '" + words[at].substr(0, 40) + "'");
+      return Reply::error("ERR Syntax error in HELLO option '" + args[at].substr(0, 40) + "'");
     }
   }
   if (!logged_in_) return Reply::error("NOAUTH HELLO must be called with the client already authenticated");
@@ -209,27 +210,27 @@ Reply Session::hello(const Words& words) {
                      Reply::bulk("modules"), Reply::array({})});
 }
 
-// The words from `at` on are a password, or the name `default` and a password.
-Reply Session::log_in(const Words& words, std::size_t at) {
+// The arguments from `at` on are a password, or the name `default` and a password.
+Reply Session::log_in(const Arguments& args, std::size_t at) {
   if (shared_.password.empty())
     return Reply::error(
         "ERR Client sent AUTH, but no password is set. This redlock agent does not require one");
-  const bool has_user = words.size() > at + 1;
-  const std::string& password = words[has_user ? at + 1 : at];
+  const bool has_user = args.size() > at + 1;
+  const std::string& password = args[has_user ? at + 1 : at];
   // Compares all bytes, so that the time does not tell how many are right.
   unsigned difference = password.size() == shared_.password.size() ? 0 : 1;
   for (std::size_t i = 0; i < password.size(); ++i)
     difference |= static_cast<unsigned char>(password[i] ^ shared_.password[i % shared_.password.size()]);
-  if (difference != 0 || (has_user && words[at] != "default"))
+  if (difference != 0 || (has_user && args[at] != "default"))
     return Reply::error("WRONGPASS invalid username-password pair or user is disabled.");
   logged_in_ = true;
   return Reply::ok();
 }
 
-Reply Session::client(const Words& words) {
-  const std::string what = words.size() > 1 ? upper(words[1]) : "";
-  if (what == "SETNAME" && words.size() == 3) {
-    name_ = words[2];
+Reply Session::client(const Arguments& args) {
+  const std::string what = args.size() > 1 ? upper(args[1]) : "";
+  if (what == "SETNAME" && args.size() == 3) {
+    name_ = args[2];
     return Reply::ok();
   }
   if (what == "GETNAME") return name_.empty() ? Reply::nil() : Reply::bulk(name_);
@@ -239,8 +240,8 @@ Reply Session::client(const Words& words) {
   return Reply::error("ERR Unknown subcommand or wrong number of arguments for 'client'");
 }
 
-Reply Session::config(const Words& words) const {
-  if (words.size() < 3 || upper(words[1]) != "GET")
+Reply Session::config(const Arguments& args) const {
+  if (args.size() < 3 || upper(args[1]) != "GET")
     return Reply::error("ERR redlock agent supports only CONFIG GET <parameter>");
   const std::map<std::string, std::string> settings{{"databases", std::to_string(LockPlace::kDatabases)},
                                                     {"slave-read-only", "yes"},
@@ -248,43 +249,24 @@ Reply Session::config(const Words& words) const {
                                                     {"timeout", "0"},
                                                     {"save", ""}};
   std::vector<Reply> found;
-  for (std::size_t i = 2; i < words.size(); ++i)
-    if (const auto one = settings.find(words[i]); one != settings.end())
+  for (std::size_t i = 2; i < args.size(); ++i)
+    if (const auto one = settings.find(args[i]); one != settings.end())
       found.insert(found.end(), {Reply::bulk(one->first), Reply::bulk(one->second)});
   return Reply::map(std::move(found));
 }
 
-Reply Session::select(const Words& words) {
-  if (words.size() != 2) return wrong_number(words);
-  const auto number = read_number<std::uint32_t>(words[1]);
+Reply Session::select(const Arguments& args) {
+  if (args.size() != 2) return wrong_number(args);
+  const auto number = read_number<std::uint32_t>(args[1]);
   if (!number || *number >= LockPlace::kDatabases) return Reply::error("ERR DB index is out of range");
   database_ = *number;
   return Reply::ok();
 }
 
-Reply Session::script(const Words& words) {
-  const std::string what = words.size() > 1 ? upper(words[1]) : "";
-  if (what == "LOAD" && words.size() == 3) {
-    auto added = shared_.scripts.add(words[2]);
-    return added ? Reply::bulk(std::move(added->sha)) : Reply::error(std::move(added.error()));
-  }
-  if (what == "EXISTS" && words.size() > 2) {
-    std::vector<Reply> known;
-    for (std::size_t i = 2; i < words.size(); ++i)
-      known.push_back(Reply::integer(shared_.scripts.find(words[i]) ? 1 : 0));
-    return Reply::array(std::move(known));
-  }
-  if (what == "FLUSH") {
-    shared_.scripts.clear();
-    return Reply::ok();
-  }
-  return Reply::error("ERR Unknown subcommand or wrong number of arguments for 'script'");
-}
-
-std::optional<Reply> Session::subscribe(const std::string& name, const Words& words) {
+std::optional<Reply> Session::subscribe(const std::string& name, const Arguments& args) {
   const auto by = name.front() == 'P' ? Channels::By::pattern : Channels::By::name;
-  if (name == "SUBSCRIBE" || name == "PSUBSCRIBE") return shared_.channels.subscribe(id_, by, words, push_);
-  if (name == "UNSUBSCRIBE" || name == "PUNSUBSCRIBE") return shared_.channels.unsubscribe(id_, by, words);
+  if (name == "SUBSCRIBE" || name == "PSUBSCRIBE") return shared_.channels.subscribe(id_, by, args, push_);
+  if (name == "UNSUBSCRIBE" || name == "PUNSUBSCRIBE") return shared_.channels.unsubscribe(id_, by, args);
   return std::nullopt;
 }
 

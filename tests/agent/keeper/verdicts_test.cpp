@@ -26,9 +26,9 @@ constexpr std::uint64_t kOurChange = 2ULL << 32U;
 constexpr Instant kSoon{1ms, 1ms};
 constexpr Instant kLate{100ms, 100ms};
 
-Answer answer_of(const std::string& word) {
+NodeAnswer answer_of(const std::string& word) {
   const auto has = [&](char letter) { return word.find(letter) != std::string::npos; };
-  Answer answer{{core::ReplyKind::missing}};
+  NodeAnswer answer{{core::ReplyKind::missing}};
   if (has('k') || has('o') || has('g')) {
     answer.reply = {has('g') ? core::ReplyKind::granted : core::ReplyKind::held, Cause::none,
                     has('L') ? 3610s : 10s};

@@ -27,10 +27,10 @@ class AgentMembers : public testing::Test {
   }
   static Contents with_member(Type type) { return {type, "", {{"me", "1"}}}; }
   // Returns why the commands are refused; empty if they are not.
-  static std::string refusal(Transaction transaction, const std::vector<Words>& commands) {
-    for (const Words& words : commands) transaction.execute(words);
+  static std::string refusal(Transaction transaction, const std::vector<Arguments>& commands) {
+    for (const Arguments& args : commands) transaction.execute(args);
     static_cast<void>(transaction.changes());
-    return transaction.fault().value_or("");
+    return transaction.error().value_or("");
   }
 
   States states_;
@@ -79,12 +79,12 @@ TEST_F(AgentMembers, RefusedClientIsToldToAskAgainSoon) {
 
 TEST_F(AgentMembers, SignalAndMessageFollowTheRelease) {
   auto one = holding(Contents{Type::string, "me"});
-  for (const Words& words : {Words{"DEL", "s"},
-                             {"LPUSH", "s", "1"},
-                             {"PEXPIRE", "s", "1000"},
-                             {"DEL", "k"},
-                             {"PUBLISH", "c", "free"}})
-    one.execute(words);
+  for (const Arguments& args : {Arguments{"DEL", "s"},
+                                {"LPUSH", "s", "1"},
+                                {"PEXPIRE", "s", "1000"},
+                                {"DEL", "k"},
+                                {"PUBLISH", "c", "free"}})
+    one.execute(args);
   EXPECT_EQ(one.changes().size(), 1U);
   EXPECT_TRUE(one.wanted().empty());
   EXPECT_EQ(one.signals(), (std::vector<Change>{{Change::Kind::take, "s", "1", Millis{1000}}}));
@@ -92,10 +92,11 @@ TEST_F(AgentMembers, SignalAndMessageFollowTheRelease) {
 }
 
 TEST_F(AgentMembers, ListGivesNoLock) {
-  const std::vector<Words> scripts[] = {{{"LPUSH", "s", "1"}},
-                                        {{"LPUSH", "k", "x"}, {"LPOP", "k"}, {"SET", "k", "thief", "NX"}},
-                                        {{"SET", "s", "me", "NX"}, {"LPUSH", "s", "1"}, {"DEL", "k"}},
-                                        {{"SET", "other", "me", "NX"}, {"LPUSH", "s", "1"}, {"DEL", "s2"}}};
+  const std::vector<Arguments> scripts[] = {
+      {{"LPUSH", "s", "1"}},
+      {{"LPUSH", "k", "x"}, {"LPOP", "k"}, {"SET", "k", "thief", "NX"}},
+      {{"SET", "s", "me", "NX"}, {"LPUSH", "s", "1"}, {"DEL", "k"}},
+      {{"SET", "other", "me", "NX"}, {"LPUSH", "s", "1"}, {"DEL", "s2"}}};
   for (const auto& commands : scripts)
     EXPECT_NE(refusal(holding({}), commands).find("the list"), std::string::npos) << commands.size();
 }

@@ -11,7 +11,7 @@ namespace redlock::agent {
 namespace {
 
 struct Read {
-  std::vector<Words> commands;
+  std::vector<Arguments> commands;
   std::string error;
 };
 
@@ -22,13 +22,13 @@ Read read(std::string_view bytes, std::size_t piece) {
     parser.add(bytes.substr(0, piece));
     bytes.remove_prefix(std::min(piece, bytes.size()));
     for (;;) {
-      auto words = parser.next();
-      if (!words) {
-        result.error = words.error();
+      auto args = parser.next();
+      if (!args) {
+        result.error = args.error();
         return result;
       }
-      if (!*words) break;
-      result.commands.push_back(**words);
+      if (!*args) break;
+      result.commands.push_back(**args);
     }
   }
   return result;
@@ -36,7 +36,7 @@ Read read(std::string_view bytes, std::size_t piece) {
 
 TEST(AgentRequests, CommandsArriveInAnyPieces) {
   const std::string bytes("*3\r\n$3\r\nSET\r\n$1\r\na\r\n$4\r\n\0\r\n*\r\n*1\r\n$4\r\nPING\r\n", 44);
-  const std::vector<Words> expected{{"SET", "a", std::string("\0\r\n*", 4)}, {"PING"}};
+  const std::vector<Arguments> expected{{"SET", "a", std::string("\0\r\n*", 4)}, {"PING"}};
   for (std::size_t piece = 1; piece <= bytes.size(); ++piece) {
     const Read found = read(bytes, piece);
     EXPECT_EQ(found.commands, expected) << piece;
@@ -46,7 +46,7 @@ TEST(AgentRequests, CommandsArriveInAnyPieces) {
 
 TEST(AgentRequests, PeopleMayTypeLines) {
   const Read found = read("ping\n\r\nSET  k \"a b\" PX 5\r\n", 100);
-  EXPECT_EQ(found.commands, (std::vector<Words>{{"ping"}, {"SET", "k", "a b", "PX", "5"}}));
+  EXPECT_EQ(found.commands, (std::vector<Arguments>{{"ping"}, {"SET", "k", "a b", "PX", "5"}}));
 }
 
 TEST(AgentRequests, SizesAreRefusedBeforeTheirBytesCome) {

@@ -22,7 +22,7 @@ Reply run(const std::string& text, const States& states = {},
   if (!script) return Reply::error(script.error());
   Transaction transaction(states, 0, kNow);
   std::int64_t steps = Script::kMaxSteps;
-  return (*script)->run(transaction, Words{"k"}, arguments, steps);
+  return (*script)->run(transaction, Arguments{"k"}, arguments, steps);
 }
 
 TEST(AgentScript, ValuesAreConvertedAsInRedis) {
@@ -88,11 +88,11 @@ TEST(AgentScript, RunThatTookTooMuchDoesNotHarmTheNext) {
   const States none;
   Transaction one(none, 0, kNow);
   std::int64_t steps = Script::kMaxSteps;
-  EXPECT_EQ((*script)->run(one, {}, Words{"20000"}, steps), Reply::integer(20000));
-  for (int i = 0; i < 2; ++i) EXPECT_TRUE((*script)->run(one, {}, Words{"1e9"}, steps).is_error());
+  EXPECT_EQ((*script)->run(one, {}, Arguments{"20000"}, steps), Reply::integer(20000));
+  for (int i = 0; i < 2; ++i) EXPECT_TRUE((*script)->run(one, {}, Arguments{"1e9"}, steps).is_error());
   EXPECT_LE(steps, 0);
-  EXPECT_TRUE((*script)->run(one, {}, Words{"20000"}, steps).is_error());
-  EXPECT_EQ((*script)->run(one, {}, Words{"3"}, steps), Reply::integer(3));
+  EXPECT_TRUE((*script)->run(one, {}, Arguments{"20000"}, steps).is_error());
+  EXPECT_EQ((*script)->run(one, {}, Arguments{"3"}, steps), Reply::integer(3));
 }
 
 TEST(AgentScript, RunsDoNotSeeEachOther) {
@@ -100,7 +100,7 @@ TEST(AgentScript, RunsDoNotSeeEachOther) {
   const States none;
   Transaction one(none, 0, kNow);
   std::int64_t steps = 0;
-  EXPECT_EQ((*script)->run(one, Words{"a", "b"}, Words{"x"}, steps),
+  EXPECT_EQ((*script)->run(one, Arguments{"a", "b"}, Arguments{"x"}, steps),
             Reply::array({Reply::integer(2), Reply::bulk("x")}));
   EXPECT_EQ((*script)->run(one, {}, {}, steps), Reply::array({Reply::integer(0)}));
 }
@@ -111,7 +111,8 @@ TEST(AgentScripts, AreFoundByTheirSha) {
   ASSERT_TRUE(added);
   EXPECT_EQ(added->sha, "e0e1f9fabfc9d4800c877a703b823ac0578ff8db");
   EXPECT_EQ(scripts.find("E0E1F9FABFC9D4800C877A703B823AC0578FF8DB"), added->script);
-  for (std::size_t i = 0; i < Scripts::kMax; ++i) EXPECT_TRUE(scripts.add("return " + std::to_string(i + 2)));
+  for (std::size_t i = 0; i < Scripts::kMaxScripts; ++i)
+    EXPECT_TRUE(scripts.add("return " + std::to_string(i + 2)));
   EXPECT_EQ(scripts.find(added->sha), nullptr) << "the oldest is forgotten";
 }
 

@@ -85,8 +85,8 @@ TEST_F(AgentTransaction, LockOfAnotherProgramStaysAsItIs) {
 TEST_F(AgentTransaction, NobodyTakesALockFromItsHolder) {
   auto one = with(held("me"));
   EXPECT_TRUE(one.execute({"SET", "k", "you", "PX", "9000"}).is_error());
-  ASSERT_TRUE(one.fault());
-  EXPECT_NE(one.fault()->find("use SET with NX"), std::string::npos) << *one.fault();
+  ASSERT_TRUE(one.error());
+  EXPECT_NE(one.error()->find("use SET with NX"), std::string::npos) << *one.error();
   auto compares = with(held("me"));
   compares.execute({"GET", "k"});
   EXPECT_EQ(compares.execute({"SET", "k", "me", "PX", "9000"}), Reply::ok())
@@ -116,7 +116,7 @@ TEST_F(AgentTransaction, TakeBecauseAnotherLockIsFreeHasAPremise) {
   one.execute({"EXISTS", "other"});
   one.execute({"SET", "k", "me", "NX", "PX", "3000"});
   EXPECT_EQ(one.changes().size(), 1U);
-  EXPECT_EQ(one.premises(), Words{"other"});
+  EXPECT_EQ(one.premises(), Arguments{"other"});
   auto both = begin();
   both.execute({"EXISTS", "other", "k"});
   for (const char* key : {"k", "other"}) both.execute({"SET", key, "me", "PX", "3000"});
@@ -126,18 +126,20 @@ TEST_F(AgentTransaction, TakeBecauseAnotherLockIsFreeHasAPremise) {
 
 TEST_F(AgentTransaction, KeyThatIsSetAndDeletedAgainGuardsNothing) {
   auto one = with({Kind::missing});
-  for (const Words& words : {Words{"SET", "k", "me", "NX"}, {"DEL", "k"}, {"SET", "other", "me", "NX"}})
-    one.execute(words);
+  for (const Arguments& args :
+       {Arguments{"SET", "k", "me", "NX"}, {"DEL", "k"}, {"SET", "other", "me", "NX"}})
+    one.execute(args);
   EXPECT_EQ(one.changes().size(), 1U);
-  EXPECT_EQ(one.premises(), Words{"k"});
+  EXPECT_EQ(one.premises(), Arguments{"k"});
 }
 
 TEST_F(AgentTransaction, NewValueMustNotRestOnAnotherKey) {
   states_["other"].kind = Kind::missing;
   auto one = with(held("me"));
-  for (const Words& words : {Words{"EXISTS", "other"}, {"GET", "k"}, {"SET", "k", "you"}}) one.execute(words);
+  for (const Arguments& args : {Arguments{"EXISTS", "other"}, {"GET", "k"}, {"SET", "k", "you"}})
+    one.execute(args);
   EXPECT_TRUE(one.changes().empty());
-  EXPECT_TRUE(mentions(one.fault().value_or(""), {"set 'k'", "'other'"}));
+  EXPECT_TRUE(mentions(one.error().value_or(""), {"set 'k'", "'other'"}));
 }
 
 TEST_F(AgentTransaction, ReleaseMustNotRestOnTheValueOfAnotherLock) {
@@ -148,7 +150,7 @@ TEST_F(AgentTransaction, ReleaseMustNotRestOnTheValueOfAnotherLock) {
     if (compares) one.execute({"GET", "k"});
     one.execute({"DEL", "k"});
     EXPECT_EQ(one.changes().size(), compares ? 1U : 0U);
-    EXPECT_EQ(one.fault().has_value(), !compares);
+    EXPECT_EQ(one.error().has_value(), !compares);
   }
 }
 
@@ -165,23 +167,23 @@ TEST_F(AgentTransaction, OtherDataAreRefusedByName) {
   for (const std::string command : {"DECR", "SADD", "EVAL", "FLUSHALL"}) {
     auto one = begin();
     EXPECT_TRUE(one.execute({command, "k"}).is_error());
-    EXPECT_TRUE(mentions(one.fault().value_or(""), {"'" + command + "'", "not supported", "only locks"}));
+    EXPECT_TRUE(mentions(one.error().value_or(""), {"'" + command + "'", "not supported", "only locks"}));
   }
 }
 
 TEST_F(AgentTransaction, WrongArgumentsAreErrors) {
   auto one = begin();
-  for (const Words& words : std::vector<Words>{{"SET", "k"},
-                                               {"SET", "k", "v", "PX"},
-                                               {"SET", "k", "v", "PX", "ten"},
-                                               {"SET", "k", "v", "PX", "0"},
-                                               {"SET", "k", "v", "EX", "9223372036854775807"},
-                                               {"SET", "k", "v", "SOON"},
-                                               {"GET"},
-                                               {"PTTL", "k", "k"},
-                                               {"PEXPIRE", "k", "1.5"}})
-    EXPECT_TRUE(one.execute(words).is_error()) << words.back();
-  EXPECT_FALSE(one.fault());
+  for (const Arguments& args : std::vector<Arguments>{{"SET", "k"},
+                                                      {"SET", "k", "v", "PX"},
+                                                      {"SET", "k", "v", "PX", "ten"},
+                                                      {"SET", "k", "v", "PX", "0"},
+                                                      {"SET", "k", "v", "EX", "9223372036854775807"},
+                                                      {"SET", "k", "v", "SOON"},
+                                                      {"GET"},
+                                                      {"PTTL", "k", "k"},
+                                                      {"PEXPIRE", "k", "1.5"}})
+    EXPECT_TRUE(one.execute(args).is_error()) << args.back();
+  EXPECT_FALSE(one.error());
 }
 
 }  // namespace

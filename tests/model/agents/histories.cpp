@@ -243,7 +243,7 @@ void read_of_unfinished_take(Script& s) {
 }
 
 // Node 2 is down during this command, and comes back with its data.
-void miss_on_node_2(Script& s, keeper::Words command) {
+void miss_on_node_2(Script& s, keeper::Arguments command) {
   const int agent = holder(s, 1h);
   s.server(2).crash(1min, Memory::kept);
   s.expect(s.ask(agent, std::move(command)) != "error");

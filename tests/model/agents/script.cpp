@@ -55,7 +55,7 @@ void Script::stop_agents() {
   for (Agent& agent : agents_) agent.process->die();
 }
 
-Script::Pending Script::send(int agent, keeper::Words command) {
+Script::Pending Script::send(int agent, keeper::Arguments command) {
   auto pending = std::make_shared<std::string>();
   const keeper::Program program{
       {command.at(1)}, 0, [command](keeper::Transaction& keys) { return keys.execute(command); }};
@@ -159,7 +159,7 @@ void Script::expect(bool condition, int line) {
   if (!condition) failed_lines.push_back(line);
 }
 
-keeper::Words set_nx(const char* value, core::Millis ttl) {
+keeper::Arguments set_nx(const char* value, core::Millis ttl) {
   return {"SET", "n", value, "NX", "PX", std::to_string(ttl.count())};
 }
 

@@ -29,9 +29,9 @@ class Script {
   // ---- agents, by their numbers
   int start_agent(std::optional<core::Millis> wrong_max_ttl = {});
   void stop_agents();
-  Pending send(int agent, keeper::Words command);
+  Pending send(int agent, keeper::Arguments command);
   std::string await(const Pending& reply);
-  std::string ask(int agent, keeper::Words command) { return await(send(agent, std::move(command))); }
+  std::string ask(int agent, keeper::Arguments command) { return await(send(agent, std::move(command))); }
   // Waits for a lease of 10 s with the library in this agent's process. The text becomes "held", and perhaps "lost".
   Pending acquire(int agent);
   void release(int agent);
@@ -78,7 +78,7 @@ class Script {
 
 inline constexpr Token kStranger{7, 7};
 
-keeper::Words set_nx(const char* value, core::Millis ttl);
+keeper::Arguments set_nx(const char* value, core::Millis ttl);
 // Returns a new agent whose client holds the lock with the value "a".
 int holder(Script& s, core::Millis ttl);
 

@@ -15,7 +15,7 @@ namespace redlock::fuzz {
 namespace {
 
 struct Commands {
-  std::vector<agent::Words> read;
+  std::vector<agent::Arguments> read;
   std::string error;
 };
 
@@ -38,7 +38,7 @@ Commands read(std::string_view bytes, std::size_t piece) {
   return commands;
 }
 
-void execute(const std::vector<agent::Words>& commands, const keeper::States& states) {
+void execute(const std::vector<agent::Arguments>& commands, const keeper::States& states) {
   keeper::Transaction transaction(states, 0, {});
   std::string answers;
   for (const auto& words : commands) {

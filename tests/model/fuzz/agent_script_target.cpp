@@ -29,7 +29,8 @@ void agent_script(const std::uint8_t* data, std::size_t size) {
     transaction.is_in_script = true;
     std::string answer;
     std::int64_t steps = 0;
-    append(answer, (*script)->run(transaction, agent::Words{"k"}, agent::Words{"me", "5000"}, steps), 2);
+    append(answer, (*script)->run(transaction, agent::Arguments{"k"}, agent::Arguments{"me", "5000"}, steps),
+           2);
     FUZZ_CHECK(answer.size() >= 3);
     FUZZ_CHECK(kind != Kind::taken || transaction.changes().empty() || transaction.wanted().empty());
   }

@@ -16,16 +16,16 @@ inline constexpr const char* kNoInteger = "ERR value is not an integer or out of
 inline constexpr const char* kSyntaxError = "ERR syntax error";
 
 struct Command {
-  // Which words after the command's name are keys.
+  // Which arguments after the command's name are keys.
   enum class Keys : std::uint8_t { none, first, all, every_other };
   enum class Use : std::uint8_t { reads, writes };
 
   std::string_view name;
-  // The limits for the number of words, including the name; 0 means no limit.
-  std::size_t least;
-  std::size_t most;
+  // The limits for the number of arguments, including the name; 0 means no limit.
+  std::size_t min_size;
+  std::size_t max_size;
   Use use;
-  Reply (*run)(Transaction&, const Words&);
+  Reply (*run)(Transaction&, const Arguments&);
   Keys keys = Keys::first;
 };
 

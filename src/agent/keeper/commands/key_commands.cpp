@@ -15,13 +15,13 @@ namespace {
 constexpr Millis kMaxSleep{1000};
 constexpr Millis kMaxSleepForForeign{100};
 
-Reply remove(Transaction& keys, const Words& words) {
+Reply remove(Transaction& keys, const Arguments& args) {
   std::int64_t removed = 0;
-  for (std::size_t i = 1; i < words.size(); ++i) {
-    Key& key = keys.at(words[i]);
+  for (std::size_t i = 1; i < args.size(); ++i) {
+    Key& key = keys.at(args[i]);
     key.is_deleted = true;
     if (!key.exists) continue;
-    if (!keys.sees(words[i])) return Transaction::wait();
+    if (!keys.sees(args[i])) return Transaction::wait();
     if (key.is_foreign()) continue;
     key.exists = false;
     key.changed = true;
@@ -30,16 +30,16 @@ Reply remove(Transaction& keys, const Words& words) {
   return Reply::integer(removed);
 }
 
-Reply exists(Transaction& keys, const Words& words) {
+Reply exists(Transaction& keys, const Arguments& args) {
   std::int64_t found = 0;
-  for (std::size_t i = 1; i < words.size(); ++i) found += keys.at(words[i]).exists ? 1 : 0;
+  for (std::size_t i = 1; i < args.size(); ++i) found += keys.at(args[i]).exists ? 1 : 0;
   return Reply::integer(found);
 }
 
-Reply type(Transaction& keys, const Words& words) {
-  const Key& key = keys.at(words[1]);
+Reply type(Transaction& keys, const Arguments& args) {
+  const Key& key = keys.at(args[1]);
   if (!key.exists) return Reply::status("none");
-  if (!keys.sees(words[1])) return Transaction::wait();
+  if (!keys.sees(args[1])) return Transaction::wait();
   switch (key.contents.type) {
     case Contents::Type::hash:
       return Reply::status("hash");
@@ -54,10 +54,10 @@ Reply type(Transaction& keys, const Words& words) {
 }
 
 template <const Millis& Unit>
-Reply time_left(Transaction& keys, const Words& words) {
-  const Key& key = keys.at(words[1]);
+Reply time_left(Transaction& keys, const Arguments& args) {
+  const Key& key = keys.at(args[1]);
   if (!key.exists) return Reply::integer(-2);
-  if (!keys.sees_ttl(words[1])) return Transaction::wait();
+  if (!keys.sees_ttl(args[1])) return Transaction::wait();
   Millis ttl = key.ttl;
   if (key.is_others && keys.is_in_script && Unit == kMillisecond)
     ttl = std::min(ttl, key.is_foreign() ? kMaxSleepForForeign : kMaxSleep);
@@ -65,55 +65,55 @@ Reply time_left(Transaction& keys, const Words& words) {
 }
 
 template <const Millis& Unit, bool IsMoment>
-Reply expire(Transaction& keys, const Words& words) {
-  const std::string option = words.size() == 4 ? upper(words[3]) : "";
-  if (words.size() == 4 && option != "NX" && option != "XX" && option != "GT" && option != "LT")
-    return Reply::error("ERR Unsupported option " + words[3]);
-  const auto wished = keys.ttl(words[2], Unit, IsMoment);
-  if (!wished) return Reply::error(kNoInteger);
-  Key& key = keys.at(words[1]);
+Reply expire(Transaction& keys, const Arguments& args) {
+  const std::string option = args.size() == 4 ? upper(args[3]) : "";
+  if (args.size() == 4 && option != "NX" && option != "XX" && option != "GT" && option != "LT")
+    return Reply::error("ERR Unsupported option " + args[3]);
+  const auto ttl = keys.ttl(args[2], Unit, IsMoment);
+  if (!ttl) return Reply::error(kNoInteger);
+  Key& key = keys.at(args[1]);
   if (!key.exists) return Reply::integer(0);
-  if (!(option.empty() ? keys.sees(words[1]) : keys.sees_ttl(words[1]))) return Transaction::wait();
+  if (!(option.empty() ? keys.sees(args[1]) : keys.sees_ttl(args[1]))) return Transaction::wait();
   const bool refused = (option == "NX" && key.ttl != kEndless) || (option == "XX" && key.ttl == kEndless) ||
-                       (option == "GT" && *wished <= key.ttl) || (option == "LT" && *wished >= key.ttl);
+                       (option == "GT" && *ttl <= key.ttl) || (option == "LT" && *ttl >= key.ttl);
   if (refused || key.is_foreign()) return Reply::integer(0);
   key.changed = key.sets_ttl = true;
-  key.exists = *wished > Millis{0};
-  key.ttl = *wished;
+  key.exists = *ttl > Millis{0};
+  key.ttl = *ttl;
   return Reply::integer(1);
 }
 
-Reply persist(Transaction& keys, const Words& words) {
-  Key& key = keys.at(words[1]);
+Reply persist(Transaction& keys, const Arguments& args) {
+  Key& key = keys.at(args[1]);
   if (!key.exists) return Reply::integer(0);
-  if (!keys.sees_ttl(words[1])) return Transaction::wait();
+  if (!keys.sees_ttl(args[1])) return Transaction::wait();
   if (key.ttl == kEndless || key.is_foreign()) return Reply::integer(0);
   key.changed = key.sets_ttl = true;
   key.ttl = kEndless;
   return Reply::integer(1);
 }
 
-Reply time(Transaction& keys, const Words& /*words*/) {
+Reply time(Transaction& keys, const Arguments& /*args*/) {
   const auto micros = keys.read_clock().count();
   return Reply::array(
       {Reply::bulk(std::to_string(micros / 1000000)), Reply::bulk(std::to_string(micros % 1000000))});
 }
 
 // The choice lasts until the script ends.
-Reply select(Transaction& keys, const Words& words) {
+Reply select(Transaction& keys, const Arguments& args) {
   if (!keys.is_in_script) return keys.fail("ERR SELECT must come before MULTI");
-  const auto number = read_number<std::uint32_t>(words[1]);
+  const auto number = read_number<std::uint32_t>(args[1]);
   if (!number || *number >= LockPlace::kDatabases) return Reply::error("ERR DB index is out of range");
   keys.database = *number;
   return Reply::ok();
 }
 
-Reply publish(Transaction& keys, const Words& words) {
-  return keys.publish({words[1], words[2]});
+Reply publish(Transaction& keys, const Arguments& args) {
+  return keys.publish({args[1], args[2]});
 }
 
 // Outside of programs, the agent answers INCR with a fencing token (agent/keeper/locks/leases.h).
-Reply count(Transaction& keys, const Words& /*words*/) {
+Reply count(Transaction& keys, const Arguments& /*args*/) {
   return keys.fail(
       "ERR 'INCR' is not supported in scripts or transactions; use REDLOCK.FENCE to get a fencing token");
 }

@@ -27,14 +27,14 @@ Reply count_of(std::size_t count) {
   return Reply::integer(static_cast<std::int64_t>(count));
 }
 
-// Runs a command on the key words[1], once its holder is known and its type is right.
-template <Type Of, Reply (*Run)(Transaction&, Key&, const Words&)>
-Reply typed(Transaction& keys, const Words& words) {
-  if (auto refusal = keys.refusal(words[1], Of)) return std::move(*refusal);
-  Key& key = keys.at(words[1]);
+// Runs a command on the key args[1], once its holder is known and its type is right.
+template <Type Of, Reply (*Run)(Transaction&, Key&, const Arguments&)>
+Reply typed(Transaction& keys, const Arguments& args) {
+  if (auto refusal = keys.refusal(args[1], Of)) return std::move(*refusal);
+  Key& key = keys.at(args[1]);
   if (!key.exists) key.contents = {Of};
   key.relied_on = true;
-  return Run(keys, key, words);
+  return Run(keys, key, args);
 }
 
 // Returns the value of this member, or null.
@@ -71,59 +71,59 @@ void erase(Key& key, const std::string& member) {
   key.exists = !key.contents.members.empty();
 }
 
-Reply remove_members(Transaction& /*keys*/, Key& key, const Words& words) {
+Reply remove_members(Transaction& /*keys*/, Key& key, const Arguments& args) {
   std::size_t removed = 0;
-  for (std::size_t i = 2; i < words.size(); ++i) {
-    if (find(key, words[i]) == nullptr) continue;
-    erase(key, words[i]);
+  for (std::size_t i = 2; i < args.size(); ++i) {
+    if (find(key, args[i]) == nullptr) continue;
+    erase(key, args[i]);
     ++removed;
   }
   return count_of(removed);
 }
 
-Reply value_of(Transaction& /*keys*/, Key& key, const Words& words) {
-  const std::string* const value = find(key, words[2]);
+Reply value_of(Transaction& /*keys*/, Key& key, const Arguments& args) {
+  const std::string* const value = find(key, args[2]);
   key.is_others = value == nullptr && key.contents.type != Type::sorted_set;
   return value == nullptr ? Reply::nil() : Reply::bulk(*value);
 }
 
-Reply size(Transaction& /*keys*/, Key& key, const Words& /*words*/) {
+Reply size(Transaction& /*keys*/, Key& key, const Arguments& /*args*/) {
   return count_of(std::max<std::size_t>(key.contents.members.size(), key.exists ? 1 : 0));
 }
 
 // ---- hashes
 
-Reply has_field(Transaction& keys, Key& key, const Words& words) {
-  return count_of(value_of(keys, key, words) == Reply::nil() ? 0 : 1);
+Reply has_field(Transaction& keys, Key& key, const Arguments& args) {
+  return count_of(value_of(keys, key, args) == Reply::nil() ? 0 : 1);
 }
 
-Reply set_fields(Transaction& keys, Key& key, const Words& words) {
-  if (words.size() % 2 != 0) return wrong_number(words);
+Reply set_fields(Transaction& keys, Key& key, const Arguments& args) {
+  if (args.size() % 2 != 0) return wrong_number(args);
   const std::size_t before = key.contents.members.size();
-  for (std::size_t i = 2; i < words.size(); i += 2)
-    if (auto error = store(keys, words[1], words[i], words[i + 1])) return std::move(*error);
-  return upper(words[0]) == "HMSET" ? Reply::ok() : count_of(key.contents.members.size() - before);
+  for (std::size_t i = 2; i < args.size(); i += 2)
+    if (auto error = store(keys, args[1], args[i], args[i + 1])) return std::move(*error);
+  return upper(args[0]) == "HMSET" ? Reply::ok() : count_of(key.contents.members.size() - before);
 }
 
-Reply set_missing_field(Transaction& keys, Key& key, const Words& words) {
-  return key.is_foreign() || key.contents.members.contains(words[2]) ? count_of(0)
-                                                                     : set_fields(keys, key, words);
+Reply set_missing_field(Transaction& keys, Key& key, const Arguments& args) {
+  return key.is_foreign() || key.contents.members.contains(args[2]) ? count_of(0)
+                                                                    : set_fields(keys, key, args);
 }
 
-Reply add_to_field(Transaction& keys, Key& key, const Words& words) {
-  const auto step = read_number<std::int64_t>(words[3]);
+Reply add_to_field(Transaction& keys, Key& key, const Arguments& args) {
+  const auto step = read_number<std::int64_t>(args[3]);
   if (!step) return Reply::error(kNoInteger);
-  const std::string* const stored = find(key, words[2]);
+  const std::string* const stored = find(key, args[2]);
   const auto before = stored == nullptr ? 0 : read_number<std::int64_t>(*stored);
   if (!before) return Reply::error("ERR hash value is not an integer");
   std::int64_t sum = 0;
   if (__builtin_add_overflow(*before, *step, &sum))
     return Reply::error("ERR increment or decrement would overflow");
-  return store(keys, words[1], words[2], std::to_string(sum)).value_or(Reply::integer(sum));
+  return store(keys, args[1], args[2], std::to_string(sum)).value_or(Reply::integer(sum));
 }
 
 template <bool WithValues>
-Reply all_fields(Transaction& /*keys*/, Key& key, const Words& /*words*/) {
+Reply all_fields(Transaction& /*keys*/, Key& key, const Arguments& /*args*/) {
   key.compared = key.compared || key.exists;
   std::vector<Reply> parts;
   const auto add = [&](const std::string& field, const std::string& value) {
@@ -151,29 +151,29 @@ std::string score_text(double score) {
   return {text.begin(), end.ptr};
 }
 
-Reply add_members(Transaction& keys, Key& key, const Words& words) {
-  const std::string option = upper(words[2]);
+Reply add_members(Transaction& keys, Key& key, const Arguments& args) {
+  const std::string option = upper(args[2]);
   const std::size_t first = option == "NX" || option == "XX" ? 3 : 2;
-  if ((words.size() - first) % 2 != 0) return Reply::error(kSyntaxError);
-  for (std::size_t i = first; i < words.size(); i += 2)
-    if (!read_score(words[i])) return Reply::error("ERR value is not a valid float");
+  if ((args.size() - first) % 2 != 0) return Reply::error(kSyntaxError);
+  for (std::size_t i = first; i < args.size(); i += 2)
+    if (!read_score(args[i])) return Reply::error("ERR value is not a valid float");
   const std::size_t before = key.contents.members.size();
-  for (std::size_t i = first; i < words.size(); i += 2) {
-    if (option == (key.contents.members.contains(words[i + 1]) ? "NX" : "XX")) continue;
-    if (auto error = store(keys, words[1], words[i + 1], score_text(*read_score(words[i]))))
+  for (std::size_t i = first; i < args.size(); i += 2) {
+    if (option == (key.contents.members.contains(args[i + 1]) ? "NX" : "XX")) continue;
+    if (auto error = store(keys, args[1], args[i + 1], score_text(*read_score(args[i]))))
       return std::move(*error);
   }
   return count_of(key.contents.members.size() - before);
 }
 
-// Returns the members whose scores are between words[2] and words[3]. A limit that begins with "(" is left out.
-std::optional<Words> in_range(const Key& key, const Words& words) {
-  const bool above = words[2].starts_with('(');
-  const bool below = words[3].starts_with('(');
-  const auto low = read_score(std::string_view(words[2]).substr(above ? 1 : 0));
-  const auto high = read_score(std::string_view(words[3]).substr(below ? 1 : 0));
+// Returns the members whose scores are between args[2] and args[3]. A limit that begins with "(" is left out.
+std::optional<Arguments> in_range(const Key& key, const Arguments& args) {
+  const bool above = args[2].starts_with('(');
+  const bool below = args[3].starts_with('(');
+  const auto low = read_score(std::string_view(args[2]).substr(above ? 1 : 0));
+  const auto high = read_score(std::string_view(args[3]).substr(below ? 1 : 0));
   if (!low || !high) return std::nullopt;
-  Words found;
+  Arguments found;
   for (const auto& [member, text] : key.contents.members) {
     const double score = read_score(text).value_or(0);
     if ((above ? score > *low : score >= *low) && (below ? score < *high : score <= *high))
@@ -184,19 +184,19 @@ std::optional<Words> in_range(const Key& key, const Words& words) {
 
 constexpr const char* kNoRange = "ERR min or max is not a float";
 
-Reply count_range(Transaction& /*keys*/, Key& key, const Words& words) {
-  const auto found = in_range(key, words);
+Reply count_range(Transaction& /*keys*/, Key& key, const Arguments& args) {
+  const auto found = in_range(key, args);
   return found ? count_of(key.is_foreign() ? 1 : found->size()) : Reply::error(kNoRange);
 }
 
 // Libraries store the end of a lock as a score, and compare it with TIME. On one Redis that is one clock, but agents'
 // clocks may differ. So an owner is never removed by an agent's clock. The lock ends with its key instead (rule A1).
-Reply remove_range(Transaction& keys, Key& key, const Words& words) {
-  const auto found = in_range(key, words);
+Reply remove_range(Transaction& keys, Key& key, const Arguments& args) {
+  const auto found = in_range(key, args);
   if (!found) return Reply::error(kNoRange);
   if (!found->empty() && keys.has_read_clock()) {
     if (key.ttl != kEndless) return count_of(0);
-    return keys.fail("ERR '" + printable(words[1]) +
+    return keys.fail("ERR '" + printable(args[1]) +
                      "' has no TTL; set one on the key. Scripts cannot use TIME to expire locks, because the "
                      "agents' clocks may differ");
   }
@@ -205,10 +205,10 @@ Reply remove_range(Transaction& keys, Key& key, const Words& words) {
 }
 
 template <bool Reversed>
-Reply by_rank(Transaction& /*keys*/, Key& key, const Words& words) {
-  if (words.size() == 5 && upper(words[4]) != "WITHSCORES") return Reply::error(kSyntaxError);
-  const auto from = read_number<std::int64_t>(words[2]);
-  const auto to = read_number<std::int64_t>(words[3]);
+Reply by_rank(Transaction& /*keys*/, Key& key, const Arguments& args) {
+  if (args.size() == 5 && upper(args[4]) != "WITHSCORES") return Reply::error(kSyntaxError);
+  const auto from = read_number<std::int64_t>(args[2]);
+  const auto to = read_number<std::int64_t>(args[3]);
   if (!from || !to) return Reply::error(kNoInteger);
   std::vector<std::pair<double, std::string>> sorted;
   if (key.is_foreign()) sorted.emplace_back(HUGE_VAL, key.contents.text);
@@ -223,7 +223,7 @@ Reply by_rank(Transaction& /*keys*/, Key& key, const Words& words) {
        ++at) {
     const auto& [score, member] = sorted[static_cast<std::size_t>(at)];
     found.parts.push_back(Reply::bulk(member));
-    if (words.size() == 5) found.parts.push_back(Reply::bulk(score_text(score)));
+    if (args.size() == 5) found.parts.push_back(Reply::bulk(score_text(score)));
   }
   return found;
 }
@@ -231,19 +231,19 @@ Reply by_rank(Transaction& /*keys*/, Key& key, const Words& words) {
 // ---- signals
 
 // Does not ask what the key holds now. The signal is set later, and only if the key is no lock.
-Reply push(Transaction& keys, const Words& words) {
-  Key& key = keys.at(words[1]);
-  if (words.size() > 3 || (key.changed && key.exists))
-    return keys.fail("ERR the list '" + printable(words[1]) +
+Reply push(Transaction& keys, const Arguments& args) {
+  Key& key = keys.at(args[1]);
+  if (args.size() > 3 || (key.changed && key.exists))
+    return keys.fail("ERR the list '" + printable(args[1]) +
                      "' can hold only one element, because the agent supports lists only for release "
                      "notifications. For semaphores, use REDLOCK.ACQUIRE");
   key.exists = key.changed = key.is_pushed = key.sets_ttl = true;
-  key.contents = {Type::signal, words[2]};
+  key.contents = {Type::signal, args[2]};
   key.ttl = kEndless;
   return count_of(1);
 }
 
-Reply pop(Transaction& /*keys*/, Key& key, const Words& /*words*/) {
+Reply pop(Transaction& /*keys*/, Key& key, const Arguments& /*args*/) {
   if (!key.exists || key.is_foreign()) return Reply::nil();
   key.exists = false;
   key.changed = key.compared = true;

@@ -26,7 +26,7 @@ constexpr int kMaxRefusals = 2;
 constexpr int kRunsAtOnce = 128;
 constexpr Micros kTurn{2'000};
 constexpr Millis kStrictMargin{50};
-// A key that comes with the change of another lock, and lives no longer than this, may be over before the reply.
+// A key that comes with the change of another lock, and lasts no longer than this, may be over before the reply.
 constexpr Millis kMomentary{100};
 
 bool takes(const Change& change) {
@@ -44,7 +44,7 @@ struct Operations::Operation {
   Done done;
   std::uint64_t number = 0;
   std::set<std::string> names{};
-  std::size_t behind = 0;  // the number of queues in which this operation is not yet the first
+  std::size_t blocked_in = 0;  // the number of queues in which this operation is not yet the first
   int runs = 0;
   int refusals = 0;
   bool trusts_memory = true;
@@ -78,10 +78,10 @@ void Operations::start(Program program, Done done) {
     one->names.insert(LockPlace{one->program.database, key}.name());
   for (const std::string& name : one->names) {
     auto& queue = queues_[name].operations;
-    if (!queue.empty()) ++one->behind;
+    if (!queue.empty()) ++one->blocked_in;
     queue.push_back(one);
   }
-  if (one->behind == 0) make_ready(one);
+  if (one->blocked_in == 0) make_ready(one);
 }
 
 bool Operations::would_take(const Program& program) const {
@@ -129,7 +129,7 @@ void Operations::advance(const Shared& one) {
   const auto checks_it = [&](const Change& change) { return change.name == *one->names.begin(); };
   if (states.size() != one->states.size() && std::none_of(changes.begin(), changes.end(), checks_it))
     return advance(one);
-  one->error = transaction.fault() ? transaction.fault() : refusal(changes);
+  one->error = transaction.error() ? transaction.error() : refusal(changes);
   for (const auto& [name, made] : one->made) {
     const auto is_made = [&made = made](const Change& change) { return is_same(change, made); };
     const bool is_harmless =
@@ -187,8 +187,7 @@ std::optional<std::string> Operations::refusal(const std::vector<Change>& change
     if (!strict_ttl_ || change.keeps_ttl || change.is_counter) continue;
     if (change.ttl == kEndless)
       return "ERR the agent is running with --strict-ttl, so every lock must have a TTL; add PX "
-             "<milliseconds> "
-             "to SET";
+             "<milliseconds> to SET";
     Value value;
     value.plan(change.ttl, kStrictMargin, max_ttl);
     if (value.is_long())
@@ -342,7 +341,7 @@ void Operations::finish(const Shared& one, Reply reply) {
     waiting.pop_front();
     if (waiting.empty()) {
       queues_.erase(queue);
-    } else if (--waiting.front()->behind == 0) {
+    } else if (--waiting.front()->blocked_in == 0) {
       make_ready(waiting.front());
     }
   }

@@ -10,7 +10,7 @@
 
 namespace redlock::keeper {
 
-// The first word of an error is its code. Clients depend on the code; the rest is only for people.
+// An error begins with its code. Clients depend on the code; the rest is only for people.
 enum class WireError : std::uint8_t { generic, no_quorum, no_script, other };
 
 inline WireError code_of(std::string_view error) {

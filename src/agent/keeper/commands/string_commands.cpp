@@ -16,10 +16,10 @@ constexpr auto kString = Contents::Type::string;
 constexpr const char* kUnsupportedCondition =
     "ERR redlock agent does not support IFNE, IFDEQ or IFDNE; use IFEQ to compare the lock's value";
 
-Reply get(Transaction& keys, const Words& words) {
-  Key& key = keys.at(words[1]);
+Reply get(Transaction& keys, const Arguments& args) {
+  Key& key = keys.at(args[1]);
   if (!key.exists) return Reply::nil();
-  if (auto refusal = keys.refusal(words[1], kString)) return std::move(*refusal);
+  if (auto refusal = keys.refusal(args[1], kString)) return std::move(*refusal);
   key.compared = true;
   return Reply::bulk(key.contents.text);
 }
@@ -35,12 +35,12 @@ struct SetOptions {
   [[nodiscard]] bool has_condition() const { return if_exists || expected; }
 };
 
-expected<SetOptions, const char*> read_options(const Transaction& keys, const Words& words) {
+expected<SetOptions, const char*> read_options(const Transaction& keys, const Arguments& args) {
   using Wrong = unexpected<const char*>;
   SetOptions options;
-  for (std::size_t i = 3; i < words.size(); ++i) {
-    const std::string option = upper(words[i]);
-    const bool has_value = i + 1 < words.size();
+  for (std::size_t i = 3; i < args.size(); ++i) {
+    const std::string option = upper(args[i]);
+    const bool has_value = i + 1 < args.size();
     const bool is_time = option == "EX" || option == "PX" || option == "EXAT" || option == "PXAT";
     if (option == "NX" && !options.if_exists) {
       options.if_missing = true;
@@ -51,13 +51,13 @@ expected<SetOptions, const char*> read_options(const Transaction& keys, const Wo
     } else if (option == "KEEPTTL" && !options.ttl) {
       options.keeps_ttl = true;
     } else if (option == "IFEQ" && has_value && !options.if_missing) {
-      options.expected = words[++i];
+      options.expected = args[++i];
     } else if (option == "IFNE" || option == "IFDEQ" || option == "IFDNE") {
       return Wrong(kUnsupportedCondition);
     } else if (is_time && has_value && !options.keeps_ttl) {
-      options.ttl = keys.ttl(words[++i], option.front() == 'E' ? kSecond : kMillisecond, option.size() == 4);
+      options.ttl = keys.ttl(args[++i], option.front() == 'E' ? kSecond : kMillisecond, option.size() == 4);
       if (!options.ttl) return Wrong(kNoInteger);
-      if (read_number<std::int64_t>(words[i]) <= 0) return Wrong("ERR invalid expire time in 'set' command");
+      if (read_number<std::int64_t>(args[i]) <= 0) return Wrong("ERR invalid expire time in 'set' command");
     } else {
       return Wrong(kSyntaxError);
     }
@@ -66,39 +66,38 @@ expected<SetOptions, const char*> read_options(const Transaction& keys, const Wo
 }
 
 // Returns the reply to a SET that must leave this existing key as it is.
-std::optional<Reply> keep(Transaction& keys, const Words& words, const SetOptions& options) {
-  const Key& key = keys.at(words[1]);
-  if (options.if_missing) return options.wants_old ? get(keys, words) : Reply::nil();
-  if (!keys.sees(words[1])) return Transaction::wait();
+std::optional<Reply> keep(Transaction& keys, const Arguments& args, const SetOptions& options) {
+  const Key& key = keys.at(args[1]);
+  if (options.if_missing) return options.wants_old ? get(keys, args) : Reply::nil();
+  if (!keys.sees(args[1])) return Transaction::wait();
   if (options.wants_old || options.expected)
-    if (auto refusal = keys.refusal(words[1], kString)) return refusal;
+    if (auto refusal = keys.refusal(args[1], kString)) return refusal;
   if (options.has_condition() && key.is_foreign()) return Reply::nil();
   if (options.expected && key.contents.text != *options.expected)
     return options.wants_old ? Reply::bulk(key.contents.text) : Reply::nil();
-  const bool is_same = key.contents == Contents{kString, words[2]};
+  const bool is_same = key.contents == Contents{kString, args[2]};
   const bool is_own = key.compared || options.has_condition() || key.changed || is_same;
-  if (key.is_foreign() || !is_own) return refuse_theft(keys, words[1]);
+  if (key.is_foreign() || !is_own) return refuse_theft(keys, args[1]);
   return std::nullopt;
 }
 
 // Libraries test whether a script may write after TIME by setting a key for 1 ms, all of their processes the same one.
 // Nobody can rely on such a key, so the nodes are not asked.
-bool is_probe(const Transaction& keys, const Words& words, const SetOptions& options) {
-  return keys.has_read_clock() && words.size() == 5 && options.ttl == kMillisecond &&
-         !keys.has_used(words[1]);
+bool is_probe(const Transaction& keys, const Arguments& args, const SetOptions& options) {
+  return keys.has_read_clock() && args.size() == 5 && options.ttl == kMillisecond && !keys.has_used(args[1]);
 }
 
-Reply set(Transaction& keys, const Words& words) {
-  const auto options = read_options(keys, words);
+Reply set(Transaction& keys, const Arguments& args) {
+  const auto options = read_options(keys, args);
   if (!options) return Reply::error(options.error());
-  if (words[2].size() > Value::kMaxBytes)
+  if (args[2].size() > Value::kMaxBytes)
     return keys.fail("ERR a lock value is limited to " + std::to_string(Value::kMaxBytes) +
-                     " bytes; this one has " + std::to_string(words[2].size()));
-  if (is_probe(keys, words, *options)) return Reply::ok();
-  Key& key = keys.at(words[1]);
+                     " bytes; this one has " + std::to_string(args[2].size()));
+  if (is_probe(keys, args, *options)) return Reply::ok();
+  Key& key = keys.at(args[1]);
   if (options->has_condition() && !key.exists) return Reply::nil();
   if (key.exists)
-    if (auto reply = keep(keys, words, *options)) return std::move(*reply);
+    if (auto reply = keep(keys, args, *options)) return std::move(*reply);
   Reply reply = !options->wants_old ? Reply::ok()
                 : key.exists        ? Reply::bulk(key.contents.text)
                                     : Reply::nil();
@@ -107,51 +106,51 @@ Reply set(Transaction& keys, const Words& words) {
     key.sets_ttl = true;
   }
   key.exists = key.ttl > Millis{0};
-  key.contents = {kString, words[2]};
+  key.contents = {kString, args[2]};
   key.changed = true;
   return reply;
 }
 
-Reply set_if_missing(Transaction& keys, const Words& words) {
-  const Reply done = set(keys, {"SET", words[1], words[2], "NX"});
+Reply set_if_missing(Transaction& keys, const Arguments& args) {
+  const Reply done = set(keys, {"SET", args[1], args[2], "NX"});
   return done.is_error() ? done : Reply::integer(done.kind == Reply::Kind::status ? 1 : 0);
 }
 
 template <bool InSeconds>
-Reply set_with_ttl(Transaction& keys, const Words& words) {
-  return set(keys, {"SET", words[1], words[3], InSeconds ? "EX" : "PX", words[2]});
+Reply set_with_ttl(Transaction& keys, const Arguments& args) {
+  return set(keys, {"SET", args[1], args[3], InSeconds ? "EX" : "PX", args[2]});
 }
 
 template <bool IfAllMissing>
-Reply set_many(Transaction& keys, const Words& words) {
-  if (words.size() % 2 == 0) return wrong_number(words);
-  for (std::size_t i = 1; IfAllMissing && i < words.size(); i += 2)
-    if (keys.at(words[i]).exists) return Reply::integer(0);
-  for (std::size_t i = 1; i < words.size(); i += 2)
-    if (Reply done = set(keys, {"SET", words[i], words[i + 1]}); done.is_error()) return done;
+Reply set_many(Transaction& keys, const Arguments& args) {
+  if (args.size() % 2 == 0) return wrong_number(args);
+  for (std::size_t i = 1; IfAllMissing && i < args.size(); i += 2)
+    if (keys.at(args[i]).exists) return Reply::integer(0);
+  for (std::size_t i = 1; i < args.size(); i += 2)
+    if (Reply done = set(keys, {"SET", args[i], args[i + 1]}); done.is_error()) return done;
   return IfAllMissing ? Reply::integer(1) : Reply::ok();
 }
 
-Reply get_many(Transaction& keys, const Words& words) {
+Reply get_many(Transaction& keys, const Arguments& args) {
   constexpr std::size_t kMaxBytes = 2U << 20U;
   Reply values = Reply::array({});
   bool sees_all = true;
   std::size_t bytes = 0;
-  for (std::size_t i = 1; i < words.size(); ++i) {
-    sees_all = keys.sees(words[i]) && sees_all;
-    Reply value = get(keys, {"GET", words[i]});
+  for (std::size_t i = 1; i < args.size(); ++i) {
+    sees_all = keys.sees(args[i]) && sees_all;
+    Reply value = get(keys, {"GET", args[i]});
     if ((bytes += value.text.size()) > kMaxBytes) return keys.fail("ERR the reply is too large");
-    keys.at(words[i]).relied_on = true;  // a key of another type also reads as nil
+    keys.at(args[i]).relied_on = true;  // a key of another type also reads as nil
     values.parts.push_back(value.is_error() ? Reply::nil() : std::move(value));
   }
   return sees_all ? values : Transaction::wait();
 }
 
-Reply get_range(Transaction& keys, const Words& words) {
-  const auto from = read_number<std::int64_t>(words[2]);
-  const auto to = read_number<std::int64_t>(words[3]);
+Reply get_range(Transaction& keys, const Arguments& args) {
+  const auto from = read_number<std::int64_t>(args[2]);
+  const auto to = read_number<std::int64_t>(args[3]);
   if (!from || !to) return Reply::error(kNoInteger);
-  Reply value = get(keys, words);
+  Reply value = get(keys, args);
   if (value.is_error()) return value;
   const auto size = static_cast<std::int64_t>(value.text.size());
   const auto place = [size](std::int64_t at) { return std::max<std::int64_t>(at < 0 ? size + at : at, 0); };
@@ -162,14 +161,14 @@ Reply get_range(Transaction& keys, const Words& words) {
       value.text.substr(static_cast<std::size_t>(first), static_cast<std::size_t>(last - first + 1)));
 }
 
-Reply length(Transaction& keys, const Words& words) {
-  const Reply value = get(keys, words);
+Reply length(Transaction& keys, const Arguments& args) {
+  const Reply value = get(keys, args);
   return value.is_error() ? value : Reply::integer(static_cast<std::int64_t>(value.text.size()));
 }
 
-Reply get_and_remove(Transaction& keys, const Words& words) {
-  Reply value = get(keys, words);
-  if (value.kind == Reply::Kind::bulk) keys.execute({"DEL", words[1]});
+Reply get_and_remove(Transaction& keys, const Arguments& args) {
+  Reply value = get(keys, args);
+  if (value.kind == Reply::Kind::bulk) keys.execute({"DEL", args[1]});
   return value;
 }
 
@@ -181,17 +180,17 @@ Reply compare_and_remove(Transaction& keys, const std::string& key, const std::s
 }
 
 // DELIFEQ of Valkey 9.
-Reply remove_if_equal(Transaction& keys, const Words& words) {
-  return compare_and_remove(keys, words[1], words[2], true);
+Reply remove_if_equal(Transaction& keys, const Arguments& args) {
+  return compare_and_remove(keys, args[1], args[2], true);
 }
 
 // DELEX of Redis 8.4.
-Reply remove_on_condition(Transaction& keys, const Words& words) {
-  if (words.size() == 2) return keys.execute({"DEL", words[1]});
-  if (words.size() != 4) return wrong_number(words);
-  const std::string condition = upper(words[2]);
+Reply remove_on_condition(Transaction& keys, const Arguments& args) {
+  if (args.size() == 2) return keys.execute({"DEL", args[1]});
+  if (args.size() != 4) return wrong_number(args);
+  const std::string condition = upper(args[2]);
   if (condition != "IFEQ" && condition != "IFNE") return Reply::error(kUnsupportedCondition);
-  return compare_and_remove(keys, words[1], words[3], condition == "IFEQ");
+  return compare_and_remove(keys, args[1], args[3], condition == "IFEQ");
 }
 
 }  // namespace

@@ -16,7 +16,7 @@ namespace redlock::keeper {
 namespace {
 
 // The longest TTL that a command may give a key, in ms. Redis refuses huge values, too.
-constexpr std::int64_t kMax = std::int64_t{1} << 52;
+constexpr std::int64_t kMaxTtlMillis = std::int64_t{1} << 52;
 // The longest TTL of a signal. So one that nobody takes does not become a long lock.
 constexpr Millis kSignalTtl{5000};
 // The most signals and messages of one program.
@@ -39,8 +39,8 @@ const Command* find(std::string_view name) {
 }
 
 // Whether the command's result does not depend on the value or the TTL of its keys.
-bool works_on_counters(std::string_view name, const Words& words) {
-  const bool sets_ttl = name.find("EXPIRE") != std::string_view::npos && words.size() == 3;
+bool works_on_counters(std::string_view name, const Arguments& args) {
+  const bool sets_ttl = name.find("EXPIRE") != std::string_view::npos && args.size() == 3;
   return sets_ttl || name == "DEL" || name == "UNLINK" || name == "EXISTS" || name == "TYPE";
 }
 
@@ -66,8 +66,8 @@ Change change_of(Change::Kind kind, const std::string& name, const Key& key) {
 
 }  // namespace
 
-Reply wrong_number(const Words& words) {
-  return Reply::error("ERR wrong number of arguments for '" + words.front() + "' command");
+Reply wrong_number(const Arguments& args) {
+  return Reply::error("ERR wrong number of arguments for '" + args.front() + "' command");
 }
 
 Reply refuse_theft(Transaction& keys, const std::string& key) {
@@ -83,43 +83,43 @@ std::string upper(std::string_view text) {
   return result;
 }
 
-std::vector<std::string> keys_of(const Words& words) {
-  const Command* const command = find(upper(words.front()));
-  if (command == nullptr || command->keys == Command::Keys::none || words.size() < 2) return {};
-  if (command->keys == Command::Keys::first) return {words[1]};
+std::vector<std::string> keys_of(const Arguments& args) {
+  const Command* const command = find(upper(args.front()));
+  if (command == nullptr || command->keys == Command::Keys::none || args.size() < 2) return {};
+  if (command->keys == Command::Keys::first) return {args[1]};
   std::vector<std::string> keys;
-  for (std::size_t i = 1; i < words.size(); i += command->keys == Command::Keys::all ? 1U : 2U)
-    keys.push_back(words[i]);
+  for (std::size_t i = 1; i < args.size(); i += command->keys == Command::Keys::all ? 1U : 2U)
+    keys.push_back(args[i]);
   return keys;
 }
 
 // Also records on which keys the program's later commands may depend: those that it found free, or whose value it
 // has read. A lock that it only found taken does not count, since that just makes a program do less.
-Reply Transaction::execute(const Words& words) {
-  const std::string name = upper(words.front());
+Reply Transaction::execute(const Arguments& args) {
+  const std::string name = upper(args.front());
   const Command* const command = find(name);
   if (command == nullptr) {
     const std::string why =
-        "ERR " + quoted(words.front().substr(0, 40)) +
+        "ERR " + quoted(args.front().substr(0, 40)) +
         " is not supported. The redlock agent stores only locks; send other data to a Redis "
         "server. For semaphores and shared locks, use REDLOCK.ACQUIRE";
     return std::ranges::find(kProbes, name) != std::end(kProbes) ? Reply::error(why) : fail(why);
   }
-  if (words.size() < command->least || (command->most != 0 && words.size() > command->most))
-    return wrong_number(words);
+  if (args.size() < command->min_size || (command->max_size != 0 && args.size() > command->max_size))
+    return wrong_number(args);
   if (is_read_only && command->use == Command::Use::writes)
     return Reply::error("ERR Write commands are not allowed from read-only scripts");
-  const std::vector<std::string> named = keys_of(words);
+  const std::vector<std::string> named = keys_of(args);
   for (const std::string& key : named)
     if (has_used(key) && at(key).is_pushed && name != "EXPIRE" && name != "PEXPIRE")
       return fail("ERR the list " + quoted(key) +
                   " can hold only one element, because the agent supports lists only for release "
                   "notifications. For semaphores, use REDLOCK.ACQUIRE");
-  Reply reply = command->run(*this, words);
+  Reply reply = command->run(*this, args);
   for (const std::string& key : named) {
     const auto found = keys_.find(lock_of(key));
     if (found == keys_.end()) continue;
-    if (found->second.before.is_counter && !works_on_counters(name, words))
+    if (found->second.before.is_counter && !works_on_counters(name, args))
       return fail(counter_error(found->first));
     found->second.relied_on = found->second.relied_on || !found->second.exists || found->second.compared;
   }
@@ -185,13 +185,14 @@ std::optional<Reply> Transaction::refusal(const std::string& key, Contents::Type
 }
 
 Reply Transaction::fail(const std::string& text) {
-  if (!fault_) fault_ = text;
-  return Reply::error(*fault_);
+  if (!error_) error_ = text;
+  return Reply::error(*error_);
 }
 
 std::optional<Millis> Transaction::ttl(const std::string& text, Millis unit, bool is_moment) const {
   const auto value = read_number<std::int64_t>(text);
-  if (!value || *value > kMax / unit.count() || *value < -kMax / unit.count()) return std::nullopt;
+  if (!value || *value > kMaxTtlMillis / unit.count() || *value < -kMaxTtlMillis / unit.count())
+    return std::nullopt;
   const Millis given = *value * unit;
   if (!is_moment) return given;
   return given - std::chrono::floor<Millis>(now_);
@@ -235,7 +236,7 @@ std::vector<Change> Transaction::changes() {
   }
   check(changes);
   check_signals();
-  if (fault_) changes.clear();
+  if (error_) changes.clear();
   return changes;
 }
 

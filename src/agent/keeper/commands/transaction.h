@@ -21,8 +21,8 @@
 
 namespace redlock::keeper {
 
-// A command and its arguments.
-using Words = std::vector<std::string>;
+// A command: its name, followed by its arguments.
+using Arguments = std::vector<std::string>;
 using States = std::map<std::string, KeyState>;  // by the name of the lock
 
 // What a client has published.
@@ -64,8 +64,8 @@ class Transaction {
       : database(selected), states_(states), now_(now) {}
 
   // Returns the reply to one command. A command that the agent does not support, or that would do something that a
-  // lock cannot do, fails the whole program: see fault().
-  Reply execute(const Words& words);
+  // lock cannot do, fails the whole program: see error().
+  Reply execute(const Arguments& args);
   // Ends the whole program with this error.
   Reply fail(const std::string& text);
   // For WATCH: returns a text that differs whenever the lock has changed; none if its holder is not known yet.
@@ -99,7 +99,7 @@ class Transaction {
 
   // ---- when the program has ended
   // If set, the client gets this error instead of the program's reply, and no change may be made.
-  [[nodiscard]] const std::optional<std::string>& fault() const { return fault_; }
+  [[nodiscard]] const std::optional<std::string>& error() const { return error_; }
   // The locks whose states must be asked for before the program can be answered.
   [[nodiscard]] std::vector<std::string> wanted() const;
   [[nodiscard]] std::vector<Change> changes();
@@ -121,13 +121,13 @@ class Transaction {
   std::function<std::string(const std::string&)> reveal_;
   std::set<std::string> wanted_;
   std::vector<Message> messages_;
-  std::optional<std::string> fault_;
+  std::optional<std::string> error_;
 };
 
 // Returns the keys that such a command names, or none if it is not a command on keys.
-std::vector<std::string> keys_of(const Words& words);
+std::vector<std::string> keys_of(const Arguments& args);
 std::string upper(std::string_view text);
-// The answer to a command with too few or too many words.
-Reply wrong_number(const Words& words);
+// The answer to a command with too few or too many arguments.
+Reply wrong_number(const Arguments& args);
 
 }  // namespace redlock::keeper

@@ -33,7 +33,7 @@ void AcquireJob::send(Token token) {
   // A lock that is hardly longer than max_ttl is not worth a second round. That includes the common TTL of 30 s.
   if (value_.rest > core::renewal_due(nodes_.config().max_ttl))
     attempt_->request.ttl -= std::exchange(attempt_->request.rest, {});
-  attempt_->request.shortens = true;  // the key of a lock that was kept may live for longer
+  attempt_->request.shortens = true;  // the key of a lock that was kept may last longer
   ask(attempt_, [this](const Round& round, bool last) { return on_take(round, last); },
       {nodes_.all(), core::vote_end(first_sent_, key_ttl_)});
 }
@@ -75,8 +75,8 @@ bool AcquireJob::on_take(const Round& round, bool last) {
   refusal.contested = !round.counted.where([&](Node node) { return round.at(node).found.contested; }).empty();
   const bool gives_up = verdict == TakeVerdict::held_by_another || obstructed_ >= kMaxObstructed;
   withdraw([this, gives_up, refusal] {
-    if (gives_up) return answer(refusal);
-    retry([this] { begin(); });
+    if (gives_up) return finish(refusal);
+    restart();
   });
   return true;
 }
@@ -105,13 +105,13 @@ void AcquireJob::win() {
   };
   const Outcome taken{true, known.token, known.valid_until, known.value.is_long(), false, known.value.id()};
   if (taken.is_long && round.request.rest == Millis{0}) return lengthen(taken);
-  answer(taken);
+  finish(taken);
 }
 
 // If the lock turns out to have ended while the lease of the take was valid, another client's command has ended it.
 void AcquireJob::lengthen(const Outcome& taken) {
   const auto done = [this, taken](const expected<Outcome, std::string>& written) {
-    if (written && (written->made || !core::passed(taken.valid_until, nodes_.now()))) return answer(taken);
+    if (written && (written->made || !core::passed(taken.valid_until, nodes_.now()))) return finish(taken);
     fail(kMayBeTaken);
   };
   include(std::make_shared<RepairJob>(lock_, RepairJob::Aim::lengthen, taken.token, done));
@@ -169,24 +169,20 @@ void AcquireJob::complete(const Round& withdrawal) {
 }
 
 // A read may have lengthened the take under an epoch of its own. Then the lock is our client's, and an error would
-// leave it held by nobody for its whole lifetime.
+// leave it held by nobody for its whole TTL.
 void AcquireJob::reclaim(Token token) {
   withdrawal_.reset();
   const auto done = [this](expected<Outcome, std::string> written) {
     if (!written || !written->made) return fail(kMayBeTaken);
     written->change = value_.id();
-    answer(*written);
+    finish(*written);
   };
   include(std::make_shared<RepairJob>(lock_, RepairJob::Aim::lengthen, token, done));
 }
 
-void AcquireJob::answer(Outcome outcome) {
-  end([&] { done_(outcome); });
-}
-
 void AcquireJob::fail(std::string error) {
   if (attempt_ && !is_seen_) withdraw({});
-  end([&] { done_(unexpected<std::string>(std::move(error))); });
+  JobFor::fail(std::move(error));
 }
 
 }  // namespace redlock::keeper

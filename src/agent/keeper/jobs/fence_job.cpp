@@ -19,13 +19,13 @@ bool FenceJob::on_count(const Round& round, bool last) {
   const NodeSet counted =
       round.granted().where([&](Node node) { return core::usable(round.at(node).reply.fencing); });
   if (!round.is_quorum(counted)) {
-    if (last) answer(core::kNoFencing);
+    if (last) finish(core::kNoFencing);
     return last;
   }
   core::Counters counters;
   counted.each([&](Node node) { counters.counted(node, round.at(node).reply.fencing); });
   const core::Fencing fencing = counters.token(core::quorum_of(round.all().count()));
-  round.is_quorum(counters.reached(fencing)) ? answer(fencing) : raise(fencing);
+  round.is_quorum(counters.reached(fencing)) ? finish(fencing) : raise(fencing);
   return true;
 }
 
@@ -34,22 +34,9 @@ void FenceJob::raise(core::Fencing fencing) {
        [this, fencing](const Round& round, bool last) {
          const bool is_stored = round.is_quorum(
              round.granted().where([&](Node node) { return round.at(node).reply.fencing >= fencing; }));
-         if (is_stored || last) answer(is_stored ? fencing : core::kNoFencing);
+         if (is_stored || last) finish(is_stored ? fencing : core::kNoFencing);
          return is_stored || last;
        });
-}
-
-void FenceJob::answer(core::Fencing fencing) {
-  end([&] { done_(fencing); });
-}
-
-bool FenceJob::ask_again() {
-  retry([this] { begin(); });
-  return true;
-}
-
-void FenceJob::fail(std::string error) {
-  end([&] { done_(unexpected<std::string>(std::move(error))); });
 }
 
 }  // namespace redlock::keeper

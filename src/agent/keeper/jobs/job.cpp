@@ -54,9 +54,9 @@ void Job::judge() {
   const bool last = has_quorum && (round->silent.empty() || core::passed(*last_at_, now));
   if (const Judge decides = judge_; decides(*round, last)) return;
   REDLOCK_ASSERT(!last);
-  const Instant impatient = round->t0 + kRoundTimeout;
-  const bool is_patient = !core::passed(impatient, now);
-  if (!round->is_quorum(round->counted | (is_patient ? round->open : round->silent))) {
+  const Instant timeout_at = round->t0 + kRoundTimeout;
+  const bool is_in_time = !core::passed(timeout_at, now);
+  if (!round->is_quorum(round->counted | (is_in_time ? round->open : round->silent))) {
     leave_round();
     const NodeSet doubted =
         round->all().where([&](Node node) { return round->at(node).reply.cause == Cause::unverified; });
@@ -65,8 +65,8 @@ void Job::judge() {
     return fail(nodes_.failure(*round));
   }
   // No alarm is needed if the round only waits for silent nodes: each answer or timeout calls this function again.
-  if (has_quorum || (is_patient && round->open != round->silent))
-    alarm_.set(last_at_.value_or(impatient), [this] { judge(); });
+  if (has_quorum || (is_in_time && round->open != round->silent))
+    alarm_.set(last_at_.value_or(timeout_at), [this] { judge(); });
 }
 
 void Job::retry(std::function<void()> again) {
@@ -84,6 +84,11 @@ void Job::retry(std::function<void()> again) {
     const auto self = shared_from_this();
     again();
   });
+}
+
+bool Job::ask_again() {
+  restart();
+  return true;
 }
 
 void Job::end(const std::function<void()>& report) {

@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "agent/keeper/jobs/lock.h"
 #include "agent/keeper/state/drift.h"
@@ -37,10 +38,13 @@ class Job : public std::enable_shared_from_this<Job> {
   void await(SharedRound round, Judge judge);
   // Calls `again` after a random pause, or fails if the job has tried for too long.
   void retry(std::function<void()> again);
+  void restart() {
+    retry([this] { begin(); });
+  }
   [[nodiscard]] int retries() const { return retries_; }
   // Called if too few answers count because nodes are unverified for the moment, as while the guard finds out whose
-  // clock jumped. Returns true if the job will ask again. Otherwise it fails.
-  virtual bool ask_again() = 0;
+  // clock jumped. Returns true if the job will ask again, by default from its beginning. Otherwise it fails.
+  virtual bool ask_again();
   // Whether a round that the majority has not decided is worth waiting for the slow nodes, up to their timeouts.
   [[nodiscard]] virtual bool needs_slow_nodes(const Round& /*round*/) const { return false; }
   // Ends the job. `error` is the text of the error reply for the client.
@@ -69,6 +73,27 @@ class Job : public std::enable_shared_from_this<Job> {
   std::optional<Instant> last_at_;  // set once a majority has answered
   std::shared_ptr<Job> part_;
   bool is_part_ = false;
+};
+
+// A job that ends with a `Result`, or with the text of the error reply for the client.
+template <class Result>
+class JobFor : public Job {
+ public:
+  using Done = std::function<void(expected<Result, std::string>)>;
+
+  // `done` may be empty.
+  JobFor(Lock& lock, Done done) : Job(lock), done_(std::move(done)) {}
+
+ protected:
+  void finish(expected<Result, std::string> result) {
+    end([&] {
+      if (done_) done_(std::move(result));
+    });
+  }
+  void fail(std::string error) override { finish(unexpected<std::string>(std::move(error))); }
+
+ private:
+  Done done_;
 };
 
 }  // namespace redlock::keeper

@@ -115,7 +115,7 @@ Nodes::Setting Lock::healing() const {
 }
 
 void Lock::on_written(const Round& round, Node node) {
-  const Answer& answer = round.at(node);
+  const NodeAnswer& answer = round.at(node);
   if (!known || known->token != round.request.token || !answer.reply.final()) return;
   if (answer.reply.kind == core::ReplyKind::unknown && !answer.reply.never_sent()) known->stray = true;
   if (known->version != std::max(round.request.version, kSeen)) return;

@@ -50,8 +50,8 @@ struct LastWrite {
   Instant written{};    // T0 of the write
   Instant affirmed{};   // T0 of the latest round in which a majority knew of no later epoch
   Instant key_end{};    // the write keeps the key until then, and for `value.rest` longer
-  Instant
-      valid_until{};  // the agent's *lease*: until then the lock is held, unless another agent has ended it
+  // The agent's *lease*: until then the lock is held, unless another agent has ended it.
+  Instant valid_until{};
   bool confirmed = false;  // a majority has the write
   bool stray = false;      // a write that sets the key may be under way on a connection that has broken
   NodeSet touched{};       // nodes that may have the key
@@ -69,7 +69,6 @@ class Lock : public std::enable_shared_from_this<Lock> {
   ~Lock();
 
   [[nodiscard]] const std::string& name() const { return name_; }
-  [[nodiscard]] LockContext& context() const { return context_; }
   [[nodiscard]] Nodes& nodes() const { return context_.nodes; }
 
   // Jobs run one after the other, in the order of these calls.
@@ -95,7 +94,7 @@ class Lock : public std::enable_shared_from_this<Lock> {
   // ---- requests for this lock
   [[nodiscard]] SharedRound request(core::ValueRequest::Step step, Token token = {},
                                     core::Version version = {}) const;
-  // The key gets the lock's full lifetime. state/value.h explains `key_ttl`.
+  // The key gets the lock's full TTL. state/value.h explains `key_ttl`.
   [[nodiscard]] SharedRound write(Token token, core::Version version, const Value& value,
                                   Millis key_ttl) const;
   // Returns a request that repeats the latest write, for nodes that lack it. Their answers update `known`.

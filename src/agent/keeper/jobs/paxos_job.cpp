@@ -54,7 +54,7 @@ void PaxosJob::lead(const Round& round, Instant valid_until) {
   if (!value) value = initial_value();
   if (!value) return answer(false);
   const Millis key_ttl =
-      round.key_lives(holders & round.with(round.version_at(source)), *value).front() + Millis{1};
+      round.key_ttls(holders & round.with(round.version_at(source)), *value).front() + Millis{1};
   lock_.forget();
   LastWrite& known = lock_.known.emplace(LastWrite{token_, round.request.version, std::move(*value)});
   known.listed = known.value.is_long();
@@ -164,11 +164,7 @@ void PaxosJob::commit(const Round& round) {
 
 void PaxosJob::answer(bool made) {
   const auto& known = lock_.known;
-  const Outcome outcome{made, token_, known ? known->valid_until : Instant{},
-                        known && known->value.is_long()};
-  end([&] {
-    if (done_) done_(outcome);
-  });
+  finish(Outcome{made, token_, known ? known->valid_until : Instant{}, known && known->value.is_long()});
 }
 
 void PaxosJob::fail(std::string error) {
@@ -176,9 +172,7 @@ void PaxosJob::fail(std::string error) {
   // repeat later.
   if (lock_.known && lock_.known->version.write == 0) lock_.forget();
   if (lock_.known) lock_.known->shortens = false;
-  end([&] {
-    if (done_) done_(unexpected<std::string>(std::move(error)));
-  });
+  JobFor::fail(std::move(error));
 }
 
 }  // namespace redlock::keeper

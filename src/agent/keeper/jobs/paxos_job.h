@@ -22,10 +22,9 @@
 
 namespace redlock::keeper {
 
-class PaxosJob : public Job {
+class PaxosJob : public JobFor<Outcome> {
  protected:
-  // `done` may be empty.
-  PaxosJob(Lock& lock, Token token, Made done) : Job(lock), token_(token), done_(std::move(done)) {}
+  PaxosJob(Lock& lock, Token token, Made done) : JobFor(lock, std::move(done)), token_(token) {}
 
   void promise();
   void promise_after_a_pause();
@@ -55,7 +54,6 @@ class PaxosJob : public Job {
   void set_missing_keys(const Round& round);
   void commit(const Round& round);
 
-  Made done_;
   std::uint32_t highest_round_ = 0;  // of the epochs seen so far
   // The first time, each of these steps follows without a pause.
   bool was_interrupted_ = false;

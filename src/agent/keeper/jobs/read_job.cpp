@@ -10,7 +10,7 @@
 namespace redlock::keeper {
 namespace {
 
-// An agent of version 0.2 lets a key live longer than its client asked for, by the drift and this time.
+// An agent of version 0.2 lets a key last longer than its client asked for, by the drift and this time.
 constexpr Millis kOldMargin{52};
 // After this many retries, a read gets an epoch of its own to make the nodes agree. It does not do so earlier,
 // because that would interrupt the agent with the current epoch, which may be about to write.
@@ -45,11 +45,11 @@ Seen seen_in(const Round& round) {
       value ? value->left(seen.key_ttl) : std::max(without_drift(seen.key_ttl) - kOldMargin, Millis{1});
   state.change = value ? value->id() : 0;
   if (value && value->is_long()) {
-    const auto lives = round.key_lives(holders & round.with(round.version_at(source)), *value);
+    const auto ttls = round.key_ttls(holders & round.with(round.version_at(source)), *value);
     const Millis max_ttl = round.request.max_ttl;
-    state.left = value->left(lives.back());
+    state.left = value->left(ttls.back());
     seen.is_long = true;
-    seen.is_due = lives.front() <= max_ttl - core::renewal_due(max_ttl);
+    seen.is_due = ttls.front() <= max_ttl - core::renewal_due(max_ttl);
   }
   if (value && value->kind == Value::Kind::stored) state.value = value->text;
   if (!value || value->kind == Value::Kind::noted) {
@@ -65,10 +65,6 @@ Seen seen_in(const Round& round) {
 void ReadJob::begin() {
   ask(lock_.request(core::ValueRequest::Step::read),
       [this](const Round& round, bool last) { return on_read(round, last); });
-}
-
-void ReadJob::read_again() {
-  retry([this] { begin(); });
 }
 
 bool ReadJob::on_read(const Round& round, bool last) {
@@ -89,7 +85,7 @@ bool ReadJob::on_read(const Round& round, bool last) {
       // The agent of a take is about to lengthen it. Otherwise this needs a new epoch: an agent of version 0.3 that went
       // on renewing the lock would let its record expire before its keys.
       if (!round.with(kTaken).empty() && retries() < kRetriesBeforeEpoch) {
-        read_again();
+        restart();
       } else {
         repair(RepairJob::Aim::take_over, round.commonest());
       }
@@ -101,7 +97,7 @@ bool ReadJob::on_read(const Round& round, bool last) {
       if (lock_.leads(own) && retries() % 2 == 0) {
         repair(RepairJob::Aim::repeat, own);
       } else {
-        read_again();
+        restart();
       }
   }
   return true;
@@ -122,7 +118,7 @@ void ReadJob::spread(const Round& read) {
   const Node source = read.newest(read.owned_by(token));
   const Value value = read.value_at(source).value();
   const NodeSet newest = read.owned_by(token) & read.with(read.version_at(source));
-  const Millis key_ttl = read.key_lives(newest, value).front() + Millis{1};
+  const Millis key_ttl = read.key_ttls(newest, value).front() + Millis{1};
   ask(lock_.write(token, std::max(read.version_at(source), kSeen), value, key_ttl),
       [this, token, shared = std::make_shared<Seen>(seen_in(read))](const Round& round, bool last) {
         if (round.is_quorum(round.granted())) {
@@ -132,7 +128,7 @@ void ReadJob::spread(const Round& read) {
         } else if (retries() >= kRetriesBeforeEpoch && !round.ahead().empty()) {
           repair(RepairJob::Aim::take_over, token);
         } else {
-          read_again();
+          restart();
         }
         return true;
       });
@@ -140,7 +136,7 @@ void ReadJob::spread(const Round& read) {
 
 // Makes the nodes agree, and reads again.
 void ReadJob::repair(RepairJob::Aim aim, Token token) {
-  include(std::make_shared<RepairJob>(lock_, aim, token, [this](const auto&) { read_again(); }));
+  include(std::make_shared<RepairJob>(lock_, aim, token, [this](const auto&) { restart(); }));
 }
 
 void ReadJob::answer(Seen seen) {
@@ -150,16 +146,7 @@ void ReadJob::answer(Seen seen) {
     if (is_other) lock_.on_replaced();
     if (is_outdated) lock_.forget();
   }
-  end([&] { done_(std::move(seen)); });
-}
-
-bool ReadJob::ask_again() {
-  read_again();
-  return true;
-}
-
-void ReadJob::fail(std::string error) {
-  end([&] { done_(unexpected<std::string>(std::move(error))); });
+  finish(std::move(seen));
 }
 
 }  // namespace redlock::keeper

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <string>
 
 #include "agent/keeper/jobs/repair_job.h"
@@ -19,11 +18,9 @@ struct Seen {
   std::string note;           // the holder note (lock/core/messages/holder_note.h)
 };
 
-class ReadJob final : public Job {
+class ReadJob final : public JobFor<Seen> {
  public:
-  using Done = std::function<void(expected<Seen, std::string>)>;
-
-  ReadJob(Lock& lock, Done done) : Job(lock), done_(std::move(done)) {}
+  using JobFor::JobFor;
   void begin() override;
 
  private:
@@ -31,12 +28,8 @@ class ReadJob final : public Job {
   void on_free(const Round& round);
   void spread(const Round& read);
   void repair(RepairJob::Aim aim, Token token);
-  void read_again();
   void answer(Seen seen);
-  bool ask_again() override;
-  void fail(std::string error) override;
 
-  Done done_;
   bool seemed_free_ = false;
 };
 

@@ -1,4 +1,4 @@
-// Writes a lock without changing what clients see of it, so that more nodes have it, with its full lifetime.
+// Writes a lock without changing what clients see of it, so that more nodes have it, with its full TTL.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@ class RepairJob final : public PaxosJob {
  public:
   enum class Aim : std::uint8_t {
     // ---- if this agent wrote last
-    lengthen,  // give the keys of a long lock that was just taken their full lifetime; a client waits for that
+    lengthen,  // give the keys of a long lock that was just taken their full TTL; a client waits for that
     repeat,    // repeat the latest write, and set missing keys
     renew,     // get a new lease for a long lock
     // ---- under a new epoch

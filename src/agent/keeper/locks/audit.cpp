@@ -18,13 +18,13 @@ constexpr std::size_t kPagesInEstimate = 8;
 
 core::IndexPages pages_of(const Round& round) {
   core::IndexPages pages;
-  for (const Answer& answer : round.answers)
+  for (const NodeAnswer& answer : round.answers)
     pages.push_back(answer.reply.kind == core::ReplyKind::granted ? core::read_index(answer.text)
                                                                   : std::nullopt);
   return pages;
 }
 
-std::size_t most_entries(const core::IndexPages& pages) {
+std::size_t max_entries(const core::IndexPages& pages) {
   std::size_t entries = 0;
   for (const auto& page : pages) entries = std::max(entries, page ? page->entries.size() : 0);
   return entries;
@@ -68,7 +68,7 @@ void Audit::on_page(Step step) {
   late_ = round->open;
   const core::IndexPages pages = pages_of(*round);
   // The round stays in memory until a node that hangs has answered.
-  for (Answer& answer : round->answers) std::string().swap(answer.text);
+  for (NodeAnswer& answer : round->answers) std::string().swap(answer.text);
   if (step == Step::find) estimate_total(pages);
   const auto before = std::exchange(defects_, core::find_defects(pages, nodes_.config().max_ttl));
   std::erase_if(defects_, [&](const core::Defect& defect) {
@@ -95,14 +95,14 @@ void Audit::estimate_total(const core::IndexPages& pages) {
   const bool overflows = std::ranges::any_of(pages, [](const auto& page) { return page && page->overflows; });
   if (overflows || !is_answered(pages)) return;
   std::size_t& estimate = context_.stored_long_locks;
-  const std::size_t sample = most_entries(pages) * cursor_.pages();
+  const std::size_t sample = max_entries(pages) * cursor_.pages();
   const std::size_t weight =
       sample > 2 * estimate ? 1 : std::min<std::size_t>(cursor_.pages(), kPagesInEstimate);
   estimate = (estimate * (weight - 1) + sample) / weight;
 }
 
 void Audit::next_page(const core::IndexPages& pages) {
-  const std::size_t entries = most_entries(pages);
+  const std::size_t entries = max_entries(pages);
   const Instant now = nodes_.now();
   const Micros min_pass = Micros{nodes_.config().max_ttl} / kMaxPassesInMaxTtl;
   Instant next = now + (fast_passes_ > 0 ? kFastPause : kSlowPause) * static_cast<std::int64_t>(entries);

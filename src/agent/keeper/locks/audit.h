@@ -1,4 +1,4 @@
-// Compares the nodes' indexes of long locks (lock/core/lease/long_index.h), page by page and without end, and repairs what
+// Compares the nodes' indexes of long locks (lock/core/lease/long_index.h), page by page and continuously, and repairs what
 // differs. It is slow while the nodes agree, and fast as long as its repairs help. Each page goes through these steps:
 //
 //   step     | reads the page, and then

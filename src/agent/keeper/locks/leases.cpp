@@ -30,21 +30,21 @@ Leases::Leases(Nodes& nodes, Locks& locks, Lost lost) : nodes_(nodes), locks_(lo
   };
 }
 
-void Leases::acquire(std::uint64_t client, Wish wish, const Acquired& done) {
-  if (leases_.size() + *further_names_ + wish.names.size() > kMaxLeases)
+void Leases::acquire(std::uint64_t client, Request request, const Acquired& done) {
+  if (leases_.size() + *further_names_ + request.names.size() > kMaxLeases)
     return done(unexpected<std::string>("ERR this agent has reached its limit of " +
                                         std::to_string(kMaxLeases) + " leases"));
-  const bool is_plain = wish.names.size() == 1 && wish.sharing == core::Sharing::exclusive;
-  AcquireOptions& options = wish.options;
+  const bool is_plain = request.names.size() == 1 && request.sharing == core::Sharing::exclusive;
+  AcquireOptions& options = request.options;
   options.watchdog = !is_plain;
   options.min_validity = options.ttl / 3;  // with less, its first extension might come too late
   const std::uint64_t number = ++calls_;
-  const Change extension{Change::Kind::extend, wish.names.front().str(), std::string(options.note.view()),
+  const Change extension{Change::Kind::extend, request.names.front().str(), std::string(options.note.view()),
                          options.ttl};
   // The callbacks below keep this until the call has failed or its lease has ended.
-  *further_names_ += wish.names.size() - 1;
+  *further_names_ += request.names.size() - 1;
   const std::shared_ptr<Token> token(new Token(),
-                                     [all = further_names_, own = wish.names.size() - 1](Token* gone) {
+                                     [all = further_names_, own = request.names.size() - 1](Token* gone) {
                                        *all -= own;
                                        delete gone;
                                      });
@@ -78,9 +78,9 @@ void Leases::acquire(std::uint64_t client, Wish wish, const Acquired& done) {
       if (leases_.contains(*token)) lost_(drop(*token), *token, why.message());
     };
   client::Client& library = nodes_.client();
-  const auto call = wish.names.size() == 1
-                        ? library.acquire(wish.names.front(), options, granted, events, wish.sharing)
-                        : library.acquire_all(std::move(wish.names), options, all_granted, events);
+  const auto call = request.names.size() == 1
+                        ? library.acquire(request.names.front(), options, granted, events, request.sharing)
+                        : library.acquire_all(std::move(request.names), options, all_granted, events);
   if (!call) return done(unexpected<std::string>(error_text(call.error())));
   holders_[client].calls.emplace(number, *call);
 }
@@ -121,11 +121,11 @@ void Leases::count(const LockName& name, const FenceJob::Done& done) {
     if (!lease) return done(unexpected<std::string>(error_text(lease.error())));
     // The marker must be set before the lock is free, or a client could acquire the key in between.
     nodes_.later([this, name, done, lease = *lease] {
-      locks_.mark_counter(name.str(), [this, done, lease](std::optional<std::string> error) {
-        if (!error && core::passed(lease.valid_until, nodes_.now()))
-          error = "NOQUORUM the nodes responded too slowly";
+      locks_.mark_counter(name.str(), [this, done, lease](expected<Outcome, std::string> marked) {
+        if (marked && core::passed(lease.valid_until, nodes_.now()))
+          marked = unexpected<std::string>("NOQUORUM the nodes responded too slowly");
         nodes_.client().release(lease.call, nullptr);
-        error ? done(unexpected<std::string>(std::move(*error))) : done(lease.fencing);
+        done(marked.map([&](const Outcome&) { return lease.fencing; }));
       });
     });
   };

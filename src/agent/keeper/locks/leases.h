@@ -32,14 +32,14 @@ class Leases {
   // If a lease is lost, `lost` is called before its validity ends (rule L4 in docs/internals/protocol.md).
   Leases(Nodes& nodes, Locks& locks, Lost lost);
 
-  struct Wish {
+  struct Request {
     std::vector<LockName> names;  // all different. The lease is known by the first name and its token
     AcquireOptions options{};     // must be valid
     core::Sharing sharing = core::Sharing::exclusive;  // only for one name
   };
 
   // `client` identifies a connection. `done` is not called once the client has gone.
-  void acquire(std::uint64_t client, Wish wish, const Acquired& done);
+  void acquire(std::uint64_t client, Request request, const Acquired& done);
   // Gets a number that is larger than all that any agent has given for this name before. It is the fencing token of a
   // lock that is taken and released for this purpose. Also marks the name as a counter (jobs/counter_job.h).
   void count(const LockName& name, const FenceJob::Done& done);

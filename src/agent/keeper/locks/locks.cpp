@@ -46,18 +46,12 @@ KeyState Locks::known(const std::string& name) {
   if (!known.confirmed || known.value.kind != Value::Kind::stored || !found->second->leads(known.token))
     return {};
   const auto ttl = std::chrono::floor<Millis>(core::remaining(known.key_end, nodes_.now()));
-  return {KeyState::Kind::held,
-          known.token,
-          known.value.text,
-          known.value.left(ttl),
-          known.value.id(),
-          false,
-          true};
-}
-
-void Locks::read(const std::string& name, ReadJob::Done done) {
-  Lock& lock = at(name);
-  lock.add(std::make_shared<ReadJob>(lock, std::move(done)));
+  return {.kind = KeyState::Kind::held,
+          .token = known.token,
+          .value = known.value.text,
+          .left = known.value.left(ttl),
+          .change = known.value.id(),
+          .remembered = true};
 }
 
 void Locks::look(const std::string& name, Looked done) {
@@ -84,8 +78,7 @@ void Locks::make(const Change& change, Made done) {
     done(std::move(outcome));
   };
   if (change.kind != Change::Kind::take) return add_change(change, false, ended);
-  Lock& lock = at(change.name);
-  lock.add(std::make_shared<AcquireJob>(lock, change, polling_.take(change.name), ended));
+  start<AcquireJob>(change.name, change, polling_.take(change.name), ended);
 }
 
 // The lock is read before and after the nodes count. Otherwise it could pass to another holder in between, whose
@@ -108,36 +101,29 @@ void Locks::fence(const std::string& name, const std::string& owner, FenceJob::D
     });
   };
   if_held([=, this](Token token) {
-    Lock& lock = at(name);
-    lock.add(std::make_shared<FenceJob>(
-        lock, token, [=, this](const expected<core::Fencing, std::string>& fencing) {
-          if (!fencing) return done(fencing);
-          if (*fencing == core::kNoFencing) return fence(name, owner, done, tries + 1);
-          if_held([=, this](Token still) {
-            still == token ? done(fencing) : fence(name, owner, done, tries + 1);
-          });
-        }));
+    start<FenceJob>(name, token, [=, this](const expected<core::Fencing, std::string>& fencing) {
+      if (!fencing) return done(fencing);
+      if (*fencing == core::kNoFencing) return fence(name, owner, done, tries + 1);
+      if_held(
+          [=, this](Token still) { still == token ? done(fencing) : fence(name, owner, done, tries + 1); });
+    });
   });
 }
 
-void Locks::mark_counter(const std::string& name, CounterJob::Done done) {
-  Lock& lock = at(name);
-  lock.add(std::make_shared<CounterJob>(lock, kCounterTtl, false, std::move(done)));
+void Locks::mark_counter(const std::string& name, Made done) {
+  start<CounterJob>(name, kCounterTtl, false, std::move(done));
 }
 
 void Locks::change_counter(const Change& change, Made done) {
   const Millis wanted = std::min(change.ttl, kMaxCounterTtl);
   const Millis ttl = change.kind == Change::Kind::release ? Millis{0} : wanted + drift_allowance(wanted);
-  Lock& lock = at(change.name);
-  lock.add(std::make_shared<CounterJob>(lock, ttl, true, [done = std::move(done)](auto error) {
-    error ? done(unexpected<std::string>(std::move(*error))) : done(Outcome{true});
-  }));
+  start<CounterJob>(change.name, ttl, true, std::move(done));
 }
 
 void Locks::adopt(const std::string& name, const client::Granted& lease, std::string note) {
   Lock& lock = at(name);
-  if (lock.is_busy())
-    return;  // the running job relies on `known`; the lease's first extension will get an epoch instead
+  // A running job relies on `known`. The lease's first extension then gets an epoch instead.
+  if (lock.is_busy()) return;
   lock.forget();
   LastWrite& known = lock.known.emplace(LastWrite{lease.token, kSeen});
   known.value = {.kind = Value::Kind::lease,
@@ -150,15 +136,10 @@ void Locks::adopt(const std::string& name, const client::Granted& lease, std::st
   lock.plan();
 }
 
-void Locks::change_lease(const Change& change, Made done) {
-  add_change(change, true, std::move(done));
-}
-
 void Locks::add_change(const Change& change, bool is_lease, Made done) {
-  Lock& lock = at(change.name);
   if (change.kind == Change::Kind::release)
-    return lock.add(std::make_shared<ReleaseJob>(lock, change, is_lease, std::move(done)));
-  lock.add(std::make_shared<UpdateJob>(lock, change, is_lease, std::move(done)));
+    return start<ReleaseJob>(change.name, change, is_lease, std::move(done));
+  start<UpdateJob>(change.name, change, is_lease, std::move(done));
 }
 
 void Locks::distrust() {
@@ -175,8 +156,7 @@ void Locks::distrust() {
 // ---- long locks of other agents
 
 void Locks::repair(RepairJob::Aim aim, const std::string& name, Token token, RepairBatch::Done done) {
-  Lock& lock = at(name);
-  lock.add(std::make_shared<RepairJob>(lock, aim, token, [done = std::move(done)](const auto&) { done(); }));
+  start<RepairJob>(name, aim, token, [done = std::move(done)](const auto&) { done(); });
 }
 
 // A node that has missed a renewal or a release also lists the lock as overdue. So read the lock first, and take it

@@ -7,6 +7,7 @@
 #include <memory>
 #include <string>
 #include <unordered_map>
+#include <utility>
 
 #include "agent/keeper/jobs/counter_job.h"
 #include "agent/keeper/jobs/fence_job.h"
@@ -30,17 +31,17 @@ class Locks final : public Store {
   void look(const std::string& name, Looked done) override;
   void make(const Change& change, Made done) override;
 
-  void read(const std::string& name, ReadJob::Done done);
+  void read(const std::string& name, ReadJob::Done done) { start<ReadJob>(name, std::move(done)); }
   // Gets a new fencing token for the holder of a lock, or core::kNoFencing if `owner` does not hold it. `owner` is what
   // the holder has stored (Contents::names()), or the lock's token.
   void fence(const std::string& name, const std::string& owner, FenceJob::Done done, int tries = 0);
   // Marks the name as a counter for at least a day.
-  void mark_counter(const std::string& name, CounterJob::Done done);
+  void mark_counter(const std::string& name, Made done);
   // Takes over a lease that client::Client has just granted, so that the agent can extend and release it. `note` is
   // the text for its holder note.
   void adopt(const std::string& name, const client::Granted& lease, std::string note);
   // Extends or releases a lease.
-  void change_lease(const Change& change, Made done);
+  void change_lease(const Change& change, Made done) { add_change(change, true, std::move(done)); }
   // Forgets all that is known, since the machine's clock stood still.
   void distrust();
 
@@ -49,6 +50,12 @@ class Locks final : public Store {
 
  private:
   Lock& at(const std::string& name);
+  // Queues a job for this lock. Its constructor gets the Lock, followed by `parameters`.
+  template <class SomeJob, class... Parameters>
+  void start(const std::string& name, Parameters&&... parameters) {
+    Lock& lock = at(name);
+    lock.add(std::make_shared<SomeJob>(lock, std::forward<Parameters>(parameters)...));
+  }
   void change_counter(const Change& change, Made done);
   void add_change(const Change& change, bool is_lease, Made done);
   void repair(RepairJob::Aim aim, const std::string& name, Token token, RepairBatch::Done done);

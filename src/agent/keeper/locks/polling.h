@@ -26,8 +26,8 @@ class Polling {
   void forget(const std::string& name);
 
  private:
-  struct Wish {
-    explicit Wish(Nodes& nodes) : alarm(nodes) {}
+  struct Poller {
+    explicit Poller(Nodes& nodes) : alarm(nodes) {}
     Nodes::Alarm alarm;
     Instant last_try{};
     Micros interval{0};                    // between the last two tries
@@ -35,10 +35,10 @@ class Polling {
     Token kept{};
   };
 
-  void wait(const std::string& name, Wish& wish);
+  void wait(const std::string& name, Poller& poller);
 
   Nodes& nodes_;
-  std::unordered_map<std::string, Wish> wishes_;
+  std::unordered_map<std::string, Poller> pollers_;
 };
 
 }  // namespace redlock::keeper

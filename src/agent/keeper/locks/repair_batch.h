@@ -1,4 +1,4 @@
-// Runs background tasks a few at a time, so that the commands of clients never wait behind thousands of repairs.
+// Runs background tasks a few at a time, so that the commands of clients never wait for thousands of repairs.
 #pragma once
 
 #include <cstddef>

@@ -98,7 +98,7 @@ void Nodes::remove_key(const Round& release, Node node) {
 }
 
 void Nodes::record(Round& round, Node node, const core::Reply& reply, std::string_view text) {
-  Answer& answer = round.answers[static_cast<std::size_t>(core::index(node))];
+  NodeAnswer& answer = round.answers[static_cast<std::size_t>(core::index(node))];
   answer = {reply};
   if (reply.node_time != Micros{0}) {
     link(node).clock = reply.node_time;
@@ -144,7 +144,7 @@ void Nodes::on_reply(Node node, client::RequestTag tag, const core::Reply& reply
   if (round->judge) return;
   // The round is decided, but stays in memory until every node has answered. That takes long if a node hangs, so
   // free the bodies of the records now.
-  for (Answer& answer : round->answers)
+  for (NodeAnswer& answer : round->answers)
     if (answer.found.record) std::string().swap(answer.found.record->body);
 }
 

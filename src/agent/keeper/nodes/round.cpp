@@ -34,7 +34,7 @@ NodeSet Round::ahead() const {
   });
 }
 
-NodeSet Round::behind() const {
+NodeSet Round::lagging() const {
   return counted - owned_by(request.token) - ahead() - with(request.version);
 }
 
@@ -54,12 +54,12 @@ NodeSet Round::untouched() const {
 
 Token Round::commonest(Token except) const {
   Token best;
-  int most = 0;
+  int max_count = 0;
   counted.each([&](Node node) {
     const Token owner = at(node).found.owner;
-    if (owner == Token{} || owner == except || owned_by(owner).count() <= most) return;
+    if (owner == Token{} || owner == except || owned_by(owner).count() <= max_count) return;
     best = owner;
-    most = owned_by(owner).count();
+    max_count = owned_by(owner).count();
   });
   return best;
 }
@@ -88,36 +88,36 @@ std::uint32_t Round::highest_promised_round() const {
 
 // A long lock ends when its record says so, or with its key if that is later. Other locks end with their key. More than
 // max_ttl is left only on a node whose clock was set back.
-std::vector<Millis> Round::key_lives(NodeSet nodes, const Value& value) const {
-  std::vector<Millis> lives;
+std::vector<Millis> Round::key_ttls(NodeSet nodes, const Value& value) const {
+  std::vector<Millis> ttls;
   nodes.each([&](Node node) {
-    const Answer& answer = at(node);
+    const NodeAnswer& answer = at(node);
     Millis ttl = std::max(answer.reply.time_left, Millis{0}) - value.rest;
     if (value.is_long() && answer.found.record)
       ttl = std::max(ttl, answer.found.record->key_end - std::chrono::floor<Millis>(answer.reply.node_time));
-    lives.push_back(std::min(ttl, request.max_ttl));
+    ttls.push_back(std::min(ttl, request.max_ttl));
   });
-  std::ranges::sort(lives, std::greater<>());
-  return lives;
+  std::ranges::sort(ttls, std::greater<>());
+  return ttls;
 }
 
 NodeSet Round::cut_short(NodeSet nodes, const Value& value) const {
   if (!value.is_long()) return {};
   return nodes.where([&](Node node) {
-    const Millis expected = value.full_ttl(key_lives(NodeSet::of(node), value).front());
+    const Millis expected = value.full_ttl(key_ttls(NodeSet::of(node), value).front());
     return core::is_cut_short(at(node).reply.time_left, expected, request.max_ttl);
   });
 }
 
 Millis Round::ttl_on_quorum(NodeSet nodes) const {
   REDLOCK_ASSERT(is_quorum(nodes));
-  std::array<Millis, core::kMaxNodes> lives{};
+  std::array<Millis, core::kMaxNodes> ttls{};
   nodes.each([&](Node node) {
-    lives.at(static_cast<std::size_t>(core::index(node))) =
+    ttls.at(static_cast<std::size_t>(core::index(node))) =
         std::clamp(at(node).reply.time_left, Millis{0}, request.max_ttl);
   });
-  auto* const last_of_quorum = lives.begin() + core::quorum_of(all().count()) - 1;
-  std::nth_element(lives.begin(), last_of_quorum, lives.end(), std::greater<>());
+  auto* const last_of_quorum = ttls.begin() + core::quorum_of(all().count()) - 1;
+  std::nth_element(ttls.begin(), last_of_quorum, ttls.end(), std::greater<>());
   return *last_of_quorum;
 }
 

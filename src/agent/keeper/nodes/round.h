@@ -25,7 +25,7 @@ constexpr core::Version next_version(const core::Version& version) {
   return {version.epoch, std::max(version.write, kSeen.write) + 1};
 }
 
-struct Answer {
+struct NodeAnswer {
   core::Reply reply{};
   core::Found found{};
   std::string text{};  // why the answer does not count; for a listing, the list
@@ -37,7 +37,7 @@ struct Round {
   core::ValueTexts texts{};
   std::optional<core::Request> plain_request{};  // if set, this request of the library is sent instead
   Instant t0{};                                  // before the first request was sent
-  std::vector<Answer> answers{};
+  std::vector<NodeAnswer> answers{};
   NodeSet silent{};   // nodes that have neither answered nor timed out
   NodeSet open{};     // nodes whose final reply is missing
   NodeSet counted{};  // nodes that have executed the request, and whose answer counts
@@ -45,7 +45,7 @@ struct Round {
   std::function<void()> judge{};
   std::function<void(Round&, Node)> watch{};
 
-  [[nodiscard]] const Answer& at(Node node) const {
+  [[nodiscard]] const NodeAnswer& at(Node node) const {
     return answers[static_cast<std::size_t>(core::index(node))];
   }
   [[nodiscard]] NodeSet all() const { return NodeSet::first(static_cast<int>(answers.size())); }
@@ -62,7 +62,7 @@ struct Round {
   // Nodes that have promised a larger epoch, or stored a later version, than that of the request.
   [[nodiscard]] NodeSet ahead() const;
   // Nodes that have neither the token's key, nor a record of this or a later write.
-  [[nodiscard]] NodeSet behind() const;
+  [[nodiscard]] NodeSet lagging() const;
   // Nodes that have promised exactly the epoch of the request.
   [[nodiscard]] NodeSet promised() const;
 
@@ -80,10 +80,10 @@ struct Round {
   // The body of the node's record. Only answers to reads and promises have one.
   [[nodiscard]] std::optional<Value> value_at(Node node) const;
   [[nodiscard]] std::uint32_t highest_promised_round() const;
-  // How long the key still lives on a quorum among these nodes, but at most max_ttl: the guard covers no more.
+  // How long the key still lasts on a quorum among these nodes, but at most max_ttl: the guard covers no more.
   [[nodiscard]] Millis ttl_on_quorum(NodeSet nodes) const;
   // The `key_ttl` (state/value.h) on these nodes, which have the key and this value; the longest first.
-  [[nodiscard]] std::vector<Millis> key_lives(NodeSet nodes, const Value& value) const;
+  [[nodiscard]] std::vector<Millis> key_ttls(NodeSet nodes, const Value& value) const;
   // Those of these nodes whose key ends before the long lock does.
   [[nodiscard]] NodeSet cut_short(NodeSet nodes, const Value& value) const;
   // Until when a majority of these nodes certainly keeps the key (rule S2 in docs/internals/protocol.md).

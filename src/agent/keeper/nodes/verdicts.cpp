@@ -23,8 +23,8 @@ bool had_ended(const Round& round, const PendingChange& change, Instant now) {
   const bool has_reached = !round.granted().empty() || (change.lease_is_over && round.counted != round.all());
   const bool is_slow = core::elapsed(round.t0, now) >= kHalfAMargin;
   const bool may_have_ended_it = (change.releases || change.shortens) && has_reached && is_slow;
-  return round.blocks(round.behind()) && round.ahead().empty() && !may_have_ended_it && !change.interrupted &&
-         !change.is_off_record;
+  return round.blocks(round.lagging()) && round.ahead().empty() && !may_have_ended_it &&
+         !change.interrupted && !change.is_off_record;
 }
 
 NodeSet nodes_without(const Round& round, const PendingChange& change) {

@@ -20,7 +20,7 @@ struct Contents {
 
   // Whether `owner` is the string, or one of the members.
   [[nodiscard]] bool names(const std::string& owner) const;
-  // The string, or the longest member. Libraries use a random text for the owner, and short words for flags.
+  // The string, or the longest member. Libraries use a random text for the owner, and short names for flags.
   [[nodiscard]] std::string owner() const;
 
   friend bool operator==(const Contents&, const Contents&) = default;

@@ -73,8 +73,7 @@ struct Outcome {
 inline std::string counter_error(const std::string& name) {
   return "ERR '" + printable(name) +
          "' was used with INCR, which returns fencing tokens and stores no count. For readers or permits, "
-         "use "
-         "REDLOCK.ACQUIRE; to use this key as a lock, DEL it first";
+         "use REDLOCK.ACQUIRE; to use this key as a lock, DEL it first";
 }
 
 // An error is the text of the error reply for the client.

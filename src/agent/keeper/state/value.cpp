@@ -53,7 +53,7 @@ std::string body_of(const Value& value) {
 
 std::optional<Value> read_body(std::string_view body) {
   constexpr std::size_t kFixed = 4;
-  constexpr std::uint64_t kMax = std::uint64_t{1} << 54U;  // so that sums of times cannot overflow
+  constexpr std::uint64_t kMaxTime = std::uint64_t{1} << 54U;  // so that sums of times cannot overflow
   const std::size_t end = body.find('\n');
   if (end == std::string_view::npos || std::string_view("snlr").find(body.front()) == std::string_view::npos)
     return std::nullopt;
@@ -67,7 +67,7 @@ std::optional<Value> read_body(std::string_view body) {
   }
   if (numbers.size() < kFixed || numbers.size() > kFixed + Value::kMaxIds) return std::nullopt;
   const auto time = [&](std::size_t at) { return Millis{static_cast<std::int64_t>(numbers[at])}; };
-  if ((numbers[0] > kMax && time(0) != kEndless) || numbers[1] > kMax || numbers[2] > kMax / 1000)
+  if ((numbers[0] > kMaxTime && time(0) != kEndless) || numbers[1] > kMaxTime || numbers[2] > kMaxTime / 1000)
     return std::nullopt;
   return Value{static_cast<Value::Kind>(body.front()),
                time(0),

@@ -15,7 +15,7 @@ std::string digest(const std::string& text, const EVP_MD* method);
 // a long one as its digest.
 std::string noted_value(const std::string& value);
 
-// Reverses noted_value(): returns the element of `words` whose digest is `noted`. If there is none, returns `noted`.
-std::string value_among(const std::vector<std::string>& words, const std::string& noted);
+// Reverses noted_value(): returns the element of `args` whose digest is `noted`. If there is none, returns `noted`.
+std::string value_among(const std::vector<std::string>& args, const std::string& noted);
 
 }  // namespace redlock::agent

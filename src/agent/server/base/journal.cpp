@@ -7,7 +7,7 @@
 namespace redlock::agent {
 
 void Journal::on_answer(const Reply& reply, bool is_quiet, Clock::time_point now) {
-  constexpr std::size_t kMax = 600;
+  constexpr std::size_t kMaxQuoted = 600;
   const bool is_nil = reply.kind == Reply::Kind::nil || reply.kind == Reply::Kind::nil_array;
   const bool is_down = reply.is_error(keeper::WireError::no_quorum);
   ++statistics_.commands.at(is_down            ? Statistics::no_quorum
@@ -16,7 +16,7 @@ void Journal::on_answer(const Reply& reply, bool is_quiet, Clock::time_point now
                                                : Statistics::ok);
   if (!reply.is_error() || is_quiet || reply.is_error(keeper::WireError::no_script)) return;
   write(is_down ? no_quorum : refused, now,
-        [&] { return "replied with " + printable(reply.text.substr(0, kMax)); });
+        [&] { return "replied with " + printable(reply.text.substr(0, kMaxQuoted)); });
 }
 
 void Journal::on_lost(const std::string& name, std::string_view why, Clock::time_point now) {

@@ -1,11 +1,14 @@
 // Imports the types and functions of src/agent/keeper that the whole agent uses.
 #pragma once
 
+#include <functional>
+
 #include "agent/keeper/commands/operations.h"
 #include "agent/keeper/state/number.h"
 
 namespace redlock::agent {
 
+using keeper::Arguments;
 using keeper::Change;
 using keeper::KeyState;
 using keeper::LockPlace;
@@ -15,7 +18,10 @@ using keeper::read_number;
 using keeper::Reply;
 using keeper::Transaction;
 using keeper::upper;
-using keeper::Words;
 using keeper::wrong_number;
+
+// Both get the reply to a client's command. The second is for programs, whose reply may have a deadline.
+using OnReply = std::function<void(Reply)>;
+using Respond = keeper::Operations::Done;
 
 }  // namespace redlock::agent

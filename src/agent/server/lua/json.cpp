@@ -48,8 +48,8 @@ std::size_t max_encoded_size(lua_State* state, std::size_t limit) {
 }
 
 std::size_t max_decoded_size(lua_State* state, std::size_t /*limit*/) {
-  constexpr std::size_t kPerCharacter =
-      48;  // the worst case is nested arrays: 80 bytes for each pair of brackets
+  // The worst case is nested arrays: 80 bytes for each pair of brackets.
+  constexpr std::size_t kPerCharacter = 48;
   return kPerCharacter * lua_objlen(state, -1);
 }
 

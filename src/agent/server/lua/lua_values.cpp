@@ -11,7 +11,7 @@
 namespace redlock::agent {
 namespace {
 
-constexpr int kDeepest = 20;  // tables within tables
+constexpr int kMaxDepth = 20;  // tables within tables
 // The limit for a converted reply. Lua's memory limit does not bound it, since a table may refer to the same large
 // string or table many times.
 constexpr std::size_t kMaxBytes = 2U << 20U;
@@ -22,7 +22,7 @@ void push_field(lua_State* state, const char* name, const std::string& text) {
   lua_setfield(state, -2, name);
 }
 
-// The text lives as long as the table does.
+// The text is valid as long as the table exists.
 std::optional<std::string_view> field(lua_State* state, int place, const char* name) {
   lua_pushstring(state, name);
   lua_rawget(state, place);
@@ -67,7 +67,7 @@ void read(lua_State* state, int place, int depth, std::size_t& bytes, Reply& out
     bytes += out.text.size();
     return;
   }
-  if (depth == kDeepest || lua_checkstack(state, 4) == 0) {
+  if (depth == kMaxDepth || lua_checkstack(state, 4) == 0) {
     out = Reply::error("ERR the script's reply is nested too deeply");
     return;
   }

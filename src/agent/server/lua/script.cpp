@@ -51,14 +51,14 @@ constexpr int kStepsBetweenChecks = 20;
 constexpr std::size_t kBytesOfAStep = 32;
 constexpr std::size_t kStepsOfACommand = 40;
 constexpr std::size_t kStepsOfARun = 20'000;
-constexpr std::size_t kStepsOfAWord = 400;
+constexpr std::size_t kStepsOfAnArgument = 400;
 // A single instruction can be slow, such as a comparison of large strings. So CPU time is limited too: this much of
 // it counts as one step, which is far more than a normal step takes.
 constexpr std::chrono::nanoseconds kTimeOfAStep{400};
 // What a script may keep between runs, in global variables or as garbage.
 constexpr std::size_t kMaxKept = 128U << 10U;
 
-microseconds processor_time() {
+microseconds cpu_time() {
   timespec now{};
   clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
   return std::chrono::duration_cast<microseconds>(std::chrono::seconds(now.tv_sec) +
@@ -71,13 +71,13 @@ struct Input {
   std::span<const std::string> arguments;
   const Script::Filter& filter;
   const ScriptMemory& memory;
-  std::int64_t most_steps = 0;
+  std::int64_t max_steps = 0;
   std::size_t steps = 0;
-  microseconds began = processor_time();
+  microseconds began = cpu_time();
   microseconds used{0};
   Reply reply{};
-  Words words{};   // of the command that the script calls
-  Reply answer{};  // what a function returns to the script
+  Arguments command{};  // the one that the script calls
+  Reply answer{};       // what a function returns to the script
 
   [[nodiscard]] std::int64_t all_steps() const {
     return std::max<std::int64_t>(static_cast<std::int64_t>(steps + memory.allocated / kBytesOfAStep),
@@ -92,15 +92,21 @@ Input& input_of(lua_State* state) {
   return input;
 }
 
+// Returns this argument of a function. Raises an error if it is no string.
+std::string_view text_argument(lua_State* state, int number) {
+  std::size_t size = 0;
+  const char* const text = luaL_checklstring(state, number, &size);
+  return {text, size};
+}
+
 // Counts work on this many bytes in C, where Lua counts no steps.
 void charge(lua_State* state, Input& input, std::size_t bytes) {
   input.steps += 1 + bytes / kBytesOfAStep;
-  if (input.all_steps() > input.most_steps) luaL_error(state, Script::kTooLong);
+  if (input.all_steps() > input.max_steps) luaL_error(state, Script::kTooLong);
 }
 
-void read_words(lua_State* state, Input& input) {
-  Words& words = input.words;
-  words.clear();
+void read_command(lua_State* state, Input& input) {
+  input.command.clear();
   for (int i = 1; i <= lua_gettop(state); ++i) {
     std::size_t size = 0;
     // Lua itself would round a number to 14 digits, and a fencing token has 16.
@@ -113,17 +119,18 @@ void read_words(lua_State* state, Input& input) {
     const char* const text = lua_tolstring(state, i, &size);
     if (text == nullptr) luaL_error(state, "ERR Lua redis lib command arguments must be strings or integers");
     charge(state, input, size);
-    words.emplace_back(text, size);
+    input.command.emplace_back(text, size);
   }
-  if (words.empty()) luaL_error(state, "ERR Please specify at least one argument for this redis lib call");
+  if (input.command.empty())
+    luaL_error(state, "ERR Please specify at least one argument for this redis lib call");
 }
 
 const Reply& execute(lua_State* state) {
   Input& input = input_of(state);
-  read_words(state, input);
-  const auto refusal = input.filter ? input.filter(input.words) : std::nullopt;
-  input.answer = refusal ? input.transaction.fail(*refusal) : input.transaction.execute(input.words);
-  input.steps += kStepsOfACommand * std::max<std::size_t>(keeper::keys_of(input.words).size(), 1) +
+  read_command(state, input);
+  const auto refusal = input.filter ? input.filter(input.command) : std::nullopt;
+  input.answer = refusal ? input.transaction.fail(*refusal) : input.transaction.execute(input.command);
+  input.steps += kStepsOfACommand * std::max<std::size_t>(keeper::keys_of(input.command).size(), 1) +
                  input.answer.text.size() / kBytesOfAStep;
   return input.answer;
 }
@@ -141,10 +148,9 @@ int protected_call(lua_State* state) {
 
 template <Reply (*Make)(std::string)>
 int reply_table(lua_State* state) {
-  std::size_t size = 0;
-  const char* const text = luaL_checklstring(state, 1, &size);
+  const std::string_view text = text_argument(state, 1);
   Reply& answer = input_of(state).answer;
-  answer = Make(std::string(text, size));
+  answer = Make(std::string(text));
   push(state, answer);
   return 1;
 }
@@ -202,25 +208,21 @@ int say_yes(lua_State* state) {
 
 // Replaces string.rep. The original can run for seconds in C, where no steps are counted.
 int repeat(lua_State* state) {
-  std::size_t size = 0;
-  const char* const text = luaL_checklstring(state, 1, &size);
+  const std::string_view text = text_argument(state, 1);
   const auto times = static_cast<std::size_t>(std::max<lua_Integer>(luaL_checkinteger(state, 2), 0));
-  if (times > Script::kMaxBytes || size * times > Script::kMaxBytes / 8)
+  if (times > Script::kMaxBytes || text.size() * times > Script::kMaxBytes / 8)
     luaL_error(state, "ERR the string is too long");
   std::string& repeated = input_of(state).answer.text;
   repeated.clear();
-  for (std::size_t i = 0; size > 0 && i < times; ++i) repeated.append(text, size);
+  for (std::size_t i = 0; !text.empty() && i < times; ++i) repeated.append(text);
   lua_pushlstring(state, repeated.data(), repeated.size());
   return 1;
 }
 
 // Replaces string.find, and refuses patterns. Matching a pattern can run for hours in C, where no steps are counted.
 int find_plain(lua_State* state) {
-  std::size_t size = 0;
-  const char* const text = luaL_checklstring(state, 1, &size);
-  const std::string_view whole(text, size);
-  const char* const part = luaL_checklstring(state, 2, &size);
-  const std::string_view wanted(part, size);
+  const std::string_view whole = text_argument(state, 1);
+  const std::string_view wanted = text_argument(state, 2);
   if (lua_toboolean(state, 4) == 0 && wanted.find_first_of("^$*+?.([%-") != std::string_view::npos)
     luaL_error(state, "ERR redlock agent does not support Lua patterns");
   const auto begin = static_cast<std::size_t>(std::max<lua_Integer>(luaL_optinteger(state, 3, 1), 1) - 1);
@@ -297,8 +299,8 @@ void push_list(lua_State* state, std::span<const std::string> texts) {
 void check_steps(lua_State* state, lua_Debug* /*unused*/) {
   Input& input = input_of(state);
   input.steps += kStepsBetweenChecks;
-  input.used = processor_time() - input.began;
-  if (input.all_steps() <= input.most_steps) return;
+  input.used = cpu_time() - input.began;
+  if (input.all_steps() <= input.max_steps) return;
   lua_sethook(state, &check_steps, LUA_MASKCOUNT, 1);
   luaL_error(state, Script::kTooLong);
 }
@@ -356,7 +358,7 @@ std::optional<std::string> Script::load() {
 
 expected<std::unique_ptr<Script>, std::string> Script::compile(const std::string& text) {
   std::unique_ptr<Script> script(new Script(text));
-  if (auto fault = script->load()) return unexpected<std::string>(std::move(*fault));
+  if (auto error = script->load()) return unexpected<std::string>(std::move(*error));
   return script;
 }
 
@@ -365,7 +367,7 @@ Reply Script::run(Transaction& transaction, std::span<const std::string> keys,
   if (!state_) return Reply::error("ERR not enough memory for the script");
   lua_State* const state = state_.get();
   memory_->allocated = 0;
-  std::size_t own = kStepsOfARun + (keys.size() + arguments.size()) * kStepsOfAWord;
+  std::size_t own = kStepsOfARun + (keys.size() + arguments.size()) * kStepsOfAnArgument;
   for (const std::string& argument : arguments) own += argument.size() * 8 / kBytesOfAStep;
   const std::int64_t granted = std::min(static_cast<std::int64_t>(own), kMaxSteps);
   Input input{transaction, keys,     arguments,
@@ -373,7 +375,7 @@ Reply Script::run(Transaction& transaction, std::span<const std::string> keys,
   const int status = lua_cpcall(state, &run_protected, &input);
   lua_sethook(state, nullptr, 0, 0);
   if (status != 0) input.reply = Reply::error(error_text(state));
-  if (status != 0 && input.all_steps() > input.most_steps) input.reply = transaction.fail(kTooLong);
+  if (status != 0 && input.all_steps() > input.max_steps) input.reply = transaction.fail(kTooLong);
   lua_settop(state, 0);
   spare -= std::max<std::int64_t>(input.all_steps() - granted, 0);
   // What one run leaves behind must not take memory from the next, which may be another client's.

@@ -27,7 +27,7 @@ class Script {
   static constexpr const char* kTooLong = "ERR the script ran for too long";
   static constexpr std::size_t kMaxBytes = 8U << 20U;
   // Checks each command that the script calls. An error fails the whole script.
-  using Filter = std::function<std::optional<std::string>(const Words&)>;
+  using Filter = std::function<std::optional<std::string>(const Arguments&)>;
 
   // The error is an answer for the client.
   static expected<std::unique_ptr<Script>, std::string> compile(const std::string& text);

@@ -3,11 +3,19 @@
 #include <openssl/evp.h>
 
 #include <algorithm>
+#include <span>
 #include <utility>
+#include <vector>
 
 #include "agent/server/base/digest.h"
 
 namespace redlock::agent {
+namespace {
+
+constexpr std::int64_t kStepsPerMillisecond = 2'000;
+constexpr Millis kPause{1000};
+
+}  // namespace
 
 expected<Scripts::Known, std::string> Scripts::add(const std::string& text) {
   std::string sha = digest(text, EVP_sha1());
@@ -17,7 +25,7 @@ expected<Scripts::Known, std::string> Scripts::add(const std::string& text) {
   used_.push_front({std::move(sha), std::move(*compiled)});
   by_sha_[used_.front().sha] = used_.begin();
   bytes_ += used_.front().bytes = used_.front().script->size();
-  while (used_.size() > kMax || (bytes_ > kMaxBytes && used_.size() > 1)) {
+  while (used_.size() > kMaxScripts || (bytes_ > kMaxBytes && used_.size() > 1)) {
     bytes_ -= used_.back().bytes;
     by_sha_.erase(used_.back().sha);
     used_.pop_back();
@@ -35,10 +43,71 @@ std::shared_ptr<Script> Scripts::find(const std::string& sha) {
   return found->second->script;
 }
 
-void Scripts::clear() {
-  used_.clear();
-  by_sha_.clear();
-  bytes_ = 0;
+Reply Scripts::manage(const Arguments& args) {
+  const std::string what = args.size() > 1 ? upper(args[1]) : "";
+  if (what == "LOAD" && args.size() == 3) {
+    auto added = add(args[2]);
+    return added ? Reply::bulk(std::move(added->sha)) : Reply::error(std::move(added.error()));
+  }
+  if (what == "EXISTS" && args.size() > 2) {
+    std::vector<Reply> known;
+    for (std::size_t i = 2; i < args.size(); ++i) known.push_back(Reply::integer(find(args[i]) ? 1 : 0));
+    return Reply::array(std::move(known));
+  }
+  if (what == "FLUSH") {
+    used_.clear();
+    by_sha_.clear();
+    bytes_ = 0;
+    return Reply::ok();
+  }
+  return Reply::error("ERR Unknown subcommand or wrong number of arguments for 'script'");
+}
+
+std::int64_t& Scripts::spare_steps() {
+  const auto passed = std::chrono::floor<Millis>(Clock::now() - refilled_at_);
+  refilled_at_ += passed;
+  return spare_steps_ = std::min<std::int64_t>(spare_steps_ + passed.count() * kStepsPerMillisecond,
+                                               4 * Script::kMaxSteps);
+}
+
+expected<Program, Reply> Scripts::program_of(Arguments args, std::uint32_t database, Pause& pause,
+                                             Script::Filter filter) {
+  const std::string name = upper(args.front());
+  if (args.size() < 3) return unexpected<Reply>(wrong_number(args));
+  const auto keys = read_number<std::size_t>(args[2]);
+  if (!keys) return unexpected<Reply>(Reply::error("ERR value is not an integer or out of range"));
+  if (*keys > args.size() - 3)
+    return unexpected<Reply>(Reply::error("ERR Number of keys can't be greater than number of args"));
+  std::shared_ptr<Script> script;
+  if (name.starts_with("EVALSHA")) {
+    script = find(args[1]);
+    if (!script) return unexpected<Reply>(Reply::error("NOSCRIPT No matching script. Please use EVAL."));
+  } else {
+    auto added = add(args[1]);
+    if (!added) return unexpected<Reply>(Reply::error(std::move(added.error())));
+    script = std::move(added->script);
+  }
+  const bool is_read_only = name.ends_with("_RO");
+  if (!pause) pause = std::make_shared<Clock::time_point>();
+  args.erase(args.begin(), args.begin() + 3);
+  Program program{{args.begin(), args.begin() + static_cast<std::ptrdiff_t>(*keys)}, database, {}};
+  program.run = [=, this, filter = std::move(filter), keys = *keys,
+                 args = std::move(args)](Transaction& transaction) {
+    if (Clock::now() < *pause)
+      return transaction.fail(
+          "ERR scripts are paused on this connection because an earlier script ran for too long");
+    transaction.reveal_by([&args](const std::string& noted) { return value_among(args, noted); });
+    const std::uint32_t selected = transaction.database;
+    transaction.is_in_script = true;
+    transaction.is_read_only = is_read_only;
+    Reply reply = script->run(transaction, std::span(args).first(keys), std::span(args).subspan(keys),
+                              spare_steps(), filter);
+    transaction.is_in_script = transaction.is_read_only = false;
+    transaction.database = selected;
+    if (transaction.error() == Script::kTooLong) *pause = Clock::now() + kPause;
+    return reply;
+  };
+  return program;
 }
 
 }  // namespace redlock::agent

@@ -1,7 +1,9 @@
-// The scripts that clients have sent, by the SHA-1 of their texts.
+// The scripts that clients have sent, by the SHA-1 of their texts, and the commands that load and run them.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <list>
 #include <memory>
 #include <string>
@@ -16,7 +18,7 @@ class Scripts {
  public:
   // The limits of the cache. Beyond them, the least recently used script is dropped. Its clients get NOSCRIPT, and
   // send the text again.
-  static constexpr std::size_t kMax = 200;
+  static constexpr std::size_t kMaxScripts = 200;
   static constexpr std::size_t kMaxBytes = 32U << 20U;
 
   struct Known {
@@ -29,12 +31,25 @@ class Scripts {
   expected<Known, std::string> add(const std::string& text);
   // Returns null if nobody has sent it.
   std::shared_ptr<Script> find(const std::string& sha);
-  void clear();
+
+  using Clock = std::chrono::steady_clock;
+  // Until when a client's scripts are refused, after one has run for too long. Null before its first script.
+  using Pause = std::shared_ptr<Clock::time_point>;
+  // Executes the command SCRIPT.
+  Reply manage(const Arguments& args);
+  // Returns the program for EVAL or one of its variants, or the error reply.
+  expected<Program, Reply> program_of(Arguments args, std::uint32_t database, Pause& pause,
+                                      Script::Filter filter);
 
  private:
+  std::int64_t& spare_steps();
+
   std::list<Known> used_;  // the most recently used first
   std::unordered_map<std::string, std::list<Known>::iterator> by_sha_;
   std::size_t bytes_ = 0;
+  // A token bucket of Lua steps that all clients share. A script draws on it when it exceeds its own allowance.
+  std::int64_t spare_steps_ = 0;
+  Clock::time_point refilled_at_{};
 };
 
 }  // namespace redlock::agent

@@ -11,11 +11,12 @@
 namespace redlock::agent {
 namespace {
 
+constexpr const char* kLost = "redlock:lost";
 constexpr std::size_t kMaxOfAClient = 20'000;
 constexpr std::size_t kBytesOfASubscription = 256;
 // Every message is matched against every pattern, so these limit its time.
 constexpr std::size_t kMaxPatterns = 256;
-constexpr std::size_t kMaxPattern = 256;
+constexpr std::size_t kMaxPatternBytes = 256;
 
 // A notice is "KIND AGENT NUMBER SIZE " and then a name of that size, and the text.
 constexpr char kMessage = 'm';
@@ -29,25 +30,28 @@ Reply confirmation(std::string what, Reply name, std::size_t count) {
 
 }  // namespace
 
-Channels::Channels(keeper::Nodes& nodes, Events events)
-    : nodes_(nodes),
-      id_(nodes.random().token.low),
-      events_(std::move(events)),
+Channels::Channels(keeper::Keeper& keeper, SignalWaits& signals,
+                   std::function<void(std::string_view)> announce)
+    : keeper_(keeper),
+      signals_(signals),
+      id_(keeper.nodes.random().token.low),
+      announce_(std::move(announce)),
       order_([this](const Notice& notice) { dispatch(notice); }),
-      gap_alarm_(nodes) {}
+      gap_alarm_(keeper.nodes) {}
 
-std::optional<std::string> Channels::refusal(std::uint64_t client, By by, const Words& words) const {
+std::optional<std::string> Channels::refusal(std::uint64_t client, By by, const Arguments& args) const {
   const auto found = subscribers_.find(client);
-  if (words.size() - 1 + (found == subscribers_.end() ? 0 : found->second.wishes.size()) > kMaxOfAClient)
+  if (args.size() - 1 + (found == subscribers_.end() ? 0 : found->second.subscriptions.size()) >
+      kMaxOfAClient)
     return "ERR a connection is limited to " + std::to_string(kMaxOfAClient) + " subscriptions";
   std::size_t patterns = by_pattern_.size();
-  for (const std::string& name : std::span(words).subspan(1)) {
+  for (const std::string& name : std::span(args).subspan(1)) {
     if (name.starts_with("__keyspace@") || name.starts_with("__keyevent@"))
       return "ERR redlock agent does not send keyspace notifications; configure the client to poll for the "
              "lock";
-    const std::size_t longest = by == By::name ? keeper::Message::kMaxBytes : kMaxPattern;
-    if (name.size() > longest)
-      return "ERR '" + printable(name.substr(0, 40)) + "...' is longer than " + std::to_string(longest) +
+    const std::size_t max_size = by == By::name ? keeper::Message::kMaxBytes : kMaxPatternBytes;
+    if (name.size() > max_size)
+      return "ERR '" + printable(name.substr(0, 40)) + "...' is longer than " + std::to_string(max_size) +
              " bytes";
     if (by == By::pattern && (!name.ends_with('*') || name.find_first_of("*?[\\") != name.size() - 1))
       return "ERR redlock agent supports only channel patterns with a single trailing wildcard, such as "
@@ -58,43 +62,43 @@ std::optional<std::string> Channels::refusal(std::uint64_t client, By by, const 
   return std::nullopt;
 }
 
-Reply Channels::subscribe(std::uint64_t client, By by, const Words& words,
-                          const std::function<void(Reply)>& push) {
-  if (words.size() < 2) return wrong_number(words);
-  if (auto why = refusal(client, by, words)) return Reply::error(std::move(*why));
+Reply Channels::subscribe(std::uint64_t client, By by, const Arguments& args, const OnReply& push) {
+  if (args.size() < 2) return wrong_number(args);
+  if (auto why = refusal(client, by, args)) return Reply::error(std::move(*why));
   Subscriber& subscriber = subscribers_.try_emplace(client, Subscriber{push}).first->second;
   std::vector<Reply> answers;
-  for (const std::string& name : std::span(words).subspan(1)) {
-    if (subscriber.wishes.emplace(by, name).second)
+  for (const std::string& name : std::span(args).subspan(1)) {
+    if (subscriber.subscriptions.emplace(by, name).second)
       subscriber.bytes += kBytesOfASubscription + 2 * name.size();
     clients(by)[name].insert(client);
-    if (by == By::name && name == kLost) events_.hears_losses(true);
+    if (by == By::name && name == kLost)
+      keeper_.locks.losses().report_to(std::bind_front(&Channels::report_loss, this));
     answers.push_back(confirmation(by == By::name ? "subscribe" : "psubscribe", Reply::bulk(name),
-                                   subscriber.wishes.size()));
+                                   subscriber.subscriptions.size()));
   }
   return Reply::several(std::move(answers));
 }
 
 void Channels::leave(std::uint64_t client, By by, const std::string& name) {
   const auto found = subscribers_.find(client);
-  if (found == subscribers_.end() || found->second.wishes.erase({by, name}) == 0) return;
+  if (found == subscribers_.end() || found->second.subscriptions.erase({by, name}) == 0) return;
   found->second.bytes -= kBytesOfASubscription + 2 * name.size();
-  if (found->second.wishes.empty()) subscribers_.erase(found);
+  if (found->second.subscriptions.empty()) subscribers_.erase(found);
   const auto others = clients(by).find(name);
   others->second.erase(client);
   if (!others->second.empty()) return;
   clients(by).erase(others);
-  if (by == By::name && name == kLost) events_.hears_losses(false);
+  if (by == By::name && name == kLost) keeper_.locks.losses().report_to(nullptr);
 }
 
-Reply Channels::unsubscribe(std::uint64_t client, By by, const Words& words) {
-  Words names(words.begin() + 1, words.end());
+Reply Channels::unsubscribe(std::uint64_t client, By by, const Arguments& args) {
+  Arguments names(args.begin() + 1, args.end());
   if (names.empty() && has(client))
-    for (const auto& [kind, name] : subscribers_.at(client).wishes)
+    for (const auto& [kind, name] : subscribers_.at(client).subscriptions)
       if (kind == by) names.push_back(name);
   const auto confirm = [&](Reply name) {
     return confirmation(by == By::name ? "unsubscribe" : "punsubscribe", std::move(name),
-                        has(client) ? subscribers_.at(client).wishes.size() : 0);
+                        has(client) ? subscribers_.at(client).subscriptions.size() : 0);
   };
   if (names.empty()) return confirm(Reply::nil());
   std::vector<Reply> answers;
@@ -107,8 +111,8 @@ Reply Channels::unsubscribe(std::uint64_t client, By by, const Words& words) {
 
 void Channels::end(std::uint64_t client) {
   if (!has(client)) return;
-  const auto wishes = subscribers_.at(client).wishes;
-  for (const auto& [by, name] : wishes) leave(client, by, name);
+  const auto subscriptions = subscribers_.at(client).subscriptions;
+  for (const auto& [by, name] : subscriptions) leave(client, by, name);
 }
 
 std::size_t Channels::held(std::uint64_t client) const {
@@ -136,9 +140,13 @@ std::size_t Channels::publish(const keeper::Message& message) {
   return deliver(message);
 }
 
+void Channels::report_loss(const std::string& name, const std::string& owner) {
+  deliver({kLost, LockPlace::of(name).key + " " + owner});
+}
+
 void Channels::signal(const std::string& name) {
   announce(kSignal, name, "");
-  events_.signalled(name);
+  signals_.on_signal(name);
 }
 
 void Channels::announce_release(const std::string& name, Token token) {
@@ -149,7 +157,7 @@ void Channels::announce(char kind, const std::string& name, const std::string& t
   std::string notice(1, kind);
   for (const std::uint64_t number : {id_, ++notices_, std::uint64_t{name.size()}})
     (notice += ' ') += std::to_string(number);
-  events_.announce(notice + ' ' + name + text);
+  announce_(notice + ' ' + name + text);
 }
 
 void Channels::on_notice(std::string_view notice) {
@@ -168,19 +176,19 @@ void Channels::on_notice(std::string_view notice) {
   const bool was_waiting = order_.is_waiting();
   order_.add(sender, number,
              {notice.front(), std::string(rest.substr(0, size)), std::string(rest.substr(size))},
-             nodes_.now());
-  if (!was_waiting && order_.is_waiting()) nodes_.later([this] { expire_gaps(); });
+             keeper_.nodes.now());
+  if (!was_waiting && order_.is_waiting()) keeper_.nodes.later([this] { expire_gaps(); });
 }
 
 void Channels::expire_gaps() {
-  if (const auto next = order_.expire(nodes_.now())) gap_alarm_.set(*next, [this] { expire_gaps(); });
+  if (const auto next = order_.expire(keeper_.nodes.now())) gap_alarm_.set(*next, [this] { expire_gaps(); });
 }
 
 void Channels::dispatch(const Notice& notice) {
   if (notice.kind == kMessage) deliver({notice.name, notice.text});
-  if (notice.kind == kSignal) events_.signalled(notice.name);
+  if (notice.kind == kSignal) signals_.on_signal(notice.name);
   if (notice.kind != kReleased) return;
-  if (const auto token = Token::parse(notice.text)) events_.released(notice.name, *token);
+  if (const auto token = Token::parse(notice.text)) keeper_.leases.on_released(notice.name, *token);
 }
 
 }  // namespace redlock::agent

@@ -14,35 +14,33 @@
 #include <unordered_map>
 #include <utility>
 
+#include "agent/keeper/keeper.h"
 #include "agent/server/base/names.h"
 #include "agent/server/messages/notice_order.h"
+#include "agent/server/messages/signal_waits.h"
 
 namespace redlock::agent {
 
 class Channels {
  public:
-  static constexpr const char* kLost = "redlock:lost";
   enum class By : std::uint8_t { name, pattern };
 
-  struct Events {
-    std::function<void(std::string_view notice)> announce;         // sends a notice to all agents
-    std::function<void(const std::string& name)> signalled;        // some agent has set this signal
-    std::function<void(const std::string& name, Token)> released;  // another agent has released this lease
-    std::function<void(bool)> hears_losses;                        // whether kLost has a subscriber now
-  };
-  Channels(keeper::Nodes& nodes, Events events);
+  // `announce` sends a notice to all agents.
+  Channels(keeper::Keeper& keeper, SignalWaits& signals,
+           std::function<void(std::string_view notice)> announce);
 
   // ---- the commands of a client. They return its answer. `push` sends it a message
-  Reply subscribe(std::uint64_t client, By by, const Words& words, const std::function<void(Reply)>& push);
-  Reply unsubscribe(std::uint64_t client, By by, const Words& words);
+  Reply subscribe(std::uint64_t client, By by, const Arguments& args, const OnReply& push);
+  Reply unsubscribe(std::uint64_t client, By by, const Arguments& args);
   void end(std::uint64_t client);
   [[nodiscard]] bool has(std::uint64_t client) const { return subscribers_.contains(client); }
   // About the memory of the client's subscriptions.
   [[nodiscard]] std::size_t held(std::uint64_t client) const;
 
-  // Both return how many clients of this agent get the message. deliver() does not tell other agents.
+  // Returns how many clients of this agent get the message.
   std::size_t publish(const keeper::Message& message);
-  std::size_t deliver(const keeper::Message& message);
+  // Tells this agent's subscribers of redlock:lost.
+  void report_loss(const std::string& name, const std::string& owner);
   void signal(const std::string& name);
   void announce_release(const std::string& name, Token token);
   // Call this with each notice from a node.
@@ -51,21 +49,23 @@ class Channels {
  private:
   using Clients = std::map<std::string, std::set<std::uint64_t>>;  // by channel or pattern
   struct Subscriber {
-    std::function<void(Reply)> push;
-    std::set<std::pair<By, std::string>> wishes{};
+    OnReply push;
+    std::set<std::pair<By, std::string>> subscriptions{};
     std::size_t bytes = 0;
   };
 
-  [[nodiscard]] std::optional<std::string> refusal(std::uint64_t client, By by, const Words& words) const;
+  [[nodiscard]] std::optional<std::string> refusal(std::uint64_t client, By by, const Arguments& args) const;
   void leave(std::uint64_t client, By by, const std::string& name);
   void announce(char kind, const std::string& name, const std::string& text);
+  std::size_t deliver(const keeper::Message& message);
   void dispatch(const Notice& notice);
   void expire_gaps();
   Clients& clients(By by) { return by == By::name ? by_name_ : by_pattern_; }
 
-  keeper::Nodes& nodes_;
+  keeper::Keeper& keeper_;
+  SignalWaits& signals_;
   const std::uint64_t id_;  // random; tells this agent's notices from those of others
-  Events events_;
+  std::function<void(std::string_view)> announce_;
   std::unordered_map<std::uint64_t, Subscriber> subscribers_;
   Clients by_name_;
   Clients by_pattern_;

@@ -15,13 +15,13 @@ constexpr double kMaxSeconds = 1e9;
 
 }  // namespace
 
-void SignalWaits::wait(std::uint64_t client, std::uint32_t database, const Words& words, Answer answer) {
-  if (words.size() < 3) return answer(wrong_number(words));
-  const auto seconds = read_number<double>(words.back());
+void SignalWaits::wait(std::uint64_t client, std::uint32_t database, const Arguments& args, OnReply answer) {
+  if (args.size() < 3) return answer(wrong_number(args));
+  const auto seconds = read_number<double>(args.back());
   if (!seconds || !(std::abs(*seconds) <= kMaxSeconds))
     return answer(Reply::error("ERR timeout is not a float or out of range"));
   if (*seconds < 0) return answer(Reply::error("ERR timeout is negative"));
-  const Words keys(words.begin() + 1, words.end() - 1);
+  const Arguments keys(args.begin() + 1, args.end() - 1);
   const Id id{client, ++numbers_};
   Wait& wait = waits_.try_emplace(id, nodes_).first->second;
   wait.answer = std::move(answer);
@@ -62,7 +62,7 @@ void SignalWaits::on_signal(const std::string& name) {
     try_once(at->second);
 }
 
-SignalWaits::Answer SignalWaits::remove(Id id) {
+OnReply SignalWaits::remove(Id id) {
   const auto wait = waits_.extract(id);
   const Program& program = wait.mapped().program;
   for (const std::string& key : program.keys) by_name_.erase({LockPlace{program.database, key}.name(), id});

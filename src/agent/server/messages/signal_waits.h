@@ -4,12 +4,10 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <set>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "agent/server/base/names.h"
 
@@ -17,12 +15,10 @@ namespace redlock::agent {
 
 class SignalWaits {
  public:
-  using Answer = std::function<void(Reply)>;
-
   SignalWaits(keeper::Nodes& nodes, keeper::Operations& operations)
       : nodes_(nodes), operations_(operations) {}
 
-  void wait(std::uint64_t client, std::uint32_t database, const Words& words, Answer answer);
+  void wait(std::uint64_t client, std::uint32_t database, const Arguments& args, OnReply answer);
   void on_signal(const std::string& name);
   // The client has gone. It gets no answers.
   void end(std::uint64_t client);
@@ -32,7 +28,7 @@ class SignalWaits {
   struct Wait {
     explicit Wait(keeper::Nodes& nodes) : alarm(nodes) {}
     Program program{};
-    Answer answer{};
+    OnReply answer{};
     core::Instant end{};
     bool is_trying = false;
     bool is_signalled = false;  // since the current try began
@@ -41,7 +37,7 @@ class SignalWaits {
 
   void try_once(Id id);
   void on_tried(Id id, Reply reply);
-  Answer remove(Id id);
+  OnReply remove(Id id);
 
   keeper::Nodes& nodes_;
   keeper::Operations& operations_;

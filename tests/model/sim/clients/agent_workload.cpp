@@ -16,8 +16,8 @@ namespace {
 
 constexpr Millis kKeepsTtl{-1};
 
-keeper::Words set_words(const std::string& name, const std::string& value, const char* condition,
-                        Millis ttl) {
+keeper::Arguments set_words(const std::string& name, const std::string& value, const char* condition,
+                            Millis ttl) {
   if (ttl == keeper::kEndless) return {"SET", name, value, condition};
   if (ttl == kKeepsTtl) return {"SET", name, value, condition, "KEEPTTL"};
   return {"SET", name, value, condition, "PX", std::to_string(ttl.count())};
@@ -206,7 +206,7 @@ void AgentWorkload::watch(const verify::Command& command, Millis ttl, Then then)
   };
   const auto change = [seen, command, ttl](keeper::Transaction& keys) {
     if (keys.watch(command.name) != *seen) return Reply::nil();
-    return keys.execute(command.kind == Act::release ? keeper::Words{"DEL", command.name}
+    return keys.execute(command.kind == Act::release ? keeper::Arguments{"DEL", command.name}
                                                      : set_words(command.name, command.next, "XX", ttl));
   };
   run({{Act::get, command.who, command.name}}, {}, {{command.name}, 0, look}, false,
@@ -228,7 +228,7 @@ void AgentWorkload::use_two(std::size_t who, Act kind, const std::string& value)
       if (Reply found = keys.execute({"GET", name}); found != wanted)
         return found.is_error() ? found : Reply::nil();
     for (const char* name : {"n0", "n1"})
-      keys.execute(kind == Act::take ? set_words(name, value, "NX", ttl) : keeper::Words{"DEL", name});
+      keys.execute(kind == Act::take ? set_words(name, value, "NX", ttl) : keeper::Arguments{"DEL", name});
     return Reply::ok();
   };
   // The agent may take one of them for a moment, and give it back since it does not get the other.

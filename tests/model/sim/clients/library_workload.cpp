@@ -27,8 +27,8 @@ void store_member(Transaction& keys, const std::string& name, const std::string&
                   bool is_hash) {
   const bool ends = ttl != keeper::kEndless;
   const auto end = std::chrono::floor<Millis>(keys.read_clock()) + (ends ? ttl : 0ms);
-  keys.execute(is_hash ? keeper::Words{"HSET", name, owner, "1"}
-                       : keeper::Words{"ZADD", name, ends ? ms(end) : "inf", owner});
+  keys.execute(is_hash ? keeper::Arguments{"HSET", name, owner, "1"}
+                       : keeper::Arguments{"ZADD", name, ends ? ms(end) : "inf", owner});
   if (ends) keys.execute({"PEXPIREAT", name, ms(end)});
 }
 
@@ -42,13 +42,13 @@ keeper::Program member_program_for(const verify::Command& command, Millis ttl, k
     if (!is_hash)
       keys.execute({"ZREMRANGEBYSCORE", name, "-inf", ms(std::chrono::floor<Millis>(keys.read_clock()))});
     if (command.kind == Kind::get) {
-      Reply all =
-          keys.execute(is_hash ? keeper::Words{"HKEYS", name} : keeper::Words{"ZRANGE", name, "0", "-1"});
+      Reply all = keys.execute(is_hash ? keeper::Arguments{"HKEYS", name}
+                                       : keeper::Arguments{"ZRANGE", name, "0", "-1"});
       return all.is_error() ? all : all.parts.empty() ? Reply::nil() : all.parts.front();
     }
     const bool takes = command.kind == Kind::take;
-    Reply found = keys.execute(takes ? keeper::Words{is_hash ? "HLEN" : "ZCARD", name}
-                                     : keeper::Words{is_hash ? "HDEL" : "ZREM", name, command.value});
+    Reply found = keys.execute(takes ? keeper::Arguments{is_hash ? "HLEN" : "ZCARD", name}
+                                     : keeper::Arguments{is_hash ? "HDEL" : "ZREM", name, command.value});
     if (found != Reply::integer(takes ? 0 : 1)) return found.is_error() ? found : Reply::nil();
     if (command.kind != Kind::release)
       store_member(keys, name, takes ? command.value : command.next, ttl, is_hash);
@@ -93,7 +93,7 @@ void LibraryWorkload::act() {
   choice == 0 ? acquire() : choice == 1 && swarm.in_order() ? count() : fence();
 }
 
-void LibraryWorkload::run(keeper::Words keys, Script script, Then then) {
+void LibraryWorkload::run(keeper::Arguments keys, Script script, Then then) {
   world_.trace(process_.truth(), process_.name(), "SCRIPT", owner_, keys.front(), ttl_.count());
   operations_.start({std::move(keys), 0, std::move(script)}, [this, then = std::move(then)](
                                                                  const Reply& reply, auto /*good_until*/) {
@@ -164,7 +164,7 @@ void LibraryWorkload::leave(int depth, int tries, std::size_t section) {
     if (Reply done = keys.execute({"GET", latch}); done != Reply::nil()) return done;
     if (Reply has = keys.execute({"HEXISTS", "r", owner}); has != Reply::integer(1)) return has;
     const bool stays = keys.execute({"HINCRBY", "r", owner, "-1"}).number > 0;
-    keys.execute(stays ? keeper::Words{"PEXPIRE", "r", ms(ttl)} : keeper::Words{"DEL", "r"});
+    keys.execute(stays ? keeper::Arguments{"PEXPIRE", "r", ms(ttl)} : keeper::Arguments{"DEL", "r"});
     return keys.execute({"SET", latch, stays ? "0" : "1", "PX", ms(ttl)});
   };
   run({"r", latch}, script, [=, this](const Reply& reply) {
@@ -250,7 +250,7 @@ void LibraryWorkload::write_if_uncounted() {
 }
 
 void LibraryWorkload::acquire() {
-  keeper::Leases::Wish wish{{*LockName::make("f")}};
+  keeper::Leases::Request wish{{*LockName::make("f")}};
   const bool wants_two = dice_.coin();
   if (wants_two) wish.names.push_back(*LockName::make("g"));
   if (!wants_two) wish.sharing = core::permits(1);

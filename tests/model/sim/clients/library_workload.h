@@ -32,7 +32,7 @@ class LibraryWorkload {
   using Then = std::function<void(const keeper::Reply&)>;
 
   void act();
-  void run(keeper::Words keys, Script script, Then then);
+  void run(keeper::Arguments keys, Script script, Then then);
   // Records that the client has this lock from now on.
   std::size_t enter(const std::string& name, core::Micros until);
   // Waits, ends the latest sections from `first` on, and calls `then`.
