@@ -1,8 +1,6 @@
 // What all connections of one UvHost (uv_host.h) share: those to nodes and those to Sentinels.
 #pragma once
 
-#include <uv.h>
-
 #include <functional>
 #include <string>
 #include <string_view>
@@ -11,10 +9,8 @@
 
 #include "lock/core/base/time.h"
 #include "lock/net/loop/iteration_end.h"
-#include "lock/net/loop/lifetime.h"
 #include "lock/net/loop/random_pool.h"
 #include "lock/net/socket/stream.h"
-#include "lock/net/socket/tls_context.h"
 #include "lock/redis/codec.h"
 #include "redlock/node_url.h"
 #include "redlock/options.h"
@@ -41,22 +37,18 @@ struct HostConfig {
   bool allows_cluster_members = false;
 };
 
-struct HostContext : HostConfig {
-  explicit HostContext(HostConfig config = {}) : HostConfig(std::move(config)) {}
+struct HostContext : HostConfig, StreamContext {
+  explicit HostContext(HostConfig config = {}) : HostConfig(std::move(config)) { tls = TlsContext(tls_options); }
 
-  uv_loop_t* loop = nullptr;
-  Lifetime* lifetime = nullptr;
   IterationEnd* iteration_end = nullptr;
   client::Client* client = nullptr;  // the links report their events to it
   // How often the client asks the Sentinels whether the master has changed. After a failover, the client may request
   // locks from the old master until it asks again. The new master must not vote before these locks have expired, so it
   // settles longer by GuardOptions::grace. This interval must be well below that grace.
   core::Millis ask_again{5000};
-  TlsContext tls{tls_options};
   bool warned_of_database = false;  // see lock/redis/other_databases.h
   redis::Encoder encoder;
   RandomPool random;
-  ReadBuffer read_buffer{};
   // The replies to requests that were not sent (Client::withheld). They are delivered at the end of the iteration.
   struct Withheld {
     core::Node node;
