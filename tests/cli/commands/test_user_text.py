@@ -23,7 +23,7 @@ def texts() -> list[str]:
     rng = random.Random(1)
     fields = [text.split("::")[1] for text in literals("cli/**/options_table.h") if text.startswith("ClientOptions::")]
     return [
-        *literals("**/process/thread.h"),
+        *literals("lock/os/thread.h"),
         *(f"{field} is {field}: set" for field in fields),
         *rng.sample(literals("**/*.cpp"), 20),
         *("".join(rng.choices("ab '\"{}%s:;,-\t\n\x1bé€", k=20)) for _ in range(20)),
