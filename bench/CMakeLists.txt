@@ -3,6 +3,7 @@
 set(CMAKE_UNITY_BUILD OFF) # few files, which use the same names for different things
 add_library(bench_common STATIC arguments.cpp floor_worker.cpp samples.cpp)
 target_link_libraries(bench_common PUBLIC PkgConfig::hiredis PkgConfig::libuv redlock_flags)
+target_include_directories(bench_common PRIVATE "${PROJECT_SOURCE_DIR}")
 add_executable(bench_redlock bare/peer.cpp blocking_peer.cpp hold.cpp idle.cpp loop_peer.cpp main.cpp threaded_floor.cpp waiters.cpp)
 target_link_libraries(bench_redlock PRIVATE bench_common redlock::redlock)
 target_include_directories(bench_redlock PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}")

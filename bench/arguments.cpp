@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
-#include <map>
-#include <sstream>
+
+#include "tests/support/programs/command_line.h"
 
 namespace redlock::bench {
 
@@ -19,27 +19,21 @@ constexpr const char* kUsage =
     "       [--n N] [--workers N] [--timeout MS] [--warm N] [--ttl MS] [--prefix P] [--guard 0|1] [--line "
     "0|1] [--fencing "
     "0|1]\n"
-    "       [--tls AUTHORITY.PEM]\n";
+    "       [--tls CA.PEM]\n";
 
 [[noreturn]] void usage(const std::string& problem) {
   std::fprintf(stderr, "bench_redlock: %s\n%s", problem.c_str(), kUsage);
   std::exit(64);
 }
 
-int number(const std::string& name, const std::string& text) {
-  char* end = nullptr;
-  const long value = std::strtol(text.c_str(), &end, 10);
-  if (text.empty() || *end != '\0' || value < 0 || value > 1000000000)
-    usage(name + ": a number is needed, not '" + text + "'");
-  return static_cast<int>(value);
-}
-
-std::vector<int> ports(const std::string& text) {
-  std::vector<int> result;
-  std::istringstream in(text);
-  for (std::string part; std::getline(in, part, ',');) result.push_back(number("--ports", part));
-  if (result.empty()) usage("--ports: at least one is needed");
-  return result;
+bool read_ports(const std::string& list, std::vector<int>& ports) {
+  ports.clear();
+  for (const std::string& part : test::split_at_commas(list)) {
+    const auto port = test::number_between(part, 0, 65535);
+    if (!port) return false;
+    ports.push_back(static_cast<int>(*port));
+  }
+  return !ports.empty();
 }
 
 void one_of(const char* name, const std::string& value, const std::vector<std::string>& known) {
@@ -57,7 +51,6 @@ void check(const Arguments& a) {
   if (bare && (a.mode != "times" || a.workers != 1 || a.node.empty()))
     usage("--peer " + a.peer + ": needs --node, --mode times and --workers 1");
   if (a.peer == "floor-threads" && a.mode != "times") usage("--peer floor-threads: needs --mode times");
-  if (a.workers < 1) usage("--workers: at least one is needed");
   if (a.ports.empty() && a.node.empty()) usage("--ports or --node is required");
   if (a.peer.starts_with("floor") && (a.fencing != 0 || !a.tls.empty()))
     usage("--peer floor: supports neither --fencing nor --tls");
@@ -78,35 +71,26 @@ std::string list(const std::vector<double>& values) {
 }  // namespace
 
 Arguments parse_arguments(int argc, char** argv) {
-  const std::map<std::string, std::string Arguments::*> words{{"--mode", &Arguments::mode},
-                                                              {"--peer", &Arguments::peer},
-                                                              {"--prefix", &Arguments::prefix},
-                                                              {"--tls", &Arguments::tls},
-                                                              {"--node", &Arguments::node}};
-  const std::map<std::string, int Arguments::*> numbers{{"--n", &Arguments::n},
-                                                        {"--workers", &Arguments::workers},
-                                                        {"--warm", &Arguments::warm},
-                                                        {"--timeout", &Arguments::timeout_ms},
-                                                        {"--ttl", &Arguments::ttl_ms},
-                                                        {"--guard", &Arguments::guard},
-                                                        {"--fencing", &Arguments::fencing},
-                                                        {"--line", &Arguments::line},
-                                                        {"--observe", &Arguments::observe}};
+  constexpr std::uint64_t kMax = 1'000'000'000;
   Arguments a;
-  for (int i = 1; i < argc; i += 2) {
-    const std::string name = argv[i];
-    if (i + 1 == argc) usage(name + ": no value");
-    const std::string value = argv[i + 1];
-    if (const auto word = words.find(name); word != words.end()) {
-      a.*word->second = value;
-    } else if (const auto figure = numbers.find(name); figure != numbers.end()) {
-      a.*figure->second = number(name, value);
-    } else if (name == "--ports") {
-      a.ports = ports(value);
-    } else {
-      usage(name + ": unknown");
-    }
-  }
+  test::CommandLine line;
+  line.text("--mode", a.mode);
+  line.text("--peer", a.peer);
+  line.text("--prefix", a.prefix);
+  line.text("--tls", a.tls);
+  line.text("--node", a.node);
+  line.option("--ports", "a list of ports",
+              [&a](const std::string& text) { return read_ports(text, a.ports); });
+  line.number("--n", a.n, 0, kMax);
+  line.number("--workers", a.workers, 1, kMax);
+  line.number("--warm", a.warm, 0, kMax);
+  line.number("--timeout", a.timeout_ms, 0, kMax);
+  line.number("--ttl", a.ttl_ms, 0, kMax);
+  line.number("--guard", a.guard);
+  line.number("--fencing", a.fencing);
+  line.number("--line", a.line);
+  line.number("--observe", a.observe);
+  if (const auto error = line.parse({argv + 1, argv + argc})) usage(*error);
   check(a);
   return a;
 }

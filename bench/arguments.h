@@ -46,7 +46,7 @@ Arguments parse_arguments(int argc, char** argv);
 void print_ready();
 // For the modes `lat`, `tput` and `contend`: prints the result as one line of JSON.
 void print_result(const Arguments& arguments, const Samples& samples, const Meter& meter);
-// For the mode `batch`: prints median acquire and release, processor time per pair, and the number of pairs.
+// For the mode `batch`: prints median acquire and release, CPU time per pair, and the number of pairs.
 void print_batch(const Samples& samples, double cpu_us_per_pair);
 // For the modes `times` and `share`: prints the duration of each acquire and release as one line of JSON.
 void print_times(const Samples& samples, double wall_us, double cpu_us);

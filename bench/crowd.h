@@ -26,7 +26,7 @@ class Crowd {
     for (int i = 0; i < a.workers; ++i)
       members_.push_back({Worker(side, a, wait), one_name ? prefix_ : prefix_ + std::to_string(i), 0, 0});
   }
-  void run(int pairs) { run(pairs, kLongestRunMicros); }
+  void run(int pairs) { run(pairs, kMaxRunMicros); }
   // Each worker acquires and releases as often as possible for `micros` microseconds. A worker that then
   // still waits for the lock keeps waiting, so that the longest waits are measured.
   void run_for(double micros) { run(std::numeric_limits<int>::max(), micros); }

@@ -130,8 +130,8 @@ class Proxy {
   std::deque<Chunk> queue_;
 };
 
-struct Door {
-  uv_tcp_t listener{};
+struct Listener {
+  uv_tcp_t socket{};
   Proxy* proxy = nullptr;
   int node_port = 0;
 };
@@ -154,17 +154,17 @@ void read_on(Pair& pair, std::size_t from) {
       });
 }
 
-void arrived(Door& door) {
+void arrived(Listener& listener) {
   auto pair = std::make_shared<Pair>();
   pair->self = pair;
-  pair->proxy = door.proxy;
+  pair->proxy = listener.proxy;
   for (auto& end : pair->ends) {
-    uv_tcp_init(door.listener.loop, &end);
+    uv_tcp_init(listener.socket.loop, &end);
     end.data = pair.get();
   }
   pair->connecting.data = pair.get();
-  if (uv_accept(stream(door.listener), stream(pair->ends[0])) != 0) return pair->close();
-  const auto node = loopback(door.node_port);
+  if (uv_accept(stream(listener.socket), stream(pair->ends[0])) != 0) return pair->close();
+  const auto node = loopback(listener.node_port);
   const auto connected = [](uv_connect_t* request, int status) {
     auto* pair = static_cast<Pair*>(request->data);
     if (pair->closing) return;
@@ -177,18 +177,18 @@ void arrived(Door& door) {
     pair->close();
 }
 
-int open(uv_loop_t* loop, Door& door) {
+int open(uv_loop_t* loop, Listener& listener) {
   auto at = loopback(0);
-  require(uv_tcp_init(loop, &door.listener), "socket");
-  door.listener.data = &door;
-  require(uv_tcp_bind(&door.listener, reinterpret_cast<sockaddr*>(&at), 0), "bind");
-  require(uv_listen(stream(door.listener), kBacklog,
-                    [](uv_stream_t* listener, int status) {
-                      if (status == 0) arrived(*static_cast<Door*>(listener->data));
+  require(uv_tcp_init(loop, &listener.socket), "socket");
+  listener.socket.data = &listener;
+  require(uv_tcp_bind(&listener.socket, reinterpret_cast<sockaddr*>(&at), 0), "bind");
+  require(uv_listen(stream(listener.socket), kBacklog,
+                    [](uv_stream_t* socket, int status) {
+                      if (status == 0) arrived(*static_cast<Listener*>(socket->data));
                     }),
           "listen");
   int size = sizeof at;
-  require(uv_tcp_getsockname(&door.listener, reinterpret_cast<sockaddr*>(&at), &size), "getsockname");
+  require(uv_tcp_getsockname(&listener.socket, reinterpret_cast<sockaddr*>(&at), &size), "getsockname");
   return ntohs(at.sin_port);
 }
 
@@ -202,13 +202,13 @@ int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_IGN);
   uv_loop_t* const loop = uv_default_loop();
   Proxy proxy(loop, std::atoll(argv[1]));
-  std::vector<std::unique_ptr<Door>> doors;
+  std::vector<std::unique_ptr<Listener>> listeners;
   std::string ports;
   for (int i = 2; i < argc; ++i) {
-    auto& door = *doors.emplace_back(std::make_unique<Door>());
-    door.proxy = &proxy;
-    door.node_port = std::atoi(argv[i]);
-    ports += (ports.empty() ? "" : " ") + std::to_string(open(loop, door));
+    auto& listener = *listeners.emplace_back(std::make_unique<Listener>());
+    listener.proxy = &proxy;
+    listener.node_port = std::atoi(argv[i]);
+    ports += (ports.empty() ? "" : " ") + std::to_string(open(loop, listener));
   }
   uv_pipe_t input{};
   uv_pipe_init(loop, &input, 0);

@@ -21,9 +21,9 @@ constexpr std::uint64_t kPauseMs = 1;
 constexpr const char* kDelete =
     "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end";
 
-std::string resp(const std::vector<std::string>& words) {
-  std::string out = "*" + std::to_string(words.size()) + "\r\n";
-  for (const auto& word : words) out += "$" + std::to_string(word.size()) + "\r\n" + word + "\r\n";
+std::string resp(const std::vector<std::string>& arguments) {
+  std::string out = "*" + std::to_string(arguments.size()) + "\r\n";
+  for (const auto& word : arguments) out += "$" + std::to_string(word.size()) + "\r\n" + word + "\r\n";
   return out;
 }
 

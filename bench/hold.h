@@ -8,7 +8,7 @@ namespace redlock::bench {
 
 // At the first line of input, acquires arguments.n leases and prints how much memory and time that took. Each
 // further line of input is a number of milliseconds. The leases are held for that time, and then the program
-// prints the processor time, and how late extensions began.
+// prints the CPU time, and how late extensions began.
 int run_hold(const Arguments& arguments);
 
 }  // namespace redlock::bench

@@ -6,7 +6,7 @@
 namespace redlock::bench {
 
 // No measurement begins new work after this time, because bench/run waits at most 90 s for a result.
-constexpr double kLongestRunMicros = 45e6;
+constexpr double kMaxRunMicros = 45e6;
 
 // Microseconds per operation, and the number of failures.
 struct Samples {
@@ -22,7 +22,7 @@ double percentile(std::vector<double> values, double percent);  // Returns -1 if
 double micros_now();
 double cpu_micros();  // user and system time of this process
 
-// Measures the elapsed time and the processor time of a benchmark.
+// Measures the elapsed time and the CPU time of a benchmark.
 class Meter {
  public:
   Meter() : wall_(micros_now()), cpu_(cpu_micros()) {}

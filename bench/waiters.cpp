@@ -15,7 +15,7 @@ namespace redlock::bench {
 
 namespace {
 
-constexpr std::chrono::hours kPatience{1};
+constexpr std::chrono::hours kWaitTimeout{1};
 // Time for all calls to enter the wait queue and to send their first requests.
 constexpr double kSettleMicros = 1e6;
 
@@ -24,7 +24,7 @@ class Waiters {
   explicit Waiters(const Arguments& a) : waiting_(a.workers), side_(a) {
     uv_timer_init(loop(), &timer_);
     for (int i = 0; i < a.workers; ++i) {
-      auto call = side_.client().acquire(a.prefix, acquire_options(a, kPatience),
+      auto call = side_.client().acquire(a.prefix, acquire_options(a, kWaitTimeout),
                                          [this](const expected<AsyncLease, Error>&) { --waiting_; });
       if (!call) give_up(call.error());
     }

@@ -4,7 +4,7 @@ find_package(CLI11 REQUIRED)
 find_package(fmt REQUIRED)
 add_compile_options(${redlock_cold_code_options})
 
-add_executable(chaos_proxy proxy/main.cpp proxy/commands.cpp proxy/door.cpp proxy/line.cpp)
+add_executable(chaos_proxy proxy/main.cpp proxy/commands.cpp proxy/connection.cpp proxy/listener.cpp)
 target_include_directories(chaos_proxy PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}")
 target_link_libraries(chaos_proxy PRIVATE redlock_flags PkgConfig::libuv CLI11::CLI11 fmt::fmt)
 

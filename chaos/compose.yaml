@@ -1,7 +1,7 @@
 # Five independent Redis masters with fixed addresses on a network of their own that leads nowhere else, each with a
 # replica that stands by until it is attached (a failover), and three Sentinels that wait for a scenario of theirs.
 #
-# chaos/up, chaos/down and chaos/run set the variables: the image, the user who owns the data, the folder of data (one
+# chaos/up, chaos/down and chaos/run set the variables: the image, the user who owns the data, the directory of data (one
 # for each server, with its redis.conf), the project's name and the network's first three numbers. A server that was
 # killed stays down until somebody starts it.
 version: "3.7"

@@ -1,5 +1,5 @@
 // A database as a program uses it without this library: blocking calls of its C library, and prepared statements.
-// bench/run compares the library's locks with these. Each file beside this one is for one database, and is only
+// bench/run compares the library's locks with these. Each file next to this one is for one database, and is only
 // compiled if its client library is installed.
 #pragma once
 

@@ -58,7 +58,7 @@ int run_bare_peer(const Arguments& a) {
   const Numbers release = prepare(*database, work.release);
   const auto run = [&](int pairs) {
     Samples samples;
-    const double give_up = micros_now() + kLongestRunMicros;
+    const double give_up = micros_now() + kMaxRunMicros;
     for (int i = 0; i < pairs && micros_now() < give_up; ++i) {
       const double began = micros_now();
       const bool acquired = execute(*database, work.acquire, acquire);

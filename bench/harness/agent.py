@@ -1,5 +1,5 @@
 """The set `agent` of bench/run: clients of other languages with the five nodes themselves, and through `redlock agent`. The
-processor time of the agent counts for its clients. They use its Unix socket, as docs/use/agent.md recommends."""
+CPU time of the agent counts for its clients. They use its Unix socket, as docs/use/agent.md recommends."""
 import json
 import shutil
 import socket
@@ -9,7 +9,7 @@ from shared.processes import Process, output
 
 from .clients import Peer, by_turns, ready, settle, summary
 from .cpu import Metered, cpu_us
-from .processes import folder
+from .processes import directory
 from .table import table
 
 PAIRS = 200
@@ -17,7 +17,7 @@ PAIRS = 200
 
 class Agent:
     def __init__(self, program, nodes):
-        place = folder()
+        place = directory()
         self.path = f"{place}/agent.sock"
         urls = ",".join(server.url() for server in nodes.servers)
         self._server = Process([program, "--nodes", urls, "agent", "--listen", f"unix:{self.path}"], place / "agent.log")

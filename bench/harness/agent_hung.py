@@ -19,12 +19,12 @@ CALLS = {
 }
 
 
-def timed(client: socket.socket, words: tuple[str, ...], answer: bytes) -> float:
-    request = encode(*words)
+def timed(client: socket.socket, arguments: tuple[str, ...], answer: bytes) -> float:
+    request = encode(*arguments)
     began = time.perf_counter()
     client.sendall(request)
     if (got := client.recv(1000)) != answer:
-        raise Failed(f"redlock agent answers {got!r} to {words[0]}")
+        raise Failed(f"redlock agent answers {got!r} to {arguments[0]}")
     return (time.perf_counter() - began) * 1e6
 
 

@@ -1,5 +1,5 @@
-"""The set `choosing` of bench/run: what a lock costs in five Redis nodes, in one, in etcd, and in a database, beside the bare
-statements that such a lock needs, and beside the row itself. Its table is the one of docs/reference/performance.md."""
+"""The set `choosing` of bench/run: what a lock costs in five Redis nodes, in one, in etcd, and in a database, alongside the bare
+statements that such a lock needs, and alongside the row itself. Its table is the one of docs/reference/performance.md."""
 import itertools
 import os
 import re
@@ -10,7 +10,7 @@ from shared.databases import MariaDB, PostgreSQL, SQLite
 from . import etcd
 from .clients import Peer, Several, by_turns, ready, settle, summary
 from .nodes import Delay, Nodes, initialize
-from .processes import folder
+from .processes import directory
 
 CLIENTS = (1, 16)          # processes, each with a connection and a lock of its own
 PAIRS = {1: 200, 16: 60}   # pairs of each client in a batch; a pair is an acquire and its release
@@ -82,7 +82,7 @@ def clients(run, url, names):
 
 def create_database(kind: Any) -> Any:
     """Returns a running database with default settings, and the table for the bare statements (bench/bare/)."""
-    place = folder()
+    place = directory()
     place.chmod(0o755)  # PostgreSQL may run as another user
     if kind is SQLite:
         created = SQLite(place / "locks.db")

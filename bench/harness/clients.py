@@ -12,16 +12,16 @@ from .processes import Talker
 class Peer:
     """A client to measure: how to start its driver, and its name on the report page."""
 
-    def __init__(self, name, title, argv, env=None, bound=False, least_share=1.0, **options):
+    def __init__(self, name, title, argv, env=None, bound=False, min_share=1.0, **options):
         self.name, self.title, self.argv, self.env, self.options = name, title, argv, env, options
         self.bound = bound
-        self.share = least_share  # share of the usual pairs in each batch; slow clients do fewer
+        self.share = min_share  # share of the usual pairs in each batch; slow clients do fewer
 
     def start(self, mode, ports, **options):
-        words = [*self.argv, "--mode", mode, *(["--ports", ",".join(map(str, ports))] if ports else [])]
+        arguments = [*self.argv, "--mode", mode, *(["--ports", ",".join(map(str, ports))] if ports else [])]
         for name, value in {"prefix": self.name, **self.options, **options}.items():
-            words += ["--" + name, value]
-        return Talker(words, self.env)
+            arguments += ["--" + name, value]
+        return Talker(arguments, self.env)
 
     def described(self):
         return {"name": self.name, "title": self.title, "bound": self.bound}

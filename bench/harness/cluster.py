@@ -10,7 +10,7 @@ from shared.redis_cluster import Cluster, wait_until
 
 from .clients import by_turns, ready, settle, summary
 from .nodes import Delay, Nodes, initialize
-from .processes import folder
+from .processes import directory
 
 COUNT = 5
 
@@ -18,7 +18,7 @@ COUNT = 5
 @contextlib.contextmanager
 def both_sides(run: Any, delay_ms: float) -> Iterator[tuple[Cluster, Nodes, list[int]]]:
     """Yields the cluster, the independent servers, and the ports at which clients reach the masters among these."""
-    cluster = Cluster(COUNT, replicas=1, settings=["cluster-require-full-coverage no"], place=folder())
+    cluster = Cluster(COUNT, replicas=1, settings=["cluster-require-full-coverage no"], place=directory())
     nodes = Nodes(2 * COUNT)
     ports = nodes.ports[:COUNT]
     with contextlib.ExitStack() as stack:
@@ -63,7 +63,7 @@ def against_masters(run: Any, delay_ms: float, rounds: int, pairs: int) -> tuple
     locks = {name: sum(batch["ops"] for batch in some) for name, some in batches.items()}
     return slots["ratio"]["acquire"], (
         f"noise {again['ratio']['acquire']:.3f}; {slots['acquire_us']['p50']:.0f} us against {apart['acquire_us']['p50']:.0f}; "
-        f"with the release {slots['ratio']['pair']:.3f}; processor time for both: "
+        f"with the release {slots['ratio']['pair']:.3f}; CPU time for both: "
         f"servers {used[1] / locks['slots']:.0f} us against {used[0] / (locks['apart'] + locks['again']):.0f}, "
         f"client {slots['cpu_us']:.0f} against {apart['cpu_us']:.0f}; {slots['failed']} failed against {apart['failed']}"
     )

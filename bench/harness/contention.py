@@ -12,9 +12,9 @@ from .peers import as_peer
 CASES = ((1, 16), (1, 100), (2, 1), (4, 1), (8, 1), (16, 1), (4, 4), (10, 10), (200, 10))
 NAMES = ("floor", "callbacks", "trying", "unguarded", "blocking")
 SPAN_MS = 1000
-MOST_OF_FLOOR = 8  # the floor polls every millisecond; with more contenders, hardly any gets the lock
-MOST_OF_OTHERS = 100  # more contenders only show how the wait queue grows
-MOST_OF_NPM = 4    # with more contenders, one second of work takes minutes, because leftover keys last for their ttl
+MAX_BASELINE_CONTENDERS = 8  # the floor polls every millisecond; with more contenders, hardly any gets the lock
+MAX_OTHER_CONTENDERS = 100  # more contenders only show how the wait queue grows
+MAX_NPM_CONTENDERS = 4    # with more contenders, one second of work takes minutes, because leftover keys last for their ttl
 
 
 def one_peer(run, peer, nodes, case, rounds):
@@ -48,10 +48,10 @@ def contention(run):
     peers, npm, cases = {name: run.peers[name] for name in NAMES[:run.most]}, run.npm.peers(), []
     for case in (((2, 1), (4, 4)) if run.quick else CASES)[:run.most]:
         processes, workers = case
-        chosen = {name: peer for name, peer in peers.items() if name != "floor" or processes * workers <= MOST_OF_FLOOR}
-        if processes * workers > MOST_OF_OTHERS:
+        chosen = {name: peer for name, peer in peers.items() if name != "floor" or processes * workers <= MAX_BASELINE_CONTENDERS}
+        if processes * workers > MAX_OTHER_CONTENDERS:
             chosen = {"callbacks": peers["callbacks"]}
-        chosen.update(npm if processes * workers <= MOST_OF_NPM else {})
+        chosen.update(npm if processes * workers <= MAX_NPM_CONTENDERS else {})
         members, progress = [], run.progress(f"{processes} processes x {workers} workers")
         for i, (name, peer) in enumerate(chosen.items()):
             said = {**peer.described(), **as_peer(name)}

@@ -12,7 +12,7 @@ from shared.ports import free_port
 from shared.processes import Failed, Process, output
 
 from .clients import Peer
-from .processes import folder
+from .processes import directory
 
 SOURCE = Path(__file__).resolve().parents[1] / "peers" / "etcd" / "driver.go"
 LIBRARIES = Path("/usr/share/gocode")  # where Debian installs them
@@ -37,7 +37,7 @@ class Etcd:
     """`url` is that of the leader, which answers fastest."""
 
     def __init__(self, syncs: bool) -> None:
-        place = folder()
+        place = directory()
         clients, peers = ([f"http://127.0.0.1:{free_port()}" for _ in range(MEMBERS)] for _ in range(2))
         common = ["--initial-cluster", ",".join(f"m{i}={url}" for i, url in enumerate(peers))]
         common += [] if syncs else ["--unsafe-no-fsync"]

@@ -17,7 +17,7 @@ from .clients import ready, settle
 from .peers import as_peer
 
 PROCESSES = (2, 4, 8, 16, 200)
-MOST_OF_OTHERS = 16  # more processes only show how the wait queue grows
+MAX_OTHER_CONTENDERS = 16  # more processes only show how the wait queue grows
 NAMES = ("floor", "callbacks", "trying", "unguarded", "blocking")
 HANDOVERS = 4  # hand-overs in each round
 QUIET_PAIRS = 200
@@ -100,7 +100,7 @@ def handover(run):
     peers = {**{name: run.peers[name] for name in NAMES[:run.most]}, **run.npm.peers()}
     points = []
     for processes in ((2, 8) if run.quick else PROCESSES)[:run.most]:
-        if processes > MOST_OF_OTHERS:
+        if processes > MAX_OTHER_CONTENDERS:
             peers = {"callbacks": peers["callbacks"]}
         members, progress = [], run.progress(f"{processes} processes")
         bound_us = quiet_release_us(run, nodes)

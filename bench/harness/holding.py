@@ -1,5 +1,5 @@
 """The set `holding` of bench/run: one client holds ten thousand leases, and its watchdog extends them. It measures the
-memory and processor time of client and servers, and how late extensions begin. The ttl is the default of 10 s, and the
+memory and CPU time of client and servers, and how late extensions begin. The ttl is the default of 10 s, and the
 watchdog extends a lease every third of it."""
 import json
 from typing import Any

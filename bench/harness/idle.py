@@ -54,12 +54,12 @@ def silent_connections(nodes: Nodes, count: int, seconds: float) -> float:
 
 
 def idle(run):
-    nodes = run.nodes(3, most_clients=12000)
+    nodes = run.nodes(3, max_clients=12000)
     settle()
     plans = [(5, True, 1), (5, False, 1)] if run.brief else [(200, True, 10), (400, True, 10), (5000, False, 65)]
     cases = [measure(run, nodes, *plan) for plan in plans]
     nodes.stop()
-    alone, count = Nodes(1, most_clients=12000), plans[-1][0]
+    alone, count = Nodes(1, max_clients=12000), plans[-1][0]
     floor = silent_connections(alone, count, 0.1 if run.brief else 40)
     alone.stop()
     for case in cases:

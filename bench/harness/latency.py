@@ -18,12 +18,12 @@ def group(run, count, delay_ms, peers):
     own = {name: run.nodes(count, tls=name == "tls") for name in peers if name in (*HURT, "tls")}
     ports = [port for nodes in (shared, *own.values()) for port in nodes.ports]
     proxy = Delay(run.programs["bench_delay_proxy"], delay_ms, ports) if delay_ms else None
-    doors = dict(zip(ports, proxy.ports if proxy else ports))
+    listeners = dict(zip(ports, proxy.ports if proxy else ports))
     drivers = {}
     for name, peer in peers.items():
         nodes, used = own.get(name, shared), 1 if name == "single" else count
         options = {"tls": nodes.ca} if nodes.ca else {}
-        driver = peer.start("times", [doors[port] for port in nodes.ports[:used]], workers=1, warm=5, **options)
+        driver = peer.start("times", [listeners[port] for port in nodes.ports[:used]], workers=1, warm=5, **options)
         healthy = nodes.servers[len(HURT.get(name, ())):used]
         drivers[name] = Metered(driver, healthy)
     ready(drivers)

@@ -77,7 +77,7 @@ def arguments(argv):
     if args.set and args.only and "promises" not in names_of(args.set):
         parser.error(f"--only: {args.set} measures no promises; bench/run promises --only {args.only}")
     if args.out and args.out.exists() and not args.out.is_dir():
-        parser.error(f"--out: {args.out} is not a folder")
+        parser.error(f"--out: {args.out} is not a directory")
     return args
 
 

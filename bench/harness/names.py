@@ -1,5 +1,5 @@
 """The set `names` of bench/run: very many locks. First one process holds 100 000 leases. Then the nodes have a million locks,
-and an operator looks at them with the program. That measures how long each command takes, and what it costs the nodes."""
+and an operator looks at them with the CLI. That measures how long each command takes, and what it costs the nodes."""
 import contextlib
 import fcntl
 import os
@@ -21,7 +21,7 @@ from .nodes import Nodes
 LEASES = 100_000
 LOCKS = 1_000_000
 WATCH_S = 60  # how long `top` runs after its first table
-PATIENCE_S = 600
+TIMEOUT_S = 600
 ASK_EVERY_S = 0.02  # more often, the questions themselves would keep the nodes busy
 
 Figures = dict[str, Any]
@@ -46,7 +46,7 @@ def cost(nodes: Nodes, figures: Figures) -> Iterator[None]:
 
 
 def finish(process: subprocess.Popen[bytes], command: str, codes: tuple[int, ...] = (0,)) -> int:
-    """Waits for the end of the program, and returns the most memory that it had, in bytes."""
+    """Waits for the end of the CLI, and returns the most memory that it had, in bytes."""
     _, status, usage = os.wait4(process.pid, 0)
     process.returncode = os.waitstatus_to_exitcode(status)
     end(process)
@@ -76,8 +76,8 @@ def read_screen(terminal: int, seconds: float, found: Callable[[bytes], bool]) -
 
 def top(program: list[str], nodes: Nodes, seconds: float) -> list[Figures]:
     def wait_for(text: bytes) -> None:
-        if not read_screen(ours, PATIENCE_S, lambda seen: text in seen):
-            raise Failed(f"redlock top did not show '{text.decode()}' within {PATIENCE_S} s")
+        if not read_screen(ours, TIMEOUT_S, lambda seen: text in seen):
+            raise Failed(f"redlock top did not show '{text.decode()}' within {TIMEOUT_S} s")
 
     first: Figures = {"command": "top, first table"}
     later: Figures = {"command": "top, while it rests"}

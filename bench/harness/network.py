@@ -28,5 +28,5 @@ class Network:
         """From now on, all packets are lost. Nobody is told."""
         output(["iptables", "-A", "INPUT", "-j", "DROP"])
 
-    def mend(self) -> None:
+    def repair(self) -> None:
         output(["iptables", "-F", "INPUT"])

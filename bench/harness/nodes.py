@@ -5,12 +5,12 @@ import os
 import time
 from pathlib import Path
 
-from shared.certificates import issue, make_authority
+from shared.certificates import issue, make_ca
 from shared.ports import free_port
 from shared.processes import output
 from shared.redis_server import RedisServer, start_all
 
-from .processes import Talker, folder
+from .processes import Talker, directory
 
 # Only these commands count as requests of clients. The statistics of the servers also contain other commands, which run
 # only inside Lua scripts.
@@ -23,21 +23,21 @@ def initialize(program: Path, urls: str, *options: object) -> None:
 
 
 class Nodes:
-    def __init__(self, count, tls=False, most_clients=4000, syncs=False):
-        self.folder = folder()
-        self.ca = make_authority(self.folder, "bench") if tls else None
+    def __init__(self, count, tls=False, max_clients=4000, syncs=False):
+        self.directory = directory()
+        self.ca = make_ca(self.directory, "bench") if tls else None
         self.ports = [free_port() for _ in range(count)]
-        self.servers = [self._server(port, most_clients, syncs) for port in self.ports]
+        self.servers = [self._server(port, max_clients, syncs) for port in self.ports]
         start_all(self.servers)
 
-    def _server(self, port, most_clients, syncs):
-        options = ["--maxclients", most_clients, "--loglevel", "warning"]
+    def _server(self, port, max_clients, syncs):
+        options = ["--maxclients", max_clients, "--loglevel", "warning"]
         if syncs:
             options += ["--appendonly", "yes", "--appendfsync", "always", "--appendfilename", f"{port}.aof"]
         if not self.ca:
-            return RedisServer(self.folder, *options, port=port)
-        certificate, key = issue(self.folder, "bench", f"node-{port}", "IP:127.0.0.1")
-        return RedisServer(self.folder, *options, "--tls-port", port, "--tls-auth-clients", "no",
+            return RedisServer(self.directory, *options, port=port)
+        certificate, key = issue(self.directory, "bench", f"node-{port}", "IP:127.0.0.1")
+        return RedisServer(self.directory, *options, "--tls-port", port, "--tls-auth-clients", "no",
                            "--tls-ca-cert-file", self.ca, "--tls-cert-file", certificate, "--tls-key-file", key)
 
     def initialize(self, program: Path, *options: str) -> None:

@@ -40,7 +40,7 @@ def as_peer(name):
 
 
 class Npm:
-    """Clients from npm. npm installs the packages into a folder of the build, in the versions of package-lock.json."""
+    """Clients from npm. npm installs the packages into a directory of the build, in the versions of package-lock.json."""
 
     def __init__(self, bench, place, wanted):
         self._run, self._place = bench / "peers" / "npm" / "run", place
@@ -56,5 +56,5 @@ class Npm:
             self.missing = str(fault)
 
     def peers(self):
-        return {name: Peer(name, NPM[name][1], [self._run, self._place], peer=NPM[name][0], least_share=0.2)
+        return {name: Peer(name, NPM[name][1], [self._run, self._place], peer=NPM[name][0], min_share=0.2)
                 for name in self._loads}

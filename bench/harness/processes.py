@@ -1,4 +1,4 @@
-"""The clients and temporary folders of bench/run. end_all removes them, and all other processes."""
+"""The clients and temporary directories of bench/run. end_all removes them, and all other processes."""
 import os
 import select
 import shutil
@@ -9,20 +9,20 @@ from pathlib import Path
 
 from shared.processes import Failed, end, start, started
 
-PATIENCE_S = 90  # a process that needs longer for an answer counts as hanging; no batch takes that long
-_folders = []
+TIMEOUT_S = 90  # a process that needs longer for an answer counts as hanging; no batch takes that long
+_directories = []
 
 
-def folder():
-    _folders.append(Path(tempfile.mkdtemp(prefix="redlock-bench-")))
-    return _folders[-1]
+def directory():
+    _directories.append(Path(tempfile.mkdtemp(prefix="redlock-bench-")))
+    return _directories[-1]
 
 
 def end_all():
     """Ends all processes, the latest first. So clients end before their servers, and report no lost connections."""
     for process in reversed(list(started)):
         end(process)
-    for some in _folders:
+    for some in _directories:
         shutil.rmtree(some, ignore_errors=True)
 
 
@@ -50,7 +50,7 @@ class Talker:
             self._read()
         return b"\n" in self._rest
 
-    def line(self, timeout=PATIENCE_S):
+    def line(self, timeout=TIMEOUT_S):
         until = time.monotonic() + timeout
         while b"\n" not in self._rest:
             if not select.select([self], [], [], max(0, until - time.monotonic()))[0]:
@@ -65,7 +65,7 @@ class Talker:
             raise Failed(f"{self.name} ended on its own, with {self._process.wait()}")
         self._rest += data
 
-    def ask(self, line, timeout=PATIENCE_S):
+    def ask(self, line, timeout=TIMEOUT_S):
         self.tell(line)
         return self.line(timeout)
 

@@ -1,4 +1,4 @@
-"""The set `start` of bench/run: `redlock run x -- true` from its start to its end, beside `etcdctl lock x true`."""
+"""The set `start` of bench/run: `redlock run x -- true` from its start to its end, alongside `etcdctl lock x true`."""
 import os
 import shutil
 import statistics

@@ -1,6 +1,6 @@
 """The set `storm` of bench/run: many clients lose their connections at the same moment, and then each wants a lock at once. It
 measures how long they wait, and how busy the nodes are meanwhile. First the servers close the connections. Then the network is
-cut for a while. With TLS there are fewer clients, since their handshakes need much processor time. The clients share
+cut for a while. With TLS there are fewer clients, since their handshakes need much CPU time. The clients share
 the processors with the nodes, which therefore run first."""
 import json
 import threading
@@ -15,7 +15,7 @@ CLIENTS = 1000  # in one process
 
 def one_storm(run, kind, count, tls, strike):
     """`strike` ends the connections of the nodes that it is given, and returns when the clients can connect again."""
-    nodes = run.nodes(3, tls=tls, most_clients=12000)
+    nodes = run.nodes(3, tls=tls, max_clients=12000)
     settle()
     options = {"tls": nodes.ca} if tls else {}
     drivers = {f"storm{i}": run.peers["callbacks"].start("idle", nodes.ports, n=min(CLIENTS, count),
@@ -57,7 +57,7 @@ def storm(run):
             def cut(_nodes, seconds=1 if run.brief else seconds):
                 network.cut()
                 time.sleep(seconds)
-                network.mend()
+                network.repair()
             kind = f"network cut for {seconds} s" + (", TLS" if tls else "")
             cases.append(one_storm(run, kind, min(count, 300) if tls else count, tls, cut))
     return {"cases": cases}

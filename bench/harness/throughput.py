@@ -7,7 +7,7 @@ from .table import table
 WORKERS = (1, 4, 16, 64, 256, 1024)
 NAMES = ("floor", "again", "callbacks", "coroutine", "unguarded", "fenced", "blocking", "floor-threads")
 THREADED = ("blocking", "floor-threads")  # one thread per worker
-MOST_THREADS = 256
+MAX_THREADS = 256
 PAIRS = 4000        # pairs per batch, over all workers; enough for start and end not to matter
 # The maximum number of pairs for each worker in a batch. A pair is one acquire and its release. Without this limit, a
 # single worker would do all 4000 pairs itself, which takes seconds.
@@ -15,7 +15,7 @@ PAIRS_ALONE = 200
 
 
 def point(run, nodes, workers):
-    peers = {name: run.peers[name] for name in NAMES if name not in THREADED or workers <= MOST_THREADS}
+    peers = {name: run.peers[name] for name in NAMES if name not in THREADED or workers <= MAX_THREADS}
     peers = {**peers, **run.npm.peers()}
     drivers = {name: Metered(peer.start("times", nodes.ports, workers=workers), nodes.servers) for name, peer in peers.items()}
     ready(drivers)

@@ -1,5 +1,5 @@
 """The set `waiting` of bench/run: many calls of one client wait for a lock that another process keeps. It measures
-their cost while nothing happens: processor time, and requests to the servers."""
+their cost while nothing happens: CPU time, and requests to the servers."""
 import json
 
 from .clients import ready, settle

@@ -8,7 +8,7 @@ import tables
 from shared.standalone import assemble
 from tables import safe
 
-MOST_NOISE = 0.1  # the baseline is compared with itself; a ratio further from 1 than this shows a noisy machine
+MAX_NOISE = 0.1  # the baseline is compared with itself; a ratio further from 1 than this shows a noisy machine
 HERE = os.path.dirname(os.path.abspath(__file__))
 SCRIPTS = ("format.js", "colours.js", "lines.js", "ranges.js", "sets.js", "main.js")
 # The sections of the page, from top to bottom: (title, description, function that makes the table)
@@ -30,9 +30,9 @@ SETS = {
     "choosing": ("Redis and databases", "Each client is a process with a lock of its own. × compares a lock with the bare "
                  "statements that it needs, sent by plain C code: both took turns. The servers have their default settings.",
                  tables.choosing),
-    "agent": ("Agent", "Clients with the five nodes themselves, and through redlock agent, in turns. The processor time of the "
+    "agent": ("Agent", "Clients with the five nodes themselves, and through redlock agent, in turns. The CPU time of the "
               "agent counts for its clients. × compares each client with itself.", tables.agent),
-    "core": ("Machines and codec", "Without any node: processor time and allocations of single steps.", tables.core),
+    "core": ("Machines and codec", "Without any node: CPU time and allocations of single steps.", tables.core),
 }
 
 
@@ -84,9 +84,9 @@ def warnings(results):
         lines.append("The programs were not built for release; times are longer than they would be.")
     if results.get("machine", {}).get("load_before", 0) > results.get("machine", {}).get("cores", 1):
         lines.append("The machine was busy with other things before the run began: times are longer, and ratios less sure.")
-    unsure = [where for where, ratio in noises(results["sets"]) if abs(ratio - 1) > MOST_NOISE]
+    unsure = [where for where, ratio in noises(results["sets"]) if abs(ratio - 1) > MAX_NOISE]
     if unsure and not results.get("brief"):
-        lines.append(f"The baseline against itself is off by more than {MOST_NOISE:.0%} here, so that ratios say little: "
+        lines.append(f"The baseline against itself is off by more than {MAX_NOISE:.0%} here, so that ratios say little: "
                      f"{'; '.join(unsure)}. Measure again on a quieter machine, or with more --rounds.")
     left_out = {one.get("left_out") for one in results["sets"].values() if one.get("left_out")}
     lines += [f"The clients from npm were left out: {why}." for why in sorted(left_out)]

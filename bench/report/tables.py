@@ -63,7 +63,7 @@ def noise(of, what):
 def promises(result):
     rows = [[row["title"], (f"<b>{row['ratio']:.3f}</b>", "n"), row["bound"],
              ("✓ holds", "good") if row["holds"] else ("✗ missed", "bad"), row["beside"]] for row in result["rows"]]
-    return table(["what", "ratio", "bound", "", "beside it"], rows, "Ratios and bounds").replace("<details>", "<details open>")
+    return table(["what", "ratio", "bound", "", "details"], rows, "Ratios and bounds").replace("<details>", "<details open>")
 
 
 def latency(result):
@@ -169,4 +169,4 @@ def core(result):
     rows = [[b["name"], f"{b['ns']:.1f} ns", "–" if b["variation"] is None else f"± {100 * b['variation']:.0f} %",
              "–" if b["allocations"] is None else f"{b['allocations']:.2f}",
              "–" if b["bytes_per_s"] is None else f"{count(b['bytes_per_s'] / 1e6)} MB/s"] for b in result["benchmarks"]]
-    return table(["", "processor time", "", "allocations", "bytes"], rows, "Each step")
+    return table(["", "CPU time", "", "allocations", "bytes"], rows, "Each step")

@@ -107,10 +107,10 @@ class Output(unittest.TestCase):
 
 
 class Arguments(unittest.TestCase):
-    def refused(self, *words):
+    def refused(self, *arguments):
         said = io.StringIO()
         with contextlib.redirect_stderr(said), self.assertRaises(SystemExit) as end:
-            main.main(words)
+            main.main(arguments)
         self.assertEqual(end.exception.code, 64)
         self.assertTrue(said.getvalue().startswith("bench/run: "), said.getvalue())
         self.assertEqual(said.getvalue().count("\n"), 1)
@@ -129,7 +129,7 @@ class Arguments(unittest.TestCase):
             self.assertEqual(main.main(["core", "--build", "/nowhere"]), 69)
         self.assertIn("/nowhere/bench/bench_redlock is missing", said.getvalue())
 
-    def test_unusable_output_folder_is_reported(self):
+    def test_unusable_output_directory_is_reported(self):
         with mock.patch.object(main, "find_programs"), mock.patch.object(main, "need"), mock.patch.object(main, "Run"), \
                 contextlib.redirect_stderr(io.StringIO()) as said:
             self.assertEqual(main.main(["core", "--out", "/proc/none/of/these"]), 69)

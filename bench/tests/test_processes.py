@@ -45,10 +45,10 @@ class Talking(unittest.TestCase):
 
 class Ends(unittest.TestCase):
     def setUp(self):
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
+        directory = tempfile.TemporaryDirectory()
+        self.addCleanup(directory.cleanup)
         self.addCleanup(processes.end_all)
-        self.pids = Path(folder.name) / "pids"
+        self.pids = Path(directory.name) / "pids"
 
     def shell(self):
         """Returns the command of a shell that starts a child and waits for it. So a test can see whether the child ends
@@ -102,7 +102,7 @@ class Ends(unittest.TestCase):
 
     def test_signal_does_not_interrupt_the_cleanup(self):
         self.keep_signals()
-        folder = processes.folder()
+        directory = processes.directory()
 
         def measure(_):
             raise processes.Failed("broke")
@@ -115,7 +115,7 @@ class Ends(unittest.TestCase):
         with mock.patch.object(main, "measure", measure), mock.patch.object(main, "end_all", slow), \
                 contextlib.redirect_stderr(io.StringIO()) as said:
             self.assertEqual(main.main(["core"]), 69)
-        self.assertEqual((said.getvalue(), folder.exists()), ("bench/run: broke\n", False))
+        self.assertEqual((said.getvalue(), directory.exists()), ("bench/run: broke\n", False))
 
 
 class Servers(unittest.TestCase):

@@ -21,8 +21,8 @@ MARK = "REDLOCK_BENCH_TEST"
 
 
 def running(mark, tmp):
-    """Finds the processes of this test. They have the mark in their environment, or work in the test's folder. The
-    folder is needed for Redis servers, which overwrite their environment with their title."""
+    """Finds the processes of this test. They have the mark in their environment, or work in the test's directory. The
+    directory is needed for Redis servers, which overwrite their environment with their title."""
     found = []
     for process in glob.glob("/proc/[0-9]*"):
         try:
@@ -36,14 +36,14 @@ def running(mark, tmp):
 
 class Run(unittest.TestCase):
     def setUp(self):
-        self.folder = tempfile.mkdtemp(prefix="redlock-bench-test-")
-        self.addCleanup(shutil.rmtree, self.folder, ignore_errors=True)
-        self.out, self.tmp, self.mark = os.path.join(self.folder, "out"), os.path.join(self.folder, "tmp"), uuid.uuid4().hex
+        self.directory = tempfile.mkdtemp(prefix="redlock-bench-test-")
+        self.addCleanup(shutil.rmtree, self.directory, ignore_errors=True)
+        self.out, self.tmp, self.mark = os.path.join(self.directory, "out"), os.path.join(self.directory, "tmp"), uuid.uuid4().hex
         os.mkdir(self.tmp)
-        os.chmod(self.folder, 0o755)  # PostgreSQL runs as another user if this user is root
+        os.chmod(self.directory, 0o755)  # PostgreSQL runs as another user if this user is root
 
-    def start(self, *words):
-        return subprocess.Popen([sys.executable, "-B", RUN, *words, "--build", BUILD, "--out", self.out, "--no-npm", "--brief"],
+    def start(self, *arguments):
+        return subprocess.Popen([sys.executable, "-B", RUN, *arguments, "--build", BUILD, "--out", self.out, "--no-npm", "--brief"],
                                 env={**os.environ, "TMPDIR": self.tmp, MARK: self.mark}, stdout=subprocess.PIPE,
                                 stderr=subprocess.PIPE, text=True, start_new_session=True)
 

@@ -2,4 +2,4 @@
 import sys
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "scripts"))  # the folder of the package `shared`
+sys.path.append(str(Path(__file__).resolve().parents[2] / "scripts"))  # the directory of the package `shared`

@@ -1,5 +1,5 @@
-"""Lock clients other than this library, which run under the same faults for comparison. Each has a folder in
-chaos/adapters. Its program `run` installs what the client needs into a folder of the build. Then it speaks the protocol
+"""Lock clients other than this library, which run under the same faults for comparison. Each has a directory in
+chaos/adapters. Its program `run` installs what the client needs into a directory of the build. Then it speaks the protocol
 that chaos/adapters/README.md describes."""
 import shlex
 from pathlib import Path

@@ -10,15 +10,15 @@ from .child import Broken, Program
 from .faults import fault
 from .resp import Redis
 
-# The agents use the doors of the workers that faults choose. So what cuts off such a worker cuts off its agent.
-DOORS = (1, 2)
+# The agents use the listeners of the workers that faults choose. So what cuts off such a worker cuts off its agent.
+LISTENERS = (1, 2)
 
 
 class Agent(Program):
-    def __init__(self, door: int, argv: list[str], folder: Path) -> None:
+    def __init__(self, listener: int, argv: list[str], directory: Path) -> None:
         self.port = free_port()
         self.url = f"redis://127.0.0.1:{self.port}"
-        super().__init__(f"a{door}", door, [*argv, "agent", "--listen", f"127.0.0.1:{self.port}"], folder)
+        super().__init__(f"a{listener}", listener, [*argv, "agent", "--listen", f"127.0.0.1:{self.port}"], directory)
 
     async def answers(self) -> bool:
         line = Redis("127.0.0.1", self.port)

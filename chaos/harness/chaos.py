@@ -17,13 +17,13 @@ class Chaos:
         self.seed = settings.seed
         self.programs = programs
         self.proxy_program = programs["chaos_proxy"]
-        self.folder = self.events = None
+        self.directory = self.events = None
         self.problems = []
         self.faults = 0
         self.grants = None  # returns how many locks the series has granted so far
         self.random = random.Random(self.seed)
         self._clocks = {}
-        self._probing_door = settings.doors - 1
+        self._probing_listener = settings.listeners - 1
 
     now_us = staticmethod(now_us)
 
@@ -31,9 +31,9 @@ class Chaos:
     def wall_us():
         return time.time_ns() // 1000
 
-    def begin_series(self, folder: Path):
-        self.folder = folder
-        self.events = Events(folder / "events" / "harness.jsonl")
+    def begin_series(self, directory: Path):
+        self.directory = directory
+        self.events = Events(directory / "events" / "harness.jsonl")
         self.problems, self.faults = [], 0
 
     def use_nodes(self, nodes):
@@ -44,8 +44,8 @@ class Chaos:
 
     # --- random choices: the same for the same seed, series and scenario --------------------------------------
 
-    def reseed(self, *words):
-        self.random = random.Random("/".join(map(str, (self.seed, *words))))
+    def reseed(self, *arguments):
+        self.random = random.Random("/".join(map(str, (self.seed, *arguments))))
 
     def pick(self, count):
         return self.random.sample(self.nodes, count)
@@ -90,7 +90,7 @@ class Chaos:
 
     async def echo_through(self, node, size=1):
         """Measures a round trip to the node through the proxy before it, in seconds."""
-        line = Redis("127.0.0.1", node.proxy.ports[self._probing_door])
+        line = Redis("127.0.0.1", node.proxy.ports[self._probing_listener])
         try:
             await line.call("PING", timeout=10)
             began = time.monotonic()

@@ -67,11 +67,11 @@ async def wait_state(pid, wanted):
 
 
 class Program:
-    """A process that reaches the nodes through a door of the proxies, and that faults can kill or stop."""
+    """A process that reaches the nodes through a listener of the proxies, and that faults can kill or stop."""
 
-    def __init__(self, name, door, argv, folder):
-        self.id, self.door, self.argv, self.env = name, door, argv, {}
-        self._output = folder / "output" / f"{self.id}.txt"
+    def __init__(self, name, listener, argv, directory):
+        self.id, self.listener, self.argv, self.env = name, listener, argv, {}
+        self._output = directory / "output" / f"{self.id}.txt"
         self._process = None
 
     async def start(self):

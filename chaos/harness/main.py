@@ -36,7 +36,7 @@ from .watcher import PREFIX, Watcher, sweep
 from .workers import Workers
 
 ROOT = Path(__file__).resolve().parents[2]
-MOST_HOURS, MOST_SEED = 10000, (1 << 31) - 1
+MAX_HOURS, MAX_SEED = 10000, (1 << 31) - 1
 
 
 class Usage(argparse.ArgumentParser):
@@ -55,7 +55,7 @@ def arguments(argv):
     parser.add_argument("--hours", type=float, default=0, help="repeat the guarded series' scenarios for so long")
     parser.add_argument("--scenario", nargs="+", default=[], metavar="NAME", help="only these")
     parser.add_argument("--series", nargs="+", default=[], metavar="NAME", help="only these")
-    parser.add_argument("--out", type=Path, metavar="DIR", help="the run's folder (build/chaos/TIME-SEED)")
+    parser.add_argument("--out", type=Path, metavar="DIR", help="the run's directory (build/chaos/TIME-SEED)")
     parser.add_argument("--build", type=Path, metavar="DIR", help="where the programs were built (the newest of build/*)")
     parser.add_argument("--old", type=Path, metavar="DIR", help="where another version was built, for the series that need one")
     parser.add_argument("--seconds", type=float, metavar="N", help="how long the series old-and-new lasts, one round at least")
@@ -70,12 +70,12 @@ def arguments(argv):
             parser.error(f"--series: there is no '{name}'; chaos/run --list names them")
     if args.out and args.out.exists():
         parser.error(f"--out: {args.out} is there already")
-    if not 0 <= args.hours <= MOST_HOURS:
-        parser.error(f"--hours: a number from 0 to {MOST_HOURS}")
-    if args.seconds is not None and not 0 <= args.seconds <= MOST_HOURS * 3600:
-        parser.error(f"--seconds: a number from 0 to {MOST_HOURS * 3600}")
-    if args.seed is not None and not 0 <= args.seed <= MOST_SEED:
-        parser.error(f"--seed: a whole number from 0 to {MOST_SEED}")
+    if not 0 <= args.hours <= MAX_HOURS:
+        parser.error(f"--hours: a number from 0 to {MAX_HOURS}")
+    if args.seconds is not None and not 0 <= args.seconds <= MAX_HOURS * 3600:
+        parser.error(f"--seconds: a number from 0 to {MAX_HOURS * 3600}")
+    if args.seed is not None and not 0 <= args.seed <= MAX_SEED:
+        parser.error(f"--seed: a whole number from 0 to {MAX_SEED}")
     if args.scenario and not any(name in series.scenarios for series in chosen(args.series) for name in args.scenario):
         parser.error("--scenario: none of the chosen series has one of these")
     return args
@@ -120,7 +120,7 @@ async def deploy(args, s, programs, place, watcher):
     registers.configure(append_only=False)
     await registers.start()
     await registers.wait_up()
-    nodes = [Node(i, deployment, programs["chaos_proxy"], s.doors, s.seed) for i in range(5)]
+    nodes = [Node(i, deployment, programs["chaos_proxy"], s.listeners, s.seed) for i in range(5)]
     await asyncio.gather(*(n.start() for n in nodes))
     c = Chaos(deployment, nodes, Workers(nodes, registers, programs, s), Poller(), s, programs)
     c.sentinels = Sentinels(deployment)
@@ -201,7 +201,7 @@ def main(argv):
     if args.table:
         return print_table(args.table)
     if args.seed is None:
-        args.seed = random.randrange(1, MOST_SEED + 1)
+        args.seed = random.randrange(1, MAX_SEED + 1)
         argv = [*argv, "--seed", str(args.seed)]  # the printed command repeats this run with the same seed
     args.command = shlex.join(["chaos/run", *argv])
     sweep(Path(tempfile.gettempdir()))

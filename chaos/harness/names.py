@@ -82,8 +82,8 @@ async def name_moves(c: Any, f: Any, to: Any = None) -> AsyncIterator[None]:
         writer.close()
 
     async def accept(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        door = node.proxy.ports.index(writer.get_extra_info("sockname")[1])
-        far_reader, far_writer = await asyncio.open_connection(HOME, (to or node).proxy.ports[door])
+        listener = node.proxy.ports.index(writer.get_extra_info("sockname")[1])
+        far_reader, far_writer = await asyncio.open_connection(HOME, (to or node).proxy.ports[listener])
         writers.extend((writer, far_writer))
         await asyncio.gather(carry(reader, far_writer), carry(far_reader, writer))
 

@@ -11,7 +11,7 @@ from .nodes.containers import Containers
 from .watcher import act_on, start_of
 
 PROJECT = "redlock-chaos"
-NET = "10.78.0"  # the subnet beside that of chaos/run, so that both can run at once
+NET = "10.78.0"  # the subnet alongside that of chaos/run, so that both can run at once
 
 
 def place():
@@ -34,15 +34,15 @@ class Notes:
 
 
 async def bring_up(root):
-    folder = place()
+    directory = place()
     try:
-        folder.mkdir(mode=0o755)
+        directory.mkdir(mode=0o755)
     except FileExistsError:
-        raise Failed(f"it is up already ({folder}); 'chaos/down' takes it down") from None
-    notes = Notes(folder / "orders.json")
-    notes.tell(remove=str(folder))
+        raise Failed(f"it is up already ({directory}); 'chaos/down' takes it down") from None
+    notes = Notes(directory / "orders.json")
+    notes.tell(remove=str(directory))
     try:
-        deployment = Containers(folder, None, NET, PROJECT)
+        deployment = Containers(directory, None, NET, PROJECT)
         await deployment.open(notes, stays=True)
         names = [f"{kind}-{i}" for kind in ("node", "replica") for i in range(1, 6)]
         servers = [deployment.server(name) for name in names]
@@ -65,21 +65,21 @@ async def make_ready(root, deployment, urls):
               f"#   nsenter --net=/proc/{deployment.house.inside()}/ns/net bash\n"
               f"export DOCKER_HOST={deployment.house.host}")
     if not built:
-        print("# Not marked ready, since the program is not built: the first lock takes 30 s.")
+        print("# Not marked ready, since the CLI is not built: the first lock takes 30 s.")
 
 
 def take_down():
-    folder = place()
+    directory = place()
     try:
-        orders = json.loads((folder / "orders.json").read_text(encoding="utf-8"))
+        orders = json.loads((directory / "orders.json").read_text(encoding="utf-8"))
     except FileNotFoundError:
         print("nothing is up")
         return 0
     except ValueError:
-        raise Failed(f"{folder}/orders.json cannot be read; end its dockerd, if there is one, and remove {folder}") from None
+        raise Failed(f"{directory}/orders.json cannot be read; end its dockerd, if there is one, and remove {directory}") from None
     act_on(orders)
-    if folder.exists():
-        raise Failed(f"{folder} could not be removed")
+    if directory.exists():
+        raise Failed(f"{directory} could not be removed")
     return 0
 
 

@@ -1,4 +1,4 @@
-"""Finds the programs that a chaos run needs, in the folder of one build."""
+"""Finds the programs that a chaos run needs, in the directory of one build."""
 from pathlib import Path
 
 from .child import Failed

@@ -4,7 +4,7 @@ import asyncio
 
 from shared.resp import RedisError as RedisError, encode, parse_info
 
-PATIENCE_S = 10  # a server that syncs every write to a busy disk may hang for a while
+TIMEOUT_S = 10  # a server that syncs every write to a busy disk may hang for a while
 
 
 async def read_reply(reader):
@@ -37,7 +37,7 @@ class Redis:
             self._writer.close()
         self._reader = self._writer = None
 
-    async def pipeline(self, *commands, timeout=PATIENCE_S):
+    async def pipeline(self, *commands, timeout=TIMEOUT_S):
         """Returns the replies; errors among them are values. Raises OSError if the server cannot be reached."""
         async with self._turn:
             try:
@@ -67,13 +67,13 @@ class Redis:
         self._writer.write(b"".join(encode(*c) for c in commands))
         return [await read_reply(self._reader) for _ in commands]
 
-    async def call(self, *words, timeout=PATIENCE_S):
-        reply = (await self.pipeline(words, timeout=timeout))[0]
+    async def call(self, *arguments, timeout=TIMEOUT_S):
+        reply = (await self.pipeline(arguments, timeout=timeout))[0]
         if isinstance(reply, RedisError):
             raise reply
         return reply
 
-    async def info(self, *sections, timeout=PATIENCE_S):
+    async def info(self, *sections, timeout=TIMEOUT_S):
         text = await self.call("INFO", *sections, timeout=timeout)
         return parse_info(text)
 

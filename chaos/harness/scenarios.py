@@ -115,7 +115,7 @@ async def two_down(c):
 
 @scenario("partition-client", "one client process is cut off from two nodes")
 async def partition_client(c):
-    async with partition(c, c.pick(2), [client := c.client()], door=client.door):
+    async with partition(c, c.pick(2), [client := c.client()], listener=client.listener):
         await c.last()
 
 
@@ -125,7 +125,7 @@ plain("partition-majority", "three nodes are cut off from all clients", 3, parti
 
 @scenario("partition-client-majority", "one client process is cut off from three nodes, past its leases")
 async def partition_client_majority(c):
-    async with partition(c, c.pick(3), [client := c.client()], door=client.door):
+    async with partition(c, c.pick(3), [client := c.client()], listener=client.listener):
         await c.sleep(1.5 * c.settings.ttl_s)
 
 

@@ -57,7 +57,7 @@ class Series:
     database: str = ""       # the only node is a database of this kind (database_servers.py)
     slots: int = 0           # the nodes are so many slots of a Redis Cluster; several must grant locks all the time
     min_replicas: int = 0    # the only node has three replicas, Sentinels, and this min-replicas-to-write
-    adapter: str = ""        # the folder in chaos/adapters of another client
+    adapter: str = ""        # the directory in chaos/adapters of another client
     near: bool = False       # no network delay except that of the loopback interface
     sentinels: bool = False  # clients know only the Sentinels, not the masters
     names: bool = False      # clients know the nodes by names, which a name server of the run answers
@@ -137,7 +137,7 @@ ALL = [
            ["two-down", "restart-empty-two", "flushall", "stop-long", "client-killed"], old=True, workers=[(5, 20)] * 4,
            # With this long limit, a client that others keep overtaking shows up as a long wait, not as a failed call.
            worker_options=["--wait-max", "60s"]),
-    Series("shared", "readers and permits, beside a version that may know neither", "clean",
+    Series("shared", "readers and permits, alongside a version that may know neither", "clean",
            ["two-down", "restart-empty-two", "flushall", "stop-long", "client-killed"], old=True, alike=False,
            workers=[(8, 10)] * 4, worker_options=["--wait-max", "60s"], new_options=["--share-percent", "70"]),
     Series("agents-old-and-new", "strings, hashes and sorted sets through one agent of each version", "clean",
@@ -153,15 +153,15 @@ def chosen(ids):
 class Runner:
     def __init__(self, c, programs, terminal, out, databases=None, place=None):
         self.c, self.programs, self.terminal, self.out = c, programs, terminal, out
-        self.place = place  # the folder for the files of servers
+        self.place = place  # the directory for the files of servers
         self.databases = databases or {}  # series -> its database, which has not started yet
 
     async def run(self, series, only, until_us):
         """Runs one series. Returns its verdict, with the problems that the harness found."""
-        c, folder = self.c, self.out / "series" / series.id
-        folder.mkdir(parents=True)
-        c.begin_series(folder)
-        c.grants = lambda: self.terminal.count(folder)
+        c, directory = self.c, self.out / "series" / series.id
+        directory.mkdir(parents=True)
+        c.begin_series(directory)
+        c.grants = lambda: self.terminal.count(directory)
         c.reseed(series.id, "workers")
         c.settings.max_ttl_s, c.settings.grace_s = series.max_ttl_s, series.grace_s
         nodes = c.nodes
@@ -175,12 +175,12 @@ class Runner:
         used = c.nodes
         await self.fresh(series)
         c.poller.begin(c.events, series.guard, c.nodes)
-        await c.workers.begin(series, folder, c.events)
+        await c.workers.begin(series, directory, c.events)
         try:
             await c.ready()
-            await self.wait_grants(folder)
+            await self.wait_grants(directory)
             await asyncio.sleep(c.settings.before_s)
-            await self.scenarios(series, only, until_us, folder)
+            await self.scenarios(series, only, until_us, directory)
         finally:
             c.use_nodes(nodes)
             ended = await c.workers.finish()
@@ -196,14 +196,14 @@ class Runner:
             stop_slots(used)
         await c.sentinels.stop()
         c.events.close()
-        verdict = await self.judge(series, folder)
+        verdict = await self.judge(series, directory)
         if series.old:
-            history = read_history(folder)
+            history = read_history(directory)
             checked = checks(history, verdict) if series.alike else judged(verdict)
             verdict["missed"] = [f"{check.title}: {check.seen}" for check in checked if not check.holds]
-            verdict["table"] = table(history, checked) + complaints(folder)
+            verdict["table"] = table(history, checked) + complaints(directory)
         if series.slots > 1:
-            verdict |= check_gaps(folder)
+            verdict |= check_gaps(directory)
         return verdict
 
     def names(self, series, only):
@@ -211,16 +211,16 @@ class Runner:
             return [n for n in series.scenarios if n in only]
         return [n for n in series.scenarios if self.c.settings.long or series.id != "guarded" or n not in LONG_ONLY]
 
-    async def wait_grants(self, folder):
+    async def wait_grants(self, directory):
         for _ in range(300):
             self.c.workers.look()
-            if self.terminal.count(folder):
+            if self.terminal.count(directory):
                 return
             await asyncio.sleep(0.1)
         said = self.c.workers.running[0].said()
         raise Broken(f"the workers got no lock within 30 s though nothing is wrong yet; the first one said: {said}")
 
-    async def scenarios(self, series, only, until_us, folder):
+    async def scenarios(self, series, only, until_us, directory):
         c = self.c
         names = self.names(series, only)
         turn = 0
@@ -234,7 +234,7 @@ class Runner:
                 title, body = {**EVERY_SCENARIO, **CONTROLS}[name]
                 c.reseed(name, turn)
                 before = len(c.problems)
-                self.terminal.begin(series, name, folder)
+                self.terminal.begin(series, name, directory)
                 c.events.write("scenario", scenario=name, title=title, what="begin")
                 await body(c)
                 await c.ready()
@@ -245,7 +245,7 @@ class Runner:
             turn += 1
             # This series has an unsafe client on purpose. It can end as soon as chaos_judge has found two holders at
             # once.
-            if series.expect == "overlaps" and (await self.judge(series, folder, "--so-far"))["overlaps"]:
+            if series.expect == "overlaps" and (await self.judge(series, directory, "--so-far"))["overlaps"]:
                 return
 
     async def fresh(self, series):
@@ -271,12 +271,12 @@ class Runner:
             left += [f"{key} on {node.label}" for key in await node.keys()]
         self.c.events.write("keys", left=left)
 
-    async def judge(self, series, folder, *options):
-        process = await spawn([self.programs["chaos_judge"], folder, "--expect", series.expect, *options],
+    async def judge(self, series, directory, *options):
+        process = await spawn([self.programs["chaos_judge"], directory, "--expect", series.expect, *options],
                               stdout=asyncio.subprocess.PIPE, stderr=asyncio.subprocess.PIPE)
         _, said = await process.communicate()
         try:
-            verdict = json.loads((folder / "verdict.json").read_text(encoding="utf-8"))
+            verdict = json.loads((directory / "verdict.json").read_text(encoding="utf-8"))
         except (OSError, ValueError):
             last = said.decode(errors="replace").strip().splitlines()[-1:] or ["nothing"]
             raise Broken(f"chaos_judge gave no verdict of {series.id}; it said: {last[0]}") from None

@@ -23,8 +23,8 @@ class Settings:
     usual_jitter_us: int = 2000
 
     @property
-    def doors(self):
-        return len(self.workers) + 1  # one door for each client process, and one for the harness
+    def listeners(self):
+        return len(self.workers) + 1  # one listener for each client process, and one for the harness
 
 
 def short(seed):

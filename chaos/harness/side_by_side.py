@@ -18,14 +18,14 @@ from typing import Any, Iterable, Iterator
 Event = dict[str, Any]
 VERSIONS = ("old", "new")
 
-LEAST_ACROSS = 0.25     # minimum share of hand-overs from one version to the other
-MOST_SLOWER = 5         # maximum ratio of the slowest kind of hand-over to the fastest, by median
-MOST_OVERTAKEN = 40     # how many later callers may get the lock before a waiter does: each of the 20 threads twice
+MIN_CROSS_VERSION_SHARE = 0.25     # minimum share of hand-overs from one version to the other
+MAX_SLOWDOWN = 5         # maximum ratio of the slowest kind of hand-over to the fastest, by median
+MAX_OVERTAKEN = 40     # how many later callers may get the lock before a waiter does: each of the 20 threads twice
 OFTEN_OVERTAKEN = 15    # the same limit for 99 % of the waiters of a version
-LEAST_SHARE = 0.1       # minimum share of a version in the grants while only a quorum can vote; half is fair
+MIN_SHARE = 0.1       # minimum share of a version in the grants while only a quorum can vote; half is fair
 ENOUGH = 40             # with fewer grants or hand-overs, no share is computed
 
-FORGETFUL = ("kill_restart_kept", "kill_restart_empty", "kill_restart_old", "flushall")
+RESTARTS_AND_FLUSHES = ("kill_restart_kept", "kill_restart_empty", "kill_restart_old", "flushall")
 REFUSING = ("invalid", "denied")  # errors that no fault causes: the nodes belong to another deployment
 
 
@@ -93,12 +93,12 @@ def sections_of(process: str, version: str, events: Iterable[Event]) -> list[Sec
     return list(sections.values())
 
 
-def read_history(folder: Path) -> History:
-    harness = sorted(events_of(folder / "events" / "harness.jsonl"), key=lambda event: event["t"])
+def read_history(directory: Path) -> History:
+    harness = sorted(events_of(directory / "events" / "harness.jsonl"), key=lambda event: event["t"])
     history = History(harness=harness)
     for event in harness:
         if event["e"] == "version":
-            path = folder / "events" / f"{event['w']}.jsonl"
+            path = directory / "events" / f"{event['w']}.jsonl"
             history.sections += sections_of(event["w"], event["version"], events_of(path))
     return history
 
@@ -146,7 +146,7 @@ def settled_for_nothing(history: History) -> list[int]:
     hurt: dict[str, list[int]] = {}
     found = []
     for event in history.harness:
-        if event["e"] == "fault" and event["what"] == "begin" and event["kind"] in FORGETFUL:
+        if event["e"] == "fault" and event["what"] == "begin" and event["kind"] in RESTARTS_AND_FLUSHES:
             hurt[event["id"]] = event["nodes"]
             excused.update(dict.fromkeys(event["nodes"], True))
         elif event["e"] == "fault" and event["what"] == "end":
@@ -199,13 +199,13 @@ def by_direction(found: list[HandOver]) -> dict[tuple[str, str], list[int]]:
 def check_across(found: list[HandOver]) -> Check:
     across = sum(h.giver.version != h.taker.version for h in found)
     return Check("hand-overs between the versions", f"{across} of {len(found)}",
-                 len(found) >= ENOUGH and across >= LEAST_ACROSS * len(found))
+                 len(found) >= ENOUGH and across >= MIN_CROSS_VERSION_SHARE * len(found))
 
 
 def check_pace(found: list[HandOver]) -> Check:
     medians = [median_ms(times) for times in by_direction(found).values() if times]
     slower = max(medians) / max(min(medians), 1) if medians else 0.0
-    return Check("each direction as quick as the others", f"slowest is {slower:.1f} x the quickest", 0 < slower <= MOST_SLOWER)
+    return Check("each direction as quick as the others", f"slowest is {slower:.1f} x the quickest", 0 < slower <= MAX_SLOWDOWN)
 
 
 def percentile_99(counts: list[int]) -> int:
@@ -216,7 +216,7 @@ def check_starving(history: History) -> Check:
     counts = overtaken(history).values()
     often, most = max(map(percentile_99, counts)), max((max(c, default=0) for c in counts))
     return Check("no waiter starves", f"overtaken by {most}, 99 % by {often}",
-                 often <= OFTEN_OVERTAKEN and most <= MOST_OVERTAKEN)
+                 often <= OFTEN_OVERTAKEN and most <= MAX_OVERTAKEN)
 
 
 def check_refusing(history: History) -> Check:
@@ -232,7 +232,7 @@ def check_refusing(history: History) -> Check:
 
 def check_shares(history: History) -> Check:
     least = min(min(share.values()) / max(sum(share.values()), 1) for share in shares(history))
-    return Check("both get locks while three nodes vote", f"{100 * least:.0f} % at least", least >= LEAST_SHARE)
+    return Check("both get locks while three nodes vote", f"{100 * least:.0f} % at least", least >= MIN_SHARE)
 
 
 def judged(verdict: dict[str, Any]) -> list[Check]:
@@ -266,14 +266,14 @@ def table(history: History, checked: list[Check]) -> list[str]:
     for giver in VERSIONS:
         row(f"handed over by {giver} to", (f"{len(times[giver, v])}, {median_ms(times[giver, v]):.0f} ms" for v in VERSIONS))
     lines.append("")
-    lines += [f"{'ok' if check.holds else 'FAULT':<6}{check.title:<40}{check.seen}" for check in checked]
+    lines += [f"{'ok' if check.holds else 'FAILED':<7}{check.title:<40}{check.seen}" for check in checked]
     return lines
 
 
-def complaints(folder: Path) -> list[str]:
+def complaints(directory: Path) -> list[str]:
     """The messages of the workers, each text once. Workers print only when something is wrong."""
     said: dict[str, str] = {}
-    for path in sorted((folder / "output").glob("*.txt")):
+    for path in sorted((directory / "output").glob("*.txt")):
         for line in path.read_text(encoding="utf-8", errors="replace").splitlines()[:1]:
             said.setdefault(line, path.stem)
     return [part for line, process in said.items() for part in wrap(f"{process} said: {line}", 80)]

@@ -42,14 +42,14 @@ def table_of(run, verdicts):
         yield from rows(verdict, {f["id"]: f["kind"] for f in verdict["faults"]})
 
 
-def print_table(folder):
+def print_table(directory):
     try:
-        run = json.loads((folder / "run.json").read_text(encoding="utf-8"))
-        verdicts = {s["id"]: json.loads((folder / "series" / s["id"] / "verdict.json").read_text(encoding="utf-8"))
+        run = json.loads((directory / "run.json").read_text(encoding="utf-8"))
+        verdicts = {s["id"]: json.loads((directory / "series" / s["id"] / "verdict.json").read_text(encoding="utf-8"))
                     for s in run["series"]}
         lines = list(table_of(run, verdicts))
     except (OSError, ValueError, KeyError, TypeError) as fault:
-        print(f"chaos/run: --table: {folder} is not the folder of a run that is over: "
+        print(f"chaos/run: --table: {directory} is not the directory of a run that is over: "
               f"{type(fault).__name__}: {fault}", file=sys.stderr)
         return 65
     print("\n".join(lines))

@@ -17,10 +17,10 @@ class Terminal:
                 self._out.write("\r\033[K")
             print(text, file=self._out, flush=True)
 
-    def count(self, folder):
+    def count(self, directory):
         """Counts the locks that the clients got so far, from their events. Each call reads only what was added to the
         files since the last one."""
-        for path in folder.glob("events/w*.jsonl"):
+        for path in directory.glob("events/w*.jsonl"):
             at = self._sizes.get(path, 0)
             with open(path, "rb") as file:
                 file.seek(at)
@@ -35,15 +35,15 @@ class Terminal:
         self._sizes, self._grants = {}, 0
         self.say(f"{series.id}: {series.title}")
 
-    def begin(self, series, name, folder):
-        self._name, self._folder, self._began = name, folder, time.monotonic()
-        self._before = self.count(folder)
+    def begin(self, series, name, directory):
+        self._name, self._directory, self._began = name, directory, time.monotonic()
+        self._before = self.count(directory)
         if self._live:
             self._out.write(f"\r\033[K  {name} ...")
             self._out.flush()
 
     def end(self, problems):
-        now = self.count(self._folder)
+        now = self.count(self._directory)
         took = time.monotonic() - self._began
         self.say(f"  {self._name:<26} {took:5.1f} s  {now - self._before:6} sections  {'ok' if not problems else 'PROBLEM'}")
         for problem in problems:

@@ -51,13 +51,13 @@ def remove(path):
 
 
 def remove_dirs(patterns):
-    """Removes control groups: folders whose files cannot be deleted. Begins with the deepest."""
+    """Removes control groups: directories whose files cannot be deleted. Begins with the deepest."""
     for _ in range(20):
         left = [d for p in patterns for d in glob.glob(p)]
         for top in left:
-            for folder, _, _ in os.walk(top, topdown=False):
+            for directory, _, _ in os.walk(top, topdown=False):
                 try:
-                    os.rmdir(folder)
+                    os.rmdir(directory)
                 except OSError:
                     pass
         if not any(os.path.isdir(d) for d in left):
@@ -86,7 +86,7 @@ def act_on(orders):
 
 
 def sweep(place):
-    """Cleans up what earlier runs left in the folder `place`, if their runner has ended."""
+    """Cleans up what earlier runs left in the directory `place`, if their runner has ended."""
     for notes in place.glob(PREFIX + "*/orders.jsonl"):
         try:
             if notes.stat().st_uid != os.getuid():
@@ -107,7 +107,7 @@ def main():
 
 
 class Watcher:
-    """Starts the watcher's process, and tells it what to remove. Also writes that list to the run's folder. If both
+    """Starts the watcher's process, and tells it what to remove. Also writes that list to the run's directory. If both
     runner and watcher are killed, the next run cleans up from that list."""
 
     def __init__(self, place):

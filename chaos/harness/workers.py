@@ -1,19 +1,19 @@
 """Starts and ends the workers, which are the client processes of a chaos run: chaos_worker with the real library. Each
-reaches the nodes through its own port (door) at the proxies before them. In some series, they reach
+reaches the nodes through its own port (listener) at the proxies before them. In some series, they reach
 only agents (agents.py)."""
 import asyncio
 
-from .agents import DOORS, Agent
+from .agents import LISTENERS, Agent
 from .child import Broken, Program, output
 from .names import HOME, name_of
 
 
 class Worker(Program):
-    def __init__(self, number, door, argv, folder):
+    def __init__(self, number, listener, argv, directory):
         name = f"w{number}"
-        self.events = folder / "events" / f"{name}.jsonl"
-        super().__init__(name, door, [*argv, "--id", name, "--events", self.events], folder)
-        self.env = {"REDLOCK_COMMANDS": str(folder / "commands" / f"{name}.jsonl")}
+        self.events = directory / "events" / f"{name}.jsonl"
+        super().__init__(name, listener, [*argv, "--id", name, "--events", self.events], directory)
+        self.env = {"REDLOCK_COMMANDS": str(directory / "commands" / f"{name}.jsonl")}
 
     async def finish(self, timeout):
         """Ends the worker. Returns None, or a text that says what went wrong."""
@@ -32,18 +32,18 @@ class Workers:
     def __init__(self, nodes, registers, programs, settings):
         self.nodes, self._registers, self._programs, self._settings = nodes, registers, programs, settings
         self.other_urls = ""
-        self.adapters = {}  # folder of the adapter -> command that starts it
+        self.adapters = {}  # directory of the adapter -> command that starts it
         self.running = []
         self.agents = []
         self.names = None  # the name server, if a series needs one
         self._plan = None
         self._count = 0
 
-    def urls(self, door):
-        return ",".join(n.url(door) for n in self.nodes)
+    def urls(self, listener):
+        return ",".join(n.url(listener) for n in self.nodes)
 
-    async def begin(self, series, folder, events):
-        self._plan, self._folder, self._count, self.running = series, folder, 0, []
+    async def begin(self, series, directory, events):
+        self._plan, self._directory, self._count, self.running = series, directory, 0, []
         self._events = events
         self._sizes = series.workers or self._settings.workers
         self._old_options = await self._known_to_old(series.new_options) if series.old else []
@@ -52,20 +52,20 @@ class Workers:
                 self.names.server.set(name_of(node), HOME)
         if series.agents:
             await self._start_agents()
-        for door in range(len(self._sizes)):
-            await self._start(door)
+        for listener in range(len(self._sizes)):
+            await self._start(listener)
         await asyncio.sleep(0.2)
         self.look()
 
     async def _start_agents(self) -> None:
         s = self._settings
-        (self._folder / "commands").mkdir()
-        for door in DOORS:
+        (self._directory / "commands").mkdir()
+        for listener in LISTENERS:
             old = len(self.agents) < self._plan.old_agents
-            argv = [self._programs["redlock_old" if old else "redlock"], "--nodes", self.urls(door),
+            argv = [self._programs["redlock_old" if old else "redlock"], "--nodes", self.urls(listener),
                     "--max-ttl", f"{round(s.max_ttl_s * 1000)}ms", "--deployment", "chaos",
                     "--guard-grace", f"{round(s.grace_s * 1000)}ms"]
-            self.agents.append(Agent(door, argv, self._folder))
+            self.agents.append(Agent(listener, argv, self._directory))
             await self.agents[-1].start()
 
     async def end_agents(self) -> None:
@@ -73,12 +73,12 @@ class Workers:
         await asyncio.gather(*(agent.kill() for agent in self.agents))
         self.agents = []
 
-    def _servers(self, door: int) -> str:
-        """Returns the URLs that the worker of this door gets. Of the agents, that with the same door is the first."""
+    def _servers(self, listener: int) -> str:
+        """Returns the URLs that the worker of this listener gets. Of the agents, that with the same listener is the first."""
         if self._plan.names:
-            return ",".join(f"redis://{name_of(n)}:{n.proxy.ports[door]}" for n in self.nodes)
-        agents = sorted(self.agents, key=lambda agent: agent.door != door)[:self._plan.agents]
-        return ",".join(agent.url for agent in agents) or self.other_urls or self.urls(door)
+            return ",".join(f"redis://{name_of(n)}:{n.proxy.ports[listener]}" for n in self.nodes)
+        agents = sorted(self.agents, key=lambda agent: agent.listener != listener)[:self._plan.agents]
+        return ",".join(agent.url for agent in agents) or self.other_urls or self.urls(listener)
 
     async def _known_to_old(self, options: list[str]) -> list[str]:
         """Returns the options if the worker of the old version knows them all, and otherwise none."""
@@ -89,13 +89,13 @@ class Workers:
         self._count += 1
         return self._count
 
-    async def _start(self, door):
+    async def _start(self, listener):
         number = self.next_number()
         s, plan = self._settings, self._plan
-        threads, own_percent = self._sizes[door]
-        ttl_s = s.ttl_s * plan.ttls[door % len(plan.ttls)]
-        old = plan.old and door % 2 == 1
-        argv = [self._programs["chaos_worker_old" if old else plan.worker], "--nodes", self._servers(door), "--threads", threads,
+        threads, own_percent = self._sizes[listener]
+        ttl_s = s.ttl_s * plan.ttls[listener % len(plan.ttls)]
+        old = plan.old and listener % 2 == 1
+        argv = [self._programs["chaos_worker_old" if old else plan.worker], "--nodes", self._servers(listener), "--threads", threads,
                 "--names", ",".join(s.names), "--ttl", f"{round(ttl_s * 1000)}ms",
                 "--max-ttl", f"{round(s.max_ttl_s * 1000)}ms", "--seed", f"{s.seed * 1000 + number}",
                 "--register", f"redis://{self._registers.address}", "--own-percent", own_percent,
@@ -103,7 +103,7 @@ class Workers:
                 *([] if plan.slots else ["--grace", f"{round(s.grace_s * 1000)}ms"]),  # a cluster needs the default
                 *plan.worker_options, *(self._old_options if old else plan.new_options),
                 *(["--adapter", f"{self.adapters[plan.adapter]} {plan.adapter_options}".strip()] if plan.adapter else [])]
-        worker = Worker(number, door, list(map(str, (self.names.wrapper if plan.names else []) + argv)), self._folder)
+        worker = Worker(number, listener, list(map(str, (self.names.wrapper if plan.names else []) + argv)), self._directory)
         if plan.old:
             self._events.write("version", w=worker.id, version="old" if old else "new")
         await worker.start()
@@ -111,7 +111,7 @@ class Workers:
 
     async def replace(self, worker):
         self.running.remove(worker)
-        await self._start(worker.door)
+        await self._start(worker.listener)
 
     def look(self):
         """Raises Broken if a worker or an agent ended before the runner asked it to."""

@@ -25,7 +25,7 @@ std::optional<Command> command_of(const Event& event, const std::string& client)
                  .name = event.name,
                  .value = event.value,
                  .next = event.value,
-                 .life = Us{event.ttl_us},
+                 .ttl = Us{event.ttl_us},
                  .sent = event.at(),
                  .answered = event.at()};
 }
@@ -71,20 +71,20 @@ void excuse_refusals(std::vector<Command>& commands) {
       const bool meets_next = i + 1 < list.size() && list[i + 1]->sent <= take.answered;
       take.meets_keys = take.answer == Answer::no && (take.sent <= busy_until || meets_next);
       busy_until =
-          std::max(busy_until, take.answered + (take.answer == Answer::unknown ? 2 * take.life : Us{0}));
+          std::max(busy_until, take.answered + (take.answer == Answer::unknown ? 2 * take.ttl : Us{0}));
     }
   }
 }
 
 }  // namespace
 
-expected<std::vector<Command>, std::string> read_commands(const std::string& folder) {
+expected<std::vector<Command>, std::string> read_commands(const std::string& directory) {
   std::vector<Command> commands;
   std::error_code fault;
-  for (const auto& entry : std::filesystem::directory_iterator(folder, fault))
+  for (const auto& entry : std::filesystem::directory_iterator(directory, fault))
     if (auto wrong = read_file(entry.path(), commands)) return unexpected<std::string>(std::move(*wrong));
   if (fault && fault != std::errc::no_such_file_or_directory)
-    return unexpected<std::string>(folder + ": " + fault.message());
+    return unexpected<std::string>(directory + ": " + fault.message());
   excuse_refusals(commands);
   return commands;
 }

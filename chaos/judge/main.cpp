@@ -4,8 +4,8 @@
 //
 //   chaos_judge SERIES_DIR --expect clean|overlaps|broken|shown [--so-far] [--json]
 //
-// SERIES_DIR is the folder of one series, a part of the test with its own clients. The judge writes its
-// result to verdict.json in that folder. --expect says what it should find: no broken guarantee (clean), two
+// SERIES_DIR is the directory of one series, a part of the test with its own clients. The judge writes its
+// result to verdict.json in that directory. --expect says what it should find: no broken guarantee (clean), two
 // holders at once (overlaps), any broken guarantee (broken), or anything (shown). With --so-far, the clients
 // are still running, so the judge ignores leases whose end is not logged yet.
 //

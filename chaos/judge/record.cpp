@@ -18,7 +18,7 @@ namespace {
 // An event that says that a client process was stopped, continued or killed. It is usually in the file of
 // another process, which may be read before the file of the client. So these events are collected, and
 // handled when all files have been read.
-struct Word {
+struct ProcessEvent {
   Us at{0};
   std::string what;
   std::string w;
@@ -40,7 +40,7 @@ class Builder {
   void settle_faults();
 
   Record record_;
-  std::vector<Word> words_;
+  std::vector<ProcessEvent> process_events_;
   std::vector<Event> harness_;  // events about faults and scenarios, handled in order of time at the end
   std::string scenario_;
   std::optional<std::size_t> process_;  // the process whose file is being read
@@ -71,7 +71,7 @@ std::optional<std::string> Builder::take(const Event& event) {
   const std::string& e = event.e;
   if (e == "worker") return take_worker(event);
   if (e == "died" || e == "stopped" || e == "continued") {
-    words_.push_back({event.at(), e, event.w});
+    process_events_.push_back({event.at(), e, event.w});
   } else if (e == "fault" || e == "scenario") {
     if (event.what != "begin" && event.what != "end") return e + " needs `what`: begin or end";
     if (e == "fault" && event.label.empty()) return "fault needs an `id` that is a text";
@@ -185,18 +185,19 @@ void Builder::settle_faults() {
 }
 
 void Builder::settle_processes() {
-  std::stable_sort(words_.begin(), words_.end(), [](const Word& a, const Word& b) { return a.at < b.at; });
-  for (const auto& word : words_) {
+  std::stable_sort(process_events_.begin(), process_events_.end(),
+                   [](const ProcessEvent& a, const ProcessEvent& b) { return a.at < b.at; });
+  for (const auto& event : process_events_) {
     const auto process = std::find_if(record_.processes.begin(), record_.processes.end(),
-                                      [&](const Process& p) { return p.w == word.w; });
+                                      [&](const Process& p) { return p.w == event.w; });
     if (process == record_.processes.end()) {
-      record_.problems.push_back("worker " + word.w + " " + word.what + " and has no events file");
-    } else if (word.what == "died") {
-      if (!process->died) process->died = word.at;
-    } else if (word.what == "stopped") {
-      process->stopped.push_back({word.at, Us::max()});
+      record_.problems.push_back("worker " + event.w + " " + event.what + " and has no events file");
+    } else if (event.what == "died") {
+      if (!process->died) process->died = event.at;
+    } else if (event.what == "stopped") {
+      process->stopped.push_back({event.at, Us::max()});
     } else if (!process->stopped.empty()) {
-      process->stopped.back().to = word.at;
+      process->stopped.back().to = event.at;
     }
   }
   for (auto& process : record_.processes) {
@@ -248,14 +249,14 @@ const Section* Record::find(const std::string& who_and_id) const {
   return nullptr;
 }
 
-expected<Record, std::string> read_record(const std::string& folder) {
+expected<Record, std::string> read_record(const std::string& directory) {
   std::error_code fault;
   std::vector<std::filesystem::path> files;
-  for (const auto& entry : std::filesystem::directory_iterator(folder, fault))
+  for (const auto& entry : std::filesystem::directory_iterator(directory, fault))
     if (entry.path().extension() == ".jsonl") files.push_back(entry.path());
-  if (fault) return unexpected<std::string>(folder + ": " + fault.message());
+  if (fault) return unexpected<std::string>(directory + ": " + fault.message());
   if (files.empty())
-    return unexpected<std::string>(folder + ": no events in it; files named *.jsonl are needed");
+    return unexpected<std::string>(directory + ": no events in it; files named *.jsonl are needed");
   std::sort(files.begin(), files.end());
   Builder builder;
   for (const auto& file : files)

@@ -101,7 +101,7 @@ struct Record {
   [[nodiscard]] const Section* find(const std::string& who_and_id) const;
 };
 
-// Reads every *.jsonl file in the folder. The error is one line with file name and line number.
-expected<Record, std::string> read_record(const std::string& folder);
+// Reads every *.jsonl file in the directory. The error is one line with file name and line number.
+expected<Record, std::string> read_record(const std::string& directory);
 
 }  // namespace redlock::chaos

@@ -48,9 +48,9 @@ KEYS = event(60, "keys", left=[])
 
 class Judge(unittest.TestCase):
     def setUp(self):
-        folder = tempfile.TemporaryDirectory(prefix="chaos-judge-")
-        self.addCleanup(folder.cleanup)
-        self.series = folder.name
+        directory = tempfile.TemporaryDirectory(prefix="chaos-judge-")
+        self.addCleanup(directory.cleanup)
+        self.series = directory.name
         os.mkdir(os.path.join(self.series, "events"))
 
     def file(self, name, *events, tail=""):
@@ -58,9 +58,9 @@ class Judge(unittest.TestCase):
         with open(os.path.join(self.series, "events", name + ".jsonl"), "w", encoding="utf-8") as out:
             out.write("".join(json.dumps(e) + "\n" for e in sorted(flat, key=lambda e: e["t"])) + tail)
 
-    def run_judge(self, *words):
-        # The judge only computes. Its limit is processor time, which other tests beside it do not use up.
-        return subprocess.run(["prlimit", "--cpu=60", JUDGE, *words], capture_output=True, text=True, check=False)
+    def run_judge(self, *arguments):
+        # The judge only computes. Its limit is CPU time, which other tests next to it do not use up.
+        return subprocess.run(["prlimit", "--cpu=60", JUDGE, *arguments], capture_output=True, text=True, check=False)
 
     def judge(self, expect="clean", code=None):
         result = self.run_judge(self.series, "--expect", expect, "--json")
@@ -320,10 +320,10 @@ class Problems(Judge):
         self.assertIn(self.series + "/none", result.stderr)
 
     def test_wrong_usage_exits_with_64(self):
-        for words in ([], ["--expect", "clean"], [self.series], [self.series, "--expect"], [self.series, "--expect", "x"],
+        for arguments in ([], ["--expect", "clean"], [self.series], [self.series, "--expect"], [self.series, "--expect", "x"],
                       [self.series, "--expect", "clean", "more"], [self.series, "--expect", "clean", "--nonsense"]):
-            result = self.run_judge(*words)
-            self.assertEqual(result.returncode, 64, words)
+            result = self.run_judge(*arguments)
+            self.assertEqual(result.returncode, 64, arguments)
             self.assertIn("usage: chaos_judge", result.stderr)
 
 
@@ -357,7 +357,7 @@ class Commands(Judge):
         for value, result, broken in (("a", "yes", []), ("b", "yes", ["A2"]), ("", "no", ["A2"])):
             self.assertEqual(self.breaches(("take", "a", 1, 1.1, "yes"), ("get", value, 1.2, 1.3, result)), broken)
 
-    def test_a_free_lock_is_refused_only_beside_another_take(self):
+    def test_a_free_lock_is_refused_only_alongside_another_take(self):
         refused = ("take", "a", 1, 1.1, "no")
         self.assertEqual(self.breaches(refused), ["A2"])
         self.assertEqual(self.breaches(refused, ("take", "b", 1.05, 1.2, "no")), [])

@@ -18,13 +18,14 @@ std::string pair(const std::array<std::uint64_t, 2>& both) {
 }
 
 std::string report(const Proxy& proxy) {
-  std::string lines;
-  for (const auto& door : proxy.doors) lines += fmt::format("{}{}", lines.empty() ? "" : ",", door->lines());
+  std::string connections;
+  for (const auto& listener : proxy.listeners)
+    connections += fmt::format("{}{}", connections.empty() ? "" : ",", listener->connections());
   const Counters& c = proxy.counters;
   return fmt::format(
-      R"({{"ok":true,"lines":[{}],"accepted":{},"refused":{},"reset":{},"truncated":{},"half_open":{},)"
+      R"({{"ok":true,"connections":[{}],"accepted":{},"refused":{},"reset":{},"truncated":{},"half_open":{},)"
       R"("unreachable":{},"passed":{},"dropped":{},"held":{},"stalled":{},"delayed":{}}})",
-      lines, c.accepted, c.refused, c.reset, c.truncated, c.half_open, c.unreachable, pair(c.passed),
+      connections, c.accepted, c.refused, c.reset, c.truncated, c.half_open, c.unreachable, pair(c.passed),
       pair(c.dropped), pair(c.held), pair(c.stalled), pair(c.delayed));
 }
 
@@ -35,36 +36,36 @@ std::optional<std::int64_t> number(const std::string& word) {
   return value;
 }
 
-using Words = std::vector<std::string>;
+using Arguments = std::vector<std::string>;
 
 // Returns the network conditions of one direction after a command, or nothing if its arguments are invalid.
-std::optional<Weather> changed(Weather weather, const Words& words) {
-  const std::string& verb = words[0];
+std::optional<Conditions> changed(Conditions conditions, const Arguments& arguments) {
+  const std::string& verb = arguments[0];
   std::vector<std::int64_t> numbers;
-  for (std::size_t i = 2; i < words.size(); ++i) {
-    const auto value = number(words[i]);
+  for (std::size_t i = 2; i < arguments.size(); ++i) {
+    const auto value = number(arguments[i]);
     if (!value) return std::nullopt;
     numbers.push_back(*value);
   }
   const std::size_t count = numbers.size();
   if (verb == "delay" && (count == 1 || count == 2)) {
-    weather.delay_us = numbers[0];
-    weather.jitter_us = count == 2 ? numbers[1] : 0;
+    conditions.delay_us = numbers[0];
+    conditions.jitter_us = count == 2 ? numbers[1] : 0;
   } else if (verb == "loss" && count == 2 && numbers[0] <= 100) {
-    weather.loss_percent = static_cast<int>(numbers[0]);
-    weather.stall_us = numbers[1];
+    conditions.loss_percent = static_cast<int>(numbers[0]);
+    conditions.stall_us = numbers[1];
   } else if (verb == "throttle" && count == 1) {
-    weather.bytes_per_s = numbers[0];
+    conditions.bytes_per_s = numbers[0];
   } else if (verb == "truncate" && count == 1) {
-    weather.truncate_below = numbers[0];
+    conditions.truncate_below = numbers[0];
   } else if (verb == "hold" && count == 0) {
-    weather.passage = Passage::held;
+    conditions.passage = Passage::held;
   } else if (verb == "drop" && count == 0) {
-    weather.passage = Passage::dropped;
+    conditions.passage = Passage::dropped;
   } else {
     return std::nullopt;
   }
-  return weather;
+  return conditions;
 }
 
 std::optional<std::vector<Direction>> directions(const std::string& word) {
@@ -74,53 +75,54 @@ std::optional<std::vector<Direction>> directions(const std::string& word) {
   return std::nullopt;
 }
 
-bool to_whole_door(Door& door, const std::string& verb, const Proxy& proxy) {
+bool to_whole_listener(Listener& listener, const std::string& verb, const Proxy& proxy) {
   if (verb == "refuse") {
-    door.refuse(true);
+    listener.refuse(true);
   } else if (verb == "reset") {
-    door.reset_all();
+    listener.reset_all();
   } else if (verb == "half-open") {
-    door.leave_clients();
+    listener.leave_clients();
   } else if (verb == "heal") {
-    door.heal(proxy.usual);
+    listener.heal(proxy.usual);
   } else {
     return false;
   }
   return true;
 }
 
-// Executes a command for these doors, which are the proxy's ports (door.h). Returns false if there is no such
+// Executes a command for these listeners, which are the proxy's ports (listener.h). Returns false if there is no such
 // command.
-bool to_doors(const Proxy& proxy, const std::vector<Door*>& doors, const Words& words) {
-  if (words.size() == 1) {
-    for (Door* const door : doors)
-      if (!to_whole_door(*door, words[0], proxy)) return false;
+bool to_listeners(const Proxy& proxy, const std::vector<Listener*>& listeners, const Arguments& arguments) {
+  if (arguments.size() == 1) {
+    for (Listener* const listener : listeners)
+      if (!to_whole_listener(*listener, arguments[0], proxy)) return false;
     return true;
   }
-  const auto which = directions(words[1]);
-  if (!which || !changed({}, words)) return false;
-  for (Door* const door : doors) {
+  const auto which = directions(arguments[1]);
+  if (!which || !changed({}, arguments)) return false;
+  for (Listener* const listener : listeners) {
     for (const Direction direction : *which)
-      door->change(direction, [&](Weather& weather) { weather = *changed(weather, words); });
-    door->weather_changed();
+      listener->change(direction,
+                       [&](Conditions& conditions) { conditions = *changed(conditions, arguments); });
+    listener->conditions_changed();
   }
   return true;
 }
 
-bool to_proxy(Proxy& proxy, const Words& words) {
-  if (words[0] == "counters" && words.size() == 1) return true;
-  if (words[0] == "move" && words.size() == 2) {
+bool to_proxy(Proxy& proxy, const Arguments& arguments) {
+  if (arguments[0] == "counters" && arguments.size() == 1) return true;
+  if (arguments[0] == "move" && arguments.size() == 2) {
     sockaddr_in server{};
-    if (!read_address(words[1], server)) return false;
-    for (const auto& door : proxy.doors) door->lead_to(server);
+    if (!read_address(arguments[1], server)) return false;
+    for (const auto& listener : proxy.listeners) listener->lead_to(server);
     return true;
   }
-  if (words[0] != "usual" || words.size() != 3) return false;
-  const auto delay = number(words[1]);
-  const auto jitter = number(words[2]);
+  if (arguments[0] != "usual" || arguments.size() != 3) return false;
+  const auto delay = number(arguments[1]);
+  const auto jitter = number(arguments[2]);
   if (!delay || !jitter) return false;
-  for (Weather& weather : proxy.usual) weather = {.delay_us = *delay, .jitter_us = *jitter};
-  for (const auto& door : proxy.doors) door->heal(proxy.usual);
+  for (Conditions& conditions : proxy.usual) conditions = {.delay_us = *delay, .jitter_us = *jitter};
+  for (const auto& listener : proxy.listeners) listener->heal(proxy.usual);
   return true;
 }
 
@@ -128,19 +130,20 @@ bool to_proxy(Proxy& proxy, const Words& words) {
 
 std::string obey(Proxy& proxy, const std::string& line) {
   std::istringstream stream(line);
-  Words words;
-  for (std::string word; stream >> word;) words.push_back(word);
-  std::vector<Door*> doors;
-  if (words.size() > 2 && words[0] == "door") {
-    const auto at = number(words[1]);
-    if (!at || static_cast<std::size_t>(*at) >= proxy.doors.size()) return fault("there is no such door");
-    doors = {proxy.doors[static_cast<std::size_t>(*at)].get()};
-    words.erase(words.begin(), words.begin() + 2);
+  Arguments arguments;
+  for (std::string word; stream >> word;) arguments.push_back(word);
+  std::vector<Listener*> listeners;
+  if (arguments.size() > 2 && arguments[0] == "listener") {
+    const auto at = number(arguments[1]);
+    if (!at || static_cast<std::size_t>(*at) >= proxy.listeners.size())
+      return fault("there is no such listener");
+    listeners = {proxy.listeners[static_cast<std::size_t>(*at)].get()};
+    arguments.erase(arguments.begin(), arguments.begin() + 2);
   } else {
-    for (const auto& door : proxy.doors) doors.push_back(door.get());
+    for (const auto& listener : proxy.listeners) listeners.push_back(listener.get());
   }
-  if (words.empty()) return fault("an empty line is no command");
-  if (!to_proxy(proxy, words) && !to_doors(proxy, doors, words))
+  if (arguments.empty()) return fault("an empty line is no command");
+  if (!to_proxy(proxy, arguments) && !to_listeners(proxy, listeners, arguments))
     return fault("no such command; see commands.h");
   return report(proxy);
 }

@@ -1,36 +1,36 @@
 // The commands of chaos_proxy, which simulates a bad network between the clients and one Redis node. Each
 // line of its standard input is a command. A line is parsed completely before anything changes.
 //
-//   [door N] delay up|down|both US [JITTER_US]     delay every byte by this time, and keep the order
-//   [door N] loss up|down|both PERCENT STALL_US    stall this share of the reads, and everything behind them
-//   [door N] throttle up|down|both BYTES_PER_S     limit the rate; 0: no limit
-//   [door N] hold up|down|both                     keep all bytes, and deliver them when healed
-//   [door N] drop up|down|both                     discard all bytes; heal resets connections that lost some
-//   [door N] truncate up|down|both BELOW           cut each connection after a random length below this
-//   [door N] refuse                                reset new connections
-//   [door N] reset                                 reset the open connections, once
-//   [door N] half-open                             close the server's ends without telling the clients
-//   [door N] heal                                  end all faults; keep the delay that `usual` set
-//   usual US JITTER_US                             set the normal delay of each direction
-//   move HOST:PORT                                 connect new clients to this server
-//   counters                                       change nothing
+//   [listener N] delay up|down|both US [JITTER_US]     delay every byte by this time, and keep the order
+//   [listener N] loss up|down|both PERCENT STALL_US    stall this share of the reads, and everything after them
+//   [listener N] throttle up|down|both BYTES_PER_S     limit the rate; 0: no limit
+//   [listener N] hold up|down|both                     keep all bytes, and deliver them when healed
+//   [listener N] drop up|down|both                     discard all bytes; heal resets connections that lost some
+//   [listener N] truncate up|down|both BELOW           cut each connection after a random length below this
+//   [listener N] refuse                                reset new connections
+//   [listener N] reset                                 reset the open connections, once
+//   [listener N] half-open                             close the server's ends without telling the clients
+//   [listener N] heal                                  end all faults; keep the delay that `usual` set
+//   usual US JITTER_US                                 set the normal delay of each direction
+//   move HOST:PORT                                     connect new clients to this server
+//   counters                                           change nothing
 //
-// `up` is the direction from the clients to the node, `down` the direction back. A door is a port of the
-// proxy, one for each client process. Doors are numbered from 0. Without a number, the command applies to all
-// doors. Every answer is one line of JSON with the counters.
+// `up` is the direction from the clients to the node, `down` the direction back. A listener is a port of the
+// proxy, one for each client process. Listeners are numbered from 0. Without a number, the command applies to all
+// listeners. Every answer is one line of JSON with the counters.
 #pragma once
 
 #include <memory>
 #include <string>
 #include <vector>
 
-#include "proxy/door.h"
+#include "proxy/listener.h"
 
 namespace redlock::chaos {
 
 struct Proxy {
-  std::vector<std::unique_ptr<Door>> doors;
-  std::array<Weather, 2> usual{};
+  std::vector<std::unique_ptr<Listener>> listeners;
+  std::array<Conditions, 2> usual{};
   Counters counters;
 };
 

@@ -1,5 +1,5 @@
 // chaos_proxy: runs between the clients and one Redis node, and simulates a bad network. It needs no special
-// rights. It reads commands from standard input, answers on standard output (commands.h), and ends when its
+// permissions. It reads commands from standard input, answers on standard output (commands.h), and ends when its
 // input ends.
 #include <uv.h>
 
@@ -71,8 +71,8 @@ int run(const std::string& upstream, const std::vector<std::string>& listen, std
       std::fprintf(stderr, "chaos_proxy: --listen: '%s' is no address such as 127.0.0.1:0\n", text.c_str());
       return kUsage;
     }
-    proxy.doors.push_back(std::make_unique<Door>(loop, at, server, proxy.counters, random));
-    ports += (ports.empty() ? "" : ",") + std::to_string(proxy.doors.back()->port());
+    proxy.listeners.push_back(std::make_unique<Listener>(loop, at, server, proxy.counters, random));
+    ports += (ports.empty() ? "" : ",") + std::to_string(proxy.listeners.back()->port());
   }
   Input input;
   input.proxy = &proxy;
@@ -93,7 +93,8 @@ int main(int argc, char** argv) {
   std::vector<std::string> listen{"127.0.0.1:0"};
   std::uint64_t seed = 1;
   app.add_option("--upstream", upstream, "the server's address: 127.0.0.1:6379")->required();
-  app.add_option("--listen", listen, "where clients come in, once for each door; port 0: any that is free");
+  app.add_option("--listen", listen,
+                 "where clients come in, once for each listener; port 0: any that is free");
   app.add_option("--seed", seed, "of jitter, loss and truncation");
   try {
     app.parse(argc, argv);

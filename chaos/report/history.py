@@ -47,7 +47,7 @@ class History:
         self.open = {}  # process -> section id -> its latest section; a restarted process may reuse ids
         self.workers = {}  # process -> its first event
         self.last_of_file = {}
-        self.lives = {}  # process -> [first, last] time of its events
+        self.lifetimes = {}  # process -> [first, last] time of its events
         self.faults, self.scenarios = {}, []
         self.nodes, self.quorum, self.left = {}, [], []
         self.process_marks = []  # (time, process, what happened to it)
@@ -74,8 +74,8 @@ class History:
         self.last = t if self.last is None else max(self.last, t)
         self.last_of_file[file] = t
         if "w" in event and handler != self.on_process:
-            life = self.lives.setdefault(process_of(text(event, "w")), [t, t])
-            life[:] = min(life[0], t), max(life[1], t)
+            lifetime = self.lifetimes.setdefault(process_of(text(event, "w")), [t, t])
+            lifetime[:] = min(lifetime[0], t), max(lifetime[1], t)
 
     # -- events of workers
 

@@ -90,10 +90,10 @@ def groups(past, sections, began):
     lanes = []
     for process, threads in found.items():
         first = past.workers.get(process, {})
-        life = past.lives.get(process, (began, began))
+        lifetime = past.lifetimes.get(process, (began, began))
         lanes.append({
             "name": process, "client": history.text(first, "client", "?"), "guard": bool(first.get("guard")),
-            "fencing": bool(first.get("fencing")), "from": life[0] - began, "to": life[1] - began,
+            "fencing": bool(first.get("fencing")), "from": lifetime[0] - began, "to": lifetime[1] - began,
             "threads": [{"name": name, "count": count} for name, count in threads.items()]})
     return lanes
 

@@ -55,10 +55,10 @@ class Notes:
         return self.lines + ([f"and {self.more} more of this kind"] if self.more else [])
 
 
-def read_run(folder, notes):
-    path = os.path.join(folder, "run.json")
-    if not os.path.isdir(folder):
-        raise BadRun(f"{folder}: not a directory; give the directory that chaos/run wrote")
+def read_run(directory, notes):
+    path = os.path.join(directory, "run.json")
+    if not os.path.isdir(directory):
+        raise BadRun(f"{directory}: not a directory; give the directory that chaos/run wrote")
     try:
         with open(path, encoding="utf-8", errors="replace") as file:
             run = json.load(file)
@@ -88,7 +88,7 @@ def check_run(path, run):
         if one["expect"] not in EXPECT:
             raise BadRun(f"{where}: \"expect\" must be one of {', '.join(EXPECT)}, is {one['expect']!r}")
         if one["id"] in (".", "..") or "/" in one["id"] or "\0" in one["id"]:
-            raise BadRun(f"{where}: \"id\" must be the name of a folder in series/, is {one['id']!r}")
+            raise BadRun(f"{where}: \"id\" must be the name of a directory in series/, is {one['id']!r}")
 
 
 def kind(value):
@@ -99,10 +99,10 @@ def kind(value):
     return "empty" if value in ("", [], {}) else names[type(value)]
 
 
-def read_verdict(folder, notes):
+def read_verdict(directory, notes):
     """Returns the judge's verdict, or None. Without a verdict, the page still draws the run, but says that nothing was
     checked."""
-    path = os.path.join(folder, "verdict.json")
+    path = os.path.join(directory, "verdict.json")
     try:
         with open(path, encoding="utf-8", errors="replace") as file:
             verdict = json.load(file)
@@ -130,9 +130,9 @@ def with_problems(verdict, series, notes):
     return {**verdict, "problems": verdict.get("problems", []) + found}
 
 
-def read_events(folder, notes):
+def read_events(directory, notes):
     """Yields (file name, event) for each event that has a time and a kind."""
-    events = os.path.join(folder, "events")
+    events = os.path.join(directory, "events")
     try:
         names = sorted(name for name in os.listdir(events) if name.endswith(".jsonl"))
     except OSError:

@@ -42,7 +42,7 @@ def kind_in_words(kind):
 
 
 def chip(series, verdict):
-    """Returns (class, word) for the label beside the title of a series."""
+    """Returns (class, word) for the label alongside the title of a series."""
     if verdict is None or "as_expected" not in verdict:
         return UNKNOWN, "not judged"
     if verdict.get("expect", series["expect"]) != series["expect"]:

@@ -19,9 +19,9 @@ LIMIT_S = 60
 
 class OutputTest(unittest.IsolatedAsyncioTestCase):
     def setUp(self):
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.pids = Path(folder.name) / "pids"
+        directory = tempfile.TemporaryDirectory()
+        self.addCleanup(directory.cleanup)
+        self.pids = Path(directory.name) / "pids"
         # The shell starts a second process and waits for it. The tests check that both end.
         self.shell = ["sh", "-c", f"sleep 600 & echo $! $$ > {self.pids}.part; mv {self.pids}.part {self.pids}; wait"]
 
@@ -78,9 +78,9 @@ class SweepTest(unittest.TestCase):
     def test_unreadable_notes_are_left_alone(self):
         with tempfile.TemporaryDirectory() as place:
             for number, text in enumerate(("", "{", "[]", "7", "{}", '{"runner": 1}')):
-                folder = Path(place) / f"{watcher.PREFIX}{number}"
-                folder.mkdir()
-                (folder / "orders.jsonl").write_text(f"{text}\n")
+                directory = Path(place) / f"{watcher.PREFIX}{number}"
+                directory.mkdir()
+                (directory / "orders.jsonl").write_text(f"{text}\n")
             gone = Path(place) / f"{watcher.PREFIX}gone"
             gone.mkdir()
             (gone / "orders.jsonl").write_text(f'{{"runner": {os.getpid()}, "start": 1}}\n{{"remove": "{gone}"}}\n')

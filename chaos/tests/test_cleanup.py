@@ -17,7 +17,7 @@ BUILD = os.environ["CHAOS_BUILD"]
 
 
 def processes(marker):
-    """Returns the processes that have the folder `marker` in their command line or, like redis-server, work in it."""
+    """Returns the processes that have the directory `marker` in their command line or, like redis-server, work in it."""
     found = {}
     for entry in Path("/proc").iterdir():
         if entry.name.isdigit():
@@ -52,18 +52,18 @@ class CleanupTest(unittest.TestCase):
         self.addCleanup(self.temp.cleanup)
         self.place = Path(self.temp.name)
 
-    def start(self, *words, mode=("--processes",)):
+    def start(self, *arguments, mode=("--processes",)):
         argv = [sys.executable, "-B", CHAOS / "run", *mode, "--build", BUILD, "--series", "guarded", "--seed", "1",
-                "--out", self.place / "out", *words]
+                "--out", self.place / "out", *arguments]
         return subprocess.Popen(argv, env={**os.environ, "TMPDIR": str(self.place)}, start_new_session=True,
                                 stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
 
-    def folders(self):
+    def directories(self):
         return list(self.place.glob("redlock-chaos-*"))
 
     def assert_nothing_left(self):
-        gone = poll(lambda: not self.folders() and not processes(str(self.place)))
-        self.assertTrue(gone, f"left: {self.folders()} {processes(str(self.place))}")
+        gone = poll(lambda: not self.directories() and not processes(str(self.place)))
+        self.assertTrue(gone, f"left: {self.directories()} {processes(str(self.place))}")
 
     def wait_until_it_works(self):
         grants = self.place / "out" / "series" / "guarded" / "events" / "w1.jsonl"
@@ -74,7 +74,7 @@ class CleanupTest(unittest.TestCase):
         run = self.start("--scenario", "restart-kept")
         _, said = run.communicate(timeout=120)
         self.assertEqual(run.returncode, 0, said)
-        self.assertEqual(self.folders(), [])
+        self.assertEqual(self.directories(), [])
         # The kernel kills the servers that are left when chaos/run exits. On a busy machine this takes a while, so wait
         # for it.
         self.assert_nothing_left()
@@ -103,14 +103,14 @@ class CleanupTest(unittest.TestCase):
         run.kill()
         run.communicate()
         self.assertTrue(poll(lambda: not processes(str(self.place))), processes(str(self.place)))
-        self.assertEqual(len(self.folders()), 1)
-        # chaos/run and its watcher clean up, but both were killed, so one folder is left. The next run with valid
+        self.assertEqual(len(self.directories()), 1)
+        # chaos/run and its watcher clean up, but both were killed, so one directory is left. The next run with valid
         # arguments removes it. A run with wrong arguments must not touch it. This one names a scenario that does not
         # exist.
         again = self.start("--scenario", "nothing-of-that-name")
         again.communicate(timeout=60)
         self.assertEqual(again.returncode, 64)
-        self.assertEqual(len(self.folders()), 1)
+        self.assertEqual(len(self.directories()), 1)
         again = self.start("--build", self.place / "empty", "--out", self.place / "again")
         again.communicate(timeout=60)
         self.assertEqual(again.returncode, 69)

@@ -42,8 +42,8 @@ class ProxyTest(unittest.IsolatedAsyncioTestCase):
             pass
         writer.close()
 
-    async def connect(self, door=0):
-        return await asyncio.open_connection("127.0.0.1", self.proxy.ports[door])
+    async def connect(self, listener=0):
+        return await asyncio.open_connection("127.0.0.1", self.proxy.ports[listener])
 
     async def through(self, line, data=b"ping"):
         reader, writer = line
@@ -88,7 +88,7 @@ class ProxyTest(unittest.IsolatedAsyncioTestCase):
         line = await self.connect()
         self.assertEqual(await self.through(line, data), data)
         counters = await self.proxy.tell("counters")
-        self.assertEqual((counters["passed"], counters["accepted"], counters["lines"]), ([len(data)] * 2, 1, [1, 0]))
+        self.assertEqual((counters["passed"], counters["accepted"], counters["connections"]), ([len(data)] * 2, 1, [1, 0]))
 
     async def test_delays(self):
         line = await self.connect()
@@ -156,9 +156,9 @@ class ProxyTest(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(await self.ended(line), b"")
         self.assertEqual(await self.through(whole), b"ping")
 
-    async def test_fault_of_one_door_spares_the_others(self):
+    async def test_fault_of_one_listener_spares_the_others(self):
         cut, other = await self.connect(0), await self.connect(1)
-        await self.proxy.tell("hold both", door=0)
+        await self.proxy.tell("hold both", listener=0)
         cut[1].write(b"x")
         self.assertEqual(await self.through(other), b"ping")
         await self.silent(cut)
@@ -249,7 +249,7 @@ class UsageTest(unittest.TestCase):
 
     def test_bad_commands_change_nothing_and_say_so(self):
         for command in ("", "nonsense", "delay", "delay sideways 1", "delay up x", "delay up -1", "loss up 101 5",
-                        "door 7 reset", "door x reset", "drop", "move nowhere", "usual 1", "heal up"):
+                        "listener 7 reset", "listener x reset", "drop", "move nowhere", "usual 1", "heal up"):
             done = self.say(command + "\ncounters\n")
             answers = [json.loads(line) for line in done.stdout.splitlines()]
             self.assertEqual([a["ok"] for a in answers], [True, False, True], command)

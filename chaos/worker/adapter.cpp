@@ -19,9 +19,9 @@ namespace {
 
 // If an answer takes longer than this, the adapter counts as hanging. For an acquire, the caller's own limit
 // for the wait is added.
-constexpr std::chrono::seconds kPatience{10};
+constexpr std::chrono::seconds kWaitTimeout{10};
 // The limit for an answer after chaos_worker was told to finish.
-constexpr std::chrono::seconds kLastPatience{2};
+constexpr std::chrono::seconds kFinalWaitTimeout{2};
 
 [[noreturn]] void become(const std::string& command, const std::string& nodes, int in, int out) {
   ::dup2(in, STDIN_FILENO);
@@ -83,11 +83,11 @@ std::optional<std::string> Adapter::introduce() {
   const auto line = next_line();
   if (!line)
     return "ended before its first line; that should be: ready CLIENT VERSION [watchdog] [extend] [fencing]";
-  const auto words = words_of(*line);
-  if (words.size() < 3 || words[0] != "ready")
+  const auto arguments = words_of(*line);
+  if (arguments.size() < 3 || arguments[0] != "ready")
     return "began with \"" + *line + "\"; that should be: ready CLIENT VERSION [watchdog] [extend] [fencing]";
-  client_ = words[1] + " " + words[2];
-  abilities_.assign(words.begin() + 3, words.end());
+  client_ = arguments[1] + " " + arguments[2];
+  abilities_.assign(arguments.begin() + 3, arguments.end());
   return std::nullopt;
 }
 
@@ -110,10 +110,11 @@ void Adapter::read_answers() {
   changed_.notify_all();
 }
 
-void Adapter::take(const std::vector<std::string>& words) {
-  const auto id = words.size() >= 3 ? number_of(words[1]) : std::nullopt;
+void Adapter::take(const std::vector<std::string>& arguments) {
+  const auto id = arguments.size() >= 3 ? number_of(arguments[1]) : std::nullopt;
   if (!id) {
-    std::fprintf(stderr, "chaos_worker: the adapter said: %s\n", words.empty() ? "" : words[0].c_str());
+    std::fprintf(stderr, "chaos_worker: the adapter said: %s\n",
+                 arguments.empty() ? "" : arguments[0].c_str());
     return;
   }
   std::shared_ptr<Call> told;
@@ -123,15 +124,15 @@ void Adapter::take(const std::vector<std::string>& words) {
     const auto found = calls_.find(*id);
     if (found == calls_.end()) return;
     Call& call = *found->second;
-    const std::string& what = words[0];
-    call.word = words.size() > 3 ? words[3] : "unknown";
+    const std::string& what = arguments[0];
+    call.word = arguments.size() > 3 ? arguments[3] : "unknown";
     if (what == "granted") {
       unwanted = call.state == Call::State::given_up;
-      if (!unwanted) on_grant(call, words);
+      if (!unwanted) on_grant(call, arguments);
     } else if (what == "failed") {
       if (call.state == Call::State::asked) call.state = Call::State::failed;
     } else if (what == "extended" || what == "unextended") {
-      const auto until = words.size() > 3 ? number_of(words[3]) : std::nullopt;
+      const auto until = arguments.size() > 3 ? number_of(arguments[3]) : std::nullopt;
       if (what == "extended" && until) call.until = std::max(call.until, static_cast<Us>(*until));
       ++call.extensions;
     } else if (what == "lost") {
@@ -150,14 +151,14 @@ void Adapter::take(const std::vector<std::string>& words) {
     told->telling = false;
     changed_.notify_all();
   }
-  if (unwanted) send("release " + words[1]);
+  if (unwanted) send("release " + arguments[1]);
 }
 
-void Adapter::on_grant(Call& call, const std::vector<std::string>& words) {
+void Adapter::on_grant(Call& call, const std::vector<std::string>& arguments) {
   call.state = Call::State::granted;
-  call.until = words.size() > 3 ? static_cast<Us>(number_of(words[3]).value_or(0)) : 0;
-  call.token = words.size() > 4 ? words[4] : "-";
-  if (words.size() > 5) call.fence = number_of(words[5]);
+  call.until = arguments.size() > 3 ? static_cast<Us>(number_of(arguments[3]).value_or(0)) : 0;
+  call.token = arguments.size() > 4 ? arguments[4] : "-";
+  if (arguments.size() > 5) call.fence = number_of(arguments[5]);
 }
 
 expected<std::shared_ptr<Call>, std::string> Adapter::acquire(std::uint64_t id, const Wanted& wanted) {
@@ -186,13 +187,13 @@ expected<std::shared_ptr<Call>, std::string> Adapter::acquire(std::uint64_t id, 
 void Adapter::await(std::unique_lock<std::mutex>& lock, const Call& call, const Wanted& wanted) {
   using Clock = std::chrono::steady_clock;
   constexpr milliseconds kLook{100};
-  auto deadline = Clock::now() + wanted.wait + kPatience;
+  auto deadline = Clock::now() + wanted.wait + kWaitTimeout;
   bool ending = false;
   const auto answered = [&] { return ended_ || call.state != Call::State::asked; };
   while (!changed_.wait_for(lock, kLook, answered) && Clock::now() < deadline) {
     if (ending || !wanted.stop.stop_requested()) continue;
     ending = true;
-    deadline = std::min(deadline, Clock::now() + kLastPatience);
+    deadline = std::min(deadline, Clock::now() + kFinalWaitTimeout);
   }
 }
 
@@ -220,14 +221,14 @@ bool Adapter::extend(std::uint64_t id, Call& call, milliseconds ttl) {
   lock.unlock();
   send("extend " + std::to_string(id) + " " + std::to_string(ttl.count()));
   lock.lock();
-  changed_.wait_for(lock, kPatience, [&] { return ended_ || call.lost || call.extensions != before; });
+  changed_.wait_for(lock, kWaitTimeout, [&] { return ended_ || call.lost || call.extensions != before; });
   return call.until > old;
 }
 
 std::string Adapter::release(std::uint64_t id, Call& call) {
   let_go(id, call);
   std::unique_lock lock(mutex_);
-  changed_.wait_for(lock, kPatience, [&] { return ended_ || call.released; });
+  changed_.wait_for(lock, kWaitTimeout, [&] { return ended_ || call.released; });
   calls_.erase(id);
   return call.released ? call.word : "unknown";
 }

@@ -70,8 +70,8 @@ class Adapter {
   std::optional<std::string> introduce();
   void send(const std::string& line);
   void read_answers();
-  void take(const std::vector<std::string>& words);
-  void on_grant(Call& call, const std::vector<std::string>& words);
+  void take(const std::vector<std::string>& arguments);
+  void on_grant(Call& call, const std::vector<std::string>& arguments);
   void forget(std::uint64_t id);
 
   pid_t pid_;

@@ -45,8 +45,8 @@ void check(const Arguments& a) {
   if (auto fault = validate(options, a.client)) refuse(fault->message());
   for (const auto& name : a.workload.names) {
     if (const auto made = LockName::make(name); !made) refuse("--names: " + made.error().message());
-    // An adapter (adapter.h) gets the name as a word in a line of text, so the name must not contain blanks.
-    if (name.find_first_of(" \t\r\n") != std::string::npos) refuse("--names: no blanks in \"" + name + "\"");
+    // An adapter (adapter.h) gets the name as a word in a line of text, so the name must not contain spaces.
+    if (name.find_first_of(" \t\r\n") != std::string::npos) refuse("--names: no spaces in \"" + name + "\"");
   }
   if (a.line) return;
   if (a.id.empty()) refuse("--id is needed: a name for this process, as in w2");
@@ -112,8 +112,8 @@ Arguments parse_arguments(int argc, char** argv) {
     if (port != 0) a.registers = RegisterAddress{"127.0.0.1", port, {}};
     check(a);
     // Each series, a part of a chaos run, needs a name for its registers (registers.h). All processes of a
-    // series write their events into one folder, which no other series uses. So the name is the path of that
-    // folder.
+    // series write their events into one directory, which no other series uses. So the name is the path of that
+    // directory.
     if (a.registers)
       a.registers->space =
           std::filesystem::weakly_canonical(std::filesystem::absolute(a.events).parent_path()).string();

@@ -139,15 +139,17 @@ class Server {
 };
 
 // Returns false if the line is not a command.
-bool execute(Server& server, const std::vector<std::string>& words) {
-  const auto number = [&](std::size_t i) { return i < words.size() ? number_of(words[i]) : std::nullopt; };
+bool execute(Server& server, const std::vector<std::string>& arguments) {
+  const auto number = [&](std::size_t i) {
+    return i < arguments.size() ? number_of(arguments[i]) : std::nullopt;
+  };
   const auto id = number(1);
   if (!id) return false;
-  if (words[0] == "acquire" && words.size() == 5 && number(3) && number(4)) {
-    server.acquire(*id, words[2], milliseconds{*number(3)}, milliseconds{*number(4)});
-  } else if (words[0] == "extend" && words.size() == 3 && number(2)) {
+  if (arguments[0] == "acquire" && arguments.size() == 5 && number(3) && number(4)) {
+    server.acquire(*id, arguments[2], milliseconds{*number(3)}, milliseconds{*number(4)});
+  } else if (arguments[0] == "extend" && arguments.size() == 3 && number(2)) {
     server.extend(*id);
-  } else if (words[0] == "release" && words.size() == 2) {
+  } else if (arguments[0] == "release" && arguments.size() == 2) {
     server.release(*id);
   } else {
     return false;

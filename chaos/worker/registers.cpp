@@ -29,12 +29,12 @@ bool Registers::connect(std::string& fault) {
   return false;
 }
 
-Registers::Answer Registers::ask(const std::vector<std::string>& words) {
+Registers::Answer Registers::ask(const std::vector<std::string>& arguments) {
   Answer answer;
   if (!connect(answer.fault)) return answer;
   std::vector<const char*> texts;
   std::vector<std::size_t> sizes;
-  for (const auto& word : words) {
+  for (const auto& word : arguments) {
     texts.push_back(word.data());
     sizes.push_back(word.size());
   }
@@ -66,10 +66,10 @@ std::string Registers::key(const char* kind, const std::string& name) const {
 
 std::vector<std::string> Registers::checked(const std::string& name, std::uint64_t fence,
                                             const std::vector<std::string>& command) const {
-  std::vector<std::string> words{"EVAL", std::string(fencing::kRedisScript), "1", key("fence", name),
-                                 std::to_string(fence)};
-  words.insert(words.end(), command.begin(), command.end());
-  return words;
+  std::vector<std::string> arguments{"EVAL", std::string(fencing::kRedisScript), "1", key("fence", name),
+                                     std::to_string(fence)};
+  arguments.insert(arguments.end(), command.begin(), command.end());
+  return arguments;
 }
 
 Registers::Answer Registers::read(const std::string& name) {

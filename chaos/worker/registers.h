@@ -45,7 +45,7 @@ class Registers {
   // Returns the command, preceded by the check of the fencing token.
   [[nodiscard]] std::vector<std::string> checked(const std::string& name, std::uint64_t fence,
                                                  const std::vector<std::string>& command) const;
-  Answer ask(const std::vector<std::string>& words);
+  Answer ask(const std::vector<std::string>& arguments);
   bool connect(std::string& fault);
 
   struct Free {

@@ -42,7 +42,7 @@ class Worker(unittest.TestCase):
     def setUpClass(cls):
         cls.cluster = Cluster()
         cls.cluster.init()
-        cls.registers = Node(cls.cluster.folder)
+        cls.registers = Node(cls.cluster.directory)
 
     @classmethod
     def tearDownClass(cls):
@@ -50,9 +50,9 @@ class Worker(unittest.TestCase):
         cls.cluster.close()
 
     def setUp(self):
-        folder = tempfile.TemporaryDirectory(prefix="chaos-worker-")
-        self.addCleanup(folder.cleanup)
-        self.series = folder.name
+        directory = tempfile.TemporaryDirectory(prefix="chaos-worker-")
+        self.addCleanup(directory.cleanup)
+        self.series = directory.name
         os.mkdir(os.path.join(self.series, "events"))
         self.registers.command("FLUSHALL")
         self.harness = []
@@ -60,12 +60,12 @@ class Worker(unittest.TestCase):
     def path(self, w):
         return os.path.join(self.series, "events", w + ".jsonl")
 
-    def start(self, w, *words, program=WORKER, nodes=None, ttl="1s"):
+    def start(self, w, *arguments, program=WORKER, nodes=None, ttl="1s"):
         """Starts a worker that runs until the test tells it to finish, or ends."""
         process = subprocess.Popen(
             [program, "--id", w, "--nodes", nodes or self.cluster.urls(), "--events", self.path(w), "--ttl", ttl, "--max-ttl",
              "30s", "--min-node-timeout", "1s", "--names", "x,y", "--hold-max", "10ms", "--register-port",
-             str(self.registers.port), *words],
+             str(self.registers.port), *arguments],
             env=environment(), stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
         self.addCleanup(self.end, process)
         return process
@@ -113,11 +113,11 @@ class Worker(unittest.TestCase):
     def keys_are_gone(self):
         return all(node.command("EXISTS", "lock:x", "lock:y") == 0 for node in self.cluster.nodes)
 
-    def run_to_its_end(self, *words):
+    def run_to_its_end(self, *arguments):
         """Starts a worker that ends by itself. Its standard input stays open."""
         ours, theirs = os.pipe()
         try:
-            return subprocess.run([WORKER, *words], stdin=ours, env=environment(), capture_output=True, text=True,
+            return subprocess.run([WORKER, *arguments], stdin=ours, env=environment(), capture_output=True, text=True,
                                   timeout=LIMIT, check=False)
         finally:
             os.close(ours)
@@ -295,13 +295,13 @@ class Lines(Worker):
         raise AssertionError("no answer: " + begin)
 
     def test_failing_adapters_are_reported(self):
-        for command, code, words in (("true", 69, "ended before its first line"), ("echo hello", 69, 'began with "hello"'),
+        for command, code, arguments in (("true", 69, "ended before its first line"), ("echo hello", 69, 'began with "hello"'),
                                      ("/nonexistent/adapter", 69, "ended before its first line"),
                                      ("sh -c 'echo ready it 1; read line'", 70, "the adapter ended")):
             result = self.run_to_its_end("--id", "w1", "--nodes", self.cluster.urls(), "--names", "x", "--ttl", "1s", "--events",
                                          self.path("w" + str(len(command))), "--adapter", command)
             self.assertEqual(result.returncode, code, command + result.stderr)
-            self.assertIn(words, result.stderr)
+            self.assertIn(arguments, result.stderr)
 
     def test_lease_that_an_adapter_loses_is_lost(self):
         script = os.path.join(self.series, "loser.py")
@@ -328,13 +328,13 @@ class Lines(Worker):
 class Refused(Worker):
     def test_usage(self):
         good = ["--id", "w1", "--nodes", "redis://127.0.0.1:1", "--names", "x", "--events", self.path("w1")]
-        for words, what in ((good[:2] + good[4:], "--nodes"), (good[2:], "--id"), (good[:4] + good[6:], "--names"),
+        for arguments, what in ((good[:2] + good[4:], "--nodes"), (good[2:], "--id"), (good[:4] + good[6:], "--names"),
                             (good[:6], "--events"), (good + ["--ttl", "soon"], "soon"), (good + ["--ttl", "1ms"], "ttl"),
                             (good + ["--threads", "0"], "--threads"), (good + ["--careless-percent", "101"], "101"),
-                            (good + ["--register", "unix:///x"], "redis://HOST:PORT"), (good + ["--names", "a b"], "blanks"),
+                            (good + ["--register", "unix:///x"], "redis://HOST:PORT"), (good + ["--names", "a b"], "spaces"),
                             (good[:3] + ["nonsense://x"] + good[4:], "node 1"), (good + ["--what"], "--what")):
-            result = self.run_to_its_end(*words)
-            self.assertEqual(result.returncode, 64, words)
+            result = self.run_to_its_end(*arguments)
+            self.assertEqual(result.returncode, 64, arguments)
             self.assertIn(what, result.stderr)
             self.assertEqual(len(result.stderr.splitlines()), 1, result.stderr)
         self.assertFalse(os.path.exists(self.path("w1")))

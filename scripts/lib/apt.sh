@@ -27,7 +27,7 @@ sources() { # RELEASE ARCHITECTURE
 
 # Prepares a separate apt configuration for a Debian release. In it, no package counts as installed, so apt downloads
 # everything that a package needs. Exceptions are some packages that only a system service needs.
-prepare_apt() { # FOLDER RELEASE [ARCHITECTURE]; then use APT_CONFIG=FOLDER/apt.conf
+prepare_apt() { # DIRECTORY RELEASE [ARCHITECTURE]; then use APT_CONFIG=DIRECTORY/apt.conf
   local place=$1 architecture=${3:-$(dpkg --print-architecture)} package
   [[ ! -e $place/ready ]] || return 0
   mkdir -p "$place"/{none,lists/partial,archives/partial}

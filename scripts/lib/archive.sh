@@ -2,7 +2,7 @@
 # Makes the archives of a release. Sourced by scripts/release, after common.sh and apt.sh.
 # shellcheck disable=SC2154  # common.sh sets root
 
-# The packages whose code is in the program. gcc-12-base has the licence of the C++ library. Only the static binary
+# The packages whose code is in the CLI. gcc-12-base has the licence of the C++ library. Only the static binary
 # contains SQLite.
 linked_in=(libhiredis-dev libuv1-dev libssl-dev liblua5.1-0-dev libfmt-dev prometheus-cpp-dev
   lua-cjson-dev libexpected-dev libcli11-dev nlohmann-json3-dev gcc-12-base libsqlite3-dev)
@@ -10,7 +10,7 @@ linked_in=(libhiredis-dev libuv1-dev libssl-dev liblua5.1-0-dev libfmt-dev prome
 compiled_here=(fmtlib prometheus-cpp)
 
 # Unpacks today's versions of these packages, with Debian's security updates, and the headers of the databases.
-fetch_libraries() { # ARCHITECTURE FOLDER
+fetch_libraries() { # ARCHITECTURE DIRECTORY
   local -x APT_CONFIG=$2/apt/apt.conf
   local file name
   rm -rf "$2"
@@ -36,7 +36,7 @@ fetch_libraries() { # ARCHITECTURE FOLDER
 
 apt_get() { python3 "$root/scripts/shared/registry.py" Debian apt-get -q -y "$@"; }
 
-copy_licences() { # LIBRARIES FOLDER
+copy_licences() { # LIBRARIES DIRECTORY
   local name
   mkdir "$2"
   cp "$1/versions" "$2/VERSIONS"
@@ -46,7 +46,7 @@ copy_licences() { # LIBRARIES FOLDER
   grep -ohP '/usr/share/common-licenses/[\w.-]*\w' "$2"/* | sort -u | xargs cp -L -t "$2"
 }
 
-# Packs PROGRAM as FILE, which unpacks to a folder of the same name. NATIVE is the build that made the other files.
+# Packs PROGRAM as FILE, which unpacks to a directory of the same name. NATIVE is the build that made the other files.
 pack_archive() { # PROGRAM LIBRARIES NATIVE FILE
   local name top
   name=$(basename "$4" .tar.gz)

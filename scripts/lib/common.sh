@@ -37,7 +37,7 @@ wait_for() { # SECONDS COMMAND...
 
 redis_answers() { [[ $(redis-cli -h 127.0.0.1 -p "$1" PING 2>/dev/null) == PONG ]]; }
 
-# Uses ccache if it is installed. Clones of the project in different folders share its cache.
+# Uses ccache if it is installed. Clones of the project in different directories share its cache.
 use_compiler_cache() {
   if command -v ccache >/dev/null; then
     export CMAKE_CXX_COMPILER_LAUNCHER=ccache CCACHE_BASEDIR=$root CCACHE_NOHASHDIR=1

@@ -1,9 +1,9 @@
 # shellcheck shell=bash
-# Fetches Redis, compatible servers and databases, each into a folder of its own. It installs nothing. Most are packages of a Debian
+# Fetches Redis, compatible servers and databases, each into a directory of its own. It installs nothing. Most are packages of a Debian
 # release. Those that Debian lacks come from conda-forge, with micromamba. Sourced by scripts/servers.
 #
-# Each folder has the programs `redis-server` and `redis-sentinel`, whatever the product calls them, or those of a
-# database. If the folder comes first on PATH, every test starts this server. The file is the program itself, not a wrapper
+# Each directory has the programs `redis-server` and `redis-sentinel`, whatever the product calls them, or those of a
+# database. If the directory comes first on PATH, every test starts this server. The file is the program itself, not a wrapper
 # script. So its process id, its name and LD_PRELOAD work as usual. patchelf sets the path of its libraries in the file.
 # shellcheck source=scripts/lib/apt.sh
 source "$(dirname "${BASH_SOURCE[0]}")/apt.sh"
@@ -33,7 +33,7 @@ cache=${XDG_CACHE_HOME:-$( ((EUID == 0)) && echo /var/cache || echo "$HOME/.cach
 
 known_servers() { awk 'NF { print $1 }' <<<"$catalogue"; }
 entry() { awk -v name="$1" '$1 == name { print $2, $3 }' <<<"$catalogue"; } # SERVER -> SOURCE PACKAGE
-folder() { echo "$cache/$1/bin"; }
+directory() { echo "$cache/$1/bin"; }
 place_name() { [[ $1 == conda-forge ]] && echo "$1" || echo "Debian $1"; } # SOURCE
 program_of() { # SERVER
   case $1 in
@@ -43,11 +43,11 @@ program_of() { # SERVER
     *) echo redis-server ;;
   esac
 }
-is_fetched() { [[ -x $(folder "$1")/$(program_of "$1") && ! -e $cache/$1.new ]]; }
+is_fetched() { [[ -x $(directory "$1")/$(program_of "$1") && ! -e $cache/$1.new ]]; }
 can_fetch() { [[ $(entry "$1") != conda-forge* ]] || command -v micromamba >/dev/null; }
-version() { is_fetched "$1" && "$(folder "$1")/$(program_of "$1")" --version | sed -E 's/.*( v=| Ver |SQL\) )([0-9.]+).*/\2/'; }
+version() { is_fetched "$1" && "$(directory "$1")/$(program_of "$1")" --version | sed -E 's/.*( v=| Ver |SQL\) )([0-9.]+).*/\2/'; }
 
-# Copies the libraries that PROGRAM needs from the folder FROM to TO, and those that they need in turn. The machine's C
+# Copies the libraries that PROGRAM needs from the directory FROM to TO, and those that they need in turn. The machine's C
 # library provides those that are not in FROM.
 copy_libraries() { # PROGRAM FROM TO
   local name file
@@ -60,7 +60,7 @@ copy_libraries() { # PROGRAM FROM TO
   done
 }
 
-unpack_debian() { # RELEASE PACKAGE FOLDER
+unpack_debian() { # RELEASE PACKAGE DIRECTORY
   local apt=$cache/apt/$1 libc file
   rm -f "$apt"/archives/*.deb
   APT_CONFIG=$apt/apt.conf apt-get -q -y --no-install-recommends --download-only install "$2" || return 1
@@ -74,7 +74,7 @@ unpack_debian() { # RELEASE PACKAGE FOLDER
   rm -f "$apt"/archives/*.deb
 }
 
-unpack_conda() { # PACKAGE FOLDER
+unpack_conda() { # PACKAGE DIRECTORY
   micromamba create --yes --quiet --root-prefix "$cache/conda" --prefix "$2" --override-channels \
     --channel conda-forge "$1" || return 1
   rm -rf "$cache/conda"

@@ -15,17 +15,17 @@ LOGIN = f"{USER}:{PASSWORD}"
 
 
 class DatabaseServer(Process):
-    """Keeps its files in `folder`, which it creates. `options` are added to the server's command line."""
+    """Keeps its files in `directory`, which it creates. `options` are added to the server's command line."""
 
     url_format: str
     setup = ""  # SQL that creates the database and its user, unless the installation does
 
-    def __init__(self, folder: Path, *options: str, programs: Path | None = None) -> None:
-        super().__init__([], folder / "server.log")
-        self.folder, self.data, self.options, self.port = folder, folder / "data", options, free_port()
+    def __init__(self, directory: Path, *options: str, programs: Path | None = None) -> None:
+        super().__init__([], directory / "server.log")
+        self.directory, self.data, self.options, self.port = directory, directory / "data", options, free_port()
         self.programs = programs or Path(self.find_program()).resolve().parent
-        folder.mkdir()
-        folder.chmod(0o777)  # the server may run as another user
+        directory.mkdir()
+        directory.chmod(0o777)  # the server may run as another user
 
     @classmethod
     def find_program(cls) -> str:
@@ -74,8 +74,8 @@ class PostgreSQL(DatabaseServer):
         return need("initdb", "install it: apt-get install postgresql", ":".join(map(str, debian)))
 
     def install_line(self) -> list[object]:
-        (self.folder / "password").write_text(PASSWORD, encoding="utf-8")
-        account = ["-U", USER, "-A", self.authentication, f"--pwfile={self.folder}/password"]
+        (self.directory / "password").write_text(PASSWORD, encoding="utf-8")
+        account = ["-U", USER, "-A", self.authentication, f"--pwfile={self.directory}/password"]
         return unprivileged(self.programs / "initdb", self.data, *account, "-E", "UTF8", "--no-locale", "--no-sync")
 
     def server_line(self) -> list[object]:
@@ -101,7 +101,7 @@ class MariaDB(DatabaseServer):
         return [
             "--no-defaults",
             f"--datadir={self.data}",
-            f"--tmpdir={self.folder}",
+            f"--tmpdir={self.directory}",
             f"--user={getpass.getuser()}",
             *self.options,
         ]
@@ -127,7 +127,7 @@ class MySQL(MariaDB):
     program = "mysqld"
 
     def _root_address(self) -> list[str]:
-        return [f"--socket={self.folder}/socket"]  # root cannot log in over TCP
+        return [f"--socket={self.directory}/socket"]  # root cannot log in over TCP
 
     def install_line(self) -> list[object]:
         return [self.programs / self.program, *self._settings(), "--initialize-insecure"]

@@ -52,8 +52,8 @@ def debian_tree(name: str, packages: Sequence[str], *options: str) -> Path:
     tree = CACHE / "redlock/images" / f"{name}-{hashlib.sha256(repr(words).encode()).hexdigest()[:12]}.tar"
     if not tree.exists() or time.time() - tree.stat().st_mtime > FRESH_SECONDS:
         tree.parent.mkdir(parents=True, exist_ok=True)
-        with tempfile.TemporaryDirectory(dir=tree.parent) as folder:
-            new = Path(folder, tree.name)
+        with tempfile.TemporaryDirectory(dir=tree.parent) as directory:
+            new = Path(directory, tree.name)
             registry.install("Debian", ["mmdebstrap", "--quiet", *words, new])
             new.rename(tree)
     return tree
@@ -81,6 +81,6 @@ def build(program: Path, name: str = REDLOCK, base: str = BASE, static: Path | N
         if static:
             shutil.copy(static, Path(context, "redlock-static"))
         shutil.copy(ROOT / "LICENSE", context)
-        shutil.copy("/usr/share/doc/libhiredis-dev/copyright", Path(context, "LICENSE.hiredis"))  # the program contains hiredis
+        shutil.copy("/usr/share/doc/libhiredis-dev/copyright", Path(context, "LICENSE.hiredis"))  # the CLI contains hiredis
         arguments = [f"--build-arg=BASE={base}", "--build-arg=PROGRAM=redlock"]
         docker("build", "--network=none", "--force-rm", f"--file={DOCKERFILE}", f"--tag={name}", *arguments, context)

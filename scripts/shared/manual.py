@@ -23,7 +23,7 @@ BLOCK = re.compile(
 class Block:
     language: str  # empty if the page names none
     code: str
-    output: str  # the text block right behind it
+    output: str  # the text block right after it
 
 
 def text(page: str) -> str:
@@ -101,15 +101,15 @@ def with_nodes(code: str, urls: str) -> str:
     return code
 
 
-def stand_in(folder: Path, name: str, script: str) -> None:
-    """Writes a shell script that takes the place of a program, if the folder is first on PATH."""
-    folder.mkdir(exist_ok=True)
-    (folder / name).write_text(f"#!/bin/sh\n{script}\n", encoding="utf-8")
-    (folder / name).chmod(0o755)
+def stand_in(directory: Path, name: str, script: str) -> None:
+    """Writes a shell script that takes the place of a program, if the directory is first on PATH."""
+    directory.mkdir(exist_ok=True)
+    (directory / name).write_text(f"#!/bin/sh\n{script}\n", encoding="utf-8")
+    (directory / name).chmod(0o755)
 
 
-def without_installing(folder: Path) -> str:
+def without_installing(directory: Path) -> str:
     """Returns a PATH with which scripts/setup checks its arguments, and then finds all packages installed."""
     words = set(re.findall(r"[a-z0-9][a-z0-9+.-]+", text("scripts/setup")))
-    stand_in(folder, "dpkg-query", f"printf 'installed %s\\n' {' '.join(sorted(words))}")
-    return f"{folder}:{os.environ['PATH']}"
+    stand_in(directory, "dpkg-query", f"printf 'installed %s\\n' {' '.join(sorted(words))}")
+    return f"{directory}:{os.environ['PATH']}"

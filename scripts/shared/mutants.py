@@ -1,13 +1,13 @@
-"""Reads the mutants of tests/model/mutants/*.toml, and makes the sources that have their faults.
+"""Reads the mutants of tests/model/mutants/*.toml, and makes the sources that have their bugs.
 
 A mutant is a table under its name:
 
-    what, rule   the fault in one sentence, and the rules that it breaks
-    edits        pairs of an old and a new text. The old one occurs exactly once in FOLDERS, so it names no file
+    what, rule   the bug in one sentence, and the rules that it breaks
+    edits        pairs of an old and a new text. The old one occurs exactly once in DIRECTORIES, so it names no file
     sim, sim_tables, search, search_agents
-                 options with which that program must find the fault in `scripts/test mutants`. These mutants share one
+                 options with which that program must find the bug in `scripts/test mutants`. These mutants share one
                  copy of the sources, so their edits of C++ must change nothing unless the word MUTATED is true
-    tests        entries of ctest that must fail, for a fault that needs real time, a real server or a unit test
+    tests        entries of ctest that must fail, for a bug that needs real time, a real server or a unit test
     units        further unit tests for scripts/mutants, as PROGRAM or PROGRAM:FILTER
     seeds        how many seeds scripts/mutants gives the simulator
 
@@ -23,7 +23,7 @@ import tomllib
 from dataclasses import dataclass, field
 from pathlib import Path
 
-FOLDERS = ("src",)
+DIRECTORIES = ("src",)
 Sources = dict[str, str]  # texts by their paths below the root
 
 
@@ -77,21 +77,21 @@ def read_mutants(root: Path) -> list[Mutant]:
 
 
 def read_sources(root: Path) -> Sources:
-    paths = (path for folder in FOLDERS for path in (root / folder).rglob("*") if path.suffix in (".h", ".cpp", ".lua"))
+    paths = (path for directory in DIRECTORIES for path in (root / directory).rglob("*") if path.suffix in (".h", ".cpp", ".lua"))
     return {str(path.relative_to(root)): path.read_text("utf-8") for path in sorted(paths)}
 
 
-def write(sources: Sources, folder: Path) -> None:
+def write(sources: Sources, directory: Path) -> None:
     """Files that have their text already keep their times, so that they are not built again."""
     for name, text in sources.items():
-        path = folder / name
+        path = directory / name
         if not path.exists() or path.read_text("utf-8") != text:
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(text, "utf-8")
 
 
 def shared_copy(root: Path, layers: list[str]) -> Sources:
-    """These folders of src with the faults of all mutants that have a finder, the names of these, and their tests."""
+    """These directories of src with the bugs of all mutants that have a finder, the names of these, and their tests."""
     prefixes = tuple(f"src/{layer}/" for layer in layers)
     sources = read_sources(root)
     mutants = [mutant for mutant in read_mutants(root) if mutant.finders()]

@@ -24,20 +24,20 @@ class NameServer:
         threading.Thread(target=self._serve, daemon=True).start()
 
     def set(self, name: str, answer: str) -> None:
-        """`answer` is IP addresses with blanks between them, HANG or FAIL. Questions that hung get the new answer."""
+        """`answer` is IP addresses with spaces between them, HANG or FAIL. Questions that hung get the new answer."""
         with self._lock:
             self._zone[name] = answer
             held, self._held = self._held, []
             for question, peer in held:
                 self._answer(question, peer)
 
-    def settings(self, folder: Path, search: str = "") -> dict[str, Path]:
+    def settings(self, directory: Path, search: str = "") -> dict[str, Path]:
         """Writes the files that make programs use this server. Returns over which file each must be mounted."""
         texts = {
             "/etc/resolv.conf": f"nameserver {self.address}\n" + (f"search {search}\n" if search else ""),
             "/etc/nsswitch.conf": "passwd: files\ngroup: files\nhosts: files dns\n",
         }
-        files = {place: folder / Path(place).name for place in texts}
+        files = {place: directory / Path(place).name for place in texts}
         for place, file in files.items():
             file.write_text(texts[place], encoding="ascii")
         return files

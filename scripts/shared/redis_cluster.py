@@ -41,8 +41,8 @@ def wait_until(holds: Callable[[], object], what: str, timeout: float = LIMIT) -
         nonlocal last
         try:
             return holds()
-        except (OSError, RedisError, ClusterError) as fault:
-            last = f"; the last error: {fault}"
+        except (OSError, RedisError, ClusterError) as error:
+            last = f"; the last error: {error}"
             return False
 
     if not poll(attempt, timeout, interval=0.1):
@@ -65,9 +65,9 @@ class Member:
 class Server(RedisServer):
     """A member of the cluster. `settings`, `host` and the ports may be changed before it starts."""
 
-    def __init__(self, program: str, folder: Path, settings: Iterable[str], password: str) -> None:
-        super().__init__(folder, *(["--requirepass", password, "--masterauth", password] if password else []))
-        self.name, self.settings, self._program = folder.name, list(settings), program
+    def __init__(self, program: str, directory: Path, settings: Iterable[str], password: str) -> None:
+        super().__init__(directory, *(["--requirepass", password, "--masterauth", password] if password else []))
+        self.name, self.settings, self._program = directory.name, list(settings), program
         self.announced_port = self.port
         self.bus_port = self.announced_bus_port = free_port()
         self.id = ""
@@ -77,16 +77,16 @@ class Server(RedisServer):
         return f"{self.host}:{self.announced_port}"
 
     def server_line(self) -> list[str]:
-        """Prepares the folder. After kill(), the server comes back as the same member, without its keys."""
-        self.folder.mkdir(parents=True, exist_ok=True)
-        (self.folder / "dump.rdb").unlink(missing_ok=True)  # a replica stores its first copy there
-        lines = [f"bind {self.host}", f"port {self.port}", f'dir "{self.folder}"', 'save ""', "repl-diskless-sync-delay 0"]
+        """Prepares the directory. After kill(), the server comes back as the same member, without its keys."""
+        self.directory.mkdir(parents=True, exist_ok=True)
+        (self.directory / "dump.rdb").unlink(missing_ok=True)  # a replica stores its first copy there
+        lines = [f"bind {self.host}", f"port {self.port}", f'dir "{self.directory}"', 'save ""', "repl-diskless-sync-delay 0"]
         lines += ["cluster-enabled yes", f"cluster-port {self.bus_port}", "cluster-allow-replica-migration no"]
         if (self.announced_port, self.announced_bus_port) != (self.port, self.bus_port):
             lines += [f"cluster-announce-ip {self.host}", f"cluster-announce-port {self.announced_port}"]
             lines += [f"cluster-announce-bus-port {self.announced_bus_port}"]
-        (self.folder / "redis.conf").write_text("\n".join(lines + self.settings) + "\n", encoding="utf-8")
-        return [self._program, str(self.folder / "redis.conf"), *map(str, self.options)]
+        (self.directory / "redis.conf").write_text("\n".join(lines + self.settings) + "\n", encoding="utf-8")
+        return [self._program, str(self.directory / "redis.conf"), *map(str, self.options)]
 
     def wait_up(self) -> None:
         super().wait_up()
@@ -96,10 +96,10 @@ class Server(RedisServer):
     def view(self) -> dict[str, Member]:
         """Returns the members that this server knows, by id."""
         members = {}
-        for words in map(str.split, self.call("CLUSTER", "NODES").splitlines()):
-            ends = [word.split("-") for word in words[8:] if not word.startswith("[")]
+        for arguments in map(str.split, self.call("CLUSTER", "NODES").splitlines()):
+            ends = [word.split("-") for word in arguments[8:] if not word.startswith("[")]
             slots = [range(int(end[0]), int(end[-1]) + 1) for end in ends]
-            members[words[0]] = Member(words[2].split(","), words[3], int(words[6]), slots)
+            members[arguments[0]] = Member(arguments[2].split(","), arguments[3], int(arguments[6]), slots)
         return members
 
 
@@ -116,10 +116,10 @@ class Cluster:
         password: str = "",
         place: Path | None = None,
     ) -> None:
-        self._folder = Path(tempfile.mkdtemp(prefix="redlock-cluster-", dir=place))
+        self._directory = Path(tempfile.mkdtemp(prefix="redlock-cluster-", dir=place))
         self._masters, self._password, lines = masters, password, list(settings)
-        folders = [self._folder / f"server-{i + 1}" for i in range(masters * (1 + replicas))]
-        self.servers = [Server(program, folder, lines, password) for folder in folders]
+        directories = [self._directory / f"server-{i + 1}" for i in range(masters * (1 + replicas))]
+        self.servers = [Server(program, directory, lines, password) for directory in directories]
 
     def __enter__(self) -> "Cluster":
         try:
@@ -137,7 +137,7 @@ class Cluster:
     def stop(self) -> None:
         for server in self.servers:
             server.kill()
-        shutil.rmtree(self._folder, ignore_errors=True)
+        shutil.rmtree(self._directory, ignore_errors=True)
 
     def form(self) -> None:
         """Makes a cluster of servers that were just started."""
@@ -234,8 +234,8 @@ class Migration:
 
     def move(self, keys: list[str]) -> bool:
         """Returns False if none of the keys exists any more."""
-        words = ["MIGRATE", self.target.host, self.target.port, "", 0, 10000, "REPLACE", *self._login, "KEYS", *keys]
-        return bool(keys) and self.source.call(*words) == "OK"
+        arguments = ["MIGRATE", self.target.host, self.target.port, "", 0, 10000, "REPLACE", *self._login, "KEYS", *keys]
+        return bool(keys) and self.source.call(*arguments) == "OK"
 
     def finish(self) -> None:
         """Moves the remaining keys, and gives the slot to the target."""

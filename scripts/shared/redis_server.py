@@ -14,18 +14,18 @@ HOST = "127.0.0.1"
 
 
 class RedisServer(Process):
-    """It has no persistence, unless `options` for its command line enable it. Servers may share a folder."""
+    """It has no persistence, unless `options` for its command line enable it. Servers may share a directory."""
 
     end_with = signal.SIGKILL
 
-    def __init__(self, folder: Path | str, *options: object, host: str = HOST, port: int = 0) -> None:
-        self.folder, self.options, self.host, self.port = Path(folder), options, host, port or free_port()
-        super().__init__([], self.folder / f"{self.port}.log")
+    def __init__(self, directory: Path | str, *options: object, host: str = HOST, port: int = 0) -> None:
+        self.directory, self.options, self.host, self.port = Path(directory), options, host, port or free_port()
+        super().__init__([], self.directory / f"{self.port}.log")
 
     def server_line(self) -> list[str]:
         program = need("redis-server", "install it: apt-get install redis-server")
-        words = [program, "--port", self.port, "--bind", self.host, "--save", "", "--dir", self.folder, *self.options]
-        return list(map(str, words))
+        arguments = [program, "--port", self.port, "--bind", self.host, "--save", "", "--dir", self.directory, *self.options]
+        return list(map(str, arguments))
 
     def wait_up(self) -> None:
         self.wait_ready(self._answers, f"redis-server does not start on port {self.port}")
@@ -37,13 +37,13 @@ class RedisServer(Process):
         except (OSError, RedisError):
             return False
 
-    def call(self, *words: object, timeout: float = 10, convert: Callable[[str], object] = status_or_raise) -> Any:
+    def call(self, *arguments: object, timeout: float = 10, convert: Callable[[str], object] = status_or_raise) -> Any:
         """Sends a command on a new connection. Raises RedisError for an error reply, and OSError if there is no reply."""
         with socket.create_connection((self.host, self.port), timeout) as connection, connection.makefile("rb") as stream:
             if "--requirepass" in self.options:
                 connection.sendall(encode("AUTH", self.options[self.options.index("--requirepass") + 1]))
                 read_reply(stream, convert)
-            connection.sendall(encode(*words))
+            connection.sendall(encode(*arguments))
             return read_reply(stream, convert)
 
     def facts(self, *command: str) -> dict[str, str]:

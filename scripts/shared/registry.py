@@ -33,7 +33,7 @@ OUTAGE = re.compile(
     """,
     re.VERBOSE,
 )
-# NuGet uses the same error for a wrong source or a refused login. These are faults of the settings.
+# NuGet uses the same error for a wrong source or a refused login. These are configuration errors.
 WRONG_SETTINGS = re.compile(r"\berror\b.*(The local source .* doesn't exist|does not indicate success: 40[0134])")
 
 
@@ -80,14 +80,14 @@ def install(name: str, command: Sequence[str | Path], cwd: Path | None = None) -
         raise subprocess.CalledProcessError(code, command)
 
 
-def main(words: Sequence[str]) -> int:
-    if len(words) < 2:
+def main(arguments: Sequence[str]) -> int:
+    if len(arguments) < 2:
         print(__doc__, file=sys.stderr)
         return 64
     try:
-        return run(words[0], words[1:])
+        return run(arguments[0], arguments[1:])
     except (FileNotFoundError, PermissionError) as error:
-        print(f"registry.py: {words[1]}: {error.strerror}", file=sys.stderr)
+        print(f"registry.py: {arguments[1]}: {error.strerror}", file=sys.stderr)
         return 127 if isinstance(error, FileNotFoundError) else 126
 
 

@@ -21,8 +21,8 @@ class Refusal(NamedTuple):
     text: str
 
 
-def encode(*words: object) -> bytes:
-    raw = [word if isinstance(word, bytes) else str(word).encode(errors="surrogateescape") for word in words]
+def encode(*arguments: object) -> bytes:
+    raw = [word if isinstance(word, bytes) else str(word).encode(errors="surrogateescape") for word in arguments]
     return b"*%d\r\n" % len(raw) + b"".join(b"$%d\r\n%s\r\n" % (len(word), word) for word in raw)
 
 
@@ -58,14 +58,14 @@ class Client:
         self.socket = socket.create_connection(("127.0.0.1", port), timeout=LIMIT)
         self._lines = self.socket.makefile("rb")
 
-    def send(self, *words: str) -> None:
-        self.socket.sendall(encode(*words))
+    def send(self, *arguments: str) -> None:
+        self.socket.sendall(encode(*arguments))
 
     def read(self) -> Any:
         return read_reply(self._lines, lambda line: Refusal(line[1:]) if line.startswith("-") else line[1:])
 
-    def ask(self, *words: str) -> Any:
-        self.send(*words)
+    def ask(self, *arguments: str) -> Any:
+        self.send(*arguments)
         return self.read()
 
     def bytes_until(self, end: bytes) -> bytes:

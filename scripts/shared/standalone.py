@@ -74,20 +74,20 @@ def read(*parts):
         return file.read()
 
 
-def script_of(folder, names):
-    return "\n".join(read(folder, name) for name in names)
+def script_of(directory, names):
+    return "\n".join(read(directory, name) for name in names)
 
 
-def assemble(folder, title, parts, data, scripts, d3):
-    """Returns the page. `folder` has its body (page.html), style and scripts. All values must be HTML."""
+def assemble(directory, title, parts, data, scripts, d3):
+    """Returns the page. `directory` has its body (page.html), style and scripts. All values must be HTML."""
     body = {**parts, "d3_version": version_of(d3), "d3_licence": read(HERE, "d3_licence.html")}
     return fill(read(HERE, "frame.html"), {
         "title": title,
-        "style": read(folder, "style.css"),
-        "body": fill(read(folder, "page.html"), body),
+        "style": read(directory, "style.css"),
+        "body": fill(read(directory, "page.html"), body),
         "data": data,
         "d3": inline(d3),
-        "script": inline(script_of(folder, scripts)),
+        "script": inline(script_of(directory, scripts)),
     })
 
 
@@ -103,13 +103,13 @@ def inline(script):
 
 def write(path, text):
     """Replaces the file in one step, so that a reader sees the old page or the new one."""
-    beside = f"{path}.{os.getpid()}.part"
+    partial = f"{path}.{os.getpid()}.part"
     try:
-        with open(beside, "w", encoding="utf-8", errors="replace") as file:
+        with open(partial, "w", encoding="utf-8", errors="replace") as file:
             file.write(text)
-        os.replace(beside, path)
+        os.replace(partial, path)
     except OSError as error:
         raise NoPage(73, f"{path}: cannot be written: {error.strerror}") from None
     finally:
-        if os.path.exists(beside):  # also when it was interrupted
-            os.unlink(beside)
+        if os.path.exists(partial):  # also when it was interrupted
+            os.unlink(partial)

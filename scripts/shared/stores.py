@@ -9,12 +9,12 @@ from .redis_server import RedisServer, start_all
 
 
 class Store:
-    """A place for locks. Its files are in a folder that the caller deletes."""
+    """A place for locks. Its files are in a directory that the caller deletes."""
 
     has_server = False  # a database server: it can be restarted, and has session locks
 
-    def __init__(self, folder: Path) -> None:
-        self.folder = folder
+    def __init__(self, directory: Path) -> None:
+        self.directory = directory
 
     def start(self) -> None:
         pass
@@ -31,7 +31,7 @@ class Store:
         pass
 
     def add_clerk(self) -> str:
-        """Adds a user with the rights of docs/operate/databases.md. Returns REDLOCK_NODES for it."""
+        """Adds a user with the permissions of docs/operate/databases.md. Returns REDLOCK_NODES for it."""
         raise NotImplementedError
 
     def session_waiters(self) -> int:
@@ -48,10 +48,10 @@ class Server(Store):
     count_waiters: str  # SQL
     clerk: str  # SQL that makes this user anew
 
-    def __init__(self, folder: Path) -> None:
-        super().__init__(folder)
-        folder.chmod(0o755)  # PostgreSQL may run as another user
-        self.database = self.kind(folder / self.kind.__name__)
+    def __init__(self, directory: Path) -> None:
+        super().__init__(directory)
+        directory.chmod(0o755)  # PostgreSQL may run as another user
+        self.database = self.kind(directory / self.kind.__name__)
 
     def start(self) -> None:
         self.database.create()
@@ -97,10 +97,10 @@ class MariaDBStore(Server):
 
 class SQLiteStore(Store):
     def nodes(self) -> str:
-        return f"sqlite:{self.folder}/locks.db"
+        return f"sqlite:{self.directory}/locks.db"
 
     def empty(self) -> None:
-        for file in self.folder.glob("locks.db*"):
+        for file in self.directory.glob("locks.db*"):
             file.unlink()
 
 
@@ -108,7 +108,7 @@ class RedisStore(Store):
     _servers: tuple[RedisServer, ...] = ()
 
     def start(self) -> None:
-        self._servers = tuple(RedisServer(self.folder) for _ in range(3))
+        self._servers = tuple(RedisServer(self.directory) for _ in range(3))
         start_all(self._servers)
 
     def nodes(self) -> str:
@@ -126,9 +126,9 @@ class RedisStore(Store):
 class ClusterStore(Store):
     """Three slots on three masters of a Redis Cluster."""
 
-    def __init__(self, folder: Path) -> None:
-        super().__init__(folder)
-        self.cluster, self._running = redis_cluster.Cluster(place=folder), ExitStack()
+    def __init__(self, directory: Path) -> None:
+        super().__init__(directory)
+        self.cluster, self._running = redis_cluster.Cluster(place=directory), ExitStack()
 
     def start(self) -> None:
         self._running.enter_context(self.cluster)

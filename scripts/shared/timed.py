@@ -25,7 +25,7 @@ import unittest
 from collections.abc import Callable
 from typing import NoReturn, TypeVar
 
-MOST_RUNS = 5
+MAX_RUNS = 5
 SLEEP = 0.001  # seconds
 
 
@@ -115,14 +115,14 @@ def run_timed(test: unittest.TestCase, margin: float, body: Callable[[], None]) 
     """Runs `body`, and repeats it if a measured stall explains a missed deadline. The test is set up anew for each run."""
     if not isinstance(test, TimedTest):
         raise TypeError(f"{type(test).__name__} has a deadline, so it must derive from TimedTest")
-    for run in range(1, MOST_RUNS + 1):
+    for run in range(1, MAX_RUNS + 1):
         with Meter() as meter:
             try:
                 return body()
             except Late as late:
                 stall, slack = meter.longest_stall(), max(margin, late.margin or 0)
                 measured = f"the machine stalled for {stall * 1000:.0f} ms, the margin is {slack * 1000:.0f} ms"
-                if stall <= slack or run == MOST_RUNS:
+                if stall <= slack or run == MAX_RUNS:
                     raise AssertionError(f"{late} (run {run}: {measured})") from late
         # unittest leaves its line open while a test runs.
         print(f"\nREPEATED: {test.id().removeprefix('__main__.')}: {measured}", flush=True)

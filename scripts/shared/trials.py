@@ -27,7 +27,7 @@ class Broken(Exception):
 class Test:
     entry: str
     command: list[str]
-    folder: str
+    directory: str
     environment: dict[str, str]
     case: str = ""  # its name in a GoogleTest program
     seconds: float = 0
@@ -58,16 +58,18 @@ def list_tests(build: Path, names: list[str]) -> dict[str, list[Test]]:
         entry = min(matches, key=lambda match: len(match["name"]))
         properties = {each["name"]: each["value"] for each in entry["properties"]}
         environment = dict(setting.split("=", 1) for setting in properties.get("ENVIRONMENT", []))
-        command, folder = entry["command"], properties["WORKING_DIRECTORY"]
+        command, directory = entry["command"], properties["WORKING_DIRECTORY"]
         if command[-1].startswith(FILTER):
-            found[name] = [Test(program, command[:-1], folder, environment, case) for case in cases(command[0], argument or "*")]
+            found[name] = [
+                Test(program, command[:-1], directory, environment, case) for case in cases(command[0], argument or "*")
+            ]
         else:
-            found[name] = [Test(name, command + argument.split(), folder, environment)]
+            found[name] = [Test(name, command + argument.split(), directory, environment)]
     return found
 
 
 def passes(tests: list[Test], variables: dict[str, str], seconds: float) -> bool:
-    """Runs tests of one program. An endless loop ends at a limit of processor time, which a busy machine does not affect."""
+    """Runs tests of one program. An endless loop ends at a limit of CPU time, which a busy machine does not affect."""
     first = tests[0]
     command = ["prlimit", f"--cpu={round(seconds)}", "--core=0", *first.command]
     if first.case:
@@ -76,7 +78,7 @@ def passes(tests: list[Test], variables: dict[str, str], seconds: float) -> bool
     environment = {**os.environ, **first.environment, **variables}
     quiet = subprocess.DEVNULL
     with subprocess.Popen(
-        command, cwd=first.folder, env=environment, stdin=quiet, stdout=quiet, stderr=quiet, start_new_session=True
+        command, cwd=first.directory, env=environment, stdin=quiet, stdout=quiet, stderr=quiet, start_new_session=True
     ) as process:
         try:
             return process.wait(seconds + 60) == 0

@@ -70,7 +70,7 @@ TEST(KnownFaults, AreOnlyANoteWhereADistributionMayHaveFixedThem) {
   EXPECT_EQ(faults("redis_version:7.2.4\r\nvalkey_version:8.1.1\r\n"), "note CVE-2025-49844");
 }
 
-TEST(KnownFaults, TlsFaultsAreReportedOnlyForTlsNodes) {
+TEST(KnownFaults, TlsBugsAreReportedOnlyForTlsNodes) {
   EXPECT_EQ(faults("redis_version:8.2.8\r\n"), "");
   EXPECT_EQ(faults("redis_version:8.2.8\r\n", "rediss"), "warning CVE-2026-81934");
   EXPECT_EQ(faults("redis_version:8.2.9\r\n", "rediss"), "");

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::admin {
 namespace {
@@ -73,7 +74,7 @@ TEST(Verdict, HeldWhileAQuorumHasTheKey) {
   EXPECT_EQ(checked({held_by("a", 7)}).time_left, milliseconds{7});
 }
 
-TEST(Verdict, AKeyWithoutExpiryIsAVoteAndAFault) {
+TEST(Verdict, AKeyWithoutExpiryIsAVoteAndAProblem) {
   const auto held = checked({forever("a"), forever("a"), held_by("a", 20)});
   EXPECT_EQ(held.verdict, Verdict::held);
   EXPECT_FALSE(held.time_left);
@@ -124,11 +125,11 @@ TEST(Verdict, SharesAreCountedByHolder) {
       << "two different permits are no majority for either";
 }
 
-TEST(Verdict, KeysOfAWrongTypeAreFaults) {
+TEST(Verdict, KeysOfAWrongTypeAreProblems) {
   const auto strange = checked({list_key(), list_key(), free_key()});
   EXPECT_EQ(strange.verdict, Verdict::split);
   EXPECT_EQ(strange.faults.size(), 3U);
-  EXPECT_NE(strange.faults[0].find("list"), std::string::npos);
+  EXPECT_THAT(strange.faults[0], HasSubstr("list"));
 }
 
 redis::Value status(const std::string& text) {

@@ -10,6 +10,7 @@
 #include "cli/settings/settings.h"
 #include "cli/system/text.h"
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::cli {
 namespace {
@@ -25,7 +26,7 @@ std::string value(const std::string& text, const std::string& name) {
   return entry == file->entries.end() ? "none" : entry->second.value;
 }
 
-TEST(ConfigFile, ASemicolonBehindABlankBeginsAComment) {
+TEST(ConfigFile, ASemicolonAfterASpaceBeginsAComment) {
   for (const auto& [line, value] : {std::pair{"max-ttl = 40s ; ours", "40s"},
                                     {"deployment = shop\t; ours", "shop"},
                                     {"prefix = a;b", "a;b"},
@@ -77,7 +78,7 @@ TEST(ConfigFile, QuotesAndCommentsAsPeopleWriteThem) {
   EXPECT_EQ(value("prefix =\u00a0lock:\u00a0# ours", "prefix"), "\u00a0lock:\u00a0# ours");
   EXPECT_EQ(value("ttl = 20s # longer", "ttl"), "20s");
   EXPECT_EQ(value("tls-server-name = \"a # b\"", "tls-server-name"), "a # b");
-  EXPECT_NE(value("ttl = # later", "ttl").find("'ttl' has no value"), std::string::npos);
+  EXPECT_THAT(value("ttl = # later", "ttl"), HasSubstr("'ttl' has no value"));
 }
 
 // Version 0.1.0 takes quotes and comments for a part of the prefix. Clients of both versions would then have
@@ -107,7 +108,7 @@ TEST(ConfigFile, APrefixThatVersion010ReadsDifferentlyIsRefused) {
   EXPECT_EQ(value("prefix = it's", "prefix"), "it's");
 }
 
-// Returns the prefix that version 0.1.0 reads: all text behind '=', without whitespace at its ends and
+// Returns the prefix that version 0.1.0 reads: all text after '=', without whitespace at its ends and
 // without one pair of double quotes.
 std::string as_0_1_0_reads(std::string_view line) {
   std::string_view rest = trimmed(line.substr(line.find('=') + 1));
@@ -135,7 +136,7 @@ TEST(ConfigFile, TheSuggestedPrefixIsTheOldOneToTheByte) {
   }
 }
 
-// If a user copies a line from a terminal, tabs become blanks, and no-break spaces may get lost. The copy
+// If a user copies a line from a terminal, tabs become spaces, and no-break spaces may get lost. The copy
 // would set another prefix. So the error suggests no line with such characters.
 TEST(ConfigFile, NoPrefixIsSuggestedThatCopyingWouldChange) {
   const std::pair<const char*, const char*> lines[] = {
@@ -146,8 +147,8 @@ TEST(ConfigFile, NoPrefixIsSuggestedThatCopyingWouldChange) {
   };
   for (const auto& [line, shown] : lines) {
     const std::string error = value(line, "prefix");
-    EXPECT_EQ(error.find("prefix = \""), std::string::npos) << error;
-    EXPECT_EQ(error.find("geheim"), std::string::npos) << error;
+    EXPECT_THAT(error, Not(HasSubstr("prefix = \"")));
+    EXPECT_THAT(error, Not(HasSubstr("geheim")));
     EXPECT_TRUE(mentions(error, {"double quotes", shown}));
     // The error says to put double quotes around the whole old value. Do that here: the result must be the
     // prefix that version 0.1.0 reads.
@@ -216,7 +217,7 @@ TEST(ConfigFile, EveryMistakeIsOneLineWithItsPlace) {
     ASSERT_FALSE(file) << text;
     EXPECT_TRUE(mentions(file.error(), facts));
     EXPECT_EQ(first_unprintable(file.error()), std::nullopt) << file.error();
-    EXPECT_EQ(file.error().find("geheim"), std::string::npos);
+    EXPECT_THAT(file.error(), Not(HasSubstr("geheim")));
   }
 }
 

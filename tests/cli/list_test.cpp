@@ -10,6 +10,7 @@
 #include "cli/display/table.h"
 #include "cli/locks/list_locks.h"
 #include "cli/locks/list_text.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::cli {
 namespace {
@@ -51,8 +52,8 @@ TEST(List, ALockWithoutInformationIsShownByItsToken) {
   ASSERT_TRUE(young);
   EXPECT_FALSE(young->age);
   const std::string table = locks_table({*young}, 80, false);
-  EXPECT_NE(table.find("token 9f86d081 "), std::string::npos) << table;
-  EXPECT_NE(table.find("   -  8.0s     2\n"), std::string::npos) << table;
+  EXPECT_THAT(table, HasSubstr("token 9f86d081 "));
+  EXPECT_THAT(table, HasSubstr("   -  8.0s     2\n"));
   auto free = held("a");
   free.verdict = admin::Verdict::free;
   EXPECT_FALSE(held_lock(free, kNow));
@@ -73,7 +74,7 @@ TEST(List, OfASharedLockTheOldestHolderIsShown) {
   EXPECT_EQ(shared->token, "3");
   EXPECT_EQ(shared->age, 90s);
   const std::string table = locks_table({*shared}, 80, false);
-  EXPECT_NE(table.find("3 readers: old worker[4711]"), std::string::npos) << table;
+  EXPECT_THAT(table, HasSubstr("3 readers: old worker[4711]"));
 }
 
 TEST(List, SortsAndSelects) {
@@ -103,18 +104,18 @@ TEST(List, LongNamesLoseTheirMiddleAndTheTableFits) {
     for (std::string line; std::getline(lines, line);) EXPECT_LE(columns_of(line), width) << line;
   }
   const std::string table = locks_table(locks, 80, false);
-  EXPECT_NE(table.find("import of"), std::string::npos) << table;
-  EXPECT_NE(table.find("invoices"), std::string::npos) << table;
-  EXPECT_NE(table.find(":4711 "), std::string::npos) << table;
-  EXPECT_NE(table.find("1d 2h"), std::string::npos) << table;
-  EXPECT_NE(locks_table(locks, 0, false).find(seen.name), std::string::npos) << "whole, without a terminal";
+  EXPECT_THAT(table, HasSubstr("import of"));
+  EXPECT_THAT(table, HasSubstr("invoices"));
+  EXPECT_THAT(table, HasSubstr(":4711 "));
+  EXPECT_THAT(table, HasSubstr("1d 2h"));
+  EXPECT_THAT(locks_table(locks, 0, false), HasSubstr(seen.name)) << "whole, without a terminal";
 }
 
 TEST(List, ControlCharactersOfOtherClientsAreNotPrinted) {
   auto seen = held("a\033[2J");
   seen.info = info("web3", 5s, "x\ny");
   const std::string table = locks_table({*held_lock(seen, kNow)}, 0, false);
-  EXPECT_EQ(table.find('\033'), std::string::npos);
+  EXPECT_THAT(table, Not(HasSubstr("\033")));
   EXPECT_EQ(std::count(table.begin(), table.end(), '\n'), 2);
 }
 
@@ -134,7 +135,7 @@ TEST(List, AnIncompleteSearchNamesTheMissingRight) {
   const auto denied = incomplete_search({}, found);
   ASSERT_TRUE(denied);
   EXPECT_EQ(denied->exit, 77);
-  EXPECT_NE(denied->message.find("add +scan to its ACL on a:1"), std::string::npos) << denied->message;
+  EXPECT_THAT(denied->message, HasSubstr("add +scan to its ACL on a:1"));
   found.nodes[0].cause = Cause::timed_out;
   EXPECT_EQ(incomplete_search({}, found)->exit, 69);
   found.complete = true;

@@ -7,6 +7,7 @@
 #include <random>
 
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::cli {
 namespace {
@@ -97,10 +98,10 @@ TEST(ParseNodes, TheRestIsRefusedWithoutAPassword) {
       {"a:99999", 0, {"port", "65535"}},
       {"http://a", 0, schemes},
       {"h1:1/0,h2:1/0", 1, schemes},
-      // The part behind the comma may belong to a password, or be a second node. So the list is refused.
+      // The part after the comma may belong to a password, or be a second node. So the list is refused.
       {"redis://u:1234,secret@h", 2, split_password},
       {"u:secret@h", 0, split_password},
-      // A bare host behind a full URL may need that URL's TLS, password or database, too. So the list is
+      // A bare host after a full URL may need that URL's TLS, password or database, too. So the list is
       // refused.
       {"rediss://a,b,c", 2, bare_host},
       {"redis://:secret@a,b", 2, bare_host},
@@ -113,7 +114,7 @@ TEST(ParseNodes, TheRestIsRefusedWithoutAPassword) {
       {"sqlite:locks.db", 0, {"path", "absolute"}},
       {"redis://a,sqlite:locks.db", 2, {"path", "absolute"}},
       {"redis://a,mysql://u:secret@b", 2, {"missing", "database name"}},
-      // Hosts beside a connection string may be a part of it, or of its password.
+      // Hosts alongside a connection string may be a part of it, or of its password.
       {"a:1,\nb:1,abortConnect=false", 1, bare_host},
       {"a:1,password=sec\nsecret.b", 2, bare_host},
       {"a:1,b:1,password=secret", 0, {"redis+cluster://", "serviceName"}},
@@ -121,7 +122,7 @@ TEST(ParseNodes, TheRestIsRefusedWithoutAPassword) {
       {"redis://a,b:1,password=secret", 3, {"key=value", "'?'"}},
       {"redis://a?password=secret,ssl=true", 2, {"key=value", "'?'"}},
       {"redis://a?password=secret,b:1", 2, bare_host},
-      // A comment behind a URL is refused, because it names no node.
+      // A comment after a URL is refused, because it names no node.
       {"redis://a ; ours", 2, schemes},
       {"redis://a,redis://b our masters", 3, schemes},
       {"a:1, b ours", 2, schemes},
@@ -134,7 +135,7 @@ TEST(ParseNodes, TheRestIsRefusedWithoutAPassword) {
     EXPECT_EQ(nodes.error().starts_with("X: URL "), position != 0) << text << ": " << nodes.error();
     EXPECT_TRUE(mentions(nodes.error(), facts)) << text;
     for (const char* word : {"secret", "sec,", "ret@", "1234"})
-      EXPECT_EQ(nodes.error().find(word), std::string::npos) << nodes.error();
+      EXPECT_THAT(nodes.error(), Not(HasSubstr(word)));
   }
 }
 

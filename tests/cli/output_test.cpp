@@ -6,6 +6,7 @@
 #include <string>
 
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::cli {
 namespace {
@@ -29,9 +30,9 @@ TEST(Failure, EveryErrorOfTheLibraryHasItsLineAndItsRemedy) {
     EXPECT_EQ(made.exit, exit);
     EXPECT_EQ(made.code, to_string(code));
     EXPECT_EQ(made.message.find("'name': "), 0U) << made.message;
-    EXPECT_NE(made.message.find(remedy), std::string::npos) << made.message;
-    EXPECT_NE(made.message.find("h:1: "), std::string::npos) << made.message;
-    EXPECT_EQ(made.message.find('\n'), std::string::npos) << made.message;
+    EXPECT_THAT(made.message, HasSubstr(remedy));
+    EXPECT_THAT(made.message, HasSubstr("h:1: "));
+    EXPECT_THAT(made.message, Not(HasSubstr("\n")));
   }
 }
 
@@ -57,7 +58,7 @@ TEST(Failure, NodesThatAnsweredAreNotSaidToBeDown) {
                                       {Cause::read_only, "REPLICAOF NO ONE"}}) {
     const NodeReport refused{"b:1", Vote::refused, cause, {}, {}, {}};
     const auto line = failure({}, Error{ErrorCode::no_quorum, {}, {granted, refused, refused}, {}}).message;
-    EXPECT_NE(line.find(remedy), std::string::npos) << line;
+    EXPECT_THAT(line, HasSubstr(remedy));
     EXPECT_FALSE(mentions(line, {"--nodes"}));
   }
 }

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "lock/config/token_expiry.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::cli {
 namespace {
@@ -50,8 +51,8 @@ TEST(PasswordOutput, IsRefusedWithoutBeingQuoted) {
         R"({"password":"hunter2","expires":1900000000000})"s, R"({"password":"hunter2","expires_in":-1})"s,
         R"({"password":"hunter2","expires":"2030-03-17T18:46:40"})"s,
         R"({"data":)" + std::string(60000, '[')}) {
-    EXPECT_EQ(read_as(output).find('|'), std::string::npos) << output;
-    EXPECT_EQ(read_as(output).find("nter2"), std::string::npos);
+    EXPECT_THAT(read_as(output), Not(HasSubstr("|"))) << output;
+    EXPECT_THAT(read_as(output), Not(HasSubstr("nter2")));
   }
 }
 

@@ -6,6 +6,8 @@
 
 #include <string>
 
+#include "tests/support/substrings.h"
+
 namespace redlock::cli {
 namespace {
 
@@ -64,7 +66,7 @@ TEST(RunMetrics, ARefusedRunKeepsTheSuccessAndTheDuration) {
        {"duration_seconds{lock=\"a\"} 2\n", "exit_code{lock=\"a\"} 75\n",
         "last_start_timestamp_seconds{lock=\"a\"} 1700000180\n",
         "last_success_timestamp_seconds{lock=\"a\"} 1700000002.25\n", "refused_total{lock=\"a\"} 3\n"})
-    EXPECT_NE(text.find(std::string("\nredlock_run_") + line), std::string::npos) << line << text;
+    EXPECT_THAT(text, HasSubstr(std::string("\nredlock_run_") + line)) << line << text;
 }
 
 TEST(RunMetrics, EveryNameIsReadBack) {
@@ -102,7 +104,7 @@ TEST(RunMetrics, ForgetsTheLockThatRanLongestAgo) {
     metrics.add("import:" + std::to_string(i), success(static_cast<int>(i == 0 ? 1000 : i)));
   const std::string text = metrics.text();
   const auto has = [&](int i) {
-    return text.find("exit_code{lock=\"import:" + std::to_string(i) + "\"}") != std::string::npos;
+    return has_substr(text, "exit_code{lock=\"import:" + std::to_string(i) + "\"}");
   };
   EXPECT_TRUE(has(0));
   EXPECT_FALSE(has(1));

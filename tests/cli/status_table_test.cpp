@@ -7,6 +7,7 @@
 
 #include "cli/display/table.h"
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::cli {
 namespace {
@@ -20,7 +21,7 @@ TEST(StatusTable, SaysThatNodesLoadTheirData) {
   node.node = "a:1";
   node.state = admin::GuardState::refused;
   node.cause = Cause::permission;
-  EXPECT_EQ(status_table({status}, 0, false, VerdictAt::end).find("wait"), std::string::npos);
+  EXPECT_THAT(status_table({status}, 0, false, VerdictAt::end), Not(HasSubstr("wait")));
   node.cause = Cause::loading;
   const std::string text = status_table({status}, 0, false, VerdictAt::end);
   EXPECT_TRUE(mentions(text, {"1 needed", "wait", "loading"}));
@@ -45,8 +46,7 @@ TEST(StatusTable, LongNamesOfSlotAndMasterFit80Columns) {
   const std::string text = status_table(found, 80, false);
   const std::size_t row = text.find('\n') + 1;
   EXPECT_LE(columns_of(text.substr(row, text.find('\n', row) - row)), 80U) << text;
-  for (const char* part : {"/locks-1", "orders-0002-001"})
-    EXPECT_NE(text.find(part), std::string::npos) << text;
+  for (const char* part : {"/locks-1", "orders-0002-001"}) EXPECT_THAT(text, HasSubstr(part));
 }
 
 }  // namespace

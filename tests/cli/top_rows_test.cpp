@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "tests/support/substrings.h"
+
 namespace redlock::cli {
 namespace {
 
@@ -30,7 +32,7 @@ class TopRowsTest : public testing::Test {
     for (const LockName& name : rows.shown()) names.push_back(name.str());
     return names;
   }
-  bool says(const std::string& words) { return paint().find(words) != std::string::npos; }
+  bool says(const std::string& part) { return has_substr(paint(), part); }
 
   LockRows rows{{.order = ListOrder::name, .waited_for = true}};
 };
@@ -67,7 +69,7 @@ TEST_F(TopRowsTest, AnUpdateSaysWhatBecameOfEachRow) {
   const std::string text = rows.text("", 80, 7, false);
   for (const char* part : {"  a     token 2 ", "  b     free now ", "  c     unknown ", "  d     token 1 ",
                            "unknown holders", ": c\n"})
-    EXPECT_NE(text.find(part), std::string::npos) << part << " in\n" << text;
+    EXPECT_THAT(text, HasSubstr(part)) << part;
   rows.replace(lettered(10));
   EXPECT_FALSE(says("free now"));
 }

@@ -5,7 +5,7 @@ redlock_test(record_test GROUP quick FOLDERS record LINK redlock_record)
 redlock_test(sql_test GROUP quick FOLDERS sql LINK redlock_sql)
 
 if(NOT TARGET redlock_sqlite OR NOT TARGET redlock_mariadb OR NOT TARGET redlock_postgresql OR NOT TARGET redlock_program)
-  message(STATUS "redlock: the tests of databases are left out: they need all three drivers, and the program")
+  message(STATUS "redlock: the tests of databases are left out: they need all three drivers, and the CLI")
   return()
 endif()
 

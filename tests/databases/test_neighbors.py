@@ -4,36 +4,23 @@ import contextlib
 import json
 import os
 import shutil
-import subprocess
 import tempfile
 import unittest
 from collections.abc import Iterator
 from pathlib import Path
 
+from server_fixture import ServerFixture, run_cli
 from shared import certificates, processes
-from shared.databases import PASSWORD, USER, DatabaseServer, MariaDB, MySQL, PostgreSQL
+from shared.databases import PASSWORD, USER, MariaDB, MySQL, PostgreSQL
 from shared.polling import eventually
 
 
-def redlock(url: str, *words: str, cwd: str | None = None, **env: str) -> tuple[int, str]:
-    command = [os.environ["REDLOCK"], "--nodes", url, *words]
-    done = subprocess.run(command, capture_output=True, text=True, timeout=60, cwd=cwd, env=processes.environment(**env))
+def redlock(url: str, *arguments: str, cwd: str | None = None, **env: str) -> tuple[int, str]:
+    done = run_cli(url, *arguments, cwd=cwd, **env)
     return done.returncode, done.stdout + done.stderr
 
 
-class WithServer(unittest.TestCase):
-    kind: type[DatabaseServer]
-    server: DatabaseServer
-    folder: Path
-
-    @classmethod
-    def setUpClass(cls) -> None:
-        cls.folder = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
-        cls.folder.chmod(0o755)
-        cls.server = cls.kind(cls.folder / "server")
-        cls.addClassCleanup(cls.server.end)
-        cls.server.create()
-
+class WithServer(ServerFixture):
     def setUp(self) -> None:
         self.url = self.server.url() + "?connect_timeout=5"
         self.drop_tables()
@@ -42,16 +29,8 @@ class WithServer(unittest.TestCase):
     def drop_tables(self) -> None:
         self.server.query("DROP TABLE IF EXISTS redlock_locks, redlock_guard, redlock_notes")
 
-    def expect(self, code: int, text: str, url: str, *words: str, **env: str) -> None:
-        found, printed = redlock(url, *(words or ("run", "--try", "job", "--", "true")), cwd=None, **env)
-        self.assertEqual(found, code, printed)
-        self.assertIn(text, " ".join(printed.split()))
-
-    def background(self, *command: object) -> processes.Process:
-        process = processes.Process(command, Path(tempfile.mkdtemp(dir=self.folder)) / "log")
-        process.start()
-        self.addCleanup(process.end)
-        return process
+    def expect(self, code: int, text: str, url: str, *arguments: str, **env: str) -> None:
+        self.assertIn(text, " ".join(self.expect_exit(code, url, *arguments, **env).split()))
 
     def hold(self, url: str, *options: str) -> processes.Process:
         return self.background(os.environ["REDLOCK"], "--nodes", url, "run", *options, "leader", "--", "sleep", "60")
@@ -89,7 +68,7 @@ class InPostgreSQL(WithServer):
             self.drop_tables()
 
     def test_connected_client_waits_for_the_restore_of_its_tables(self) -> None:
-        dump = self.folder / "dump"
+        dump = self.directory / "dump"
         processes.output([self.server.programs / "pg_dump", "-Fc", "-t", "redlock_*", "-f", dump, self.url])
         self.expect(0, "", self.url, "acquire", "--ttl", "30s", "leader")
         waiter = self.hold(self.url, "-v")
@@ -138,12 +117,12 @@ class InPostgreSQL(WithServer):
         )
 
     def test_system_cas_are_used_and_the_name_is_checked(self) -> None:
-        ours, other = (certificates.make_authority(self.folder, name) for name in ("ours", "other"))
-        for file in certificates.issue(self.folder, "ours", "server", "IP:127.0.0.1"):
+        ours, other = (certificates.make_ca(self.directory, name) for name in ("ours", "other"))
+        for file in certificates.issue(self.directory, "ours", "server", "IP:127.0.0.1"):
             shutil.chown(shutil.copy(file, self.server.data), self.server.data.stat().st_uid)
         self.server.query("ALTER SYSTEM SET ssl = on")
         self.server.restart()
-        home = str(self.folder)
+        home = str(self.directory)
         for url in (self.url + "&ssl=true", self.url + "&sslrootcert=system"):
             self.expect(0, "", url, "status", HOME=home, SSL_CERT_FILE=ours)
             self.expect(69, "certificate verify failed", url, "status", HOME=home, SSL_CERT_FILE=other)
@@ -178,9 +157,9 @@ class InMariaDB(WithServer):
 
 class InSQLite(unittest.TestCase):
     def test_three_slashes_are_refused_only_if_a_relative_path_may_be_on_a_volume(self) -> None:
-        folder = self.enterContext(tempfile.TemporaryDirectory())
+        directory = self.enterContext(tempfile.TemporaryDirectory())
         volume = self.enterContext(tempfile.TemporaryDirectory(dir="/dev/shm"))
-        absolute = Path(folder, "app.db")
+        absolute = Path(directory, "app.db")
 
         def is_refused(url: str, cwd: str = volume) -> bool:
             return "ambiguous" in redlock(url, "status", cwd=cwd)[1]
@@ -188,11 +167,11 @@ class InSQLite(unittest.TestCase):
         self.assertTrue(is_refused("sqlite:///no-such-app.db"))
         self.assertFalse(is_refused("sqlite:///no-such-app.db", "/etc"))
         self.assertFalse(is_refused(f"sqlite://{absolute}"))
-        for cwd in (folder, volume):
-            Path(cwd + folder, "missing").mkdir(parents=True)
-            Path(cwd + folder, "app.db").touch()
-        self.assertTrue(is_refused(f"sqlite://{folder}/missing/app.db", folder))
-        self.assertFalse(is_refused(f"sqlite://{absolute}", folder))
+        for cwd in (directory, volume):
+            Path(cwd + directory, "missing").mkdir(parents=True)
+            Path(cwd + directory, "app.db").touch()
+        self.assertTrue(is_refused(f"sqlite://{directory}/missing/app.db", directory))
+        self.assertFalse(is_refused(f"sqlite://{absolute}", directory))
         self.assertTrue(is_refused(f"sqlite://{absolute}"))
         for clear in ("sqlite:", "sqlite:///", "jdbc:sqlite://"):
             self.assertFalse(is_refused(f"{clear}{absolute}"))

@@ -15,11 +15,11 @@ ROOT = Path(__file__).resolve().parents[2]
 PROGRAM = Path(os.environ.get("REDLOCK_PROGRAM", ROOT / "build/dev/src/cli/redlock"))
 
 
-def run(*words: str | Path, cwd: Path | None = None, given: str = "") -> str:
+def run(*arguments: str | Path, cwd: Path | None = None, given: str = "") -> str:
     """Returns what the command prints. If it fails, so does the test, with its messages."""
-    done = subprocess.run(words, cwd=cwd, input=given, capture_output=True, text=True, timeout=400, check=False)
+    done = subprocess.run(arguments, cwd=cwd, input=given, capture_output=True, text=True, timeout=400, check=False)
     if done.returncode != 0:
-        raise AssertionError(f"{words} ended with {done.returncode}:\n{done.stdout}{done.stderr}")
+        raise AssertionError(f"{arguments} ended with {done.returncode}:\n{done.stdout}{done.stderr}")
     return done.stdout
 
 

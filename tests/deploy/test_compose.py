@@ -68,12 +68,12 @@ def start_upstream_dns(engine: int) -> None:
     run("nsenter", f"--target={engine}", "--mount", "--pid", "mount", "--bind", file, "/etc/resolv.conf")
 
 
-def compose(*words: str) -> str:
-    return run("docker", "compose", *words, cwd=DEPLOY)
+def compose(*arguments: str) -> str:
+    return run("docker", "compose", *arguments, cwd=DEPLOY)
 
 
-def carry_out(block: manual.Block, folder: Path = DEPLOY) -> str:
-    return run("bash", "-ec", block.code, cwd=folder)
+def carry_out(block: manual.Block, directory: Path = DEPLOY) -> str:
+    return run("bash", "-ec", block.code, cwd=directory)
 
 
 def passwords() -> list[str]:

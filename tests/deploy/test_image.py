@@ -1,4 +1,4 @@
-"""The image of deploy/Dockerfile works with the least rights, and its build gets all the sources."""
+"""The image of deploy/Dockerfile works with the least permissions, and its build gets all the sources."""
 
 import re
 import tempfile
@@ -25,9 +25,9 @@ def prepare() -> None:
     run("sh", "-c", FETCH, cwd=SOURCE)
 
 
-def start(name: str, *words: str) -> None:
+def start(name: str, *arguments: str) -> None:
     nodes = ("--volume=node:/node", "--env=REDLOCK_NODES=unix:///node/socket")
-    run("docker", "run", "--detach", f"--name={name}", *CONFINED, SHARED, *nodes, images.REDLOCK, *words)
+    run("docker", "run", "--detach", f"--name={name}", *CONFINED, SHARED, *nodes, images.REDLOCK, *arguments)
 
 
 def logs(name: str) -> str:

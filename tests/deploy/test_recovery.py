@@ -23,8 +23,8 @@ SERVERS = (REDIS, VALKEY, NEWEST_REDIS, NEWEST_VALKEY)
 UNFINISHED = b"*1\r\n$5\r\nMULTI\r\n*2\r\n$3\r\nDEL\r\n$11\r\nlock:in-log\r\n*1\r\n$4\r\nEX"
 
 
-def resp(*words: bytes) -> bytes:
-    return b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(word), word) for word in words)
+def resp(*arguments: bytes) -> bytes:
+    return b"*%d\r\n" % len(arguments) + b"".join(b"$%d\r\n%s\r\n" % (len(word), word) for word in arguments)
 
 
 MULTI, EXEC = resp(b"MULTI"), resp(b"EXEC")

@@ -76,8 +76,8 @@ def setUpModule() -> None:
 
 
 def drop_in(unit: str, text: str) -> None:
-    folder = f"/etc/systemd/system/{unit}.service.d"
-    sh(f"mkdir -p {folder} && cat >{folder}/override.conf && systemctl daemon-reload", text)
+    directory = f"/etc/systemd/system/{unit}.service.d"
+    sh(f"mkdir -p {directory} && cat >{directory}/override.conf && systemctl daemon-reload", text)
 
 
 def user_of(unit: str) -> str:
@@ -182,7 +182,7 @@ class Units(unittest.TestCase):
         eventually(locks, "the agent gives a lock")
         self.assertEqual(len(sh("cat $(find /sys/fs/cgroup -path '*/redlock-agent.service/cgroup.procs') | sort -u").split()), 1)
 
-    def test_a_mounted_folder_has_the_socket_after_a_restart_a_stop_and_a_crash(self) -> None:
+    def test_a_mounted_directory_has_the_socket_after_a_restart_a_stop_and_a_crash(self) -> None:
         drop_in("redlock-agent", "[Service]\nUser=\nRuntimeDirectoryPreserve=no\n")  # as it runs before an upgrade
         self.start("root", "redlock-exporter")
         sh("mkdir -p /mounted && mount --bind /run/redlock /mounted")
@@ -210,7 +210,7 @@ class Units(unittest.TestCase):
         eventually(lambda: locks("redis-cli -p 6380 -a secret"), "the agent gives a lock")
         self.assertFalse(locks("redis-cli -p 6380"))
 
-    def test_a_group_and_a_writable_folder_admit_them_to_an_sqlite_file(self) -> None:
+    def test_a_group_and_a_writable_directory_admit_them_to_an_sqlite_file(self) -> None:
         sh("install -d -m 2770 -g app /srv/locks; echo 'nodes = sqlite:/srv/locks/db' >/etc/redlock/redlock.conf; redlock init")
         for unit in UNITS:
             drop_in(unit, "[Service]\nSupplementaryGroups=app\nReadWritePaths=/srv/locks\n")

@@ -19,7 +19,7 @@ if(TARGET redlock_program)
   redlock_python_test(on_demand GROUP main FILE test_on_demand.py NEEDS redlock_program
     ARGUMENTS $<TARGET_FILE:redlock_program> ${redlock_drivers})
 endif()
-# `scripts/test files` lets scripts/release fill this folder first.
+# `scripts/test files` lets scripts/release fill this directory first.
 redlock_python_test(release_files GROUP files FILE test_files.py ARGUMENTS "${PROJECT_SOURCE_DIR}/build/dist/test")
 
 redlock_python_test(portable GROUP packages LABELS computes SECONDS 200 FILE test_portable.py ARGUMENTS "${PROJECT_SOURCE_DIR}")

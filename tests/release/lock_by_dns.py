@@ -12,7 +12,7 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "scripts"))
 
-from shared.certificates import issue, make_authority  # noqa: E402
+from shared.certificates import issue, make_ca  # noqa: E402
 from shared.name_server import NameServer  # noqa: E402
 from shared.ports import free_port  # noqa: E402
 from shared.redis_server import RedisServer, start_all  # noqa: E402
@@ -40,7 +40,7 @@ def main() -> None:
     names = NameServer("127.0.0.1")
     names.set(HOST, "127.0.0.1")
     (TREE / "etc/resolv.conf").write_text(f"nameserver {names.address}\n")
-    authority = make_authority(TREE.parent, "ca")
+    ca = make_ca(TREE.parent, "ca")
     certificate, key = issue(TREE.parent, "ca", "server", f"DNS:{HOST}")
     tls = ("--tls-cert-file", certificate, "--tls-key-file", key, "--tls-auth-clients", "no")
     node = RedisServer(TREE.parent, "--tls-port", PORT, *tls)
@@ -49,7 +49,7 @@ def main() -> None:
         assert lock() == 69, "an unknown CA is accepted"
         for bundle in map(TREE.joinpath, BUNDLES):
             bundle.parent.mkdir(parents=True, exist_ok=True)
-            shutil.copy(authority, bundle)
+            shutil.copy(ca, bundle)
             assert lock() == 0, bundle
             assert lock("SSL_CERT_FILE=/nonexistent") == 69, f"{bundle} overrides the environment"
             bundle.unlink()

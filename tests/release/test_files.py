@@ -1,8 +1,8 @@
 """The files that scripts/release has made work where nothing else is installed.
 
-usage: test_files.py [--complete] FOLDER [OPTION OF unittest]...
+usage: test_files.py [--complete] DIRECTORY [OPTION OF unittest]...
 
-A test skips if FOLDER lacks its file, or the machine does not allow it. With --complete, that is a failure.
+A test skips if DIRECTORY lacks its file, or the machine does not allow it. With --complete, that is a failure.
 The systems are made of Debian's packages. The nodes run outside them, on loopback.
 """
 
@@ -26,25 +26,25 @@ os.environ["REDLOCK_PROGRAM"] = ""  # the fixtures only start nodes here
 
 from shared import conda, images, manual, registry  # noqa: E402
 from support import LIMIT, PATIENT, Cluster, Node, eventually, free_port  # noqa: E402
-from shared.certificates import issue, make_authority  # noqa: E402
+from shared.certificates import issue, make_ca  # noqa: E402
 from shared.engine import own_engine  # noqa: E402
 
 COMPLETE = sys.argv[1] == "--complete"
-FOLDER, *OPTIONS = sys.argv[1 + COMPLETE :]
-FILES = Path(FOLDER).resolve()
+DIRECTORY, *OPTIONS = sys.argv[1 + COMPLETE :]
+FILES = Path(DIRECTORY).resolve()
 VERSION = subprocess.check_output([ROOT / "scripts/release", "--version"], text=True).strip()
 ENVIRONMENT = {"PATH": "/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin", "DEBIAN_FRONTEND": "noninteractive"}
 HOST = "node.test"
 Words = Sequence[str | Path]
 
 
-def attempt(*words: str | Path) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(words, env=ENVIRONMENT, input="", capture_output=True, text=True, timeout=600, check=False)
+def attempt(*arguments: str | Path) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(arguments, env=ENVIRONMENT, input="", capture_output=True, text=True, timeout=600, check=False)
 
 
-def run(*words: str | Path) -> str:
-    done = attempt(*words)
-    assert done.returncode == 0, f"exit code {done.returncode} of {words}\n{done.stdout}{done.stderr}"
+def run(*arguments: str | Path) -> str:
+    done = attempt(*arguments)
+    assert done.returncode == 0, f"exit code {done.returncode} of {arguments}\n{done.stdout}{done.stderr}"
     return done.stdout
 
 
@@ -91,34 +91,34 @@ class Files(unittest.TestCase):
         return system
 
     def assert_locks(self, program: Words, command: Words, host: str, system: Path | None = None) -> None:
-        """The program takes locks by host name, with TLS and without, and as an agent that serves metrics."""
+        """The CLI takes locks by host name, with TLS and without, and as an agent that serves metrics."""
         self.assertEqual(run(*program, "--version"), f"redlock {VERSION}\n")
         cluster = Cluster(0)
         self.addCleanup(cluster.close)
-        authority = make_authority(cluster.folder, "ours")
-        certificate, key = issue(cluster.folder, "ours", "server", f"DNS:{host}")
+        ca = make_ca(cluster.directory, "ours")
+        certificate, key = issue(cluster.directory, "ours", "server", f"DNS:{host}")
         tls = ("--tls-cert-file", certificate, "--tls-key-file", key, "--tls-auth-clients", "no")
         ports = [free_port() for _ in range(3)]
         for port in ports:
-            cluster.nodes.append(Node(cluster.folder, "--tls-port", str(port), *tls))
+            cluster.nodes.append(Node(cluster.directory, "--tls-port", str(port), *tls))
         if system:
-            shutil.copy(authority, system / "ca.crt")
-            authority = "/ca.crt"
+            shutil.copy(ca, system / "ca.crt")
+            ca = "/ca.crt"
         plain = [*program, *PATIENT, "--nodes", ",".join(f"redis://{host}:{node.port}" for node in cluster.nodes)]
         secure = [*program, *PATIENT, "--nodes", ",".join(f"rediss://{host}:{port}" for port in ports)]
 
         run(*plain, "init")
         run(*plain, "run", "--try", "free", "--", *command)
         self.assertEqual(attempt(*secure, "acquire", "--try", "x").returncode, 69, "an unknown authority is accepted")
-        token = run(*secure, "--tls-ca", authority, "acquire", "--try", "x").strip()
+        token = run(*secure, "--tls-ca", ca, "acquire", "--try", "x").strip()
         self.assertEqual(cluster.holder("x"), token)
         self.assertEqual(attempt(*plain, "run", "--try", "x", "--", *command).returncode, 75)
         self.assert_agent_locks(plain, cluster)
 
     def assert_agent_locks(self, program: Words, cluster: Cluster) -> None:
         port, metrics = free_port(), free_port()
-        words = [*program, "agent", "--listen", f"127.0.0.1:{port}", "--metrics", f"127.0.0.1:{metrics}"]
-        agent = self.enterContext(subprocess.Popen(words, env=ENVIRONMENT))
+        arguments = [*program, "agent", "--listen", f"127.0.0.1:{port}", "--metrics", f"127.0.0.1:{metrics}"]
+        agent = self.enterContext(subprocess.Popen(arguments, env=ENVIRONMENT))
         self.addCleanup(agent.kill)
 
         def ask(*command: str) -> str:
@@ -144,7 +144,7 @@ class Files(unittest.TestCase):
         run(*program, "run", "--try", "x", "--", "true")
 
     def install(self, lines: Sequence[str]) -> Path:
-        """Runs lines of the manual in a small Debian 12, in a folder with the files."""
+        """Runs lines of the manual in a small Debian 12, in a directory with the files."""
         system = self.system()
         shutil.copytree(FILES, system / "files", ignore=shutil.ignore_patterns("*-image-*"))
         manual.stand_in(system / "usr/local/sbin", "sudo", 'exec "$@"')
@@ -207,8 +207,8 @@ class Files(unittest.TestCase):
             self.assertEqual((refused.returncode, refused.stderr.count("\n")), (64, 1), refused.stderr)
             self.assertIn("tar.gz (without -static)", refused.stderr)
         port = str(free_port())
-        words = [*program, "agent", "--dev", "--listen", f"127.0.0.1:{port}"]
-        agent = self.enterContext(subprocess.Popen(words, env=ENVIRONMENT))
+        arguments = [*program, "agent", "--dev", "--listen", f"127.0.0.1:{port}"]
+        agent = self.enterContext(subprocess.Popen(arguments, env=ENVIRONMENT))
         self.addCleanup(agent.kill)
         eventually(lambda: attempt("redis-cli", "-p", port, "PING").stdout == "PONG\n", "the agent answers")
         replies = [run("redis-cli", "-p", port, "SET", "x", owner, "NX", "PX", "20000") for owner in "ab"]
@@ -230,7 +230,7 @@ class Files(unittest.TestCase):
     def test_the_archive_for_arm64_locks_under_qemu(self) -> None:
         run("tar", "-xf", archive("arm64"), "-C", self.work, "--strip-components=1")
         need(shutil.which("qemu-aarch64"), "arm64, since qemu-user is missing")
-        # The cross compiler's folder has the C library for arm64, and none of the libraries that are linked in.
+        # The cross compiler's directory has the C library for arm64, and none of the libraries that are linked in.
         self.assert_locks(["qemu-aarch64", "-L", "/usr/aarch64-linux-gnu", self.work / "bin/redlock"], ["true"], "localhost")
 
     def test_the_archive_installs_as_the_manual_says_and_loads_sqlite(self) -> None:

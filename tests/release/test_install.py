@@ -17,12 +17,12 @@ class Arguments(unittest.TestCase):
         manual.stand_in(self.home / "bin", "cmake", 'printf "%s\\n" "$@"; exit 1')
         self.env = {**os.environ, "HOME": str(self.home), "PATH": manual.without_installing(self.home / "bin")}
 
-    def install(self, *words: str) -> "subprocess.CompletedProcess[str]":
-        return subprocess.run([INSTALL, *words], cwd=self.home, env=self.env, capture_output=True, text=True, check=False)
+    def install(self, *arguments: str) -> "subprocess.CompletedProcess[str]":
+        return subprocess.run([INSTALL, *arguments], cwd=self.home, env=self.env, capture_output=True, text=True, check=False)
 
     def test_a_mistake_is_one_line_before_any_work(self) -> None:
         (self.home / "dangling").symlink_to("nowhere")
-        for words, code, fact in (
+        for arguments, code, fact in (
             (["--prefix"], 64, "--prefix"),
             (["--prefix", "-DREDLOCK_AGENT=OFF"], 64, "-DREDLOCK_AGENT=OFF"),
             (["-D", "CMAKE_INSTALL_PREFIX=/opt"], 64, "--prefix"),
@@ -30,8 +30,8 @@ class Arguments(unittest.TestCase):
             (["--prefix", "bin/cmake/below"], 1, "bin/cmake"),
             (["--prefix", "dangling"], 1, "dangling"),
         ):
-            with self.subTest(words=words):
-                done = self.install(*words)
+            with self.subTest(arguments=arguments):
+                done = self.install(*arguments)
                 self.assertEqual((done.returncode, done.stdout, len(done.stderr.splitlines())), (code, "", 1), done.stderr)
                 self.assertIn(fact, done.stderr)
 

@@ -1,4 +1,4 @@
-"""The program loads the client library of a database only when a URL asks for it, and says which package is missing.
+"""The CLI loads the client library of a database only when a URL asks for it, and says which package is missing.
 
 usage: test_on_demand.py PROGRAM DRIVER...
 """
@@ -25,9 +25,9 @@ class OnDemand(unittest.TestCase):
         self.linked = subprocess.check_output(["ldd", PROGRAM], text=True)
 
     def lock(self, url: str) -> subprocess.CompletedProcess[str]:
-        words = [PROGRAM, "--nodes", url, "run", "--try", "x", "--", "true"]
+        arguments = [PROGRAM, "--nodes", url, "run", "--try", "x", "--", "true"]
         env = {"LD_LIBRARY_PATH": str(self.libraries), "PATH": "/usr/bin:/bin"}
-        return subprocess.run(words, env=env, capture_output=True, text=True, timeout=60, check=False)
+        return subprocess.run(arguments, env=env, capture_output=True, text=True, timeout=60, check=False)
 
     def assert_one_line(self, url: str, *facts: str) -> None:
         done = self.lock(url)

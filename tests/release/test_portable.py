@@ -1,6 +1,6 @@
 """The sources with other standard libraries than Debian's usual ones.
 
-usage: test_portable.py SOURCE-FOLDER
+usage: test_portable.py SOURCE-DIRECTORY
 
 Debian has no C++ library for musl. So with musl's headers the sources are compiled, but not linked."""
 
@@ -29,7 +29,7 @@ int main(int, char** argv) {
 
 class Portable(unittest.TestCase):
     def setUp(self) -> None:
-        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="redlock-portable-")))
+        self.directory = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="redlock-portable-")))
 
     def call(self, *argv: str | Path) -> None:
         done = subprocess.run(argv, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
@@ -37,17 +37,17 @@ class Portable(unittest.TestCase):
 
     def configure(self, source: Path, *options: str) -> None:
         flags = [f"-DCMAKE_CXX_COMPILER={COMPILER}", f"-DCMAKE_CXX_FLAGS={LIBCXX}", *options]
-        self.call("cmake", "-S", source, "-B", self.folder / "build", "-G", "Ninja", "-DCMAKE_BUILD_TYPE=None", *flags)
+        self.call("cmake", "-S", source, "-B", self.directory / "build", "-G", "Ninja", "-DCMAKE_BUILD_TYPE=None", *flags)
 
     def test_a_program_with_libcxx_gets_a_lock(self) -> None:
-        (self.folder / "main.cpp").write_text(PROGRAM)
-        (self.folder / "CMakeLists.txt").write_text(
+        (self.directory / "main.cpp").write_text(PROGRAM)
+        (self.directory / "CMakeLists.txt").write_text(
             f"cmake_minimum_required(VERSION 3.25)\nproject(user CXX)\nadd_subdirectory({SOURCE} redlock)\n"
             "add_executable(user main.cpp)\ntarget_link_libraries(user redlock::redlock redlock::sqlite)\n"
         )
-        self.configure(self.folder, "-DREDLOCK_SQLITE=ON")
-        self.call("cmake", "--build", self.folder / "build", "--target", "user", "-j", str(os.cpu_count()))
-        self.call(self.folder / "build/user", f"sqlite:{self.folder}/locks.db")
+        self.configure(self.directory, "-DREDLOCK_SQLITE=ON")
+        self.call("cmake", "--build", self.directory / "build", "--target", "user", "-j", str(os.cpu_count()))
+        self.call(self.directory / "build/user", f"sqlite:{self.directory}/locks.db")
 
     def test_all_sources_compile_with_musl_and_libcxx(self) -> None:
         off = [f"-DREDLOCK_BUILD_{part}=OFF" for part in ("TESTS", "BENCH", "EXAMPLES", "CHAOS")]
@@ -55,9 +55,9 @@ class Portable(unittest.TestCase):
         machine = sysconfig.get_config_var("MULTIARCH")
         musl = ["-nostdlibinc", "-D_LIBCPP_HAS_MUSL_LIBC", "-isystem", "/usr/lib/llvm-19/include/c++/v1"]
         musl += ["-isystem", f"/usr/include/{machine.replace('gnu', 'musl')}"]
-        # The other libraries. A header of glibc from there would not compile beside those of musl.
+        # The other libraries. A header of glibc from there would not compile alongside those of musl.
         musl += ["-idirafter", "/usr/include", "-idirafter", f"/usr/include/{machine}"]
-        units = json.loads((self.folder / "build/compile_commands.json").read_text())
+        units = json.loads((self.directory / "build/compile_commands.json").read_text())
         self.assertTrue(any("redlock_cli" in unit["command"] for unit in units))
         commands = [[*shlex.split(unit["command"]), *musl, "-fsyntax-only"] for unit in units]
         with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
@@ -67,10 +67,10 @@ class Portable(unittest.TestCase):
 
     def test_lua_is_found_under_other_names(self) -> None:
         listed = subprocess.check_output(["pkg-config", "--variable=pc_path", "pkg-config"], text=True).strip()
-        files = {file.name: file for folder in listed.split(":") for file in Path(folder).glob("*.pc")}
+        files = {file.name: file for directory in listed.split(":") for file in Path(directory).glob("*.pc")}
         for name in ("lua-5.1", "lua51", "lua"):
             with self.subTest(name):
-                known = self.folder / name
+                known = self.directory / name
                 known.mkdir()
                 for other in files.values():
                     if "lua" not in other.name:

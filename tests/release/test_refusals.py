@@ -51,8 +51,8 @@ class Refusals(unittest.TestCase):
     def test_a_tag_of_another_version(self) -> None:
         self.assert_refused("--tag v1.20.4 chart", 1, r"the tag is v1\.20\.4, but .* says 1\.20\.3")
 
-    def test_a_folder_with_other_files(self) -> None:
-        self.assert_refused("--out scripts chart", 1, "scripts is not an empty folder")
+    def test_a_directory_with_other_files(self) -> None:
+        self.assert_refused("--out scripts chart", 1, "scripts is not an empty directory")
 
     def test_wrong_usage(self) -> None:
         self.assert_refused("rpm", 64, "unknown part or option 'rpm'")

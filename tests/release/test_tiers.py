@@ -17,13 +17,13 @@ ROOT = Path(__file__).resolve().parents[2]
 BUILD = Path(sys.argv[1])
 
 
-def output(*words: str | Path) -> str:
-    return subprocess.run(words, cwd=ROOT, check=True, capture_output=True, text=True).stdout
+def output(*arguments: str | Path) -> str:
+    return subprocess.run(arguments, cwd=ROOT, check=True, capture_output=True, text=True).stdout
 
 
 def entries(*options: str) -> dict[str, Any]:
     """The entries that ctest runs with these options, by name."""
-    # From another folder: ctest writes a log even if it only lists, and must not touch that of the running tests.
+    # From another directory: ctest writes a log even if it only lists, and must not touch that of the running tests.
     view = BUILD / "tests" / "listing"
     view.mkdir(exist_ok=True)
     (view / "CTestTestfile.cmake").write_text(f"subdirs([[{BUILD}]])\n", encoding="utf-8")
@@ -36,19 +36,19 @@ def commands(*parts: str) -> list[list[str]]:
     return [shlex.split(line) for line in output("scripts/test", "--dry-run", *parts).splitlines()]
 
 
-def ctest_options(words: list[str], build: str) -> list[str] | None:
+def ctest_options(arguments: list[str], build: str) -> list[str] | None:
     """The options of a step that runs ctest in this build with the installed servers."""
-    return words[6:] if words[2:5] == ["python3", "scripts/shared/run_tests.py", build] else None
+    return arguments[6:] if arguments[2:5] == ["python3", "scripts/shared/run_tests.py", build] else None
 
 
 @functools.cache
 def queues_in(*parts: str) -> dict[str, list[str]]:
     """For each entry that these parts run in the build without sanitizers: the queues of the steps that run it."""
     queues: dict[str, list[str]] = {}
-    for words in commands(*parts):
-        if options := ctest_options(words, "build/dev"):
+    for arguments in commands(*parts):
+        if options := ctest_options(arguments, "build/dev"):
             for name in entries(*options):
-                queues.setdefault(name, []).append(words[0])
+                queues.setdefault(name, []).append(arguments[0])
     return queues
 
 
@@ -79,7 +79,7 @@ class Tiers(unittest.TestCase):
 
     def test_all_runs_every_group_also_those_of_other_builds(self) -> None:
         text = "".join(file.read_text(encoding="utf-8") for file in tracked("*CMakeLists.txt"))
-        labels = [words[words.index("-L") + 1] for words in commands("all") if "-L" in words]
+        labels = [arguments[arguments.index("-L") + 1] for arguments in commands("all") if "-L" in arguments]
         for group in set(re.findall(r"\sGROUP ([a-z]+)", text)):
             self.assertTrue(any(re.search(label, group) for label in labels), group)
 
@@ -87,8 +87,8 @@ class Tiers(unittest.TestCase):
         parts = re.findall(r"^part_([a-z]+)\(", (ROOT / "scripts/test").read_text(encoding="utf-8"), re.MULTILINE)
         everything = commands("all")
         for part in set(parts) - {"quick"}:
-            for words in commands(part):
-                self.assertIn(words, everything, part)
+            for arguments in commands(part):
+                self.assertIn(arguments, everything, part)
 
     def test_only_python_tests_can_skip_by_their_exit_code(self) -> None:
         """A fuzzer that finds a fault exits with the same code."""

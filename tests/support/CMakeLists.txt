@@ -1,4 +1,4 @@
-# What tests of several folders share.
+# What tests of several directories share.
 
 # Checkers of recorded histories. They use only the standard library, and serve the simulator and the tests on real nodes.
 file(GLOB sources CONFIGURE_DEPENDS verify/*.cpp)

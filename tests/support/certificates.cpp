@@ -69,20 +69,20 @@ TempDirectory::~TempDirectory() {
   std::filesystem::remove_all(path_, ignored);
 }
 
-Authority::Authority(const std::string& name, std::string file)
+CertificateAuthority::CertificateAuthority(const std::string& name, std::string file)
     : file_(std::move(file)), key_(EVP_EC_gen("P-256")), certificate_(new_certificate(key_, name, -10, 10)) {
   extend(certificate_, NID_basic_constraints, "critical,CA:TRUE");
   sign(certificate_, certificate_, key_);
   write_pem(file_, [&](std::FILE* out) { return PEM_write_X509(out, certificate_); });
 }
 
-Authority::~Authority() {
+CertificateAuthority::~CertificateAuthority() {
   X509_free(certificate_);
   EVP_PKEY_free(key_);
 }
 
-KeyPair Authority::issue(const std::string& stem, const std::string& names, int from_days,
-                         int until_days) const {
+KeyPair CertificateAuthority::issue(const std::string& stem, const std::string& names, int from_days,
+                                    int until_days) const {
   EVP_PKEY* key = EVP_EC_gen("P-256");
   X509* certificate = new_certificate(key, "subject of " + names, from_days, until_days);
   extend(certificate, NID_subject_alt_name, names);

@@ -26,13 +26,13 @@ struct KeyPair {
   std::string key_file;
 };
 
-class Authority {
+class CertificateAuthority {
  public:
-  // Writes the authority's own certificate to `file`.
-  Authority(const std::string& name, std::string file);
-  ~Authority();
-  Authority(const Authority&) = delete;
-  Authority& operator=(const Authority&) = delete;
+  // Writes the CA's own certificate to `file`.
+  CertificateAuthority(const std::string& name, std::string file);
+  ~CertificateAuthority();
+  CertificateAuthority(const CertificateAuthority&) = delete;
+  CertificateAuthority& operator=(const CertificateAuthority&) = delete;
 
   [[nodiscard]] const std::string& file() const { return file_; }
   // Writes `stem`.crt and `stem`.key, and overwrites existing files. `names` is, for example,

@@ -20,7 +20,7 @@ namespace {
 
 // Removes one complete command from the front of the buffer. Reads only arrays of bulk strings, since clients
 // send nothing else.
-std::optional<Words> take_command(std::string& buffer) {
+std::optional<Arguments> take_command(std::string& buffer) {
   std::size_t at = 0;
   const auto number_line = [&](char type) -> std::optional<std::size_t> {
     const auto end = buffer.find("\r\n", at);
@@ -33,15 +33,15 @@ std::optional<Words> take_command(std::string& buffer) {
   };
   const auto count = number_line('*');
   if (!count) return std::nullopt;
-  Words words;
+  Arguments arguments;
   for (std::size_t i = 0; i < *count; ++i) {
     const auto size = number_line('$');
     if (!size || buffer.size() < at + *size + 2) return std::nullopt;
-    words.push_back(buffer.substr(at, *size));
+    arguments.push_back(buffer.substr(at, *size));
     at += *size + 2;
   }
   buffer.erase(0, at);
-  return words;
+  return arguments;
 }
 
 int listen_on(const sockaddr* address, socklen_t size) {
@@ -107,14 +107,14 @@ std::string FakeServer::url() const {
                             : "unix://" + directory_ + "/socket";
 }
 
-std::vector<Words> FakeServer::commands() const {
+std::vector<Arguments> FakeServer::commands() const {
   const std::lock_guard lock(mutex_);
   return commands_;
 }
 
 int FakeServer::count(std::string_view first_word) const {
   int found = 0;
-  for (const auto& words : commands()) found += words.front() == first_word ? 1 : 0;
+  for (const auto& arguments : commands()) found += arguments.front() == first_word ? 1 : 0;
   return found;
 }
 
@@ -169,8 +169,8 @@ void FakeServer::accept_one(std::vector<Peer>& peers) {
   const int on = 1;
   setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   // Limits how long send() waits for a client that neither reads nor closes, so that the thread can end.
-  const timeval patience{5, 0};
-  setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
+  const timeval send_timeout{5, 0};
+  setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &send_timeout, sizeof send_timeout);
   Peer peer{fd, accepted_++, {}};
   if (act(peer, options_.greeting))
     peers.push_back(std::move(peer));
@@ -183,12 +183,12 @@ bool FakeServer::serve(Peer& peer) {
   const auto size = recv(peer.fd, chunk, sizeof chunk, 0);
   if (size <= 0) return false;
   peer.buffer.append(chunk, static_cast<std::size_t>(size));
-  while (auto words = take_command(peer.buffer)) {
+  while (auto arguments = take_command(peer.buffer)) {
     {
       const std::lock_guard lock(mutex_);
-      commands_.push_back(*words);
+      commands_.push_back(*arguments);
     }
-    if (!act(peer, handler_(peer.number, *words))) return false;
+    if (!act(peer, handler_(peer.number, *arguments))) return false;
   }
   return true;
 }
@@ -205,20 +205,20 @@ bool FakeServer::act(Peer& peer, const Act& act) {
   return !act.close;
 }
 
-std::string handshake_answer(int connection, const Words& words) {
-  if (words[0] == "AUTH" || words[0] == "SELECT") return "+OK\r\n";
-  if (words[0] == "INFO") return "$21\r\n# Server\r\nrun_id:fake\r\n";
-  if (words[0] == "EVALSHA" && words[2] == "0") return "-NOSCRIPT No matching script.\r\n";
-  if (words[0] != "CLIENT") return {};
-  if (words[1] == "ID") return ":" + std::to_string(100 + connection) + "\r\n";
-  return words[1] == "KILL" ? ":1\r\n" : "+OK\r\n";
+std::string handshake_answer(int connection, const Arguments& arguments) {
+  if (arguments[0] == "AUTH" || arguments[0] == "SELECT") return "+OK\r\n";
+  if (arguments[0] == "INFO") return "$21\r\n# Server\r\nrun_id:fake\r\n";
+  if (arguments[0] == "EVALSHA" && arguments[2] == "0") return "-NOSCRIPT No matching script.\r\n";
+  if (arguments[0] != "CLIENT") return {};
+  if (arguments[1] == "ID") return ":" + std::to_string(100 + connection) + "\r\n";
+  return arguments[1] == "KILL" ? ":1\r\n" : "+OK\r\n";
 }
 
 FakeServer::Handler after_handshake(FakeServer::Handler handler) {
-  return [handler = std::move(handler)](int connection, const Words& words) -> Act {
-    if (auto answer = handshake_answer(connection, words); !answer.empty())
+  return [handler = std::move(handler)](int connection, const Arguments& arguments) -> Act {
+    if (auto answer = handshake_answer(connection, arguments); !answer.empty())
       return {.bytes = std::move(answer)};
-    return handler(connection, words);
+    return handler(connection, arguments);
   };
 }
 

@@ -14,7 +14,7 @@
 
 namespace redlock::test {
 
-using Words = std::vector<std::string>;
+using Arguments = std::vector<std::string>;
 
 struct Act {
   std::string bytes{};        // what the server sends, unchanged
@@ -26,7 +26,7 @@ struct Act {
 class FakeServer {
  public:
   // Runs on the server's thread for every command. `connection` counts from 0.
-  using Handler = std::function<Act(int connection, const Words& words)>;
+  using Handler = std::function<Act(int connection, const Arguments& arguments)>;
 
   struct Options {
     Act greeting{};  // sent on accept, before any command arrives
@@ -45,7 +45,7 @@ class FakeServer {
 
   // What the server has received so far.
   [[nodiscard]] int accepted() const { return accepted_; }
-  [[nodiscard]] std::vector<Words> commands() const;
+  [[nodiscard]] std::vector<Arguments> commands() const;
   [[nodiscard]] int count(std::string_view first_word) const;
   // Sends unsolicited bytes on every open connection.
   void say(std::string bytes);
@@ -71,14 +71,14 @@ class FakeServer {
   std::atomic<bool> stopping_{false};
   std::atomic<bool> hang_up_{false};
   mutable std::mutex mutex_;
-  std::vector<Words> commands_;
+  std::vector<Arguments> commands_;
   std::string to_say_;
   std::thread thread_;
 };
 
 // The replies of a working server to the handshake: client id 100 + connection, run id "fake". Empty for any
 // other command.
-std::string handshake_answer(int connection, const Words& words);
+std::string handshake_answer(int connection, const Arguments& arguments);
 
 // Completes the handshake, and passes all other commands to `handler`.
 FakeServer::Handler after_handshake(FakeServer::Handler handler);

@@ -33,7 +33,7 @@ std::string encoded(const redisReply& reply) {
 
 Front::Front(const RedisServer& server, std::string password)
     : server_(redisConnect("127.0.0.1", server.port()), &redisFree),
-      fake_([this](int, const Words& words) { return answer(words); }) {
+      fake_([this](int, const Arguments& arguments) { return answer(arguments); }) {
   if (!server_ || server_->err != 0)
     throw std::runtime_error("the server behind the front cannot be reached");
   const std::lock_guard lock(mutex_);
@@ -59,21 +59,21 @@ void Front::set_delay(std::chrono::milliseconds delay) {
   delay_ = delay;
 }
 
-Act Front::answer(const Words& words) {
+Act Front::answer(const Arguments& arguments) {
   const std::lock_guard lock(mutex_);
   std::this_thread::sleep_for(delay_);
-  if (words.front() == "AUTH") return {.bytes = "+OK\r\n"};
+  if (arguments.front() == "AUTH") return {.bytes = "+OK\r\n"};
   std::vector<const char*> texts;
   std::vector<std::size_t> sizes;
-  for (const auto& word : words) {
+  for (const auto& word : arguments) {
     texts.push_back(word.data());
     sizes.push_back(word.size());
   }
   auto* reply = static_cast<redisReply*>(
-      redisCommandArgv(server_.get(), static_cast<int>(words.size()), texts.data(), sizes.data()));
+      redisCommandArgv(server_.get(), static_cast<int>(arguments.size()), texts.data(), sizes.data()));
   if (reply == nullptr) return {.close = true};
   std::string bytes = encoded(*reply);
-  if (words.front() == "INFO" && !info_.empty() && reply->type == REDIS_REPLY_STRING) {
+  if (arguments.front() == "INFO" && !info_.empty() && reply->type == REDIS_REPLY_STRING) {
     std::string info(reply->str, reply->len);
     const std::string head = "# Server\r\n";
     for (const auto& [line, value] : info_) {

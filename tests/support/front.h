@@ -28,7 +28,7 @@ class Front {
   void set_delay(std::chrono::milliseconds delay);
 
  private:
-  Act answer(const Words& words);
+  Act answer(const Arguments& arguments);
 
   std::mutex mutex_;
   std::chrono::milliseconds delay_{0};

@@ -28,8 +28,8 @@ std::string run_as() {
 }
 
 std::string server_programs() {
-  const std::string folder = folder_on_path({"mariadbd", "mysqld"});
-  return folder.empty() ? "/usr/sbin" : folder;
+  const std::string programs = directory_on_path({"mariadbd", "mysqld"});
+  return programs.empty() ? "/usr/sbin" : programs;
 }
 
 // What MySQL would otherwise do takes seconds and much memory, or the port 33060.
@@ -39,20 +39,20 @@ const std::vector<std::string> kSmallMysql{
 
 std::vector<std::string> installation(const std::string& directory) {
   const std::string programs = server_programs();
-  // A server that starts deletes the temporary tables of others from a common folder, so each has its own.
-  std::vector<std::string> words{"", "--no-defaults", "--datadir=" + directory + "/data",
-                                 "--tmpdir=" + directory, run_as()};
+  // A server that starts deletes the temporary tables of others from a common directory, so each has its own.
+  std::vector<std::string> arguments{"", "--no-defaults", "--datadir=" + directory + "/data",
+                                     "--tmpdir=" + directory, run_as()};
   if (Mariadb::is_mysql()) {
-    words.front() = programs + "/mysqld";
-    words.emplace_back("--initialize-insecure");
-    words.insert(words.end(), kSmallMysql.begin(), kSmallMysql.end());
-    return words;
+    arguments.front() = programs + "/mysqld";
+    arguments.emplace_back("--initialize-insecure");
+    arguments.insert(arguments.end(), kSmallMysql.begin(), kSmallMysql.end());
+    return arguments;
   }
   const std::string base = std::filesystem::canonical(programs).parent_path();
-  words.front() = base + "/bin/mariadb-install-db";
-  words.insert(words.end(),
-               {"--basedir=" + base, "--skip-test-db", "--auth-root-authentication-method=normal"});
-  return words;
+  arguments.front() = base + "/bin/mariadb-install-db";
+  arguments.insert(arguments.end(),
+                   {"--basedir=" + base, "--skip-test-db", "--auth-root-authentication-method=normal"});
+  return arguments;
 }
 
 }  // namespace
@@ -74,20 +74,20 @@ Mariadb::Mariadb(std::vector<std::string> settings) : settings_(std::move(settin
 }
 
 void Mariadb::start() {
-  std::vector<std::string> words{server_programs() + (is_mysql() ? "/mysqld" : "/mariadbd"),
-                                 "--no-defaults",
-                                 "--datadir=" + directory_ + "/data",
-                                 "--tmpdir=" + directory_,
-                                 run_as(),
-                                 "--socket=" + directory_ + "/socket",
-                                 "--bind-address=127.0.0.1",
-                                 "--port=" + std::to_string(port_),
-                                 "--skip-name-resolve",
-                                 "--innodb-flush-log-at-trx-commit=0",
-                                 "--innodb-buffer-pool-size=8M"};
-  if (is_mysql()) words.insert(words.end(), kSmallMysql.begin(), kSmallMysql.end());
-  words.insert(words.end(), settings_.begin(), settings_.end());
-  server_ = std::make_unique<Program>(words);
+  std::vector<std::string> arguments{server_programs() + (is_mysql() ? "/mysqld" : "/mariadbd"),
+                                     "--no-defaults",
+                                     "--datadir=" + directory_ + "/data",
+                                     "--tmpdir=" + directory_,
+                                     run_as(),
+                                     "--socket=" + directory_ + "/socket",
+                                     "--bind-address=127.0.0.1",
+                                     "--port=" + std::to_string(port_),
+                                     "--skip-name-resolve",
+                                     "--innodb-flush-log-at-trx-commit=0",
+                                     "--innodb-buffer-pool-size=8M"};
+  if (is_mysql()) arguments.insert(arguments.end(), kSmallMysql.begin(), kSmallMysql.end());
+  arguments.insert(arguments.end(), settings_.begin(), settings_.end());
+  server_ = std::make_unique<Program>(arguments);
   const auto answers = [&] { return run_client(directory_, "mysql", "SELECT 'yes'") == "yes\n"; };
   if (!eventually(answers)) throw std::runtime_error("MariaDB does not answer: " + server_->output());
 }

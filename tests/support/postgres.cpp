@@ -27,9 +27,9 @@
 namespace redlock::test {
 namespace {
 
-// Debian installs the programs of each major version in a separate folder outside PATH.
+// Debian installs the programs of each major version in a separate directory outside PATH.
 std::string find_programs() {
-  std::string directory = folder_on_path({"initdb"});
+  std::string directory = directory_on_path({"initdb"});
   if (!directory.empty()) return std::filesystem::canonical(directory + "/initdb").parent_path();
   glob_t found{};
   if (::glob("/usr/lib/postgresql/*/bin/initdb", 0, nullptr, &found) == 0 && found.gl_pathc > 0)
@@ -70,29 +70,29 @@ void Postgres::make_directory() {
   if (::chown(directory_.c_str(), uid_, gid_) != 0) throw std::runtime_error("chown failed");
 }
 
-void Postgres::run_to_end(const std::vector<std::string>& words) const {
+void Postgres::run_to_end(const std::vector<std::string>& arguments) const {
   int status = 0;
-  const pid_t program = launch(words);
+  const pid_t program = launch(arguments);
   if (::waitpid(program, &status, 0) != program || status != 0)
-    throw std::runtime_error(words.front() + " failed; see " + directory_ + "/log");
+    throw std::runtime_error(arguments.front() + " failed; see " + directory_ + "/log");
 }
 
 void Postgres::start() {
-  std::vector<std::string> words = {"postgres",
-                                    "-D",
-                                    directory_ + "/data",
-                                    "-k",
-                                    directory_,
-                                    "-c",
-                                    "listen_addresses=127.0.0.1",
-                                    "-c",
-                                    "port=" + std::to_string(port_),
-                                    "-c",
-                                    "fsync=off",
-                                    "-c",
-                                    "shared_buffers=1MB"};
-  for (const auto& setting : settings_) words.insert(words.end(), {"-c", setting});
-  pid_ = launch(words);
+  std::vector<std::string> arguments = {"postgres",
+                                        "-D",
+                                        directory_ + "/data",
+                                        "-k",
+                                        directory_,
+                                        "-c",
+                                        "listen_addresses=127.0.0.1",
+                                        "-c",
+                                        "port=" + std::to_string(port_),
+                                        "-c",
+                                        "fsync=off",
+                                        "-c",
+                                        "shared_buffers=1MB"};
+  for (const auto& setting : settings_) arguments.insert(arguments.end(), {"-c", setting});
+  pid_ = launch(arguments);
   for (int i = 0; !answers(); ++i) {
     if (i > 600) throw std::runtime_error("PostgreSQL does not answer; see " + directory_ + "/log");
     std::this_thread::sleep_for(std::chrono::milliseconds(50));
@@ -150,11 +150,12 @@ void Postgres::kill() {
 }
 
 // Starts a program of PostgreSQL. If the test crashes, the kernel ends that program.
-pid_t Postgres::launch(const std::vector<std::string>& words) const {
-  const std::string program = words.front().front() == '/' ? words.front() : programs_ + "/" + words.front();
+pid_t Postgres::launch(const std::vector<std::string>& arguments) const {
+  const std::string program =
+      arguments.front().front() == '/' ? arguments.front() : programs_ + "/" + arguments.front();
   const std::string log = directory_ + "/log";
   std::vector<char*> argv;
-  for (const auto& word : words) argv.push_back(const_cast<char*>(word.c_str()));
+  for (const auto& word : arguments) argv.push_back(const_cast<char*>(word.c_str()));
   argv.push_back(nullptr);
   const pid_t parent = ::getpid();
   const pid_t child = ::fork();

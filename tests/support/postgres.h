@@ -40,7 +40,7 @@ class Postgres {
   void resume() const;
 
   // Starts a program of PostgreSQL, or another one with its whole path, as the user of the server.
-  [[nodiscard]] pid_t launch(const std::vector<std::string>& words) const;
+  [[nodiscard]] pid_t launch(const std::vector<std::string>& arguments) const;
 
   // Runs these statements in one session and returns the output of psql: one line for each row and each
   // command, such as "INSERT 0 1". Errors are part of the output.
@@ -48,7 +48,7 @@ class Postgres {
 
  private:
   void make_directory();
-  void run_to_end(const std::vector<std::string>& words) const;
+  void run_to_end(const std::vector<std::string>& arguments) const;
   [[nodiscard]] std::vector<pid_t> processes() const;
   [[nodiscard]] bool answers() const;
 

@@ -21,38 +21,38 @@ namespace {
 
 // Runs in the child between fork and exec. Another thread may have locked the allocator during the fork, so
 // this function must not allocate memory. The caller prepares all arguments.
-[[noreturn]] void become(char* const* words, char* const* environment, int output, pid_t parent) {
+[[noreturn]] void become(char* const* command, char* const* environment, int output, pid_t parent) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   const int nothing = open("/dev/null", O_RDONLY);
   if (getppid() == parent && dup2(nothing, 0) == 0 && dup2(output, 1) == 1 && dup2(output, 2) == 2)
-    execve(words[0], words, environment);
+    execve(command[0], command, environment);
   _exit(127);
 }
 
-std::vector<char*> pointers(std::vector<std::string>& words) {
+std::vector<char*> pointers(std::vector<std::string>& command) {
   std::vector<char*> all;
-  for (auto& word : words) all.push_back(word.data());
+  for (auto& word : command) all.push_back(word.data());
   all.push_back(nullptr);
   return all;
 }
 
 }  // namespace
 
-std::string folder_on_path(const std::vector<std::string>& programs) {
+std::string directory_on_path(const std::vector<std::string>& programs) {
   const char* const path = std::getenv("PATH");
   std::istringstream folders(path == nullptr ? "" : path);
-  for (std::string folder; std::getline(folders, folder, ':');)
+  for (std::string directory; std::getline(folders, directory, ':');)
     for (const std::string& program : programs)
-      if (::access((std::filesystem::path(folder) / program).c_str(), X_OK) == 0) return folder;
+      if (::access((std::filesystem::path(directory) / program).c_str(), X_OK) == 0) return directory;
   return {};
 }
 
-Program::Program(const std::vector<std::string>& words, const std::vector<std::string>& environment) {
+Program::Program(const std::vector<std::string>& command, const std::vector<std::string>& environment) {
   std::string path = std::filesystem::temp_directory_path() / "redlock-program-XXXXXX";
   const int output = mkostemp(path.data(), O_CLOEXEC | O_APPEND);
   if (output < 0) throw std::runtime_error("no file for a program's output");
   path_ = path;
-  auto arguments = words;
+  auto arguments = command;
   auto variables = environment;
   for (char** inherited = environ; *inherited != nullptr; ++inherited) variables.emplace_back(*inherited);
   const auto argv = pointers(arguments);

@@ -10,13 +10,13 @@
 
 namespace redlock::test {
 
-// Returns the first folder of PATH that has one of these programs, or an empty text. scripts/servers chooses a server so.
-std::string folder_on_path(const std::vector<std::string>& programs);
+// Returns the first directory of PATH that has one of these programs, or an empty text. scripts/servers chooses a server so.
+std::string directory_on_path(const std::vector<std::string>& programs);
 
 class Program {
  public:
-  // `words`: the path and the arguments. `environment`: "NAME=value", added to the test's own.
-  explicit Program(const std::vector<std::string>& words, const std::vector<std::string>& environment = {});
+  // `command`: the path and the arguments. `environment`: "NAME=value", added to the test's own.
+  explicit Program(const std::vector<std::string>& command, const std::vector<std::string>& environment = {});
   ~Program();
   Program(const Program&) = delete;
   Program& operator=(const Program&) = delete;

@@ -58,7 +58,7 @@ class RedisServer {
 
   // Runs one command on a new connection, logged in with the password. Returns integers as digits, nil as
   // "(nil)", errors as their text, and arrays as lines.
-  std::string command(const std::vector<std::string>& words) const;
+  std::string command(const std::vector<std::string>& arguments) const;
   // The number of keys in all databases.
   [[nodiscard]] std::int64_t key_count() const;
 

@@ -90,9 +90,9 @@ std::uint32_t Transport::release(std::string_view key, std::uint64_t token) {
   return send(core::RemoveRequest{.token = {0, token}}, key);
 }
 
-void Transport::raw(const std::vector<std::string_view>& words, core::Micros timeout) {
+void Transport::raw(const std::vector<std::string_view>& arguments, core::Micros timeout) {
   std::string resp;
-  redis::append_command(resp, words);
+  redis::append_command(resp, arguments);
   inside_send = true;
   connection->raw(resp, 1, timeout, [this](net::RawAnswer answer) {
     EXPECT_FALSE(inside_send) << "an answer from inside raw()";
@@ -102,21 +102,21 @@ void Transport::raw(const std::vector<std::string_view>& words, core::Micros tim
 }
 
 bool Transport::run_until(const std::function<bool()>& over) {
-  uv_timer_t patience;
+  uv_timer_t wait_timer;
   bool ran_out = false;
-  uv_timer_init(&loop, &patience);
-  patience.data = &ran_out;
+  uv_timer_init(&loop, &wait_timer);
+  wait_timer.data = &ran_out;
   uv_update_time(&loop);
   uv_timer_start(
-      &patience, [](uv_timer_t* timer) { *static_cast<bool*>(timer->data) = true; },
-      static_cast<std::uint64_t>(std::chrono::milliseconds(kPatience).count()), 0);
+      &wait_timer, [](uv_timer_t* timer) { *static_cast<bool*>(timer->data) = true; },
+      static_cast<std::uint64_t>(std::chrono::milliseconds(kWaitTimeout).count()), 0);
   bool is_over = over();
   while (!is_over && !ran_out) {
     uv_run(&loop, UV_RUN_ONCE);
     is_over = over();
   }
-  uv_close(reinterpret_cast<uv_handle_t*>(&patience), [](uv_handle_t* handle) { handle->data = nullptr; });
-  while (patience.data != nullptr) uv_run(&loop, UV_RUN_NOWAIT);
+  uv_close(reinterpret_cast<uv_handle_t*>(&wait_timer), [](uv_handle_t* handle) { handle->data = nullptr; });
+  while (wait_timer.data != nullptr) uv_run(&loop, UV_RUN_NOWAIT);
   return is_over;
 }
 
@@ -125,7 +125,7 @@ bool Transport::run_for_replies(std::size_t count) {
 }
 
 bool Transport::spin_until(const std::function<bool()>& over) {
-  const auto limit = std::chrono::steady_clock::now() + kPatience;
+  const auto limit = std::chrono::steady_clock::now() + kWaitTimeout;
   while (!over()) {
     if (std::chrono::steady_clock::now() > limit) return false;
     spin(1);

@@ -19,7 +19,7 @@
 namespace redlock::test {
 
 // Far longer than a loaded machine needs: only a failing test reaches it.
-inline constexpr std::chrono::seconds kPatience{60};
+inline constexpr std::chrono::seconds kWaitTimeout{60};
 
 struct Got {
   std::uint32_t slot = 0;
@@ -43,11 +43,11 @@ class Transport {
   Transport& operator=(const Transport&) = delete;
 
   // Sends a request. Returns its slot, a number from 0 that identifies the request in its reply.
-  std::uint32_t send(const core::Request& request, std::string_view key, core::Micros cap = kPatience);
+  std::uint32_t send(const core::Request& request, std::string_view key, core::Micros cap = kWaitTimeout);
   std::uint32_t acquire(std::string_view key, std::uint64_t token = 1);
   std::uint32_t release(std::string_view key, std::uint64_t token = 1);
   // Sends one command. Its reply is added to `answers`.
-  void raw(const std::vector<std::string_view>& words, core::Micros timeout = kPatience);
+  void raw(const std::vector<std::string_view>& arguments, core::Micros timeout = kWaitTimeout);
 
   // Runs the loop until `over` returns true. Returns false after kPatience.
   bool run_until(const std::function<bool()>& over);

@@ -19,15 +19,15 @@ def recorded():
         return json.load(file)
 
 
-class InFolder(unittest.TestCase):
+class InDirectory(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.folder = tempfile.mkdtemp(prefix="redlock-bench-page-")
-        cls.addClassCleanup(shutil.rmtree, cls.folder, ignore_errors=True)
+        cls.directory = tempfile.mkdtemp(prefix="redlock-bench-page-")
+        cls.addClassCleanup(shutil.rmtree, cls.directory, ignore_errors=True)
 
     def made(self, results, *arguments):
         """results: an object, or the text of the file. Returns the finished command, and the page if there is one."""
-        path, page = os.path.join(self.folder, "results.json"), os.path.join(self.folder, "report.html")
+        path, page = os.path.join(self.directory, "results.json"), os.path.join(self.directory, "report.html")
         if os.path.exists(page):
             os.unlink(page)
         with open(path, "w", encoding="utf-8") as file:

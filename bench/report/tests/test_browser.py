@@ -5,7 +5,7 @@ window, and describes what is under the pointer. It loads nothing and logs no er
 import os
 import unittest
 
-from support import InFolder, recorded
+from support import InDirectory, recorded
 
 from shared.headless import browser
 from selenium.webdriver.common.action_chains import ActionChains
@@ -23,11 +23,11 @@ OUTSIDE = """
   });"""
 
 
-class Drawn(InFolder):
+class Drawn(InDirectory):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        cls.driver = browser(os.path.join(cls.folder, "profile"))
+        cls.driver = browser(os.path.join(cls.directory, "profile"))
         cls.addClassCleanup(cls.driver.quit)
 
     def open(self, results, width=1400, scheme="light"):
@@ -37,7 +37,7 @@ class Drawn(InFolder):
                                     {"width": width, "height": 1000, "deviceScaleFactor": 1, "mobile": False})
         self.driver.execute_cdp_cmd("Emulation.setEmulatedMedia",
                                     {"features": [{"name": "prefers-color-scheme", "value": scheme}]})
-        self.driver.get(f"file://{self.folder}/report.html")
+        self.driver.get(f"file://{self.directory}/report.html")
         self.assertEqual(self.js("return document.documentElement.dataset.ready"), "yes")
 
     def js(self, script, *arguments):

@@ -7,10 +7,10 @@ import json
 import re
 import unittest
 
-from support import InFolder, recorded
+from support import InDirectory, recorded
 
 
-class Page(InFolder):
+class Page(InDirectory):
     def page(self, results):
         done, page = self.made(results)
         self.assertEqual((done.returncode, done.stderr), (0, ""))
@@ -81,7 +81,7 @@ class Page(InFolder):
         self.assertEqual(json.loads(data), results)
 
 
-class Refused(InFolder):
+class Refused(InDirectory):
     """Bad input gets a one-line message that names the place, the right exit code, and no page."""
 
     def refused(self, code, results, *says, arguments=()):

@@ -15,7 +15,7 @@ from .network import user_of
 from .slots import NODE_TIMEOUT_S, Slot, blocking
 
 Lasting = AsyncIterator[None]
-WITH_THE_OLD_MASTER, WITH_THE_OTHERS = 1, 2  # doors of the clients that a partition hits; the others reach all servers
+WITH_THE_OLD_MASTER, WITH_THE_OTHERS = 1, 2  # listeners of the clients that a partition hits; the others reach all servers
 
 
 class Parties:
@@ -56,7 +56,7 @@ async def cluster_crash(c: Any, f: Any) -> Lasting:
     yield
 
 
-@fault("cluster_partition", "a master and a client are cut from the cluster; the master goes on serving beside its successor")
+@fault("cluster_partition", "a master and a client are cut from the cluster; the master goes on serving alongside its successor")
 async def cluster_partition(c: Any, f: Any) -> Lasting:
     (slot,) = f.nodes
     p, network = await blocking(Parties, slot), slot.network
@@ -161,7 +161,7 @@ async def cluster_stranger(c: Any, f: Any) -> Lasting:
     mover = slot.master if slot.master in seeds else seeds[0]
     old_port = mover.announced_port
     users = [line for line in mover.settings if line.startswith("user ")]
-    foreign = Cluster(masters=2, settings=users, place=mover.folder.parent)
+    foreign = Cluster(masters=2, settings=users, place=mover.directory.parent)
     try:
         for server in foreign.servers:
             server.start()
@@ -169,7 +169,7 @@ async def cluster_stranger(c: Any, f: Any) -> Lasting:
         await announce(slot, mover, free_port())
         await slot.network.route("stranger", old_port, foreign.servers[0].port)
         yield
-        visitors = (await blocking(foreign.servers[0].call, "CLIENT", "LIST")).count("user=door-")
+        visitors = (await blocking(foreign.servers[0].call, "CLIENT", "LIST")).count("user=listener-")
         f.prove(visitors > 0, f"{visitors} connections for {mover.name} have reached the other cluster")
         if any([await blocking(server.call, "DBSIZE") for server in foreign.servers]):
             c.problem("a client has written to the other cluster")

@@ -5,7 +5,7 @@ import json
 from pathlib import Path
 from typing import Any
 
-MOST_US = 1_000_000
+MAX_GAP_US = 1_000_000
 
 
 def events(path: Path, kind: str) -> list[dict[str, Any]]:
@@ -13,10 +13,10 @@ def events(path: Path, kind: str) -> list[dict[str, Any]]:
     return [event for event in map(json.loads, lines) if event["e"] == kind]
 
 
-def longest_gaps(folder: Path) -> list[tuple[str, int]]:
+def longest_gaps(directory: Path) -> list[tuple[str, int]]:
     """Returns each scenario of a series with its longest time without a grant, in microseconds."""
-    grants = [event["t"] for event in events(folder / "events" / "w1.jsonl", "grant")]
-    marks = events(folder / "events" / "harness.jsonl", "scenario")
+    grants = [event["t"] for event in events(directory / "events" / "w1.jsonl", "grant")]
+    marks = events(directory / "events" / "harness.jsonl", "scenario")
     gaps = []
     for begin, end in zip(marks[::2], marks[1::2]):
         times = [begin["t"], *(t for t in grants if begin["t"] < t < end["t"]), end["t"]]
@@ -24,10 +24,10 @@ def longest_gaps(folder: Path) -> list[tuple[str, int]]:
     return gaps
 
 
-def check_gaps(folder: Path) -> dict[str, list[str]]:
+def check_gaps(directory: Path) -> dict[str, list[str]]:
     """Returns more fields of the verdict: what was missed, and lines to print."""
-    gaps = longest_gaps(folder)
-    missed = [f"{name}: no free lock was granted for {us / 1e3:.0f} ms" for name, us in gaps if us > MOST_US]
-    table = [f"     longest time between two grants of a free lock; {MOST_US // 1000} ms are allowed:"]
-    table += [f"       {name:<21} {us / 1e3:6.0f} ms{'  MISSED' if us > MOST_US else ''}" for name, us in gaps]
+    gaps = longest_gaps(directory)
+    missed = [f"{name}: no free lock was granted for {us / 1e3:.0f} ms" for name, us in gaps if us > MAX_GAP_US]
+    table = [f"     longest time between two grants of a free lock; {MAX_GAP_US // 1000} ms are allowed:"]
+    table += [f"       {name:<21} {us / 1e3:6.0f} ms{'  MISSED' if us > MAX_GAP_US else ''}" for name, us in gaps]
     return {"missed": missed, "table": table}

@@ -11,15 +11,15 @@ from typing import cast
 from shared.ports import free_port
 from shared.redis_cluster import HOST, Server
 
-USER = re.compile(rb"\r\n(door-\d+)\r\n")
+USER = re.compile(rb"\r\n(listener-\d+)\r\n")
 
 
-def user_of(door: int) -> str:
-    return f"door-{door}"
+def user_of(listener: int) -> str:
+    return f"listener-{listener}"
 
 
 class Network:
-    def __init__(self, servers: list[Server], doors: int, delay_s: float) -> None:
+    def __init__(self, servers: list[Server], listeners: int, delay_s: float) -> None:
         """Changes the settings of the servers, which must not run yet. Only clients have a delay."""
         self.delay_s = delay_s
         self.sources = {f"127.0.1.{i + 1}": server.name for i, server in enumerate(servers)}
@@ -31,7 +31,7 @@ class Network:
         for source, server in zip(self.sources, servers):
             server.announced_port, server.announced_bus_port = free_port(), free_port()
             server.settings.append(f"bind-source-addr {source}")
-            server.settings += [f"user {user_of(door)} on nopass ~* &* +@all" for door in range(doors)]
+            server.settings += [f"user {user_of(listener)} on nopass ~* &* +@all" for listener in range(listeners)]
 
     async def open(self, server: Server) -> None:
         for public, own in ((server.announced_port, server.port), (server.announced_bus_port, server.bus_port)):
@@ -81,7 +81,7 @@ class End(asyncio.Protocol):
 
     def data_received(self, data: bytes) -> None:
         self._on_the_way.append(data)
-        if self.caller.name.startswith("door"):
+        if self.caller.name.startswith("listener"):
             asyncio.get_running_loop().call_later(self.network.delay_s, self._arrive)
         else:
             self._arrive()

@@ -19,7 +19,7 @@ ONLY_TAG = "locks"  # of a series with one slot
 T = TypeVar("T")
 
 
-async def blocking(call: Callable[..., T], *words: object) -> T:
+async def blocking(call: Callable[..., T], *arguments: object) -> T:
     """Makes a call of shared.redis_cluster in a thread, since this loop carries the cluster's traffic. Unlike with
     asyncio.to_thread, a run that is stopped does not wait for the thread."""
     result: concurrent.futures.Future[T] = concurrent.futures.Future()
@@ -27,7 +27,7 @@ async def blocking(call: Callable[..., T], *words: object) -> T:
 
     def work() -> None:
         try:
-            result.set_result(call(*words))
+            result.set_result(call(*arguments))
         except Exception as fault:
             result.set_exception(Broken(f"the cluster: {fault}") if isinstance(fault, (Failed, RedisError)) else fault)
 
@@ -48,8 +48,8 @@ class Slot:
         self.trouble = ""  # the state that a fault has put the master in, until there is a new one
         self._lines = {server: Redis(HOST, server.port) for server in cluster.servers}
 
-    def url(self, door: int) -> str:
-        login = f"{user_of(door)}:any"
+    def url(self, listener: int) -> str:
+        login = f"{user_of(listener)}:any"
         if self._plain:  # as users of a plain client name a cluster
             return ",".join(f"redis://{login}@{server.address}" for server in self.cluster.servers[:3])
         return self.cluster.url(self.tag, login)
@@ -92,7 +92,7 @@ async def start_slots(count: int, plain: bool, settings: Any, place: Path) -> li
     lines = [f"cluster-node-timeout {NODE_TIMEOUT_S * 1000}", "repl-ping-replica-period 1"]
     lines += ["cluster-require-full-coverage no"] if count > 1 else []
     cluster = Cluster(max(3, count), replicas=1, settings=lines, place=place)
-    network = Network(cluster.servers, settings.doors, settings.usual_delay_us / 1e6)
+    network = Network(cluster.servers, settings.listeners, settings.usual_delay_us / 1e6)
     for server in cluster.servers:
         await network.open(server)
         server.start()

@@ -13,7 +13,7 @@ async def take_snapshot(nodes):
     async def one(node):
         await node.put_probe("old")
         await node.master.redis.call("SAVE", timeout=10)
-        shutil.copy(node.master.folder / "dump.rdb", node.master.folder / "kept.snapshot")
+        shutil.copy(node.master.directory / "dump.rdb", node.master.directory / "kept.snapshot")
         await node.put_probe("new")
     await asyncio.gather(*(one(n) for n in nodes))
 
@@ -23,7 +23,7 @@ async def start_again(node, memory):
     if memory != "kept":
         server.forget()
     if memory == "old":
-        shutil.copy(server.folder / "kept.snapshot", server.folder / "dump.rdb")
+        shutil.copy(server.directory / "kept.snapshot", server.directory / "dump.rdb")
     # To bring back old data, Redis must load the snapshot dump.rdb. It does so only if appendonly is off. So switch
     # appendonly on after the start.
     server.configure(append_only=memory != "old")

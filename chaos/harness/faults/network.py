@@ -1,8 +1,8 @@
-"""Network faults. The proxies before the nodes cause them, so this needs no special rights.
+"""Network faults. The proxies before the nodes cause them, so this needs no special permissions.
 
-Each client process has its own port at every proxy, its door. `door` is the number of that port, so a fault can hit one
+Each client process has its own port at every proxy, its listener. `listener` is the number of that port, so a fault can hit one
 client alone. None means all clients. The proofs are the proxy's counters, or times that the harness measures through a
-door of its own."""
+listener of its own."""
 import asyncio
 from contextlib import asynccontextmanager
 
@@ -14,19 +14,19 @@ def total(value):
 
 
 @asynccontextmanager
-async def weather(c, f, command, counter, door=None, cuts=False):
+async def network_conditions(c, f, command, counter, listener=None, cuts=False):
     """Gives the nodes' proxies a command that causes the fault, and ends the fault after the yield. As proof, the
     proxy's `counter` must have grown on every node."""
     for node in f.nodes:
-        node.cut = node.cut or (cuts and door is None)
-    before = [await n.tell(command, door) for n in f.nodes]
+        node.cut = node.cut or (cuts and listener is None)
+    before = [await n.tell(command, listener) for n in f.nodes]
     try:
         yield
     finally:
         after = [await n.tell("counters") for n in f.nodes]
         for node in f.nodes:
-            await node.tell("heal", door)
-            if door is None:
+            await node.tell("heal", listener)
+            if listener is None:
                 node.cut = False
     for node, old, new in zip(f.nodes, before, after):
         more = total(new[counter]) - total(old[counter])
@@ -39,40 +39,40 @@ COUNTED = {"dropped": "bytes dropped", "held": "bytes held back", "stalled": "by
 
 
 @fault("partition", "cut off from the clients: nothing arrives either way until it heals, then all of it")
-async def partition(c, f, door=None):
-    async with weather(c, f, "hold both", "held", door, cuts=True):
+async def partition(c, f, listener=None):
+    async with network_conditions(c, f, "hold both", "held", listener, cuts=True):
         yield
 
 
 @fault("unreachable", "connections end and new ones are refused")
-async def unreachable(c, f, door=None):
+async def unreachable(c, f, listener=None):
     for node in f.nodes:
-        await node.tell("refuse", door)
-    async with weather(c, f, "reset", "refused", door, cuts=True):
+        await node.tell("refuse", listener)
+    async with network_conditions(c, f, "reset", "refused", listener, cuts=True):
         yield
 
 
 @fault("replies_lost", "requests arrive and take effect, the replies are lost")
-async def replies_lost(c, f, door=None):
-    async with weather(c, f, "drop down", "dropped", door, cuts=True):
+async def replies_lost(c, f, listener=None):
+    async with network_conditions(c, f, "drop down", "dropped", listener, cuts=True):
         yield
 
 
 @fault("requests_lost", "requests are lost, connections stand")
-async def requests_lost(c, f, door=None):
-    async with weather(c, f, "drop up", "dropped", door, cuts=True):
+async def requests_lost(c, f, listener=None):
+    async with network_conditions(c, f, "drop up", "dropped", listener, cuts=True):
         yield
 
 
 @fault("loss", "one packet in ten is lost: its bytes and all behind them come 200 ms later")
-async def loss(c, f, door=None):
-    async with weather(c, f, "loss both 10 200000", "stalled", door):
+async def loss(c, f, listener=None):
+    async with network_conditions(c, f, "loss both 10 200000", "stalled", listener):
         yield
 
 
 @fault("truncation", "every connection is cut after a random number of bytes, within a reply or a request")
 async def truncation(c, f, way="down", below=20000):
-    async with weather(c, f, f"truncate {way} {below}", "truncated", cuts=True):
+    async with network_conditions(c, f, f"truncate {way} {below}", "truncated", cuts=True):
         yield
 
 

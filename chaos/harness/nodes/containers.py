@@ -16,15 +16,15 @@ REDIS_PORT = 6379
 
 class Container(Server):
     bind = "0.0.0.0"
-    seen_folder = "/data"
+    seen_directory = "/data"
 
-    def __init__(self, name, folder, host, deployment):
-        super().__init__(name, folder, host, REDIS_PORT)
+    def __init__(self, name, directory, host, deployment):
+        super().__init__(name, directory, host, REDIS_PORT)
         self._deployment = deployment
         self._container = f"{deployment.project}-{name}"
 
-    async def _docker(self, *words):
-        return await self._deployment.docker(*words)
+    async def _docker(self, *arguments):
+        return await self._deployment.docker(*arguments)
 
     async def start(self):
         await self._docker("start", self._container)
@@ -110,8 +110,8 @@ class Containers:
     def _compose_argv(self):
         return [*self._compose, "--file", str(COMPOSE_FILE), "--project-name", self.project]
 
-    async def docker(self, *words, timeout=60):
-        return await output(["docker", *words], env=self._env, timeout=timeout)
+    async def docker(self, *arguments, timeout=60):
+        return await output(["docker", *arguments], env=self._env, timeout=timeout)
 
     def server(self, name):
         if name not in self.servers:

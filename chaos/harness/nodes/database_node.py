@@ -17,7 +17,7 @@ class DatabaseNode:
 
     def __init__(self, database: Database, programs: dict[str, Any], settings: Any) -> None:
         self.database: Any = database
-        self.proxy = Proxy(programs["chaos_proxy"], f"127.0.0.1:{database.port}", settings.doors, settings.seed)
+        self.proxy = Proxy(programs["chaos_proxy"], f"127.0.0.1:{database.port}", settings.listeners, settings.seed)
         self.cut = False
         self.state: tuple[str, str] | None = None
         self._redlock = [programs["redlock"], "--max-ttl", f"{round(settings.max_ttl_s * 1000)}ms", "--deployment", "chaos"]
@@ -33,11 +33,11 @@ class DatabaseNode:
         await self.proxy.end()
         await self.database.end()
 
-    def url(self, door: int) -> str:
-        return str(self.database.url(self.proxy.ports[door]))
+    def url(self, listener: int) -> str:
+        return str(self.database.url(self.proxy.ports[listener]))
 
-    async def tell(self, command: str, door: int | None = None) -> Any:
-        return await self.proxy.tell(command, door)
+    async def tell(self, command: str, listener: int | None = None) -> Any:
+        return await self.proxy.tell(command, listener)
 
     async def make_new(self) -> None:
         """It is new."""

@@ -20,7 +20,7 @@ class Database:
     """Runs the command lines of shared.databases without blocking."""
 
     def __init__(self, server: databases.DatabaseServer) -> None:
-        self.server, self.programs, self.folder, self.port = server, server.programs, server.folder, server.port
+        self.server, self.programs, self.directory, self.port = server, server.programs, server.directory, server.port
         self.process: Any = None
 
     def url(self, port: int) -> str:
@@ -36,13 +36,13 @@ class Database:
             await output(self.server.client_line(self.server.setup, in_database=False))
 
     def successor(self) -> Any:
-        """Returns a server of the same kind with a folder and a port of its own."""
-        folder = self.folder.with_suffix(f".after-{self.port}")
-        return type(self)(type(self.server)(folder, *self.server.options, programs=self.programs))
+        """Returns a server of the same kind with a directory and a port of its own."""
+        directory = self.directory.with_suffix(f".after-{self.port}")
+        return type(self)(type(self.server)(directory, *self.server.options, programs=self.programs))
 
     async def start(self) -> None:
         with open(self.server.log, "ab") as log:
-            self.process = await spawn(self.server.server_line(), stdout=log, stderr=log, cwd=self.folder)
+            self.process = await spawn(self.server.server_line(), stdout=log, stderr=log, cwd=self.directory)
         if not await poll_async(self._answers, interval=0.1):
             raise Broken(f"the database does not answer: {self.server.log.read_text(errors='replace')[-300:]}")
 
@@ -81,7 +81,7 @@ class PostgreSQL(Database):
     async def replica(self) -> Any:
         """Returns a running replica that gets no further changes."""
         other = self.successor()
-        data = other.folder / "data"
+        data = other.directory / "data"
         await output(unprivileged(self.programs / "pg_basebackup", "-D", data, "-d", self.url(self.port), "-c", "fast", "-N"))
         await output(unprivileged("touch", data / "standby.signal"))
         await other.start()
@@ -91,13 +91,13 @@ class PostgreSQL(Database):
         await self.sql("SELECT pg_promote()")
 
     async def back_up(self) -> None:
-        await output([self.programs / "pg_dump", "--clean", "-f", self.folder / "dump", self.url(self.port)])
+        await output([self.programs / "pg_dump", "--clean", "-f", self.directory / "dump", self.url(self.port)])
 
     async def restore(self) -> None:
         """Clients may stay connected. Their statements lock the tables in this order, too."""
         first = "LOCK redlock_locks, redlock_guard, redlock_notes"
         await output(
-            [self.programs / "psql", "-X1", "-v", "ON_ERROR_STOP=1", self.url(self.port), "-c", first, "-f", self.folder / "dump"]
+            [self.programs / "psql", "-X1", "-v", "ON_ERROR_STOP=1", self.url(self.port), "-c", first, "-f", self.directory / "dump"]
         )
 
     async def set_durable(self, durable: bool) -> None:
@@ -113,7 +113,7 @@ class MariaDB(Database):
         other = self.successor()
         self.process.send_signal(signal.SIGSTOP)
         await wait_state(self.process.pid, "T")
-        shutil.copytree(self.folder / "data", other.folder / "data", ignore=shutil.ignore_patterns("auto.cnf"))
+        shutil.copytree(self.directory / "data", other.directory / "data", ignore=shutil.ignore_patterns("auto.cnf"))
         self.process.send_signal(signal.SIGCONT)
         await other.start()
         await other.sql("SET GLOBAL read_only = 1")
@@ -134,17 +134,17 @@ class MariaDB(Database):
 
 
 class SQLite(Database):
-    def __init__(self, folder: Path) -> None:
-        self.folder, self.port = folder, free_port()
-        folder.mkdir()
+    def __init__(self, directory: Path) -> None:
+        self.directory, self.port = directory, free_port()
+        directory.mkdir()
 
     def url(self, port: int) -> str:
-        return f"sqlite:{self.folder}/locks.db"
+        return f"sqlite:{self.directory}/locks.db"
 
     async def sql(self, text: str) -> str:
         # Another process, since this one must not keep the file open.
         script = "import sqlite3, sys; print(*(r[0] for r in sqlite3.connect(sys.argv[1], 30).execute(sys.argv[2])), sep='\\n')"
-        return str(await output(["python3", "-c", script, self.folder / "locks.db", text])).strip()
+        return str(await output(["python3", "-c", script, self.directory / "locks.db", text])).strip()
 
     async def create(self) -> None:
         pass
@@ -153,25 +153,25 @@ class SQLite(Database):
         pass
 
     async def back_up(self) -> None:
-        await self.sql(f"VACUUM INTO '{self.folder}/backup'")
+        await self.sql(f"VACUUM INTO '{self.directory}/backup'")
 
     async def restore(self) -> None:
         for name in ("locks.db", "locks.db-wal", "locks.db-shm"):
-            (self.folder / name).unlink(missing_ok=True)
-        (self.folder / "backup").rename(self.folder / "locks.db")
+            (self.directory / name).unlink(missing_ok=True)
+        (self.directory / "backup").rename(self.directory / "locks.db")
 
 
-async def find_database(kind: str, folder: Path, root: Path) -> Database:
+async def find_database(kind: str, directory: Path, root: Path) -> Database:
     """Returns a database that has not started yet. A server that is first on PATH is preferred to Debian's."""
     if kind == "sqlite":
-        return SQLite(folder)
+        return SQLite(directory)
     if kind == "postgresql":
         # With mmap, a killed server leaves nothing in /dev/shm.
-        server = databases.PostgreSQL(folder, "--wal_writer_delay=10s", "--dynamic_shared_memory_type=mmap")
+        server = databases.PostgreSQL(directory, "--wal_writer_delay=10s", "--dynamic_shared_memory_type=mmap")
         server.authentication = "trust"  # clients reconnect all the time
         return PostgreSQL(server)
     need("mariadb", "'scripts/setup test' installs it")
     if kind == "mysql":
         programs = Path((await output([root / "scripts/servers", "--path", "mysql-8.4"], timeout=900)).strip())
-        return MariaDB(databases.MySQL(folder, "--innodb-redo-log-capacity=8M", "--loose-mysqlx=0", programs=programs))
-    return MariaDB(databases.MariaDB(folder, "--innodb-log-file-size=8M"))
+        return MariaDB(databases.MySQL(directory, "--innodb-redo-log-capacity=8M", "--loose-mysqlx=0", programs=programs))
+    return MariaDB(databases.MariaDB(directory, "--innodb-log-file-size=8M"))

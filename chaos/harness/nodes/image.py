@@ -19,7 +19,7 @@ def libraries(program):
 
 
 async def provide(docker, place: Path, ask_registry):
-    """Finds or builds the image and returns its name. `docker(*words)` runs the Docker client."""
+    """Finds or builds the image and returns its name. `docker(*arguments)` runs the Docker client."""
     if ask_registry:
         try:
             await docker("image", "inspect", REGISTRY_IMAGE)
@@ -57,9 +57,9 @@ async def build(docker, place):
 
 
 def preload(place: Path, shim):
-    """Copies the clock shim to a folder that the containers can read. Returns its path in the containers."""
-    folder = place / "shim"
-    folder.mkdir()
-    folder.chmod(0o755)
-    shutil.copy(shim, folder / "clock_shim.so")
+    """Copies the clock shim to a directory that the containers can read. Returns its path in the containers."""
+    directory = place / "shim"
+    directory.mkdir()
+    directory.chmod(0o755)
+    shutil.copy(shim, directory / "clock_shim.so")
     return "/shim/clock_shim.so"

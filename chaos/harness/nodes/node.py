@@ -10,11 +10,11 @@ PROBE = "chaos:probe"  # a key of the harness: shows whether a server has lost i
 
 
 class Node:
-    def __init__(self, number, deployment, proxy_program, doors, seed):
+    def __init__(self, number, deployment, proxy_program, listeners, seed):
         self.id, self.label = number, f"node {number + 1}"
         self.servers = [deployment.server(f"node-{number + 1}"), deployment.server(f"replica-{number + 1}")]
         self.master, self.replica = self.servers
-        self.proxy = Proxy(proxy_program, self.master.address, doors, seed * 10 + number)
+        self.proxy = Proxy(proxy_program, self.master.address, listeners, seed * 10 + number)
         self.cut = False
         self.state = None
         self._watch = {}
@@ -26,14 +26,14 @@ class Node:
         await asyncio.gather(*(s.wait_up() for s in self.servers))
         await self.proxy.start()
 
-    def url(self, door: int) -> str:
-        return f"redis://127.0.0.1:{self.proxy.ports[door]}"
+    def url(self, listener: int) -> str:
+        return f"redis://127.0.0.1:{self.proxy.ports[listener]}"
 
     async def keys(self) -> list[str]:
         return list(await self.master.redis.call("KEYS", "lock:*", timeout=10))
 
-    async def tell(self, command, door=None):
-        return await self.proxy.tell(command, door)
+    async def tell(self, command, listener=None):
+        return await self.proxy.tell(command, listener)
 
     async def move(self):
         """Lets the node's address lead to its other server. Open connections end, as when an address moves."""

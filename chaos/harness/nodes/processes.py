@@ -1,4 +1,4 @@
-"""Runs the nodes of a chaos run as plain processes on the loopback interface: fast, and without special rights. SIGSTOP
+"""Runs the nodes of a chaos run as plain processes on the loopback interface: fast, and without special permissions. SIGSTOP
 pauses a server."""
 import os
 import signal
@@ -12,17 +12,17 @@ from .server import Server
 class ProcessServer(Server):
     program = "redis-server"
 
-    def __init__(self, name, folder, shim):
-        super().__init__(name, folder, "127.0.0.1", free_port())
+    def __init__(self, name, directory, shim):
+        super().__init__(name, directory, "127.0.0.1", free_port())
         self._shim = shim
         self._process = None
 
     async def start(self):
-        env = {"REDLOCK_CLOCK_FILE": str(self.folder / "clock")}
+        env = {"REDLOCK_CLOCK_FILE": str(self.directory / "clock")}
         if self._shim:
             env["LD_PRELOAD"] = str(self._shim)
-        out = open(self.folder / "output", "ab")
-        argv = [self.program, self.folder / "redis.conf"]
+        out = open(self.directory / "output", "ab")
+        argv = [self.program, self.directory / "redis.conf"]
         if self.name.startswith("sentinel"):
             argv.append("--sentinel")
         self._process = await spawn(argv, env=env, stdout=out, stderr=out)

@@ -78,7 +78,7 @@ class Claims:
 
     def __init__(self, c: Any, ttl_s: float) -> None:
         self._id = f"w{c.workers.next_number()}"
-        self._events = Events(c.folder / "events" / f"{self._id}.jsonl")
+        self._events = Events(c.directory / "events" / f"{self._id}.jsonl")
         self._events.write("worker", w=self._id, client="harness", threads=1, ttl_us=round(ttl_s * 1e6))
         self._count = 0
 
@@ -139,12 +139,12 @@ async def extra_worker(
     c: Any, *options: str, config: Config = CORRECT, judged: bool = True, env: dict[str, str] | None = None
 ) -> AsyncIterator[Outcomes]:
     """Runs one more worker during the block, which begins once it has had an answer."""
-    folder = c.folder if judged else c.folder / "unjudged"
-    (folder / "events").mkdir(parents=True, exist_ok=True)
+    directory = c.directory if judged else c.directory / "unjudged"
+    (directory / "events").mkdir(parents=True, exist_ok=True)
     argv = [c.programs["chaos_worker"], *config.options(c), "--ttl", duration(config.max_ttl_s(c)), *options]
     argv += ["--names", ",".join(c.settings.names), "--grace", duration(c.settings.grace_s), "--long-percent", "0"]
     argv += ["--min-node-timeout", NODE_TIMEOUT, "--seed", c.random.randrange(1 << 30)]
-    worker = Worker(c.workers.next_number(), 0, argv, folder)
+    worker = Worker(c.workers.next_number(), 0, argv, directory)
     worker.env.update(env or {})
     outcomes = Outcomes(worker)
     await worker.start()

@@ -22,7 +22,7 @@ async def expect_outcome(c: Any, outcome: str) -> None:
 async def leader(c: Any) -> AsyncIterator[None]:
     """A `redlock run` must keep its lease throughout the block."""
     argv = [*CORRECT.cli(c), "run", "--wait", "30s", "--ttl", duration(c.settings.max_ttl_s), "leader"]
-    program = Program(f"leader{c.workers.next_number()}", 0, [*argv, "--", "sh", "-c", "echo leading; exec cat"], c.folder)
+    program = Program(f"leader{c.workers.next_number()}", 0, [*argv, "--", "sh", "-c", "echo leading; exec cat"], c.directory)
     await program.start()
     try:
         if not await eventually(lambda: program.said() == "leading", 30):
@@ -47,7 +47,7 @@ async def undisturbed(c: Any, faulty: Sequence[Any] = ()) -> AsyncIterator[None]
             c.problem(f"try_acquire of a free lock did not always succeed: {prober}")
     if refused := [worker.id for worker in workers if "invalid" in worker.read()]:
         c.problem(f"correct workers were refused as invalid: {', '.join(refused)}")
-    changes = events(c.folder / "events" / "harness.jsonl", "node")
+    changes = events(c.directory / "events" / "harness.jsonl", "node")
     settled = {change["node"] for change in changes if change["t"] >= since_us and change["state"] == "settling"}
     if healthy := [node.label for node in c.nodes if node.id in settled and node not in faulty]:
         c.problem(f"healthy nodes had to settle: {', '.join(healthy)}")

@@ -21,7 +21,7 @@ HEAD_START_S = 2
 @asynccontextmanager
 async def replacing(c: Any, node: Any) -> AsyncIterator[None]:
     """Runs `replace` during the block. Afterwards the workers get the new list, and the old server becomes unreachable."""
-    old_proxy, new_proxy = node.proxy, Proxy(c.proxy_program, node.replica.address, c.settings.doors, c.seed)
+    old_proxy, new_proxy = node.proxy, Proxy(c.proxy_program, node.replica.address, c.settings.listeners, c.seed)
     await new_proxy.start()
     args = ["replace", node.url(0), f"redis://127.0.0.1:{new_proxy.ports[0]}"]
     command = asyncio.create_task(once(operator(c, [node], args=args)))
@@ -38,11 +38,11 @@ async def replacing(c: Any, node: Any) -> AsyncIterator[None]:
 
 
 async def double_replacement(c: Any) -> None:
-    agents = [Agent(0, CORRECT.cli(c), c.folder)]
+    agents = [Agent(0, CORRECT.cli(c), c.directory)]
 
     async def update_agent() -> None:
         await agents[0].terminate()
-        agents[0] = Agent(0, CORRECT.cli(c), c.folder)
+        agents[0] = Agent(0, CORRECT.cli(c), c.directory)
         await agents[0].start()
 
     names = [f"job-{number}" for number in range(LOCKS)]

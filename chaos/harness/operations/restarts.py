@@ -57,7 +57,7 @@ async def holder(c: Any, name: str, *options: str) -> AsyncIterator[Program]:
     """Its claim lasts for the whole block, so the judge may also report a lost lease as overlaps."""
     argv = [c.programs["redlock"], "--nodes", urls(c.nodes), "--deployment", "chaos", "run", "--fence", *options, name]
     argv += ["--", "sh", "-c", "echo $REDLOCK_FENCE; exec cat"]
-    program = Program(f"holder{c.workers.next_number()}", 0, argv, c.folder)
+    program = Program(f"holder{c.workers.next_number()}", 0, argv, c.directory)
     async with AsyncExitStack() as stack:
         await program.start()
         stack.push_async_callback(program.terminate)

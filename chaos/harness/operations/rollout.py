@@ -68,7 +68,7 @@ def expect_all(c: Any, replies: list[object], expected: object, what: str) -> No
 
 
 async def rolling_restart(c: Any, memory: str, down: int = 0) -> None:
-    agents = [Agent(node.id, CORRECT.cli(c), c.folder) for node in c.nodes]
+    agents = [Agent(node.id, CORRECT.cli(c), c.directory) for node in c.nodes]
     names = [f"job-{memory}-{down}-{number}" for number in range(LOCKS)]
     holder, rival = Jobs(c, agents, "holder"), Jobs(c, agents, "rival")
     async with AsyncExitStack() as running:

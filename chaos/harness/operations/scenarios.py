@@ -176,8 +176,8 @@ async def reconfigure_shrink(c: Any) -> None:
     alone = Config(urls([kept]))
     async with AsyncExitStack() as stack:
         for worker in c.workers.running:
-            if worker.door != 0:
-                await stack.enter_async_context(partition(c, [kept], [worker], door=worker.door))
+            if worker.listener != 0:
+                await stack.enter_async_context(partition(c, [kept], [worker], listener=worker.listener))
         if (await redlock(c, *RECONFIGURE, config=alone)).code != 0:  # it may refuse while the others can vote
             await stack.enter_async_context(kill_restart_empty(c, dropped))
             await once(faults.operator(c, args=[*RECONFIGURE, "--old-is-off"], config=alone))
@@ -191,7 +191,7 @@ async def reconfigure_shrink(c: Any) -> None:
 async def replace(c: Any) -> None:
     (node,) = c.pick(1)
     old_url, old_proxy = node.url(0), node.proxy
-    new_proxy = Proxy(c.proxy_program, node.replica.address, c.settings.doors, c.seed)
+    new_proxy = Proxy(c.proxy_program, node.replica.address, c.settings.listeners, c.seed)
     await new_proxy.start()
     await new_proxy.tell(f"usual {c.settings.usual_delay_us} {c.settings.usual_jitter_us}")
     early, *late = c.random.sample(c.workers.running, len(c.workers.running))

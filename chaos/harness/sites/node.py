@@ -24,18 +24,18 @@ TIMEOUT_S = 90  # for Sentinels, which may need several elections
 class SiteServer(Server):
     """A Redis server or a Sentinel with a public port, but outside any cluster."""
 
-    def __init__(self, folder: Path, is_sentinel: bool) -> None:
-        super().__init__("redis-server", folder, [], "")
+    def __init__(self, directory: Path, is_sentinel: bool) -> None:
+        super().__init__("redis-server", directory, [], "")
         self._is_sentinel = is_sentinel
         self.redis = Redis(HOST, self.port)
 
     def server_line(self) -> list[str]:
-        self.folder.mkdir(parents=True, exist_ok=True)
+        self.directory.mkdir(parents=True, exist_ok=True)
         announce = "sentinel announce" if self._is_sentinel else "replica-announce"
-        lines = [f"bind {HOST}", f"port {self.port}", f'dir "{self.folder}"', *self.settings]
+        lines = [f"bind {HOST}", f"port {self.port}", f'dir "{self.directory}"', *self.settings]
         lines += [f"{announce}-ip {HOST}", f"{announce}-port {self.announced_port}"]
-        (self.folder / "redis.conf").write_text("\n".join(lines) + "\n", encoding="utf-8")
-        return [self._program, str(self.folder / "redis.conf"), *(["--sentinel"] if self._is_sentinel else [])]
+        (self.directory / "redis.conf").write_text("\n".join(lines) + "\n", encoding="utf-8")
+        return [self._program, str(self.directory / "redis.conf"), *(["--sentinel"] if self._is_sentinel else [])]
 
     def wait_up(self) -> None:
         RedisServer.wait_up(self)
@@ -53,11 +53,11 @@ class ReplicatedNode:
     servers = ()  # no fault sets their clocks
 
     def __init__(self, min_replicas: int, settings: Any, place: Path) -> None:
-        folder = Path(tempfile.mkdtemp(prefix="sites-", dir=place))
+        directory = Path(tempfile.mkdtemp(prefix="sites-", dir=place))
         self.min_replicas = min_replicas
-        self.group = [SiteServer(folder / f"server-{i + 1}", False) for i in range(REPLICAS + 1)]
-        self.sentinels = [SiteServer(folder / f"sentinel-{i + 1}", True) for i in range(SENTINELS)]
-        self.network = Network([*self.group, *self.sentinels], settings.doors, settings.usual_delay_us / 1e6)
+        self.group = [SiteServer(directory / f"server-{i + 1}", False) for i in range(REPLICAS + 1)]
+        self.sentinels = [SiteServer(directory / f"sentinel-{i + 1}", True) for i in range(SENTINELS)]
+        self.network = Network([*self.group, *self.sentinels], settings.listeners, settings.usual_delay_us / 1e6)
         self.master = self.group[0]
         self.state = None
 
@@ -110,8 +110,8 @@ class ReplicatedNode:
         except OSError:  # a Sentinel disconnects the clients of a server that it reconfigures
             return False
 
-    def url(self, door: int) -> str:
-        user, hosts = user_of(door), ",".join(sentinel.address for sentinel in self.sentinels)
+    def url(self, listener: int) -> str:
+        user, hosts = user_of(listener), ",".join(sentinel.address for sentinel in self.sentinels)
         return f"redis+sentinel://{user}:any@{hosts}/{MASTER_NAME}?sentinel_user={user}&sentinel_password=any"
 
     async def keys(self) -> list[str]:

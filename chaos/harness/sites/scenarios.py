@@ -27,7 +27,7 @@ async def site_split(c: Any, f: Any, east_replicas: int) -> AsyncIterator[None]:
     old = node.master
     replicas = c.random.sample([server for server in node.group if server is not old], REPLICAS)
     east, west = [old, *replicas[:east_replicas], node.sentinels[0]], [*replicas[east_replicas:], *node.sentinels[1:]]
-    users = [user_of(worker.door) for worker in c.workers.running]
+    users = [user_of(worker.listener) for worker in c.workers.running]
     node.network.cut([server.name for server in east] + users[::2], [server.name for server in west] + users[1::2])
 
     async def has_failed_over() -> bool:

@@ -190,8 +190,8 @@ class Timeline {
     this.drawAxis(c);
     for (const lane of lanes.list) {
       if (lane.kind === "heading" || lane.kind === "more") continue;
-      const life = lane.group || (lane.thread && series.groups[lane.thread.group]);
-      if (life) brush.band(life.from, life.to, lane.y, lane.h, theme.lane, 2);  // only while the process ran
+      const lifetime = lane.group || (lane.thread && series.groups[lane.thread.group]);
+      if (lifetime) brush.band(lifetime.from, lifetime.to, lane.y, lane.h, theme.lane, 2);  // only while the process ran
       else brush.band(brush.from, brush.to, lane.y, lane.h, theme.lane);
     }
     paintFaultShades(brush, series, lanes.height);

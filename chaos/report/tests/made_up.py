@@ -26,16 +26,16 @@ FAULTS = (
 
 
 class Run:
-    """Creates a run directory in `folder`. Add series, then call close()."""
+    """Creates a run directory in `directory`. Add series, then call close()."""
 
-    def __init__(self, folder, seed=1, nodes=5, labels=None):
-        self.folder, self.random, self.began = folder, random.Random(seed), 5_000_000_000
+    def __init__(self, directory, seed=1, nodes=5, labels=None):
+        self.directory, self.random, self.began = directory, random.Random(seed), 5_000_000_000
         self.t = self.began
         self.nodes = [{"id": number, "label": (labels or {}).get(number, f"node {number + 1}"),
                        "address": f"10.77.0.{11 + number}:6379"} for number in range(nodes)]
         self.series = []
         self.seed = seed
-        os.makedirs(os.path.join(folder, "series"), exist_ok=True)
+        os.makedirs(os.path.join(directory, "series"), exist_ok=True)
 
     def add(self, ident, title, expect, **options):
         series = Series(self, ident, expect, **options)
@@ -48,7 +48,7 @@ class Run:
         run = {"seed": self.seed, "mode": "containers", "began_us": self.began, "ended_us": self.t,
                "wall_began": "2026-03-01T10:00:00Z", "nodes": self.nodes, "command": f"chaos/run --seed {self.seed}",
                "versions": {"redlock": "1.0.0", "redis": "7.0.15"}, "series": self.series, **more}
-        with open(os.path.join(self.folder, "run.json"), "w", encoding="utf-8") as file:
+        with open(os.path.join(self.directory, "run.json"), "w", encoding="utf-8") as file:
             json.dump(run, file)
 
 
@@ -234,15 +234,15 @@ class Series:
             "problems": []}
 
     def write(self):
-        folder = os.path.join(self.run.folder, "series", self.ident)
-        os.makedirs(os.path.join(folder, "events"))
+        directory = os.path.join(self.run.directory, "series", self.ident)
+        os.makedirs(os.path.join(directory, "events"))
         self.harness.append({"t": self.end, "e": "keys", "left": self.left})
         for name, events in {**self.events, "harness": self.harness}.items():
             events.sort(key=lambda event: event["t"])
-            with open(os.path.join(folder, "events", f"{name}.jsonl"), "w", encoding="utf-8") as file:
+            with open(os.path.join(directory, "events", f"{name}.jsonl"), "w", encoding="utf-8") as file:
                 file.writelines(json.dumps(event, separators=(",", ":")) + "\n" for event in events)
                 if self.torn and name == "w1":
                     file.write('{"t":99,"e":"wai')
         if self.with_verdict:
-            with open(os.path.join(folder, "verdict.json"), "w", encoding="utf-8") as file:
+            with open(os.path.join(directory, "verdict.json"), "w", encoding="utf-8") as file:
                 json.dump(self.verdict(), file)

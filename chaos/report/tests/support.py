@@ -1,4 +1,4 @@
-"""Shared by both tests of the chaos runs' report page: folders that are deleted after the test, the command that
+"""Shared by both tests of the chaos runs' report page: directories that are deleted after the test, the command that
 creates the page, and access to the page's data."""
 
 import base64
@@ -34,13 +34,13 @@ def packed(page, index=0):
     return json.loads(gzip.decompress(base64.b64decode(text)))
 
 
-class InFolder(unittest.TestCase):
+class InDirectory(unittest.TestCase):
     def setUp(self):
-        self.folder = tempfile.mkdtemp(prefix="redlock-report-")
-        self.addCleanup(shutil.rmtree, self.folder)
+        self.directory = tempfile.mkdtemp(prefix="redlock-report-")
+        self.addCleanup(shutil.rmtree, self.directory)
 
     def path(self, *parts):
-        return os.path.join(self.folder, *parts)
+        return os.path.join(self.directory, *parts)
 
     def says(self, text, words):
         self.assertTrue(words in text, f"the page does not say: {words}")  # assertIn would print the whole page
@@ -49,7 +49,7 @@ class InFolder(unittest.TestCase):
         self.assertFalse(words in text, f"the page says: {words}")
 
     def make(self):
-        """Creates the page of the run in the test's folder."""
-        done = make(self.folder)
+        """Creates the page of the run in the test's directory."""
+        done = make(self.directory)
         self.assertEqual((done.returncode, done.stderr), (0, ""))
         return read(self.path("report.html"))

@@ -40,15 +40,15 @@ PIXELS = """
 class InBrowser(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.folder = tempfile.mkdtemp(prefix="redlock-report-")
-        cls.addClassCleanup(shutil.rmtree, cls.folder, ignore_errors=True)
-        cls.run_made = os.path.join(cls.folder, "run")
+        cls.directory = tempfile.mkdtemp(prefix="redlock-report-")
+        cls.addClassCleanup(shutil.rmtree, cls.directory, ignore_errors=True)
+        cls.run_made = os.path.join(cls.directory, "run")
         cls.fill(Run(cls.run_made, seed=4, labels={0: EVIL}))
         done = make(cls.run_made)
         if done.returncode:
             raise AssertionError(done.stderr)
         cls.page = os.path.join(cls.run_made, "report.html")
-        cls.driver = browser(os.path.join(cls.folder, "profile"))
+        cls.driver = browser(os.path.join(cls.directory, "profile"))
         cls.addClassCleanup(cls.driver.quit)
 
     def setUp(self):

@@ -8,7 +8,7 @@ import random
 import re
 import unittest
 
-from support import InFolder, MAKE, make, packed, read
+from support import InDirectory, MAKE, make, packed, read
 from made_up import Run, SECOND
 import history
 import packing
@@ -24,17 +24,17 @@ def write(path, text):
         file.write(text)
 
 
-class Refused(InFolder):
+class Refused(InDirectory):
     """Bad input gets a one-line message that names the place, the right exit code, and no page."""
 
     def refused(self, code, *says, arguments=None):
-        done = make(*(arguments or [self.folder]))
+        done = make(*(arguments or [self.directory]))
         self.assertEqual(done.returncode, code, done.stderr)
         self.assertEqual(done.stderr.count("\n"), 1, done.stderr)
         self.assertTrue(done.stderr.startswith("make: "), done.stderr)
         for word in says:
             self.assertIn(word, done.stderr)
-        self.assertEqual([name for name in os.listdir(self.folder) if "html" in name], [])
+        self.assertEqual([name for name in os.listdir(self.directory) if "html" in name], [])
 
     def test_not_a_run(self):
         self.refused(65, "nowhere", "not a directory", arguments=[self.path("nowhere")])
@@ -45,7 +45,7 @@ class Refused(InFolder):
                             ('{"series":{"a":1}}', "series", "an object"), ('{"series":[3]}', "series[0]", "a number"),
                             ('{"series":[{"id":"a","title":"b"}]}', "series[0]", "expect", "missing"),
                             ('{"series":[{"id":"a","title":"b","expect":"bad"}]}', "'bad'", "clean"),
-                            ('{"series":[{"id":"../a","title":"b","expect":"clean"}]}', "folder", "'../a'"),
+                            ('{"series":[{"id":"../a","title":"b","expect":"clean"}]}', "directory", "'../a'"),
                             ("[" * 100_000, "not JSON")):
             write(self.path("run.json"), text)
             with self.subTest(text[:60]):
@@ -56,27 +56,27 @@ class Refused(InFolder):
 
     def test_usage(self):
         self.refused(64, "RUN_DIR", arguments=["--what"])
-        self.refused(64, "RUN_DIR", arguments=[self.folder, "more"])
+        self.refused(64, "RUN_DIR", arguments=[self.directory, "more"])
 
     def test_no_d3(self):
-        self.refused(69, "nothing.js", "node-d3", arguments=[self.folder, "--d3", self.path("nothing.js")])
-        self.refused(69, self.folder, "directory", "node-d3", arguments=[self.folder, "--d3", self.folder])
+        self.refused(69, "nothing.js", "node-d3", arguments=[self.directory, "--d3", self.path("nothing.js")])
+        self.refused(69, self.directory, "directory", "node-d3", arguments=[self.directory, "--d3", self.directory])
         write(self.path("d3.js"), "// https://d3js.org v7.8.5 Copyright")
-        self.refused(69, "D3 7.8.5", "version 5", arguments=[self.folder, "--d3", self.path("d3.js")])
+        self.refused(69, "D3 7.8.5", "version 5", arguments=[self.directory, "--d3", self.path("d3.js")])
         with open(self.path("d3.js"), "wb") as file:
             file.write(b"\xff\xfe")
-        self.refused(69, "d3.js", "not a text", arguments=[self.folder, "--d3", self.path("d3.js")])
+        self.refused(69, "d3.js", "not a text", arguments=[self.directory, "--d3", self.path("d3.js")])
 
     def test_page_cannot_be_written(self):
         write(self.path("run.json"), '{"series":[{"id":"a","title":"b","expect":"clean"}]}')
-        self.refused(73, "cannot be written", arguments=[self.folder, "-o", self.path("no", "folder.html")])
+        self.refused(73, "cannot be written", arguments=[self.directory, "-o", self.path("no", "folder.html")])
 
 
-class Tolerant(InFolder):
+class Tolerant(InDirectory):
     """The page lists what is damaged or missing, and shows the rest."""
 
     def test_incomplete_and_missing_files_are_named(self):
-        run = Run(self.folder)
+        run = Run(self.directory)
         run.add("torn", "torn", "clean", torn=True, sections=100)
         run.add("unjudged", "unjudged", "clean", verdict=False, sections=100)
         run.series.append({"id": "gone", "title": "gone", "expect": "clean"})
@@ -89,7 +89,7 @@ class Tolerant(InFolder):
         self.assertEqual(packed(text, 2)["columns"]["wait"], [])
 
     def test_invalid_lines_are_named_and_ignored(self):
-        run = Run(self.folder)
+        run = Run(self.directory)
         run.add("a", "a", "clean", sections=100)
         run.close()
         whole = packed(self.make())
@@ -107,27 +107,27 @@ class Tolerant(InFolder):
     def test_page_is_made_whatever_the_values(self):
         """The page is created whatever value some fields have. This runs in the test's own process, because it creates
         a hundred pages."""
-        run = Run(self.folder)
+        run = Run(self.directory)
         run.add("a", "a", "overlaps", sections=60, workers=2, threads=2, names=["n"], overlaps=2, inversions=1, validity=1, stalls=1,
                 left=["k"])
         run.close()
-        folder = self.path("series", "a")
-        verdict = json.loads(read(os.path.join(folder, "verdict.json")))
+        directory = self.path("series", "a")
+        verdict = json.loads(read(os.path.join(directory, "verdict.json")))
         run = json.loads(read(self.path("run.json")))
         dice = random.Random(7)
-        events = {name: read(os.path.join(folder, "events", name)).splitlines() for name in os.listdir(os.path.join(folder, "events"))}
+        events = {name: read(os.path.join(directory, "events", name)).splitlines() for name in os.listdir(os.path.join(directory, "events"))}
         for _ in range(60):
             write(self.path("run.json"), json.dumps({**spoilt(run, dice), "series": run["series"]}))
-            write(os.path.join(folder, "verdict.json"), json.dumps(spoilt(verdict, dice)))
+            write(os.path.join(directory, "verdict.json"), json.dumps(spoilt(verdict, dice)))
             for name, lines in events.items():
-                write(os.path.join(folder, "events", name), "".join(
+                write(os.path.join(directory, "events", name), "".join(
                     (json.dumps(spoilt(json.loads(line), dice)) if dice.random() < 0.1 else line) + "\n" for line in lines))
             notes = reading.Notes()
-            known = reading.read_run(self.folder, notes)
+            known = reading.read_run(self.directory, notes)
             past = history.History(notes)
-            for file, event in reading.read_events(folder, notes):
+            for file, event in reading.read_events(directory, notes):
                 past.add(file, event)
-            judged = reading.read_verdict(folder, notes)
+            judged = reading.read_verdict(directory, notes)
             described = packing.describe(run["series"][0], judged, past.finish(), known)
             one = (run["series"][0], past, judged, described, packing.pack(described), notes)
             self.assertIn("</html>", page.build(known, notes, [one], ""))
@@ -147,11 +147,11 @@ def spoilt(value, dice):
         return value
 
 
-class Packed(InFolder):
+class Packed(InDirectory):
     """The columns of the packed data contain the values of the events."""
 
     def test_claims_are_packed_unchanged(self):
-        run = Run(self.folder, seed=5)
+        run = Run(self.directory, seed=5)
         made = run.add("a", "a", "clean", sections=500)
         run.close()
         data = packed(self.make())
@@ -208,31 +208,31 @@ class Packed(InFolder):
         self.assertEqual(described["columns"]["late"], [[0, 59, "plain", 1], [0, 60, "fenced", 0]])
 
     def test_long_series_keep_all_violations(self):
-        run = Run(self.folder, seed=2)
+        run = Run(self.directory, seed=2)
         run.add("a", "a", "overlaps", sections=900, overlaps=5, inversions=3)
         run.close()
-        folder, notes = self.path("series", "a"), reading.Notes()
+        directory, notes = self.path("series", "a"), reading.Notes()
         past = history.History(notes)
-        for file, event in reading.read_events(folder, notes):
+        for file, event in reading.read_events(directory, notes):
             past.add(file, event)
-        verdict = reading.read_verdict(folder, notes)
+        verdict = reading.read_verdict(directory, notes)
         thin = packing.describe({"id": "a", "title": "a"}, verdict, past.finish(), {}, limit=100)
         self.assertGreater(thin["left_out"], 500)
         self.assertLess(len(thin["columns"]["wait"]), 200)
         self.assertEqual([len(violation["sections"]) for violation in thin["violations"]], [2] * 8)
 
     def test_the_same_run_gives_the_same_page(self):
-        run = Run(self.folder)
+        run = Run(self.directory)
         run.add("a", "a", "clean", sections=100)
         run.close()
         self.assertEqual(self.make(), self.make())
 
 
-class Said(InFolder):
+class Said(InDirectory):
     """The page describes each result in words."""
 
     def page_of(self, expect, **options):
-        run = Run(self.folder)
+        run = Run(self.directory)
         run.add("a", "a title", expect, sections=100, **options)
         run.close()
         return re.sub(r"<script.*?</script>", "", self.make(), flags=re.DOTALL)
@@ -270,7 +270,7 @@ class Said(InFolder):
         self.says(text, "Everything went as expected.")
 
     def test_missing_figures_do_not_count_as_success(self):
-        run = Run(self.folder)
+        run = Run(self.directory)
         run.add("a", "a", "clean", sections=100)
         run.close()
         write(self.path("series", "a", "verdict.json"), '{"as_expected":true}')
@@ -279,7 +279,7 @@ class Said(InFolder):
         self.says_not(text, "No two held the same lock")
 
     def test_verdict_for_another_expectation_does_not_count(self):
-        run = Run(self.folder)
+        run = Run(self.directory)
         run.add("a", "a", "overlaps", sections=100, overlaps=1)
         run.series[0]["expect"] = "clean"
         run.close()
@@ -288,7 +288,7 @@ class Said(InFolder):
         self.says(text, "1 of 1 series could not be judged.")
 
     def test_missing_proof(self):
-        run = Run(self.folder)
+        run = Run(self.directory)
         series = run.add("a", "a", "clean", sections=100)
         run.close()
         path = self.path("series", "a", "verdict.json")
@@ -301,7 +301,7 @@ class Said(InFolder):
         self.says(text, "the run had problems")
 
     def test_problems_of_the_harness(self):
-        run = Run(self.folder)
+        run = Run(self.directory)
         run.add("a", "a", "shown", sections=100)
         run.series[0]["problems"] = ["f2 stop on node 1: took no effect: <state R>", 7]
         run.close()
@@ -311,13 +311,13 @@ class Said(InFolder):
         self.says(text, "problems of a[1] must be a text")
 
 
-class Safe(InFolder):
+class Safe(InDirectory):
     """The page loads nothing, and treats names as plain text."""
 
     EVIL = '<script>alert(1)</script>"\'&<img src=x onerror=alert(2)>'
 
     def test_names_are_escaped(self):
-        run = Run(self.folder, labels={0: self.EVIL})
+        run = Run(self.directory, labels={0: self.EVIL})
         run.add("guarded", self.EVIL, "clean", sections=60, names=[self.EVIL], overlaps=1, left=[self.EVIL])
         run.close(command=self.EVIL, versions={self.EVIL: self.EVIL}, mode=self.EVIL, wall_began=self.EVIL)
         text = self.make()
@@ -327,7 +327,7 @@ class Safe(InFolder):
         self.assertIn(self.EVIL, packed(text)["columns"]["names"])
 
     def test_nothing_is_loaded(self):
-        run = Run(self.folder)
+        run = Run(self.directory)
         run.add("a", "a", "clean", sections=60)
         run.close()
         text = self.make()

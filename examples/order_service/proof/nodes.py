@@ -17,7 +17,7 @@ class Node(RedisServer):
         self.log = log
 
     def start(self) -> None:
-        self.folder.mkdir(parents=True)
+        self.directory.mkdir(parents=True)
         super().start()
         self.wait_up()
 
@@ -30,7 +30,7 @@ class Node(RedisServer):
 
     def restart_empty(self) -> None:
         self.kill()
-        shutil.rmtree(self.folder)
+        shutil.rmtree(self.directory)
         self.start()
 
 

@@ -8,6 +8,7 @@
 #include "redlock/admin.h"
 #include "redlock/lock_manager.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -141,8 +142,7 @@ TEST_F(BreakTest, HoldersWhoLeftDoNotMatter) {
   EXPECT_EQ(leaves->release(), Released::released);
   ASSERT_TRUE(eventually([&] {
     for (int i = 0; i < 5; ++i)
-      if (owner(i).find(stayed) == std::string::npos || owner(i).find(left) != std::string::npos)
-        return false;
+      if (!has_substr(owner(i), stayed) || has_substr(owner(i), left)) return false;
     return true;
   }));
   const auto refused = break_it({.now = true, .owners = std::vector<std::string>{left}});

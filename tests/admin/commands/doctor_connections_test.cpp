@@ -8,6 +8,7 @@
 
 #include "redlock/guard_admin.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -36,7 +37,7 @@ TEST_F(DoctorConnectionsTest, WarnsAtFourFifthsOfTheLimit) {
   ASSERT_TRUE(found);
   EXPECT_EQ(found->severity, admin::Severity::warning);
   EXPECT_EQ(found->nodes.size(), 1U);
-  EXPECT_NE(found->what.find("maxclients is 40"), std::string::npos) << found->what;
+  EXPECT_THAT(found->what, HasSubstr("maxclients is 40"));
   clients.clear();
   servers()[0].command({"CONFIG", "SET", "maxclients", "10000"});
 }

@@ -15,6 +15,7 @@
 #include "redlock/lock_manager.h"
 #include "tests/support/five_masters.h"
 #include "tests/support/front.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -34,12 +35,12 @@ class Findings {
   [[nodiscard]] bool empty() const { return found_.empty(); }
   // Returns whether `doctor` reported this finding for exactly this node. -1 stands for the whole deployment.
   [[nodiscard]] bool has(Severity severity, const std::string& id, int node,
-                         const std::string& words = "") const {
+                         const std::string& part = "") const {
     return std::any_of(found_.begin(), found_.end(), [&](const Finding& each) {
       const bool there =
           node < 0 ? each.nodes.empty() : each.nodes == std::vector{labels_[static_cast<std::size_t>(node)]};
-      return each.severity == severity && each.id == id && there &&
-             each.what.find(words) != std::string::npos && !each.remedy.empty();
+      return each.severity == severity && each.id == id && there && has_substr(each.what, part) &&
+             !each.remedy.empty();
     });
   }
   // Returns whether `doctor` did not report this finding at all.
@@ -47,8 +48,8 @@ class Findings {
     return std::none_of(found_.begin(), found_.end(), [&](const Finding& each) { return each.id == id; });
   }
   [[nodiscard]] bool only(Severity severity, const std::string& id, int node,
-                          const std::string& words = "") const {
-    return found_.size() == 1 && has(severity, id, node, words);
+                          const std::string& part = "") const {
+    return found_.size() == 1 && has(severity, id, node, part);
   }
   [[nodiscard]] std::string text() const {
     std::string text;
@@ -230,7 +231,7 @@ TEST_F(DoctorTest, Replicas) {
   auto& replica = servers()[3];
   replica.command({"REPLICAOF", "127.0.0.1", std::to_string(servers()[0].port())});
   ASSERT_TRUE(eventually([] {
-    return servers()[0].command({"INFO", "replication"}).find("state=online") != std::string::npos;
+    return has_substr(servers()[0].command({"INFO", "replication"}), "state=online");
   }));
   auto found = doctor();
   EXPECT_TRUE(found.only(Severity::warning, "replicas-unbound", 0)) << found.text();
@@ -250,7 +251,7 @@ TEST_F(DoctorTest, Replicas) {
   replica.command({"REPLICAOF", "NO", "ONE"});
   set(0, "min-replicas-to-write", "0");
   ASSERT_TRUE(eventually([] {
-    return servers()[0].command({"INFO", "replication"}).find("connected_slaves:0") != std::string::npos;
+    return has_substr(servers()[0].command({"INFO", "replication"}), "connected_slaves:0");
   }));
   EXPECT_TRUE(doctor(hasty).lacks("replica-lag"));
 }
@@ -272,7 +273,7 @@ TEST_F(DoctorTest, AServerOpenToEveryone) {
   EXPECT_TRUE(found.only(Severity::warning, "open", 1)) << found.text();
 }
 
-TEST_F(DoctorTest, RightsOfTheLockUser) {
+TEST_F(DoctorTest, PermissionsOfTheLockUser) {
   for (const char* command : {"flushall", "keys", "debug"}) {
     servers()[0].command({"ACL", "SETUSER", "locker", std::string("+") + command});
     const auto found = doctor();

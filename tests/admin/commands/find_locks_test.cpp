@@ -8,6 +8,7 @@
 
 #include "redlock/admin.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -99,7 +100,7 @@ TEST_F(FindLocksTest, SkipsTheLibrarysOwnKeysAndKeysThatNameNoLock) {
   auto from = options();
   from.prefix = "";
   EXPECT_EQ(names(find("*", from)), (Names{"a", std::string(LockName::kMaxBytes, 'b')}));
-  hold("p:");  // a key without a name behind the prefix
+  hold("p:");  // a key without a name after the prefix
   from.prefix = "p:";
   EXPECT_EQ(names(find("*", from)), Names{});
 }
@@ -127,7 +128,7 @@ TEST_F(FindLocksTest, WithTooFewNodesTheResultIsIncompleteAndSaysWhy) {
   for (std::size_t i = 1; i < 3; ++i) {
     EXPECT_EQ(found.nodes[i].vote, Vote::refused);
     EXPECT_EQ(found.nodes[i].cause, Cause::permission);
-    EXPECT_NE(found.nodes[i].text.find("scan"), std::string::npos) << found.nodes[i].text;
+    EXPECT_THAT(found.nodes[i].text, HasSubstr("scan"));
   }
 }
 
@@ -163,7 +164,7 @@ TEST(FindLocks, ANodeWithManyKeysServesOthersDuringTheSearch) {
   EXPECT_EQ(found->names, std::vector{*LockName::make("a")});
   EXPECT_GE(scans(server), kKeys / 1000);
   const std::string commands = server.command({"INFO", "commandstats"});
-  EXPECT_EQ(commands.find("cmdstat_keys"), std::string::npos) << commands;
+  EXPECT_THAT(commands, Not(HasSubstr("cmdstat_keys")));
   // A script or a transaction with a SCAN inside would have its time, too.
   const auto microseconds = [&](const std::string& command) {
     const auto at = commands.find("cmdstat_" + command + ":");

@@ -13,6 +13,7 @@
 #include "tests/support/five_masters.h"
 #include "tests/support/mentions.h"
 #include "tests/support/relay.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -60,12 +61,12 @@ class InitTest : public ::testing::Test {
     return count;
   }
   static void expect_refused(const admin::Init& result, std::size_t node, GuardState found, int marks,
-                             const std::string& words) {
+                             const std::string& part) {
     EXPECT_FALSE(result.done);
     EXPECT_FALSE(result.written);
     EXPECT_EQ(result.nodes[node].outcome, InitOutcome::refused);
     EXPECT_EQ(result.nodes[node].found, found) << to_string(result.nodes[node].found);
-    EXPECT_NE(result.nodes[node].text.find(words), std::string::npos) << result.nodes[node].text;
+    EXPECT_THAT(result.nodes[node].text, HasSubstr(part));
     EXPECT_EQ(marked(), marks) << "nothing may be written";
   }
   // Returns whether a client can get a lock at once, that is, without waiting for nodes to settle.
@@ -265,7 +266,7 @@ TEST_F(InitTest, APartialFailureIsReportedPerNode) {
   EXPECT_EQ(result.nodes[0].outcome, InitOutcome::marked);
   EXPECT_EQ(result.nodes[1].outcome, InitOutcome::failed);
   EXPECT_EQ(result.nodes[1].cause, Cause::permission);
-  EXPECT_NE(result.nodes[1].text.find("--force-node " + result.nodes[1].node), std::string::npos);
+  EXPECT_THAT(result.nodes[1].text, HasSubstr("--force-node " + result.nodes[1].node));
   EXPECT_EQ(marked(), 2);
   // The message recommends `--force-node`, so this option must work.
   EXPECT_TRUE(init({.force_nodes = {result.nodes[1].node}}).done);

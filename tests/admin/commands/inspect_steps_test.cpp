@@ -20,7 +20,7 @@ using admin::KeyState;
 
 constexpr int kLocks = 20000;  // more than Pipeline::kBacklog, the limit of requests on one connection
 
-// Returns the number behind `field` in a section of INFO; 0 if the server has no such line.
+// Returns the number after `field` in a section of INFO; 0 if the server has no such line.
 int counter(const RedisServer& server, const std::string& section, const std::string& field) {
   const std::string info = server.command({"INFO", section});
   const auto at = info.find(field);

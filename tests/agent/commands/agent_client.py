@@ -7,7 +7,7 @@ import support
 from shared.relay import Relay
 from shared.resp import EXTEND, RELEASE, Client, Refusal, encode as command  # noqa: F401  (for the tests)
 
-# A hash that counts how often its owner has taken it, as with Redisson. ARGV is the owner and the life. HASH_RELEASE keeps
+# A hash that counts how often its owner has taken it, as with Redisson. ARGV is the owner and the TTL. HASH_RELEASE keeps
 # its result in the latch KEYS[2], so that it can be sent again.
 HASH_TAKE = """if redis.call('exists', KEYS[1]) == 1 and redis.call('hexists', KEYS[1], ARGV[1]) == 0 then
   return redis.call('pttl', KEYS[1])
@@ -73,5 +73,5 @@ class AgentTest(support.ProgramTest):
         return ports
 
 
-def take(client: Client, name: str, value: str = "me", life: int = 25_000) -> object:
-    return client.ask("SET", name, value, "NX", "PX", str(life))
+def take(client: Client, name: str, value: str = "me", ttl: int = 25_000) -> object:
+    return client.ask("SET", name, value, "NX", "PX", str(ttl))

@@ -1,4 +1,4 @@
-"""Nodes whose credentials expire, as those of a cloud provider do, and a test of the program under load with them."""
+"""Nodes whose credentials expire, as those of a cloud provider do, and a test of the CLI under load with them."""
 
 import base64
 import json
@@ -13,7 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from agent_client import support
 
 ADMIN = ("--requirepass", "for-the-test-alone")
-LIFE = 5  # seconds
+LIFETIME = 5  # seconds
 ISSUE_EVERY = 0.5
 
 
@@ -24,16 +24,16 @@ def web_token(expires: float) -> str:
 
 
 class TokenService:
-    """Issues tokens that are valid for one node and for LIFE seconds.
+    """Issues tokens that are valid for one node and for LIFETIME seconds.
 
     Each token is a user of its own. Deleting that user ends the connections whose latest login used the token. The
     nodes' files say in turn when it expires: by a time, by the token alone, and not at all.
     """
 
-    def __init__(self, nodes: list[support.Node], folder: str) -> None:
+    def __init__(self, nodes: list[support.Node], directory: str) -> None:
         self.nodes = nodes
-        self.folder = folder
-        self.command = f'cat {folder}/token-"$REDLOCK_LOGIN_PORT"'
+        self.directory = directory
+        self.command = f'cat {directory}/token-"$REDLOCK_LOGIN_PORT"'
         self.valid: list[tuple[float, str]] = []
         self.expired = 0  # tokens
         self.ended = 0  # connections
@@ -43,11 +43,11 @@ class TokenService:
         self.running = self.pool.submit(self.run)
 
     def issue(self) -> None:
-        user, expires = f"user-{secrets.token_hex(8)}", time.time() + LIFE
+        user, expires = f"user-{secrets.token_hex(8)}", time.time() + LIFETIME
         for index, node in enumerate(self.nodes):
             token = {"user": user, "password": web_token(expires) if index % 3 == 1 else secrets.token_hex(32)}
             assert node.command("ACL", "SETUSER", user, "on", ">" + token["password"], "~*", "&*", "+@all") == "+OK"
-            path = f"{self.folder}/token-{node.port}"
+            path = f"{self.directory}/token-{node.port}"
             with open(path + ".new", "w", encoding="utf-8") as file:
                 json.dump({**token, "expires": expires} if index % 3 == 0 else token, file)
             os.replace(path + ".new", path)
@@ -86,7 +86,7 @@ class UnderLoad(support.ProgramTest):
 
     def check_no_call_fails(self, seconds: int) -> TokenService:
         """Runs a holder, a subscribed waiter, an agent and up to 64 callers at once. Returns the closed service."""
-        service = TokenService(self.cluster.nodes, self.folder)
+        service = TokenService(self.cluster.nodes, self.directory)
         self.addCleanup(service.close)
         env = self.env(REDLOCK_PASSWORD_COMMAND=service.command, REDLOCK_PASSWORD_REFRESH="1s")
         if self.patient:
@@ -111,7 +111,7 @@ class UnderLoad(support.ProgramTest):
         self.assertEqual((waiter.communicate(timeout=support.LIMIT)[0], waiter.returncode), ("my turn\n", 0))
         self.end(agent)
         service.close()
-        self.assertGreater(service.expired, (seconds - LIFE) // 2)
+        self.assertGreater(service.expired, (seconds - LIFETIME) // 2)
         print(
             f"{seconds} s: {service.expired} tokens expired on each node, {service.ended} connections were ended; "
             f"{through_agent} locks through the agent; {output}"

@@ -25,7 +25,7 @@ class Agents(ClusterTest):
         env = self.new_deployment(*self.tags, REDLOCK_MAX_TTL="3s")
         ports = [self.agent(env), self.agent(env)]
         near, far, listener = self.connect(ports[0]), self.connect(ports[1]), self.connect(ports[1])
-        self.assertEqual(take(near, self.name, life=600_000), "OK")
+        self.assertEqual(take(near, self.name, ttl=600_000), "OK")
         for tag in self.tags:
             owner = self.redis.owner(tag)
             support.eventually(lambda: owner.call("PUBSUB", "SHARDCHANNELS"), "the agents subscribe")
@@ -34,7 +34,7 @@ class Agents(ClusterTest):
             self.redis.fail_over(self.redis.replica_of(self.redis.owner(tag)))
             until = time.monotonic() + 20
             while time.monotonic() < until:
-                self.assertEqual([take(far, self.name), take(far, f"free-{time.monotonic()}", life=1000)], [None, "OK"])
+                self.assertEqual([take(far, self.name), take(far, f"free-{time.monotonic()}", ttl=1000)], [None, "OK"])
                 time.sleep(0.2)
         self.assertEqual(far.ask("EVAL", RELEASE, "1", self.name, "me"), 1)
         listener.ask("SUBSCRIBE", "released")

@@ -25,8 +25,8 @@ class HoldersTest(support.OwnNodesTest):
         self.urls = ",".join(urls)
         self.expect(self.redlock("init"), 0)
 
-    def hold(self, *words: str) -> subprocess.Popen[str]:
-        holder = self.start("run", *words, "--", "sh", "-c", "echo held; exec sleep 900")
+    def hold(self, *arguments: str) -> subprocess.Popen[str]:
+        holder = self.start("run", *arguments, "--", "sh", "-c", "echo held; exec sleep 900")
         self.assertEqual(holder.stdout.readline(), "held\n")
         return holder
 
@@ -56,7 +56,7 @@ class HoldersTest(support.OwnNodesTest):
 
 class PlainNodes(HoldersTest):
     def servers(self, count: int, *options: str) -> list[support.Node]:
-        self.cluster.nodes += [support.Node(self.cluster.folder, *options) for _ in range(count)]
+        self.cluster.nodes += [support.Node(self.cluster.directory, *options) for _ in range(count)]
         return self.cluster.nodes[-count:]
 
     def restart_all(self) -> None:

@@ -19,7 +19,7 @@ class EndedEarly(support.ProgramTest):
     options = ADMIN
 
     def test_a_lease_outlives_a_token_that_ends_before_its_refresh(self) -> None:
-        service = TokenService(self.cluster.nodes, self.folder)
+        service = TokenService(self.cluster.nodes, self.directory)
         self.addCleanup(service.close)
         holder = self.start("--password-command", service.command, "run", self.name, "--", "cat", stdin=subprocess.PIPE)
         self.cluster.held_everywhere(self.name)

@@ -28,7 +28,7 @@ TAKE_HASH = command("HSET k me 1", 1)
 class Dialects(AgentTest):
     def check(self, *exchanges: Exchange) -> None:
         """The first exchange changes nothing, and tells whether the real server has the feature."""
-        server = support.Node(self.folder)
+        server = support.Node(self.directory)
         self.addCleanup(server.kill)
         clients = {"agent": self.connect(self.agent()[1]), "server": self.connect(server.port)}
         if isinstance(clients["server"].ask(*exchanges[0][0]), Refusal):

@@ -9,7 +9,7 @@ from agent_client import EXTEND, RELEASE, AgentTest, Client, command, take
 
 
 class Holders(AgentTest):
-    def key_life(self) -> int:
+    def key_ttl(self) -> int:
         return sorted(node.command("PTTL", "lock:" + self.name) for node in self.cluster.nodes)[self.count // 2]
 
     def test_end_leaves_leases_and_says_so(self) -> None:
@@ -25,22 +25,22 @@ class Holders(AgentTest):
     def test_lock_of_30_s_is_renewed_after_a_contender(self) -> None:
         _, port = self.agent()
         began = time.monotonic()
-        self.assertEqual(take(self.connect(port), self.name, life=30_000), "OK")
+        self.assertEqual(take(self.connect(port), self.name, ttl=30_000), "OK")
         granted = time.monotonic()
         self.assertIsNone(take(self.connect(port), self.name, "you", 30_000))
-        support.eventually(lambda: time.monotonic() + self.key_life() / 1000 > began + 30.25, "the key covers the lock")
-        self.assertLess(time.monotonic() + self.key_life() / 1000, granted + 40)
+        support.eventually(lambda: time.monotonic() + self.key_ttl() / 1000 > began + 30.25, "the key covers the lock")
+        self.assertLess(time.monotonic() + self.key_ttl() / 1000, granted + 40)
 
     def test_pause_refuses_no_later_lock(self) -> None:
         agent, port = self.agent("--strict-ttl")
         client = self.connect(port)
-        self.assertEqual(take(client, self.name, life=29_000), "OK")
+        self.assertEqual(take(client, self.name, ttl=29_000), "OK")
         client.send("PEXPIRE", self.name, "29000")
         agent.send_signal(signal.SIGSTOP)
         time.sleep(1)  # the fault itself
         agent.send_signal(signal.SIGCONT)
         client.read()
-        self.assertEqual(take(client, self.name + "-later", life=29_000), "OK")
+        self.assertEqual(take(client, self.name + "-later", ttl=29_000), "OK")
 
     def test_paused_agent_knows_of_the_new_holder(self) -> None:
         (agent, port), other = self.agent(), self.connect(self.agent()[1])
@@ -69,7 +69,7 @@ class Holders(AgentTest):
         self.assertEqual([other.ask("DEL", self.name), take(other, self.name)], [1, "OK"])
         self.assertEqual([one.ask("MULTI"), one.ask("DEL", self.name), one.ask("EXEC")], ["OK", "QUEUED", None])
 
-    def test_take_behind_a_command_that_waits(self) -> None:
+    def test_take_after_a_command_that_waits(self) -> None:
         """The lock begins only when the client can hear of it."""
         _, port = self.agent()
         client, other = self.connect(port), self.connect(port)
@@ -89,11 +89,11 @@ class Holders(AgentTest):
         self.assertEqual([take(other, self.name, "you") for _ in range(5)], [None] * 5)
         self.assertEqual([one.ask("DEL", self.name), take(one, self.name), one.ask("DEL", self.name)], [1, "OK", 1])
         self.assertEqual(take(other, self.name, "you", 2000), "OK")
-        self.assertLess(self.key_life(), 5000, "it lasts as long as the client wants")
+        self.assertLess(self.key_ttl(), 5000, "it lasts as long as the client wants")
 
     def test_ten_thousand_tries_for_one_lock(self) -> None:
         _, port = self.agent()
-        self.assertEqual(take(self.connect(port), self.name, life=600_000), "OK")
+        self.assertEqual(take(self.connect(port), self.name, ttl=600_000), "OK")
 
         def ask(client: Client) -> set[object]:
             client.socket.sendall(command("SET", self.name, "you", "NX", "PX", "1000") * 500)
@@ -139,8 +139,8 @@ class Holders(AgentTest):
         one, other = self.rivals()
         for turn in range(5):
             for client, own, rival in ((one, "up", "down"), (other, "down", "up")):
-                for words in (("MULTI",), ("SET", f"{own}-{turn}", "me", "NX", "PX", "25000"), ("EXISTS", f"{rival}-{turn}")):
-                    client.ask(*words)
+                for arguments in (("MULTI",), ("SET", f"{own}-{turn}", "me", "NX", "PX", "25000"), ("EXISTS", f"{rival}-{turn}")):
+                    client.ask(*arguments)
             one.send("EXEC")
             other.send("EXEC")
             self.assertIn([one.read(), other.read()], ([["OK", 0], ["OK", 1]], [["OK", 1], ["OK", 0]], [["OK", 1], ["OK", 1]]))

@@ -7,8 +7,8 @@ class Keys(AgentTest):
     def log_after(self, commands: list[list[str]], *options: str) -> list[str]:
         agent, port = self.agent(*options)
         client = self.connect(port)
-        for words in commands:
-            self.assertNotIsInstance(client.ask(*words), Refusal)
+        for arguments in commands:
+            self.assertNotIsInstance(client.ask(*arguments), Refusal)
         agent.terminate()
         assert agent.stderr is not None
         return agent.stderr.read().splitlines()

@@ -17,7 +17,7 @@ COMMANDS = int(os.environ.get("REDLOCK_COMMANDS", "4000"))
 SEED = int(os.environ.get("REDLOCK_SEED", "1"))
 KEYS = ("a", "b", "db1:a")
 VALUES = ("me", "you", "", "x" * 300 + "\r\n\0")
-LIVES = ("25000", "30000", "3600000")
+TTLS = ("25000", "30000", "3600000")
 ROUGHLY = 5000  # ms, by which two answers to PTTL may differ
 TAKE = "if redis.call('exists', KEYS[1]) == 0 then return redis.call('set', KEYS[1], ARGV[1], 'PX', ARGV[2]) end"
 TAKE_AGAIN = """local holder = redis.call('get', KEYS[1])
@@ -56,37 +56,37 @@ class Commands:
         self._bounds = 0
 
     def bound(self) -> str:
-        """A life that is far from that of any key, so that GT and LT do not depend on the time."""
+        """A TTL that is far from that of any key, so that GT and LT do not depend on the time."""
         self._bounds += 1
         return str(50_000 + 20_000 * (self._bounds * 157 % 401))
 
     def on(self, key: str) -> Words:
         pick = self.chance.choice
-        value, life, other = pick(VALUES), pick(LIVES), pick(KEYS)
-        end = pick([("PX", life), ("PX", life), ("EX", life[:-3]), ("KEEPTTL",), ()])
+        value, ttl, other = pick(VALUES), pick(TTLS), pick(KEYS)
+        end = pick([("PX", ttl), ("PX", ttl), ("EX", ttl[:-3]), ("KEEPTTL",), ()])
         choices: list[Words] = [
             ("SET", key, value, "NX", *end),
             ("SET", key, value, *pick([("NX",), ("XX",), ("XX",), ()]), *end, *pick([(), ("GET",)])),
-            pick([("SETNX", key, value), ("PSETEX", key, life, value)]),
+            pick([("SETNX", key, value), ("PSETEX", key, ttl, value)]),
             (pick(["GET", "GET", "GETDEL", "STRLEN", "TYPE"]), key),
             (pick(["DEL", "UNLINK", "EXISTS"]), key, *pick([(), (other,)])),
-            ("PEXPIRE", key, pick([life, life, "0", "-1"]), *pick([(), (), ("NX",), ("XX",)])),
+            ("PEXPIRE", key, pick([ttl, ttl, "0", "-1"]), *pick([(), (), ("NX",), ("XX",)])),
             ("PEXPIRE", key, self.bound(), pick(["GT", "LT"])),
             (pick(["PERSIST", "PTTL", "PTTL"]), key),
-            ("EVAL", pick([RELEASE, EXTEND, TAKE, TAKE_AGAIN]), "1", key, value, life),
-            ("EVAL", *pick([(RELEASE, "1", key), (TAKE_BOTH, "2", key, other)]), value, life),
+            ("EVAL", pick([RELEASE, EXTEND, TAKE, TAKE_AGAIN]), "1", key, value, ttl),
+            ("EVAL", *pick([(RELEASE, "1", key), (TAKE_BOTH, "2", key, other)]), value, ttl),
         ]
-        return pick(choices) if self.chance.random() < 0.6 else self.on_several_or_members(key, other, value, life)
+        return pick(choices) if self.chance.random() < 0.6 else self.on_several_or_members(key, other, value, ttl)
 
-    def on_several_or_members(self, key: str, other: str, value: str, life: str) -> Words:
+    def on_several_or_members(self, key: str, other: str, value: str, ttl: str) -> Words:
         pick = self.chance.choice
         owner = pick(["me", "me", "me", "you"])
         choices: list[Words] = [
             ("MGET", key, other),
             (pick(["MSET", "MSETNX", "MSETNX"]), key, value, *pick([(), (other, value)])),
             ("GETRANGE", key, pick(["0", "1", "-2"]), pick(["0", "5", "-1"])),
-            ("EVAL", TAKE_FIRST_FREE, "2", key, other, value, life),
-            ("EVAL", TAKE_HASH, "1", key, owner, life),
+            ("EVAL", TAKE_FIRST_FREE, "2", key, other, value, ttl),
+            ("EVAL", TAKE_HASH, "1", key, owner, ttl),
             (pick(["HSET", "HMSET", "HSETNX", "HINCRBY"]), key, owner, pick(["1", "-1", "2"])),
             (pick(["HGET", "HEXISTS", "HDEL", "ZSCORE", "ZREM"]), key, owner),
             (pick(["HLEN", "HKEYS", "HGETALL", "ZCARD"]), key),
@@ -132,13 +132,13 @@ class Pair:
 
     def difference(self, step: list[Words]) -> str | None:
         watched, zadds = self._watched, self._zadds
-        self.zadds.update(words[1] for words in step if words[0] == "ZADD")
+        self.zadds.update(arguments[1] for arguments in step if arguments[0] == "ZADD")
         if step[0][0] in ("MULTI", "UNWATCH"):
             self._watched, self._zadds = {}, {}
         elif step[0][0] == "WATCH":
             zadds.setdefault(step[0][1], self.zadds[step[0][1]])
             watched.setdefault(step[0][1], self.redis.ask("EXISTS", step[0][1]))
-        ours = [self.agent.ask(*words) for words in step]
+        ours = [self.agent.ask(*arguments) for arguments in step]
         if refusal := next((text for text in REFUSALS if isinstance(ours[-1], Refusal) and text in ours[-1].text), None):
             if step[0][0] == "MULTI":
                 self.redis.ask("UNWATCH")
@@ -146,13 +146,13 @@ class Pair:
         if step[-1] == ("EXEC",) and ours[-1] is None and any(self.zadds[key] > count for key, count in zadds.items()):
             self.redis.ask("UNWATCH")
             return SAME_SCORE
-        theirs = [self.redis.ask(*words) for words in step]
+        theirs = [self.redis.ask(*arguments) for arguments in step]
         if is_same(ours, theirs):
             return None
         may_miss = any(not existed and not self.redis.ask("EXISTS", key) for key, existed in watched.items())
         if step[-1] == ("EXEC",) and theirs[-1] is None and may_miss and is_same(ours, [self.redis.ask(*w) for w in step]):
             return CAME_AND_WENT
-        shown = [[word[:30] for word in words] for words in step]
+        shown = [[word[:30] for word in arguments] for arguments in step]
         return f"{shown}, watching {watched}: {str(ours)[:200]}, but Redis says {str(theirs)[:200]}"
 
 
@@ -167,21 +167,23 @@ class LikeRedis(AgentTest):
                     self.assertIsNone(pair.difference([("DEL", key)]))
 
     def test_subscriptions(self) -> None:
-        redis = support.Node(self.folder)
+        redis = support.Node(self.directory)
         self.addCleanup(redis.kill)
         heard = []
         for port in (self.agent()[1], redis.port):
             listener, sender = self.connect(port), self.connect(port)
             answers = [listener.ask("UNSUBSCRIBE"), listener.ask("SUBSCRIBE", "a", "b"), listener.read()]
-            answers += [listener.ask(*words) for words in (("SUBSCRIBE", "a"), ("PSUBSCRIBE", "a*"), ("PING",))]
+            answers += [listener.ask(*arguments) for arguments in (("SUBSCRIBE", "a"), ("PSUBSCRIBE", "a*"), ("PING",))]
             answers += [sender.ask("PUBLISH", channel, "text") for channel in ("a", "b", "ac", "ca")]
             answers += [listener.read() for _ in range(4)]
-            answers += [listener.ask(*words) for words in (("UNSUBSCRIBE", "a"), ("PUNSUBSCRIBE",), ("UNSUBSCRIBE",), ("PING",))]
+            answers += [
+                listener.ask(*arguments) for arguments in (("UNSUBSCRIBE", "a"), ("PUNSUBSCRIBE",), ("UNSUBSCRIBE",), ("PING",))
+            ]
             heard.append([*answers, sender.ask("PUBLISH", "a", "text")])
         self.assertEqual(*heard)
 
     def test_random_commands(self) -> None:
-        redis = support.Node(self.folder)
+        redis = support.Node(self.directory)
         self.addCleanup(redis.kill)
         if int(redis.versions()[0].split(".")[0]) < 7:
             self.skipTest("the options of PEXPIRE need Redis 7")

@@ -23,7 +23,7 @@ class LongLockTest(support.OwnNodesTest, AgentTest):
         super().setUp()
         self.urls = [node.url() for node in self.cluster.nodes]
         for kind in self.databases:
-            store = STORES[kind](Path(self.folder))
+            store = STORES[kind](Path(self.directory))
             self.addCleanup(store.end)
             store.start()
             self.urls.append(store.nodes())
@@ -35,7 +35,7 @@ class LongLockTest(support.OwnNodesTest, AgentTest):
     def take_and_stop(self) -> None:
         """Leaves a lock of an hour on all nodes, and no agent."""
         agent, port = self.agent()
-        self.assertEqual(take(self.connect(port), self.name, life=HOUR_MS), "OK")
+        self.assertEqual(take(self.connect(port), self.name, ttl=HOUR_MS), "OK")
         support.eventually(lambda: min(self.ttls()) > HOUR_MS / 2, "all nodes have the lock")
         self.end(agent)
 
@@ -109,7 +109,7 @@ class OnRedis(LongLockTest):
         self.assertNotIn("lasting-keys", self.redlock("--json", "doctor").stdout)
         token = self.cluster.holder(self.name)
         self.assertIn("full TTL", self.expect(self.redlock("break", "--yes", self.name), 0).stdout)
-        self.assertEqual(take(self.connect(self.agent()[1]), self.name, life=1000), "OK")
+        self.assertEqual(take(self.connect(self.agent()[1]), self.name, ttl=1000), "OK")
         for node in self.cluster.nodes:
             support.eventually(lambda: not node.command("KEYS", "redlock:index1:*"), "the audit drops its entry")
             self.assertLess(node.command("PTTL", f"redlock:value1:{token}"), 4000)
@@ -137,7 +137,7 @@ class OnSQLite(LongLockTest):
             return database.execute(statement).fetchall()
 
     def test_new_long_lock_shows_that_an_agent_runs(self) -> None:
-        self.assertEqual(take(self.connect(self.agent()[1]), self.name, life=HOUR_MS), "OK")
+        self.assertEqual(take(self.connect(self.agent()[1]), self.name, ttl=HOUR_MS), "OK")
         self.assertTrue(self.query("SELECT 1 FROM redlock_notes WHERE token = 'running'"))
 
     def test_audit_writes_a_lock_only_if_it_was_trimmed(self) -> None:

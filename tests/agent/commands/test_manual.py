@@ -1,4 +1,4 @@
-"""Types the commands of docs/use/agent.md into a shell. Only the nodes, the socket's folder and the port differ."""
+"""Types the commands of docs/use/agent.md into a shell. Only the nodes, the socket's directory and the port differ."""
 
 import os
 import re
@@ -38,20 +38,20 @@ class Page(AgentTest):
         env = support.environment(PATH=PATH, REDLOCK_NODE_TIMEOUT="5s")
         port = self.type_agent(manual.with_nodes(manual.AGENT.block().code, nodes.urls()).splitlines(), env)
         (line,) = map(self.here, manual.inline(PAGE, "redis-cli"))
-        self.assertIn(f"-s {self.folder}", line)
+        self.assertIn(f"-s {self.directory}", line)
         self.assertEqual(subprocess.check_output(["bash", "-c", line], text=True, timeout=support.LIMIT), "OK\n")
         self.assertIsNotNone(nodes.holder("report"))
         self.assertIsNone(self.connect(port).ask("SET", "report", "other", "NX", "PX", "10000"))
 
     def test_for_development_it_needs_no_nodes(self) -> None:
         (line,) = manual.inline(PAGE, "redlock agent -")
-        env = support.environment(PATH=PATH, TMPDIR=self.folder, REDLOCK_NODE_TIMEOUT="5s")
+        env = support.environment(PATH=PATH, TMPDIR=self.directory, REDLOCK_NODE_TIMEOUT="5s")
         port = self.type_agent([f"{line} --listen 127.0.0.1:0"], env)
         self.assertEqual(self.connect(port).ask("SET", "report", "mine", "NX", "PX", "10000"), "OK")
 
     def test_the_environment_can_name_the_old_server(self) -> None:
         (variable,) = manual.inline(PAGE, "REDLOCK_AL")
-        old = support.Node(self.folder)
+        old = support.Node(self.directory)
         self.addCleanup(old.kill)
         port = self.type_agent(["redlock agent --listen 127.0.0.1:0"], self.env(PATH=PATH, **{variable: old.url()}))
         self.assertEqual(self.connect(port).ask("SET", self.name, "mine", "NX", "PX", "20000"), "OK")

@@ -100,11 +100,11 @@ class Signals(AgentTest):
 
     def test_list_is_no_semaphore(self) -> None:
         client = self.connect(self.agent()[1])
-        for words in (
+        for arguments in (
             ("LPUSH", self.name, "1"),
             ("EVAL", "redis.call('del', 'a') redis.call('rpush', KEYS[1], 1, 2)", "1", self.name),
         ):
-            self.assertIn("For semaphores", client.ask(*words).text)
+            self.assertIn("For semaphores", client.ask(*arguments).text)
         self.assertIsNone(client.ask("LPOP", self.name))
 
 
@@ -114,9 +114,9 @@ class Losses(AgentTest):
         near, far = self.linked_agents()
         self.losses, self.holder, self.other = self.listener(near, LOST), self.connect(near), self.connect(far)
 
-    def assert_no_loss_within(self, life: int) -> None:
+    def assert_no_loss_within(self, ttl: int) -> None:
         """The next message is about a lock that ends after this time."""
-        self.assertEqual(take(self.holder, f"after-{self.name}", life=life), "OK")
+        self.assertEqual(take(self.holder, f"after-{self.name}", ttl=ttl), "OK")
         self.assertEqual(self.losses.read(), ["message", LOST, f"after-{self.name} me"])
 
     def test_expiry(self) -> None:
@@ -126,13 +126,13 @@ class Losses(AgentTest):
         self.assertGreater(time.monotonic() - began, 0.8)
 
     def test_break(self) -> None:
-        self.assertEqual(take(self.holder, self.name, life=600_000), "OK")
+        self.assertEqual(take(self.holder, self.name, ttl=600_000), "OK")
         self.losses.socket.settimeout(15)  # the key would expire after 30 s
         self.start("break", "--yes", self.name)  # it waits for the end of the key
         self.assertEqual(self.losses.read(), ["message", LOST, f"{self.name} me"])
 
     def test_lock_that_cannot_be_confirmed(self) -> None:
-        self.assertEqual(take(self.holder, self.name, life=1500), "OK")
+        self.assertEqual(take(self.holder, self.name, ttl=1500), "OK")
         for node in self.cluster.nodes[:3]:
             node.pause()
             self.addCleanup(node.resume)
@@ -142,7 +142,7 @@ class Losses(AgentTest):
         self.holder.send("HELLO", "3")
         self.holder.send("SUBSCRIBE", LOST)
         self.holder.bytes_until(f"{LOST}\r\n:1\r\n".encode())
-        self.assertEqual(take(self.holder, self.name, life=500), "OK")
+        self.assertEqual(take(self.holder, self.name, ttl=500), "OK")
         self.holder.send("BLPOP", "never", "5")
         self.assertTrue(self.holder.bytes_until(f"{self.name} me\r\n".encode()).startswith(b">3\r\n"))
 
@@ -157,7 +157,7 @@ class Losses(AgentTest):
         self.assertEqual(self.losses.read(), ["message", LOST, f"{self.name} me"])
 
     def test_extension_through_another_agent_is_no_loss(self) -> None:
-        self.assertEqual(take(self.holder, self.name, life=2000), "OK")
+        self.assertEqual(take(self.holder, self.name, ttl=2000), "OK")
         self.assertEqual(self.other.ask("EVAL", EXTEND, "1", self.name, "me", "25000"), 1)
         self.assert_no_loss_within(2500)
 

@@ -55,8 +55,8 @@ class MoreTest(AgentTest):
 
     def test_long_locks(self) -> None:
         strict = self.connect(self.agent("--strict-ttl")[1])
-        for life in (("EX", "60"), ()):
-            self.assertIn("--strict-ttl", strict.ask("SET", "long", "me", "NX", *life).text)
+        for ttl in (("EX", "60"), ()):
+            self.assertIn("--strict-ttl", strict.ask("SET", "long", "me", "NX", *ttl).text)
         self.assertEqual(strict.ask("SET", "long", "me", "NX", "EX", "29"), "OK")
         self.assertIn("--strict-ttl", strict.ask("PERSIST", "long").text)
         self.assertEqual(strict.ask("DEL", "long"), 1)
@@ -113,7 +113,7 @@ class MoreTest(AgentTest):
         self.assertEqual(other.ask("EVAL", release, "1", "seen", "you"), 1)
         self.assertEqual(one.ask("EXISTS", "seen"), 0)
 
-    def test_shorter_life(self) -> None:
+    def test_shorter_ttl(self) -> None:
         """ShedLock keeps a lock for a minimum time in this way when its job has ended."""
         _, port = self.agent()
         client = self.connect(port)
@@ -177,9 +177,9 @@ class MoreTest(AgentTest):
         self.assertIn("EXECABORT", client.ask("EXEC").text)
 
     def agent_without_nodes(self) -> int:
-        words = [support.PROGRAM, "agent", "--dev", "--listen", "127.0.0.1:0"]
-        env = support.environment(TMPDIR=self.folder, REDLOCK_NODE_TIMEOUT="5s")
-        agent = subprocess.Popen(words, env=env, stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
+        arguments = [support.PROGRAM, "agent", "--dev", "--listen", "127.0.0.1:0"]
+        env = support.environment(TMPDIR=self.directory, REDLOCK_NODE_TIMEOUT="5s")
+        agent = subprocess.Popen(arguments, env=env, stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
         self.addCleanup(self.end, agent)
         assert agent.stderr is not None
         return int(agent.stderr.readline().rsplit(":", 1)[1])
@@ -221,11 +221,11 @@ class MoreTimed(support.TimedProgramTest, AgentTest):
     def test_lock_that_the_client_did_not_get_is_released(self) -> None:
         """The agent has waited for the lock, but the nodes hang when the client comes for it."""
         client = self.connect(self.agent("--node-timeout", "300ms")[1])
-        words = ("SET", self.name, "me", "NX", "PX", "25000")
+        arguments = ("SET", self.name, "me", "NX", "PX", "25000")
         token = self.take(self.name)
         for pause in (0, 1.5):  # the agent waits for the next try twice as long as this
             time.sleep(pause)
-            answer = client.ask(*words)
+            answer = client.ask(*arguments)
             on_time("NOQUORUM" not in str(answer), "the refusal came too late")
             self.assertIsNone(answer)
         self.expect(self.redlock(*support.PATIENT, "release", self.name, token), 0)
@@ -236,7 +236,7 @@ class MoreTimed(support.TimedProgramTest, AgentTest):
         time.sleep(0.3)  # nothing shows when the agent has read the grant; it keeps the lock until then
         for node in self.cluster.nodes[:3]:
             node.pause()
-        answer = client.ask(*words)
+        answer = client.ask(*arguments)
         for node in self.cluster.nodes[:3]:
             node.resume()
         on_time(answer is not None, "the agent was still waiting")

@@ -17,9 +17,9 @@ from client_process import Client as Library  # noqa: E402
 class MovingTest(AgentTest):
     def setUp(self) -> None:
         super().setUp()
-        folder = Path(self.path("old"))
-        folder.mkdir()
-        self.old = support.Node(folder)
+        directory = Path(self.path("old"))
+        directory.mkdir()
+        self.old = support.Node(directory)
         self.addCleanup(self.old.kill)
 
     def moving(self) -> Client:
@@ -47,13 +47,13 @@ class MovingTest(AgentTest):
     def test_what_the_old_server_cannot_share_is_refused(self) -> None:
         moved = self.moving()
         self.assertEqual(take(moved, self.name), "OK")
-        for words in (
+        for arguments in (
             ("EVAL", HASH_TAKE, "1", "hash", "me", "20000"),
             ("ZADD", "set", "1", "me"),
             ("INCR", "counter"),
             ("REDLOCK.FENCE", self.name, "me"),
         ):
-            self.assertIn("--also", moved.ask(*words).text)
+            self.assertIn("--also", moved.ask(*arguments).text)
         self.assertEqual(moved.ask("EXISTS", "hash", "set", "counter"), 0)
 
     def test_lock_that_goes_on_after_the_move(self) -> None:
@@ -65,9 +65,9 @@ class MovingTest(AgentTest):
 
     def test_key_of_the_old_server_ends_last(self) -> None:
         moved = self.moving()
-        for words in (("SET", "last", "me", "NX", "PX", "20000"), ("PEXPIRE", "last", "20000")):
+        for arguments in (("SET", "last", "me", "NX", "PX", "20000"), ("PEXPIRE", "last", "20000")):
             sent = time.monotonic()
-            self.assertIn(moved.ask(*words), ("OK", 1))
+            self.assertIn(moved.ask(*arguments), ("OK", 1))
             left = self.old.command("PTTL", "last") / 1000
             self.assertGreater(time.monotonic() + left, sent + 20 * 1.01 + 0.06)
 
@@ -121,7 +121,7 @@ class MovingTest(AgentTest):
         self.assertEqual(file.read_text(encoding="utf-8"), "100")
 
     def test_cluster_is_refused_at_startup(self) -> None:
-        member = support.Node(self.folder, "--cluster-enabled", "yes", "--cluster-port", str(support.free_port()))
+        member = support.Node(self.directory, "--cluster-enabled", "yes", "--cluster-port", str(support.free_port()))
         self.addCleanup(member.kill)
         cluster = f"redis+cluster://127.0.0.1:{member.port}"
         for url in (member.url(), cluster, f"{cluster}/locks"):

@@ -45,7 +45,7 @@ class NodeChangeTest(support.OwnNodesTest, AgentTest):
     def leave_lock(self, *options: str, prefix: str = "lock:") -> None:
         """Leaves a lock of an hour on all members, and no sign of an agent."""
         agent, port = self.agent("--prefix", prefix, *options)
-        self.assertEqual(take(self.connect(port), self.name, life=HOUR_MS), "OK")
+        self.assertEqual(take(self.connect(port), self.name, ttl=HOUR_MS), "OK")
         nodes = [node for node in self.nodes if node.url() in self.settings["REDLOCK_NODES"].split(",")]
         eventually(lambda: all(node.command("PTTL", prefix + self.name) > HOUR_MS / 2 for node in nodes), "all have the lock")
         self.end(agent)
@@ -74,7 +74,7 @@ class NodeChangeTest(support.OwnNodesTest, AgentTest):
 
 
 class Replace(NodeChangeTest):
-    def words(self, old: int, new: int, *options: str) -> tuple[str, ...]:
+    def arguments(self, old: int, new: int, *options: str) -> tuple[str, ...]:
         return "replace", self.nodes[old].url(), self.nodes[new].url(), *options
 
     def leaving(self) -> object:
@@ -82,10 +82,10 @@ class Replace(NodeChangeTest):
 
     def test_second_replacement_waits_for_the_repair(self) -> None:
         self.leave_lock()
-        self.assert_mentions(self.expect(self.redlock(*self.words(0, 3)), 0).stdout, "redlock probe")
+        self.assert_mentions(self.expect(self.redlock(*self.arguments(0, 3)), 0).stdout, "redlock probe")
         self.use(3, 1, 2)
         self.nodes[1].command("SET", "redlock:agent", 1, "PX", HOUR_MS)
-        second = self.start(*self.words(1, 4))
+        second = self.start(*self.arguments(1, 4))
         self.assert_mentions(second.stderr.readline(), "long lock", f":{self.nodes[1].port}")
         self.assertIsNone(self.leaving())
         self.agent()
@@ -106,18 +106,18 @@ class Replace(NodeChangeTest):
         self.leave_lock()
         self.agent()
         eventually(lambda: self.nodes[1].command("EXISTS", "redlock:agent"), "the agent is noticed")
-        self.expect(self.redlock(*self.words(0, 3)), 0)
-        refusal = self.expect(self.redlock(*self.words(1, 4)), 64).stderr.splitlines()[-1]
+        self.expect(self.redlock(*self.arguments(0, 3)), 0)
+        refusal = self.expect(self.redlock(*self.arguments(1, 4)), 64).stderr.splitlines()[-1]
         self.assert_mentions(refusal, f"'{self.name}'", "node list", f":{self.nodes[3].port}")
         self.assertIsNone(self.leaving())
 
     def test_bare_majority_must_not_include_the_old_node(self) -> None:
         self.leave_lock()
         drop_copies(self.nodes[2])
-        self.expect(self.redlock(*self.words(0, 3)), 64, f"'{self.name}'", "no agent", "redlock break")
+        self.expect(self.redlock(*self.arguments(0, 3)), 64, f"'{self.name}'", "no agent", "redlock break")
         self.assertEqual(self.nodes[3].command("DBSIZE"), 0)
         self.assertIsNone(self.leaving())
-        self.expect(self.redlock(*self.words(2, 3)), 0)
+        self.expect(self.redlock(*self.arguments(2, 3)), 0)
         self.use(0, 1, 3)
         self.assert_still_held()
 
@@ -130,7 +130,7 @@ class Replace(NodeChangeTest):
     def test_dead_node_is_replaced_without_an_agent(self) -> None:
         self.leave_lock()
         self.nodes[0].kill()
-        self.expect(self.redlock(*self.words(0, 3, "--old-is-off")), 0)
+        self.expect(self.redlock(*self.arguments(0, 3, "--old-is-off")), 0)
         self.use(3, 1, 2)
         self.assert_still_held()
 
@@ -138,19 +138,19 @@ class Replace(NodeChangeTest):
         self.leave_lock()
         drop_copies(self.nodes[2])
         self.nodes[0].kill()
-        self.expect(self.redlock(*self.words(0, 3, "--old-is-off")), 64, f"'{self.name}'", "redlock break")
+        self.expect(self.redlock(*self.arguments(0, 3, "--old-is-off")), 64, f"'{self.name}'", "redlock break")
         self.free_lock()
-        self.assertNotIn("probe", self.expect(self.redlock(*self.words(0, 3, "--old-is-off")), 0).stdout)
+        self.assertNotIn("probe", self.expect(self.redlock(*self.arguments(0, 3, "--old-is-off")), 0).stdout)
 
     def test_new_node_does_not_join_while_a_lock_depends_on_the_one_that_left(self) -> None:
         self.leave_lock()
         self.nodes[0].kill()
-        first = self.start(*self.words(0, 3, "--old-is-off"), env=self.env(REDLOCK_GUARD_GRACE="1m"))
+        first = self.start(*self.arguments(0, 3, "--old-is-off"), env=self.env(REDLOCK_GUARD_GRACE="1m"))
         eventually(self.leaving, "the old node leaves")
         first.send_signal(signal.SIGTERM)
         self.assertEqual(first.wait(support.LIMIT), 128 + signal.SIGTERM)
         drop_copies(self.nodes[2])
-        self.assert_mentions(self.expect(self.redlock(*self.words(0, 3, "--old-is-off")), 64).stderr, f"'{self.name}'")
+        self.assert_mentions(self.expect(self.redlock(*self.arguments(0, 3, "--old-is-off")), 64).stderr, f"'{self.name}'")
         self.assertIsNotNone(self.leaving())
 
 
@@ -205,13 +205,13 @@ class WithDatabases(NodeChangeTest):
     def test_lock_in_a_database_prevents_adding_nodes(self) -> None:
         for kind in ("postgresql", "mariadb"):
             with self.subTest(kind):
-                store = STORES[kind](Path(self.folder))
+                store = STORES[kind](Path(self.directory))
                 self.addCleanup(store.end)
                 store.start()
                 self.settings["REDLOCK_NODES"] = store.nodes()
                 self.expect(self.redlock("init"), 0)
                 agent, port = self.agent()
-                self.assertEqual(take(self.connect(port), self.name, life=HOUR_MS), "OK")
+                self.assertEqual(take(self.connect(port), self.name, ttl=HOUR_MS), "OK")
                 self.end(agent)
                 self.settings["REDLOCK_NODES"] += "," + self.nodes[0].url()
                 self.assert_mentions(self.expect(self.redlock("init", "--yes", "--reconfigure"), 65).stdout, self.name)
@@ -288,7 +288,7 @@ class Slots(ClusterTest, AgentTest):
     def test_slot_that_a_lock_depends_on_stays(self) -> None:
         self.expect(self.redlock("init"), 0)
         agent, port = self.agent()
-        self.assertEqual(take(self.connect(port), self.name, life=HOUR_MS), "OK")
+        self.assertEqual(take(self.connect(port), self.name, ttl=HOUR_MS), "OK")
         keys = {tag: f"{{{tag}}}lock:{self.name}" for tag in self.tags}
         eventually(lambda: all(self.redis.owner(tag).call("PTTL", keys[tag]) > HOUR_MS / 2 for tag in keys), "all have the lock")
         self.end(agent)

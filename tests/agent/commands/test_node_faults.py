@@ -86,10 +86,10 @@ class Nodes(support.OwnNodesTest, AgentTest):
     def assert_only_errors(self, port: int) -> None:
         questions = [("GET",), ("EXISTS",), ("PTTL",), ("DEL",), ("PEXPIRE", "9000"), ("SET", "you", "NX"), ("REDLOCK.INSPECT",)]
         asked = [(self.connect(port), (first, name, *rest)) for first, *rest in questions for name in (self.name, "free")]
-        for client, words in asked:
-            client.send(*words)
-        for client, words in asked:
-            self.assertRegex(str(client.read()), "^Refusal.*NOQUORUM", words)
+        for client, arguments in asked:
+            client.send(*arguments)
+        for client, arguments in asked:
+            self.assertRegex(str(client.read()), "^Refusal.*NOQUORUM", arguments)
 
     def test_dead_majority(self) -> None:
         _, port = self.agent("--node-timeout", "500ms")
@@ -127,11 +127,11 @@ class Nodes(support.OwnNodesTest, AgentTest):
         self.assertEqual([take(other, name, "you") for name in holders], [None] * len(holders))
 
     def test_read_does_not_cut_an_extension(self) -> None:
-        """`redlock extend` and released agents change only the key's life. Here that comes between two steps of a read."""
+        """`redlock extend` and released agents change only the key's TTL. Here that comes between two steps of a read."""
         proxies = self.distant_nodes(0.2)
         reader = self.connect(self.agent("--nodes", ",".join(f"redis://127.0.0.1:{proxy.port}" for proxy in proxies))[1])
         self.assertIsNone(reader.ask("GET", self.name))
-        self.assertEqual(take(self.connect(self.agent()[1]), self.name, life=10_000), "OK")
+        self.assertEqual(take(self.connect(self.agent()[1]), self.name, ttl=10_000), "OK")
         self.cluster.held_everywhere(self.name)
         before = [node.calls("pttl") for node in self.cluster.nodes]
         reader.send("GET", self.name)
@@ -163,11 +163,11 @@ class Nodes(support.OwnNodesTest, AgentTest):
         self.assertEqual(take(one, self.name), "OK")
         self.assertEqual(one.ask("EVAL", EXTEND, "1", self.name, "me", "25000"), 1)
         self.cluster.held_everywhere(self.name)
-        for client, words in ((one, ("EVAL", EXTEND, "1", self.name, "me", "25000")), (other, ("GET", self.name))):
+        for client, arguments in ((one, ("EVAL", EXTEND, "1", self.name, "me", "25000")), (other, ("GET", self.name))):
             before = scripts()
             for _ in range(400):
-                self.assertIn(client.ask(*words), (1, "me"))
-            self.assertLess(scripts() - before, 600, words[0])  # the rest is for the agents' search for overdue locks
+                self.assertIn(client.ask(*arguments), (1, "me"))
+            self.assertLess(scripts() - before, 600, arguments[0])  # the rest is for the agents' search for overdue locks
 
 
 if __name__ == "__main__":

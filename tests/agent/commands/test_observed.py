@@ -101,8 +101,14 @@ class Observed(AgentTest):
     def test_usual_answers_and_passwords_are_not_logged(self) -> None:
         agent, port = self.agent()
         client = self.connect(port)
-        for words in (("GET", "free"), ("EVALSHA", "0" * 40, "0"), ("AUTH", "secret"), ("HELLO", "3", "secret"), ("CLIENT", "X")):
-            client.ask(*words)
+        for arguments in (
+            ("GET", "free"),
+            ("EVALSHA", "0" * 40, "0"),
+            ("AUTH", "secret"),
+            ("HELLO", "3", "secret"),
+            ("CLIENT", "X"),
+        ):
+            client.ask(*arguments)
         self.assertEqual(self.log_of(agent), [])
 
 

@@ -1,4 +1,4 @@
-"""Readers, permits, several names and fencing tokens through two agents, beside `redlock run`; and ?errors=unavailable."""
+"""Readers, permits, several names and fencing tokens through two agents, alongside `redlock run`; and ?errors=unavailable."""
 
 import os
 import re
@@ -15,8 +15,8 @@ def acquire(client: Client, name: str, *options: str) -> Any:
 
 
 class Sharing(AgentTest):
-    def run_gets(self, *words: str) -> bool:
-        code = self.redlock("run", "--try", *words, "--", "true").returncode
+    def run_gets(self, *arguments: str) -> bool:
+        code = self.redlock("run", "--try", *arguments, "--", "true").returncode
         self.assertIn(code, (0, 75))
         return code == 0
 
@@ -167,7 +167,7 @@ class Counters(AgentTest):
         reader, writer = self.counted()
         self.assertEqual(reader.ask("EXPIRE", self.name, "3600"), 1)
         guarded = "if not redis.call('get', KEYS[1]) then return redis.call('set', KEYS[2], 'w', 'NX', 'PX', 25000) end"
-        for words in (
+        for arguments in (
             ("SET", self.name, "0", "NX", "EX", "3600"),
             ("SET", self.name, "0"),
             ("GET", self.name),
@@ -178,15 +178,15 @@ class Counters(AgentTest):
             ("EVAL", guarded, "2", self.name, self.name + ":writer"),
             ("EVAL", "redis.pcall('get', KEYS[1]) return 1", "1", self.name),
         ):
-            with self.subTest(words):
-                self.assert_mentions(writer.ask(*words).text, self.name, "INCR", "REDLOCK.ACQUIRE")
+            with self.subTest(arguments):
+                self.assert_mentions(writer.ask(*arguments).text, self.name, "INCR", "REDLOCK.ACQUIRE")
         self.assertEqual([writer.ask("EXISTS", self.name), writer.ask("EXISTS", self.name + ":writer")], [1, 0])
 
     def test_pipelined_commands_find_the_counter(self) -> None:
         client = self.connect(self.agent()[1])
         for key in (f"{self.name}:{i}" for i in range(10)):
             lines = (("INCR", key), ("EXISTS", key), ("EXPIRE", key, "100"), ("INCR", key), ("DEL", key))
-            client.socket.sendall(b"".join(command(*words) for words in lines))
+            client.socket.sendall(b"".join(command(*arguments) for arguments in lines))
             first, exists, expires, second, deleted = (client.read() for _ in lines)
             self.assertEqual([exists, expires, second > first, deleted], [1, 1, True, 1])
 

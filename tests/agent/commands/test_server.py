@@ -27,8 +27,8 @@ class ServerTest(support.ProgramTest):
         self.addCleanup(client.close)
         return client
 
-    def ask(self, client: socket.socket, *words: str) -> str:
-        client.sendall(encode(*words))
+    def ask(self, client: socket.socket, *arguments: str) -> str:
+        client.sendall(encode(*arguments))
         return client.makefile("rb").readline().decode().strip()
 
     def assert_answers(self, port: int) -> None:

@@ -1,4 +1,4 @@
-"""The agent on each kind of node: one database as the only node, and Redis with no more rights than docs/operate/acl.md gives."""
+"""The agent on each kind of node: one database as the only node, and Redis with no more permissions than docs/operate/acl.md gives."""
 
 import json
 import re
@@ -24,9 +24,9 @@ class Common:
 
         @classmethod
         def setUpClass(cls) -> None:
-            folder = tempfile.TemporaryDirectory(prefix="redlock-agent-")
-            cls.addClassCleanup(folder.cleanup)
-            store = STORES[cls.kind](Path(folder.name))
+            directory = tempfile.TemporaryDirectory(prefix="redlock-agent-")
+            cls.addClassCleanup(directory.cleanup)
+            store = STORES[cls.kind](Path(directory.name))
             cls.addClassCleanup(store.end)
             store.start()
             cls.init(store.nodes())
@@ -44,12 +44,12 @@ class Common:
         def env(self, **changes: str) -> dict[str, str]:
             return support.environment(**self.settings, **changes)
 
-        def key_life(self, name: str) -> int:
+        def key_ttl(self, name: str) -> int:
             seen = json.loads(self.expect(self.redlock("--json", "inspect", name), 0).stdout)["locks"][0]
             self.assertEqual(seen["verdict"], "held", seen)
             return int(seen["time_left_ms"])
 
-        def test_life_of_a_lock(self) -> None:
+        def test_ttl_of_a_lock(self) -> None:
             one, other = self.two_agents()
             name, large = self.name, "'\\\0\r\n%" * 10_000
             self.assertEqual(one.ask("SET", name, "me", "NX", "PX", "8000"), "OK")
@@ -102,7 +102,7 @@ class Common:
 
         def test_signal(self) -> None:
             one, other = self.two_agents()
-            self.assertEqual(take(one, self.name, life=8000), "OK")
+            self.assertEqual(take(one, self.name, ttl=8000), "OK")
             other.send("BLPOP", "list", "30")
             self.assertEqual(one.ask("EVAL", SIGNAL_RELEASE, "2", self.name, "list", "me"), 1)
             self.assertEqual(other.read(), ["list", "go"])
@@ -114,7 +114,7 @@ class Common:
             agent.wait()
             client = self.connect(self.agent()[1])
             self.assertEqual([client.ask("GET", self.name) for _ in range(3)], ["me"] * 3)
-            self.assertGreater(self.key_life(self.name), 500_000, "a reader does not trim it")
+            self.assertGreater(self.key_ttl(self.name), 500_000, "a reader does not trim it")
             self.assertIsNone(client.ask("SET", self.name, "you", "NX", "EX", "600"))
             self.assertEqual(client.ask("EVAL", RELEASE, "1", self.name, "me"), 1)
 
@@ -159,7 +159,7 @@ class SQLite(Common.Store):
     kind = "sqlite"
 
 
-class LeastRights(Common.Store):
+class MinimalPermissions(Common.Store):
     @classmethod
     def setUpClass(cls) -> None:
         cls.cluster = support.Cluster(3)

@@ -22,13 +22,13 @@ Read read(std::string_view bytes, std::size_t piece) {
     parser.add(bytes.substr(0, piece));
     bytes.remove_prefix(std::min(piece, bytes.size()));
     for (;;) {
-      auto words = parser.next();
-      if (!words) {
-        result.error = words.error();
+      auto arguments = parser.next();
+      if (!arguments) {
+        result.error = arguments.error();
         return result;
       }
-      if (!*words) break;
-      result.commands.push_back(**words);
+      if (!*arguments) break;
+      result.commands.push_back(**arguments);
     }
   }
   return result;

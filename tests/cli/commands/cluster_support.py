@@ -1,4 +1,4 @@
-"""The base of tests that run the program against a real Redis Cluster, as the user that docs/operate/cluster.md has."""
+"""The base of tests that run the CLI against a real Redis Cluster, as the user that docs/operate/cluster.md has."""
 
 import re
 import shutil
@@ -38,8 +38,8 @@ class ClusterTest(ProgramTest):
 
     def setUp(self) -> None:
         self.name = self.id().rsplit(".", 1)[1]
-        self.folder = tempfile.mkdtemp(prefix="redlock-cli-")
-        self.addCleanup(shutil.rmtree, self.folder)
+        self.directory = tempfile.mkdtemp(prefix="redlock-cli-")
+        self.addCleanup(shutil.rmtree, self.directory)
 
     def urls(self, *tags: str) -> str:
         return ",".join(self.redis.url(tag, LOGIN) for tag in tags)

@@ -57,7 +57,7 @@ class NewNodesTest(OwnNodesTest):
         result = self.redlock("--nodes", f"127.0.0.1:{free_port()}", command, "--listen", label(self.nodes[0]))
         if "already in use" not in result.stderr:
             self.assert_mentions(result.stderr, f"{command}: ", "rebuild")
-            self.skipTest(f"the program was built without '{command}'")
+            self.skipTest(f"the CLI was built without '{command}'")
 
     def init(self) -> None:
         self.expect(self.redlock("init"), 0)
@@ -69,10 +69,10 @@ class NewNodesTest(OwnNodesTest):
             for user in ("locker", "doctor"):
                 self.assertTrue(any(node.command("ACL", "SETUSER", *line) == "+OK" for line in lines if line[0] == user))
 
-    def serving(self, *words: str, at: str = "127.0.0.1:0") -> tuple[subprocess.Popen[str], str]:
+    def serving(self, *arguments: str, at: str = "127.0.0.1:0") -> tuple[subprocess.Popen[str], str]:
         """Starts a command with --health; returns its process and its address."""
-        process = self.start(words[0], "--health", at, *words[1:])
+        process = self.start(arguments[0], "--health", at, *arguments[1:])
         for line in process.stderr:
             if found := re.fullmatch(r"redlock: .*http://(\S+)/ready\n", line):
                 return process, found[1]
-        raise AssertionError(f"{words} has ended with {process.wait()}")
+        raise AssertionError(f"{arguments} has ended with {process.wait()}")

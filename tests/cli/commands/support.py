@@ -1,4 +1,4 @@
-"""Real Redis servers on free ports, the program, and small helpers, for the tests of the program.
+"""Real Redis servers on free ports, the CLI, and small helpers, for the tests of the CLI.
 
 No helper waits for a fixed time. Each polls a condition until it is true, with a limit that only a failure reaches.
 """
@@ -22,7 +22,7 @@ import unittest
 from collections.abc import Sequence
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[3] / "scripts"))  # the folder of the module `shared`
+sys.path.append(str(Path(__file__).resolve().parents[3] / "scripts"))  # the directory of the module `shared`
 from shared.polling import LIMIT, eventually  # noqa: E402
 from shared.ports import free_port  # noqa: E402, F401  (for the tests)
 from shared.processes import environment  # noqa: E402
@@ -48,21 +48,21 @@ def end_with_us():
 class Node(RedisServer):
     """One redis-server without persistence, which starts at once."""
 
-    def __init__(self, folder, *options, **address):
-        super().__init__(folder, *options, **address)
+    def __init__(self, directory, *options, **address):
+        super().__init__(directory, *options, **address)
         self.start()
 
     def start(self):
         super().start()
         self.wait_up()
 
-    def command(self, *words):
+    def command(self, *arguments):
         """Sends one command on a new connection. A status comes back as text that begins with '+', an error with '-'."""
-        return self.call(*words, timeout=LIMIT, convert=str)
+        return self.call(*arguments, timeout=LIMIT, convert=str)
 
     @staticmethod
-    def send(stream, *words):
-        stream.write(encode(*words))
+    def send(stream, *arguments):
+        stream.write(encode(*arguments))
         stream.flush()
         return read_reply(stream, convert=str)
 
@@ -78,9 +78,9 @@ class Node(RedisServer):
 
 class Cluster:
     def __init__(self, count=5, *options):
-        self.folder = tempfile.mkdtemp(prefix="redlock-cli-")
+        self.directory = tempfile.mkdtemp(prefix="redlock-cli-")
         self.options = options
-        self.nodes = [Node(self.folder, *options) for _ in range(count)]
+        self.nodes = [Node(self.directory, *options) for _ in range(count)]
 
     def urls(self, user=""):
         return ",".join(node.url(user) for node in self.nodes)
@@ -114,7 +114,7 @@ class Cluster:
     def close(self):
         for node in self.nodes:
             node.kill()
-        shutil.rmtree(self.folder)
+        shutil.rmtree(self.directory)
 
 
 class TerminalProgram:
@@ -140,7 +140,7 @@ class TerminalProgram:
         return bool(data)
 
     def expect(self, pattern: str) -> re.Match[str]:
-        """Waits for the pattern behind the last match; returns the match."""
+        """Waits for the pattern after the last match; returns the match."""
         end = time.monotonic() + LIMIT
         while True:
             match = re.search(pattern, self.seen[self.taken:])
@@ -154,7 +154,7 @@ class TerminalProgram:
         os.write(self.fd, text.encode())
 
     def stop_echo(self) -> None:
-        """The kernel echoes ^C after it has sent the signal, so the echo may come before or after the program's reaction."""
+        """The kernel echoes ^C after it has sent the signal, so the echo may come before or after the CLI's reaction."""
         settings = termios.tcgetattr(self.fd)
         settings[3] &= ~termios.ECHO  # the local modes
         termios.tcsetattr(self.fd, termios.TCSANOW, settings)
@@ -166,8 +166,8 @@ class TerminalProgram:
 class Typed(TerminalProgram):
     """redlock on a terminal, without a shell."""
 
-    def __init__(self, words: Sequence[str], env: dict[str, str], rows: int = 24, columns: int = 100) -> None:
-        super().__init__([PROGRAM, *words], env, rows, columns)
+    def __init__(self, arguments: Sequence[str], env: dict[str, str], rows: int = 24, columns: int = 100) -> None:
+        super().__init__([PROGRAM, *arguments], env, rows, columns)
         self.code: int | None = None
 
     def wait(self) -> int:
@@ -204,7 +204,7 @@ class MessageTest(unittest.TestCase):
 
 
 class ProgramTest(MessageTest):
-    """Gives each test class five masters, and each test a lock name and a folder of its own."""
+    """Gives each test class five masters, and each test a lock name and a directory of its own."""
 
     cluster: Cluster
     count = 5
@@ -224,30 +224,30 @@ class ProgramTest(MessageTest):
 
     def setUp(self):
         self.name = self.id().rsplit(".", 1)[1].replace("test_", "")
-        self.folder = tempfile.mkdtemp(prefix="redlock-cli-")
-        self.addCleanup(shutil.rmtree, self.folder)
+        self.directory = tempfile.mkdtemp(prefix="redlock-cli-")
+        self.addCleanup(shutil.rmtree, self.directory)
 
     def path(self, name):
-        return os.path.join(self.folder, name)
+        return os.path.join(self.directory, name)
 
     def env(self, **changes):
-        patience = {"REDLOCK_NODE_TIMEOUT": "5s"} if self.patient else {}
-        return environment(**{"REDLOCK_NODES": self.cluster.urls(), **patience, **changes})
+        long_timeout = {"REDLOCK_NODE_TIMEOUT": "5s"} if self.patient else {}
+        return environment(**{"REDLOCK_NODES": self.cluster.urls(), **long_timeout, **changes})
 
-    def redlock(self, *words, **options):
-        """Runs the program to its end."""
+    def redlock(self, *arguments, **options):
+        """Runs the CLI to its end."""
         options.setdefault("env", self.env())
         options.setdefault("stdin", subprocess.DEVNULL)
-        return subprocess.run([PROGRAM, *words], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
+        return subprocess.run([PROGRAM, *arguments], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
                               timeout=LIMIT, check=False, **options)
 
-    def start(self, *words, **options):
-        """Starts the program and returns at once. The end of the test ends the program."""
+    def start(self, *arguments, **options):
+        """Starts the CLI and returns at once. The end of the test ends the CLI."""
         options.setdefault("env", self.env())
         options.setdefault("stdin", subprocess.DEVNULL)
         options.setdefault("stdout", subprocess.PIPE)
         options.setdefault("stderr", subprocess.PIPE)
-        process = subprocess.Popen([PROGRAM, *words], text=True, **options)
+        process = subprocess.Popen([PROGRAM, *arguments], text=True, **options)
         self.addCleanup(self.end, process)
         return process
 

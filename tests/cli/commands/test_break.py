@@ -12,12 +12,12 @@ from support import LIMIT, PATIENT, PROGRAM, ProgramTest, eventually, free_port,
 
 
 class Dialogue:
-    """The program on a terminal of its own."""
+    """The CLI on a terminal of its own."""
 
-    def __init__(self, env, *words):
+    def __init__(self, env, *arguments):
         self.pid, self.fd = pty.fork()
         if self.pid == 0:
-            os.execvpe(PROGRAM, [PROGRAM, *words], env)
+            os.execvpe(PROGRAM, [PROGRAM, *arguments], env)
         self.seen = ""
         self.code = None
 
@@ -57,8 +57,8 @@ class Dialogue:
 
 
 class Break(ProgramTest):
-    def talk(self, *words):
-        talk = Dialogue(self.env(), *words)
+    def talk(self, *arguments):
+        talk = Dialogue(self.env(), *arguments)
         self.addCleanup(talk.close)
         return talk
 
@@ -75,8 +75,8 @@ class Break(ProgramTest):
         self.assertEqual((broken["name"], broken["result"], broken["expires_in_ms"]), (self.name, "broken", 0))
         owners = [node["owner"] for node in broken["nodes"]]
         self.assertGreaterEqual(owners.count(token), 3)
-        lives = [node["time_left_ms"] for node in broken["nodes"] if node["time_left_ms"] is not None]
-        self.assertGreaterEqual(broken["waited_ms"], max(lives))
+        ttls = [node["time_left_ms"] for node in broken["nodes"] if node["time_left_ms"] is not None]
+        self.assertGreaterEqual(broken["waited_ms"], max(ttls))
         self.assertTrue(all(node["broken"] for node in broken["nodes"]))
         out, err = run.communicate(timeout=LIMIT)
         self.assertEqual(run.returncode, 76, err)
@@ -178,8 +178,8 @@ class Break(ProgramTest):
     def test_data_of_another_program_is_not_deleted(self):
         self.cluster.nodes[0].command("SET", "lock:" + self.name, "x")
         self.cluster.nodes[1].command("RPUSH", "lock:" + self.name, "x")
-        for words in (["break", "--yes"], ["break", "--yes", "--now"]):
-            result = self.expect(self.redlock(*words, self.name), 65, f"'lock:{self.name}'")
+        for arguments in (["break", "--yes"], ["break", "--yes", "--now"]):
+            result = self.expect(self.redlock(*arguments, self.name), 65, f"'lock:{self.name}'")
             self.assertRegex(result.stderr, rf"\blist\b\D*127.0.0.1:{self.cluster.nodes[1].port}")
             self.assertRegex(result.stderr, rf"\bstring\b\D*expir\D*127.0.0.1:{self.cluster.nodes[0].port}")
         self.assertEqual(self.cluster.nodes[0].command("GET", "lock:" + self.name), "x")

@@ -22,7 +22,7 @@ class Expiry(NewNodesTest):
         ca, key, request, certificate, config, index = map(self.path, ("ca", "key", "request", "crt", "config", "index"))
         Path(index).touch()
         Path(config).write_text(
-            f"[ca]\ndefault_ca=ca\ndatabase={index}\nnew_certs_dir={self.folder}\nrand_serial=yes\ndefault_md=sha256\n"
+            f"[ca]\ndefault_ca=ca\ndatabase={index}\nnew_certs_dir={self.directory}\nrand_serial=yes\ndefault_md=sha256\n"
             "policy=policy\nx509_extensions=names\n[policy]\ncommonName=supplied\n[names]\nsubjectAltName=IP:127.0.0.1\n"
         )
         output([*REQUEST, "-days", str(ca_days), "-subj", "/CN=ca", "-keyout", key, "-out", ca])
@@ -32,7 +32,7 @@ class Expiry(NewNodesTest):
         output([*sign, "-enddate", time.strftime("%y%m%d%H%M%SZ", time.gmtime(expiry))])
         port = free_port()
         files = ("--tls-cert-file", certificate, "--tls-key-file", key, "--tls-auth-clients", "no")
-        self.nodes.append(Node(self.folder, "--tls-port", port, *files))
+        self.nodes.append(Node(self.directory, "--tls-port", port, *files))
         self.label = f"127.0.0.1:{port}"
         self.tls = ("--nodes", f"rediss://{self.label}", "--tls-ca", ca)
         return expiry

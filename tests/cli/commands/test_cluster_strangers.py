@@ -76,7 +76,7 @@ class CrashedOwner(StrangerTest):
         standby = self.start("-v", "--nodes", url, "run", "--wait", "50s", self.name, "--", "true")
         support.eventually(lambda: self.leaver.call("PUBSUB", "SHARDCHANNELS"), "the standby waits")
         self.leaver.kill()
-        stranger = Server("redis-server", self.leaver.folder.with_name("stranger"), [], "another-password")
+        stranger = Server("redis-server", self.leaver.directory.with_name("stranger"), [], "another-password")
         stranger.port = self.leaver.port
         self.addCleanup(stranger.kill)
         stranger.start()

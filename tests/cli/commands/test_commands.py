@@ -19,11 +19,11 @@ class Commands(ProgramTest):
         self.assertEqual(result.stderr, "")
         self.assert_held(self.name, result.stdout.strip())
 
-    def test_a_fencing_token_stands_behind_the_token(self):
+    def test_a_fencing_token_follows_the_token(self):
         tokens = []
-        for words in (["--fence"], ["--fence", "--json"], ["--fence"]):
-            result = self.expect(self.redlock("acquire", *words, self.name), 0)
-            if "--json" in words:
+        for arguments in (["--fence"], ["--fence", "--json"], ["--fence"]):
+            result = self.expect(self.redlock("acquire", *arguments, self.name), 0)
+            if "--json" in arguments:
                 shown = json.loads(result.stdout)
                 token, fence = shown["token"], shown["fencing_token"]
             else:
@@ -59,8 +59,8 @@ class Commands(ProgramTest):
     def test_extend_never_shortens(self):
         token = self.take(self.name, "30s")
         self.expect(self.redlock("extend", "--ttl", "1s", self.name, token), 0)
-        lives = [node.command("PTTL", "lock:" + self.name) for node in self.cluster.nodes]
-        self.assertGreaterEqual(sum(life > 1000 for life in lives), 3, lives)
+        ttls = [node.command("PTTL", "lock:" + self.name) for node in self.cluster.nodes]
+        self.assertGreaterEqual(sum(ttl > 1000 for ttl in ttls), 3, ttls)
 
     def test_held_by_somebody_else(self):
         self.take(self.name)
@@ -93,7 +93,7 @@ class Commands(ProgramTest):
         self.assert_free(self.name)
 
     def wait_for_signals_taken(self, process):
-        """Waits until the program handles signals itself. Before that, a signal simply ends it."""
+        """Waits until the CLI handles signals itself. Before that, a signal simply ends it."""
         def blocked():
             with open(f"/proc/{process.pid}/status", encoding="utf-8") as status:
                 mask = next(line for line in status if line.startswith("SigBlk:"))
@@ -250,8 +250,8 @@ class Json(ProgramTest):
 
 
 class Inspect(ProgramTest):
-    def set(self, index, *words):
-        self.cluster.nodes[index].command(*words)
+    def set(self, index, *arguments):
+        self.cluster.nodes[index].command(*arguments)
 
     def test_free_and_held(self):
         result = self.expect(self.redlock("inspect", self.name), 0)
@@ -318,12 +318,12 @@ class NoQuorum(ProgramTest):
 
     def test_majority_down(self):
         env = self.env(REDLOCK_NODES=self.nodes(2))
-        for words in (["acquire", "--try", self.name], ["acquire", "--wait", "200ms", self.name],
+        for arguments in (["acquire", "--try", self.name], ["acquire", "--wait", "200ms", self.name],
                       ["run", "--try", self.name, "--", "true"], ["extend", self.name, STRANGER],
                       ["release", self.name, STRANGER]):
-            with self.subTest(words=words):
-                self.expect(self.redlock(*words, env=env), 69, self.name)
-                self.expect_json_error(self.redlock("--json", *words, env=env), 69, "no_quorum")
+            with self.subTest(arguments=arguments):
+                self.expect(self.redlock(*arguments, env=env), 69, self.name)
+                self.expect_json_error(self.redlock("--json", *arguments, env=env), 69, "no_quorum")
         result = self.expect(self.redlock("inspect", self.name, env=env), 69)
         self.assertIn("uncertain: only 2 of 5 nodes answered", result.stdout)
         self.assert_free(self.name)
@@ -349,13 +349,13 @@ class Denied(ProgramTest):
     options = ("--requirepass", "geheim")
 
     def test_without_password(self):
-        for words in ([*PATIENT, "acquire", "--try", "n"], [*PATIENT, "run", "--try", "n", "--", "true"], ["extend", "n", STRANGER],
+        for arguments in ([*PATIENT, "acquire", "--try", "n"], [*PATIENT, "run", "--try", "n", "--", "true"], ["extend", "n", STRANGER],
                       ["release", "n", STRANGER]):
             for env in (self.env(), self.env(REDLOCK_PASSWORD="falsch")):
-                with self.subTest(words=words):
-                    result = self.expect(self.redlock(*words, env=env), 77, "'n': ")
+                with self.subTest(arguments=arguments):
+                    result = self.expect(self.redlock(*arguments, env=env), 77, "'n': ")
                     self.assertNotIn("falsch", result.stderr)
-                    self.expect_json_error(self.redlock("--json", *words, env=env), 77, "denied")
+                    self.expect_json_error(self.redlock("--json", *arguments, env=env), 77, "denied")
         self.expect(self.redlock("inspect", "n"), 77)
 
     def test_with_password(self):

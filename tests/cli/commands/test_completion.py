@@ -22,21 +22,21 @@ def script(shell):
 class Bash(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.folder = tempfile.mkdtemp(prefix="redlock-cli-")
-        cls.path = os.path.join(cls.folder, "redlock.bash")
+        cls.directory = tempfile.mkdtemp(prefix="redlock-cli-")
+        cls.path = os.path.join(cls.directory, "redlock.bash")
         with open(cls.path, "w", encoding="utf-8") as file:
             file.write(script("bash"))
-        with open(os.path.join(cls.folder, "some.conf"), "w", encoding="utf-8"):
+        with open(os.path.join(cls.directory, "some.conf"), "w", encoding="utf-8"):
             pass
 
     @classmethod
     def tearDownClass(cls):
-        shutil.rmtree(cls.folder)
+        shutil.rmtree(cls.directory)
 
-    def complete(self, *words):
+    def complete(self, *arguments):
         """Returns what bash offers for the last word."""
         ask = 'source "$1"; shift; COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _redlock; printf "%s\\n" "${COMPREPLY[@]}"'
-        result = subprocess.run(["bash", "--norc", "-uc", ask, "bash", self.path, "redlock", *words], cwd=self.folder,
+        result = subprocess.run(["bash", "--norc", "-uc", ask, "bash", self.path, "redlock", *arguments], cwd=self.directory,
                                 env=environment(), stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
                                 timeout=LIMIT, check=True)
         self.assertEqual(result.stderr, "")
@@ -48,7 +48,7 @@ class Bash(unittest.TestCase):
         self.assertEqual(self.complete(""), every)
         self.assertEqual(self.complete("re"), ["release", "replace"])
         self.assertEqual(self.complete("--json", "--nodes", "redis://a", "ins"), ["inspect"])
-        # Every word that is offered is a command of the program.
+        # Every word that is offered is a command of the CLI.
         for command in every:
             self.assertEqual(subprocess.run([PROGRAM, command, "--help"], stdout=subprocess.DEVNULL, env=environment(),
                                             timeout=LIMIT, check=False).returncode, 0)
@@ -80,13 +80,13 @@ class Bash(unittest.TestCase):
     def test_every_option_of_the_help_is_offered(self):
         for command in ("", "run", "acquire", "extend", "release", "inspect", "break", "status", "doctor", "exporter", "agent",
                         "init", "config", "completion"):
-            words = [command] if command else []
+            arguments = [command] if command else []
             topic = [command, "--help"] if command else ["help", "options"]
             text = subprocess.run([PROGRAM, *topic], env=environment(), stdout=subprocess.PIPE, text=True,
                                   timeout=LIMIT, check=True).stdout
             named = {option for line in text.splitlines() if re.match(r"  -", line)
                      for option in re.findall(r"--[a-z-]+", line.split("   ")[0])}
-            self.assertEqual(named - set(self.complete(*words, "--")), set(), command)
+            self.assertEqual(named - set(self.complete(*arguments, "--")), set(), command)
 
     def test_bash_itself_calls_it(self):
         """Types a command and a tab on a terminal."""

@@ -1,4 +1,4 @@
-"""The settings file: where the program looks for it, which source takes precedence, errors in it, and `redlock config`."""
+"""The configuration file: where the CLI looks for it, which source takes precedence, errors in it, and `redlock config`."""
 
 import json
 import os
@@ -26,18 +26,18 @@ class Config(ProgramTest):
     def nodes(self):
         return f"nodes = {self.cluster.urls()}\n"
 
-    def settings(self, *words, **env):
+    def settings(self, *arguments, **env):
         """Returns the file that `redlock config` names, and the settings by name."""
-        result = self.expect(self.redlock("--json", *words, "config", env=environment(**env)), 0)
+        result = self.expect(self.redlock("--json", *arguments, "config", env=environment(**env)), 0)
         config = json.loads(result.stdout)["config"]
         return config["file"], {setting["name"]: setting for setting in config["settings"]}
 
     def test_a_lock_by_the_file_alone(self):
         path = self.write(self.nodes() + "prefix = mine:\nttl = 20s\n")
-        for words, env in ((["--config", path], {}), ([], {"REDLOCK_CONFIG": path})):
-            with self.subTest(words=words):
-                name = self.name + str(len(words))
-                result = self.redlock(*words, "--json", "acquire", name, env=environment(**env))
+        for arguments, env in ((["--config", path], {}), ([], {"REDLOCK_CONFIG": path})):
+            with self.subTest(arguments=arguments):
+                name = self.name + str(len(arguments))
+                result = self.redlock(*arguments, "--json", "acquire", name, env=environment(**env))
                 self.assertGreater(json.loads(self.expect(result, 0).stdout)["validity_ms"], 10000)
                 self.assertTrue(any(node.command("GET", "mine:" + name) for node in self.cluster.nodes))
 
@@ -64,12 +64,12 @@ class Config(ProgramTest):
         self.assertEqual(self.settings(**env)[0], named)
         file, settings = self.settings("--config", said, **env)
         self.assertEqual((file, settings["ttl"]["value"], settings["ttl"]["where"]), (said, "4s", said + ":1"))
-        # A folder that cannot be read is skipped.
+        # A directory that cannot be read is skipped.
         self.assertNotIn(home, str(self.settings(HOME="/proc/self/nowhere", XDG_CONFIG_HOME="")[0]))
         file, settings = self.settings("--config", "/dev/null", **env)
         self.assertEqual((file, settings["ttl"]["source"]), ("/dev/null", "default"))
 
-    def test_a_relative_sqlite_file_is_beside_the_settings(self):
+    def test_a_relative_sqlite_file_is_next_to_the_configuration_file(self):
         path = self.write("nodes = sqlite:locks.db  # of this machine\n", "a folder/redlock.conf")
         _, found = self.settings("--config", path)
         self.assertEqual(found["nodes"]["value"], "sqlite:" + self.path("a%20folder/locks.db"))
@@ -100,7 +100,7 @@ class Config(ProgramTest):
                           "log-format = json\npassword-timeout = 3s\npassword-refresh = 5m\n")
         _, found = self.settings("--config", path)
         self.assertEqual({s["source"] for n, s in found.items() if n not in ("password", "password-command")}, {"file"})
-        # Relative paths start at the folder of the file.
+        # Relative paths start at the directory of the file.
         self.assertEqual(found["password-file"]["value"], self.path("pw"))
         self.assertEqual(found["tls-ca"]["value"], self.path("ca"))
 
@@ -125,7 +125,7 @@ class Config(ProgramTest):
             ("nodes = redis://a\ntls-ca = /dev/null\n", "rediss://"),
             ("node = redis://a\n", (":1: ", "'node'", "'nodes'")),
             ("ttl = 1s\nttl = 1s\n", (":2: ", "'ttl'", "line 1")),
-            ("password-file = nowhere\n", (":1: password-file: ", "'{folder}/nowhere'")),
+            ("password-file = nowhere\n", (":1: password-file: ", "'{directory}/nowhere'")),
             (b"\x7fELF\x02\x01\x01\0\0", (":1: ", "byte 1 ", "UTF-8")),
             (big, ("'{path}'", "64 KiB")),
         ):
@@ -134,20 +134,20 @@ class Config(ProgramTest):
             env = environment() if "nodes" in str(text) else self.env()
             for json_wanted in (False, True):
                 with self.subTest(text=text[:40], json=json_wanted):
-                    words = ["--json"] if json_wanted else []
-                    result = self.redlock("--config", path, *words, "acquire", "--try", "n", env=env)
-                    self.expect(result, 64, *(fact.format(path=path, folder=self.folder) for fact in as_facts(facts)))
+                    arguments = ["--json"] if json_wanted else []
+                    result = self.redlock("--config", path, *arguments, "acquire", "--try", "n", env=env)
+                    self.expect(result, 64, *(fact.format(path=path, directory=self.directory) for fact in as_facts(facts)))
                     self.assertTrue(result.stderr[:-1].isprintable())
                     if json_wanted:
                         self.expect_json_error(result, 64, "invalid")
 
-    def test_a_fault_is_named_where_the_value_stands(self):
+    def test_an_error_names_where_the_value_is_set(self):
         nodes = self.cluster.urls().replace("redis:", "rediss:")
         for text, env, part in (
             ("deployment = my team\n", {}, '{path}:2: deployment is "my team"; it must be'),
             ("", {"REDLOCK_DEPLOYMENT": "x y"}, 'REDLOCK_DEPLOYMENT is "x y"; it must be'),
             ("deployment = fine\n", {"REDLOCK_DEPLOYMENT": "x y"}, 'REDLOCK_DEPLOYMENT is "x y"; it must be'),
-            ("tls-ca = none.pem\n", {}, "{path}:2: tls-ca: cannot read '{folder}/none.pem'"),
+            ("tls-ca = none.pem\n", {}, "{path}:2: tls-ca: cannot read '{directory}/none.pem'"),
             ("", {"REDLOCK_TLS_CA": "/none.pem"}, "REDLOCK_TLS_CA: cannot read '/none.pem'"),
             ("tls-key = /dev/null\n", {}, "{path}:2: tls-key is set but --tls-cert is not"),
             ("max-ttl = 0s\n", {}, "{path}:2: max-ttl is 0s"),
@@ -157,9 +157,9 @@ class Config(ProgramTest):
             with self.subTest(text=text, env=env):
                 path = self.write(f"nodes = {nodes}\n{text}")
                 result = self.redlock("--config", path, "config", env=environment(**env))
-                self.expect(result, 64, "redlock: " + part.format(path=path, folder=self.folder))
+                self.expect(result, 64, "redlock: " + part.format(path=path, directory=self.directory))
 
-    def test_words_in_any_case(self):
+    def test_arguments_in_any_case(self):
         path = self.write("no-line = TRUE\nno-guard = False\ncolor = Never\n")
         _, found = self.settings("--config", path)
         self.assertEqual([found[name]["value"] for name in ("no-line", "no-guard", "color")], ["true", "false", "never"])
@@ -175,13 +175,13 @@ class Config(ProgramTest):
                 self.assertEqual(self.settings("--config", path)[1]["prefix"]["value"], written)
 
     def test_files_that_cannot_be_read(self):
-        for path, part in ((self.path("nowhere"), "No such file"), (self.folder, "a directory"),
+        for path, part in ((self.path("nowhere"), "No such file"), (self.directory, "a directory"),
                            ("", "empty"), ("/dev/zero", "64 KiB")):
             with self.subTest(path=path):
                 self.expect(self.redlock("--config", path, "inspect", "n"), 64, part)
         self.expect(self.redlock("inspect", "n", env=self.env(REDLOCK_CONFIG="/nowhere")), 64,
                     "REDLOCK_CONFIG: ", "'/nowhere'")
-        # The first file that exists is used. The program does not skip an invalid one.
+        # The first file that exists is used. The CLI does not skip an invalid one.
         self.write("no equals sign\n", "xdg/redlock/redlock.conf")
         env = self.env(XDG_CONFIG_HOME=self.path("xdg"))
         self.expect(self.redlock("inspect", "n", env=env), 64, "redlock.conf:1: ", "'='")
@@ -212,7 +212,7 @@ class Config(ProgramTest):
         for _ in range(60):
             path = self.write(bytes(chance.randrange(256) for _ in range(chance.randrange(1, 400))))
             result = self.redlock("--config", path, "config", env=environment())
-            if result.returncode != 0:  # random bytes can also be a comment or blanks, which are valid
+            if result.returncode != 0:  # random bytes can also be a comment or spaces, which are valid
                 refused += 1
                 self.expect(result, 64, "redlock.conf:")
         self.assertGreater(refused, 40)
@@ -233,9 +233,9 @@ class Config(ProgramTest):
         for text in (f"nodes = redis://u:{PASSWORD}@h:x\n", f"redis://u:{PASSWORD}@h\n", f"password = {PASSWORD}\n",
                      f"redis://u:{PASSWORD}@h = x\n", f"color = redis://u:{PASSWORD}@h\n",
                      f"nodes = redis://u:{PASSWORD}@h\nttl = 1\n"):
-            for words in (["config"], ["--json", "config"], ["-v", "inspect", "n"]):
-                with self.subTest(text=text, words=words):
-                    result = self.redlock("--config", self.write(text), *words, env=environment())
+            for arguments in (["config"], ["--json", "config"], ["-v", "inspect", "n"]):
+                with self.subTest(text=text, arguments=arguments):
+                    result = self.redlock("--config", self.write(text), *arguments, env=environment())
                     self.assertEqual(result.returncode, 64)
                     self.assertNotIn(PASSWORD, result.stdout + result.stderr)
         result = self.expect(self.redlock("--json", "config", env=environment(REDLOCK_PASSWORD=PASSWORD)), 0)
@@ -280,7 +280,7 @@ class Config(ProgramTest):
 
 
 class Variables(ProgramTest):
-    """The program warns about unknown variables. A variable that version 0.1.0 ignores never makes a command fail."""
+    """The CLI warns about unknown variables. A variable that version 0.1.0 ignores never makes a command fail."""
 
     def warnings(self, **variables: str) -> list[str]:
         result = self.expect(self.redlock("run", self.name, "--", "true", env=self.env(**variables)), 0)
@@ -313,15 +313,15 @@ class Variables(ProgramTest):
         with open(path, "w", encoding="utf-8") as file:
             file.write("ttl = 1\n")
         env = environment(REDLOCK_NODE="redis://h")
-        for words, error in ((["run", "x", "--", "true"], "no nodes configured: "), (["status"], "no nodes configured: "),
+        for arguments, error in ((["run", "x", "--", "true"], "no nodes configured: "), (["status"], "no nodes configured: "),
                              (["--nodes", "redis://h:x", "status"], "--nodes: the port"), (["--config", path, "status"], "has no unit"),
                              (["--config", self.path("none"), "config"], "No such file")):
-            with self.subTest(words=words):
-                result = self.expect(self.redlock(*words, env=env), 64)
+            with self.subTest(arguments=arguments):
+                result = self.expect(self.redlock(*arguments, env=env), 64)
                 warning, failure = result.stderr.splitlines()
                 self.assertIn("did you mean REDLOCK_NODES?", warning)
                 self.assertIn(error, failure)
-                self.assertEqual(len(self.redlock("-q", *words, env=env).stderr.splitlines()), 1)
+                self.assertEqual(len(self.redlock("-q", *arguments, env=env).stderr.splitlines()), 1)
 
     def test_known_names(self):
         # Variables that `redlock run` sets cause no warning, nor do empty ones. The last two are from Kubernetes, which

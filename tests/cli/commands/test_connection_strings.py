@@ -7,7 +7,7 @@ import subprocess
 from server_features import full_access
 from support import LIMIT, PATIENT, Cluster, Node, ProgramTest, eventually, free_port, main
 from test_sentinel import Sentinel
-from shared.certificates import issue, make_authority
+from shared.certificates import issue, make_ca
 
 KEY = "k3y+of/Azure;x="
 
@@ -18,12 +18,12 @@ class ConnectionStrings(ProgramTest):
     @classmethod
     def setUpClass(cls) -> None:
         cls.cluster = Cluster(0, "--requirepass", "admin")
-        folder = cls.cluster.folder
-        cls.ca = make_authority(folder, "ours")
-        certificate, key = issue(folder, "ours", "server", "DNS:localhost,DNS:redis.example")
+        directory = cls.cluster.directory
+        cls.ca = make_ca(directory, "ours")
+        certificate, key = issue(directory, "ours", "server", "DNS:localhost,DNS:redis.example")
         cls.ports = [free_port() for _ in range(cls.count)]
         for port in cls.ports:
-            node = Node(folder, *cls.cluster.options, "--tls-port", str(port), "--tls-cert-file", certificate,
+            node = Node(directory, *cls.cluster.options, "--tls-port", str(port), "--tls-cert-file", certificate,
                         "--tls-key-file", key, "--tls-auth-clients", "no")
             node.command("ACL", "SETUSER", "locker", "on", ">" + KEY, *full_access())
             cls.cluster.nodes.append(node)
@@ -36,8 +36,8 @@ class ConnectionStrings(ProgramTest):
         login = "username=locker&password=" + KEY
         return ",".join(f"valkeys://localhost:{port}?{login}&{query}" for port in self.ports)
 
-    def with_nodes(self, nodes: str, *words: str) -> subprocess.CompletedProcess[str]:
-        result = self.redlock(*PATIENT, *words, env=self.env(REDLOCK_NODES=nodes))
+    def with_nodes(self, nodes: str, *arguments: str) -> subprocess.CompletedProcess[str]:
+        result = self.redlock(*PATIENT, *arguments, env=self.env(REDLOCK_NODES=nodes))
         self.assertNotIn("k3y", result.stdout + result.stderr)
         return result
 
@@ -45,11 +45,11 @@ class ConnectionStrings(ProgramTest):
         quoted = " ".join(f'"{each}"' for each in self.strings())
         with open(self.path("redlock.conf"), "w", encoding="utf-8") as file:
             file.write(f"nodes = {quoted}\n")
-        for words, env in ((["--nodes", quoted], {}), ([], {"REDLOCK_NODES": "\n".join(self.strings())}),
+        for arguments, env in ((["--nodes", quoted], {}), ([], {"REDLOCK_NODES": "\n".join(self.strings())}),
                            ([], {"REDLOCK_NODES": self.urls("protocol=3&ssl_cert_reqs=required").replace("word", "")}),
                            (["--config", self.path("redlock.conf")], {"REDLOCK_NODES": ""})):
-            with self.subTest(words=words, env=env):
-                process = self.start(*PATIENT, "-vv", "--tls-ca", self.ca, *words, "run", self.name, "--", "sh", "-c",
+            with self.subTest(arguments=arguments, env=env):
+                process = self.start(*PATIENT, "-vv", "--tls-ca", self.ca, *arguments, "run", self.name, "--", "sh", "-c",
                                      "echo on; env; exec cat", env=self.env(**env), stdin=subprocess.PIPE)
                 self.assertEqual(process.stdout.readline(), "on\n")
                 self.cluster.held_everywhere(self.name)
@@ -57,7 +57,7 @@ class ConnectionStrings(ProgramTest):
                     line = file.read()
                 out, err = process.communicate(timeout=LIMIT)
                 self.assertEqual(process.returncode, 0, err)
-                shown = self.expect(self.redlock(*words, "config", env=self.env(**env)), 0).stdout
+                shown = self.expect(self.redlock(*arguments, "config", env=self.env(**env)), 0).stdout
                 self.assertIn(f"localhost:{self.ports[0]}", shown)
                 self.assertNotRegex(line + out + err + shown, "k3y|Azure")
                 self.assert_free(self.name)
@@ -94,7 +94,7 @@ class ConnectionStrings(ProgramTest):
         master = Cluster(1, "--requirepass", KEY)
         self.addCleanup(master.close)
         for password in ("", KEY):
-            sentinel = Sentinel(master.folder, {"m": master.nodes[0]}, password)
+            sentinel = Sentinel(master.directory, {"m": master.nodes[0]}, password)
             self.addCleanup(sentinel.kill)
             self.expect(self.with_nodes(f"127.0.0.1:{sentinel.port},serviceName=m,password={KEY}", "--no-guard", "run",
                                         self.name, "--", "true"), 0)

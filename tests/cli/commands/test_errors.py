@@ -14,7 +14,7 @@ class Errors(ProgramTest):
         dead = f"redis://127.0.0.1:{free_port()}"
         with open(self.path("plain"), "w", encoding="utf-8") as file:
             file.write("no program\n")
-        for words, code, fault, remedy in (
+        for arguments, code, fault, remedy in (
             ([*PATIENT, "acquire", "--try", self.name], 75, f"'{self.name}'", "--wait"),
             (["run", "--wait", "3s", self.name, "--", "true"], 75, ", pid ", "--wait"),
             (["extend", self.name, STRANGER], 76, f"'{self.name}'", "acquire"),
@@ -35,12 +35,12 @@ class Errors(ProgramTest):
             (["run", "n", "--", "no-such-command"], 127, "'no-such-command'", "PATH"),
             (["run", "n", "--", self.path("plain")], 126, "Permission denied", "executable"),
         ):
-            with self.subTest(words=words):
-                result = self.expect(self.redlock(*words), code, fault)
+            with self.subTest(arguments=arguments):
+                result = self.expect(self.redlock(*arguments), code, fault)
                 self.assertIn(remedy, result.stderr)
                 self.assertNotIn("geheim", result.stderr)
                 self.assertTrue(result.stderr[:-1].isprintable())
-                json = self.redlock("--json", *words)
+                json = self.redlock("--json", *arguments)
                 self.assertEqual(json.returncode, code)
                 self.assertIn(remedy, json.stdout)
 
@@ -54,7 +54,7 @@ class Errors(ProgramTest):
             with self.subTest(limit=limit):
                 result = self.redlock("acquire", "--try", "n", preexec_fn=lambda: resource.setrlimit(
                     resource.RLIMIT_NOFILE, (limit, limit)))
-                # If the limit on open files is very low, the program cannot start, and exits with 70. With a few more
+                # If the limit on open files is very low, the CLI cannot start, and exits with 70. With a few more
                 # files it starts, but cannot connect to the nodes, and exits with 69.
                 self.expect(result, 70 if result.returncode == 70 else 69, "oo many open files")
                 if result.returncode == 70:

@@ -1,4 +1,4 @@
-"""exporter: what Prometheus gets, also if nodes are down or silent, and how the program starts and ends."""
+"""exporter: what Prometheus gets, also if nodes are down or silent, and how the CLI starts and ends."""
 
 import concurrent.futures
 import re
@@ -27,9 +27,9 @@ class Exporter(ProgramTest):
         for node in self.cluster.nodes:
             self.addCleanup(node.resume)
 
-    def serve(self, *words: str, **options: Any) -> tuple[subprocess.Popen[str], str]:
+    def serve(self, *arguments: str, **options: Any) -> tuple[subprocess.Popen[str], str]:
         """Starts the exporter. Returns the process and the address in the line that it prints."""
-        process = self.start("exporter", "--listen", "127.0.0.1:0", *words, **options)
+        process = self.start("exporter", "--listen", "127.0.0.1:0", *arguments, **options)
         line = process.stderr.readline()
         found = re.fullmatch(r"redlock: metrics are at (http://127\.0\.0\.1:[1-9][0-9]*/metrics)\n", line)
         self.assertTrue(found, line)

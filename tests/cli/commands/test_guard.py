@@ -14,8 +14,8 @@ class Guard(ProgramTest):
         for node in self.cluster.nodes:
             node.command("FLUSHALL")
 
-    def typed(self, *words, **size):
-        program = Typed(words, self.env(), **size)
+    def typed(self, *arguments, **size):
+        program = Typed(arguments, self.env(), **size)
         self.addCleanup(program.close)
         return program
 
@@ -127,7 +127,7 @@ class Init(Guard):
         result = self.redlock("--deployment", "b", "init", "--reconfigure", "-y")
         self.expect(result, 0)
 
-    def test_words_that_do_not_fit(self):
+    def test_arguments_that_do_not_fit(self):
         self.expect(self.redlock("init", "--force", "--reconfigure", "-y"), 64, "--force", "--reconfigure")
         self.expect(self.redlock("--no-guard", "init"), 64, "--no-guard")
         self.expect(self.redlock("--deployment", "a b", "init"), 64, "--deployment")
@@ -234,7 +234,7 @@ class Watch(Guard):
         self.assertEqual(frame.count("\r\n"), 4, repr(frame))
         self.assertIn("3 of 3", frame)
         self.assertRegex(frame, r"\033\[J  4 more lines\033\[\?7h$")
-        # Erasing behind a line that fills the terminal's width would delete its last character. So the program may
+        # Erasing after a line that fills the terminal's width would delete its last character. So the CLI may
         # erase only at the beginning of a line.
         self.assertNotRegex(frame.replace("\033[?7l", "\n"), r"[^\n]\033\[[KJ]")
         program.stop_echo()

@@ -120,11 +120,11 @@ class Run(NewNodesTest):
 class Services(NewNodesTest):
     max_ttl = "30s"  # the default. The agent also reads 15 times in this time, to find overdue locks
 
-    def follows_the_majority(self, *words: str) -> None:
-        self.needs(words[0])
+    def follows_the_majority(self, *arguments: str) -> None:
+        self.needs(arguments[0])
         self.init()
         self.nodes[2].kill()
-        service, address = self.serving(*words, *SERVICE)
+        service, address = self.serving(*arguments, *SERVICE)
         becomes(address, 200, "2 of 3 nodes vote")
         began, reads = time.monotonic(), self.nodes[0].calls("mget")
         for _ in range(100):
@@ -133,7 +133,7 @@ class Services(NewNodesTest):
         self.nodes[1].kill()
         becomes(address, 503, "1 of 3 nodes vote, 2 needed")
         self.assertEqual([get(address, "/alive")[0], get(address, "/leader")[0]], [200, 404])
-        self.expect(self.redlock(words[0], *SERVICE, "--health", address), 70, address, "--health")
+        self.expect(self.redlock(arguments[0], *SERVICE, "--health", address), 70, address, "--health")
         service.terminate()
         self.assertEqual(service.wait(LIMIT), 0)
 
@@ -164,8 +164,8 @@ class FirstStart(NewNodesTest):
 class Asking(NewNodesTest):
     count = 1
 
-    def ask(self, *words: str) -> subprocess.CompletedProcess[str]:
-        return self.redlock("health", *words, env=environment(REDLOCK_CONFIG="/nonexistent"))
+    def ask(self, *arguments: str) -> subprocess.CompletedProcess[str]:
+        return self.redlock("health", *arguments, env=environment(REDLOCK_CONFIG="/nonexistent"))
 
     @contextlib.contextmanager
     def server_that_says(self, answer: bytes) -> Iterator[str]:

@@ -1,4 +1,4 @@
-"""redlock list and top: who holds which lock, missing rights and nodes, keys on a terminal."""
+"""redlock list and top: who holds which lock, missing permissions and nodes, keys on a terminal."""
 
 import json
 import os
@@ -18,8 +18,8 @@ class Listed(ProgramTest):
         self.assertEqual(holder.stdout.readline(), "on\n")
         return holder
 
-    def listed(self, *words: str) -> dict[str, Any]:
-        return json.loads(self.expect(self.redlock("--json", "list", *words), 0).stdout)
+    def listed(self, *arguments: str) -> dict[str, Any]:
+        return json.loads(self.expect(self.redlock("--json", "list", *arguments), 0).stdout)
 
     def without_right(self, right: str) -> None:
         for node in self.cluster.nodes:
@@ -104,8 +104,8 @@ class List(Listed):
 
 
 class Top(Listed):
-    def typed(self, *words: str, **size: int) -> Typed:
-        program = Typed(words, self.env(), **size)
+    def typed(self, *arguments: str, **size: int) -> Typed:
+        program = Typed(arguments, self.env(), **size)
         self.addCleanup(program.close)
         return program
 
@@ -113,7 +113,7 @@ class Top(Listed):
         for i in range(30):
             self.take(f"{self.name}{i}", ttl="30s")
         program = self.typed("top", f"{self.name}*", "--sort", "name", rows=20, columns=80)
-        # The program may have changed its own terminal by now, so read the initial settings from a new one.
+        # The CLI may have changed its own terminal by now, so read the initial settings from a new one.
         master, slave = os.openpty()
         before = termios.tcgetattr(master)
         os.close(master)

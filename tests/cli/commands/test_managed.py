@@ -18,7 +18,7 @@ class ServiceTest(OwnNodesTest):
         return super().env(**{"REDLOCK_NODES": self.url, **changes})
 
     def server(self, service: services.Service) -> Node:
-        self.cluster.nodes.append(Node(self.folder, *service.server_options()))
+        self.cluster.nodes.append(Node(self.directory, *service.server_options()))
         return self.cluster.nodes[-1]
 
     def use(self, service: services.Service) -> None:
@@ -46,7 +46,7 @@ class DisabledDefaultUser(ServiceTest):
         for rules in (["-@all"], ["~*", "+@all"]):
             with self.subTest(rules=rules):
                 skip_without(Feature.ACL_DRYRUN)
-                node = Node(self.folder, "--appendonly", "yes")
+                node = Node(self.directory, "--appendonly", "yes")
                 self.cluster.nodes.append(node)
                 node.command("ACL", "SETUSER", "admin", "on", ">secret", "~*", "+@all")
                 node.command("ACL", "SETUSER", "default", "off", *rules)
@@ -99,7 +99,7 @@ class Supported(ServiceTest):
 
         def warnings_with(replicas: int) -> str:
             while len(self.cluster.nodes) <= replicas:
-                self.cluster.nodes.append(Node(self.folder, "--replicaof", self.node.host, self.node.port))
+                self.cluster.nodes.append(Node(self.directory, "--replicaof", self.node.host, self.node.port))
                 online = len(self.cluster.nodes) - 1
                 eventually(lambda: self.node.command("INFO", "replication").count("=online") == online, "the replica follows")
             return str(self.expect(self.redlock("run", "job", "--", "true"), 0).stderr)

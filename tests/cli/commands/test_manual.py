@@ -23,13 +23,13 @@ def listens(port: int) -> bool:
 
 class FirstLock(unittest.TestCase):
     def setUp(self) -> None:
-        folder = tempfile.TemporaryDirectory(prefix="redlock-cli-")
-        self.addCleanup(folder.cleanup)
-        self.folder = Path(folder.name)
+        directory = tempfile.TemporaryDirectory(prefix="redlock-cli-")
+        self.addCleanup(directory.cleanup)
+        self.directory = Path(directory.name)
         self.ports = [free_port() for _ in range(3)]
         installation = manual.FIRST_INSTALLATION.block()  # package_pages runs it
         self.steps = [(block.code, block.output) for block in manual.FIRST_STEPS.blocks() if block != installation]
-        env = environment(PATH=PATH, TMPDIR=folder.name)
+        env = environment(PATH=PATH, TMPDIR=directory.name)
         self.shell = subprocess.Popen(["bash"], stdin=subprocess.PIPE, text=True, bufsize=1, env=env, start_new_session=True)
         self.addCleanup(self.end_shell)
 
@@ -38,7 +38,7 @@ class FirstLock(unittest.TestCase):
         self.shell.communicate()
 
     def type(self, lines: str) -> tuple[int, str]:
-        output, code = self.folder / "output", self.folder / "code"
+        output, code = self.directory / "output", self.directory / "code"
         output.unlink(missing_ok=True)
         code.write_text("")
         print(f"{{ {lines}\n}} </dev/null >{output} 2>&1; echo $? >{code}", file=self.shell.stdin)
@@ -78,7 +78,7 @@ class Using(ProgramTest):
     def write_programs(self, *names: str) -> None:
         for name in names:
             script = f'redlock inspect --held "${{REDLOCK_NAME:-deploy}}" >/dev/null && echo {name}'
-            manual.stand_in(Path(self.folder), name, script)
+            manual.stand_in(Path(self.directory), name, script)
 
     def test_the_readme_runs_its_programs_on_new_nodes(self) -> None:
         nodes = Cluster(3)
@@ -86,7 +86,7 @@ class Using(ProgramTest):
         self.write_programs("report.sh", "move.sh")
         command = ["sh", "-c", manual.strict(manual.with_nodes(manual.IN_A_SHELL.block().code, nodes.urls()).splitlines())]
         env = environment(PATH=PATH, REDLOCK_NODE_TIMEOUT="5s")
-        done = subprocess.run(command, cwd=self.folder, env=env, capture_output=True, text=True, timeout=LIMIT)
+        done = subprocess.run(command, cwd=self.directory, env=env, capture_output=True, text=True, timeout=LIMIT)
         self.assertEqual(self.expect(done, 0).stdout.splitlines()[-2:], ["report.sh", "move.sh"])
 
     def test_each_command_runs_its_program_under_a_lock(self) -> None:
@@ -94,8 +94,8 @@ class Using(ProgramTest):
         output = ""
         for block in manual.RUN.blocks():
             command = ["sh", "-ec", block.code.removeprefix("0 * * * * ")]
-            env = self.env(PATH=f"{self.folder}:{PATH}")
-            done = subprocess.run(command, cwd=self.folder, env=env, capture_output=True, text=True, timeout=LIMIT)
+            env = self.env(PATH=f"{self.directory}:{PATH}")
+            done = subprocess.run(command, cwd=self.directory, env=env, capture_output=True, text=True, timeout=LIMIT)
             output += self.expect(done, 0).stdout
         self.assertEqual([line for line in output.splitlines() if line in self.COMMANDS], self.COMMANDS)
 

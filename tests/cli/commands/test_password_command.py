@@ -21,8 +21,8 @@ class WithCommand(ProgramTest):
     count = 3
     options = ("--requirepass", SECRET)
 
-    def given(self, command: str, *words: str) -> subprocess.CompletedProcess[str]:
-        result = self.redlock("--password-command", command, *words)
+    def given(self, command: str, *arguments: str) -> subprocess.CompletedProcess[str]:
+        result = self.redlock("--password-command", command, *arguments)
         self.assertNotIn(SECRET, result.stdout + result.stderr)
         return result
 
@@ -33,19 +33,19 @@ class WithCommand(ProgramTest):
 class Commands(WithCommand):
     def test_each_command_runs_it_once_for_each_node(self) -> None:
         token = self.expect(self.given(PRINT, "acquire", self.name), 0).stdout.strip()
-        for words in (["inspect", self.name], ["list"], ["status"], ["init"], ["extend", self.name, token],
+        for arguments in (["inspect", self.name], ["list"], ["status"], ["init"], ["extend", self.name, token],
                       ["release", self.name, token], ["run", self.name, "--", "true"], ["doctor"]):
-            with self.subTest(words[0]):
-                result = self.given(f"echo $REDLOCK_LOGIN_NODE >>{self.path(words[0])}; {PRINT}", "-v", *words)
-                self.assertEqual(self.lines(words[0]), sorted(f"127.0.0.1:{node.port}" for node in self.cluster.nodes))
+            with self.subTest(arguments[0]):
+                result = self.given(f"echo $REDLOCK_LOGIN_NODE >>{self.path(arguments[0])}; {PRINT}", "-v", *arguments)
+                self.assertEqual(self.lines(arguments[0]), sorted(f"127.0.0.1:{node.port}" for node in self.cluster.nodes))
                 self.assertNotRegex(result.stdout + result.stderr, "authentication|access denied")
                 self.assertNotIn("requires no password", result.stdout)  # doctor's anonymous client must not use the command
-                if words[0] not in ("init", "doctor"):  # these find something to say about ready nodes
+                if arguments[0] not in ("init", "doctor"):  # these find something to say about ready nodes
                     self.expect(result, 0)
 
     def test_it_learns_the_master_behind_sentinels_and_the_user(self) -> None:
         node = self.cluster.nodes[0]
-        sentinel = Sentinel(self.cluster.folder, {"m": node})
+        sentinel = Sentinel(self.cluster.directory, {"m": node})
         self.addCleanup(sentinel.kill)
         urls = f"redis+sentinel://127.0.0.1:{sentinel.port}/m," + ",".join(other.url() for other in self.cluster.nodes[1:])
         command = f'echo "$REDLOCK_LOGIN_NODE $REDLOCK_LOGIN_USER $REDLOCK_LOGIN_HOST $REDLOCK_LOGIN_PORT" >>{self.path("seen")}'
@@ -57,10 +57,10 @@ class Commands(WithCommand):
         cluster = self.enterContext(Cluster(password=SECRET))
         urls = ",".join(cluster.url(tag).replace(f":{SECRET}@", "") for tag in cluster.tags())
         self.expect(self.given(PRINT, "--nodes", urls, "init"), 0)
-        words = ("--nodes", urls, "acquire", "--try", self.name)
-        self.expect(self.given(f"echo $REDLOCK_LOGIN_PORT >>{self.path('seen')}; sleep 2.5; {PRINT}", *words), 0)
+        arguments = ("--nodes", urls, "acquire", "--try", self.name)
+        self.expect(self.given(f"echo $REDLOCK_LOGIN_PORT >>{self.path('seen')}; sleep 2.5; {PRINT}", *arguments), 0)
         self.assertEqual(self.lines("seen"), [str(cluster.servers[0].port)])
-        self.expect(self.given("false", *words), 77, "the password command 'false' failed")
+        self.expect(self.given("false", *arguments), 77, "the password command 'false' failed")
 
     def test_a_url_with_a_password_does_not_run_it(self) -> None:
         self.expect(self.given(f"touch {self.path('ran')}", "--nodes", self.cluster.urls(f":{SECRET}@"), "status"), 0)
@@ -70,9 +70,9 @@ class Commands(WithCommand):
         self.expect(self.given(f"sleep 3; {PRINT}", "--connect-timeout", "2s", "acquire", "--try", "--ttl", "2s", self.name), 0)
 
     def test_extend_and_release_wait_for_it(self) -> None:
-        for words in (["extend", "--ttl", "2s", self.name], ["release", f"{self.name}-2"]):
-            token = self.expect(self.given(PRINT, "acquire", words[-1]), 0).stdout.strip()
-            self.expect(self.given(f"sleep 2.2; {PRINT}", "--node-timeout", "1s", *words, token), 0)
+        for arguments in (["extend", "--ttl", "2s", self.name], ["release", f"{self.name}-2"]):
+            token = self.expect(self.given(PRINT, "acquire", arguments[-1]), 0).stdout.strip()
+            self.expect(self.given(f"sleep 2.2; {PRINT}", "--node-timeout", "1s", *arguments, token), 0)
         self.assert_free(f"{self.name}-2")
 
     def test_it_may_call_redlock(self) -> None:
@@ -132,19 +132,19 @@ class Failures(WithCommand):
         self.assertIsNone(holder.poll())
 
     def test_the_program_ends_at_once_and_takes_it_along(self) -> None:
-        for number, words in ((signal.SIGTERM, ["acquire", self.name]), (signal.SIGKILL, ["acquire", self.name]),
+        for number, arguments in ((signal.SIGTERM, ["acquire", self.name]), (signal.SIGKILL, ["acquire", self.name]),
                               (signal.SIGINT, ["status"]), (signal.SIGHUP, ["bench"])):
             with self.subTest(number):
                 name = f"pids-{number}"
                 command = f"trap '' TERM; sleep 600 & echo $! >>{self.path(name)}; wait"
-                process = self.start("--password-command", command, "--password-timeout", "10m", *words)
+                process = self.start("--password-command", command, "--password-timeout", "10m", *arguments)
                 eventually(lambda name=name: len(self.lines(name)) == self.count, "the commands run")
                 process.send_signal(number)
                 process.communicate(timeout=30)
                 eventually(lambda name=name: not any(is_running(int(pid)) for pid in self.lines(name)), "they have ended")
 
 
-class BesideTheCommandOfRun(WithCommand):
+class AlongsideTheCommandOfRun(WithCommand):
     def test_it_inherits_no_input_descriptor_or_blocked_signal(self) -> None:
         seen = self.path("seen-$REDLOCK_LOGIN_PORT")
         command = f"cat; (ls /proc/self/fd; exec grep SigBlk /proc/self/status) >{seen}; {PRINT}"
@@ -152,8 +152,8 @@ class BesideTheCommandOfRun(WithCommand):
             result = self.redlock("--password-command", command, "run", self.name, "--", "cat", stdin=None, input="for cat\n",
                                   pass_fds=[extra.fileno()])
         self.assertEqual(self.expect(result, 0).stdout, "for cat\n")
-        files = [path.read_text(encoding="utf-8") for path in Path(self.folder).glob("seen-*")]
-        self.assertIn("0\n1\n2\n3\nSigBlk:\t0000000000000000\n", files)  # ls reads the folder through 3
+        files = [path.read_text(encoding="utf-8") for path in Path(self.directory).glob("seen-*")]
+        self.assertIn("0\n1\n2\n3\nSigBlk:\t0000000000000000\n", files)  # ls reads the directory through 3
 
     def test_neither_it_nor_its_daemons_count_as_left_behind(self) -> None:
         pids = self.path("pids")

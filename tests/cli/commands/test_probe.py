@@ -154,8 +154,8 @@ class ProbeTimed(TimedTest, NewNodesTest):
         self.assertEqual(holder.stdout.readline(), "on\n")
         (block,) = [block for block in manual.blocks("docs/operate/runbook.md") if "redlock probe" in block.code]
         code = block.code.replace("redis1 redis2 redis3 redis4 redis5", " ".join(map(label, self.nodes)))
-        manual.stand_in(Path(self.folder), "ssh", 'echo "restart $1"; read done')
-        env = self.env(PATH=f"{self.folder}:{Path(PROGRAM).parent}:{os.environ['PATH']}")
+        manual.stand_in(Path(self.directory), "ssh", 'echo "restart $1"; read done')
+        env = self.env(PATH=f"{self.directory}:{Path(PROGRAM).parent}:{os.environ['PATH']}")
         with subprocess.Popen(["sh", "-c", code], env=env, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as shell:
             for node in self.nodes:
                 self.assertEqual(shell.stdout.readline(), f"restart {label(node)}\n")

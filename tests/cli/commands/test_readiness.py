@@ -42,7 +42,7 @@ def load_slowly(node: Node) -> None:
         node.command("SAVE")
         node.options += ("--key-load-delay", "5000", "--loading-process-events-interval-bytes", "1024")
     else:  # it would answer only after every 2 MB of a snapshot, but does so after every 1,000 commands of a log
-        (node.folder / "appendonly.aof").write_bytes(b"*1\r\n$4\r\nPING\r\n" * 2_000_000)
+        (node.directory / "appendonly.aof").write_bytes(b"*1\r\n$4\r\nPING\r\n" * 2_000_000)
         node.options += ("--key-load-delay", "1", "--appendonly", "yes")
     restart(node)
 
@@ -153,7 +153,7 @@ class ReadinessTest(NewNodesTest):
 
     def setUp(self) -> None:
         super().setUp()
-        self.nodes.extend(DiskNode(tempfile.mkdtemp(dir=self.cluster.folder)) for _ in range(3))
+        self.nodes.extend(DiskNode(tempfile.mkdtemp(dir=self.cluster.directory)) for _ in range(3))
         self.needs("agent")
         self.add_documented_users()
         self.init()
@@ -164,11 +164,11 @@ class ReadinessTest(NewNodesTest):
     def urls(self, user: str) -> str:
         return self.cluster.urls(user)
 
-    def succeeds(self, *words: str, user: str = LOCKER) -> bool:
-        return self.redlock("--nodes", self.urls(user), *words).returncode == 0
+    def succeeds(self, *arguments: str, user: str = LOCKER) -> bool:
+        return self.redlock("--nodes", self.urls(user), *arguments).returncode == 0
 
-    def findings(self, *words: str, user: str = LOCKER) -> dict[str, dict[str, str]]:
-        result = self.redlock("--nodes", self.urls(user), "--json", "doctor", *words)
+    def findings(self, *arguments: str, user: str = LOCKER) -> dict[str, dict[str, str]]:
+        result = self.redlock("--nodes", self.urls(user), "--json", "doctor", *arguments)
         return {finding["id"]: finding for finding in json.loads(result.stdout)["findings"]}
 
     def exporter_is_ready(self) -> bool:
@@ -177,10 +177,10 @@ class ReadinessTest(NewNodesTest):
         return metrics.startswith("1")
 
     def can_lock(self) -> bool:
-        patience = ("--node-timeout", "2s")
-        token = self.redlock(*patience, "acquire", "--try", "--ttl", "20s", "job").stdout.strip()
+        long_timeout = ("--node-timeout", "2s")
+        token = self.redlock(*long_timeout, "acquire", "--try", "--ttl", "20s", "job").stdout.strip()
         steps = (("extend", "--ttl", "30s"), ("release",))
-        return bool(token) and all(self.succeeds(*patience, *step, "job", token) for step in steps)
+        return bool(token) and all(self.succeeds(*long_timeout, *step, "job", token) for step in steps)
 
     def ready_agent(self) -> str:
         _, address = self.serving("agent", "--listen", "127.0.0.1:0")
@@ -285,8 +285,8 @@ class LatePasswordFile(ReadinessTest):
             node.command("CONFIG", "SET", "requirepass", "choose-a-password")
         listen = ("--listen", "127.0.0.1:0")
         services = [
-            self.serving(*words, "--nodes", self.cluster.urls())[1]
-            for words in (("agent", *listen), ("exporter", *listen), ("probe", label(self.nodes[0]), "--user", "locker"))
+            self.serving(*arguments, "--nodes", self.cluster.urls())[1]
+            for arguments in (("agent", *listen), ("exporter", *listen), ("probe", label(self.nodes[0]), "--user", "locker"))
         ]
         for address, reason in zip(services, ("NOAUTH", "0 of 3", "authentication"), strict=True):
             becomes(address, 503, reason)

@@ -37,8 +37,8 @@ OTHER_FAILURES = (
 
 
 def run(*command: str) -> subprocess.CompletedProcess[str]:
-    words = [sys.executable, registry.__file__, "example", *command]
-    return subprocess.run(words, capture_output=True, text=True, timeout=LIMIT, check=False)
+    arguments = [sys.executable, registry.__file__, "example", *command]
+    return subprocess.run(arguments, capture_output=True, text=True, timeout=LIMIT, check=False)
 
 
 def fake(said: str, code: int) -> subprocess.CompletedProcess[str]:

@@ -10,7 +10,7 @@ import tempfile
 from support import LIMIT, PATIENT, PROGRAM, Cluster, MessageTest, Node, end_with_us, environment, eventually, main
 
 MAX_TTL = ("--max-ttl", "5s")
-# Two processes inside at once would both make the folder.
+# Two processes inside at once would both make the directory.
 SECTION = 'mkdir "$0/inside" || echo overlap >> "$0/faults"; sleep 0.01; rmdir "$0/inside"; echo . >> "$0/sections"'
 LOOP = f"while [ ! -e \"$0/end\" ]; do {PROGRAM} \"$@\" || echo \"exit $?\" >> \"$0/faults\"; done"
 
@@ -22,18 +22,18 @@ class Replace(MessageTest):
     def setUp(self) -> None:
         self.cluster = Cluster(5)
         self.addCleanup(self.cluster.close)
-        self.spares = [Node(self.cluster.folder) for _ in range(2)]
+        self.spares = [Node(self.cluster.directory) for _ in range(2)]
         for spare in self.spares:
             self.addCleanup(spare.kill)
         self.old = self.cluster.nodes
         self.new = [*self.old[:3], *self.spares]
         self.assertEqual(self.redlock(self.old, "init").returncode, 0)
 
-    def command(self, nodes: list[Node], *words: str) -> list[str]:
-        return [PROGRAM, "--nodes", ",".join(node.url() for node in nodes), *MAX_TTL, *PATIENT, *words]
+    def command(self, nodes: list[Node], *arguments: str) -> list[str]:
+        return [PROGRAM, "--nodes", ",".join(node.url() for node in nodes), *MAX_TTL, *PATIENT, *arguments]
 
-    def redlock(self, nodes: list[Node], *words: str) -> subprocess.CompletedProcess[str]:
-        return subprocess.run(self.command(nodes, *words), env=environment(), stdin=subprocess.DEVNULL, capture_output=True,
+    def redlock(self, nodes: list[Node], *arguments: str) -> subprocess.CompletedProcess[str]:
+        return subprocess.run(self.command(nodes, *arguments), env=environment(), stdin=subprocess.DEVNULL, capture_output=True,
                               text=True, timeout=LIMIT, check=False)
 
     def start(self, argv: list[str]) -> subprocess.Popen[str]:
@@ -48,7 +48,7 @@ class Replace(MessageTest):
         return status
 
     def test_two_nodes_while_twenty_processes_lock(self) -> None:
-        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         holders = [self.start(self.command(nodes, "run", f"held:{i}", "--", "sh", "-c", "echo on; read line"))
                    for i, nodes in enumerate([self.old, self.new])]
         for holder in holders:
@@ -56,9 +56,9 @@ class Replace(MessageTest):
             self.assertEqual(holder.stdout.readline(), "on\n")
         workers = []
         for i in range(20):
-            words = self.command(self.new if i % 2 else self.old, "run", "section", "--", "sh", "-c", SECTION, str(folder))
-            workers.append(self.start(["sh", "-c", LOOP, str(folder), *words[1:]]))
-        sections = folder / "sections"
+            arguments = self.command(self.new if i % 2 else self.old, "run", "section", "--", "sh", "-c", SECTION, str(directory))
+            workers.append(self.start(["sh", "-c", LOOP, str(directory), *arguments[1:]]))
+        sections = directory / "sections"
         for old, new in zip(self.old[3:], self.spares):
             before = eventually(lambda: sections.exists() and sections.stat().st_size, "a section")
             replaced = self.redlock(self.old, "--json", "replace", old.url(), new.url())
@@ -68,10 +68,10 @@ class Replace(MessageTest):
             old.kill()  # "switch it off"
         last = sections.stat().st_size
         eventually(lambda: sections.stat().st_size > last + 40, "sections with the new nodes")
-        (folder / "end").touch()
+        (directory / "end").touch()
         for worker in workers:
             self.assertEqual(worker.wait(LIMIT), 0)
-        faults = folder / "faults"
+        faults = directory / "faults"
         self.assertFalse(faults.exists(), faults.exists() and faults.read_text())
         for holder in holders:
             self.assertIsNone(holder.poll(), "it lost its lock")
@@ -82,8 +82,8 @@ class Replace(MessageTest):
 
     def test_an_interrupted_replacement_goes_on(self) -> None:
         self.assertEqual(self.redlock(self.old, "run", "x", "--", "true").returncode, 0)
-        words = ("replace", self.old[4].url(), self.spares[0].url())
-        first = self.start(self.command(self.old, *words))
+        arguments = ("replace", self.old[4].url(), self.spares[0].url())
+        first = self.start(self.command(self.old, *arguments))
         assert first.stderr is not None
         waiting = re.compile(rf":{self.old[4].port}\b.* [\d.]+m?s\b")  # only this step names a duration
         self.assertTrue(any(map(waiting.search, iter(first.stderr.readline, ""))))
@@ -97,13 +97,13 @@ class Replace(MessageTest):
         undone = self.redlock(self.old, "replace", *reversed(names))
         self.assertEqual(undone.returncode, 64)
         self.assertRegex(undone.stderr, f"'{names[0]}'.*'{names[1]}'")
-        self.assertEqual(self.redlock(self.old, *words).returncode, 0)
+        self.assertEqual(self.redlock(self.old, *arguments).returncode, 0)
         self.assertIsNone(self.status(self.old)["leaving"])
         never = self.redlock(self.old, "replace", self.spares[1].url(), self.spares[0].url())
         self.assertEqual(never.returncode, 64, "two typing errors in one command")
         self.assert_mentions(never.stderr, f"'127.0.0.1:{self.spares[1].port}'", "voting node")
         self.old[4].kill()
-        again = self.redlock(self.old, *words)
+        again = self.redlock(self.old, *arguments)
         self.assertEqual(again.returncode, 0)
         self.assert_mentions(again.stdout, names[1], "already")
         doctor = self.redlock(self.old, "doctor")
@@ -118,8 +118,8 @@ class Replace(MessageTest):
         self.spares[1].command("CONFIG", "SET", "requirepass", "other")
         steps = [(self.old[4], "", self.spares[0]), (self.old[3], "", self.old[4]), (self.old[2], ":other@", self.spares[1])]
         for old, login, new in steps:
-            words = [*settings, "--json", "replace", f"127.0.0.1:{old.port}", f"{login}127.0.0.1:{new.port}"]
-            replaced = subprocess.run(words, env=environment(), capture_output=True, text=True, timeout=LIMIT, check=False)
+            arguments = [*settings, "--json", "replace", f"127.0.0.1:{old.port}", f"{login}127.0.0.1:{new.port}"]
+            replaced = subprocess.run(arguments, env=environment(), capture_output=True, text=True, timeout=LIMIT, check=False)
             self.assertEqual(replaced.returncode, 0, replaced.stderr)
         now = [self.old[0], self.old[1], self.spares[1], self.old[4], self.spares[0]]
         self.assertEqual(json.loads(replaced.stdout)["nodes"], [f"127.0.0.1:{node.port}" for node in now])
@@ -135,20 +135,20 @@ class Replace(MessageTest):
 
     def test_a_node_that_refuses_to_write_and_then_dies(self) -> None:
         old, new = self.old[4], self.spares[0]
-        words = ("replace", old.url(), new.url())
+        arguments = ("replace", old.url(), new.url())
         new.command("CONFIG", "SET", "maxmemory", "1")
-        refused = self.redlock(self.old, *words)
+        refused = self.redlock(self.old, *arguments)
         self.assertEqual(refused.returncode, 64)
         self.assertRegex(refused.stderr, f"127.0.0.1:{new.port}: .*OOM")
         self.assertIsNone(self.status(self.old)["leaving"])
         new.command("CONFIG", "SET", "maxmemory", "0")
         old.command("CONFIG", "SET", "maxmemory", "1")
-        refused = self.redlock(self.old, *words, "--old-is-off")
+        refused = self.redlock(self.old, *arguments, "--old-is-off")
         self.assertEqual(refused.returncode, 64)
         self.assert_mentions(refused.stderr, f"127.0.0.1:{old.port}: ", "OOM", "--old-is-off")
         old.kill()
-        self.assert_mentions(self.redlock(self.old, *words).stderr, f"127.0.0.1:{old.port}: ", "unreachable", "--old-is-off")
-        self.assertEqual(self.redlock(self.old, *words, "--old-is-off").returncode, 0)
+        self.assert_mentions(self.redlock(self.old, *arguments).stderr, f"127.0.0.1:{old.port}: ", "unreachable", "--old-is-off")
+        self.assertEqual(self.redlock(self.old, *arguments, "--old-is-off").returncode, 0)
         self.assertEqual(self.status([*self.old[:4], new])["voting"], 5)
 
     def test_another_node_refuses_to_write_meanwhile(self) -> None:
@@ -171,7 +171,7 @@ class Replace(MessageTest):
         status = self.redlock(wrong, "status")
         self.assertRegex(status.stdout, f"127.0.0.1:{self.spares[0].port} +not listed")
         self.assertIn(f"127.0.0.1:{self.old[4].port}", status.stdout, "the stored list is shown")
-        others = [*self.old[:2], *self.spares, Node(self.cluster.folder)]
+        others = [*self.old[:2], *self.spares, Node(self.cluster.directory)]
         self.addCleanup(others[4].kill)
         refused = self.redlock(others, "run", "x", "--", "true")
         self.assertEqual(refused.returncode, 64, refused.stderr)
@@ -187,12 +187,12 @@ class Replace(MessageTest):
         self.assertEqual(self.spares[0].command("GET", "redlock:guard"), before)
 
     def test_mistakes(self) -> None:
-        for words, said in [((self.old[4].url(),), "NEW is missing"),
+        for arguments, said in [((self.old[4].url(),), "NEW is missing"),
                             ((self.old[4].url(), self.old[4].url()), "same node"),
                             ((self.old[4].url(), "nonsense://x"), "NEW: "),
                             ((self.old[4].url(), self.old[3].url().replace("127.0.0.1", "localhost")), "same server"),
                             ((self.old[4].url(), f"{self.old[0].url()},{self.old[1].url()}"), "single node")]:
-            result = self.redlock(self.old, "replace", *words)
+            result = self.redlock(self.old, "replace", *arguments)
             self.assertEqual(result.returncode, 64, result.stderr)
             self.assertIn(said, result.stderr)
 

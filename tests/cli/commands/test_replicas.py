@@ -34,7 +34,7 @@ class ReplicaTest(support.OwnNodesTest):
         wanted = source.command("INFO", "replication").count("state=online") + count
         for _ in range(count):
             own_file = ("--dbfilename", f"{len(self.replicas)}.rdb")
-            self.replicas.append(Node(self.folder, *OPTIONS, *own_file, "--replicaof", source.host, source.port))
+            self.replicas.append(Node(self.directory, *OPTIONS, *own_file, "--replicaof", source.host, source.port))
             self.addCleanup(self.replicas[-1].kill)
         eventually(lambda: source.command("INFO", "replication").count("state=online") == wanted, "the replicas follow")
 
@@ -95,7 +95,7 @@ class Clients(ReplicaTest):
         with log.open("w", encoding="utf-8") as file:
             self.start("agent", "--listen", f"127.0.0.1:{(port := support.free_port())}", stderr=file)
         self.content(log)
-        agent = support.RedisServer(self.folder, port=port)
+        agent = support.RedisServer(self.directory, port=port)
 
         def warnings() -> list[str]:
             agent.call("SET", "busy", "x", "PX", 5000)  # an idle client does not look at its nodes
@@ -123,16 +123,16 @@ class Clients(ReplicaTest):
         self.master.command("FLUSHALL")
         eventually(lambda: promoted.command("DBSIZE") == 0, "the mark with the default max_ttl is gone")
         promoted.command("REPLICAOF", "NO", "ONE")
-        words = ("--nodes", promoted.url(), "--max-ttl", "1s", "--guard-grace", "100ms", "acquire", "--ttl", "1s", self.name)
-        self.assert_mentions(self.expect(self.redlock(*words, "--wait", "2s"), 69).stderr, "NOREPLICAS")
+        arguments = ("--nodes", promoted.url(), "--max-ttl", "1s", "--guard-grace", "100ms", "acquire", "--ttl", "1s", self.name)
+        self.assert_mentions(self.expect(self.redlock(*arguments, "--wait", "2s"), 69).stderr, "NOREPLICAS")
         self.master.command("REPLICAOF", promoted.host, promoted.port)
-        self.expect(self.redlock(*words, "--wait", "30s"), 0)
+        self.expect(self.redlock(*arguments, "--wait", "30s"), 0)
 
 
 class Doctor(ReplicaTest):
     def sentinel(self, replicas: int) -> tuple[Sentinel, str]:
         """Starts a Sentinel. Returns it with the node's URL for the manual's `doctor` user."""
-        sentinel = Sentinel(self.folder, {"locks": self.master})
+        sentinel = Sentinel(self.directory, {"locks": self.master})
         self.addCleanup(sentinel.kill)
         eventually(lambda: self.flags(sentinel) == ["slave"] * replicas, "the Sentinel has reached the replicas")
         return sentinel, f"redis+sentinel://{self.add_user('doctor')}127.0.0.1:{sentinel.port}/locks"

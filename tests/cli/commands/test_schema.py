@@ -42,7 +42,7 @@ class Schema(ProgramTest):
         return jsonschema.Draft202012Validator({"$ref": f"#/$defs/{name}", "$defs": self.schema["$defs"]})
 
     def holds(self, name, result, code):
-        """Checks that the program printed one line of JSON that matches the part `name` of the schema. Returns its
+        """Checks that the CLI printed one line of JSON that matches the part `name` of the schema. Returns its
         value."""
         self.expect(result, code)
         self.assertEqual(result.stdout.count("\n"), 1, result.stdout)
@@ -51,8 +51,8 @@ class Schema(ProgramTest):
         self.validator.validate(value)  # the line matches exactly one part of the schema
         return value
 
-    def call(self, name, code, *words, **options):
-        return self.holds(name, self.redlock("--json", *words, **options), code)
+    def call(self, name, code, *arguments, **options):
+        return self.holds(name, self.redlock("--json", *arguments, **options), code)
 
     def test_results(self):
         taken = self.call("lease", 0, "acquire", self.name)
@@ -107,10 +107,10 @@ class Schema(ProgramTest):
         self.assertGreater(self.call("status", 69, "--deployment", "another", "status", env=env)["ready_in_ms"], 0)
         self.assertEqual(self.call("error", 69, "--deployment", "another", *PATIENT, "acquire", "--try", "n", env=env)["error"]["code"],
                          "settling")
-        for words in (["init", "--no-guard"], ["init", "--force"], ["init", "--reconfigure"], ["init", "--reconfigure", "--force", "--yes"],
+        for arguments in (["init", "--no-guard"], ["init", "--force"], ["init", "--reconfigure"], ["init", "--reconfigure", "--force", "--yes"],
                       ["status", "--watch=1ms"], ["--guard-grace", "x", "status"]):
-            with self.subTest(words=words):
-                self.call("error", 64, *words, env=env)
+            with self.subTest(arguments=arguments):
+                self.call("error", 64, *arguments, env=env)
 
     def test_a_watch_prints_a_line_each_time(self):
         watch = self.start("--json", "status", "--watch=100ms")
@@ -138,12 +138,12 @@ class Schema(ProgramTest):
         self.call("inspection", 69, "inspect", self.name, env=few)
         self.assertFalse(self.call("list", 69, "list", env=few)["complete"])
         self.call("break", 0, "break", "--yes", "--now", self.name, env=some)
-        for words in ([*PATIENT, "acquire", "--try", "x"], ["extend", "x", STRANGER], ["release", "x", STRANGER],
+        for arguments in ([*PATIENT, "acquire", "--try", "x"], ["extend", "x", STRANGER], ["release", "x", STRANGER],
                       ["break", "--yes", "x"], [*PATIENT, "run", "--try", "x", "--", "true"]):
-            with self.subTest(words=words):
-                self.call("error", 69, *words, env=few)
+            with self.subTest(arguments=arguments):
+                self.call("error", 69, *arguments, env=few)
                 secret = self.env(REDLOCK_NODES=",".join(node.url("nobody:wrong@") for node in self.cluster.nodes))
-                self.call("error", 77, *words, env=secret)
+                self.call("error", 77, *arguments, env=secret)
         self.call("inspection", 77, "inspect", "x", env=secret)
 
     def test_errors(self):
@@ -161,11 +161,11 @@ class Schema(ProgramTest):
         self.holds("error", subprocess.CompletedProcess([], breaker.returncode, out, err), 143)
 
     def test_every_command_tells_its_mistakes(self):
-        for words in ([], ["frob"], ["run", "n"], ["acquire"], ["extend", "n"], ["release", "n", "x"], ["inspect"], ["list", "--sort", "x"], ["top"],
+        for arguments in ([], ["frob"], ["run", "n"], ["acquire"], ["extend", "n"], ["release", "n", "x"], ["inspect"], ["list", "--sort", "x"], ["top"],
                       ["break", "n"], ["config", "x"], ["completion", "csh"], ["status", "x"], ["doctor", "x"], ["init", "x"], ["--config", "/nowhere", "inspect", "n"],
                       ["--nodes", "x", "inspect", "n"], ["acquire", "--ttl", "1", "n"]):
-            with self.subTest(words=words):
-                self.call("error", 64, *words)
+            with self.subTest(arguments=arguments):
+                self.call("error", 64, *arguments)
 
     def test_the_schema_can_refuse(self):
         taken = self.call("lease", 0, "acquire", self.name)

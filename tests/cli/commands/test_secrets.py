@@ -16,10 +16,10 @@ class Secrets(ProgramTest):
 
     def test_the_process_list_forgets(self):
         for user in (f":{PASSWORD}@", f"default:{PASSWORD}@"):
-            for words in (["--nodes", self.cluster.urls(user)], ["--nodes=" + self.cluster.urls(user)]):
-                with self.subTest(words=words):
-                    name = self.name + words[0][:8] + user[0]  # its own lock, which no failed subtest can leave held
-                    process = self.start(*words, "run", name, "--", "sh", "-c", "echo on; exec cat",
+            for arguments in (["--nodes", self.cluster.urls(user)], ["--nodes=" + self.cluster.urls(user)]):
+                with self.subTest(arguments=arguments):
+                    name = self.name + arguments[0][:8] + user[0]  # its own lock, which no failed subtest can leave held
+                    process = self.start(*arguments, "run", name, "--", "sh", "-c", "echo on; exec cat",
                                          stdin=subprocess.PIPE)
                     self.assertEqual(process.stdout.readline(), "on\n")
                     line = self.command_line(process)
@@ -30,7 +30,7 @@ class Secrets(ProgramTest):
                     self.assertEqual((process.returncode, out, err), (0, "", ""))
 
     def test_the_process_list_forgets_those_of_databases(self):
-        # There are no such servers. So the program waits for one, and can be looked at.
+        # There are no such servers. So the CLI waits for one, and can be looked at.
         for url in (f"postgresql://u:{PASSWORD}@/d?host=/nonexistent", f"mariadb://u:{PASSWORD}@/d?socket=/nonexistent/s",
                     f"postgresql:///d?host=/nonexistent&password={PASSWORD}"):
             with self.subTest(url=url):
@@ -42,14 +42,14 @@ class Secrets(ProgramTest):
                 self.assertIn("*" * len(PASSWORD), line)
                 self.assertNotIn(PASSWORD, line + out + err)
 
-    def test_the_words_of_the_command_are_left_alone(self):
+    def test_the_arguments_of_the_command_are_left_alone(self):
         url = f"redis://:{PASSWORD}@h"
         result = self.redlock("--nodes", self.cluster.urls(f":{PASSWORD}@"), "run", self.name, "--", "echo", url)
         self.assertEqual(self.expect(result, 0).stdout, url + "\n")
 
-    def seen(self, *words, **env):
+    def seen(self, *arguments, **env):
         """Returns the REDLOCK_ variables that a command gets."""
-        result = self.expect(self.redlock(*words, "run", self.name, "--", "env", env=self.env(**env)), 0)
+        result = self.expect(self.redlock(*arguments, "run", self.name, "--", "env", env=self.env(**env)), 0)
         return dict(line.split("=", 1) for line in result.stdout.splitlines() if line.startswith("REDLOCK_"))
 
     def test_the_command_gets_no_password(self):
@@ -69,21 +69,21 @@ class Secrets(ProgramTest):
 
     def test_a_fencing_token_is_given_where_it_was_asked_for(self):
         self.assertNotIn("REDLOCK_FENCE", self.seen(REDLOCK_PASSWORD=PASSWORD, REDLOCK_FENCE="5"))
-        words = ("run", "--fence", self.name, "--", "sh", "-c", "echo $REDLOCK_FENCE")
+        arguments = ("run", "--fence", self.name, "--", "sh", "-c", "echo $REDLOCK_FENCE")
         tokens = []
         for _ in range(3):
-            result = self.expect(self.redlock(*words, env=self.env(REDLOCK_PASSWORD=PASSWORD)), 0)
+            result = self.expect(self.redlock(*arguments, env=self.env(REDLOCK_PASSWORD=PASSWORD)), 0)
             tokens.append(int(result.stdout))
         self.assertEqual(tokens, sorted(set(tokens)))
 
     def test_no_output_holds_it(self):
         secret = self.cluster.urls(f":{PASSWORD}@")
-        for words in (["-vv", "acquire", "--ttl", "1s", self.name], ["-vv", "--json", "acquire", "--try", self.name],
+        for arguments in (["-vv", "acquire", "--ttl", "1s", self.name], ["-vv", "--json", "acquire", "--try", self.name],
                       ["-vv", "inspect", self.name], ["-vv", "run", "--try", self.name, "--", "true"],
                       ["-vv", "run", "other", "--", "true"]):
             for options, env in ((["--nodes", secret], {}), ([], {"REDLOCK_PASSWORD": PASSWORD})):
-                with self.subTest(words=words):
-                    result = self.redlock(*options, *words, env=self.env(**env))
+                with self.subTest(arguments=arguments):
+                    result = self.redlock(*options, *arguments, env=self.env(**env))
                     self.assertIn("connected", result.stderr)
                     self.assertNotIn(PASSWORD, result.stdout + result.stderr)
 

@@ -1,4 +1,4 @@
-"""Masters that the program finds by Sentinels."""
+"""Masters that the CLI finds by Sentinels."""
 
 import json
 import os
@@ -10,14 +10,14 @@ from support import LIMIT, PATIENT, Cluster, Node, ProgramTest, free_port, main
 class Sentinel(Node):
     """A Sentinel that watches `masters`. With `password`, its clients must log in."""
 
-    def __init__(self, folder, masters, password=""):
+    def __init__(self, directory, masters, password=""):
         self.masters = masters
-        super().__init__(folder, *(["--requirepass", password] if password else []))
+        super().__init__(directory, *(["--requirepass", password] if password else []))
 
     def server_line(self):
-        path = os.path.join(self.folder, f"{self.port}.conf")
+        path = os.path.join(self.directory, f"{self.port}.conf")
         with open(path, "w", encoding="utf-8") as file:
-            file.write(f"port {self.port}\nbind 127.0.0.1\ndir {self.folder}\n")
+            file.write(f"port {self.port}\nbind 127.0.0.1\ndir {self.directory}\n")
             for option, value in zip(self.options[::2], self.options[1::2]):
                 file.write(f"{option[2:]} {value}\n")
             for name, master in self.masters.items():
@@ -33,8 +33,8 @@ class BehindSentinel(ProgramTest):
         cls.cluster = Cluster(cls.count)
         cls.cluster.init()
         masters = {f"m{i}": node for i, node in enumerate(cls.cluster.nodes)}
-        cls.open = Sentinel(cls.cluster.folder, masters)
-        cls.locked = Sentinel(cls.cluster.folder, masters, "s3cret")
+        cls.open = Sentinel(cls.cluster.directory, masters)
+        cls.locked = Sentinel(cls.cluster.directory, masters, "s3cret")
 
     @classmethod
     def tearDownClass(cls):
@@ -76,10 +76,10 @@ class BehindSentinel(ProgramTest):
         self.expect(self.redlock("--config", path, "run", self.name, "--", "true", env=self.env(REDLOCK_NODES="")), 0)
 
     def test_its_password(self):
-        words = [*PATIENT, "acquire", "--try", self.name]
-        missing = self.redlock("--nodes", self.urls(self.locked), *words)
+        arguments = [*PATIENT, "acquire", "--try", self.name]
+        missing = self.redlock("--nodes", self.urls(self.locked), *arguments)
         self.expect(missing, 77, "?sentinel_password=")
-        wrong = self.redlock("--nodes", self.urls(self.locked, "?sentinel_password=wr0ng"), *words)
+        wrong = self.redlock("--nodes", self.urls(self.locked, "?sentinel_password=wr0ng"), *arguments)
         self.expect(wrong, 77, "sentinel_password", "WRONGPASS")
         self.assertNotIn("wr0ng", wrong.stderr)
         right = self.urls(self.locked, "?sentinel_password=s3cret")
@@ -99,17 +99,17 @@ class BehindSentinel(ProgramTest):
             self.assertNotIn("s3cret", file.read())
 
     def test_errors(self):
-        words = [*PATIENT, "acquire", "--try", self.name]
+        arguments = [*PATIENT, "acquire", "--try", self.name]
         unknown = f"redis+sentinel://127.0.0.1:{self.open.port}/nobody"
-        self.expect(self.redlock("--nodes", unknown, *words), 69, "no master", " nobody")
+        self.expect(self.redlock("--nodes", unknown, *arguments), 69, "no master", " nobody")
         dead = f"redis+sentinel://127.0.0.1:{free_port()}/m0"
-        self.expect(self.redlock("--nodes", dead, *words), 69, "connection refused")
+        self.expect(self.redlock("--nodes", dead, *arguments), 69, "connection refused")
         data = f"redis+sentinel://127.0.0.1:{self.cluster.nodes[0].port}/m0"
-        self.expect(self.redlock("--nodes", data, *words), 69, "Sentinel", "26379")
+        self.expect(self.redlock("--nodes", data, *arguments), 69, "Sentinel", "26379")
         no_name = "redis+sentinel://a,b,redis://c"
-        self.expect(self.redlock("--nodes", no_name, *words), 64, "missing", "master name")
+        self.expect(self.redlock("--nodes", no_name, *arguments), 64, "missing", "master name")
         twice = "redis+sentinel://a,b/m,redis+sentinel://c,b/m"
-        self.expect(self.redlock("--nodes", twice, *words), 64, "m@c:26379", "same server", "node 1")
+        self.expect(self.redlock("--nodes", twice, *arguments), 64, "m@c:26379", "same server", "node 1")
 
 
 if __name__ == "__main__":

@@ -36,7 +36,7 @@ def become_standby(store: Server) -> None:
 
 def lock_table(store: Server, statement: str, sleep: str, sessions: str) -> None:
     """The session ends with the server."""
-    Process(store.database.client_line(f"{statement}; SELECT {sleep}(600)"), store.folder / "session.log").start()
+    Process(store.database.client_line(f"{statement}; SELECT {sleep}(600)"), store.directory / "session.log").start()
     eventually(lambda: store.database.query(f"SELECT 1 FROM {sessions}"), "the table is locked")
 
 
@@ -94,7 +94,7 @@ class StoreFaults(ReadinessTest):
         self.needs("exporter")
         if kind is ClusterStore:
             skip_without(Feature.CLUSTER)
-        store = kind(Path(self.folder))
+        store = kind(Path(self.directory))
         self.addCleanup(store.end)
         store.start()
         self.store_urls = store.nodes()

@@ -44,10 +44,10 @@ class Units(ProgramTest):
                 pathlib.Path(script).write_text(f"#!/bin/sh\ntrap 'echo TERM >>{heard}' TERM\necho on >>{heard}\n"
                                                 "while [ ! -e $0.end ]; do sleep 0.05; done\n", encoding="utf-8")
                 os.chmod(script, 0o755)
-                words = unit["ExecStart"].replace("%i", "unit").split()
-                self.assertEqual(words[0], "/usr/bin/redlock")
-                words = [script if word.startswith("/etc/redlock/") else word for word in words[1:]]
-                process = self.start(*PATIENT, *words)
+                arguments = unit["ExecStart"].replace("%i", "unit").split()
+                self.assertEqual(arguments[0], "/usr/bin/redlock")
+                arguments = [script if word.startswith("/etc/redlock/") else word for word in arguments[1:]]
+                process = self.start(*PATIENT, *arguments)
                 eventually(lambda file=heard: os.path.exists(file), "the command runs")
                 self.stop(process, unit["KillMode"], script)
                 eventually(lambda file=heard: "TERM" in pathlib.Path(file).read_text(encoding="utf-8"), "it was told to end")
@@ -58,9 +58,9 @@ class Units(ProgramTest):
     def test_the_agent_starts_although_its_metrics_port_is_busy(self) -> None:
         busy, socket_path = f"127.0.0.1:{self.cluster.nodes[0].port}", self.path("agent.sock")
         own = {"127.0.0.1:19638": busy, "127.0.0.1:6380": "127.0.0.1:0", "unix:/run/redlock/agent.sock": f"unix:{socket_path}"}
-        words = settings("redlock-agent.service")["ExecStart"].split()[1:]
-        self.assertLessEqual(set(own), set(words))
-        agent = self.start(*PATIENT, *(own.get(word, word) for word in words))
+        arguments = settings("redlock-agent.service")["ExecStart"].split()[1:]
+        self.assertLessEqual(set(own), set(arguments))
+        agent = self.start(*PATIENT, *(own.get(word, word) for word in arguments))
         warning = agent.stderr.readline()
         if "not included" in warning:
             self.skipTest(warning)

@@ -104,17 +104,17 @@ MISTAKES = [
 ]
 
 
-def redlock(words, **env):
-    return subprocess.run([PROGRAM, *words], env=environment(**env), stdin=subprocess.DEVNULL,
+def redlock(arguments, **env):
+    return subprocess.run([PROGRAM, *arguments], env=environment(**env), stdin=subprocess.DEVNULL,
                           stdout=subprocess.PIPE, stderr=subprocess.PIPE, timeout=LIMIT, check=False)
 
 
 class Usage(MessageTest):
     def test_each_mistake_is_one_line_and_64(self):
-        for words, facts in MISTAKES:
+        for arguments, facts in MISTAKES:
             for json_wanted in (False, True):
-                with self.subTest(words=words, json=json_wanted):
-                    line = (["--json"] if json_wanted else []) + words
+                with self.subTest(arguments=arguments, json=json_wanted):
+                    line = (["--json"] if json_wanted else []) + arguments
                     result = redlock(line, REDLOCK_NODES="redis://127.0.0.1:1")
                     self.assertEqual(result.returncode, 64, result.stderr)
                     error = result.stderr.decode()  # fails if the error repeats an invalid byte of the input
@@ -158,7 +158,7 @@ class Usage(MessageTest):
         with tempfile.NamedTemporaryFile("w") as file:
             file.write("pa55\n")
             file.flush()
-            for words in (
+            for arguments in (
                 ["--nodes", "redis://:pa55@h:0", "inspect", "n"],
                 ["--nodes", "redis://u:pa55@h,redis://u:pa55@h", "inspect", "n"],
                 ["--nodes", "redis://u:pa55@h:x,redis://u:pa55@[::", "inspect", "n"],
@@ -171,8 +171,8 @@ class Usage(MessageTest):
                 ["--password-file", file.name, "acquire", "--ttl", "x", "n"],
             ):
                 for json_wanted in ([], ["--json"]):
-                    with self.subTest(words=words):
-                        result = redlock(json_wanted + words, REDLOCK_PASSWORD="pa55",
+                    with self.subTest(arguments=arguments):
+                        result = redlock(json_wanted + arguments, REDLOCK_PASSWORD="pa55",
                                          REDLOCK_NODES="redis://127.0.0.1:1")
                         self.assertEqual(result.returncode, 64)
                         self.assertNotIn(b"pa55", result.stdout + result.stderr)
@@ -180,19 +180,19 @@ class Usage(MessageTest):
 
 class Help(unittest.TestCase):
     def test_help_is_asked_for_and_exits_0(self):
-        for words in (["--help"], ["-h"], ["run", "--help"], ["run", "-h"], ["acquire", "--help"],
+        for arguments in (["--help"], ["-h"], ["run", "--help"], ["run", "-h"], ["acquire", "--help"],
                       ["extend", "--help"], ["release", "--help"], ["inspect", "--help"], ["break", "--help"],
                       ["config", "--help"], ["completion", "--help"], ["init", "--help"], ["status", "--help"],
                       ["doctor", "--help"],
                       ["run", "--help", "--", "true"], ["--json", "--help"]):
-            with self.subTest(words=words):
-                result = redlock(words)
+            with self.subTest(arguments=arguments):
+                result = redlock(arguments)
                 self.assertEqual((result.returncode, result.stderr), (0, b""))
                 text = result.stdout.decode()
                 self.assertIn("usage: redlock", text)
                 self.assertLessEqual(max(map(len, text.splitlines())), 80)
-                if words[0][0] != "-":
-                    self.assertIn(f"usage: redlock {words[0]}", text)
+                if arguments[0][0] != "-":
+                    self.assertIn(f"usage: redlock {arguments[0]}", text)
 
     def test_the_overview_is_short_and_points_to_the_topics(self):
         overview = redlock(["--help"]).stdout.decode()
@@ -205,19 +205,19 @@ class Help(unittest.TestCase):
             self.assertLessEqual(max(map(len, result.stdout.splitlines())), 80)
 
     def test_help_as_a_word(self):
-        for words, like in ((["help"], ["--help"]), (["help", "run"], ["run", "--help"]), (["help", "status"], ["status", "-h"]),
+        for arguments, like in ((["help"], ["--help"]), (["help", "run"], ["run", "--help"]), (["help", "status"], ["status", "-h"]),
                             (["help", "help"], ["--help"]), (["help", "--help"], ["--help"]), (["-v", "help", "run"], ["run", "--help"])):
-            with self.subTest(words=words):
-                result = redlock(words)
+            with self.subTest(arguments=arguments):
+                result = redlock(arguments)
                 self.assertEqual((result.returncode, result.stdout), (0, redlock(like).stdout))
         result = redlock(["help", "rnu"])
         self.assertEqual((result.returncode, result.stdout), (64, b""))
         self.assertIn(b"unknown command 'rnu'; did you mean 'run'?", result.stderr)
 
     def test_options_before_and_after_the_command(self):
-        for words in (["-v", "config"], ["config", "-v"], ["--json", "config"], ["config", "--json"]):
-            with self.subTest(words=words):
-                self.assertEqual(redlock(words).returncode, 0)
+        for arguments in (["-v", "config"], ["config", "-v"], ["--json", "config"], ["config", "--json"]):
+            with self.subTest(arguments=arguments):
+                self.assertEqual(redlock(arguments).returncode, 0)
 
     def test_an_option_of_a_command_before_it_gets_its_place_named(self):
         result = redlock(["--ttl", "10s", "run", "x", "--", "true"])
@@ -225,15 +225,15 @@ class Help(unittest.TestCase):
         self.assertIn(b"redlock run --ttl ", result.stderr)
 
     def test_a_slip_of_the_hand_gets_a_suggestion(self):
-        for words, meant in ((["rnu", "x"], b"command 'rnu'; did you mean 'run'?"), (["statsu"], b"did you mean 'status'?"),
+        for arguments, meant in ((["rnu", "x"], b"command 'rnu'; did you mean 'run'?"), (["statsu"], b"did you mean 'status'?"),
                              (["conf"], b"did you mean 'config'?"),
                              (["doc"], b"did you mean 'doctor'?"), (["help", "doc"], b"did you mean 'doctor'?"),
                              (["hlep"], b"did you mean 'help'?"), (["co"], b"'co'; expected run, "),
                              (["run", "--pass", "x", "--", "true"], b"did you mean --password-file?"),
                              (["run", "--tll", "3s", "x", "--", "true"], b"option '--tll'; did you mean --ttl?"),
                              (["status", "--wacht=3s"], b"option '--wacht'; did you mean --watch?")):
-            with self.subTest(words=words):
-                result = redlock(words)
+            with self.subTest(arguments=arguments):
+                result = redlock(arguments)
                 self.assertEqual(result.returncode, 64)
                 self.assertIn(meant, result.stderr)
 

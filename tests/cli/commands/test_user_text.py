@@ -1,6 +1,6 @@
 """Lock names and notes are data: they reach the output unchanged, apart from escaping, and never affect an exit code.
 
-The texts include the program's own string literals, so the test stays effective when messages are reworded.
+The texts include the CLI's own string literals, so the test stays effective when messages are reworded.
 """
 
 import json

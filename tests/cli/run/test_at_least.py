@@ -9,29 +9,29 @@ from shared.relay import Relay
 
 
 class AtLeast(ProgramTest):
-    def lives(self):
+    def ttls(self):
         """The time to live of the lock's keys, in ms."""
-        lives = [int(node.command("PTTL", f"lock:{self.name}")) for node in self.cluster.nodes]
-        return [life for life in lives if life >= 0]
+        ttls = [int(node.command("PTTL", f"lock:{self.name}")) for node in self.cluster.nodes]
+        return [ttl for ttl in ttls if ttl >= 0]
 
     def test_one_of_many_hosts_does_the_job(self):
         job = [*PATIENT, "--try", "--at-least", "20s", "--conflict-exit-code", "0", self.name, "--", "echo", "done"]
         self.assertEqual(self.expect(self.redlock("run", *job), 0).stdout, "done\n")
         self.assertEqual(self.expect(self.redlock("run", *job), 0).stdout, "")
-        for life in self.lives():
-            self.assertLessEqual(life, 20000)
-        self.assertGreaterEqual(len(self.lives()), 2)
+        for ttl in self.ttls():
+            self.assertLessEqual(ttl, 20000)
+        self.assertGreaterEqual(len(self.ttls()), 2)
 
     def test_counts_from_the_beginning_of_the_job(self):
         # The lock must stay for 30 s from the beginning of the job, which takes 2 s. But each extension lets the keys
-        # live for another 30 s. So the program must shorten their life when the job ends.
+        # live for another 30 s. So the CLI must shorten their TTL when the job ends.
         began = time.monotonic()
         run = self.start("run", *PATIENT, "--ttl", "30s", "--at-least", "30s", self.name, "--", "sleep", "2")
         self.assertEqual(run.wait(LIMIT), 0, run.stderr.read())
-        lives = self.lives()
-        self.assertGreaterEqual(len(lives), 2)
-        self.assertLessEqual(sum(life > 30000 - 2000 for life in lives), 2, lives)  # a minority may lag
-        self.assertGreater(min(lives), 30000 - (time.monotonic() - began) * 1000 - 1000)
+        ttls = self.ttls()
+        self.assertGreaterEqual(len(ttls), 2)
+        self.assertLessEqual(sum(ttl > 30000 - 2000 for ttl in ttls), 2, ttls)  # a minority may lag
+        self.assertGreater(min(ttls), 30000 - (time.monotonic() - began) * 1000 - 1000)
 
     def test_a_long_job_frees_the_lock_at_once(self):
         self.expect(self.redlock("run", "--at-least", "500ms", self.name, "--", "sleep", "0.6"), 0)
@@ -46,7 +46,7 @@ class AtLeast(ProgramTest):
         began = time.monotonic()
         run = self.start("run", *options, self.name, "--", "true")
         self.assertRaises(subprocess.TimeoutExpired, run.wait, 5)
-        self.assertTrue(self.lives(), "the keys still exist")
+        self.assertTrue(self.ttls(), "the keys still exist")
         self.assertEqual(run.wait(LIMIT), 0, run.stderr.read())
         self.assertGreaterEqual(time.monotonic() - began, 8)
         self.assert_free(self.name)
@@ -60,7 +60,7 @@ class AtLeast(ProgramTest):
         _, err = run.communicate(timeout=LIMIT)
         self.assertEqual(run.returncode, 3, err)
         self.assertIn("before the --at-least period of 10m", err)
-        self.assertTrue(self.lives(), "it is left to itself")
+        self.assertTrue(self.ttls(), "it is left to itself")
 
     def test_connections_that_died_silently_before_the_release(self):
         relays = [Relay(node.port) for node in self.cluster.nodes]
@@ -78,7 +78,7 @@ class AtLeast(ProgramTest):
                     self.assert_free(self.name)
                     continue
                 # Without --at-least, the keys would live for 10 s at most, which is the ttl.
-                self.assertGreaterEqual(len([life for life in self.lives() if life > 11000]), 2, self.lives())
+                self.assertGreaterEqual(len([ttl for ttl in self.ttls() if ttl > 11000]), 2, self.ttls())
                 for node in self.cluster.nodes:
                     node.command("DEL", f"lock:{self.name}")
         finally:

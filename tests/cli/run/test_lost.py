@@ -63,12 +63,12 @@ class LostTest(ProgramTest):
         return [int(line) for line in lines if line.isdigit()], lines.count("TERM")
 
     def finished(self, process, code, part, margin=None):
-        """Checks how the program ended. The pattern `part` in its last line says why, which depends on deadlines."""
+        """Checks how the CLI ended. The pattern `part` in its last line says why, which depends on deadlines."""
         out, err = process.communicate(timeout=LIMIT)
         self.assertEqual((process.returncode, out), (code, ""), err)
         *before, last = err.splitlines()
         on_time(re.search(part, last), f"{part!r} is not in {last!r}", margin)
-        # Before the lease is lost, the program may warn once that nodes do not answer.
+        # Before the lease is lost, the CLI may warn once that nodes do not answer.
         self.assertLessEqual(len(before), 1, err)
         if before:
             self.assertRegex(before[0], r"expires.* [\d.]+m?s\b.*timed out")
@@ -99,7 +99,7 @@ class Lost(LostTest):
         self.assertEqual(self.cluster.owners(self.name), ["another"] * 5)
 
     def test_the_machine_was_suspended(self):
-        """If the machine was suspended, the message must not blame the nodes. A suspension moves the program's clock,
+        """If the machine was suspended, the message must not blame the nodes. A suspension moves the CLI's clock,
         but not the clocks of the nodes. So the test does the same."""
         clock = self.path("clock")
         with open(clock, "wb") as file:
@@ -116,7 +116,7 @@ class Lost(LostTest):
         self.assertNotIn("--ttl", err)
 
     def test_stopped_itself_until_the_lease_was_over(self):
-        """While the program is stopped, the command goes on. After SIGCONT the program must see at once that the lease ended, and end the command."""
+        """While the CLI is stopped, the command goes on. After SIGCONT the CLI must see at once that the lease ended, and end the command."""
         beats = self.path("beats")
         process = self.beating(beats, "ignore", "--ttl", "4s")
         process.send_signal(signal.SIGSTOP)
@@ -248,7 +248,7 @@ class LostTimed(TimedProgramTest, LostTest):
         on_time(process.returncode != 76, err, margin=EXTENSION_MARGIN)
         return process.returncode, out, err
 
-    @with_margin(0.25)  # the node timeout, after which the program may warn
+    @with_margin(0.25)  # the node timeout, after which the CLI may warn
     def test_extended_for_as_long_as_it_takes(self):
         code, out, err = self.kept_its_lease(self.start(*PATIENT, "run", "--ttl", "1s", self.name, "--", "sleep", "3"))
         on_time("timed out" not in err, err)

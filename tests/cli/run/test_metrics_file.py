@@ -16,9 +16,9 @@ class MetricsFile(ProgramTest):
         super().setUp()
         self.file = self.path("job.prom")
 
-    def job(self, *words: str, name: str | None = None, file: str | None = None) -> subprocess.CompletedProcess[str]:
-        """Runs a command with the option. `words` are the options, and behind "--" the command."""
-        return self.redlock(*PATIENT, "run", "--metrics-file", file or self.file, name or self.name, *words)
+    def job(self, *arguments: str, name: str | None = None, file: str | None = None) -> subprocess.CompletedProcess[str]:
+        """Runs a command with the option. `arguments` are the options, and after "--" the command."""
+        return self.redlock(*PATIENT, "run", "--metrics-file", file or self.file, name or self.name, *arguments)
 
     def metrics(self, file: str | None = None) -> Metrics:
         return read_metrics(pathlib.Path(file or self.file).read_text(encoding="utf-8"))
@@ -42,7 +42,7 @@ class MetricsFile(ProgramTest):
         pathlib.Path(usual).touch()
         self.expect(self.job("--", "true"), 0)
         self.assertEqual(stat.S_IMODE(os.stat(self.file).st_mode), stat.S_IMODE(os.stat(usual).st_mode))
-        self.assertEqual(sorted(os.listdir(self.folder)), ["job.prom", "usual"])
+        self.assertEqual(sorted(os.listdir(self.directory)), ["job.prom", "usual"])
 
     def test_failures_keep_the_last_success(self) -> None:
         self.expect(self.job("--", "true"), 0)
@@ -70,8 +70,8 @@ class MetricsFile(ProgramTest):
 
     def test_runs_that_end_together_are_all_counted(self) -> None:
         self.take(self.name)
-        words = [*PATIENT, "run", "--metrics-file", self.file, "--try", self.name, "--", "true"]
-        runs = [self.start(*words) for _ in range(8)]
+        arguments = [*PATIENT, "run", "--metrics-file", self.file, "--try", self.name, "--", "true"]
+        runs = [self.start(*arguments) for _ in range(8)]
         self.assertEqual([run.wait(LIMIT) for run in runs], [75] * 8)
         self.assertEqual(self.value("refused_total"), 8)
 
@@ -107,13 +107,13 @@ class MetricsFile(ProgramTest):
                             (self.path("folder.prom"), "regular file"), (self.path("a" * 250 + ".prom"), "too long")):
             with self.subTest(file=file):
                 self.take(self.name + fault)
-                # The lock is held by somebody else, which would be the error if the program had asked for it.
+                # The lock is held by somebody else, which would be the error if the CLI had asked for it.
                 self.expect(self.job("--try", "--", "touch", ran, name=self.name + fault, file=file), 64, fault)
         self.assertFalse(os.path.exists(ran))
 
     def test_without_the_option_no_file_is_written(self) -> None:
-        self.expect(self.redlock("run", self.name, "--", "true", cwd=self.folder), 0)
-        self.assertEqual(os.listdir(self.folder), [])
+        self.expect(self.redlock("run", self.name, "--", "true", cwd=self.directory), 0)
+        self.assertEqual(os.listdir(self.directory), [])
 
 
 if __name__ == "__main__":

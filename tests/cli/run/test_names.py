@@ -32,10 +32,10 @@ def name_server() -> NameServer:
         raise unittest.SkipTest("this user cannot make a network namespace")
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
     server = NameServer(HOME)
-    with tempfile.TemporaryDirectory() as folder:
-        hosts = Path(folder, "hosts")
+    with tempfile.TemporaryDirectory() as directory:
+        hosts = Path(directory, "hosts")
         hosts.write_text("127.0.0.1 localhost in-the-file\n", encoding="ascii")
-        for place, file in {**server.settings(Path(folder), "locks.test"), "/etc/hosts": hosts}.items():
+        for place, file in {**server.settings(Path(directory), "locks.test"), "/etc/hosts": hosts}.items():
             subprocess.run(["mount", "--bind", str(file), place], check=True)
     return server
 
@@ -57,8 +57,8 @@ class NamesTest(ProgramTest):
     def urls(self) -> list[str]:
         return [f"redis://n{i}.locks.test:{node.port}" for i, node in enumerate(self.cluster.nodes)]
 
-    def named(self, *words: str) -> subprocess.CompletedProcess[str]:
-        return self.redlock("--nodes", ",".join(self.urls()), *words)
+    def named(self, *arguments: str) -> subprocess.CompletedProcess[str]:
+        return self.redlock("--nodes", ",".join(self.urls()), *arguments)
 
     def with_manager(self, program: str, *urls: str) -> None:
         argv = [os.environ["REDLOCK_TEST_IN_A_PROCESS"], program, *(urls or self.urls())]
@@ -68,7 +68,7 @@ class NamesTest(ProgramTest):
 
 class Names(NamesTest):
     def test_hosts_file_search_domain_and_ipv6(self) -> None:
-        node = Node(self.folder, "--bind", HOME, "::1")
+        node = Node(self.directory, "--bind", HOME, "::1")
         self.addCleanup(node.kill)
         name_server().set("short.locks.test", HOME)
         name_server().set("six.locks.test", "::1")
@@ -121,7 +121,7 @@ class StaleNames(NamesTest):
         self.expect(self.named("init"), 0)
 
     def pod(self, host: str) -> Node:
-        pod = Node(self.folder, "--protected-mode", "no", host=host, port=self.port)
+        pod = Node(self.directory, "--protected-mode", "no", host=host, port=self.port)
         self.addCleanup(pod.kill)
         return pod
 
@@ -159,7 +159,7 @@ class StaleNames(NamesTest):
 
     def test_a_local_probe_does_not_touch_a_server_elsewhere(self) -> None:
         here, there = "192.0.2.1", "192.0.2.2"  # both ends of a link that exists only in this test's network
-        server = RedisServer(self.folder, "--protected-mode", "no", "--logfile", "/dev/null", host=there, port=self.port)
+        server = RedisServer(self.directory, "--protected-mode", "no", "--logfile", "/dev/null", host=there, port=self.port)
         script = f"read go; ip link set far up; ip address add {there}/24 dev far; exec " + shlex.join(server.server_line())
         far = subprocess.Popen(
             ["unshare", "--net", "sh", "-ec", "echo; " + script], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True

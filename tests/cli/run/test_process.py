@@ -1,4 +1,4 @@
-"""The program and the library in a process that lacks something: descriptors, threads, or a reader of its output."""
+"""The CLI and the library in a process that lacks something: descriptors, threads, or a reader of its output."""
 
 import contextlib
 import os
@@ -33,13 +33,13 @@ class Process(ProgramTest):
 
     def test_run_ends_although_nobody_reads_its_errors(self) -> None:
         self.take("held")
-        for words, code in (
+        for arguments, code in (
             (["-vv", "run", self.name, "--", "sh", "-c", "exit 3"], 3),
             (["run", self.name, "--", "no-such-command"], 127),
             (["run", "--try", "held", "--", "true"], 75),
         ):
-            with self.subTest(words):
-                self.assertEqual(self.start(*words, stderr=self.full_pipe()).wait(LIMIT), code)
+            with self.subTest(arguments):
+                self.assertEqual(self.start(*arguments, stderr=self.full_pipe()).wait(LIMIT), code)
         self.assert_free(self.name)
 
     def test_acquire_can_be_ended_although_nobody_reads_its_token(self) -> None:
@@ -52,21 +52,21 @@ class Process(ProgramTest):
     @unittest.skipUnless(os.geteuid() == 0, "only root can become a user who has no other processes")
     @unittest.skipIf(os.environ["REDLOCK_TEST_SANITIZER"], "sanitizers need threads of their own")
     def test_every_limit_of_threads_works_or_is_named(self) -> None:
-        os.chmod(self.folder, 0o755)
-        program = shutil.copy(PROGRAM, self.folder)
+        os.chmod(self.directory, 0o755)
+        program = shutil.copy(PROGRAM, self.directory)
         names = ["localhost", "LocalHost", "LOCALHOST", "localHOST", "LOCALhost"]  # each gets a thread
         urls = ",".join(f"redis://{name}:{node.port}" for name, node in zip(names, self.cluster.nodes))
-        for words in (["-v", "run", "--try", self.name, "--", "true"], ["list"], ["status"]):
+        for arguments in (["-v", "run", "--try", self.name, "--", "true"], ["list"], ["status"]):
             codes = []
             for limit in range(1, 14):
                 user = str(random.randrange(10**9, 2 * 10**9))
                 argv = ["prlimit", f"--nproc={limit}", "setpriv", "--reuid", user, "--regid", user, "--clear-groups"]
-                argv += [program, "--nodes", urls, *words]
+                argv += [program, "--nodes", urls, *arguments]
                 done = subprocess.run(argv, env=self.env(), capture_output=True, text=True, timeout=LIMIT, check=False)
                 said = " ".join((done.stdout + done.stderr).split())
                 codes.append(done.returncode)
                 self.assertIn(done.returncode, (0, 69, 70), said)
-                self.assertTrue(done.returncode == 0 or "ulimit -u" in said, f"{words} with {limit}: {said}")
+                self.assertTrue(done.returncode == 0 or "ulimit -u" in said, f"{arguments} with {limit}: {said}")
             self.assertEqual((codes[0] != 0, codes[-1]), (True, 0), codes)
 
 

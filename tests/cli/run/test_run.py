@@ -49,12 +49,12 @@ class ExitCodes(ProgramTest):
         with open(self.path("plain"), "w", encoding="utf-8") as file:
             file.write("no program\n")
         for command, code in ((["no-such-command"], 127), (["/no/such/command"], 127), ([""], 127),
-                              ([self.path("plain")], 126), ([self.folder], 126)):
+                              ([self.path("plain")], 126), ([self.directory], 126)):
             with self.subTest(command=command):
                 self.expect(self.redlock("run", self.name, "--", *command), code, "'")
                 self.assert_free(self.name)
         self.expect_json_error(self.redlock("--json", "run", self.name, "--", "no-such-command"), 127, "not_found")
-        self.expect_json_error(self.redlock("--json", "run", self.name, "--", self.folder), 126, "not_executable")
+        self.expect_json_error(self.redlock("--json", "run", self.name, "--", self.directory), 126, "not_executable")
 
     def test_says_why_a_command_does_not_start(self):
         scripts = {"windows": "#!/bin/sh\r\necho hi\r\n", "missing": "#!/opt/no/such/ruby -w\n"}
@@ -62,7 +62,7 @@ class ExitCodes(ProgramTest):
             with open(self.path(name), "w", encoding="utf-8", newline="") as file:
                 file.write(text)
             os.chmod(self.path(name), 0o755)
-        in_path = self.env(PATH=self.folder + ":" + os.environ["PATH"])
+        in_path = self.env(PATH=self.directory + ":" + os.environ["PATH"])
         for command, code, why in (([self.path("windows")], 127, "line endings"), (["windows"], 127, "sed -i"),
                                    ([self.path("missing")], 127, "interpreter '/opt/no/such/ruby'"),
                                    (["make && make install"], 127, "-- sh -c 'make && make install'"),
@@ -73,28 +73,28 @@ class ExitCodes(ProgramTest):
 
     def test_what_it_suggests_can_be_pasted(self):
         line = "grep 'a b' file && echo \"it's\" found"
-        folder = self.path("it's here")
-        os.mkdir(folder)
+        directory = self.path("it's here")
+        os.mkdir(directory)
         for name, text, mode in (("file", "a b\n", 0o644), ("windows", "#!/usr/bin/env bash\r\necho done\r\n", 0o755),
                                  ("job.sh", "#!/bin/sh\necho done\n", 0o644)):
-            with open(os.path.join(folder, name), "w", encoding="utf-8", newline="") as file:
+            with open(os.path.join(directory, name), "w", encoding="utf-8", newline="") as file:
                 file.write(text)
-            os.chmod(os.path.join(folder, name), mode)
-        in_path = self.env(PATH=folder + ":" + os.environ["PATH"])
+            os.chmod(os.path.join(directory, name), mode)
+        in_path = self.env(PATH=directory + ":" + os.environ["PATH"])
         for command, code, start, shown in (
             (line, 127, "sh -c ", "a b\nit's found\n"), ("./windows", 127, "sed -i", ""),
-            ("./job.sh", 126, "chmod +x", ""), (os.path.join(folder, "job.sh"), 126, "chmod +x", ""),
+            ("./job.sh", 126, "chmod +x", ""), (os.path.join(directory, "job.sh"), 126, "chmod +x", ""),
         ):
             with self.subTest(command=command):
-                os.chmod(os.path.join(folder, "job.sh"), 0o644)
-                result = self.expect(self.redlock("run", self.name, "--", command, cwd=folder), code)
+                os.chmod(os.path.join(directory, "job.sh"), 0o644)
+                result = self.expect(self.redlock("run", self.name, "--", command, cwd=directory), code)
                 hint = result.stderr.splitlines()[-1]
                 self.assertIn(start, hint)
-                pasted = subprocess.run(["sh", "-c", hint[hint.index(start):]], cwd=folder, stdin=subprocess.DEVNULL,
+                pasted = subprocess.run(["sh", "-c", hint[hint.index(start):]], cwd=directory, stdin=subprocess.DEVNULL,
                                         capture_output=True, text=True, timeout=LIMIT, check=False)
                 self.assertEqual((pasted.returncode, pasted.stdout, pasted.stderr), (0, shown, ""))
                 if not shown:
-                    done = self.expect(self.redlock("run", self.name, "--", command, cwd=folder), 0)
+                    done = self.expect(self.redlock("run", self.name, "--", command, cwd=directory), 0)
                     self.assertEqual(done.stdout, "done\n")
         self.expect(self.redlock("run", self.name, "--", "job.sh", env=in_path), 0)
 
@@ -114,7 +114,7 @@ class ExitCodes(ProgramTest):
 
     def test_a_lock_that_is_handed_over_lasts_for_the_grace(self):
         # The command gets SIGTERM when the lease is valid for less than the grace, here 5 s. After a hand-over, the
-        # lease is even shorter at first. So the program must extend it before it starts the command.
+        # lease is even shorter at first. So the CLI must extend it before it starts the command.
         first = self.start("run", self.name, "--", "sh", "-c", "echo on; read line", stdin=subprocess.PIPE)
         self.assertEqual(first.stdout.readline(), "on\n")
         next_ones = [self.start(*PATIENT, "run", "--ttl", "30s", "--grace", "5s", self.name, "--", "true") for _ in range(3)]
@@ -364,7 +364,7 @@ class Signals(ProgramTest):
         # Nobody extends the keys any more, so they expire within the ttl of 3 s.
         left = [node.command("PTTL", "lock:" + self.name) for node in self.cluster.nodes
                 if node.command("GET", "lock:" + self.name) == token]
-        self.assertTrue(all(life <= 3000 for life in left), left)
+        self.assertTrue(all(ttl <= 3000 for ttl in left), left)
         state = self.redlock("run", self.name, "--", "ps", "-o", "stat=", "-p", pid).stdout  # waits until it has expired
         self.assertIn(state[:1], ("", "Z"))
         self.assertNotEqual(self.cluster.holder(self.name), token)
@@ -397,7 +397,7 @@ class ForeignKeys(ProgramTest):
     def test_is_never_called_held(self):
         for node in self.cluster.nodes[:3]:
             node.command("HSET", "lock:" + self.name, "field", "x")
-        # This key never expires, so the program must report it at once instead of waiting.
+        # This key never expires, so the CLI must report it at once instead of waiting.
         for command in (["run", "--try", self.name, "--", "true"], ["acquire", "--wait", "3s", self.name],
                         ["run", self.name, "--", "true"], ["acquire", self.name],
                         ["run", "--try", "--conflict-exit-code", "0", self.name, "--", "true"]):
@@ -428,7 +428,7 @@ class AnotherUsersCommand(ProgramTest):
 
     def setUp(self) -> None:
         super().setUp()
-        os.chmod(self.folder, 0o755)
+        os.chmod(self.directory, 0o755)
         self.program = shutil.copy(PROGRAM, self.path("redlock"))
         self.as_root = shutil.copy(os.environ["REDLOCK_TEST_AS_ROOT"], self.path("as_root"))
         os.chmod(self.as_root, 0o4755)
@@ -459,15 +459,15 @@ class AnotherUsersCommand(ProgramTest):
 
 
 class Nested(ProgramTest):
-    def nested(self, *words: str) -> "subprocess.CompletedProcess[str]":
-        return self.redlock("run", self.name, "--", PROGRAM, *words)
+    def nested(self, *arguments: str) -> "subprocess.CompletedProcess[str]":
+        return self.redlock("run", self.name, "--", PROGRAM, *arguments)
 
     def test_a_lock_inside_itself_is_refused(self):
         again = ["run", self.name, "--", "true"]
-        for words in (again, ["run", "--try", "--conflict-exit-code", "0", *again[1:]], ["acquire", self.name],
+        for arguments in (again, ["run", "--try", "--conflict-exit-code", "0", *again[1:]], ["acquire", self.name],
                       ["run", "other one", "--", PROGRAM, *again]):
-            with self.subTest(words=words):
-                self.expect(self.nested(*words), 64, f"'{self.name}'", "deadlock")
+            with self.subTest(arguments=arguments):
+                self.expect(self.nested(*arguments), 64, f"'{self.name}'", "deadlock")
         self.expect(self.nested("run", "another", "--", "true"), 0)
 
     def test_work_in_the_background_may_take_it_again(self):

@@ -63,7 +63,7 @@ class Terminal(ProgramTest):
         self.shell.line(f"$redlock run {' '.join(options)} {self.name} -- {command}")
 
     def script(self, text):
-        path = self.path(f"script{len(os.listdir(self.folder))}.py")
+        path = self.path(f"script{len(os.listdir(self.directory))}.py")
         with open(path, "w", encoding="utf-8") as file:
             file.write(text)
         return f"{sys.executable} {path}"

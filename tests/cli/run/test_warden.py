@@ -59,7 +59,7 @@ class Warden(ProgramTest):
         self.assertEqual(process.wait(LIMIT), 128 + signal.SIGTERM)
 
     def test_a_process_that_left_the_group_is_named_after_a_loss(self) -> None:
-        script = f"timeout 60 sh -c 'echo on; exec >&- 2>&-; while test -d {self.folder}; do sleep 0.05; done'; true"
+        script = f"timeout 60 sh -c 'echo on; exec >&- 2>&-; while test -d {self.directory}; do sleep 0.05; done'; true"
         process, _ = self.running(script, "--max-hold", "4s")
         self.assertEqual(process.wait(LIMIT), 76)
         self.assertIn("process group", process.stderr.readline() + process.stderr.readline())
@@ -92,7 +92,7 @@ class Warden(ProgramTest):
 
 class WardenTimed(TimedProgramTest):
     def hit(self, number: int, name: str, moment: float) -> bool:
-        """Signals a holder with a waiter behind it. Returns whether their commands ran together."""
+        """Signals a holder with a waiter after it. Returns whether their commands ran together."""
         witness = self.path(name)
         run = ["run", "--ttl", "2s", name, "--", "sh", "-c"]
         first = self.start(*run, ALONE + "sleep 30 & wait", witness)

@@ -1,4 +1,4 @@
-// A real warden beside a process that reports the signals that it gets.
+// A real warden alongside a process that reports the signals that it gets.
 #pragma once
 
 #include <gtest/gtest.h>

@@ -43,15 +43,15 @@ class MariadbBackend final : public Backend {
 class Sqlite final : public Backend {
  public:
   Sqlite() {
-    std::string folder = (std::filesystem::temp_directory_path() / "redlock-contract-XXXXXX").string();
-    if (::mkdtemp(folder.data()) == nullptr) throw std::runtime_error("no temporary folder");
-    folder_ = folder;
+    std::string directory = (std::filesystem::temp_directory_path() / "redlock-contract-XXXXXX").string();
+    if (::mkdtemp(directory.data()) == nullptr) throw std::runtime_error("no temporary folder");
+    directory_ = directory;
   }
-  ~Sqlite() override { std::filesystem::remove_all(folder_); }
-  std::string url() const override { return "sqlite:" + folder_ + "/locks.db"; }
+  ~Sqlite() override { std::filesystem::remove_all(directory_); }
+  std::string url() const override { return "sqlite:" + directory_ + "/locks.db"; }
 
  private:
-  std::string folder_;
+  std::string directory_;
 };
 
 // The same server, with the locks of its sessions.

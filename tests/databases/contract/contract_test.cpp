@@ -16,6 +16,7 @@
 #include "redlock/testing.h"
 #include "tests/databases/contract/backend.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -366,7 +367,7 @@ TEST_P(Contract, AClientWithOtherSettingsIsRefused) {
   const auto refused = other.acquire(name(), {.wait = 10s});
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, ErrorCode::invalid) << refused.error().message();
-  EXPECT_NE(refused.error().message().find("max_ttl"), std::string::npos) << refused.error().message();
+  EXPECT_THAT(refused.error().message(), HasSubstr("max_ttl"));
   EXPECT_TRUE(manager().acquire(name(), {.wait = 60s})) << "the others are not disturbed";
 }
 

@@ -65,7 +65,7 @@ class DialectContract : public testing::TestWithParam<const Backend& (*)()> {
   // The key of a lock that only this test uses.
   static sql::Bytes key(std::string_view name = {});
   sql::Outcome run(const sql::Statement& statement, sql::Parameters parameters = {});
-  // Executes a statement that must return facts. Returns them with the columns behind them.
+  // Executes a statement that must return facts. Returns them with the columns after them.
   std::vector<sql::Cell> facts_and(const sql::Statement& statement, sql::Parameters parameters, Facts& facts);
   Facts facts();
   Record read(const sql::Bytes& key);

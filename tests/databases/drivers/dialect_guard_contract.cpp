@@ -8,6 +8,7 @@
 
 #include "databases/sql/table/sweep.h"
 #include "tests/databases/drivers/dialect_contract.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -116,9 +117,9 @@ TEST_P(DialectContract, UnusedRowsAreDeletedAfterADay) {
 }
 
 TEST_P(DialectContract, ListHasLocksThatSomebodyHoldsOrWaitsFor) {
-  const auto keys_behind = [&](const Bytes& after, std::int64_t most) {
+  const auto keys_after = [&](const Bytes& after, std::int64_t max) {
     std::vector<std::string> keys;
-    for (const auto& row : run(dialect_.list, {after, most}).rows) keys.push_back(row.at(0).value_or("?"));
+    for (const auto& row : run(dialect_.list, {after, max}).rows) keys.push_back(row.at(0).value_or("?"));
     return keys;
   };
   using Keys = std::vector<std::string>;
@@ -127,9 +128,9 @@ TEST_P(DialectContract, ListHasLocksThatSomebodyHoldsOrWaitsFor) {
   store(key("b"), nullptr, 0, 1, nullptr);
   store(key("c"), kAda, -5, 1, nullptr);
   store(key("a\xff"), kAda, kMinute, 1, nullptr);
-  EXPECT_EQ(keys_behind(key(), 3), (Keys{key("a").bytes, key("a\xff").bytes, key("d").bytes}));
-  EXPECT_EQ(keys_behind(key(), 1), (Keys{key("a").bytes}));
-  EXPECT_EQ(keys_behind(key("a"), 1), (Keys{key("a\xff").bytes}));
+  EXPECT_EQ(keys_after(key(), 3), (Keys{key("a").bytes, key("a\xff").bytes, key("d").bytes}));
+  EXPECT_EQ(keys_after(key(), 1), (Keys{key("a").bytes}));
+  EXPECT_EQ(keys_after(key("a"), 1), (Keys{key("a\xff").bytes}));
 }
 
 TEST_P(DialectContract, ProductSaysItsNameAndVersion) {
@@ -137,7 +138,7 @@ TEST_P(DialectContract, ProductSaysItsNameAndVersion) {
   ASSERT_EQ(rows.size(), 1U);
   ASSERT_EQ(rows[0].size(), 2U);
   EXPECT_FALSE(rows[0][0].value_or("").empty());
-  EXPECT_NE(rows[0][1].value_or("").find('.'), std::string::npos);
+  EXPECT_THAT(rows[0][1].value_or(""), HasSubstr("."));
 }
 
 }  // namespace redlock::test

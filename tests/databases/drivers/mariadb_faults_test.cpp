@@ -14,6 +14,7 @@
 #include "tests/support/certificates.h"
 #include "tests/support/five_masters.h"
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -23,8 +24,8 @@ using sql::Bytes;
 
 struct Certificates {
   TempDirectory directory;
-  Authority ours{"ours", directory / "ours.crt"};
-  Authority other{"other", directory / "other.crt"};
+  CertificateAuthority ours{"ours", directory / "ours.crt"};
+  CertificateAuthority other{"other", directory / "other.crt"};
   KeyPair server = ours.issue(directory / "server", "DNS:db.example");
 };
 
@@ -68,12 +69,12 @@ class MariadbFaults : public testing::Test {
   static inline std::unique_ptr<Mariadb> server_;
 };
 
-TEST_F(MariadbFaults, RefusedLoginSaysWhy) {
+TEST_F(MariadbFaults, RefusedCredentialsSayWhy) {
   NodeUrl url = url_of(*server_);
   url.password = "a wrong password";
   auto end = refusal(url);
   EXPECT_EQ(end.cause, Cause::authentication) << end.text;
-  EXPECT_EQ(end.text.find(url.password), std::string::npos);
+  EXPECT_THAT(end.text, Not(HasSubstr(url.password)));
   url = url_of(*server_);
   url.database_name = "none";
   end = refusal(url);
@@ -83,7 +84,7 @@ TEST_F(MariadbFaults, RefusedLoginSaysWhy) {
   url.host = server_->directory() + "/socket";
   end = refusal(url);
   EXPECT_EQ(end.cause, Cause::other);
-  EXPECT_NE(end.text.find("none"), std::string::npos) << end.text;
+  EXPECT_THAT(end.text, HasSubstr("none"));
   url = url_of(*server_);
   url.port = free_port();
   end = refusal(url);

@@ -120,7 +120,7 @@ TEST_F(MariadbTable, OneOfManyClientsGetsTheLock) {
   }
 }
 
-TEST(MariadbWithoutTls, GetsNoLoginIfTlsIsRequired) {
+TEST(MariadbWithoutTls, GetsNoCredentialsIfTlsIsRequired) {
   const Mariadb plain({Mariadb::is_mysql() ? "--tls-version=" : "--skip-ssl"});
   NodeUrl url = url_of(plain);
   url.parameters = {{"ssl-mode", "PREFERRED"}};

@@ -12,6 +12,7 @@
 
 #include "tests/databases/drivers/postgresql_client.h"
 #include "tests/support/redis_server.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -40,7 +41,7 @@ class PostgresqlFaults : public testing::Test {
   static inline std::unique_ptr<Postgres> server_;
 };
 
-TEST_F(PostgresqlFaults, LoginIsRefusedWithItsReason) {
+TEST_F(PostgresqlFaults, CredentialsAreRefusedWithAReason) {
   auto url = url_of(*server_);
   url.database_name = "nowhere";
   EXPECT_EQ(refusal(url), std::pair(Cause::other, std::string("database \"nowhere\" does not exist")));
@@ -68,7 +69,7 @@ TEST_F(PostgresqlFaults, AddressesWithoutAServerAreReported) {
   url.port = free_port();
   const auto closed = refusal(url);
   EXPECT_EQ(closed.first, Cause::not_connected);
-  EXPECT_NE(closed.second.find("refused"), std::string::npos) << closed.second;
+  EXPECT_THAT(closed.second, HasSubstr("refused"));
   url.host = "/tmp/there/is/no/socket";
   EXPECT_EQ(refusal(url).first, Cause::not_connected);
   url.host = std::string(300, 'x');
@@ -179,7 +180,7 @@ TEST_F(PostgresqlFaults, RefusedStatementsSayWhy) {
   ASSERT_TRUE(empty.connect());
   outcome = empty.run(d.facts);
   EXPECT_EQ(outcome.end, End::refused);
-  EXPECT_NE(outcome.text.find("'redlock init'"), std::string::npos) << outcome.text;
+  EXPECT_THAT(outcome.text, HasSubstr("'redlock init'"));
   for (const auto& statement : d.create) empty.rows(statement);
   EXPECT_EQ(empty.rows(d.facts).size(), 1U);  // the statement is prepared anew
 }

@@ -51,7 +51,7 @@ class PostgresqlDialect : public testing::Test {
   }
   // The server's clock in ms, as the facts have it.
   std::int64_t now() { return number(client_.rows(d.facts).at(0).at(0)) / 1000; }
-  // Columns of `read` behind the facts: version, owner, expires, fence, more.
+  // Columns of `read` after the facts: version, owner, expires, fence, more.
   sql::Row read(const std::string& name) {
     auto row = client_.rows(d.read, {key(name)}).at(0);
     row.erase(row.begin(), row.begin() + kFacts);

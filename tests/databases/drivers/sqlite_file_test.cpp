@@ -20,8 +20,9 @@
 #include "databases/sqlite/file.h"
 #include "tests/databases/drivers/client.h"
 #include "tests/databases/drivers/sqlite_client.h"
-#include "tests/support/folder.h"
+#include "tests/databases/sqlite_directory.h"
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -48,17 +49,17 @@ mode_t mode_of(const std::string& path) {
 Client::End refusal(const std::string& path) {
   const Client client(to(path));
   EXPECT_FALSE(client.ready());
-  EXPECT_EQ(client.end().value_or(Client::End{}).text.find('\n'), std::string::npos);
+  EXPECT_THAT(client.end().value_or(Client::End{}).text, Not(HasSubstr("\n")));
   return client.end().value_or(Client::End{});
 }
 
-TEST(SqliteFile, HasTheRightsOfItsFolder) {
-  const Folder folder;
+TEST(SqliteFile, HasThePermissionsOfItsDirectory) {
+  const SqliteDirectory directory;
   const mode_t mask = umask(077);
-  for (const auto& [rights, expected] : {std::pair{0700, 0600}, {0755, 0644}, {0775, 0664}, {01777, 0644}}) {
-    const auto within = folder.path() / std::to_string(rights);
+  for (const auto& [mode, expected] : {std::pair{0700, 0600}, {0755, 0644}, {0775, 0664}, {01777, 0644}}) {
+    const auto within = directory.path() / std::to_string(mode);
     fs::create_directory(within);
-    fs::permissions(within, static_cast<fs::perms>(rights));
+    fs::permissions(within, static_cast<fs::perms>(mode));
     const Client client(to(within / "locks.db"));
     ASSERT_TRUE(client.ready()) << client.end().value_or(Client::End{}).text;
     for (const auto* end : {"", "-wal", "-shm"})
@@ -69,15 +70,16 @@ TEST(SqliteFile, HasTheRightsOfItsFolder) {
 }
 
 TEST(SqliteFile, RefusalNamesTheCause) {
-  const Folder folder;
-  EXPECT_TRUE(mentions(refusal(folder.file("missing/locks.db")).text, {folder.file("missing"), "not exist"}));
-  EXPECT_TRUE(mentions(refusal(folder.path()).text, {"regular file"}));
-  std::ofstream(folder.file("text")) << std::string(5000, 'x');
-  EXPECT_NE(refusal(folder.file("text")).text.find("not a database"), std::string::npos);
-  EXPECT_NE(refusal(folder.file("text") + "/locks.db").text.find("not a directory"), std::string::npos);
+  const SqliteDirectory directory;
+  EXPECT_TRUE(
+      mentions(refusal(directory.file("missing/locks.db")).text, {directory.file("missing"), "not exist"}));
+  EXPECT_TRUE(mentions(refusal(directory.path()).text, {"regular file"}));
+  std::ofstream(directory.file("text")) << std::string(5000, 'x');
+  EXPECT_THAT(refusal(directory.file("text")).text, HasSubstr("not a database"));
+  EXPECT_THAT(refusal(directory.file("text") + "/locks.db").text, HasSubstr("not a directory"));
 }
 
-// Opens the file as a user who owns nothing, and returns why that failed. Without root's rights, it is this user.
+// Opens the file as a user who owns nothing, and returns why that failed. Without root's permissions, it is this user.
 std::string refusal_for_others(const std::string& path) {
   std::array<int, 2> ends{};
   EXPECT_EQ(pipe(ends.data()), 0);
@@ -99,23 +101,23 @@ std::string refusal_for_others(const std::string& path) {
   return text;
 }
 
-TEST(SqliteFile, MissingRightsAreNamed) {
-  const Folder folder;
-  server_of(folder.file());
-  fs::permissions(folder.file(), static_cast<fs::perms>(0444));
-  fs::permissions(folder.path(), static_cast<fs::perms>(0555));
-  EXPECT_TRUE(mentions(refusal_for_others(folder.file()), {"permission:", "write", folder.file()}));
+TEST(SqliteFile, MissingPermissionsAreNamed) {
+  const SqliteDirectory directory;
+  server_of(directory.file());
+  fs::permissions(directory.file(), static_cast<fs::perms>(0444));
+  fs::permissions(directory.path(), static_cast<fs::perms>(0555));
+  EXPECT_TRUE(mentions(refusal_for_others(directory.file()), {"permission:", "write", directory.file()}));
   EXPECT_TRUE(
-      mentions(refusal_for_others(folder.file("new.db")), {"permission:", "create", "Permission denied"}));
-  fs::permissions(folder.file(), static_cast<fs::perms>(0666));
-  EXPECT_TRUE(
-      mentions(refusal_for_others(folder.file()), {"permission:", folder.path().string(), "-wal", "-shm"}));
-  fs::permissions(folder.path(), static_cast<fs::perms>(0700));
+      mentions(refusal_for_others(directory.file("new.db")), {"permission:", "create", "Permission denied"}));
+  fs::permissions(directory.file(), static_cast<fs::perms>(0666));
+  EXPECT_TRUE(mentions(refusal_for_others(directory.file()),
+                       {"permission:", directory.path().string(), "-wal", "-shm"}));
+  fs::permissions(directory.path(), static_cast<fs::perms>(0700));
 }
 
 TEST(SqliteFile, FullDiskRefusesOnlyWhatNeedsSpace) {
-  const Folder folder;
-  Client client(to(folder.file()));
+  const SqliteDirectory directory;
+  Client client(to(directory.file()));
   ASSERT_EQ(take(client, "lock").end, End::done);
   const sql::Statement full{"PRAGMA max_page_count = 1"};  // SQLite then makes it the present size
   ASSERT_EQ(client.run(full).end, End::done);
@@ -136,14 +138,14 @@ TEST(SqliteFile, NetworkFileSystemsAreRefused) {
 }
 
 TEST(SqliteFile, NewFileIsAnotherServer) {
-  const Folder folder;
-  const auto first = server_of(folder.file());
+  const SqliteDirectory directory;
+  const auto first = server_of(directory.file());
   EXPECT_FALSE(first.empty());
-  EXPECT_EQ(server_of(folder.file()), first) << "the same after all processes have closed it";
-  fs::copy_file(folder.file(), folder.file("copy"));
-  EXPECT_NE(server_of(folder.file("copy")), first);
-  fs::remove(folder.file());
-  EXPECT_NE(server_of(folder.file()), first);
+  EXPECT_EQ(server_of(directory.file()), first) << "the same after all processes have closed it";
+  fs::copy_file(directory.file(), directory.file("copy"));
+  EXPECT_NE(server_of(directory.file("copy")), first);
+  fs::remove(directory.file());
+  EXPECT_NE(server_of(directory.file()), first);
 }
 
 // What somebody does to the file while it is open, so that its locks no longer count.
@@ -155,8 +157,8 @@ struct Mishap {
 class SqliteMishap : public testing::TestWithParam<Mishap> {};
 
 TEST_P(SqliteMishap, EndsTheConnectionBeforeAnotherVote) {
-  const Folder folder;
-  const auto path = folder.file(), backup = folder.file("backup");
+  const SqliteDirectory directory;
+  const auto path = directory.file(), backup = directory.file("backup");
   const auto before = server_of(path);
   fs::copy_file(path, backup);
   // The locks since the backup have reached the file itself, since the last process that closes it writes them there.
@@ -174,7 +176,7 @@ TEST_P(SqliteMishap, EndsTheConnectionBeforeAnotherVote) {
   EXPECT_EQ(vote.end, End::unknown);
   EXPECT_TRUE(vote.rows.empty());
   client.run_until([&] { return client.end().has_value(); });
-  EXPECT_NE(client.end()->text.find(GetParam().text), std::string::npos) << client.end()->text;
+  EXPECT_THAT(client.end()->text, HasSubstr(GetParam().text));
 }
 void delete_side_file(const std::string& path, const char* end) {
   fs::remove(path + end);

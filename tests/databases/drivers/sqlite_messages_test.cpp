@@ -16,7 +16,7 @@
 #include "databases/sqlite/messages.h"
 #include "tests/databases/drivers/client.h"
 #include "tests/databases/drivers/sqlite_client.h"
-#include "tests/support/folder.h"
+#include "tests/databases/sqlite_directory.h"
 
 namespace redlock::test {
 namespace {
@@ -48,8 +48,8 @@ void hear(Client& client, std::size_t messages) {
 }
 
 TEST(SqliteMessages, AreSentOnlyWithAChange) {
-  const Folder folder;
-  Client waiter(to(folder.file())), holder(to(folder.file()));
+  const SqliteDirectory directory;
+  Client waiter(to(directory.file())), holder(to(directory.file()));
   listen(waiter, "w");
   EXPECT_EQ(insert(holder, "a", json("w", "one")), 1);
   EXPECT_EQ(insert(holder, "a", json("w", "not sent")), 0);
@@ -69,8 +69,8 @@ TEST(SqliteMessages, AreSentOnlyWithAChange) {
 }
 
 TEST(SqliteMessages, ReachTheirChannelOfTheirFile) {
-  const Folder folder;
-  Client one(to(folder.file())), two(to(folder.file())), other(to(folder.file("other.db")));
+  const SqliteDirectory directory;
+  Client one(to(directory.file())), two(to(directory.file())), other(to(directory.file("other.db")));
   listen(one, "1");
   listen(one, "1b");
   listen(two, "2");
@@ -87,8 +87,8 @@ TEST(SqliteMessages, ReachTheirChannelOfTheirFile) {
 }
 
 TEST(SqliteMessages, MayNameTheLongestKeys) {
-  const Folder folder;
-  Client waiter(to(folder.file())), holder(to(folder.file()));
+  const SqliteDirectory directory;
+  Client waiter(to(directory.file())), holder(to(directory.file()));
   listen(waiter, "w");
   const std::string longest(4300, 'f');
   insert(holder, "a", json("w", std::string(100'000, 'x')) + "," + json("w", "") + "," + json("w", longest));
@@ -97,8 +97,8 @@ TEST(SqliteMessages, MayNameTheLongestKeys) {
 }
 
 TEST(SqliteMessages, NeverBlockTheSender) {
-  const Folder folder;
-  Client waiter(to(folder.file())), holder(to(folder.file()));
+  const SqliteDirectory directory;
+  Client waiter(to(directory.file())), holder(to(directory.file()));
   listen(waiter, "w");
   std::string all = json("w", "0");
   for (int i = 1; i < 5000; ++i) all += "," + json("w", std::to_string(i));
@@ -130,10 +130,10 @@ TEST(SqliteMessages, AFloodIsCut) {
 }
 
 TEST(SqliteMessages, AConnectionMayCloseWhileTheyArrive) {
-  const Folder folder;
-  Client holder(to(folder.file()));
+  const SqliteDirectory directory;
+  Client holder(to(directory.file()));
   for (int i = 0; i < 20; ++i) {
-    Client waiter(to(folder.file()));
+    Client waiter(to(directory.file()));
     listen(waiter, "w");  // the name is free again
     insert(holder, std::to_string(i), json("w", "a") + "," + json("w", "b") + "," + json("w", "c"));
     if (i % 2 == 0) hear(waiter, 1);
@@ -144,14 +144,14 @@ TEST(SqliteMessages, AConnectionMayCloseWhileTheyArrive) {
 }
 
 TEST(SqliteMessages, PassBetweenParentAndChild) {
-  const Folder folder;
-  Client parent(to(folder.file()));
+  const SqliteDirectory directory;
+  Client parent(to(directory.file()));
   listen(parent, "parent");
   const pid_t child = fork();
   if (child == 0) {
     bool good = false;
     {
-      Client client(to(folder.file()));
+      Client client(to(directory.file()));
       listen(client, "child");
       insert(client, "a", json("parent", "hello"));
       good = client.run_until([&] { return !client.messages().empty(); });

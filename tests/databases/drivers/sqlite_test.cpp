@@ -20,7 +20,7 @@
 #include "databases/sqlite/dialect.h"
 #include "tests/databases/drivers/dialect_contract.h"
 #include "tests/databases/drivers/sqlite_client.h"
-#include "tests/support/folder.h"
+#include "tests/databases/sqlite_directory.h"
 
 namespace redlock::test {
 namespace {
@@ -32,8 +32,8 @@ const std::string kToken = "0123456789abcdef0123456789abcdef";
 constexpr std::int64_t kMinute = 60'000;
 
 const Backend& file_for_contract() {
-  static const Folder folder;
-  static const Backend backend{to(folder.file()),
+  static const SqliteDirectory directory;
+  static const Backend backend{to(directory.file()),
                                sqlite::dialect(),
                                true,
                                {{"UPDATE redlock_node SET server = lower(hex(randomblob(16)))"}}};
@@ -69,8 +69,8 @@ class Writer {
 };
 
 TEST(SqliteConnection, StatementsRunInTheOrderOfTheCalls) {
-  const Folder folder;
-  Client client(to(folder.file()));
+  const SqliteDirectory directory;
+  Client client(to(directory.file()));
   std::vector<int> order;
   int taken = 0;
   for (int i = 0; i < 100; ++i) {
@@ -89,11 +89,11 @@ TEST(SqliteConnection, StatementsRunInTheOrderOfTheCalls) {
 }
 
 TEST(SqliteConnection, StatementThatMeetsALongTransactionIsAConflict) {
-  const Folder folder;
-  Client client(to(folder.file()));
+  const SqliteDirectory directory;
+  Client client(to(directory.file()));
   ASSERT_TRUE(takes(client, "before"));
   {
-    Writer writer(folder.file());
+    Writer writer(directory.file());
     const auto outcome = client.run(sqlite::dialect().acquire, acquire("lock"));
     EXPECT_EQ(outcome.end, End::conflict) << outcome.text;
     EXPECT_EQ(client.run(sqlite::dialect().read, {Bytes{"before"}}).end, End::done) << "nobody waits to read";
@@ -103,13 +103,13 @@ TEST(SqliteConnection, StatementThatMeetsALongTransactionIsAConflict) {
 }
 
 TEST(SqliteConnection, ProcessesTakeTurns) {
-  const Folder folder;
+  const SqliteDirectory directory;
   constexpr int kThreads = 4, kTurns = 200;
   std::atomic<int> inside = 0, overlaps = 0, turns = 0;
   std::vector<std::thread> threads;
   for (int i = 0; i < kThreads; ++i)
     threads.emplace_back([&, token = std::to_string(i)] {
-      Client client(to(folder.file()));  // all open the new file at once
+      Client client(to(directory.file()));  // all open the new file at once
       while (client.ready() && turns < kTurns) {
         const auto outcome = client.run(sqlite::dialect().acquire, acquire("lock", token));
         if (outcome.end == End::conflict || outcome.rows.empty()) continue;
@@ -127,8 +127,8 @@ TEST(SqliteConnection, ProcessesTakeTurns) {
 }
 
 TEST(SqliteConnection, LongUseKeepsTheWalShort) {
-  const Folder folder;
-  Client client(to(folder.file()));
+  const SqliteDirectory directory;
+  Client client(to(directory.file()));
   // Each commit adds at least 1 kB.
   for (int round = 0; round < 5; ++round) {
     int outcomes = 0;
@@ -138,12 +138,12 @@ TEST(SqliteConnection, LongUseKeepsTheWalShort) {
           [&](const sql::Outcome& outcome) { outcomes += static_cast<int>(outcome.changed); });
     client.run_until([&] { return outcomes == 3000; });
   }
-  EXPECT_LT(std::filesystem::file_size(folder.file() + "-wal"), 9'000'000U);
+  EXPECT_LT(std::filesystem::file_size(directory.file() + "-wal"), 9'000'000U);
 }
 
 TEST(SqliteConnection, ThreadPoolThatIsBusyDelaysNothing) {
-  const Folder folder;
-  Client client(to(folder.file()));
+  const SqliteDirectory directory;
+  Client client(to(directory.file()));
   std::atomic<bool> free = false;
   std::vector<uv_work_t> work(8);  // the pool has four threads
   int ended = 0;
@@ -169,9 +169,9 @@ TEST(SqliteConnection, ThreadPoolThatIsBusyDelaysNothing) {
 }
 
 TEST(SqliteConnection, ClosedAtAnyMoment) {
-  const Folder folder;
+  const SqliteDirectory directory;
   for (int statements = 0; statements < 20; ++statements) {
-    Client client(to(folder.file()));
+    Client client(to(directory.file()));
     int outcomes = 0;
     bool listens = false;
     for (int i = 0; i < statements; ++i)
@@ -189,7 +189,7 @@ TEST(SqliteConnection, ClosedAtAnyMoment) {
   uv_loop_init(&loop);
   bool closed = false;
   const auto never = [] { ADD_FAILURE() << "an event after the end"; };
-  auto connection = to(folder.file())(
+  auto connection = to(directory.file())(
       &loop, {.ready = never, .ended = [&](Cause, const std::string&) { never(); }, .notified = {}});
   connection->close([&] { closed = true; });
   uv_run(&loop, UV_RUN_DEFAULT);
@@ -198,17 +198,17 @@ TEST(SqliteConnection, ClosedAtAnyMoment) {
 }
 
 TEST(SqliteConnection, CommitSurvivesTheEndOfTheProcess) {
-  const Folder folder;
+  const SqliteDirectory directory;
   const pid_t child = fork();
   if (child == 0) {
-    Client client(to(folder.file()));
+    Client client(to(directory.file()));
     if (takes(client, "lock")) std::raise(SIGKILL);
     _exit(1);
   }
   int status = 0;
   ASSERT_EQ(waitpid(child, &status, 0), child);
   ASSERT_TRUE(WIFSIGNALED(status));
-  Client client(to(folder.file()));
+  Client client(to(directory.file()));
   EXPECT_FALSE(takes(client, "lock", "other")) << "the lock was forgotten";
 }
 
@@ -228,8 +228,8 @@ pid_t locked_by(const std::string& path) {
 
 // The child inherits SQLite's memory of the locks that its parent has on the file, but not the locks.
 TEST(SqliteConnection, ForkedChildHasLocksOfItsOwn) {
-  const Folder folder;
-  Client parent(to(folder.file()));
+  const SqliteDirectory directory;
+  Client parent(to(directory.file()));
   ASSERT_TRUE(takes(parent, "parent"));
   std::array<int, 2> to_parent{}, to_child{};
   ASSERT_EQ(pipe(to_parent.data()), 0);
@@ -237,7 +237,7 @@ TEST(SqliteConnection, ForkedChildHasLocksOfItsOwn) {
   char byte = 0;
   const pid_t child = fork();
   if (child == 0) {
-    Client client(to(folder.file()));
+    Client client(to(directory.file()));
     bool good = !takes(client, "parent", "other") && takes(client, "child");
     good = write(to_parent[1], "1", 1) == 1 && read(to_child[0], &byte, 1) == 1 && good;
     good = takes(client, "child 2") && good;
@@ -247,22 +247,22 @@ TEST(SqliteConnection, ForkedChildHasLocksOfItsOwn) {
   ASSERT_EQ(read(to_parent[0], &byte, 1), 1);
   EXPECT_TRUE(takes(parent, "parent 2")) << "the child closed only its copies";
   parent.close();
-  EXPECT_EQ(locked_by(folder.file()), child);
+  EXPECT_EQ(locked_by(directory.file()), child);
   ASSERT_EQ(write(to_child[1], "1", 1), 1);
   int status = 0;
   ASSERT_EQ(waitpid(child, &status, 0), child);
   EXPECT_EQ(status, 0);
   for (const int end : {to_parent[0], to_parent[1], to_child[0], to_child[1]}) close(end);
 
-  Client client(to(folder.file()));
+  Client client(to(directory.file()));
   for (const auto* key : {"parent", "parent 2", "child", "child 2"})
     EXPECT_FALSE(takes(client, key, "other")) << key;
 }
 
 // A fork may come while statements run.
 TEST(SqliteConnection, ForkWaitsForStatements) {
-  const Folder folder;
-  Client parent(to(folder.file()));
+  const SqliteDirectory directory;
+  Client parent(to(directory.file()));
   for (int i = 0; i < 20; ++i) {
     int outcomes = 0;
     for (int j = 0; j < 50; ++j)
@@ -271,7 +271,7 @@ TEST(SqliteConnection, ForkWaitsForStatements) {
                                   [&](const sql::Outcome&) { ++outcomes; });
     const pid_t child = fork();
     if (child == 0) {
-      Client client(to(folder.file()));
+      Client client(to(directory.file()));
       _exit(takes(client, std::to_string(i)) ? 0 : 1);
     }
     parent.run_until([&] { return outcomes == 50; });

@@ -14,11 +14,12 @@
 #include "redlock/guard_admin.h"
 #include "redlock/lock_manager.h"
 #include "redlock/probe.h"
+#include "tests/databases/sqlite_directory.h"
 #include "tests/support/five_masters.h"
-#include "tests/support/folder.h"
 #include "tests/support/mariadb.h"
 #include "tests/support/mentions.h"
 #include "tests/support/postgres.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -37,8 +38,8 @@ struct Database {
 };
 
 Database sqlite() {
-  const auto folder = std::make_shared<Folder>();
-  const auto run = [path = folder->file()](const std::string& sql) {
+  const auto temporary = std::make_shared<SqliteDirectory>();
+  const auto run = [path = temporary->file()](const std::string& sql) {
     sqlite3* file = nullptr;
     char* error = nullptr;
     sqlite3_open(path.c_str(), &file);
@@ -49,7 +50,7 @@ Database sqlite() {
     sqlite3_close(file);
     return text;
   };
-  return {"sqlite:" + folder->file(), "sqlite", run, folder};
+  return {"sqlite:" + temporary->file(), "sqlite", run, temporary};
 }
 
 // The servers serve all tests. Each test begins without tables.
@@ -121,7 +122,7 @@ TEST_P(DatabaseAdmin, StatusAndInitKnowTheState) {
   const admin::NodeStatus fresh = state();
   EXPECT_EQ(fresh.state, GuardState::unmarked) << fresh.text;
   EXPECT_EQ(fresh.product, database_.product);
-  EXPECT_NE(fresh.version.find('.'), std::string::npos);
+  EXPECT_THAT(fresh.version, HasSubstr("."));
   EXPECT_EQ(fresh.role, "master");
   EXPECT_EQ(fresh.locks, 0U);
   EXPECT_EQ(fresh.run_id, "");
@@ -155,7 +156,7 @@ TEST_P(DatabaseAdmin, LookingMakesNoTables) {
   const auto found = admin::find_locks(options(), {});
   EXPECT_FALSE(found && found->complete);
   EXPECT_FALSE(admin::break_lock(options(), name("a"), {}));
-  EXPECT_NE(database_.run("SELECT 1 FROM redlock_locks").find("redlock_locks"), std::string::npos)
+  EXPECT_THAT(database_.run("SELECT 1 FROM redlock_locks"), HasSubstr("redlock_locks"))
       << "the error names it";
 }
 
@@ -254,7 +255,7 @@ TEST_P(DatabaseAdmin, BreakRepairsARowThatRedlockDidNotWrite) {
   lease->detach();
   const std::string error = database_.run(
       "UPDATE redlock_locks SET owner = 'me' WHERE owner IS NOT NULL AND more IS NULL AND expires > 0");
-  EXPECT_EQ(error.find("rror"), std::string::npos) << error;
+  EXPECT_THAT(error, Not(HasSubstr("rror")));
   const auto strange = inspect("a");
   EXPECT_EQ(strange.nodes.at(0).state, KeyState::wrong_type);
   EXPECT_FALSE(strange.faults.empty());
@@ -278,7 +279,7 @@ TEST_P(DatabaseAdmin, StatementsForAdministratorsMakeTheTables) {
   const auto tables = admin::table_statements(options());
   ASSERT_EQ(tables->size(), 1U);
   const std::string output = database_.run(tables->front().sql);
-  EXPECT_EQ(output.find("rror"), std::string::npos) << output;
+  EXPECT_THAT(output, Not(HasSubstr("rror")));
   EXPECT_TRUE(admin::init(options())->done);
   ClientOptions redis = options();
   redis.nodes = {"redis://127.0.0.1:1"};
@@ -313,11 +314,11 @@ TEST(PostgresqlTables, MayBeMissingWithoutTheRightToMakeThem) {
   const std::string as_administrator = admin::table_statements(options)->front().sql;
   options.nodes.front().replace(options.nodes.front().find("tester"), 6, "clients");
   options.connect_timeout = 20s;
-  EXPECT_NE(admin::status(options)->nodes.at(0).text.find("--print-sql"), std::string::npos);
+  EXPECT_THAT(admin::status(options)->nodes.at(0).text, HasSubstr("--print-sql"));
   const auto refused = admin::init(options)->nodes.at(0);
   EXPECT_EQ(refused.outcome, InitOutcome::refused);
   EXPECT_EQ(refused.cause, Cause::permission);
-  EXPECT_NE(refused.text.find("--print-sql"), std::string::npos) << refused.text;
+  EXPECT_THAT(refused.text, HasSubstr("--print-sql"));
   database.run(
       as_administrator +
       "GRANT SELECT, INSERT, UPDATE, DELETE ON redlock_locks, redlock_guard, redlock_notes TO clients");

@@ -21,8 +21,8 @@
 #include <vector>
 
 #include "tests/databases/locks/lock_server.h"
+#include "tests/databases/sqlite_directory.h"
 #include "tests/support/five_masters.h"
-#include "tests/support/folder.h"
 
 namespace redlock::test {
 namespace {
@@ -136,8 +136,8 @@ class Crowd : public ::testing::TestWithParam<LockServerKind> {
     EXPECT_GE(sections.size(), kProcesses) << "hardly a lease was valid, so this proves nothing";
   }
 
-  Folder folder_;
-  Log log_{folder_.file("events")};
+  SqliteDirectory directory_;
+  Log log_{directory_.file("events")};
   std::set<pid_t> killed_;
 };
 

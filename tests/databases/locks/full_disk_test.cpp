@@ -8,8 +8,8 @@
 #include <string>
 
 #include "tests/databases/locks/lock_server.h"
+#include "tests/databases/sqlite_directory.h"
 #include "tests/support/five_masters.h"
-#include "tests/support/folder.h"
 #include "tests/support/program.h"
 
 namespace redlock::test {
@@ -20,8 +20,8 @@ class ServerDisk {
  public:
   ServerDisk() {
     // PostgreSQL runs as another user than a test that runs as root.
-    std::filesystem::permissions(folder_.path(), std::filesystem::perms{0755});
-    setenv("REDLOCK_FULL_DISK", folder_.file("full").c_str(), 1);
+    std::filesystem::permissions(directory_.path(), std::filesystem::perms{0755});
+    setenv("REDLOCK_FULL_DISK", directory_.file("full").c_str(), 1);
     setenv("LD_PRELOAD", REDLOCK_DISK_SHIM, 1);
   }
   ~ServerDisk() {
@@ -31,16 +31,16 @@ class ServerDisk {
   ServerDisk(const ServerDisk&) = delete;
   ServerDisk& operator=(const ServerDisk&) = delete;
 
-  void fill() const { std::ofstream(folder_.file("full")).flush(); }
-  void make_room() const { std::filesystem::remove(folder_.file("full")); }
+  void fill() const { std::ofstream(directory_.file("full")).flush(); }
+  void make_room() const { std::filesystem::remove(directory_.file("full")); }
 
  private:
-  Folder folder_;
+  SqliteDirectory directory_;
 };
 
 TEST(HungDisk, DoesNotKeepAProgramFromEnding) {
-  const Folder folder;
-  Program run({REDLOCK_PROGRAM, "--nodes", "sqlite:" + folder.file(), "run", "--try", "job", "--", "true"},
+  const SqliteDirectory directory;
+  Program run({REDLOCK_PROGRAM, "--nodes", "sqlite:" + directory.file(), "run", "--try", "job", "--", "true"},
               {"REDLOCK_HUNG_DISK=1", "LD_PRELOAD=" REDLOCK_DISK_SHIM});
   EXPECT_EQ(run.wait(), 69) << run.output();
 }

@@ -3,7 +3,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "tests/support/folder.h"
+#include "tests/databases/sqlite_directory.h"
 #include "tests/support/mariadb.h"
 #include "tests/support/postgres.h"
 
@@ -55,11 +55,11 @@ class OnMariadb final : public Started<Mariadb> {
 class InFile final : public LockServer {
  public:
   std::string url(std::uint16_t /*port*/, const std::string& /*user*/) const override {
-    return "sqlite:" + folder_.file();
+    return "sqlite:" + directory_.file();
   }
 
  private:
-  Folder folder_;
+  SqliteDirectory directory_;
 };
 
 }  // namespace

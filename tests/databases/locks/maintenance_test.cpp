@@ -9,6 +9,7 @@
 #include "redlock/guard_admin.h"
 #include "tests/databases/locks/lock_server.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -19,7 +20,7 @@ class Maintenance : public ::testing::TestWithParam<LockServerKind> {
   static bool is_postgresql() { return std::string_view(GetParam().name) == "postgresql"; }
   void run(const char* for_postgresql, const char* for_mariadb) const {
     const std::string printed = server_->run(is_postgresql() ? for_postgresql : for_mariadb);
-    EXPECT_EQ(printed.find("ERROR"), std::string::npos) << printed;
+    EXPECT_THAT(printed, Not(HasSubstr("ERROR")));
   }
   void add_old_rows() const {
     run("INSERT INTO redlock_locks SELECT ('lock:old:' || n)::bytea, 2, NULL, 0, 0, NULL, 1 FROM "

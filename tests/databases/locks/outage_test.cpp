@@ -11,6 +11,7 @@
 #include "tests/databases/locks/server_clock.h"
 #include "tests/support/five_masters.h"
 #include "tests/support/relay.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -147,7 +148,7 @@ TEST_P(Outage, UserWhoMayNotMakeTablesLearnsWhatToDo) {
   const auto refused = clerk.try_acquire("till", {.ttl = kMaxTtl});
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, ErrorCode::denied);
-  EXPECT_NE(refused.error().message().find("redlock init"), std::string::npos) << refused.error().message();
+  EXPECT_THAT(refused.error().message(), HasSubstr("redlock init"));
 
   auto owner = lock_manager(lock_options(in_tills(server().url()), kMaxTtl));
   wait_until_settled(owner);

@@ -16,6 +16,7 @@
 #include "tests/support/pgbouncer.h"
 #include "tests/support/postgres.h"
 #include "tests/support/relay.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -80,7 +81,7 @@ TEST_F(PostgresqlOutage, RestoredTablesGiveNoLockTwice) {
   ASSERT_EQ(status, 0);
   replace_data([&] {
     const std::string printed = server_.run("\\i " + file);
-    EXPECT_EQ(printed.find("ERROR"), std::string::npos) << printed;
+    EXPECT_THAT(printed, Not(HasSubstr("ERROR")));
     EXPECT_EQ(server_.run("SELECT count(*) FROM redlock_locks WHERE name = 'lock:stock'"), "0\n");
   });
 }

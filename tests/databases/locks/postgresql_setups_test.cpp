@@ -14,6 +14,7 @@
 #include "tests/support/pgbouncer.h"
 #include "tests/support/postgres.h"
 #include "tests/support/program.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -88,7 +89,7 @@ TEST(PostgresqlTable, ThatACrashWouldEmptyIsRefused) {
   ASSERT_TRUE(locks.try_acquire("job"));
   (void)server.run("ALTER TABLE redlock_locks SET UNLOGGED");
   EXPECT_FALSE(locks.try_acquire("job"));
-  EXPECT_NE(try_with(client_at(server.port())).find("SET LOGGED"), std::string::npos);
+  EXPECT_THAT(try_with(client_at(server.port())), HasSubstr("SET LOGGED"));
 }
 
 TEST(PostgresqlTable, IsFoundInItsSchemaAlsoBehindAPooler) {
@@ -101,14 +102,14 @@ TEST(PostgresqlTable, IsFoundInItsSchemaAlsoBehindAPooler) {
   EXPECT_EQ(server.run("SELECT schemaname FROM pg_tables WHERE tablename = 'redlock_locks'"), "shop\n");
 }
 
-TEST(PostgresqlTls, AuthorityAndNameOfTheOptionsAreChecked) {
+TEST(PostgresqlTls, CaAndNameOfTheOptionsAreChecked) {
   Postgres server;
   auto options = client_at(server.port(), "?lock=session");
-  const Authority authority("ours", server.directory() + "/ca.crt");
-  options.tls.ca_file = authority.file();
-  EXPECT_NE(try_with(options).find("does not support SSL"), std::string::npos);
+  const CertificateAuthority ca("ours", server.directory() + "/ca.crt");
+  options.tls.ca_file = ca.file();
+  EXPECT_THAT(try_with(options), HasSubstr("does not support SSL"));
 
-  const KeyPair pair = authority.issue(server.directory() + "/server", "DNS:db.example");
+  const KeyPair pair = ca.issue(server.directory() + "/server", "DNS:db.example");
   std::filesystem::permissions(pair.key_file, std::filesystem::perms::owner_read);
   ASSERT_EQ(Program({"/bin/chown", "--reference=" + server.directory(), pair.key_file, pair.certificate_file})
                 .wait(),
@@ -117,7 +118,7 @@ TEST(PostgresqlTls, AuthorityAndNameOfTheOptionsAreChecked) {
                    "'; ALTER SYSTEM SET ssl_key_file = '" + pair.key_file + "'");
   server.kill();
   server.start();
-  EXPECT_NE(try_with(options).find("db.example"), std::string::npos) << "the certificate is for another name";
+  EXPECT_THAT(try_with(options), HasSubstr("db.example")) << "the certificate is for another name";
   options.tls.server_name = "db.example";
   EXPECT_EQ(try_with(options), "granted");
   options.tls.server_name = "other.example";

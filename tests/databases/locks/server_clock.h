@@ -12,7 +12,7 @@
 #include <stdexcept>
 #include <string>
 
-#include "tests/support/folder.h"
+#include "tests/databases/sqlite_directory.h"
 
 namespace redlock::test {
 
@@ -20,9 +20,9 @@ class ServerClock {
  public:
   ServerClock() {
     // PostgreSQL runs as another user than a test that runs as root.
-    std::filesystem::permissions(folder_.path(), std::filesystem::perms{0755});
+    std::filesystem::permissions(directory_.path(), std::filesystem::perms{0755});
     step(std::chrono::microseconds{0});
-    setenv("REDLOCK_CLOCK_FILE", folder_.file("clock").c_str(), 1);
+    setenv("REDLOCK_CLOCK_FILE", directory_.file("clock").c_str(), 1);
     setenv("LD_PRELOAD", REDLOCK_CLOCK_SHIM, 1);
   }
   ~ServerClock() {
@@ -35,14 +35,14 @@ class ServerClock {
   // The difference to the real time from now on.
   void step(std::chrono::microseconds offset) const {
     const std::int64_t micros = offset.count();
-    const int file = open(folder_.file("clock").c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
+    const int file = open(directory_.file("clock").c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
     const bool written = pwrite(file, &micros, sizeof micros, 0) == sizeof micros;
     close(file);
     if (!written) throw std::runtime_error("the clock's file cannot be written");
   }
 
  private:
-  Folder folder_;
+  SqliteDirectory directory_;
 };
 
 }  // namespace redlock::test

@@ -1,4 +1,4 @@
-// Tests locks that belong to a connection (?lock=session), through the public classes and the program: what becomes of
+// Tests locks that belong to a connection (?lock=session), through the public classes and the CLI: what becomes of
 // them when connections, processes and servers end, and what a client is told that wants more than they can do.
 #include <gtest/gtest.h>
 
@@ -16,6 +16,7 @@
 #include "tests/support/pgbouncer.h"
 #include "tests/support/postgres.h"
 #include "tests/support/program.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -131,8 +132,7 @@ class SessionLocks : public testing::TestWithParam<SessionKind> {
     auto program = std::make_unique<Program>(std::vector<std::string>{
         REDLOCK_PROGRAM, "--nodes", database().url(), "--max-ttl", "300s", "run", "--ttl", ttl, lock, "--",
         "sh", "-c", "echo begun; exec tail --pid=$PPID -f /dev/null"});
-    EXPECT_TRUE(eventually([&] { return program->output().find("begun") != std::string::npos; }))
-        << program->output();
+    EXPECT_TRUE(eventually([&] { return has_substr(program->output(), "begun"); })) << program->output();
     return program;
   }
 
@@ -170,12 +170,12 @@ TEST_P(SessionLocks, CommandOfAKilledHolderHasTheLockUntilItHasEnded) {
   const Program run({REDLOCK_PROGRAM, "--nodes", database().url(), "--max-ttl", "300s", "run", "--ttl",
                      "300s", "tidy", "--", "sh", "-c",
                      "trap 'sleep 1; echo ended; exit' TERM; echo begun; while :; do sleep 0.1; done"});
-  ASSERT_TRUE(eventually([&] { return run.output().find("begun") != std::string::npos; })) << run.output();
+  ASSERT_TRUE(eventually([&] { return has_substr(run.output(), "begun"); })) << run.output();
   auto locks = manager();
   run.signal(SIGKILL);
   const auto next = locks.acquire("tidy", {.wait = 60s});
   ASSERT_TRUE(next) << next.error().message();
-  EXPECT_NE(run.output().find("ended"), std::string::npos) << run.output();
+  EXPECT_THAT(run.output(), HasSubstr("ended"));
 }
 
 TEST_P(SessionLocks, HolderThatHangsLosesTheLockAfterItsTtl) {
@@ -187,7 +187,7 @@ TEST_P(SessionLocks, HolderThatHangsLosesTheLockAfterItsTtl) {
   EXPECT_TRUE(next) << next.error().message();
   program->signal(SIGCONT);
   program->wait();
-  EXPECT_NE(program->output().find("lost"), std::string::npos) << program->output();
+  EXPECT_THAT(program->output(), HasSubstr("lost"));
 }
 
 TEST_P(SessionLocks, ThoseWhoWaitAreServedInTheServersOrder) {
@@ -265,8 +265,7 @@ TEST_P(SessionLocks, NumberOfConnectionsIsLimited) {
   ASSERT_TRUE(one && two);
   const auto refused = locks.try_acquire("three");
   ASSERT_FALSE(refused);
-  EXPECT_NE(refused.error().message().find("lock connections (2)"), std::string::npos)
-      << refused.error().message();
+  EXPECT_THAT(refused.error().message(), HasSubstr("lock connections (2)"));
   one->release();
   EXPECT_TRUE(locks.try_acquire("three")) << "with the connection of the first lock";
 }
@@ -275,7 +274,7 @@ TEST_P(SessionLocks, WhatTheyCannotDoIsRefusedAtOnce) {
   auto locks = manager();
   const auto says_why = [](const auto& result) {
     return !result && result.error().code == ErrorCode::invalid &&
-           result.error().message().find("use lock=table") != std::string::npos;
+           has_substr(result.error().message(), "use lock=table");
   };
   EXPECT_TRUE(says_why(locks.acquire_shared("plain")));
   EXPECT_TRUE(says_why(locks.acquire_permit("plain", 2)));
@@ -286,7 +285,7 @@ TEST_P(SessionLocks, WhatTheyCannotDoIsRefusedAtOnce) {
 
   Program acquire({REDLOCK_PROGRAM, "--nodes", database().url(), "acquire", "plain"});
   EXPECT_EQ(acquire.wait(), 64);
-  EXPECT_NE(acquire.output().find("redlock run"), std::string::npos) << acquire.output();
+  EXPECT_THAT(acquire.output(), HasSubstr("redlock run"));
 }
 
 const std::vector<SessionKind> kKinds = {
@@ -310,9 +309,9 @@ TEST(SessionLocksBehindPostgresqlsPooler, AreRefusedWithTheRemedy) {
     const auto refused = locks->try_acquire("pooled");
     EXPECT_FALSE(refused);
     message = refused ? "granted" : refused.error().message();
-    return message.find("pgbouncer") != std::string::npos;
+    return has_substr(message, "pgbouncer");
   })) << message;
-  EXPECT_NE(message.find("lock=table"), std::string::npos) << message;
+  EXPECT_THAT(message, HasSubstr("lock=table"));
 }
 
 }  // namespace

@@ -13,9 +13,10 @@
 
 #include "redlock/guard_admin.h"
 #include "tests/databases/locks/lock_server.h"
+#include "tests/databases/sqlite_directory.h"
 #include "tests/support/five_masters.h"
-#include "tests/support/folder.h"
 #include "tests/support/program.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -29,7 +30,7 @@ class SqlitePaths : public ::testing::Test {
     const auto lease = lock_manager(at(path)).try_acquire("job");
     return lease ? "granted" : lease.error().message();
   }
-  // Each file of the folder with its content.
+  // Each file of the directory with its content.
   [[nodiscard]] std::map<std::string, std::string> files() const {
     std::map<std::string, std::string> all;
     for (const auto& entry : std::filesystem::directory_iterator(place_)) {
@@ -41,9 +42,9 @@ class SqlitePaths : public ::testing::Test {
   void look_with_each_command() const {
     for (const std::vector<std::string>& command :
          {std::vector<std::string>{"status"}, {"doctor"}, {"list"}, {"inspect", "job"}}) {
-      std::vector<std::string> words{REDLOCK_PROGRAM, "--nodes", "sqlite:" + file_.string()};
-      words.insert(words.end(), command.begin(), command.end());
-      EXPECT_NE(Program(words).wait(), 64);
+      std::vector<std::string> arguments{REDLOCK_PROGRAM, "--nodes", "sqlite:" + file_.string()};
+      arguments.insert(arguments.end(), command.begin(), command.end());
+      EXPECT_NE(Program(arguments).wait(), 64);
     }
   }
   void execute(const char* sql) const {
@@ -53,8 +54,8 @@ class SqlitePaths : public ::testing::Test {
     sqlite3_close(database);
   }
 
-  const Folder folder_;
-  const std::filesystem::path file_ = folder_.file();
+  const SqliteDirectory directory_;
+  const std::filesystem::path file_ = directory_.file();
   const std::filesystem::path place_ = file_.parent_path();
   const std::filesystem::path other_ = place_ / "other.db";
 };
@@ -76,9 +77,8 @@ TEST_F(SqlitePaths, SymbolicLinkHasTheLocksOfItsFile) {
 TEST_F(SqlitePaths, HardLinksAreRefused) {
   ASSERT_TRUE(admin::init(at(file_))->done);
   std::filesystem::create_hard_link(file_, other_);
-  for (const auto& path : {file_, other_})
-    EXPECT_NE(refusal_at(path).find("hard links"), std::string::npos) << refusal_at(path);
-  EXPECT_NE(admin::doctor(at(file_))->at(0).what.find("hard links"), std::string::npos);
+  for (const auto& path : {file_, other_}) EXPECT_THAT(refusal_at(path), HasSubstr("hard links"));
+  EXPECT_THAT(admin::doctor(at(file_))->at(0).what, HasSubstr("hard links"));
   std::filesystem::remove(other_);
   EXPECT_EQ(refusal_at(file_), "granted");
 }
@@ -92,7 +92,7 @@ TEST_F(SqlitePaths, FileThatIsMountedAloneIsRefused) {
                R"(mount --bind "$1" "$2" && "$0" --nodes "sqlite:$2" run --try job -- true)", REDLOCK_PROGRAM,
                file_, other_});
   EXPECT_NE(run.wait(), 0);
-  EXPECT_NE(run.output().find("mount the directory"), std::string::npos) << run.output();
+  EXPECT_THAT(run.output(), HasSubstr("mount the directory"));
 }
 
 TEST_F(SqlitePaths, LookingChangesNoFile) {

@@ -1,4 +1,4 @@
-// Shared locks: who gets a share beside whom, and who gets one when another client leaves.
+// Shared locks: who gets a share alongside whom, and who gets one when another client leaves.
 #include <gtest/gtest.h>
 
 #include "lock/core/guard/guard_facts.h"

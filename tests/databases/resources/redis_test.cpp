@@ -7,6 +7,7 @@
 
 #include "redlock/fencing.h"
 #include "tests/support/redis_server.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -14,9 +15,9 @@ namespace {
 class RedisResource : public testing::Test {
  protected:
   std::string write(const std::string& token, const std::vector<std::string>& command) {
-    std::vector<std::string> words{"EVAL", std::string(fencing::kRedisScript), "1", "stock:fence", token};
-    words.insert(words.end(), command.begin(), command.end());
-    return server_.command(words);
+    std::vector<std::string> arguments{"EVAL", std::string(fencing::kRedisScript), "1", "stock:fence", token};
+    arguments.insert(arguments.end(), command.begin(), command.end());
+    return server_.command(arguments);
   }
   std::string get(const std::string& key) { return server_.command({"GET", key}); }
 
@@ -37,7 +38,7 @@ TEST_F(RedisResource, ReturnsTheReplyOfTheCommand) {
   EXPECT_EQ(write("5", {"INCRBY", "count", "3"}), "3");
   EXPECT_EQ(write("5", {"RPUSH", "list", "a", "b"}), "2");
   EXPECT_EQ(write("5", {"LRANGE", "list", "0", "-1"}), "a\nb\n");
-  EXPECT_NE(write("6", {"INCR", "list"}).find("WRONGTYPE"), std::string::npos);
+  EXPECT_THAT(write("6", {"INCR", "list"}), HasSubstr("WRONGTYPE"));
   EXPECT_EQ(get("stock:fence"), "6");
 }
 

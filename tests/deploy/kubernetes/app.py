@@ -46,10 +46,10 @@ class Agent:
         host, port = os.environ["LOCKS_URL"].removeprefix("redis://").split(":")
         self.stream = socket.create_connection((host, int(port))).makefile("rw", newline="\r\n")
 
-    def ask(self, *words: str) -> str:
+    def ask(self, *arguments: str) -> str:
         """Returns the answer, which is one line for all commands here."""
         try:
-            self.stream.write(f"*{len(words)}\n" + "".join(f"${len(word)}\n{word}\n" for word in words))
+            self.stream.write(f"*{len(arguments)}\n" + "".join(f"${len(word)}\n{word}\n" for word in arguments))
             self.stream.flush()
             return self.stream.readline().strip() or "the agent has closed the connection"
         except OSError as error:
@@ -93,7 +93,7 @@ def compete() -> None:
 
 
 def shop() -> None:
-    """Holds one lock for its whole life, and competes for others."""
+    """Holds one lock for its whole lifetime, and competes for others."""
     agent = Agent()
     competing = threading.Thread(target=compete)
     competing.start()

@@ -125,9 +125,9 @@ def agrees_with_the_manual() -> None:
 
 def packages_version_and_alerts() -> None:
     alerts = yaml.safe_load(manual.text("docs/operate/monitoring/alerts.yml"))
-    with tempfile.TemporaryDirectory() as folder:
-        run("helm", "package", CHART, "--version=1.2.3", "--app-version=1.2.3", "--destination", folder)
-        package = Path(folder, "redlock-1.2.3.tgz")
+    with tempfile.TemporaryDirectory() as directory:
+        run("helm", "package", CHART, "--version=1.2.3", "--app-version=1.2.3", "--destination", directory)
+        package = Path(directory, "redlock-1.2.3.tgz")
         plain = render("--set=exporter.enabled=true", chart=package)
         assert yaml.safe_load(plain["ConfigMap/redlock-alerts"]["data"]["alerts.yml"]) == alerts
         assert plain["Deployment/redlock-exporter"]["spec"]["template"]["spec"]["containers"][0]["image"] == "redlock:1.2.3"

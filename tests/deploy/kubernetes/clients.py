@@ -26,12 +26,12 @@ def now() -> int:
 class Record:
     """A series in the sense of chaos/events.md."""
 
-    def __init__(self, folder: Path) -> None:
-        self.folder = folder
+    def __init__(self, directory: Path) -> None:
+        self.directory = directory
         self.events: list[Any] = []
         self.restarts: set[str] = set()
         self.stopping: list[tuple[int, int]] = []  # when the test itself ended clients
-        (folder / "events").mkdir(parents=True)
+        (directory / "events").mkdir(parents=True)
 
     def receive(self, lines: Any) -> None:
         for line in lines:
@@ -40,7 +40,7 @@ class Record:
             self.write(event["w"], event)
 
     def write(self, name: str, event: Any) -> None:
-        with open(self.folder / f"events/{name}.jsonl", "a", encoding="utf-8") as file:
+        with open(self.directory / f"events/{name}.jsonl", "a", encoding="utf-8") as file:
             print(json.dumps(event), file=file)
 
     def of(self, kind: str, role: str = "", since: int = 0) -> list[Any]:
@@ -95,10 +95,10 @@ class Record:
             assert not pods(CLIENTS)
 
     def judge(self, program: Path, expect: str) -> Any:
-        done = attempt(program, self.folder, "--expect", expect)
+        done = attempt(program, self.directory, "--expect", expect)
         print(done.stdout + done.stderr, flush=True)
         assert done.returncode == 0, f"the judge did not find the run {expect}"
-        return json.loads((self.folder / "verdict.json").read_text())
+        return json.loads((self.directory / "verdict.json").read_text())
 
     def assert_clean(self, judge: Path) -> None:
         """Call it after the clients have ended."""
@@ -112,8 +112,8 @@ class Record:
 
 
 @contextlib.contextmanager
-def recording(folder: Path) -> Iterator[Record]:
-    record = Record(folder)
+def recording(directory: Path) -> Iterator[Record]:
+    record = Record(directory)
 
     class Receiver(socketserver.StreamRequestHandler):
         def handle(self) -> None:

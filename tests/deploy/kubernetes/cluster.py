@@ -248,15 +248,15 @@ class Cluster:
                 {
                     "apiVersion": "v1",
                     "kind": "PersistentVolume",
-                    "metadata": {"name": folder.name},
-                    "spec": {**spec, "local": {"path": str(folder)}},
+                    "metadata": {"name": directory.name},
+                    "spec": {**spec, "local": {"path": str(directory)}},
                 }
-                for folder in (self.place / "volumes").iterdir()
+                for directory in (self.place / "volumes").iterdir()
             ),
         )
 
 
-def prepare_folder(place: Path, images: Path) -> None:
+def prepare_directory(place: Path, images: Path) -> None:
     for name in ("logs", "network", "bin"):
         (place / name).mkdir()
     for name, content in settings(place).items():
@@ -284,7 +284,7 @@ def running(tools: Path, images: Path, logs: Path) -> Iterator[None]:
     """Meanwhile, this process is in the cluster's network, and kubectl and helm use the cluster."""
     with contextlib.ExitStack() as stack:
         place = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="redlock-kubernetes-", dir="/var/tmp")))
-        prepare_folder(place, images)
+        prepare_directory(place, images)
         stack.callback(shutil.copytree, place / "logs", logs, dirs_exist_ok=True)
         groups = stack.enter_context(control_groups())
         owner = stack.enter_context(user_namespace())

@@ -50,32 +50,32 @@ def say(text: str) -> None:
     print(time.strftime("%H:%M:%S"), f"[{multiprocessing.current_process().name}]", text, flush=True)
 
 
-def attempt(*words: str | Path, given: str = "", seconds: float = 600) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(words, input=given, capture_output=True, text=True, timeout=seconds, check=False)
+def attempt(*arguments: str | Path, given: str = "", seconds: float = 600) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(arguments, input=given, capture_output=True, text=True, timeout=seconds, check=False)
 
 
-def succeeds(*words: str | Path) -> bool:
-    return attempt(*words).returncode == 0
+def succeeds(*arguments: str | Path) -> bool:
+    return attempt(*arguments).returncode == 0
 
 
-def run(*words: str | Path, given: str = "", seconds: float = 600) -> str:
-    done = attempt(*words, given=given, seconds=seconds)
-    assert done.returncode == 0, f"{words} ended with {done.returncode}:\n{done.stdout}{done.stderr}"
+def run(*arguments: str | Path, given: str = "", seconds: float = 600) -> str:
+    done = attempt(*arguments, given=given, seconds=seconds)
+    assert done.returncode == 0, f"{arguments} ended with {done.returncode}:\n{done.stdout}{done.stderr}"
     return done.stdout
 
 
-def refused(reason: str, *words: str | Path, given: str = "") -> None:
-    done = attempt(*words, given=given)
-    assert done.returncode != 0, f"{words} was not refused"
-    assert reason in done.stdout + done.stderr, f"{words} did not say '{reason}':\n{done.stdout}{done.stderr}"
+def refused(reason: str, *arguments: str | Path, given: str = "") -> None:
+    done = attempt(*arguments, given=given)
+    assert done.returncode != 0, f"{arguments} was not refused"
+    assert reason in done.stdout + done.stderr, f"{arguments} did not say '{reason}':\n{done.stdout}{done.stderr}"
 
 
 def wait_until(what: str, condition: Callable[[], object], seconds: float = 120) -> None:
     eventually(condition, what, seconds, interval=1)
 
 
-def get(*words: str) -> Any:
-    return json.loads(run("kubectl", "get", "--output=json", *words))
+def get(*arguments: str) -> Any:
+    return json.loads(run("kubectl", "get", "--output=json", *arguments))
 
 
 def pods(selector: str) -> list[Any]:
@@ -122,12 +122,12 @@ def follow(claim: manual.Claim) -> str:
 
 @contextlib.contextmanager
 def namespace(name: str, logs: Path) -> Iterator[None]:
-    """Works in a new namespace that admits only restricted pods, and in a folder like the root of a checkout."""
+    """Works in a new namespace that admits only restricted pods, and in a directory like the root of a checkout."""
     labels = {"pod-security.kubernetes.io/enforce": "restricted"}
     apply({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name, "labels": labels}})
     os.environ["IMAGE"] = "redlock"
-    with tempfile.TemporaryDirectory() as folder, contextlib.chdir(folder):
-        os.environ["KUBECONFIG"] = shutil.copy(os.environ["KUBECONFIG"], folder)  # other parts run concurrently
+    with tempfile.TemporaryDirectory() as directory, contextlib.chdir(directory):
+        os.environ["KUBECONFIG"] = shutil.copy(os.environ["KUBECONFIG"], directory)  # other parts run concurrently
         run("kubectl", "config", "set-context", "--current", "--namespace", name)
         Path("deploy").symlink_to(manual.ROOT / "deploy")
         try:

@@ -119,9 +119,9 @@ def main() -> int:
             results.append(passes("chart", chart.check))
         if left:
             cluster.check_machine()
-            with tempfile.TemporaryDirectory() as folder:
-                provide.build_images(given.program, given.released or provide.released_program(), Path(folder, "images.tar"))
-                with cluster.running(tools, Path(folder, "images.tar"), given.logs / "servers"):
+            with tempfile.TemporaryDirectory() as directory:
+                provide.build_images(given.program, given.released or provide.released_program(), Path(directory, "images.tar"))
+                with cluster.running(tools, Path(directory, "images.tar"), given.logs / "servers"):
                     with multiprocessing.Pool(
                         CONCURRENT_PARTS, signal.signal, (signal.SIGTERM, signal.SIG_DFL), maxtasksperchild=1
                     ) as pool:

@@ -25,7 +25,7 @@ ENV TEST_HOST={HOST}
 
 
 def tools() -> Path:
-    """Returns the folder of the programs."""
+    """Returns the directory of the programs."""
     place = images.CACHE / "redlock/kubernetes"
     listed = place / "packages"
     if not listed.exists() or listed.read_text().split() != PACKAGES:

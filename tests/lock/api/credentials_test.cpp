@@ -15,6 +15,7 @@
 #include "tests/support/fake_server.h"
 #include "tests/support/five_masters.h"
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -71,7 +72,7 @@ class ProvidedCredentials : public ::testing::Test {
   }
   bool logged(const std::string& part) const {
     const std::lock_guard lock(shared_->mutex);
-    return shared_->log.find(part) != std::string::npos;
+    return has_substr(shared_->log, part);
   }
   static std::string failure(const ClientOptions& options, AcquireOptions call = {}) {
     const auto lease = LockManager::create(options)->try_acquire("job", std::move(call));
@@ -111,8 +112,7 @@ TEST_F(ProvidedCredentials, AreRenewedOnTheOpenConnectionEvenAfterARefusal) {
   auto lease = manager->acquire("job");
   ASSERT_TRUE(lease);
   EXPECT_TRUE(eventually([&] {
-    return shared_->calls == 3 &&
-           server_.command({"CLIENT", "LIST"}).find("user=locker") == std::string::npos;
+    return shared_->calls == 3 && !has_substr(server_.command({"CLIENT", "LIST"}), "user=locker");
   }));
   EXPECT_TRUE(manager->try_acquire("another"));
   for (const char* fact : {"new credentials", "credentials provider", "WRONGPASS"})
@@ -121,10 +121,10 @@ TEST_F(ProvidedCredentials, AreRenewedOnTheOpenConnectionEvenAfterARefusal) {
   EXPECT_FALSE(logged("secret"));
 }
 
-TEST_F(ProvidedCredentials, AreRenewedWhenTheServerHasForgottenTheLogin) {
-  FakeServer server([](int connection, const Words& words) -> Act {
-    if (auto answer = handshake_answer(connection, words); !answer.empty()) return {.bytes = answer};
-    return {.bytes = words[0] == "AUTH" ? "+OK\r\n" : "-NOAUTH Authentication required.\r\n"};
+TEST_F(ProvidedCredentials, AreRenewedWhenTheServerHasForgottenThem) {
+  FakeServer server([](int connection, const Arguments& arguments) -> Act {
+    if (auto answer = handshake_answer(connection, arguments); !answer.empty()) return {.bytes = answer};
+    return {.bytes = arguments[0] == "AUTH" ? "+OK\r\n" : "-NOAUTH Authentication required.\r\n"};
   });
   auto made = options(as_it_is);
   made.nodes = {server.url()};
@@ -148,7 +148,7 @@ TEST_F(ProvidedCredentials, AProviderThatFailsOrThrowsIsNamed) {
   EXPECT_TRUE(mentions(failure(options(fail, {.name = "our vault"})), {"our vault", "it is sealed"}));
   const auto thrown = failure(options([](auto&&...) { throw std::runtime_error("secret-1"); }));
   EXPECT_TRUE(mentions(thrown, {"credentials provider", "exception"}));
-  EXPECT_EQ(thrown.find("secret"), std::string::npos);
+  EXPECT_THAT(thrown, Not(HasSubstr("secret")));
   EXPECT_FALSE(logged("secret"));
 }
 

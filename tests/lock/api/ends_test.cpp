@@ -46,9 +46,9 @@ class EndsTest : public FiveMasters {
     return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
   }
   static std::vector<std::string> static_end(const std::string& how) {
-    std::vector<std::string> words{REDLOCK_STATIC_END, how};
-    for (const auto& url : servers().urls()) words.push_back(url);
-    return words;
+    std::vector<std::string> arguments{REDLOCK_STATIC_END, how};
+    for (const auto& url : servers().urls()) arguments.push_back(url);
+    return arguments;
   }
 };
 
@@ -66,16 +66,16 @@ TEST_F(EndsTest, StaticLeasesAndMutexesMayEndBeforeOrAfterTheirManager) {
 // OpenSSL's own clean-up at the end of a process must not run before the leases are released.
 TEST_F(EndsTest, StaticLeasesAreReleasedOverTlsToo) {
   const TempDirectory files;
-  const Authority authority("the authority", files / "ca.crt");
-  const auto pair = authority.issue(files / "server", "IP:127.0.0.1");
+  const CertificateAuthority ca("the authority", files / "ca.crt");
+  const auto pair = ca.issue(files / "server", "IP:127.0.0.1");
   const auto port = free_port();
   RedisServer server({.durable = false,
                       .password = {},
                       .settings = {"tls-port " + std::to_string(port),
                                    "tls-cert-file " + pair.certificate_file, "tls-key-file " + pair.key_file,
-                                   "tls-ca-cert-file " + authority.file(), "tls-auth-clients no"}});
+                                   "tls-ca-cert-file " + ca.file(), "tls-auth-clients no"}});
   Program program({REDLOCK_STATIC_END, "blocking", "rediss://127.0.0.1:" + std::to_string(port)},
-                  {"CA_FILE=" + authority.file()});
+                  {"CA_FILE=" + ca.file()});
   EXPECT_EQ(program.wait(), 0) << program.output();
   EXPECT_EQ(program.output(), "");
   EXPECT_TRUE(eventually([&] { return server.key_count() == 0; }, 8s));

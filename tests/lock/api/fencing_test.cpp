@@ -16,6 +16,7 @@
 #include "redlock/mutex.h"
 #include "tests/support/five_masters.h"
 #include "tests/support/own_loop.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -315,7 +316,7 @@ TEST_F(Fencing, WithoutPermissionToCountItFailsWithTheReason) {
     const auto lease = locks.acquire("a", options);
     ASSERT_FALSE(lease);
     EXPECT_EQ(lease.error().code, ErrorCode::no_quorum);
-    EXPECT_NE(lease.error().message().find("fencing counter"), std::string::npos) << lease.error().message();
+    EXPECT_THAT(lease.error().message(), HasSubstr("fencing counter"));
     EXPECT_TRUE(eventually([] { return copies("a") == 0; }));
     EXPECT_TRUE(locks.acquire("a", {.wait = 30s})) << "without a token all is well";
   }

@@ -9,6 +9,7 @@
 
 #include "tests/support/five_masters.h"
 #include "tests/support/relay.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -50,7 +51,7 @@ class LateRemovalTest : public FiveMasters {
     ASSERT_TRUE(eventually([] {
       bool all_asked = servers().key_count() == 0;
       for (int i = 0; i < 5; ++i)
-        all_asked &= servers()[i].command({"INFO", "commandstats"}).find("cmdstat_del:") != std::string::npos;
+        all_asked &= has_substr(servers()[i].command({"INFO", "commandstats"}), "cmdstat_del:");
       return all_asked;
     }));
     for (int i = 0; i < 5; ++i) servers()[i].command({"CONFIG", "RESETSTAT"});
@@ -58,9 +59,8 @@ class LateRemovalTest : public FiveMasters {
   static void expect_set_and_deleted(int server) {
     EXPECT_TRUE(eventually([&] { return servers()[server].key_count() == 0; }));
     const auto stats = servers()[server].command({"INFO", "commandstats"});
-    EXPECT_NE(stats.find("cmdstat_set:calls="), std::string::npos)
-        << "it never got the SET, and shows nothing";
-    EXPECT_NE(servers()[server].command({"INFO", "stats"}).find("expired_keys:0"), std::string::npos);
+    EXPECT_THAT(stats, HasSubstr("cmdstat_set:calls=")) << "it never got the SET, and shows nothing";
+    EXPECT_THAT(servers()[server].command({"INFO", "stats"}), HasSubstr("expired_keys:0"));
   }
 
   std::vector<std::unique_ptr<Relay>> relays_;

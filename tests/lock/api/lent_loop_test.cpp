@@ -94,7 +94,7 @@ TEST_F(LentLoopTimed, TheLoopThreadSleepsWhileOneThreadAtATimeCalls) {
   EXPECT_TRUE(eventually([] { return copies("a") == 0; }));  // without another call
 }
 
-// Otherwise the lease would depend on the processor time of a thread that does not hold it.
+// Otherwise the lease would depend on the CPU time of a thread that does not hold it.
 TEST_F(LentLoopTest, TheLoopStaysOnItsThreadWhileAnotherLeaseIsHeld) {
   auto locks = manager();
   ASSERT_TRUE(takes_over(locks));
@@ -167,7 +167,7 @@ TEST_F(LentLoopTest, ALeaseEndsInTimeWhileNobodyCalls) {
 std::atomic<bool> stuck{false};
 
 // A thread that waits for long leaves the loop to the loop thread. So others get locks even if that thread gets no
-// processor time; here a signal handler keeps it busy.
+// CPU time; here a signal handler keeps it busy.
 TEST_F(LentLoopTest, NobodyDependsOnAThreadThatWaits) {
   auto other = manager();
   std::signal(SIGUSR1, [](int) {

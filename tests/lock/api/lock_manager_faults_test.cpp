@@ -7,6 +7,7 @@
 
 #include "redlock/lock_manager.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/substrings.h"
 #include "tests/support/timed.h"
 
 namespace redlock::test {
@@ -133,7 +134,7 @@ TEST(LockManagerPasswords, AreReadFromTheOptionsAndNeverShown) {
     auto refused = locks->try_acquire("a");
     ASSERT_FALSE(refused);
     EXPECT_EQ(refused.error().code, ErrorCode::denied) << refused.error().message();
-    EXPECT_EQ(refused.error().message().find("sesame"), std::string::npos) << refused.error().message();
+    EXPECT_THAT(refused.error().message(), Not(HasSubstr("sesame")));
   }
   options.password = "open-sesame";
   auto locks = LockManager::create(options);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "tests/support/five_masters.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -200,15 +201,15 @@ TEST_F(LockManagerTest, AnEvenNumberOfNodesWorksAndWarnsOnce) {
     EXPECT_EQ(lease->release(), Released::released);
   }
   ASSERT_EQ(warnings.size(), 1U);
-  EXPECT_NE(warnings[0].find("4 nodes"), std::string::npos) << warnings[0];
+  EXPECT_THAT(warnings[0], HasSubstr("4 nodes"));
 }
 
 TEST_F(LockManagerTest, TheLogLeavesOutLessImportantLines) {
-  for (const LogLevel least : {LogLevel::trace, LogLevel::warning}) {
+  for (const LogLevel min : {LogLevel::trace, LogLevel::warning}) {
     std::mutex mutex;
     std::vector<LogLevel> levels;
     auto logging = options();
-    logging.log_level = least;
+    logging.log_level = min;
     logging.log = [&](LogLevel level, std::string_view) {
       const std::scoped_lock guard(mutex);
       levels.push_back(level);
@@ -223,7 +224,7 @@ TEST_F(LockManagerTest, TheLogLeavesOutLessImportantLines) {
     }
     const std::set<LogLevel> found(levels.begin(), levels.end());
     EXPECT_TRUE(found.contains(LogLevel::warning));
-    EXPECT_EQ(*found.begin(), least);
+    EXPECT_EQ(*found.begin(), min);
   }
 }
 

@@ -176,8 +176,8 @@ TEST(MultiLeaseRing, AllAreServedWhileServersAreKilled) {
   EXPECT_EQ(sections, kCallers * kSections);
   EXPECT_EQ(overlaps, 0);
   EXPECT_TRUE(crossings.faults(SIZE_MAX).empty());
-  RecordProperty("most_overtaken", std::to_string(crossings.most_overtaken()));
-  std::printf("nobody was overtaken more than %zu times\n", crossings.most_overtaken());
+  RecordProperty("most_overtaken", std::to_string(crossings.max_overtaken()));
+  std::printf("nobody was overtaken more than %zu times\n", crossings.max_overtaken());
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include "redlock/semaphore.h"
 #include "tests/support/five_masters.h"
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -148,8 +149,8 @@ TEST_F(SharedLocks, AReadersLeaseIsExtendedAndSurvivesRestarts) {
     servers()[node].command({"DEL", "lock:a"});
     EXPECT_TRUE(eventually([&] {
       const auto holders = value(node);
-      return holders.find(reading->token().to_string()) != std::string::npos &&
-             holders.find(also->token().to_string()) != std::string::npos;
+      return has_substr(holders, reading->token().to_string()) &&
+             has_substr(holders, also->token().to_string());
     })) << node;
   }
   EXPECT_FALSE(reading->lost().stop_requested());

@@ -74,8 +74,8 @@ class WaitQueueTest : public FiveMasters {
     for (int i = 0; i < servers().size(); ++i) servers()[i].command({"DEL", "redlock:line:lock:a"});
     FiveMasters::TearDown();
   }
-  static std::int64_t number(int node, const std::vector<std::string>& words) {
-    return std::stoll(servers()[node].command(words));
+  static std::int64_t number(int node, const std::vector<std::string>& arguments) {
+    return std::stoll(servers()[node].command(arguments));
   }
   // Returns whether each node has `count` queue entries and at least as many subscribers.
   static bool queued(int count) {

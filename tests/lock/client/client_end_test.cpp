@@ -1,7 +1,7 @@
 // How calls and leases end: by release, loss, detach or close, also at any point while requests are under
 // way. Every callback runs once, and no key is left on a node.
 //
-// Comments such as L4 behind a test name the rule of docs/internals/protocol.md that it checks.
+// Comments such as L4 after a test name the rule of docs/internals/protocol.md that it checks.
 #include <gtest/gtest.h>
 
 #include <functional>
@@ -11,6 +11,7 @@
 
 #include "tests/lock/client/caller.h"
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::client::test {
 namespace {
@@ -102,9 +103,9 @@ TEST_F(ClientTest, ALossBySuspendSaysSo) {
     ASSERT_TRUE(a.error);
     EXPECT_EQ(a.error->code, ErrorCode::lost);
     const std::string text = a.error->message();
-    EXPECT_EQ(text.find("suspended") != std::string::npos, row.reason != nullptr) << text;
+    EXPECT_EQ(has_substr(text, "suspended"), row.reason != nullptr) << text;
     if (row.reason != nullptr) {
-      EXPECT_NE(text.find(row.reason), std::string::npos) << text;
+      EXPECT_THAT(text, HasSubstr(row.reason));
     }
   }
 }

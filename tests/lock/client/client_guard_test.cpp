@@ -1,12 +1,13 @@
 // The guard in the client: it decides which votes count, has nodes verified, and makes them settle. If this
 // machine's clock stood still, it ends all leases.
 //
-// Comments such as L4 behind a test name the rule of docs/internals/protocol.md that it checks.
+// Comments such as L4 after a test name the rule of docs/internals/protocol.md that it checks.
 #include <gtest/gtest.h>
 
 #include "redlock/duration.h"
 #include "tests/lock/client/guarded_client.h"
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::client::test {
 namespace {
@@ -70,10 +71,8 @@ TEST_F(ClientGuardTest, OtherDeploymentSettingsEndTheWaitWithBothInTheError) {
   answer(1, kGranted, reading(1));
   ASSERT_TRUE(a.error) << "waiting does not help";
   EXPECT_EQ(a.error->code, ErrorCode::invalid);
-  EXPECT_NE(
-      a.error->message().find("deployment shop; this client has 3 nodes, max_ttl 30s, deployment default"),
-      std::string::npos)
-      << a.error->message();
+  EXPECT_THAT(a.error->message(),
+              HasSubstr("deployment shop; this client has 3 nodes, max_ttl 30s, deployment default"));
 }
 
 TEST_F(ClientGuardTest, ANodeOfThisDeploymentIsNotReportedAsForeign) {
@@ -86,7 +85,7 @@ TEST_F(ClientGuardTest, ANodeOfThisDeploymentIsNotReportedAsForeign) {
   answer(1, kGranted, reading(1));
   ASSERT_TRUE(a.error);
   EXPECT_EQ(a.error->code, ErrorCode::invalid);
-  EXPECT_NE(a.error->nodes[0].text.find("deployment shop"), std::string::npos) << a.error->nodes[0].text;
+  EXPECT_THAT(a.error->nodes[0].text, HasSubstr("deployment shop"));
   EXPECT_TRUE(mentions(a.error->nodes[1].text, {"match", "node 1"}));
   EXPECT_FALSE(mentions(a.error->nodes[1].text, {"shop"}));
 }

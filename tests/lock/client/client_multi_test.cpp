@@ -2,7 +2,7 @@
 // the common lease ends. tests/lock/core/acquire/multi_acquisition_test.cpp tests which locks a call tries, waits for or
 // gives up.
 //
-// Comments such as L6 behind a test name the rule of docs/internals/protocol.md that it checks.
+// Comments such as L6 after a test name the rule of docs/internals/protocol.md that it checks.
 #include <gtest/gtest.h>
 
 #include <optional>

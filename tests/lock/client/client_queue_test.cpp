@@ -1,7 +1,7 @@
 // Several callers of one client want the same lock (docs/internals/waiting.md, "The queue"). The client serves them in
 // order, limits how many may wait, and ends their calls at the deadlines.
 //
-// Comments such as L5 behind a test name the rule of docs/internals/protocol.md that it checks.
+// Comments such as L5 after a test name the rule of docs/internals/protocol.md that it checks.
 #include <gtest/gtest.h>
 
 #include <functional>
@@ -34,7 +34,7 @@ TEST_F(ClientTest, CallersAreServedInOrderAndTheNextBeginsInTheSameIteration) { 
     ASSERT_EQ(host.sent.size(), before + (last ? 3 : 6));
     EXPECT_EQ(host.sent[before].hand_over(), core::HandOver::ours_or_free);
     if (!last) {
-      EXPECT_TRUE(host.sent[before + 3].is<core::AcquireRequest>());  // the next caller's, behind the release
+      EXPECT_TRUE(host.sent[before + 3].is<core::AcquireRequest>());  // the next caller's, after the release
     }
     all(kGranted);
   }
@@ -44,7 +44,7 @@ TEST_F(ClientTest, CallersAreServedInOrderAndTheNextBeginsInTheSameIteration) { 
 
 // The client sends the release at the end of the loop iteration. So a call with `wait` = 0 in the same
 // iteration still comes after it, and may get the lock.
-TEST_F(ClientTest, ATryBehindAReleaseInTheSameIterationIsNotContended) {
+TEST_F(ClientTest, ATryAfterAReleaseInTheSameIterationIsNotContended) {
   Caller holder(host), tries(host), late(host);
   holder.acquire("x");
   host.finish_iteration();

@@ -2,7 +2,7 @@
 // callbacks last and once. It reads the clocks for a lease's validity (T0) before the first request, and asks
 // the host for the right wake-up.
 //
-// Comments such as S2 behind a test name the rule of docs/internals/protocol.md that it checks.
+// Comments such as S2 after a test name the rule of docs/internals/protocol.md that it checks.
 #include <gtest/gtest.h>
 
 #include <functional>

@@ -1,7 +1,7 @@
 // Calls that wait in the nodes' queues (docs/internals/waiting.md): when the client subscribes, which hand-over
 // messages count, and that all callers of a process compete for a lock as one client.
 //
-// Comments such as L5 behind a test name the rule of docs/internals/protocol.md that it checks.
+// Comments such as L5 after a test name the rule of docs/internals/protocol.md that it checks.
 #include <gtest/gtest.h>
 
 #include "tests/lock/client/caller.h"
@@ -101,7 +101,7 @@ TEST_F(ClientWaitTest, HandOverMessagesForOthersDoNotCount) {
   EXPECT_TRUE(a.lease);
 }
 
-TEST_F(ClientWaitTest, TheNextCallerEntersTheWaitQueuesBehindTheRelease) {  // L5
+TEST_F(ClientWaitTest, TheNextCallerEntersTheWaitQueuesAfterTheRelease) {  // L5
   Caller a(*nodes), b(*nodes);
   wait(a);
   b.acquire("x");
@@ -235,9 +235,9 @@ TEST_F(ClientWaitTest, AHandOverMessageCountsOnlyWithAGoodCheck) {  // S7
   nodes->finish_iteration();
   const auto answer_all = [&](const core::Reply& reply) {
     for (int i = 0; i < 3; ++i) {
-      auto behind = reading(i);
-      behind.sent = nodes->time;
-      nodes->event([&](Client& client) { client.on_check(node_at(i), behind); });
+      auto check = reading(i);
+      check.sent = nodes->time;
+      nodes->event([&](Client& client) { client.on_check(node_at(i), check); });
       nodes->answer(node_at(i), reply);
     }
     nodes->finish_iteration();

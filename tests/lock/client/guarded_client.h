@@ -35,8 +35,8 @@ class ClientGuardTest : public testing::Test {
     for (int i = 0; i < 3; ++i) connect(i);
   }
   // Delivers the guard's check that came with a write, and then the vote that the check is about.
-  void answer(int node, const core::Reply& reply, const core::Reading& behind) {
-    host.event([&](Client& client) { client.on_check(core::node_at(node), behind); });
+  void answer(int node, const core::Reply& reply, const core::Reading& check) {
+    host.event([&](Client& client) { client.on_check(core::node_at(node), check); });
     host.answer(core::node_at(node), reply);
     host.finish_iteration();
   }

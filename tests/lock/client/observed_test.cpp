@@ -10,6 +10,7 @@
 #include "lock/core/messages/holder_note.h"
 #include "redlock/observer.h"
 #include "tests/lock/client/caller.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::client::test {
 namespace {
@@ -106,7 +107,7 @@ TEST_F(ObservedTest, AKeyThatWasGoneIsNoRelease) {
   host.finish_iteration();
   all({core::ReplyKind::missing});
   EXPECT_EQ(last().released, Released::already_gone);
-  EXPECT_NE(log.back().find("release skipped"), std::string::npos) << log.back();
+  EXPECT_THAT(log.back(), HasSubstr("release skipped"));
 }
 
 TEST_F(ObservedTest, ALossIsReportedOnce) {

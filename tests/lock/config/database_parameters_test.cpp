@@ -12,6 +12,7 @@
 #include "redlock/node_url.h"
 #include "redlock/options.h"
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 
 namespace redlock {
 namespace {
@@ -31,11 +32,11 @@ std::string for_driver(const std::string& text) {
   return all;
 }
 
-TEST(DatabaseParameters, EachWishForTlsIsFollowed) {
-  for (const char* wish :
+TEST(DatabaseParameters, EachRequestForTlsIsFollowed) {
+  for (const char* parameter :
        {"sslMode=VERIFY_IDENTITY", "SslMode=Required", "ssl=required", "ssl_mode=VerifyCA", "ssl=1",
         "useSSL=true", "requireSSL=true&useSSL=false", "tls=skip-verify", "verifyServerCertificate=true"})
-    EXPECT_EQ(for_driver(std::string("mysql://h/d?") + wish), "ssl-mode=REQUIRED ") << wish;
+    EXPECT_EQ(for_driver(std::string("mysql://h/d?") + parameter), "ssl-mode=REQUIRED ") << parameter;
   const std::pair<const char*, const char*> cases[] = {
       {"mysql://h/d?sslca=/ca&ssl-mode=DISABLED", "ssl-ca=/ca ssl-mode=REQUIRED "},
       {"mysql://h/d?ssl-mode=PREFERRED", "ssl-mode=PREFERRED "},
@@ -109,7 +110,7 @@ TEST(DatabaseParameters, WhatIsNotUnderstoodIsAnErrorOfTheOptions) {
     const auto error = validate(options);
     ASSERT_TRUE(error) << text;
     EXPECT_TRUE(mentions(error->detail, why)) << text;
-    EXPECT_EQ(error->detail.find("secret"), std::string::npos) << error->detail;
+    EXPECT_THAT(error->detail, Not(HasSubstr("secret")));
   }
 }
 
@@ -192,12 +193,12 @@ TEST(DatabaseParameters, PgportIsTheDefaultOfPostgresql) {
   EXPECT_EQ(parse_node_url("postgresql://h:1/d")->port, 1);
   EXPECT_EQ(parse_node_url("mysql://h/d")->port, 3306);
   ::setenv("PGPORT", "high", 1);
-  EXPECT_NE(for_driver("postgresql://h/d").find("PGPORT"), std::string::npos);
+  EXPECT_THAT(for_driver("postgresql://h/d"), HasSubstr("PGPORT"));
   EXPECT_TRUE(parse_node_url("postgresql://h:1/d"));
   ::unsetenv("PGPORT");
 }
 
-TEST(DatabaseParameters, AnAuthorityAsksPostgresqlForTls) {
+TEST(DatabaseParameters, ACaAsksPostgresqlForTls) {
   ClientOptions options;
   options.tls.ca_file = "/etc/passwd";  // only its existence is checked here
   options.nodes = {"postgresql://h/d"};

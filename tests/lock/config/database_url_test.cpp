@@ -12,6 +12,7 @@
 #include "redlock/node_url.h"
 #include "redlock/options.h"
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 
 namespace redlock {
 namespace {
@@ -162,12 +163,12 @@ TEST(DatabaseUrl, RefusesBadUrlsWithTheReasonAndWithoutThePassword) {
     ASSERT_FALSE(url) << text;
     EXPECT_TRUE(mentions(url.error(), why)) << text;
     for (const char* word : {"secret", "ret@", "sec@", "sec/"})
-      EXPECT_EQ(url.error().find(word), std::string::npos) << text << ": " << url.error();
-    EXPECT_EQ(url.error().find('\n'), std::string::npos);
+      EXPECT_THAT(url.error(), Not(HasSubstr(word))) << text;
+    EXPECT_THAT(url.error(), Not(HasSubstr("\n")));
   }
 }
 
-// A job of cron runs in another folder than a shell. With a relative path, each would lock a file of its own.
+// A job of cron runs in another directory than a shell. With a relative path, each would lock a file of its own.
 TEST(DatabaseUrl, ARelativeFileIsRefusedWithTheAbsoluteOne) {
   const auto here = std::filesystem::current_path();
   const auto suggestion = [](const char* text) {
@@ -207,21 +208,21 @@ std::string faults_of_list(std::vector<std::string> nodes) {
 }
 
 TEST(DatabaseNodes, OneFileIsOneNodeHoweverItIsNamed) {
-  const std::filesystem::path folder = std::filesystem::path(testing::TempDir()) / "redlock_one_file";
-  std::filesystem::create_directories(folder);
-  std::filesystem::remove(folder / "link");
-  std::filesystem::create_symlink(folder, folder / "link");
-  const auto first = "sqlite:" + (folder / "a.db").string();
+  const std::filesystem::path directory = std::filesystem::path(testing::TempDir()) / "redlock_one_file";
+  std::filesystem::create_directories(directory);
+  std::filesystem::remove(directory / "link");
+  std::filesystem::create_symlink(directory, directory / "link");
+  const auto first = "sqlite:" + (directory / "a.db").string();
   for (const char* other : {"a.db", "./a.db", "link/a.db", "link/link/a.db"})
-    EXPECT_TRUE(
-        mentions(faults_of_list({first, "sqlite:" + (folder / other).string()}), {"same server", "node 1"}))
+    EXPECT_TRUE(mentions(faults_of_list({first, "sqlite:" + (directory / other).string()}),
+                         {"same server", "node 1"}))
         << other;
-  EXPECT_EQ(faults_of_list({first, "sqlite:" + (folder / "b.db").string()}), "");
-  std::filesystem::remove_all(folder);
+  EXPECT_EQ(faults_of_list({first, "sqlite:" + (directory / "b.db").string()}), "");
+  std::filesystem::remove_all(directory);
 }
 
 // Two machines with a file each and a common server would have two votes of three each.
-TEST(DatabaseNodes, AFileOfOneMachineIsNoNodeBesideServers) {
+TEST(DatabaseNodes, AFileOfOneMachineIsNoNodeAlongsideServers) {
   const auto text = faults_of_list({"sqlite:/a.db", "redis://b", "postgresql://c/d"});
   EXPECT_TRUE(mentions(text, {"SQLite", "other nodes"}));
   EXPECT_EQ(faults_of_list({"redis://b", "mariadb://d/e", "postgresql://c/d"}), "");

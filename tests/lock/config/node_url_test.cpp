@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 
 namespace redlock {
 namespace {
@@ -232,8 +233,8 @@ TEST(NodeUrl, RefusesBadUrlsWithTheReasonAndWithoutThePassword) {
     ASSERT_FALSE(url) << text;
     EXPECT_TRUE(mentions(url.error(), why)) << text;
     for (const char* word : {"secret", "ret@", "sec@", "sec:", "sec/"})
-      EXPECT_EQ(url.error().find(word), std::string::npos) << text << ": " << url.error();
-    EXPECT_EQ(url.error().find('\n'), std::string::npos);
+      EXPECT_THAT(url.error(), Not(HasSubstr(word))) << text;
+    EXPECT_THAT(url.error(), Not(HasSubstr("\n")));
   }
 }
 
@@ -268,7 +269,7 @@ void one_wrong_byte_anywhere_in(const std::string& text) {
         changed.replace(at, std::min(over, text.size() - at), 1, static_cast<char>(byte));
         const auto url = parse_node_url(changed);
         const auto& said = url ? url->label() : url.error();
-        ASSERT_EQ(said.find("unter"), std::string::npos) << changed << ": " << said;
+        ASSERT_THAT(said, Not(HasSubstr("unter"))) << changed;
       }
     }
   }
@@ -307,7 +308,7 @@ TEST(NodeUrlList, ACommaBetweenSentinelsDoesNotSplitTheList) {
       {"redis+sentinel://a/m,", {"redis+sentinel://a/m", ""}},
       {"redis+sentinel://a?x,b", {"redis+sentinel://a?x", "b"}},
       {"redis+sentinel://,", {"redis+sentinel://,"}},
-      // Databases. Their URLs always have a '/' behind the host.
+      // Databases. Their URLs always have a '/' after the host.
       {"postgresql://a/b,mysql://c/d", {"postgresql://a/b", "mysql://c/d"}},
       {"mariadb://u:p,w@a/b,sqlite:/c", {"mariadb://u:p,w@a/b", "sqlite:/c"}},
       {"postgresql://a,b/c", {"postgresql://a,b/c"}},

@@ -15,6 +15,7 @@
 #include "lock/core/vote/validity.h"
 #include "redlock/node_url.h"
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 
 namespace redlock {
 namespace {
@@ -87,7 +88,7 @@ TEST(ClientOptions, FindsTheSameServerTwice) {
   for (const auto& [one, other] : duplicates) {
     const auto text = faults_with_nodes({one, "redis://between", other});
     EXPECT_TRUE(mentions(text, {"node 3:", "same server", "node 1"})) << one << " " << other;
-    EXPECT_EQ(text.find("pw"), std::string::npos) << text;
+    EXPECT_THAT(text, Not(HasSubstr("pw")));
   }
   EXPECT_EQ(faults_with_nodes({"unix:///run/s", "unix:///run/S"}), "");
   EXPECT_EQ(faults_with_nodes({"redis+sentinel://a,b/m", "redis+sentinel://a,b/n"}), "");
@@ -137,7 +138,7 @@ TEST(ClientOptions, DurationsHaveLimits) {
   }
 }
 
-TEST(ClientOptions, ReportsAllFaultsAtOnceAndNoPassword) {
+TEST(ClientOptions, ReportsAllErrorsAtOnceAndNoPassword) {
   ClientOptions options;
   options.nodes = {"redis://u:hunter2@h:99999", "redis://a", "redis://:hunter2@a/1"};
   options.max_ttl = 0ms;
@@ -149,7 +150,7 @@ TEST(ClientOptions, ReportsAllFaultsAtOnceAndNoPassword) {
   EXPECT_TRUE(mentions(text, {"node 3: a:6379/1", "same server", "node 2"}));
   EXPECT_TRUE(mentions(
       text, {"user", "password", "max_ttl", "0s", "connect_timeout", "-5s", "max_waiters_per_name"}));
-  EXPECT_EQ(text.find("hunter2"), std::string::npos) << text;
+  EXPECT_THAT(text, Not(HasSubstr("hunter2")));
   EXPECT_TRUE(validate(options)->message().ends_with(": " + text));
 }
 
@@ -185,7 +186,7 @@ TEST_F(ClientOptionsFiles, APasswordFileNeedsARegularFileWithAShortFirstLine) {
   options.password_file = write("longest", std::string(4095, 'x'));
   EXPECT_EQ(faults(options), "");
   options.password_file = directory_ + "/none";
-  EXPECT_NE(faults(options).find("No such file"), std::string::npos) << faults(options);
+  EXPECT_THAT(faults(options), HasSubstr("No such file"));
   options.password_file = directory_;
   EXPECT_TRUE(mentions(faults(options), {directory_, "regular file"}));
 }
@@ -223,7 +224,7 @@ TEST_F(ClientOptionsFiles, APasswordIsNeverShortened) {
     const auto password = options::read_password_file(write("password", saved));
     ASSERT_FALSE(password) << why.front() << ": " << *password;
     EXPECT_TRUE(mentions(password.error(), why));
-    EXPECT_EQ(password.error().find("hun"), std::string::npos);
+    EXPECT_THAT(password.error(), Not(HasSubstr("hun")));
   }
   // Only the first line is the password, so a fault in a later line does not matter.
   const auto password = options::read_password_file(write("password", utf16 + "\n\0"s + half_pair));
@@ -231,12 +232,12 @@ TEST_F(ClientOptionsFiles, APasswordIsNeverShortened) {
   EXPECT_EQ(*password, "hun");
 }
 
-TEST(PasswordDoubts, AreReportedForBlanksQuotesAndEncodings) {
+TEST(PasswordDoubts, AreReportedForSpacesQuotesAndEncodings) {
   for (const char* password : {" x", "x ", "x\t", "x\r"})
-    EXPECT_NE(options::doubt_about_password(password).find("whitespace"), std::string::npos) << password;
+    EXPECT_THAT(options::doubt_about_password(password), HasSubstr("whitespace")) << password;
   for (const char* password : {"'x'", "\"x\""})
-    EXPECT_NE(options::doubt_about_password(password).find("quotes"), std::string::npos) << password;
-  EXPECT_NE(options::doubt_about_password("h\xfcnter2").find("not valid UTF-8"), std::string::npos);
+    EXPECT_THAT(options::doubt_about_password(password), HasSubstr("quotes")) << password;
+  EXPECT_THAT(options::doubt_about_password("h\xfcnter2"), HasSubstr("not valid UTF-8"));
   for (const char* password : {"", "x", "h\u00fcnter2", "'", "'x", "x y", "'x\""})
     EXPECT_EQ(options::doubt_about_password(password), "") << password;
 }
@@ -363,7 +364,7 @@ TEST(AcquireOptions, MinHoldIsAtMostMaxTtlAndMaxHold) {
   EXPECT_TRUE(mentions(faults(options), {"min_hold", "negative"}));
 }
 
-TEST(AcquireOptions, ReportsAllFaultsAtOnce) {
+TEST(AcquireOptions, ReportsAllErrorsAtOnce) {
   AcquireOptions options;
   options.ttl = 1ms;
   options.wait = -1ms;

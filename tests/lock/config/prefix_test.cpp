@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "redlock/options.h"
+#include "tests/support/substrings.h"
 
 namespace redlock {
 namespace {
@@ -33,7 +34,7 @@ TEST(Prefix, TheWarningShowsWhatWasPasted) {
   for (const auto& [prefix, expected] : rows) {
     const auto lines = warnings_for_prefix(prefix);
     ASSERT_EQ(lines.size(), 1U) << expected;
-    EXPECT_NE(lines[0].find(expected), std::string::npos) << lines[0];
+    EXPECT_THAT(lines[0], HasSubstr(expected));
   }
 }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 
 namespace redlock {
 namespace {
@@ -85,7 +86,7 @@ TEST(RedisParameters, AreRefusedByNameAndWithoutThePassword) {
     const auto url = parse_node_url(text);
     ASSERT_FALSE(url) << text;
     EXPECT_TRUE(mentions(url.error(), why)) << text;
-    EXPECT_EQ(url.error().find("secret"), std::string::npos) << text << ": " << url.error();
+    EXPECT_THAT(url.error(), Not(HasSubstr("secret"))) << text;
   }
 }
 
@@ -130,7 +131,7 @@ TEST(RedisParameters, DoNotSwallowTheNextNodeOfAList) {
   EXPECT_EQ(split_node_urls("mariadb://h/d?password=a,b").size(), 1U);
 }
 
-TEST(RedisParameters, TheLoginCanBeRemovedWhereverItIs) {
+TEST(RedisParameters, CredentialsCanBeRemovedWhereverTheyAre) {
   const std::pair<const char*, const char*> cases[] = {
       {"redis://u:p@h/1", "redis://h/1"},
       {"redis://h?user=u&ssl=true&password=p&ssl_certfile=/c&db=1", "redis://h?ssl=true&db=1"},

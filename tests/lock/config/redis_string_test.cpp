@@ -7,6 +7,7 @@
 
 #include "redlock/node_url.h"
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 
 namespace redlock {
 namespace {
@@ -111,7 +112,7 @@ TEST(RedisString, IsRefusedWithTheReasonAndWithoutThePassword) {
     const auto url = parse_node_url(text);
     ASSERT_FALSE(url) << text;
     EXPECT_TRUE(mentions(url.error(), why)) << text;
-    EXPECT_EQ(url.error().find("secret"), std::string::npos) << text << ": " << url.error();
+    EXPECT_THAT(url.error(), Not(HasSubstr("secret"))) << text;
     EXPECT_EQ(split_node_urls(text), std::vector<std::string>{text});
   }
 }

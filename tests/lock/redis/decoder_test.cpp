@@ -7,6 +7,7 @@
 
 #include "lock/redis/codec.h"
 #include "tests/lock/redis/value_text.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::redis {
 namespace {
@@ -43,7 +44,7 @@ std::string decode(std::string_view bytes, DecoderLimits limits = {}) {
   for (const std::size_t piece : {1U, 2U, 3U, 7U, 64U}) {
     const auto cut = decode(bytes, piece, limits);
     EXPECT_EQ(cut.substr(0, cut.find("broken")), whole.substr(0, whole.find("broken"))) << piece;
-    EXPECT_EQ(cut.find("broken") == std::string::npos, whole.find("broken") == std::string::npos)
+    EXPECT_EQ(!has_substr(cut, "broken"), !has_substr(whole, "broken"))
         << piece << ": " << whole << " | " << cut;
   }
   return whole;
@@ -158,7 +159,7 @@ TEST(Decoder, ReportsWhyBytesAreNotResp) {
   for (const auto& [bytes, why] : cases) {
     const auto end = decode(bytes);
     EXPECT_TRUE(end.starts_with("broken: ")) << bytes << ": " << end;
-    EXPECT_NE(end.find(why), std::string::npos) << bytes << ": " << end;
+    EXPECT_THAT(end, HasSubstr(why)) << bytes;
     EXPECT_LT(end.size(), 200U);
     for (const char c : end) EXPECT_TRUE(c >= ' ' && c <= '~') << end;
   }
@@ -186,9 +187,7 @@ TEST(Decoder, EnforcesItsLimits) {
   limits.max_array_items = 4;
   limits.max_depth = 2;
   limits.max_buffered_bytes = 40;
-  const auto ok = [&](const std::string& bytes) {
-    return decode(bytes, limits).find("broken") == std::string::npos;
-  };
+  const auto ok = [&](const std::string& bytes) { return !has_substr(decode(bytes, limits), "broken"); };
   EXPECT_TRUE(ok("+12345678\r\n"));
   EXPECT_FALSE(ok("+123456789\r\n"));
   EXPECT_FALSE(ok("+123456789"));

@@ -34,9 +34,9 @@ RemoveRequest remove(HandOver hand_over) {
 }
 
 // Builds the expected RESP without the encoder.
-std::string resp(const std::vector<std::string>& words) {
-  std::string out = "*" + std::to_string(words.size()) + "\r\n";
-  for (const auto& word : words) out += "$" + std::to_string(word.size()) + "\r\n" + word + "\r\n";
+std::string resp(const std::vector<std::string>& arguments) {
+  std::string out = "*" + std::to_string(arguments.size()) + "\r\n";
+  for (const auto& word : arguments) out += "$" + std::to_string(word.size()) + "\r\n" + word + "\r\n";
   return out;
 }
 

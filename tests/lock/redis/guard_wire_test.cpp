@@ -7,6 +7,8 @@
 
 #include <array>
 
+#include "tests/support/substrings.h"
+
 namespace redlock::redis {
 namespace {
 
@@ -126,8 +128,8 @@ TEST(GuardWire, NamesTheMissingLinesOfInfo) {
     expected.add(static_cast<core::InfoLine>(i));
     EXPECT_EQ(found.missing, expected) << core::kInfoLines[i];
     EXPECT_EQ(found.reading.failed, Cause::unverified) << core::kInfoLines[i];
-    EXPECT_NE(core::missing_in_words(found.missing).find(" no " + std::string(core::kInfoLines[i]) + ","),
-              std::string::npos);
+    EXPECT_THAT(core::missing_in_words(found.missing),
+                HasSubstr(" no " + std::string(core::kInfoLines[i]) + ","));
   }
   auto zeros = healthy();
   zeros[2].text.replace(zeros[2].text.find(kReplid), kReplid.size(), kNone);

@@ -36,22 +36,22 @@ std::string line(Random& random) {
 TEST(ComparedWithHiredis, CommandsHaveTheSameBytes) {
   Random random(1);
   for (int i = 0; i < 2000; ++i) {
-    std::vector<std::string> words(1 + below(random, 12));
-    for (auto& word : words) word = bytes(random, i % 100 == 0 ? 5000 : 40);
+    std::vector<std::string> arguments(1 + below(random, 12));
+    for (auto& word : arguments) word = bytes(random, i % 100 == 0 ? 5000 : 40);
     std::vector<const char*> data;
     std::vector<std::size_t> sizes;
-    for (const auto& word : words) {
+    for (const auto& word : arguments) {
       data.push_back(word.data());
       sizes.push_back(word.size());
     }
     char* command = nullptr;
     const auto size =
-        redisFormatCommandArgv(&command, static_cast<int>(words.size()), data.data(), sizes.data());
+        redisFormatCommandArgv(&command, static_cast<int>(arguments.size()), data.data(), sizes.data());
     ASSERT_GE(size, 0);
     const std::string theirs(command, static_cast<std::size_t>(size));
     redisFreeCommand(command);
     std::string ours;
-    append_command(ours, {words.begin(), words.end()});
+    append_command(ours, {arguments.begin(), arguments.end()});
     ASSERT_EQ(ours, theirs);
   }
 }

@@ -12,8 +12,8 @@ sim::Swarm faultless(int nodes) {
   sim::Swarm swarm;
   swarm.nodes = nodes;
   swarm.agents = swarm.guard = swarm.wait_queue = swarm.refused_fails_fast = true;
-  swarm.delay_min = swarm.delay_most = swarm.hand_over_most = swarm.subscribe_most = 1ms;
-  swarm.reconnect_most = 100ms;
+  swarm.delay_min = swarm.delay_max = swarm.hand_over_max = swarm.subscribe_max = 1ms;
+  swarm.reconnect_max = 100ms;
   swarm.backlog = 1000;
   swarm.faults_stop = 24h;
   return swarm;
@@ -107,7 +107,7 @@ Script::Pending Script::try_lease(int agent, core::Millis ttl) {
 
 void Script::preempt_agents(core::Micros longest) {
   world_.swarm.preempt_per_million = 50'000;
-  world_.swarm.preempt_most = longest;
+  world_.swarm.preempt_max = longest;
 }
 
 void Script::delay_requests(int agent, int node, core::Micros time) {

@@ -1,7 +1,7 @@
 // Searches all runs of stage.h with up to a number of deviations, for each pair of commands that two agents may get at the
 // same time. See docs/internals/simulation.md.
 //
-//   search_agents DEVIATIONS [--break MUTANT]     with a mutant, the search must find a fault
+//   search_agents DEVIATIONS [--break MUTANT]     with a mutant, the model checker must find a fault
 //   search_agents HISTORY [--break MUTANT]        runs one scripted history (histories.h) instead, or all "histories"
 #include <algorithm>
 #include <chrono>
@@ -51,7 +51,7 @@ std::vector<Play> plays() {
 }
 
 struct Search {
-  std::size_t most = 0;
+  std::size_t max = 0;
   unsigned long long runs = 0;
 
   // Returns whether all runs are right that begin with these deviations.
@@ -67,7 +67,7 @@ struct Search {
     // A play with an audit has twice as many steps, so its damage counts as one of the deviations.
     const std::size_t used = deviations.size() + (play.damage == Damage::none ? 0 : 1);
     for (std::size_t step = deviations.empty() ? 0 : deviations.back().step + 1;
-         step < done.steps && used < most; ++step)
+         step < done.steps && used < max; ++step)
       for (int kind = 0; kind < Deviation::kKinds; ++kind) {
         deviations.push_back({step, static_cast<Deviation::Kind>(kind)});
         if (!explore(play, deviations)) return false;
@@ -76,7 +76,7 @@ struct Search {
     return true;
   }
 
-  // A run beyond the reach of the search: one agent finds its change refused, and then the other agent completes it.
+  // A run beyond the reach of the model checker: one agent finds its change refused, and then the other agent completes it.
   bool try_rare_run() {
     using enum Deviation::Kind;
     const Command get = command(Command::Kind::get, "");
@@ -95,20 +95,20 @@ struct Search {
 
 int main(int argc, char** argv) {
   using namespace redlock;
-  const std::vector<std::string> words(argv + 1, argv + argc);
-  const auto most = words.empty() ? std::nullopt : keeper::read_number<std::size_t>(words[0]);
-  const auto histories = agents::histories_named(words.empty() ? "" : words[0]);
-  if (!most && histories.empty()) {
+  const std::vector<std::string> arguments(argv + 1, argv + argc);
+  const auto max = arguments.empty() ? std::nullopt : keeper::read_number<std::size_t>(arguments[0]);
+  const auto histories = agents::histories_named(arguments.empty() ? "" : arguments[0]);
+  if (!max && histories.empty()) {
     std::fputs("usage: search_agents DEVIATIONS | HISTORY | histories\n", stderr);
     return 64;
   }
   bool must_find = false;
 #ifdef REDLOCK_SIM_BREAKS
-  must_find = std::ranges::count(words, "--break") > 0;
-  if (must_find && !activate_mutant(words.back())) return 64;
+  must_find = std::ranges::count(arguments, "--break") > 0;
+  if (must_find && !activate_mutant(arguments.back())) return 64;
 #endif
-  if (!most) return agents::run_histories(histories) == must_find ? 1 : 0;
-  agents::Search search{*most};
+  if (!max) return agents::run_histories(histories) == must_find ? 1 : 0;
+  agents::Search search{*max};
   if (!search.try_rare_run()) return must_find ? 0 : 1;
   for (const agents::Play& play : agents::plays())
     if (std::vector<agents::Deviation> none; !search.explore(play, none)) return must_find ? 0 : 1;

@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 
+#include "tests/lock/client/partial_host.h"
 #include "tests/model/sim/clients/agent_workload.h"
 #include "tests/model/sim/nodes/redis_model.h"
 
@@ -27,7 +28,7 @@ struct Sent {
   core::Request request;
   std::string key;
   bool is_doubted = false;
-  [[nodiscard]] bool is_beside(const Sent& other) const {
+  [[nodiscard]] bool shares_connection_with(const Sent& other) const {
     return process == other.process && node == other.node;
   }
 };
@@ -39,7 +40,7 @@ struct Network {
 };
 
 // Without the guard and the wait queue, which the other searches cover.
-class Player final : public client::Host {
+class Player final : public test::PartialHost {
  public:
   Player(Network& network, int id)
       : network_(network), id_(id), client_(std::make_unique<client::Client>(*this, config())) {
@@ -67,13 +68,6 @@ class Player final : public client::Host {
             Micros /*cap*/) override {
     network_.sent.push_back({id_, node, tag, request, std::string(key)});
   }
-  void verify(core::Node /*node*/) override {}
-  void read_clock(core::Node /*node*/) override {}
-  void repair(core::Node /*node*/, const core::GuardOrder& /*order*/) override {}
-  void trim(core::Node /*node*/, std::string_view /*key*/,
-            const core::DeploymentSettings& /*ours*/) override {}
-  void note_holder(core::Node /*node*/, const core::HolderNote& /*note*/) override {}
-  void subscribe(core::Waiter /*waiter*/) override {}
   void wake_at(std::optional<core::Instant> at) override { wake = at ? at->boot : Micros::max(); }
   void wake_at_iteration_end() override { wants_end_ = true; }
   client::Random random() override {
@@ -233,11 +227,12 @@ class Stage {
     }
   }
 
-  // Takes the first request, and those behind it on its connection.
+  // Takes the first request, and those after it on its connection.
   std::deque<Sent> take_connection() {
     const Sent first = network_.sent.front();
-    const auto others = std::stable_partition(network_.sent.begin(), network_.sent.end(),
-                                              [&](const Sent& one) { return !one.is_beside(first); });
+    const auto others =
+        std::stable_partition(network_.sent.begin(), network_.sent.end(),
+                              [&](const Sent& one) { return !one.shares_connection_with(first); });
     std::deque<Sent> taken(others, network_.sent.end());
     network_.sent.erase(others, network_.sent.end());
     return taken;
@@ -247,8 +242,8 @@ class Stage {
     using Kind = Deviation::Kind;
     const Sent first = network_.sent.front();
     client::Client& client = players_.at(static_cast<std::size_t>(first.process)).client();
-    const bool is_stalled =
-        std::any_of(stalled_.begin(), stalled_.end(), [&](const Sent& one) { return one.is_beside(first); });
+    const bool is_stalled = std::any_of(stalled_.begin(), stalled_.end(),
+                                        [&](const Sent& one) { return one.shares_connection_with(first); });
     if (is_stalled || deviation == Kind::stalled || deviation == Kind::overtaken) {
       for (Sent& one : take_connection())
         (deviation == Kind::overtaken && !is_stalled ? network_.sent : stalled_).push_back(std::move(one));

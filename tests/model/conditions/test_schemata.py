@@ -49,8 +49,8 @@ class Schemata(unittest.TestCase):
     def test_mutants_change_what_they_say_and_only_those_that_matter_are_traced(self) -> None:
         schema = Schema("example.cpp", SOURCE, list(KINDS))
         numbers = {each.name: each.number for each in schema.mutations if each.function != "main"}
-        with tempfile.TemporaryDirectory() as folder:
-            program = f"{folder}/example"
+        with tempfile.TemporaryDirectory() as directory:
+            program = f"{directory}/example"
             compiler = ["g++", "-std=c++20", "-I", str(Path(__file__).parent), "-o", program, "-x", "c++", "-"]
             subprocess.run(compiler, input=schema.text(), text=True, check=True)
 
@@ -60,7 +60,7 @@ class Schemata(unittest.TestCase):
             self.assertEqual(output(0), UNCHANGED)
             self.assertEqual({name: output(number) for name, number in numbers.items()}, OUTPUTS)
 
-            test = trials.Test("example", ["sh", "-c", f'test "$({program})" = "{UNCHANGED}"'], folder, {})
+            test = trials.Test("example", ["sh", "-c", f'test "$({program})" = "{UNCHANGED}"'], directory, {})
             trials.trace(test)
             self.assertEqual([name for name in numbers if numbers[name] not in test.affected_by], ["count: !skips -> false"])
             survivors = {name for name, number in numbers.items() if trials.survives(number, [test])}

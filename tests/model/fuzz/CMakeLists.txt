@@ -9,7 +9,7 @@ if(TARGET redlock_program)
 endif()
 list(TRANSFORM targets APPEND _target.cpp OUTPUT_VARIABLE target_sources)
 list(APPEND target_sources "${PROJECT_SOURCE_DIR}/src/cli/health/http.cpp")
-if(TARGET redlock_program) # one source of the program, so that the others need not be built
+if(TARGET redlock_program) # one source of the CLI, so that the others need not be built
   list(APPEND target_sources "${PROJECT_SOURCE_DIR}/src/cli/password/password_output.cpp")
 endif()
 
@@ -69,7 +69,7 @@ foreach(target ${targets})
   target_compile_options(fuzz_${target} PRIVATE -fsanitize=fuzzer-no-link,${sanitizers})
   target_link_options(fuzz_${target} PRIVATE -fsanitize=fuzzer,${sanitizers})
   target_link_libraries(fuzz_${target} PRIVATE redlock_fuzzed)
-  # libFuzzer writes new inputs to a folder of the build, never into the source tree. The memory limit is 64 MiB above
+  # libFuzzer writes new inputs to a directory of the build, never into the source tree. The memory limit is 64 MiB above
   # what a run without input takes under the sanitizers. ASan gets a smaller quarantine, so that freed memory does not
   # exceed the limit.
   set(found "${CMAKE_CURRENT_BINARY_DIR}/found/${target}")

@@ -26,13 +26,13 @@ Commands read(std::string_view bytes, std::size_t piece) {
     parser.add(bytes.substr(0, piece));
     bytes.remove_prefix(std::min(piece, bytes.size()));
     for (;;) {
-      auto words = parser.next();
-      if (!words) {
-        commands.error = words.error();
+      auto arguments = parser.next();
+      if (!arguments) {
+        commands.error = arguments.error();
         return commands;
       }
-      if (!*words) break;
-      commands.read.push_back(std::move(**words));
+      if (!*arguments) break;
+      commands.read.push_back(std::move(**arguments));
     }
   }
   return commands;
@@ -41,10 +41,10 @@ Commands read(std::string_view bytes, std::size_t piece) {
 void execute(const std::vector<agent::Words>& commands, const keeper::States& states) {
   keeper::Transaction transaction(states, 0, {});
   std::string answers;
-  for (const auto& words : commands) {
-    if (words.empty()) continue;
-    (void)keeper::keys_of(words);
-    const keeper::Reply reply = transaction.execute(words);
+  for (const auto& arguments : commands) {
+    if (arguments.empty()) continue;
+    (void)keeper::keys_of(arguments);
+    const keeper::Reply reply = transaction.execute(arguments);
     append(answers, reply, 2);
     append(answers, reply, 3);
   }

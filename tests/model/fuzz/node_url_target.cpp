@@ -143,7 +143,7 @@ void node_url(const std::uint8_t* data, std::size_t size) {
   // Text without a comma that is a valid URL is a list of one URL. The parts of a split list cannot be split
   // further.
   if (url && text.find(',') == std::string_view::npos) FUZZ_CHECK(split_node_urls(text).size() == 1);
-  // A connection string of Redis means the same node in a list, also in quotes beside another one.
+  // A connection string of Redis means the same node in a list, also in quotes alongside another one.
   if (url && options::is_redis_string(text) && !url->is_database() &&
       text.find_first_of("\"'\n") == std::string_view::npos) {
     const auto nodes = split_node_urls('"' + std::string(text) + "\" 'other,ssl=true'");

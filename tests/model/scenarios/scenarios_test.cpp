@@ -10,6 +10,7 @@
 
 #include "tests/model/scenarios/script.h"
 #include "tests/model/scenarios/stage.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::scenarios {
 namespace {
@@ -50,8 +51,8 @@ std::string fault_in(const Script& script) {
       return where + bad.what();
     }
   }
-  const std::string owed = stage.unanswered();
-  return owed.empty() ? "" : script.path + ": ends while a call has no answer: " + owed;
+  const std::string unanswered = stage.unanswered();
+  return unanswered.empty() ? "" : script.path + ": ends while a call has no answer: " + unanswered;
 }
 
 class Scenario : public testing::TestWithParam<std::string> {};
@@ -95,7 +96,7 @@ TEST_F(Runner, AcceptsACorrectScenario) {
             "");
 }
 
-TEST_F(Runner, NamesTheLineOfEachFault) {
+TEST_F(Runner, NamesTheLineOfEachError) {
   const std::string head = "# rules: L1\nnodes 1\na: acquire x try\n  -> node 1: acquire x t1 10s\n";
   for (const auto& [text, expected] : std::vector<std::pair<std::string, std::string>>{
            {"nodes 1\n", "# rules"},
@@ -112,7 +113,7 @@ TEST_F(Runner, NamesTheLineOfEachFault) {
            {head + "b: release\n", "txt:5: 'b' has not called"},
            {head + "node 1 fails badly\n", "txt:5: 'badly' is no cause"},
            {head, "ends while a call has no answer: a"}}) {
-    EXPECT_NE(verdict(text).find(expected), std::string::npos) << text << "\n=> " << verdict(text);
+    EXPECT_THAT(verdict(text), HasSubstr(expected)) << text;
   }
 }
 

@@ -18,7 +18,7 @@ std::string trimmed(const std::string& text) {
   return text.substr(first, text.find_last_not_of(" \t\r") - first + 1);
 }
 
-// Replaces several blanks by one space, so that scenarios may align the expected lines.
+// Replaces several spaces by one space, so that scenarios may align the expected lines.
 std::string single_spaced(const std::string& text) {
   std::string out;
   for (const auto& word : words_of(text)) (out += out.empty() ? "" : " ") += word;

@@ -112,7 +112,7 @@ std::vector<std::string> Stage::play(const Step& step) {
 std::string Stage::unanswered() const {
   std::string who;
   for (const auto& [name, caller] : callers_)
-    if (caller.owed != 0) who += (who.empty() ? "" : ", ") + name;
+    if (caller.open_calls != 0) who += (who.empty() ? "" : ", ") + name;
   return who;
 }
 
@@ -207,9 +207,9 @@ void Stage::call(const std::string& who, const Words& words) {
   if (verb == "cancel") return client.cancel(call);
   if (verb == "detach") return client.detach(call);
   if (verb != "release") throw BadStep("unknown word '" + verb + "'");
-  ++callers_[who].owed;
+  ++callers_[who].open_calls;
   client.release(call, [this, who](Released result, const std::vector<NodeReport>&) {
-    --callers_[who].owed;
+    --callers_[who].open_calls;
     say(who + ": release " + std::string(to_string(result)));
   });
 }
@@ -248,7 +248,7 @@ void Stage::acquire(const std::string& who, const Words& words) {
   events.extended = [this, who](core::Instant end) { say(who + ": renewed, " + left(end) + " left"); };
   events.lost = [this, who](const Error& error) { fail(who, "", error); };
   auto done = [this, who](expected<client::Granted, Error> result) {
-    --callers_[who].owed;
+    --callers_[who].open_calls;
     if (!result) return fail(who, "", result.error());
     std::string line = who + ": granted t" + std::to_string(result->token.low) + ", ";
     if (result->fencing != core::kNoFencing) line += "fencing " + std::to_string(result->fencing) + ", ";
@@ -261,7 +261,7 @@ void Stage::acquire(const std::string& who, const Words& words) {
                           : client.acquire(lock, options, std::move(done), std::move(events));
   if (!started) return fail(who, "refused, ", started.error());
   callers_[who].call = *started;
-  ++callers_[who].owed;
+  ++callers_[who].open_calls;
 }
 
 void Stage::extend(const std::string& who, const Words& words) {
@@ -271,29 +271,29 @@ void Stage::extend(const std::string& who, const Words& words) {
   if (words.size() == 3) ttl = duration(words[2]);
   const auto started =
       host().client->extend(callers_[who].call, ttl, [this, who](expected<core::Instant, Error> end) {
-        --callers_[who].owed;
+        --callers_[who].open_calls;
         if (!end) return fail(who, "not extended, ", end.error());
         say(who + ": extended, " + left(*end) + " left");
       });
   if (!started) return fail(who, "refused, ", started.error());
-  ++callers_[who].owed;
+  ++callers_[who].open_calls;
 }
 
 void Stage::by_token(const std::string& who, const Words& words) {
   const LockName lock = name(word(words, 2));
   const Token owner = token(word(words, 3));
-  ++callers_[who].owed;
+  ++callers_[who].open_calls;
   if (words[1] == "release-token") {
     no_more_than(words, 4);
     return host().client->release_by_token(lock, owner, [this, who](Released result, const auto&) {
-      --callers_[who].owed;
+      --callers_[who].open_calls;
       say(who + ": release " + std::string(to_string(result)));
     });
   }
   no_more_than(words, 5);
   host().client->extend_by_token(lock, owner, duration(word(words, 4)),
                                  [this, who](const expected<core::Instant, Error>& end, const auto&) {
-                                   --callers_[who].owed;
+                                   --callers_[who].open_calls;
                                    if (!end) return fail(who, "not extended, ", end.error());
                                    say(who + ": extended, " + left(*end) + " left");
                                  });

@@ -30,7 +30,7 @@ class Stage {
   using Words = std::vector<std::string>;
   struct Caller {
     client::CallId call{};
-    int owed = 0;
+    int open_calls = 0;
     Error last;
   };
 

@@ -2,10 +2,10 @@
 // Time advances in ticks of 2 ms.
 //
 // With the guard, a node that may have forgotten votes must be repaired: it settles, and gets a new mark.
-// Clients find such nodes by verifying them. Any client may repair a node, also one outside the search, called
+// Clients find such nodes by verifying them. Any client may repair a node, also one outside the model, called
 // a third party here.
 //
-// Some bounds break the nodes' scripts on purpose, to test that the search finds such mistakes.
+// Some bounds break the nodes' scripts on purpose, to test that the model checker finds such mistakes.
 #pragma once
 
 #include <array>
@@ -32,14 +32,14 @@ constexpr std::uint8_t bit(LossKind kind) {
 }
 
 struct Bounds {
-  // How often each of the clients A, B and C tries to take the lock. C is simplified to keep the search
+  // How often each of the clients A, B and C tries to take the lock. C is simplified to keep the model checker
   // small. Its requests for the lock reach a majority of the nodes in one step. C keeps the lock until its
   // lease ends, and then removes all its keys in one step.
   std::array<std::uint8_t, kMaxClients> calls{1, 1, 0};
   std::uint8_t nodes = 3;
   std::uint8_t readers = 0;    // which clients only read: the sum of 1 for A, 2 for B and 4 for C
   std::uint8_t watchdogs = 0;  // how many clients extend their leases: 1 is A, 2 is A and B
-  std::uint8_t ticks = 6;      // length of the search
+  std::uint8_t ticks = 6;      // length of a run
   std::uint8_t breaks = 0;     // connections that break
   std::uint8_t timeouts = 0;   // votes that time out
   bool guard = false;
@@ -61,7 +61,7 @@ struct Bounds {
   bool prompt = false;  // clients receive answers at once if a delay could not matter, see Model::matters
   // The wait queue.
   bool wait_queue = false;              // A and B use the wait queue; C does not wait
-  bool held = false;                    // A holds the lock when the search begins
+  bool held = false;                    // A holds the lock when a run begins
   std::uint8_t stay_ticks = 8;          // how long a node keeps a queue entry
   std::uint8_t lost_subscriptions = 0;  // subscriptions that end, and lose their hand-over messages
   std::uint8_t echoes = 0;              // hand-over messages that arrive twice

@@ -1,4 +1,4 @@
-// Computes the fingerprints of the model's states. These are hashes by which the search recognises a state
+// Computes the fingerprints of the model's states. These are hashes by which the model checker recognises a state
 // that it has visited. See Model::fingerprint in model.h.
 #include <algorithm>
 #include <type_traits>
@@ -99,7 +99,7 @@ class Hasher {
 //   - When it last verified the node. A search lasts less than 2 s, so no verification becomes too old. The
 //     next one may happen at any time.
 //   - When it last read the node's clock. The guard needs this time only to allow for a drift of a few
-//     microseconds. In the search, clocks differ by whole ticks of 2 ms, so such a drift changes nothing.
+//     microseconds. In the model, clocks differ by whole ticks of 2 ms, so such a drift changes nothing.
 class GuardHasher {
  public:
   explicit GuardHasher(Hasher& to) : to_(to) {}
@@ -127,7 +127,7 @@ class GuardHasher {
 };
 
 // Hashes only to which server each connection of a guard leads. That is enough if the guard can learn nothing
-// else during the search.
+// else during a run.
 class ConnectionHasher {
  public:
   explicit ConnectionHasher(Hasher& to) : to_(to) {}

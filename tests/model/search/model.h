@@ -1,8 +1,8 @@
-// The model that the search explores: which steps can happen, and what each one does.
+// The model that the model checker explores: which steps can happen, and what each one does.
 //
 // Time advances in ticks of 2 ms, and a ttl is five ticks. The drift is 2.1 ms, so a lease is valid for four
 // ticks. A node with a fast clock also drops the key after four ticks. If a lease were valid for one tick
-// more, two clients could hold the lock during that tick. So the search finds a mistake of a single tick.
+// more, two clients could hold the lock during that tick. So the model checker finds a mistake of a single tick.
 //
 // A paused client, a slow reply and a late timer are the same in this model: whatever is due may happen at
 // any later time.
@@ -32,7 +32,7 @@ class Model {
   // Whether two clients have valid leases, each by its own clock, although they may not share the lock (S1).
   [[nodiscard]] bool two_holders(const State& state) const;
   // Returns a hash of the state. If the same steps can follow from two states, their hashes are equal. Then
-  // the search continues from only one of them.
+  // the model checker continues from only one of them.
   [[nodiscard]] std::uint64_t fingerprint(State& state) const;
   // Whether at most one client has a lease or can still get one. Then no later state can have two holders.
   [[nodiscard]] bool settled(const State& state) const;
@@ -92,7 +92,7 @@ class Model {
     return bounds_.breaks > 0 || ((bounds_.losses > 0 || bounds_.outages > 0) &&
                                   (bounds_.loss_kinds & bit(LossKind::restart)) != 0);
   }
-  // Whether a guard can learn anything about a node during the search.
+  // Whether a guard can learn anything about a node during a run.
   [[nodiscard]] bool guards_learn() const { return bounds_.jumps > 0 || bounds_.verifications > 0; }
   // Returns the present tick, as the time at which a request is sent or a node is read. If no clock jumps,
   // that time does not matter. It is 0 then, so that fewer states differ.

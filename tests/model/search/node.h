@@ -1,10 +1,10 @@
-// One node of the search, with all times in ticks of 2 ms: the lock's key, the two keys of the guard, and
+// One node of the model, with all times in ticks of 2 ms: the lock's key, the two keys of the guard, and
 // what the server reports about itself. It shares no code with the core, so that a mistake in the core shows
 // as a difference.
 //
 // A lease that counted a forgotten vote ends at most 7.9 ms after its first request was sent. So a node that
 // forgot votes must settle for four ticks, which are 8 ms. Three ticks would be too short. A real node would
-// settle longer, for 13 ms of its own clock. So the search is stricter than reality.
+// settle longer, for 13 ms of its own clock. So the model checker is stricter than reality.
 #pragma once
 
 #include <array>

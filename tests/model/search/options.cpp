@@ -1,13 +1,14 @@
 // Each numeric bound is a row of a table, with its option, its field, its maximum and its help text.
 #include "tests/model/search/options.h"
 
+#include <algorithm>
 #include <cstdio>
-#include <cstdlib>
+#include <iterator>
 #include <sstream>
-#include <string_view>
 #include <vector>
 
 #include "lock/core/base/assert.h"
+#include "tests/support/programs/command_line.h"
 
 namespace redlock::search {
 namespace {
@@ -15,7 +16,7 @@ namespace {
 struct Number {
   const char* option;
   std::uint8_t Bounds::*to;
-  int most;
+  std::uint8_t max;
   const char* help;
 };
 constexpr Number kNumbers[] = {
@@ -27,7 +28,7 @@ constexpr Number kNumbers[] = {
     {"--echoes", &Bounds::echoes, 9, "hand-over messages that arrive twice"},
     {"--deaths", &Bounds::deaths, 2, "clients that die while they wait or hold"},
     {"--cancels", &Bounds::cancels, 9, "clients that stop waiting"},
-    {"--ticks", &Bounds::ticks, 30, "length of the search in ticks of 2 ms; a key lives for 5"},
+    {"--ticks", &Bounds::ticks, 30, "length of a run in ticks of 2 ms; a key lives for 5"},
     {"--breaks", &Bounds::breaks, 9, "connections that break"},
     {"--timeouts", &Bounds::timeouts, 9, "votes that time out"},
     {"--losses", &Bounds::losses, 9, "losses of data on a single node"},
@@ -67,119 +68,70 @@ constexpr Flag kFlags[] = {
 
 constexpr const char* kKinds[kLossKinds] = {"restart", "resync", "flush"};
 
-bool wrong(std::string_view option, const char* what) {
-  std::fprintf(stderr, "search: %.*s: %s\n", static_cast<int>(option.size()), option.data(), what);
-  return false;
-}
-
-bool read(const char* text, std::uint64_t most, std::uint64_t& to) {
-  char* end = nullptr;
-  to = std::strtoull(text, &end, 10);
-  return end != text && *end == '\0' && *text != '-' && to <= most;
-}
-
-bool parse_calls(const char* text, Bounds& bounds) {
+bool read_calls(const std::string& text, Bounds& bounds) {
+  const auto counts = test::split_at_commas(text);
+  if (counts.size() > bounds.calls.size() || text.ends_with(',')) return false;
   bounds.calls = {};
-  for (auto& calls : bounds.calls) {
-    if (*text < '0' || *text > '3')
-      return wrong("--calls", "needs numbers up to 3 for A, B and C, such as 1,1,0");
-    calls = static_cast<std::uint8_t>(*text++ - '0');
-    if (*text == '\0') return bounds.calls[0] > 0 || wrong("--calls", "A must call at least once");
-    if (*text++ != ',') break;
+  for (std::size_t client = 0; client < counts.size(); ++client) {
+    const auto count = test::number_between(counts[client], 0, 3);
+    if (!count) return false;
+    bounds.calls[client] = static_cast<std::uint8_t>(*count);
   }
-  return wrong("--calls", "needs numbers up to 3 for A, B and C, such as 1,1,0");
+  return bounds.calls[0] > 0;
 }
 
-bool parse_kinds(std::string_view text, Bounds& bounds) {
+bool read_loss_kinds(const std::string& text, Bounds& bounds) {
   bounds.loss_kinds = 0;
-  while (!text.empty()) {
-    const auto word = text.substr(0, text.find(','));
-    int kind = 0;
-    while (kind < kLossKinds && word != kKinds[kind]) ++kind;
-    if (kind == kLossKinds)
-      return wrong("--loss-kinds", "needs a list of restart, resync and flush, with commas");
+  for (const std::string& name : test::split_at_commas(text)) {
+    const auto kind = std::find(std::begin(kKinds), std::end(kKinds), name) - std::begin(kKinds);
+    if (kind == kLossKinds) return false;
     bounds.loss_kinds |= bit(static_cast<LossKind>(kind));
-    text.remove_prefix(word.size() == text.size() ? word.size() : word.size() + 1);
   }
   return true;
 }
 
-// Returns 1 for a valid bound, -1 for an invalid one, and 0 if the option is not a bound. `value` is the next
-// argument, or null.
-int parse_bound(std::string_view word, const char* value, Bounds& bounds, int& used) {
-  for (const auto& flag : kFlags) {
-    if (word == flag.option) return bounds.*flag.to = true, 1;
+bool read_options(const std::vector<std::string>& arguments, Options& options) {
+  Bounds& bounds = options.bounds;
+  test::CommandLine line;
+  for (const auto& number : kNumbers) line.number(number.option, bounds.*number.to, 0, number.max);
+  for (const auto& flag : kFlags) line.flag(flag.option, bounds.*flag.to);
+  line.option("--calls", "numbers up to 3 for A (at least 1), B and C, such as 1,1,0",
+              [&](const std::string& text) { return read_calls(text, bounds); });
+  line.option("--loss-kinds", "a comma-separated list of restart, resync and flush",
+              [&](const std::string& text) { return read_loss_kinds(text, bounds); });
+  line.flag("--mended-at-once", bounds.repaired_at_once);  // its former name
+  line.text("--space", options.space);
+  line.number("--most", options.max_states, 0, 4000000000U);
+  line.flag("--plain", options.guarded, false);
+  line.flag("--guarded", options.plain, false);
+  line.flag("--quick", options.quick);
+  line.flag("--list", options.list);
+  line.flag("--progress", options.progress);
+  line.flag("--expect-violation", options.expect_violation);
+  line.flag("--help", options.help);
+#ifdef REDLOCK_SIM_BREAKS
+  line.option("--break", "the name of a mutant", activate_mutant);
+#endif
+  if (const auto error = line.parse(arguments)) {
+    std::fprintf(stderr, "search: %s; see --help\n", error->c_str());
+    return false;
   }
-  const bool calls = word == "--calls";
-  const bool kinds = word == "--loss-kinds";
-  for (const auto& number : kNumbers) {
-    if (word != number.option) continue;
-    std::uint64_t read_to = 0;
-    if (value == nullptr || !read(value, static_cast<std::uint64_t>(number.most), read_to))
-      return wrong(word, ("needs a number up to " + std::to_string(number.most)).c_str()), -1;
-    bounds.*number.to = static_cast<std::uint8_t>(read_to);
-    return used = 1, 1;
-  }
-  if (!calls && !kinds) return 0;
-  if (value == nullptr) return wrong(word, "needs a value"), -1;
-  used = 1;
-  return (calls ? parse_calls(value, bounds) : parse_kinds(value, bounds)) ? 1 : -1;
+  const auto given = [&](const auto& bound) { return line.given(bound.option); };
+  options.own_bounds = std::ranges::any_of(kNumbers, given) || std::ranges::any_of(kFlags, given) ||
+                       line.given("--calls") || line.given("--loss-kinds") || line.given("--mended-at-once");
+  return true;
 }
 
 }  // namespace
 
 bool parse(int argc, char** argv, Options& options) {
-  for (int i = 1; i < argc; ++i) {
-    const std::string_view word = argv[i];
-    const char* value = i + 1 < argc ? argv[i + 1] : nullptr;
-    int used = 0;
-    const int bound = parse_bound(word, value, options.bounds, used);
-    if (bound < 0) return false;
-    i += used;
-    if (bound > 0) {
-      options.own_bounds = true;
-    } else if (word == "--space") {
-      if (value == nullptr) return wrong(word, "needs a name; --list shows them");
-      options.space = argv[++i];
-    } else if (word == "--most") {
-      if (value == nullptr || !read(value, 4000000000U, options.most_states))
-        return wrong(word, "needs a number up to 4000000000");
-      ++i;
-#ifdef REDLOCK_SIM_BREAKS
-    } else if (word == "--break") {
-      if (value == nullptr || !redlock::activate_mutant(value))
-        return wrong(word, "needs the name of a mutant");
-      ++i;
-#endif
-    } else if (word == "--plain") {
-      options.guarded = false;
-    } else if (word == "--guarded") {
-      options.plain = false;
-    } else if (word == "--quick") {
-      options.quick = true;
-    } else if (word == "--list") {
-      options.list = true;
-    } else if (word == "--progress") {
-      options.progress = true;
-    } else if (word == "--expect-violation") {
-      options.expect_violation = true;
-    } else if (word == "--help") {
-      options.help = true;
-    } else {
-      return wrong(word, "unknown option; --help lists them");
-    }
-  }
-  return true;
+  return read_options({argv + 1, argv + argc}, options);
 }
 
 Bounds bounds_of(const char* text) {
-  std::vector<std::string> words{"search"};
   std::istringstream in(text);
-  for (std::string word; in >> word;) words.push_back(word);
-  std::vector<char*> argv;
-  for (auto& word : words) argv.push_back(word.data());
   Options options;
-  REDLOCK_ASSERT(parse(static_cast<int>(argv.size()), argv.data(), options));
+  REDLOCK_ASSERT(read_options({std::istream_iterator<std::string>(in), {}}, options));
   return options.bounds;
 }
 
@@ -205,16 +157,16 @@ void print_help() {
 }
 
 std::string to_string(const Bounds& bounds) {
-  const Bounds least{.ticks = 0};
+  const Bounds defaults{.ticks = 0};
   std::string out = "--calls " + std::to_string(bounds.calls[0]);
   for (std::size_t c = 1; c < kMaxClients; ++c)
     if (c == 1 || bounds.calls[c] > 0) out += ',' + std::to_string(bounds.calls[c]);
   for (const auto& number : kNumbers)
-    if (bounds.*number.to != least.*number.to)
+    if (bounds.*number.to != defaults.*number.to)
       out += std::string(" ") + number.option + ' ' + std::to_string(bounds.*number.to);
   for (const auto& flag : kFlags)
     if (bounds.*flag.to) out += std::string(" ") + flag.option;
-  if (bounds.losses + bounds.outages == 0 || bounds.loss_kinds == least.loss_kinds) return out;
+  if (bounds.losses + bounds.outages == 0 || bounds.loss_kinds == defaults.loss_kinds) return out;
   out += " --loss-kinds ";
   bool first = true;
   for (int kind = 0; kind < kLossKinds; ++kind) {

@@ -1,4 +1,4 @@
-// The command line of the search.
+// The command line of the model checker.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,7 @@ namespace redlock::search {
 
 struct Options {
   Bounds bounds;
-  // Whether bounds were given. Then the search uses only these bounds. It does not check the number of
+  // Whether bounds were given. Then the model checker uses only these bounds. It does not check the number of
   // states, because none is recorded for them.
   bool own_bounds = false;
   std::string space;  // search only the space with this name
@@ -21,7 +21,7 @@ struct Options {
   bool help = false;
   bool expect_violation = false;
   bool progress = false;
-  std::uint64_t most_states = 200000000;
+  std::uint64_t max_states = 200000000;
 };
 
 // Prints an error to stderr and returns false if the arguments are invalid.

@@ -1,4 +1,4 @@
-// A state takes some kilobytes, and there are millions of states. So for each state, the search stores only the
+// A state takes some kilobytes, and there are millions of states. So for each state, the model checker stores only the
 // previous state and the step that led from it to this one. When a state is needed again, it is computed by repeating
 // the steps. Neighbouring states share most of these steps.
 #include "tests/model/search/search.h"
@@ -12,7 +12,7 @@ namespace redlock::search {
 namespace {
 
 // A hash table of the fingerprints of all known states. If two states had the same fingerprint by accident,
-// the search would skip one of them. With 64 bits and ten million states, the probability of that is one in
+// the model checker would skip one of them. With 64 bits and ten million states, the probability of that is one in
 // hundreds of thousands.
 class Seen {
  public:
@@ -100,7 +100,7 @@ std::vector<std::string> history_of(const Model& model, const std::vector<Way>& 
 
 }  // namespace
 
-Result search(const Bounds& bounds, std::uint64_t most_states, const Progress& progress) {
+Result search(const Bounds& bounds, std::uint64_t max_states, const Progress& progress) {
   const Model model(bounds);
   Result result;
   Seen seen;
@@ -117,7 +117,7 @@ Result search(const Bounds& bounds, std::uint64_t most_states, const Progress& p
       level_end = static_cast<std::uint32_t>(ways.size());
     }
     result.states = ways.size();
-    if (ways.size() > most_states) return result;
+    if (ways.size() > max_states) return result;
     if (progress && i % 65536 == 0) progress(ways.size(), i, result.depth);
     const State& state = walker.at(i);
     if (model.settled(state)) continue;

@@ -19,11 +19,11 @@ struct Result {
   std::vector<std::string> history;  // the steps to the violation; empty without one
 };
 
-// The search calls this now and then, with the number of known states, the number of states that are done,
+// The model checker calls this now and then, with the number of known states, the number of states that are done,
 // and the current depth.
 using Progress = std::function<void(std::uint64_t known, std::uint64_t done, std::uint64_t depth)>;
 
-// Stops after `most_states` states. Then `complete` is false in the result.
-Result search(const Bounds& bounds, std::uint64_t most_states, const Progress& progress = {});
+// Stops after `max_states` states. Then `complete` is false in the result.
+Result search(const Bounds& bounds, std::uint64_t max_states, const Progress& progress = {});
 
 }  // namespace redlock::search

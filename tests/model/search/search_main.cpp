@@ -1,4 +1,4 @@
-// The program of the search. A space is a set of bounds with a name. The program searches the spaces and
+// The model checker's main program. A space is a set of bounds with a name. The program searches the spaces and
 // prints how many states each one has. It compares these sizes with the recorded ones, because a space that
 // became smaller proves less than before. See --help.
 #include <chrono>
@@ -34,7 +34,7 @@ Result search_one(const char* name, const Bounds& bounds, const Options& options
                    printable(known), printable(done), printable(depth), seconds_since(began));
     };
   }
-  auto result = search(bounds, options.most_states, progress);
+  auto result = search(bounds, options.max_states, progress);
   if (said != began) std::fputs("\r\033[K", stderr);
   const char* verdict = !result.history.empty() ? "TWO HOLDERS"
                         : result.complete       ? "complete"

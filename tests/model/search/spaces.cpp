@@ -14,7 +14,7 @@ std::vector<Space> without_queue() {
       {"break", false, "--ticks 3 --breaks 1", 348019, 17},
       // A vote times out.
       {"timeout", true, "--ticks 3 --timeouts 1", 285129, 17},
-      // Nothing fails, but the search lasts five ticks instead of three.
+      // Nothing fails, but a run lasts five ticks instead of three.
       {"calls", false, "--ticks 5", 626537, 21},
       // A lease is extended.
       {"extension", false, "--watchdogs 1 --ticks 4", 700136, 31},
@@ -29,7 +29,7 @@ std::vector<Space> without_queue() {
       // Several nodes lose their data one after the other. Each begins to settle at once.
       {"losses", false, "--guard --prompt --ticks 5 --losses 3 --loss-kinds resync --repaired-at-once",
        1684807, 20},
-      // A node loses its data and settles. A third party, a client outside the search, tells it to settle
+      // A node loses its data and settles. A third party, a client outside the model, tells it to settle
       // again.
       {"alarm", false, "--guard --prompt --ticks 5 --losses 1 --loss-kinds flush --alarms 1", 1975186, 19},
       // A node's clock jumps.

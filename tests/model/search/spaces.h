@@ -1,4 +1,4 @@
-// The spaces that the search visits without arguments. Each is a set of bounds, with the size that was
+// The spaces that the model checker visits without arguments. Each is a set of bounds, with the size that was
 // recorded for it.
 #pragma once
 

@@ -1,4 +1,4 @@
-// The state of the search: the clients, the nodes, and the messages between them. Each client is the core's
+// The state of the model: the clients, the nodes, and the messages between them. Each client is the core's
 // own state machine, not a copy of its logic.
 #pragma once
 
@@ -151,8 +151,8 @@ enum class StepKind : std::uint8_t {
   orphan_lost,
   lose,    // a node loses its data; `extra` is the LossKind
   outage,  // all nodes lose their data; `extra` is the LossKind
-  repair,  // a client outside the search makes the node settle, because it may have forgotten votes
-  alarm,   // a client outside the search makes the node settle, though it need not
+  repair,  // a client outside the model makes the node settle, because it may have forgotten votes
+  alarm,   // a client outside the model makes the node settle, though it need not
   jump,
   hear_message,
   lose_messages,  // the subscription ends, and its messages are lost

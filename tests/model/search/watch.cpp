@@ -85,7 +85,7 @@ void Model::introduce_silent(State& state, int client, int n) const {
 // Sends the guard's commands to the nodes. They are verifications, which read a node's state, and orders to
 // settle or to replace the mark.
 //
-// With the bound `prompt`, a node answers a verification at once. The search need not delay it, because the
+// With the bound `prompt`, a node answers a verification at once. The model checker need not delay it, because the
 // client may also send it later. But the node may execute an order late.
 //
 // Without `prompt`, a verification is a message like others. Each one counts towards the bound on
@@ -135,7 +135,7 @@ void Model::hear_guard(State& state, int client, int n, const Answer& answer) co
   command(state, client, commands);
 }
 
-// A real guard verifies the nodes every second. In the search, its timer may fire at any time. One
+// A real guard verifies the nodes every second. In the model, its timer may fire at any time. One
 // verification of all nodes counts as one towards the bound.
 void Model::verify_nodes(State& state, int client) const {
   core::GuardCommands commands;

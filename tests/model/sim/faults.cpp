@@ -62,7 +62,7 @@ void Faults::repeat(const Kind& kind, std::uint64_t nth) {
 
 Micros Faults::outage() {
   const auto left = world_.swarm.faults_stop - world_.queue.now();
-  return std::min(dice_.skewed(world_.swarm.outage_most), std::max(left, Micros{1}));
+  return std::min(dice_.skewed(world_.swarm.outage_max), std::max(left, Micros{1}));
 }
 
 Server& Faults::any_server() {
@@ -139,9 +139,9 @@ void Faults::power_failure() {
 // The holders get time for one extension between two restarts.
 void Faults::restart_all() {
   if (world_.queue.now() < next_restart_) return;
-  next_restart_ = world_.queue.now() + world_.swarm.outage_most + 4s;
+  next_restart_ = world_.queue.now() + world_.swarm.outage_max + 4s;
   for (auto& server : servers_)
-    server->crash(dice_.between(1ms, world_.swarm.outage_most), Server::Memory::none);
+    server->crash(dice_.between(1ms, world_.swarm.outage_max), Server::Memory::none);
 }
 void Faults::demote() {
   auto* const source = dice_.chance(200000) ? &any_server() : nullptr;
@@ -211,7 +211,7 @@ void Faults::step() {
     // Fencing tokens grow only if the nodes' clocks stay close together. A step forward that every process
     // can detect is too long for that. So step each clock only backward, and only once.
     if (server.clock_was_stepped()) return;
-    return server.step_clock(-dice_.skewed(world_.swarm.most_apart()));
+    return server.step_clock(-dice_.skewed(world_.swarm.max_apart()));
   }
   const Micros sizes[] = {0s, 2s, 3600s};
   const auto forward = world_.swarm.longest_answer() + dice_.skewed(5s) + dice_.pick(sizes);

@@ -12,8 +12,8 @@ SUMMARY = re.compile(r"^\d+ faults, (\d+) events, trace hash ([0-9a-f]{16})$", r
 LINE = re.compile(r"^replay: (.*)$", re.M)
 
 
-def output(*words):
-    return subprocess.run(words, stdout=subprocess.PIPE, text=True, timeout=600, check=False).stdout
+def output(*arguments):
+    return subprocess.run(arguments, stdout=subprocess.PIPE, text=True, timeout=600, check=False).stdout
 
 
 def main():
@@ -26,16 +26,16 @@ def main():
     (_, (before, _)), (line, (after, digest)) = zip(lines, summaries)
     if int(after) * 2 > int(before):
         return f"{before} events were only reduced to {after}"
-    words = line.split()
-    if words[0] != os.path.basename(program):
+    arguments = line.split()
+    if arguments[0] != os.path.basename(program):
         return f"the command starts another program: {line}"
-    again = output(program, *words[1:])
+    again = output(program, *arguments[1:])
     if SUMMARY.findall(again) != [(after, digest)]:
         return f"{line} replays another history:\n{again[-3000:]}"
     if f"\nFAULT {kind}" not in again:
         return f"{line} shows no {kind}"
     for options, wanted in (([], 1), (["--expect", kind], 0), (["--expect-fault"], 0), (["--expect", "A4"], 1)):
-        code = subprocess.run([program, *words[1:], *options], stdout=subprocess.DEVNULL, check=False).returncode
+        code = subprocess.run([program, *arguments[1:], *options], stdout=subprocess.DEVNULL, check=False).returncode
         if code != wanted:
             return f"{line} {' '.join(options)} exits with {code}, not {wanted}"
     if subprocess.run([program, "--seed", "1", "--expect-fault"], stdout=subprocess.DEVNULL, check=False).returncode != 1:

@@ -19,9 +19,9 @@ namespace {
 
 std::optional<Arguments> parsed(const std::string& line) {
   std::istringstream in(line);
-  std::vector<std::string> words{std::istream_iterator<std::string>(in), {}};
+  std::vector<std::string> arguments{std::istream_iterator<std::string>(in), {}};
   std::vector<char*> argv;
-  for (auto& word : words) argv.push_back(word.data());
+  for (auto& word : arguments) argv.push_back(word.data());
   return parse(static_cast<int>(argv.size()), argv.data());
 }
 
@@ -39,7 +39,7 @@ class Shrunk : public testing::Test {
   Smaller smaller_ = shrink(seed_, args_.drawn(seed_), "S1");
 };
 
-TEST_F(Shrunk, KeepsTheFaultWithFewerEvents) {
+TEST_F(Shrunk, KeepsTheViolationWithFewerEvents) {
   ASSERT_NE(seed_, 0U);
   const auto before = run(seed_, args_.drawn(seed_), false);
   auto swarm = args_.drawn(seed_);
@@ -114,7 +114,7 @@ TEST(Arguments, InvalidArgumentsAreRefused) {
     EXPECT_FALSE(parsed(line)) << line;
 }
 
-TEST(Kind, IsTheBeginningOfAFault) {
+TEST(Kind, IsTheBeginningOfAViolation) {
   EXPECT_EQ(kind_of("S1: two valid leases for \"n0\": x"), "S1");
   EXPECT_EQ(kind_of("no progress: 1 of 2"), "no progress");
   EXPECT_EQ(kind_of("odd"), "odd");

@@ -73,7 +73,7 @@ class Sweep {
       calls_ += outcome.calls;
       grants_ += outcome.grants;
       exemptions_.add(outcome.exemptions);
-      most_overtaken_ = std::max(most_overtaken_, outcome.most_overtaken);
+      max_overtaken_ = std::max(max_overtaken_, outcome.max_overtaken);
       if (is_wanted(args_, outcome)) found(seed, outcome);
       if (found_ > 0 && !args_.keep_going) return args_.expect.empty() ? 1 : 0;
       if (Clock::now() - said_ > std::chrono::seconds{args_.keep_going ? 1 : 10}) progress();
@@ -111,16 +111,16 @@ class Sweep {
 
   void summary() const {
     const std::chrono::duration<double> took = Clock::now() - began_;
-    // The rate uses processor time, so that other programs on the machine do not lower it.
+    // The rate uses CPU time, so that other programs on the machine do not lower it.
     const double busy = static_cast<double>(std::clock()) / CLOCKS_PER_SEC;
     const std::string kind = args_.expect.empty() || args_.expect == "any" ? "" : " of the kind expected";
     const std::string faults =
         found_ == 0 ? "without a fault" + kind : "with faults in " + std::to_string(found_);
-    std::printf("%llu seeds %s, %llu calls, %llu grants, %.1f s, %.0f calls/s of processor time\n",
-                number(done_), faults.c_str(), number(calls_), number(grants_), took.count(),
+    std::printf("%llu seeds %s, %llu calls, %llu grants, %.1f s, %.0f calls/s of CPU time\n", number(done_),
+                faults.c_str(), number(calls_), number(grants_), took.count(),
                 static_cast<double>(calls_) / busy);
     say(exemptions_.report());
-    if (args_.ring) std::printf("nobody was overtaken more than %zu times\n", most_overtaken_);
+    if (args_.ring) std::printf("nobody was overtaken more than %zu times\n", max_overtaken_);
   }
 
   const Arguments& args_;
@@ -131,7 +131,7 @@ class Sweep {
   std::uint64_t grants_ = 0;
   std::uint64_t found_ = 0;
   Exemptions exemptions_;
-  std::size_t most_overtaken_ = 0;
+  std::size_t max_overtaken_ = 0;
 };
 
 }  // namespace

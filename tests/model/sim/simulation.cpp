@@ -59,7 +59,7 @@ class Simulation {
     // A client remembers a node that is switched off for ten minutes.
     rest(
         "clean-up", [this] { return quiet(); }, world_.swarm.replace_every > 0us ? kRest + 10min : kRest);
-    world_.queue.run_until(world_.queue.now() + world_.swarm.delay_most * 2);
+    world_.queue.run_until(world_.queue.now() + world_.swarm.delay_max * 2);
     observer_.check_leftovers(servers_);
     observer_.check_history();
     for (const std::string& fault : changes_.faults()) observer_.fault(fault);
@@ -70,7 +70,7 @@ class Simulation {
 
  private:
   void add_server(int i) {
-    const Micros apart = world_.swarm.most_apart();
+    const Micros apart = world_.swarm.max_apart();
     const SkewedClock clock{world_.swarm.nodes_in_step
                                 ? Micros{1800000000} + Micros{dice_.between(0, apart.count())}
                                 : Micros{dice_.between(0, 3600000000)},
@@ -154,8 +154,8 @@ class Simulation {
     return all && idle();
   }
 
-  void rest(const std::string& what, const std::function<bool()>& at_rest, Micros most = kRest) {
-    const auto limit = world_.queue.now() + most;
+  void rest(const std::string& what, const std::function<bool()>& at_rest, Micros max = kRest) {
+    const auto limit = world_.queue.now() + max;
     while (!at_rest()) {
       if (world_.queue.now() > limit || !world_.queue.run_one()) {
         return observer_.progress().stuck(what);
@@ -230,7 +230,7 @@ class Simulation {
     out.calls = observer_.calls().count() + agent_history_.entries.size();
     out.grants = observer_.grants();
     out.events = world_.queue.done();
-    out.most_overtaken = observer_.crossings().most_overtaken();
+    out.max_overtaken = observer_.crossings().max_overtaken();
     out.exemptions = agent_history_.exemptions;
     out.happened = faults_.happened();
     out.trace = world_.trace.lines();

@@ -19,7 +19,7 @@ struct Outcome {
   std::uint64_t grants = 0;
   std::uint64_t events = 0;
   Exemptions exemptions;
-  std::size_t most_overtaken = 0;     // the most times that a call for several locks was overtaken
+  std::size_t max_overtaken = 0;      // the most times that a call for several locks was overtaken
   std::vector<std::string> happened;  // the injected faults, by kind and number, such as crash.0
   std::vector<std::string> trace;     // all events as text; empty without `keep_trace`
 };

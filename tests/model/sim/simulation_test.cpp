@@ -59,7 +59,7 @@ TEST(Simulation, InARingEveryCallerIsServedAndOvertakenByFewOthers) {  // L6
   for (std::uint64_t seed = 1; seed <= count; ++seed) {
     const auto outcome = run(seed, Swarm::draw_ring(seed), false);
     ASSERT_TRUE(outcome.faults.empty()) << "sim_run --ring --seed " << seed << '\n' << outcome.faults.front();
-    most = std::max(most, outcome.most_overtaken);
+    most = std::max(most, outcome.max_overtaken);
   }
   RecordProperty("most_overtaken", std::to_string(most));
 }
@@ -73,14 +73,14 @@ TEST(Simulation, ComesToRestIfProcessesArePausedAtTheEnd) {
   swarm.backlog = 1000;
   swarm.calls_per_actor = 1000;
   swarm.delay_min = core::Micros{1000};
-  swarm.delay_most = core::Micros{10000};
+  swarm.delay_max = core::Micros{10000};
   swarm.ttl_low = swarm.ttl_high = core::Millis{1000};
   swarm.watchdog_per_million = swarm.try_per_million = 1000000;
   swarm.detach_per_million = 500000;
   swarm.preempt_per_million = 100000;
-  swarm.preempt_most = core::Micros{300000};
-  swarm.think_most = core::Micros{1000};
-  swarm.hold_most = core::Micros{12000};
+  swarm.preempt_max = core::Micros{300000};
+  swarm.think_max = core::Micros{1000};
+  swarm.hold_max = core::Micros{12000};
   swarm.faults_stop = core::Micros{1000000};
   for (std::uint64_t seed = 1; seed <= 1500; ++seed) {
     const auto outcome = run(seed, swarm, false);
@@ -94,7 +94,7 @@ TEST(Simulation, DetachedLeasesStayValidIfClocksStop) {  // S1
     Swarm swarm = Swarm::draw(190223245869928);  // one node, with the guard, and callers that do not wait
     swarm.detach_per_million = 500000;
     swarm.freeze_every = core::Micros{30000};
-    swarm.outage_most = core::Micros{100000};
+    swarm.outage_max = core::Micros{100000};
     swarm.faults_stop = core::Micros{200000};
     if (seed % 4 == 0) swarm.use_several_names(seed);
     const auto outcome = run(seed, swarm, false);

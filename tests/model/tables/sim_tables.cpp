@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "databases/sql/access/facts.h"
-#include "databases/sql/access/words.h"
 #include "tests/model/tables/worker.h"
+#include "tests/support/programs/command_line.h"
 #include "tests/support/verify/fencing_order.h"
 #include "tests/support/verify/mutual_exclusion.h"
 
@@ -30,8 +30,8 @@ constexpr const char* kTablesUsage = R"(usage: sim_tables [OPTION]...
 )";
 
 struct TableOptions {
-  std::optional<std::uint64_t> from = 1;
-  std::optional<std::uint64_t> count = 1000;
+  std::uint64_t from = 1;
+  std::uint64_t count = 1000;
   std::string expected;
   bool trace = false, contention = false, early_clock = false, blind_cleanup = false;
 };
@@ -170,42 +170,33 @@ class TableSimulation {
   bool has_older_clients_ = false;
 };
 
-bool read_table_options(const std::vector<std::string>& words, TableOptions& options) {
-  const std::map<std::string, bool*> flags{{"--trace", &options.trace},
-                                           {"--contention", &options.contention},
-                                           {"--early-clock", &options.early_clock},
-                                           {"--blind-cleanup", &options.blind_cleanup}};
-  for (auto word = words.begin(); word != words.end(); ++word) {
-    const std::string& name = *word;
-    if (flags.contains(name)) {
-      *flags.at(name) = true;
-      continue;
-    }
-    if (++word == words.end()) return false;
+// Returns the first error.
+std::optional<std::string> read_table_options(const std::vector<std::string>& arguments,
+                                              TableOptions& options) {
+  test::CommandLine line;
+  line.number("--from", options.from);
+  line.number("--count", options.count);
+  line.text("--expect", options.expected);
+  line.flag("--trace", options.trace);
+  line.flag("--contention", options.contention);
+  line.flag("--early-clock", options.early_clock);
+  line.flag("--blind-cleanup", options.blind_cleanup);
 #ifdef REDLOCK_SIM_BREAKS
-    if (name == "--break" && activate_mutant(*word)) continue;
+  line.option("--break", "the name of a mutant", activate_mutant);
 #endif
-    if (name == "--from" || name == "--count") {
-      (name == "--from" ? options.from : options.count) = sql::read_number<std::uint64_t>(*word);
-    } else if (name == "--expect") {
-      options.expected = *word;
-    } else {
-      return false;
-    }
-  }
-  return options.from && options.count;
+  return line.parse(arguments);
 }
 
 int run_seeds(const TableOptions& options) {
   std::size_t grants = 0;
-  for (std::uint64_t seed = *options.from; seed < *options.from + *options.count; ++seed) {
+  for (std::uint64_t seed = options.from; seed < options.from + options.count; ++seed) {
     const TableSimulation simulation(options, seed);
     grants += simulation.grants();
     if (simulation.violation().empty() || !simulation.violation().starts_with(options.expected)) continue;
     std::cout << simulation.violation() << "\nreplay with --from " << seed << " --count 1 --trace\n";
     return options.expected.empty() ? 1 : 0;
   }
-  std::cout << *options.count << " seeds, " << grants << " grants, no violation\n";
+  std::cout << options.count << " seeds, " << grants << " grants, no violation\n";
   return options.expected.empty() && grants > 0 ? 0 : 1;
 }
 
@@ -214,7 +205,8 @@ int run_seeds(const TableOptions& options) {
 
 int main(int argc, char** argv) {
   redlock::sim::TableOptions options;
-  if (read_table_options({argv + 1, argv + argc}, options)) return run_seeds(options);
-  std::cerr << redlock::sim::kTablesUsage;
+  const auto error = read_table_options({argv + 1, argv + argc}, options);
+  if (!error) return run_seeds(options);
+  std::cerr << "sim_tables: " << *error << '\n' << redlock::sim::kTablesUsage;
   return 64;
 }

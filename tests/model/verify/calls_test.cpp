@@ -17,14 +17,14 @@ TEST(Calls, OneAnswerInTimeIsFine) {
   EXPECT_EQ(calls.count(), 1U);
 }
 
-TEST(Calls, AMissingAnswerIsAFault) {
+TEST(Calls, AMissingAnswerIsAViolation) {
   Calls calls;
   calls.began("a", "acquire x", 1s, std::nullopt);
   ASSERT_EQ(calls.unanswered().size(), 1U);
   EXPECT_EQ(calls.unanswered()[0], "a: acquire x, called at 1.000000, was never answered");
 }
 
-TEST(Calls, ASecondAnswerIsAFault) {
+TEST(Calls, ASecondAnswerIsAViolation) {
   Calls calls;
   const auto id = calls.began("a", "acquire x", 1s, std::nullopt);
   calls.answered(id, 2s);
@@ -32,13 +32,13 @@ TEST(Calls, ASecondAnswerIsAFault) {
   EXPECT_EQ(calls.faults().size(), 1U);
 }
 
-TEST(Calls, AnAnswerWithoutACallIsAFault) {
+TEST(Calls, AnAnswerWithoutACallIsAViolation) {
   Calls calls;
   calls.answered(7, 2s);
   EXPECT_EQ(calls.faults().size(), 1U);
 }
 
-TEST(Calls, AnAnswerThatIsAMicrosecondLateIsAFault) {
+TEST(Calls, AnAnswerThatIsAMicrosecondLateIsAViolation) {
   Calls calls;
   calls.answered(calls.began("a", "acquire x", 1s, 2s), 2s + 1us);
   ASSERT_EQ(calls.faults().size(), 1U);

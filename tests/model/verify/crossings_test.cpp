@@ -15,9 +15,9 @@ TEST(Crossings, OnlyALaterCallForACommonLockOvertakes) {
   const auto cd = calls.waits({"c", "d"}, 2s);
   const auto bc = calls.waits({"b", "c"}, 3s);
   calls.granted(cd, 4s);
-  EXPECT_EQ(calls.most_overtaken(), 0U) << "a, b and c, d have nothing in common";
+  EXPECT_EQ(calls.max_overtaken(), 0U) << "a, b and c, d have nothing in common";
   calls.granted(bc, 5s);
-  EXPECT_EQ(calls.most_overtaken(), 1U);
+  EXPECT_EQ(calls.max_overtaken(), 1U);
   calls.granted(ab, 6s);
   EXPECT_TRUE(calls.faults(1).empty());
   ASSERT_EQ(calls.faults(0).size(), 1U);
@@ -25,7 +25,7 @@ TEST(Crossings, OnlyALaterCallForACommonLockOvertakes) {
   EXPECT_EQ(calls.longest_wait(), 5s);
 }
 
-TEST(Crossings, ACallThatIsNeverServedIsAFault) {
+TEST(Crossings, ACallThatIsNeverServedIsAViolation) {
   Crossings calls;
   calls.waits({"a"}, 1s);
   const auto gone = calls.waits({"a"}, 1s);

@@ -32,13 +32,13 @@ class PromisesTest : public testing::Test {
     for (int node = 0; node < count; ++node) promises_.voted(kToken, {1, 1, round}, node, may_count);
   }
   // The holder's two clocks differ by 100 s, so that a checker that confuses them fails.
-  static Promises::Word word(TrueTime end, TrueTime read) {
+  static Promises::Report report(TrueTime end, TrueTime read) {
     return {{end, end + 100s}, {read, read + 100s}, read, end + 5ms};
   }
   void grant(TrueTime at = 1s) {
     send(Kind::vote, 1, at);
     votes(1, 2);
-    promises_.granted("p", kToken, word(at + kTtl, at + 1ms), 0us);
+    promises_.granted("p", kToken, report(at + kTtl, at + 1ms), 0us);
   }
   void expect(const std::string& only) {
     ASSERT_EQ(faults_.size(), only.empty() ? 0U : 1U) << (faults_.empty() ? "" : faults_.back());
@@ -59,58 +59,58 @@ TEST_F(PromisesTest, AGrantByAQuorumAtTheLatestEndIsFine) {
 // Two heartbeats, sent one second apart, get one vote each. The two votes are a quorum only until the end
 // that the earlier heartbeat allows.
 TEST_F(PromisesTest, VotesOfSeveralHeartbeatsCountTogetherUntilTheirOwnEnds) {
-  send(Kind::stand, 1, 1s);
-  send(Kind::stand, 2, 2s);
+  send(Kind::heartbeat, 1, 1s);
+  send(Kind::heartbeat, 2, 2s);
   promises_.voted(kToken, {1, 1, 1}, 0, true);
   promises_.voted(kToken, {1, 1, 2}, 1, true);
-  promises_.granted("p", kToken, word(1s + kTtl, 3s), 0us);
+  promises_.granted("p", kToken, report(1s + kTtl, 3s), 0us);
   expect("");
 }
 
 TEST_F(PromisesTest, S7CatchesAVoteThatCountsLongerThanItsHeartbeatAllows) {
-  send(Kind::stand, 1, 1s);
-  send(Kind::stand, 2, 2s);
+  send(Kind::heartbeat, 1, 1s);
+  send(Kind::heartbeat, 2, 2s);
   promises_.voted(kToken, {1, 1, 1}, 0, true);
   promises_.voted(kToken, {1, 1, 2}, 1, true);
-  promises_.granted("p", kToken, word(1s + kTtl + 1us, 3s), 0us);
+  promises_.granted("p", kToken, report(1s + kTtl + 1us, 3s), 0us);
   expect("S7");
 }
 
 // A node that votes for two heartbeats counts once.
 TEST_F(PromisesTest, S6CountsEachNodeOnceHoweverManyHeartbeatsItAnswers) {
-  send(Kind::stand, 1, 1s);
-  send(Kind::stand, 2, 2s);
+  send(Kind::heartbeat, 1, 1s);
+  send(Kind::heartbeat, 2, 2s);
   promises_.voted(kToken, {1, 1, 1}, 0, true);
   promises_.voted(kToken, {1, 1, 2}, 0, true);
-  promises_.granted("p", kToken, word(1s + kTtl, 3s), 0us);
+  promises_.granted("p", kToken, report(1s + kTtl, 3s), 0us);
   expect("S7");
 }
 
 // An extension needs a quorum in its own round. Votes for earlier heartbeats do not count.
 TEST_F(PromisesTest, S3CatchesAnExtensionByVotesForHeartbeats) {
-  send(Kind::stand, 1, 1s);
+  send(Kind::heartbeat, 1, 1s);
   promises_.voted(kToken, {1, 1, 1}, 0, true);
   promises_.voted(kToken, {1, 1, 1}, 1, true);
-  promises_.granted("p", kToken, word(1s + kTtl, 2s), 0us);
+  promises_.granted("p", kToken, report(1s + kTtl, 2s), 0us);
   send(Kind::vote, 2, 3s);
   promises_.voted(kToken, {1, 1, 2}, 2, true);
-  promises_.extended("p", kToken, word(3s + kTtl, 4s));
+  promises_.extended("p", kToken, report(3s + kTtl, 4s));
   expect("S7");
 }
 
 // The second node handed the lock over after it had lost its data, so its vote does not count.
 TEST_F(PromisesTest, S7CatchesAHandOverByANodeThatMayNotVote) {
-  send(Kind::stand, 1, 1s);
+  send(Kind::heartbeat, 1, 1s);
   promises_.voted(kToken, {1, 1, 1}, 0, true);
   promises_.voted(kToken, {1, 1, 1}, 1, false);
-  promises_.granted("p", kToken, word(1s + kTtl, 2s), 0us);
+  promises_.granted("p", kToken, report(1s + kTtl, 2s), 0us);
   expect("S7");
 }
 
 TEST_F(PromisesTest, S2CatchesAnEndThatIsAMicrosecondTooLate) {
   send(Kind::vote, 1, 1s);
   votes(1, 3);
-  promises_.granted("p", kToken, word(1s + kTtl + 1us, 2s), 0us);
+  promises_.granted("p", kToken, report(1s + kTtl + 1us, 2s), 0us);
   ASSERT_FALSE(faults_.empty());
   EXPECT_EQ(faults_[0], "S2: p was granted with an end beyond T0 + ttl - drift by 1 us");
 }
@@ -118,7 +118,7 @@ TEST_F(PromisesTest, S2CatchesAnEndThatIsAMicrosecondTooLate) {
 TEST_F(PromisesTest, S2LimitsTheEndOnBothClocks) {
   send(Kind::vote, 1, 1s);
   votes(1, 3);
-  auto wrong = word(1s + kTtl, 2s);
+  auto wrong = report(1s + kTtl, 2s);
   wrong.end.raw += 1us;
   promises_.granted("p", kToken, wrong, 0us);
   ASSERT_FALSE(faults_.empty());
@@ -129,19 +129,19 @@ TEST_F(PromisesTest, S2TakesT0FromTheFirstSendOfTheRound) {
   EXPECT_TRUE(send(Kind::vote, 1, 1s));
   EXPECT_FALSE(send(Kind::vote, 1, 2s));
   votes(1, 3);
-  promises_.granted("p", kToken, word(2s + kTtl, 3s), 0us);
+  promises_.granted("p", kToken, report(2s + kTtl, 3s), 0us);
   ASSERT_FALSE(faults_.empty());
   EXPECT_EQ(faults_[0].rfind("S2: ", 0), 0U);
 }
 
 TEST_F(PromisesTest, S2CatchesAGrantWithTooLittleValidity) {
-  for (const auto& [read, least, wrong] :
+  for (const auto& [read, min, wrong] :
        {std::tuple{1s + kTtl, 0us, true}, {1s + kTtl - 1us, 0us, false}, {1s + kTtl - 1us, 2us, true}}) {
     faults_.clear();
     promises_ = {3, [this](std::string text) { faults_.push_back(std::move(text)); }};
     send(Kind::vote, 1, 1s);
     votes(1, 2);
-    promises_.granted("p", kToken, word(1s + kTtl, read), least);
+    promises_.granted("p", kToken, report(1s + kTtl, read), min);
     expect(wrong ? "S2: " : "");
   }
 }
@@ -149,7 +149,7 @@ TEST_F(PromisesTest, S2CatchesAGrantWithTooLittleValidity) {
 TEST_F(PromisesTest, S2AGrantIsOverWhenEitherClockSaysSo) {
   send(Kind::vote, 1, 1s);
   votes(1, 2);
-  auto over = word(1s + kTtl, 2s);
+  auto over = report(1s + kTtl, 2s);
   over.read.raw = over.end.raw;
   promises_.granted("p", kToken, over, 0us);
   expect("S2: p was granted a lease with 0 us left");
@@ -158,7 +158,7 @@ TEST_F(PromisesTest, S2AGrantIsOverWhenEitherClockSaysSo) {
 TEST_F(PromisesTest, S7CatchesAGrantWithOneVoteTooFew) {
   send(Kind::vote, 1, 1s);
   votes(1, 1);
-  promises_.granted("p", kToken, word(1s + kTtl, 2s), 0us);
+  promises_.granted("p", kToken, report(1s + kTtl, 2s), 0us);
   expect("S7: ");
 }
 
@@ -167,7 +167,7 @@ TEST_F(PromisesTest, S7VotesThatMayNotCountAndTheSameNodeTwiceAreNoQuorum) {
   votes(1, 3, false);
   votes(1, 1);
   votes(1, 1);
-  promises_.granted("p", kToken, word(1s + kTtl, 2s), 0us);
+  promises_.granted("p", kToken, report(1s + kTtl, 2s), 0us);
   expect("S7: ");
 }
 
@@ -176,7 +176,7 @@ TEST_F(PromisesTest, S7VotesOfAnotherRoundDoNotCount) {
   votes(1, 1);
   send(Kind::vote, 2, 2s);
   promises_.voted(kToken, {1, 1, 2}, 1, true);
-  promises_.granted("p", kToken, word(1s + kTtl, 3s), 0us);
+  promises_.granted("p", kToken, report(1s + kTtl, 3s), 0us);
   expect("S7: ");
 }
 
@@ -184,7 +184,7 @@ TEST_F(PromisesTest, S7ReportsTheRoundThatTheEndComesFrom) {
   send(Kind::vote, 1, 1s);
   send(Kind::vote, 2, 2s);
   votes(2, 2);
-  const auto source = promises_.granted("p", kToken, word(2s + kTtl, 3s), 0us);
+  const auto source = promises_.granted("p", kToken, report(2s + kTtl, 3s), 0us);
   EXPECT_FALSE(source.in_force);
   EXPECT_EQ(source.round, 1U);
   expect("");
@@ -194,17 +194,17 @@ TEST_F(PromisesTest, S3AnUnconfirmedExtensionLeavesTheOldEndInForce) {
   grant();
   send(Kind::vote, 2, 3s);
   votes(2, 1);
-  const auto same = promises_.extended("p", kToken, word(1s + kTtl, 4s));
+  const auto same = promises_.extended("p", kToken, report(1s + kTtl, 4s));
   ASSERT_TRUE(same);
   EXPECT_TRUE(same->in_force);
   expect("");
-  promises_.extended("p", kToken, word(3s + kTtl, 4s));
+  promises_.extended("p", kToken, report(3s + kTtl, 4s));
   expect("S7: ");
 }
 
 TEST_F(PromisesTest, S3CatchesShortening) {
   grant();
-  promises_.extended("p", kToken, word(1s + kTtl - 1us, 4s));
+  promises_.extended("p", kToken, report(1s + kTtl - 1us, 4s));
   expect("S3: an extension shortened t1.7");
 }
 
@@ -215,7 +215,7 @@ TEST_F(PromisesTest, S3CatchesRevival) {
     grant();
     send(Kind::vote, 2, 5s);
     votes(2, 2);
-    auto at_the_end = word(5s + kTtl, 6s);
+    auto at_the_end = report(5s + kTtl, 6s);
     at_the_end.own = 1s + kTtl + 5ms + late;
     promises_.extended("p", kToken, at_the_end);
     expect(late > 0us ? "S3: an expired lease was revived" : "");
@@ -284,7 +284,7 @@ TEST_F(PromisesTest, AfterDeathReleaseOrDetachNoLossNeedBeReported) {
   grant();
   promises_.let_go("p", kToken);
   EXPECT_FALSE(promises_.lost("p", kToken, 99s));
-  EXPECT_FALSE(promises_.extended("p", kToken, word(1s, 99s)));
+  EXPECT_FALSE(promises_.extended("p", kToken, report(1s, 99s)));
   promises_.finish();
   expect("");
 }
@@ -293,18 +293,18 @@ TEST_F(PromisesTest, AnAdoptionNeedsARoundOfItsOwn) {
   grant();
   promises_.let_go("p", kToken);
   promises_.adopts(kToken);
-  promises_.granted("p", kToken, word(1s + kTtl, 4s), 0us);
+  promises_.granted("p", kToken, report(1s + kTtl, 4s), 0us);
   ASSERT_EQ(faults_.size(), 2U);  // also S2: the process that adopts has sent no round that allows this end
   EXPECT_EQ(faults_[1].rfind("S7: ", 0), 0U);
 }
 
 TEST_F(PromisesTest, CatchesASecondGrantAndOneWithoutARequest) {
   grant();
-  promises_.granted("p", kToken, word(1s + kTtl, 2s), 0us);
+  promises_.granted("p", kToken, report(1s + kTtl, 2s), 0us);
   ASSERT_FALSE(faults_.empty());
   EXPECT_EQ(faults_[0], "granted twice: t1.7");
   faults_.clear();
-  promises_.granted("p", {1, 8}, word(1s, 0s), 0us);
+  promises_.granted("p", {1, 8}, report(1s, 0s), 0us);
   expect("p was granted a token that was never sent");
 }
 

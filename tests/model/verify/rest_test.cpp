@@ -35,7 +35,7 @@ TEST(Progress, EachExpectedCallNeedsItsOwnSuccess) {
   EXPECT_TRUE(progress.done());
 }
 
-TEST(Progress, WorkThatDoesNotEndIsAFault) {
+TEST(Progress, WorkThatDoesNotEndIsAViolation) {
   Progress progress;
   progress.stuck("clean-up");
   EXPECT_TRUE(progress.done());
@@ -43,7 +43,7 @@ TEST(Progress, WorkThatDoesNotEndIsAFault) {
   EXPECT_EQ(progress.faults()[0], "no progress: clean-up did not come to rest after faults had stopped");
 }
 
-TEST(Leftovers, AKeyThatStaysIsAFaultUnlessItsOwnerIsExcused) {
+TEST(Leftovers, AKeyThatStaysIsAViolationUnlessItsOwnerIsExcused) {
   Leftovers leftovers;
   EXPECT_TRUE(leftovers.faults().empty());
   leftovers.found("node1", "lock:x", {1, 7});

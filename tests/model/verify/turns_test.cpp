@@ -41,7 +41,7 @@ TEST_F(TurnsTest, InOrderIsFine) {
   section("b", 2s, 3s);
   section("c", 3s, 4s);
   expect("");
-  EXPECT_EQ(turns_.most_overtaken(), 0U);
+  EXPECT_EQ(turns_.max_overtaken(), 0U);
   EXPECT_EQ(turns_.sections(), 3U);
 }
 
@@ -51,10 +51,10 @@ TEST_F(TurnsTest, BeingOvertakenWithinTheBoundIsFine) {
   section("a", 2s, 3s);
   section("c", 3s, 4s);
   expect("");
-  EXPECT_EQ(turns_.most_overtaken(), 1U);
+  EXPECT_EQ(turns_.max_overtaken(), 1U);
 }
 
-TEST_F(TurnsTest, BeingOvertakenOnceTooOftenIsAFault) {
+TEST_F(TurnsTest, BeingOvertakenOnceTooOftenIsAViolation) {
   come("abc");
   section("b", 1050ms, 2s);
   section("c", 2s, 3s);
@@ -70,7 +70,7 @@ TEST_F(TurnsTest, ClientsThatComeAtTheSameTimeHaveNoOrder) {
   section("b", 3s, 4s);
   section("a", 4s, 5s);
   expect("");
-  EXPECT_EQ(turns_.most_overtaken(), 0U);
+  EXPECT_EQ(turns_.max_overtaken(), 0U);
 }
 
 // a waits all the time, while b takes the lock again and again.
@@ -95,7 +95,7 @@ TEST_F(TurnsTest, WithManyWaitingClientsTheBoundIsWider) {
   expect("");
 }
 
-TEST_F(TurnsTest, AFreeLockThatSomebodyWaitsForIsAFault) {
+TEST_F(TurnsTest, AFreeLockThatSomebodyWaitsForIsAViolation) {
   turns_.waits("x", "a", 1s);
   turns_.waits("x", "b", 1s);
   section("a", 1s, 2s);
@@ -112,7 +112,7 @@ TEST_F(TurnsTest, ALockThatNobodyWantsMayBeFree) {
   EXPECT_EQ(turns_.longest_free(), 100ms);
 }
 
-TEST_F(TurnsTest, AClientThatNeverGetsTheLockIsAFault) {
+TEST_F(TurnsTest, AClientThatNeverGetsTheLockIsAViolation) {
   turns_.waits("x", "a", 1s);
   turns_.waits("y", "a", 1s);
   section("a", 1s, 2s);

@@ -32,15 +32,15 @@ PROGRAMS = {
 INTERPRETERS = {"npm": ["node", "-e"], "python": [DEBIAN_PYTHON, "-c"], "ruby": ["ruby", "-e"], "php": ["php", "-r"]}
 
 
-def command(language: str, line: str, folder: Path) -> list[str]:
-    """Returns the command that runs the line. C# is compiled in the folder."""
+def command(language: str, line: str, directory: Path) -> list[str]:
+    """Returns the command that runs the line. C# is compiled in the directory."""
     kind, program = PROGRAMS[language]
     program = program.replace("LINE", line)
     if not kind.startswith("dotnet"):
         return [*INTERPRETERS[kind.split("-")[0]], program]
-    folder.mkdir()
+    directory.mkdir()
     for name in ("clients.csproj", "packages.lock.json"):
-        shutil.copy(HERE / "dotnet" / name, folder)
-    (folder / "Program.cs").write_text(program, encoding="utf-8")
-    registry.install("NuGet", ["dotnet", "build", folder, *DOTNET_OPTIONS, "--artifacts-path", folder / "out"])
-    return ["dotnet", str(folder / "out/bin/clients/release/clients.dll")]
+        shutil.copy(HERE / "dotnet" / name, directory)
+    (directory / "Program.cs").write_text(program, encoding="utf-8")
+    registry.install("NuGet", ["dotnet", "build", directory, *DOTNET_OPTIONS, "--artifacts-path", directory / "out"])
+    return ["dotnet", str(directory / "out/bin/clients/release/clients.dll")]

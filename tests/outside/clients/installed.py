@@ -45,8 +45,8 @@ def dotnet(name: str) -> list[str]:
     return ["dotnet", str(PACKAGES / "dotnet/bin/clients/release/clients.dll"), name]
 
 
-def script(file: str, *words: str) -> list[str]:
-    return [{".py": DEBIAN_PYTHON, ".rb": "ruby", ".php": "php"}[Path(file).suffix], str(HERE / file), *words]
+def script(file: str, *arguments: str) -> list[str]:
+    return [{".py": DEBIAN_PYTHON, ".rb": "ruby", ".php": "php"}[Path(file).suffix], str(HERE / file), *arguments]
 
 
 NPM, NUGET, DEBIAN, REPLAYED = "npm", "NuGet", "Debian", "replayed"

@@ -122,7 +122,7 @@ class Shedlock:
 
 
 class Laravel:
-    """The life is a number of seconds. A worker may release what a web server took, so the value travels with the job."""
+    """The TTL is a number of seconds. A worker may release what a web server took, so the value travels with the job."""
 
     pause = 0.25
     free = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end"

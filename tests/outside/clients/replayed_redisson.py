@@ -1,7 +1,7 @@
 """Sends the commands of RLock of Redisson 4, with the defaults for a single server. A ttl of 0 means a lock with the
 watchdog; any other is a lease time. The last argument is the port. With `fenced` before it, this is RFencedLock.
 
-Beside the orders of test_clients.py, it takes these from test_redisson.py:
+Alongside the orders of test_clients.py, it takes these from test_redisson.py:
 
     {"do": "holds", "name": N}          result: getHoldCount()
     {"do": "is_locked", "name": N}      result: isLocked()

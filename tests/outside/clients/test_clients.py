@@ -1,4 +1,4 @@
-"""Clients of Redis in several languages, unchanged, lock through `redlock agent`. Each is a program in this folder that reads
+"""Clients of Redis in several languages, unchanged, lock through `redlock agent`. Each is a program in this directory that reads
 orders from standard input, one JSON object a line, and answers each with a line:
 
     {"do": "lock", "name": N, "ttl": MS, "wait": MS}    tries until it has the lock; result: true, or false
@@ -33,7 +33,7 @@ from shared import manual
 HERE = Path(__file__).resolve().parent
 PAGE = "docs/use/agent.md"
 AT_ONCE = 20  # clients in a scenario, which mostly waits
-STARTING = threading.Semaphore(2)  # to start a client takes most of its processor time
+STARTING = threading.Semaphore(2)  # to start a client takes most of its CPU time
 USUAL_TTL = 30  # seconds, for libraries that have no default
 BEYOND_MAX_TTL = 33  # seconds
 
@@ -77,7 +77,7 @@ class Stage(ExitStack):
             client.ask("key", self.name)
         return client
 
-    def life(self, client: Client) -> float:
+    def time_left(self, client: Client) -> float:
         """The seconds until the lock ends, as the client's agent tells them."""
         with socket.create_connection(("127.0.0.1", client.port), support.LIMIT) as server, server.makefile("rwb") as stream:
             left = int(support.Node.send(stream, "PTTL", client.ask("key", self.name)))
@@ -142,11 +142,11 @@ class ClientsTimed(support.TimedProgramTest):
             self.assertTrue(one.lock(name))
             self.assertFalse(other.lock(name))
             time.sleep(1)
-            before = stage.life(one)
+            before = stage.time_left(one)
             extends = one.ask("extend", name, ttl=TTL)
             if extends is not None:
                 self.assertTrue(extends)
-                self.assertGreater(stage.life(one), before)
+                self.assertGreater(stage.time_left(one), before)
             self.assertFalse(other.ask("release_other", name))
             other.tell("lock", name, ttl=TTL, wait=LONG)
             self.assertTrue(one.ask("release", name))
@@ -170,8 +170,8 @@ class ClientsTimed(support.TimedProgramTest):
             one, other = stage.client(), stage.client()
             start = time.monotonic()
             self.assertTrue(one.lock(name, ttl))
-            life = stage.life(other)
-            self.assertTrue(seconds - (time.monotonic() - start) - 1 <= life <= seconds + 1, f"it lasts {life} s")
+            time_left = stage.time_left(other)
+            self.assertTrue(seconds - (time.monotonic() - start) - 1 <= time_left <= seconds + 1, f"it lasts {time_left} s")
             self.assertFalse(other.lock(name, ttl))
             time.sleep(max(0, start + BEYOND_MAX_TTL - time.monotonic()))
             if library.renews or seconds > BEYOND_MAX_TTL:
@@ -232,7 +232,7 @@ class ClientsTimed(support.TimedProgramTest):
 
         self.play(scenario, self.working())
 
-    def test_beside_redlock_run(self) -> None:
+    def test_alongside_redlock_run(self) -> None:
         def scenario(stage: Stage) -> None:
             name, client = stage.name, stage.client()
             key = client.ask("key", name)

@@ -52,7 +52,7 @@ needs_php = unittest.skipIf(left_out("php-laravel"), left_out("php-laravel"))
 class Frameworks(AgentTest):
     def setUp(self) -> None:
         super().setUp()
-        self.redis = support.Node(self.folder)
+        self.redis = support.Node(self.directory)
         self.addCleanup(self.redis.kill)
 
     def laravel(self, cache: int, agent: int, logins: int = 10) -> str:

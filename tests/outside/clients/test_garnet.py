@@ -18,13 +18,13 @@ TOOLS = Path(os.environ["REDLOCK_CLIENTS_DIR"]) / f"garnet-{VERSION}"
 def hand_over(redlock: list[str], name: str, options: list[str]) -> None:
     """The holder releases the lock long before its end, and both who wait get it."""
 
-    def call(*words: str) -> str:
-        return subprocess.run([*redlock, *words], stdout=subprocess.PIPE, text=True, check=words[0] != "--json").stdout
+    def call(*arguments: str) -> str:
+        return subprocess.run([*redlock, *arguments], stdout=subprocess.PIPE, text=True, check=arguments[0] != "--json").stdout
 
     token = call("acquire", "--ttl", "30s", name).strip()
     with ExitStack() as stack:
-        words = [*redlock, "run", "--wait", "20s", *options, name, "--", "true"]
-        waiters = [stack.enter_context(subprocess.Popen(words)) for _ in range(2)]
+        arguments = [*redlock, "run", "--wait", "20s", *options, name, "--", "true"]
+        waiters = [stack.enter_context(subprocess.Popen(arguments)) for _ in range(2)]
         eventually(lambda: '"waiting":2' in call("--json", "inspect", name).replace(" ", ""), "two clients wait")
         call("release", name, token)
     assert [waiter.returncode for waiter in waiters] == [0, 0], name

@@ -31,16 +31,16 @@ LOCK_LOST = (503, "the lock is lost")
 
 
 def setUpModule() -> None:
-    with tempfile.TemporaryDirectory() as folder:  # fills the cache of NuGet, from which the example is then built
-        options = ["--locked-mode", "--disable-build-servers", "--artifacts-path", folder]
+    with tempfile.TemporaryDirectory() as directory:  # fills the cache of NuGet, from which the example is then built
+        options = ["--locked-mode", "--disable-build-servers", "--artifacts-path", directory]
         registry.install("NuGet", ["dotnet", "restore", EXAMPLE / "OrderService.csproj", *options])
 
 
 class SaleTest(unittest.TestCase):
     def test_only_one_redis_sells_too_many(self) -> None:
-        with tempfile.TemporaryDirectory() as folder:  # for the logs
+        with tempfile.TemporaryDirectory() as directory:  # for the logs
             command = ["bash", "-c", manual.strict(manual.DOTNET_SHOP.lines())]
-            env = {**os.environ, "TMPDIR": folder}
+            env = {**os.environ, "TMPDIR": directory}
             done = subprocess.run(
                 command, cwd=ROOT, env=env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False
             )
@@ -61,7 +61,7 @@ class LockTest(support.ProgramTest):
     @classmethod
     def setUpClass(cls) -> None:
         super().setUpClass()
-        cls.program = build(Path(cls.cluster.folder))
+        cls.program = build(Path(cls.cluster.directory))
 
     def setUp(self) -> None:
         super().setUp()
@@ -73,10 +73,10 @@ class LockTest(support.ProgramTest):
 
     def open_shop(self, payment: float) -> None:
         slow = {"SLOW_PAYMENT_EVERY": "1", "SLOW_PAYMENT_MS": str(int(payment * 1000))}
-        self.shop = self.enterContext(Shop(Path(self.folder), self.program, f"127.0.0.1:{self.port}", **slow))
+        self.shop = self.enterContext(Shop(Path(self.directory), self.program, f"127.0.0.1:{self.port}", **slow))
 
-    def redis(self, *words: str) -> str:
-        command = ["redis-cli", "-p", str(self.port), *words]
+    def redis(self, *arguments: str) -> str:
+        command = ["redis-cli", "-p", str(self.port), *arguments]
         return subprocess.run(command, capture_output=True, text=True, timeout=support.LIMIT, check=True).stdout.strip()
 
     def product(self, column: str) -> int:

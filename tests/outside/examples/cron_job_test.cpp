@@ -18,9 +18,9 @@ class CronJobTest : public ReadyMasters {
   CronJobTest() { leaves_keys(); }
 
   static std::unique_ptr<Program> host(const std::string& minute) {
-    std::vector<std::string> words{REDLOCK_EXAMPLES "/cron_job", minute};
-    for (const auto& url : servers().urls()) words.push_back(url);
-    return std::make_unique<Program>(words);
+    std::vector<std::string> arguments{REDLOCK_EXAMPLES "/cron_job", minute};
+    for (const auto& url : servers().urls()) arguments.push_back(url);
+    return std::make_unique<Program>(arguments);
   }
   // Runs the job on several hosts, and returns how many of them did it. All must exit with 0.
   static int did_it(const std::vector<std::unique_ptr<Program>>& hosts) {

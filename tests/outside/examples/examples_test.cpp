@@ -20,10 +20,10 @@ namespace {
 class ExamplesTest : public ReadyMasters {
  protected:
   // Returns the output. The program must exit with 0.
-  static std::string run(const std::string& name, const std::vector<std::string>& words,
+  static std::string run(const std::string& name, const std::vector<std::string>& arguments,
                          const std::vector<std::string>& environment = {}) {
     std::vector<std::string> all{std::string(REDLOCK_EXAMPLES "/") + name};
-    all.insert(all.end(), words.begin(), words.end());
+    all.insert(all.end(), arguments.begin(), arguments.end());
     Program program(all, environment);
     EXPECT_EQ(program.wait(), 0) << program.output();
     return program.output();
@@ -106,9 +106,9 @@ TEST_F(ExamplesTest, Sell) {
   std::ofstream(stock) << "30\n";
   std::string nodes = "REDLOCK_NODES=";
   for (const auto& url : servers().urls()) nodes += url + ",";
-  const std::vector<std::string> words{REDLOCK_EXAMPLES "/sell", stock, "20"};
-  Program one(words, {nodes});
-  Program two(words, {nodes});
+  const std::vector<std::string> arguments{REDLOCK_EXAMPLES "/sell", stock, "20"};
+  Program one(arguments, {nodes});
+  Program two(arguments, {nodes});
   int sold = 0;
   for (auto* seller : {&one, &two}) {
     EXPECT_EQ(seller->wait(), 0) << seller->output();

@@ -10,6 +10,7 @@
 
 #include "tests/outside/examples/ready_masters.h"
 #include "tests/support/program.h"
+#include "tests/support/substrings.h"
 #include "tests/support/verify/mutual_exclusion.h"
 
 namespace redlock::test {
@@ -18,15 +19,15 @@ namespace {
 class LeaderTest : public ReadyMasters {
  protected:
   void start() {
-    std::vector<std::string> words{REDLOCK_EXAMPLES "/leader", "captain"};
-    for (const auto& url : servers().urls()) words.push_back(url);
-    processes_.push_back(std::make_unique<Program>(words));
+    std::vector<std::string> arguments{REDLOCK_EXAMPLES "/leader", "captain"};
+    for (const auto& url : servers().urls()) arguments.push_back(url);
+    processes_.push_back(std::make_unique<Program>(arguments));
   }
   Program& process(int which) { return *processes_[static_cast<std::size_t>(which)]; }
 
   static int steps(const Program& process) {
     int count = 0;
-    for (const auto& line : process.lines()) count += line.find(" works,") != std::string::npos ? 1 : 0;
+    for (const auto& line : process.lines()) count += has_substr(line, " works,") ? 1 : 0;
     return count;
   }
   // Returns the process that leads from now on, or -1 if none does.
@@ -42,7 +43,7 @@ class LeaderTest : public ReadyMasters {
     return leader;
   }
   bool said(int which, std::string_view what) {
-    return eventually([&] { return process(which).output().find(what) != std::string::npos; });
+    return eventually([&] { return has_substr(process(which).output(), what); });
   }
 
   // Returns when each process claimed to be the leader, as its output says. A step after the end of its lease
@@ -54,11 +55,11 @@ class LeaderTest : public ReadyMasters {
       std::string term;  // identifies one period as leader
       int terms = 0;
       for (const auto& line : processes_[i]->lines()) {
-        std::istringstream words(line);
+        std::istringstream arguments(line);
         std::int64_t at = 0;
         std::string verb, skipped;
         std::int64_t until = 0;
-        words >> at >> verb >> skipped >> skipped >> until;
+        arguments >> at >> verb >> skipped >> skipped >> until;
         const verify::TrueTime now{at};
         if (verb == "works,") {
           const verify::TrueTime end{std::max(until, at + 1)};
@@ -101,7 +102,7 @@ TEST_F(LeaderTest, AnotherProcessTakesOverAndTwoNeverLead) {
   // After SIGTERM the leader hands over: it releases the lock at once, instead of letting it expire.
   process(third).signal(SIGTERM);
   EXPECT_EQ(process(third).wait(), 0) << process(third).output();
-  EXPECT_NE(process(third).output().find("leads no more: released"), std::string::npos);
+  EXPECT_THAT(process(third).output(), HasSubstr("leads no more: released"));
   const int fourth = next_leader();
   ASSERT_GE(fourth, 0);
 

@@ -9,6 +9,7 @@
 
 #include "tests/outside/examples/ready_masters.h"
 #include "tests/support/program.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -35,9 +36,9 @@ std::string get(int port, const std::string& path) {
 class MetricsExample : public ReadyMasters {};
 
 TEST_F(MetricsExample, ServesWhatItCounts) {
-  std::vector<std::string> words{REDLOCK_EXAMPLES "/metrics", "127.0.0.1:0"};
-  for (const auto& url : servers().urls()) words.push_back(url);
-  const Program program(words);
+  std::vector<std::string> arguments{REDLOCK_EXAMPLES "/metrics", "127.0.0.1:0"};
+  for (const auto& url : servers().urls()) arguments.push_back(url);
+  const Program program(arguments);
   const std::string before_port = "serves /metrics on port ";
   ASSERT_TRUE(eventually([&] { return !program.lines().empty(); }));
   const std::string line = program.lines().front();
@@ -50,7 +51,7 @@ TEST_F(MetricsExample, ServesWhatItCounts) {
     const auto at = answer.find(acquired);
     return at != std::string::npos && std::stod(answer.substr(at + acquired.size())) >= 2;
   })) << answer;
-  EXPECT_NE(answer.find("redlock_quorum 3"), std::string::npos) << answer;
+  EXPECT_THAT(answer, HasSubstr("redlock_quorum 3"));
 }
 
 }  // namespace

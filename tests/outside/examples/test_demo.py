@@ -16,7 +16,7 @@ from shared.ports import free_port, reserve
 ROOT = Path(__file__).resolve().parents[3]
 BUILD = Path(os.environ["REDLOCK_BUILD"])
 LIMIT = 300  # seconds
-# The demo calls `ninja -C FOLDER -j N TARGET...`. Other calls are those of CMake.
+# The demo calls `ninja -C DIRECTORY -j N TARGET...`. Other calls are those of CMake.
 NINJA = 'if [ "$3" = -j ]; then cd "$2" && shift 4 && exec {ninja} -t query "$@" >/dev/null; fi; exec {ninja} "$@"'
 
 

@@ -133,9 +133,9 @@ class TraceTest : public ReadyMasters {};
 
 TEST_F(TraceTest, TheProgramWritesTheWaitAndTheHoldOfItsLock) {
   const TempDirectory place;
-  std::vector<std::string> words{REDLOCK_EXAMPLES "/trace", place / "spans.jsonl"};
-  for (const auto& url : servers().urls()) words.push_back(url);
-  Program program(words, {"TRACEPARENT=" + kParent});
+  std::vector<std::string> arguments{REDLOCK_EXAMPLES "/trace", place / "spans.jsonl"};
+  for (const auto& url : servers().urls()) arguments.push_back(url);
+  Program program(arguments, {"TRACEPARENT=" + kParent});
   EXPECT_EQ(program.wait(), 0) << program.output();
   EXPECT_EQ(program.output(), "released\n");
 

@@ -19,7 +19,7 @@ direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 class Prometheus(Process):
     """Scrapes each job's targets, given as "address/path", and evaluates the rules."""
 
-    def __init__(self, folder: Path, jobs: dict[str, list[str]], interval: str, rules: Path) -> None:
+    def __init__(self, directory: Path, jobs: dict[str, list[str]], interval: str, rules: Path) -> None:
         scrapes = [
             {"job_name": job, "metrics_path": "/" + target.partition("/")[2],
              "static_configs": [{"targets": [target.partition("/")[0]]}]}
@@ -30,12 +30,12 @@ class Prometheus(Process):
             "rule_files": [str(rules)],
             "scrape_configs": scrapes,
         }
-        file = folder / "prometheus.yml"
+        file = directory / "prometheus.yml"
         file.write_text(json.dumps(config), encoding="utf-8")  # JSON is valid YAML
         self.jobs = jobs
         self.port = free_port()
-        super().__init__(["prometheus", f"--config.file={file}", f"--storage.tsdb.path={folder / 'prometheus'}",
-                          f"--web.listen-address=127.0.0.1:{self.port}", "--log.level=warn"], folder / "prometheus.log")
+        super().__init__(["prometheus", f"--config.file={file}", f"--storage.tsdb.path={directory / 'prometheus'}",
+                          f"--web.listen-address=127.0.0.1:{self.port}", "--log.level=warn"], directory / "prometheus.log")
         self.start()
         self.wait_ready(self.answers)
 

@@ -19,7 +19,7 @@ PROGRAMS = ("shop", "warehouse")
 
 
 class TextFiles(http.server.SimpleHTTPRequestHandler):
-    """Serves a folder, in place of the textfile collector of node_exporter."""
+    """Serves a directory, in place of the textfile collector of node_exporter."""
 
     extensions_map = {"": "text/plain"}
 
@@ -28,8 +28,8 @@ class TextFiles(http.server.SimpleHTTPRequestHandler):
 
 
 class RealRun:
-    def __init__(self, folder: Path, workload: str, interval: str) -> None:
-        self.folder = folder
+    def __init__(self, directory: Path, workload: str, interval: str) -> None:
+        self.directory = directory
         self.children: list[subprocess.Popen[str]] = []
         self.cluster = Cluster()
         try:
@@ -49,21 +49,21 @@ class RealRun:
         self.child(PROGRAM, "--quiet", *self.enable_tls(), "exporter", "--listen", self.exporter)
         jobs["redlock-agent"] = [self.start_agent() + "/metrics"]
         jobs["redlock-exporter"] = [self.exporter + "/metrics"]
-        subprocess.run([PROGRAM, "run", "--metrics-file", self.folder / "report.prom", "nightly-report", "--", "true"],
+        subprocess.run([PROGRAM, "run", "--metrics-file", self.directory / "report.prom", "nightly-report", "--", "true"],
                        env=self.environment(), stdin=subprocess.DEVNULL, check=True)
-        files = http.server.ThreadingHTTPServer(("127.0.0.1", 0), partial(TextFiles, directory=str(self.folder)))
+        files = http.server.ThreadingHTTPServer(("127.0.0.1", 0), partial(TextFiles, directory=str(self.directory)))
         threading.Thread(target=files.serve_forever, daemon=True).start()
         jobs["node"] = [f"127.0.0.1:{files.server_port}/report.prom"]
-        self.prometheus = Prometheus(self.folder, jobs, interval, DOCS / "alerts.yml")
+        self.prometheus = Prometheus(self.directory, jobs, interval, DOCS / "alerts.yml")
 
     def enable_tls(self) -> list[str]:
         """Gives the first node a TLS port, so that there is a certificate to watch. Returns the options to use it."""
         (first, *others), port = self.cluster.nodes, free_port()
-        authority = certificates.make_authority(self.folder, "ca")
-        certificate, key = certificates.issue(self.folder, "ca", "node", "IP:127.0.0.1")
+        ca = certificates.make_ca(self.directory, "ca")
+        certificate, key = certificates.issue(self.directory, "ca", "node", "IP:127.0.0.1")
         for setting in {"tls-cert-file": certificate, "tls-key-file": key, "tls-auth-clients": "no", "tls-port": port}.items():
             first.call("CONFIG", "SET", *setting)
-        return ["--tls-ca", authority, "--nodes", ",".join([f"rediss://127.0.0.1:{port}", *(node.url() for node in others)])]
+        return ["--tls-ca", ca, "--nodes", ",".join([f"rediss://127.0.0.1:{port}", *(node.url() for node in others)])]
 
     def start_agent(self) -> str:
         """Starts an agent with a client that polls for a lock. Returns the address of its metrics."""
@@ -85,8 +85,8 @@ class RealRun:
     def environment(self) -> dict[str, str]:
         return environment(REDLOCK_NODES=self.cluster.urls())
 
-    def child(self, *words: str) -> subprocess.Popen[str]:
-        child = subprocess.Popen(words, env=self.environment(), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
+    def child(self, *arguments: str) -> subprocess.Popen[str]:
+        child = subprocess.Popen(arguments, env=self.environment(), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
                                  preexec_fn=end_with_us)
         self.children.append(child)
         return child

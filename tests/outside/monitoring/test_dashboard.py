@@ -25,9 +25,9 @@ class Dashboard(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        folder = tempfile.TemporaryDirectory(prefix="redlock-monitoring-")
-        cls.addClassCleanup(folder.cleanup)
-        cls.run_ = RealRun(Path(folder.name), os.environ["REDLOCK_WORKLOAD"], interval="1s")
+        directory = tempfile.TemporaryDirectory(prefix="redlock-monitoring-")
+        cls.addClassCleanup(directory.cleanup)
+        cls.run_ = RealRun(Path(directory.name), os.environ["REDLOCK_WORKLOAD"], interval="1s")
         cls.addClassCleanup(cls.run_.close)
         cls.run_.prometheus.wait_for_scrapes(3)
         cls.variables = cls.run_.variables(rate_interval="10s", range_="1m")

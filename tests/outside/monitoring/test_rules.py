@@ -11,8 +11,8 @@ DOCS = Path(__file__).resolve().parents[3] / "docs/operate/monitoring"
 
 
 class Rules(unittest.TestCase):
-    def promtool(self, *words: str) -> str:
-        result = subprocess.run(["promtool", *words], cwd=DOCS, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+    def promtool(self, *arguments: str) -> str:
+        result = subprocess.run(["promtool", *arguments], cwd=DOCS, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                                 stderr=subprocess.STDOUT, text=True, check=False)
         self.assertEqual(result.returncode, 0, result.stdout)
         return result.stdout

@@ -8,6 +8,7 @@
 
 #include "tests/outside/order_service/shop_test.h"
 #include "tests/support/relay.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -49,16 +50,15 @@ TEST_P(FaultsTest, HolderThatSleptPastItsLeaseSellsNothing) {
   Instance sleeper = instance({"--pause", "4000"});
   Reply late;
   std::jthread customer([&] { late = sleeper.post(kDeduct, request("r1")); });
-  ASSERT_TRUE(eventually(
-      [&] { return sleeper.process().output().find("selling to c7 (request r1)") != std::string::npos; }));
+  ASSERT_TRUE(
+      eventually([&] { return has_substr(sleeper.process().output(), "selling to c7 (request r1)"); }));
   sleeper.process().signal(SIGSTOP);
   EXPECT_EQ(other.insist(kDeduct, request("r2")).status, 200);
   sleeper.process().signal(SIGCONT);
   customer.join();
   EXPECT_EQ(late.status, 503) << late;
   EXPECT_EQ(late.retry_after, "1");
-  EXPECT_NE(sleeper.process().output().find("safeguard fencing stopped request r1 of c7"), std::string::npos)
-      << sleeper.process().output();
+  EXPECT_THAT(sleeper.process().output(), HasSubstr("safeguard fencing stopped request r1 of c7"));
   EXPECT_EQ(teapots(), 99);
   EXPECT_EQ(other.insist(kDeduct, request("r1")).status, 200);
   EXPECT_EQ(orders(), 2);

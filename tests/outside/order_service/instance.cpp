@@ -8,7 +8,7 @@
 namespace redlock::test {
 namespace {
 
-std::vector<std::string> words(const std::string& database, const std::vector<std::string>& options) {
+std::vector<std::string> arguments(const std::string& database, const std::vector<std::string>& options) {
   std::vector<std::string> all{ORDER_SERVICE, "--database", database, "--listen", "127.0.0.1:0"};
   all.insert(all.end(), options.begin(), options.end());
   return all;
@@ -34,7 +34,7 @@ Reply reply_of(const httplib::Result& result) {
 
 Instance::Instance(const std::string& database, const std::vector<std::string>& nodes,
                    const std::vector<std::string>& options)
-    : program_(words(database, options), {joined(nodes)}) {
+    : program_(arguments(database, options), {joined(nodes)}) {
   // Only the service itself knows its port. So the service of another test cannot answer in its place.
   const auto is_ready = [this] {
     constexpr std::string_view kReady = "ready on 127.0.0.1:";
@@ -69,9 +69,9 @@ Reply Instance::insist(const std::string& path, const std::string& body) const {
   return reply;
 }
 
-Ended run_service(const std::vector<std::string>& words) {
+Ended run_service(const std::vector<std::string>& arguments) {
   std::vector<std::string> all{ORDER_SERVICE};
-  all.insert(all.end(), words.begin(), words.end());
+  all.insert(all.end(), arguments.begin(), arguments.end());
   Program program(all);
   const int code = program.wait();
   return {code, program.output()};

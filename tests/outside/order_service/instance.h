@@ -48,7 +48,7 @@ struct Ended {
   int code;
   std::string output;
 };
-Ended run_service(const std::vector<std::string>& words);
+Ended run_service(const std::vector<std::string>& arguments);
 
 // {"customer": "c7", "requestNo": "r1"}, and further members
 std::string request(const std::string& number, const std::string& more = "");

@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "tests/outside/order_service/shop_test.h"
+#include "tests/support/substrings.h"
 #include "tests/support/timed.h"
 
 namespace redlock::test {
@@ -103,7 +104,7 @@ TEST_P(LimitsTest, CustomerWaitsABoundedTimeForALock) {
     const Lease first_click = held(locks, "order:request:deduct:c7:r1");
     const Reply reply = ask();
     EXPECT_EQ(reply.status, 409) << reply;
-    EXPECT_NE(reply.body.find("in progress"), std::string::npos) << reply;
+    EXPECT_THAT(reply.body, HasSubstr("in progress")) << reply;
   }
   EXPECT_EQ(shop.insist(kDeduct, request("r1")).status, 200);
 }
@@ -122,7 +123,7 @@ TEST_P(LimitsTimed, HealthCheckIsAnsweredWhileAllOthersWait) {
     for (int i = 0; i < 60; ++i)
       customers.emplace_back([&, i] {
         const Reply reply = shop.post(kDeduct, request("r" + std::to_string(i)));
-        ++(reply.body.find("too many requests") != std::string::npos ? refused_at_once : waited);
+        ++(has_substr(reply.body, "too many requests") ? refused_at_once : waited);
       });
     eventually([&] { return refused_at_once > 0 || waited > 0; });
     return shop.get("/healthz").status == 200 && refused_at_once > 0 && waited == 0;
@@ -133,7 +134,7 @@ TEST_P(LimitsTest, AllInstancesOfADemoFollowTheSwitches) {
   const Instance one = instance({"--demo", "--without", "condition"}), two = instance({"--demo"});
   const auto state = [](const Instance& shop, const std::string& name) {
     const std::string all = shop.get("/api/switches").body;
-    return all.find('"' + name + "\":true") != std::string::npos;
+    return has_substr(all, '"' + name + "\":true");
   };
   EXPECT_FALSE(state(two, "condition"));
   EXPECT_TRUE(state(two, "lock"));
@@ -152,15 +153,15 @@ TEST_P(LimitsTest, MetricsCountTheLocksOfAllProductsTogether) {
   }
   ASSERT_EQ(shop.insist(kDeduct, request("r1")).status, 200);
   const std::string acquired = R"(redlock_acquisitions_total{kind="order:stock",outcome="acquired"} )";
-  EXPECT_TRUE(eventually([&] { return shop.get("/metrics").body.find(acquired) != std::string::npos; }))
+  EXPECT_TRUE(eventually([&] { return has_substr(shop.get("/metrics").body, acquired); }))
       << shop.get("/metrics");
 }
 
 TEST(CommandLine, MistakesAreNamed) {
-  const auto fails = [](const std::vector<std::string>& words, const std::string& why) {
-    const auto ended = run_service(words);
+  const auto fails = [](const std::vector<std::string>& arguments, const std::string& why) {
+    const auto ended = run_service(arguments);
     EXPECT_EQ(ended.code, 64) << ended.output;
-    EXPECT_NE(ended.output.find(why), std::string::npos) << ended.output;
+    EXPECT_THAT(ended.output, HasSubstr(why));
   };
   fails({}, "--database is missing");
   fails({"--database", "oracle:x"}, "no database of this build");

@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "shop_test.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -28,7 +29,7 @@ TEST_P(SalesTest, SaleWritesOrderStockAndLedger) {
   EXPECT_EQ(
       number("SELECT COUNT(*) FROM ledger WHERE product = 'teapot' AND \"change\" = -2 AND balance = 98"), 1);
   const Reply listed = shop.get("/api/orders?limit=1");
-  EXPECT_NE(listed.body.find(R"("customer":"c7")"), std::string::npos) << listed;
+  EXPECT_THAT(listed.body, HasSubstr(R"("customer":"c7")")) << listed;
 }
 
 TEST_P(SalesTest, RefillPutsBackWhatWasSold) {

@@ -29,8 +29,8 @@ MARKUP = "<img src=x onerror=\"document.title='broken'\">"
 
 
 def setUpModule() -> None:
-    folder = unittest.enterModuleContext(tempfile.TemporaryDirectory(prefix="redlock-browser-"))
-    PageTest.driver = browser(folder)
+    directory = unittest.enterModuleContext(tempfile.TemporaryDirectory(prefix="redlock-browser-"))
+    PageTest.driver = browser(directory)
     unittest.addModuleCleanup(PageTest.driver.quit)
 
 
@@ -45,10 +45,10 @@ class PageTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
         os.environ.pop("REDLOCK_NODES", None)
-        folder = Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="redlock-page-")))
+        directory = Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="redlock-page-")))
         settings = Settings(items=ITEMS, pause_ms=OPEN_PAUSE_MS, demo=cls.demo)
         found = programs.find(Path(os.environ["REDLOCK_BUILD"]))
-        cls.logs = folder / "shop"
+        cls.logs = directory / "shop"
         cls.shop = cls.enterClassContext(Shop(found, settings, cls.logs))
 
     def setUp(self) -> None:

@@ -33,15 +33,15 @@ def in_the_text(beginning: str) -> list[str]:
     return command.split()[1:]
 
 
-def processes_of(folder: str) -> list[str]:
-    """Returns the command lines that name the folder. All programs of a run have their files there."""
+def processes_of(directory: str) -> list[str]:
+    """Returns the command lines that name the directory. All programs of a run have their files there."""
     found = []
     for path in Path("/proc").glob("[0-9]*/cmdline"):
         try:
             words = path.read_bytes().replace(b"\0", b" ").decode(errors="replace")
         except OSError:  # it ended meanwhile
             continue
-        if folder in words:
+        if directory in words:
             found.append(words)
     return found
 
@@ -50,9 +50,9 @@ class RunTest(unittest.TestCase):
     def setUp(self) -> None:
         place = tempfile.TemporaryDirectory(prefix="redlock-shop-")
         self.addCleanup(place.cleanup)
-        self.folder = place.name
-        Path(self.folder).chmod(0o755)  # PostgreSQL may run as another user
-        self.env = {**os.environ, "TMPDIR": self.folder}
+        self.directory = place.name
+        Path(self.directory).chmod(0o755)  # PostgreSQL may run as another user
+        self.env = {**os.environ, "TMPDIR": self.directory}
         self.env.pop("REDLOCK_NODES", None)
 
     def start(self, *words: str) -> subprocess.Popen[str]:
@@ -65,7 +65,7 @@ class RunTest(unittest.TestCase):
         with self.start("--json", "--customers", "150", "--items", "80", *words) as run:
             out = run.communicate()[0]
         self.assertEqual(run.returncode, code, out)
-        self.assertEqual(processes_of(self.folder), [])
+        self.assertEqual(processes_of(self.directory), [])
         return json.loads(out)[0]
 
     def type(self, line: str) -> subprocess.Popen[str]:
@@ -73,7 +73,7 @@ class RunTest(unittest.TestCase):
         words = shlex.split(line, comments=True)
         if manual.ROOT / words[0] == RUN:
             words += ["--build", os.environ["REDLOCK_BUILD"]]
-        env = {**self.env, "PATH": manual.without_installing(Path(self.folder, "bin"))}
+        env = {**self.env, "PATH": manual.without_installing(Path(self.directory, "bin"))}
         return subprocess.Popen(words, cwd=manual.ROOT, env=env, stdout=subprocess.PIPE, text=True)
 
     def test_the_sales_of_the_page_sell_each_item_once_even_if_everything_fails(self) -> None:
@@ -82,7 +82,7 @@ class RunTest(unittest.TestCase):
             with self.type(line) as run:
                 printed.append(run.communicate()[0])
             self.assertEqual(run.returncode, 0, line + printed[-1])
-            self.assertEqual(processes_of(self.folder), [])
+            self.assertEqual(processes_of(self.directory), [])
         _, calm, with_faults = printed
         (shown,) = (block.code for block in manual.blocks(manual.SHOP.page) if block.language == "text")
         for output in (calm, with_faults):
@@ -112,7 +112,7 @@ class RunTest(unittest.TestCase):
         """The sales are left out: the page's command makes more than a hundred."""
         args = arguments.read(in_the_text("run safeguards"))
         with mock.patch.object(safeguards, "show", return_value=()) as show:
-            parts = list(main.explain(mock.Mock(), arguments.settings(args), args, Path(self.folder)))
+            parts = list(main.explain(mock.Mock(), arguments.settings(args), args, Path(self.directory)))
         self.assertEqual([part.text.split()[0] for part in parts], list(DATABASES))
         self.assertEqual(
             [(call.args[1].database, call.args[2]) for call in show.call_args_list],
@@ -131,9 +131,9 @@ class RunTest(unittest.TestCase):
                 self.assertEqual(json.load(answer), [{"product": "teapot", "quantity": 100, "sold": 0}])
             run.send_signal(signal.SIGKILL)
         until = time.monotonic() + LIMIT
-        while processes_of(self.folder) and time.monotonic() < until:
+        while processes_of(self.directory) and time.monotonic() < until:
             time.sleep(0.05)
-        self.assertEqual(processes_of(self.folder), [])
+        self.assertEqual(processes_of(self.directory), [])
 
     def test_the_page_quotes_the_service(self) -> None:
         sources = "".join(path.read_text(encoding="utf-8") for path in RUN.parent.rglob("*.cpp"))
@@ -150,7 +150,7 @@ class RunTest(unittest.TestCase):
                 self.subTest(missing),
                 mock.patch("shutil.which", lambda name, path=None: None if name == missing else which(name, path=path)),
                 mock.patch.object(main.programs, "find") as find,
-                mock.patch("tempfile.tempdir", self.folder),
+                mock.patch("tempfile.tempdir", self.directory),
                 mock.patch("signal.signal"),
                 contextlib.redirect_stderr(io.StringIO()) as errors,
             ):

@@ -36,29 +36,29 @@ def run_until_idle(pids: list[int]) -> None:
         os.waitid(os.P_PID, pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
 
 
-def run_in_turns(words: list[str], nodes: list[Node]) -> str:
+def run_in_turns(arguments: list[str], nodes: list[Node]) -> str:
     """Client and nodes run in turns. So all five replies arrive in one iteration of the client's loop, on any machine."""
-    client = subprocess.Popen(words, stdout=subprocess.PIPE, text=True, preexec_fn=end_with_us)
+    client = subprocess.Popen(arguments, stdout=subprocess.PIPE, text=True, preexec_fn=end_with_us)
     while client.poll() is None:
         run_until_idle([node.process.pid for node in nodes])
         run_until_idle([client.pid])
     if client.returncode != 0:
-        raise subprocess.CalledProcessError(client.returncode, words)
+        raise subprocess.CalledProcessError(client.returncode, arguments)
     return client.communicate()[0]
 
 
 def instructions(program: str, kind: str, nodes: list[Node]) -> int:
     """Counts each lock separately. The start and the client's periodic checks of the nodes only add to a count. On a slow
     machine nearly all locks have such a check, so the lowest count is the result."""
-    with tempfile.TemporaryDirectory() as folder:
+    with tempfile.TemporaryDirectory() as directory:
         options = [
             "--quiet",
             "--tool=callgrind",
-            f"--callgrind-out-file={folder}/lock",
+            f"--callgrind-out-file={directory}/lock",
             "--dump-before=redlock::AsyncClient::acquire(*",
         ]
         seen = int(run_in_turns(["valgrind", *options, program, kind, str(TIMES), *(node.url() for node in nodes)], nodes))
-        profiles = "".join(path.read_text(encoding="utf-8") for path in Path(folder).glob("lock.*"))
+        profiles = "".join(path.read_text(encoding="utf-8") for path in Path(directory).glob("lock.*"))
     if seen != (TIMES if kind == "observed" else 0):
         sys.exit(f"the observer of a run of kind {kind} saw {seen} of {TIMES} locks")
     counts = [int(count) for count in re.findall(r"^summary: (\d+)", profiles, re.MULTILINE)]
@@ -78,8 +78,8 @@ def main() -> int:
     if not shutil.which("valgrind"):
         print("valgrind is not installed: scripts/setup test")
         return 77
-    with tempfile.TemporaryDirectory() as folder:
-        nodes = [Node(folder) for _ in range(5)]
+    with tempfile.TemporaryDirectory() as directory:
+        nodes = [Node(directory) for _ in range(5)]
         urls = [node.url() for node in nodes]
         subprocess.run([sys.argv[2], "--nodes", ",".join(urls), "init"], check=True, stdout=subprocess.DEVNULL)
         ratio = measure(sys.argv[1], nodes)

@@ -10,13 +10,13 @@
 #include <vector>
 
 #include "lock/client/client.h"
-#include "lock/client/interface/host.h"
 #include "lock/net/redis/pipeline.h"
 #include "lock/redis/codec.h"
+#include "tests/lock/client/partial_host.h"
 
 namespace redlock::cost {
 
-class Loopback final : public client::Host {
+class Loopback final : public test::PartialHost {
  public:
   Loopback(int nodes, bool guarded);
 
@@ -34,11 +34,7 @@ class Loopback final : public client::Host {
             core::Micros timeout_cap) override;
   void verify(core::Node node) override { unverified_.push_back(node); }
   void read_clock(core::Node node) override { unverified_.push_back(node); }
-  void repair(core::Node, const core::GuardOrder&) override {}
-  void trim(core::Node, std::string_view, const core::DeploymentSettings&) override {}
-  void note_holder(core::Node, const core::HolderNote&) override {}
   void wake_at(std::optional<core::Instant> at) override { wake_ = at; }
-  void subscribe(core::Waiter) override {}
   void wake_at_iteration_end() override { turn_end_ = true; }
   [[nodiscard]] client::Random random() override { return {{1, ++tokens_}, 0}; }
 

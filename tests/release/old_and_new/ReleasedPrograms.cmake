@@ -35,7 +35,7 @@ file(GLOB consumer tests/package/consumer/main.cpp tests/*/package/consumer/main
 add_executable(consumer ${consumer})
 target_link_libraries(consumer PRIVATE redlock::testing redlock::prometheus)
 include(cmake/RedlockTests.cmake OPTIONAL)
-# From 0.3 on, the tests of a folder can be compiled together, in a third of the time.
+# From 0.3 on, the tests of a directory can be compiled together, in a third of the time.
 if(RELEASED VERSION_GREATER_EQUAL 0.3)
   set(CMAKE_UNITY_BUILD ON)
 endif()
@@ -83,7 +83,7 @@ function(keep_public target has_tests)
   set(${has_tests} "${kept}" PARENT_SCOPE)
 endfunction()
 
-# Adds the programs of a folder and of those below it to the variable `programs`.
+# Adds the programs of a directory and of those below it to the variable `programs`.
 function(find_programs folder)
   get_directory_property(targets DIRECTORY "${folder}" BUILDSYSTEM_TARGETS)
   foreach(target IN LISTS targets)

@@ -19,10 +19,10 @@ from versions import existing, intended_list, parser_for
 DEFINITION = re.compile(r"\b(?:struct|class) (?:REDLOCK_API |\[\[\w+\]\] )*(\w+)(?: final)? [{:]")
 
 
-def output(*words: str | Path) -> str:
-    done = subprocess.run([str(word) for word in words], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+def output(*arguments: str | Path) -> str:
+    done = subprocess.run([str(word) for word in arguments], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
     if done.returncode != 0:
-        sys.exit(f"exit code {done.returncode} of {' '.join(map(str, words))}\n{done.stderr}")
+        sys.exit(f"exit code {done.returncode} of {' '.join(map(str, arguments))}\n{done.stderr}")
     return done.stdout
 
 
@@ -75,7 +75,7 @@ def main() -> int:
     parser = parser_for(__doc__)
     parser.add_argument("--old", type=existing, required=True, help="the released libredlock.so")
     parser.add_argument("--new", type=existing, required=True, help="today's libredlock.so")
-    parser.add_argument("--headers", type=existing, required=True, help="today's folder of headers")
+    parser.add_argument("--headers", type=existing, required=True, help="today's directory of headers")
     options = parser.parse_args()
 
     name = soname(options.old)

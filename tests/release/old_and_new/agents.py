@@ -24,9 +24,9 @@ class Agent:
     def __init__(self, version: str, connection: resp.Client) -> None:
         self._version, self._connection = version, connection
 
-    def answers(self, wanted: object, *words: str) -> None:
-        answer = self._connection.ask(*words)
-        shown = [word[:60] for word in words]
+    def answers(self, wanted: object, *arguments: str) -> None:
+        answer = self._connection.ask(*arguments)
+        shown = [word[:60] for word in arguments]
         require(answer == wanted, f"the {self._version} agent answers {shown} with {str(answer)[:200]}, not {wanted}")
 
 

@@ -1,4 +1,4 @@
-"""Runs the program of one version as a client of a store."""
+"""Runs the CLI of one version as a client of a store."""
 
 from __future__ import annotations
 
@@ -39,10 +39,10 @@ class Client:
     options: tuple[str, ...] = ()
 
     @contextmanager
-    def started(self, *words: str) -> Iterator[subprocess.Popen[str]]:
-        """Runs the program during the block. If it has not ended by then, ends it."""
+    def started(self, *arguments: str) -> Iterator[subprocess.Popen[str]]:
+        """Runs the CLI during the block. If it has not ended by then, ends it."""
         pipe = subprocess.PIPE
-        argv = [str(self.program), *PATIENT, *self.options, *words]
+        argv = [str(self.program), *PATIENT, *self.options, *arguments]
         env = environment(REDLOCK_NODES=self.nodes)
         with subprocess.Popen(argv, env=env, stdin=pipe, stdout=pipe, stderr=pipe, text=True) as process:
             try:
@@ -55,7 +55,7 @@ class Client:
                     process.kill()
 
     def finished(self, process: subprocess.Popen[str], *codes: int) -> str:
-        """Closes the input of the program and waits for its end, with one of these exit codes. Returns its output."""
+        """Closes the input of the CLI and waits for its end, with one of these exit codes. Returns its output."""
         what = f"{self.version} version, `{' '.join(list(process.args)[1 + len(PATIENT):])}`"  # type: ignore[arg-type]
         try:
             out, err = process.communicate(timeout=LIMIT)
@@ -64,12 +64,12 @@ class Client:
         require(process.returncode in codes, f"{what}: exit code {process.returncode}, not {codes[0]}; {err.strip()}")
         return out
 
-    def call(self, *words: str, code: int = 0) -> str:
-        with self.started(*words) as process:
+    def call(self, *arguments: str, code: int = 0) -> str:
+        with self.started(*arguments) as process:
             return self.finished(process, code)
 
-    def json(self, *words: str) -> Any:
-        return json.loads(self.call("--json", *words))
+    def json(self, *arguments: str) -> Any:
+        return json.loads(self.call("--json", *arguments))
 
     def take(self, name: str, *options: str) -> Any:
         return self.json("acquire", "--wait", "20s", "--ttl", "29s", *options, name)

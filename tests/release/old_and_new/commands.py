@@ -1,7 +1,7 @@
 """Runs command lines with the released program and with today's, on masters in the same state, and compares exit codes
 and JSON.
 
-The command lines come from the scenes beside this file, from the released README and manual page, and from the wrong
+The command lines come from the scenes next to this file, from the released README and manual page, and from the wrong
 usage that the released tests contain. Each scene runs with both programs at the same time.
 """
 
@@ -66,7 +66,7 @@ def written_scenes(version: str) -> Iterator[Scene]:
 
 
 def documented(name: str, blocks: list[str]) -> Scene:
-    """Creates a scene, a script that calls the program, from the command lines of a page. It uses the test's masters,
+    """Creates a scene, a script that calls the CLI, from the command lines of a page. It uses the test's masters,
     and dummies for the commands that run under a lock."""
     lines = [line for block in blocks for line in block.splitlines() if not re.match(r"export REDLOCK_NODES=", line)]
     commands = SHARED + "for f in report job import move; do printf '#!/bin/sh\\necho report\\n' >$f.sh; chmod +x $f.sh; done\n"
@@ -84,10 +84,10 @@ def scenes(released: Path, version: str) -> list[Scene]:
     # The released test_usage.py needs the released support.py, but this process has imported today's. So another
     # process reads the list of wrong command lines. os.fsdecode() keeps words that are invalid UTF-8.
     read = "import json, os, test_usage; print(json.dumps([list(map(os.fsdecode, words)) for words, _ in test_usage.MISTAKES]))"
-    folder = among_tests(released, "test_usage.py").parent
-    mistakes = json.loads(subprocess.run([sys.executable, "-B", "-c", read], cwd=folder, check=True, text=True,
+    directory = among_tests(released, "test_usage.py").parent
+    mistakes = json.loads(subprocess.run([sys.executable, "-B", "-c", read], cwd=directory, check=True, text=True,
                                          stdout=subprocess.PIPE).stdout)
-    usage = ["redlock " + shlex.join([*json_wanted, *words]) for words in mistakes if not asks_strangers(words)
+    usage = ["redlock " + shlex.join([*json_wanted, *arguments]) for arguments in mistakes if not asks_strangers(arguments)
              for json_wanted in ([], ["--json"])]
     commands = ["", "run", "acquire", "extend", "release", "inspect", "break", "status", "doctor", "init", "config", "completion"]
     usage += [f"redlock {command} --help" for command in commands] + ["redlock --version"]
@@ -111,8 +111,8 @@ def calls(scene: Scene, program: Path, released: Path) -> dict[str, Call]:
     place = Path(tempfile.mkdtemp(prefix="redlock-scene-"))
     cluster = Cluster(scene.servers, *scene.options)
     try:
-        for folder in ("bin", "records", "work"):
-            (place / folder).mkdir()
+        for directory in ("bin", "records", "work"):
+            (place / directory).mkdir()
         shim = place / "bin/redlock"
         shim.write_text(f'#!/bin/sh\nexec {shlex.quote(sys.executable)} -IS {shlex.quote(str(HERE / "record.py"))} "$@"\n')
         shim.chmod(0o755)
@@ -180,7 +180,7 @@ def compared(scene: Scene, options: argparse.Namespace, comparison: Comparison, 
 def main() -> int:
     parser = parser_for(__doc__)
     parser.add_argument("--old", type=existing, required=True, help="the released program")
-    parser.add_argument("--new", type=existing, required=True, help="today's program")
+    parser.add_argument("--new", type=existing, required=True, help="today's CLI")
     parser.add_argument("--verbose", action="store_true", help="print every call and its result")
     parser.add_argument("scene", nargs="*", help="names of scenes (default: all)")
     options = parser.parse_args()

@@ -1,4 +1,4 @@
-"""Defines in what two versions of the program may differ, and in what they may not.
+"""Defines in what two versions of the CLI may differ, and in what they may not.
 
 It compares exit codes, JSON, and the text that scripts read. New JSON keys, settings and findings are allowed. For
 messages, times and measurements, only the type is compared.
@@ -33,7 +33,7 @@ GIVEN_BY_RUN = {"REDLOCK_NAME", "REDLOCK_TOKEN", "REDLOCK_FENCE"}
 
 @dataclass(frozen=True)
 class Call:
-    """One run of the program, without the values that change with each run."""
+    """One run of the CLI, without the values that change with each run."""
 
     line: str
     code: int
@@ -42,7 +42,7 @@ class Call:
 
 
 def neutral(text: str, names: Mapping[str, str]) -> str:
-    """Replaces ports and folders of one side, tokens and versions in `text` by names."""
+    """Replaces ports and directories of one side, tokens and versions in `text` by names."""
     for value, name in names.items():
         text = text.replace(value, name)
     text = re.sub(r"\b[0-9a-f]{32}\b", lambda found: found[0] if found[0].startswith("0" * 31) else "TOKEN", text)
@@ -139,7 +139,7 @@ def values(path: str, key: str, old: Any, new: Any) -> Iterator[str]:
 
 class Comparison:
     """Compares calls of the released program with those of today's. The released JSON schema must also fit the output
-    of today's program."""
+    of today's CLI."""
 
     def __init__(self, schema: dict[str, Any]) -> None:
         # Objects may have new keys, and may then fit several parts of the schema. `oneOf` would refuse that, `anyOf`

@@ -63,10 +63,10 @@ class Crowd:
         return history_of(self._log.read_text(encoding="utf-8"))
 
     def _work(self, client: Client, codes: Sequence[int]) -> None:
-        words = ["run", "--fence", "--ttl", "10s", "--wait", "30s", "crowd", "--", "sh", "-c", SECTION, str(self._log)]
+        arguments = ["run", "--fence", "--ttl", "10s", "--wait", "30s", "crowd", "--", "sh", "-c", SECTION, str(self._log)]
         try:
             while not self._stop.is_set():
-                with client.started(*words, client.version) as process:
+                with client.started(*arguments, client.version) as process:
                     client.finished(process, *codes)
                 if process.returncode != 0:
                     self._stop.wait(0.1)

@@ -73,13 +73,13 @@ def holding(client: Client, name: str) -> Iterator[None]:
 
 
 def serve_waiters(holder: Client, other: Client, waiting: Callable[[], int]) -> None:
-    words = ("run", "--wait", "50s", "queue", "--", "echo", "served")
+    arguments = ("run", "--wait", "50s", "queue", "--", "echo", "served")
     with ExitStack() as waiters:
         processes: list[subprocess.Popen[str]] = []
         with holding(holder, "queue"):
             other.is_refused("queue")
             for client in (other, holder):
-                processes.append(waiters.enter_context(client.started(*words)))
+                processes.append(waiters.enter_context(client.started(*arguments)))
                 wait_until(lambda: waiting() == len(processes), f"{len(processes)} clients wait")
         for client, process in zip((other, holder), processes):
             require(client.finished(process, 0) == "served\n", f"the waiter of the {client.version} version did not run")
@@ -100,7 +100,7 @@ def lock_survives_a_restart(store: Store, holder: Client, other: Client) -> None
     other.call("release", "kept", token)
 
 
-def documented_rights_are_enough(store: Store, holder: Client, other: Client) -> None:
+def documented_permissions_are_enough(store: Store, holder: Client, other: Client) -> None:
     nodes = store.add_clerk()
     waiters_are_served(store, replace(holder, nodes=nodes), replace(other, nodes=nodes))
 
@@ -116,7 +116,7 @@ def judge(crowd: Crowd) -> None:
 
 
 def contention_is_safe(store: Store, *clients: Client) -> None:
-    crowd = Crowd(clients, store.folder / "sections")
+    crowd = Crowd(clients, store.directory / "sections")
     with crowd.running(DURING_OUTAGE if store.has_server else (0,)):
         crowd.wait_for_hand_overs(HAND_OVERS)
         store.restart()
@@ -126,7 +126,7 @@ def contention_is_safe(store: Store, *clients: Client) -> None:
 
 def session_contention_is_safe(store: Store, *clients: Client) -> None:
     """A restart frees a session lock before its holder knows. So nobody holds one meanwhile; the tokens must still grow."""
-    crowd = Crowd([with_sessions(client) for client in clients], store.folder / "sections")
+    crowd = Crowd([with_sessions(client) for client in clients], store.directory / "sections")
     with crowd.running():
         crowd.wait_for_hand_overs(HAND_OVERS)
     store.restart()
@@ -137,7 +137,7 @@ def session_contention_is_safe(store: Store, *clients: Client) -> None:
 
 def control_has_two_holders(store: Store, one: Client, other: Client) -> None:
     """With another prefix, a version stores the lock under another key. The check must notice the result."""
-    crowd = Crowd([one, replace(other, options=("--prefix", "other:"))], store.folder / "sections")
+    crowd = Crowd([one, replace(other, options=("--prefix", "other:"))], store.directory / "sections")
     with crowd.running():
         crowd.wait(lambda history: history.overlaps, "two holders at once")
     require(crowd.history().faults(), "the check found no fault")
@@ -151,7 +151,7 @@ def differences(name: str, store: Store, programs: dict[str, Path], released: st
         each_way += [agents_share_records]
         together += [long_locks_outlive_their_agent]
     if store.has_server:
-        each_way += [documented_rights_are_enough, session_waiters_are_served, lock_survives_a_restart]
+        each_way += [documented_permissions_are_enough, session_waiters_are_served, lock_survives_a_restart]
         together += [session_contention_is_safe]
     for order, checks in ((("new", "old"), each_way), (("old", "new"), each_way + together)):
         store.empty()
@@ -162,14 +162,14 @@ def differences(name: str, store: Store, programs: dict[str, Path], released: st
                 check(store, *clients)
                 print(f"ok      {title}", flush=True)
             except Broken as broken:
-                print(f"FAULT   {title}", flush=True)
+                print(f"FAILED  {title}", flush=True)
                 yield Difference(title, str(broken))
 
 
 def main() -> int:
     parser = parser_for(__doc__)
     parser.add_argument("--old", type=existing, required=True, help="the released program")
-    parser.add_argument("--new", type=existing, required=True, help="today's program")
+    parser.add_argument("--new", type=existing, required=True, help="today's CLI")
     parser.add_argument("--short", action="store_true", help="without database servers")
     parser.add_argument("store", nargs="*", help=f"only these of {', '.join(STORES)}")
     options = parser.parse_args()
@@ -180,13 +180,13 @@ def main() -> int:
         print("this version has no databases")
         return 0
 
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # so that servers end and folders are deleted
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # so that servers end and directories are deleted
     names = [name for name in options.store or known if not (options.short and STORES[name].has_server)]
     found: list[Difference] = []
     for name in names:
         try:
-            with tempfile.TemporaryDirectory(prefix="redlock-old-and-new-") as folder, ExitStack() as stack:
-                store = STORES[name](Path(folder))
+            with tempfile.TemporaryDirectory(prefix="redlock-old-and-new-") as directory, ExitStack() as stack:
+                store = STORES[name](Path(directory))
                 stack.callback(store.end)
                 store.start()
                 found += differences(name, store, {"old": options.old, "new": options.new}, options.version)

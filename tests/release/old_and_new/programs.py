@@ -25,7 +25,7 @@ from versions import existing, intended_list, parser_for
 HERE = Path(__file__).resolve().parent
 INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
 PARTS = ("README.md", "cmake", "docs", "examples", "tests")  # what to copy from the released source
-# Folders of tests/ that test inner layers, the program or the packages.
+# Directories of tests/ that test inner layers, the program or the packages.
 INNER = {"agent", "cli", "client", "core", "cost", "fuzz", "model", "monitoring", "old_and_new", "package", "program", "record",
          "release", "scenarios", "sim"}
 SHORT = re.compile(r"consumer|example_.*|(testing|prometheus)_test")  # the programs that need no server, and the examples
@@ -36,12 +36,13 @@ ROUNDS = re.compile(r"(bool in_some_round\(.*\n *for \(int round = 0; round < )\
 # A line that expects certain words in a message. Messages are not promised, and the test continues after an EXPECT.
 # Checks that a text is absent, such as a password, do not match.
 MESSAGE = r"\S*(\.error\(\)|\bmessage\(\)|(\.|->)(detail|text|what|remedy))"
-WORDING = re.compile(rf'\s*EXPECT_(NE\({MESSAGE}\.find\(|EQ\(\s*{MESSAGE},\s+"[^"]|TRUE\(\s*(has|logged)\(|SAYS\()')
+WORDING = re.compile(rf'\s*EXPECT_(NE\({MESSAGE}\.find\(|EQ\(\s*{MESSAGE},\s+"[^"]|TRUE\(\s*(has|logged)\(|SAYS\('
+                     rf'|THAT\({MESSAGE},\s+HasSubstr\()')
 
 
 def sources_used(file: Path, tests: Path, known: dict[Path, set[str]]) -> set[str]:
     """Returns whether `file` uses "public" or "inner" headers, or both. That includes the headers it includes, and the
-    sources beside those.
+    sources alongside those.
 
     `known` has the results so far. A file in progress counts with its current result, so that circular includes end.
     """
@@ -106,11 +107,11 @@ def make_tree(released: Path, tree: Path, version: str = "") -> tuple[int, int]:
     return kept, emptied
 
 
-def run(what: str, words: Sequence[str | Path]) -> tuple[bool, str]:
+def run(what: str, arguments: Sequence[str | Path]) -> tuple[bool, str]:
     """Runs a step of the build. Prints its output, which is a log. Returns whether it succeeded, and the output."""
     print(f"== {what}", flush=True)
     lines: list[str] = []
-    with subprocess.Popen(words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True, stderr=subprocess.STDOUT,
+    with subprocess.Popen(arguments, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True, stderr=subprocess.STDOUT,
                           errors="replace") as process:
         assert process.stdout is not None
         for line in process.stdout:
@@ -158,7 +159,7 @@ def main() -> int:
     parser = parser_for(__doc__)
     parser.add_argument("--installed", type=existing, required=True, help="the prefix where today's library is installed")
     parser.add_argument("--new", type=existing, required=True, help="today's program, which some tests start")
-    parser.add_argument("--work", type=Path, required=True, help="the folder to build in")
+    parser.add_argument("--work", type=Path, required=True, help="the directory to build in")
     parser.add_argument("--short", action="store_true", help="only compile the examples, and run what needs no server")
     parser.add_argument("--only", metavar="REGEX", default=".*", help="only the programs with such a name")
     options = parser.parse_args()

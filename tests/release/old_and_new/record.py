@@ -1,10 +1,10 @@
-"""Runs in place of `redlock` in the scripts that compare two versions: runs the program, forwards its output, and
+"""Runs in place of `redlock` in the scripts that compare two versions: runs the CLI, forwards its output, and
 records the result.
 
-OLD_AND_NEW_PROGRAM is the program, OLD_AND_NEW_RECORDS the folder for the records. Each call gets a folder there, with
-the files that compare.py reads. With SEND=TERM, the program receives that signal as soon as it handles signals,
+OLD_AND_NEW_PROGRAM is the CLI, OLD_AND_NEW_RECORDS the directory for the records. Each call gets a directory there, with
+the files that compare.py reads. With SEND=TERM, the CLI receives that signal as soon as it handles signals,
 and with AFTER_OUTPUT=1 not before it has printed something.
-OLD_AND_NEW_CLIENT names a client of the agent, which then runs in place of the program.
+OLD_AND_NEW_CLIENT names a client of the agent, which then runs in place of the CLI.
 
 This file imports very little, because the scripts call it hundreds of times.
 """
@@ -18,13 +18,13 @@ import time
 
 SIGNALS = {"HUP": 1, "INT": 2, "TERM": 15}
 # A program inherits which signals its parent ignores. Python ignores SIGPIPE and SIGXFSZ. A shell ignores SIGINT and
-# SIGQUIT for background processes. The program must not ignore them, so reset them when it starts.
+# SIGQUIT for background processes. The CLI must not ignore them, so reset them when it starts.
 IGNORED = (2, 3, 13, 25)
 LIMIT = "60"  # seconds for one call; a longer one is killed, which counts as a difference
 
 
 def send_when_handled(pid: int, number: int, output: str) -> None:
-    """Waits until the program has blocked SIGTERM, which it does to read the signal itself. Then sends the signal.
+    """Waits until the CLI has blocked SIGTERM, which it does to read the signal itself. Then sends the signal.
     If `output` names a file, also waits until that is not empty."""
     while True:
         with open(f"/proc/{pid}/status", encoding="utf-8") as status:

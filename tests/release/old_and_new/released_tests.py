@@ -1,4 +1,4 @@
-"""Runs the released tests of the program and of the agent with today's program.
+"""Runs the released tests of the CLI and of the agent with today's CLI.
 
 They also check what the project does not promise: the text of messages, and that JSON has no new keys. So missing
 prose (prose.py) is only noted. JSON is read as a program of that time reads it, which ignores unknown keys. Their
@@ -25,7 +25,7 @@ from mistakes import released_module
 from prose import only_wording_differs, wording_of
 from versions import among_tests, existing, intended_list, parser_for
 
-# test_pages checks documents, not the program. test_clients installs packages from registries, and today's copy of it
+# test_pages checks documents, not the CLI. test_clients installs packages from registries, and today's copy of it
 # runs the same clients. test_registry and test_timed check only the support code of the tests.
 LEFT_OUT = ("test_pages", "test_clients", "test_registry", "test_timed")
 # test_names has a name server in a network namespace. It enters that by itself only if it is the main program.
@@ -103,20 +103,20 @@ def run_module(file: Path, options: argparse.Namespace) -> int:
 
 def failures(file: Path, options: argparse.Namespace, only: Sequence[str]) -> list[Difference]:
     """Runs one file of tests, or only some of its tests, in another process."""
-    words = [sys.executable, "-B", __file__, "--version", options.version, "--released", options.released,
+    arguments = [sys.executable, "-B", __file__, "--version", options.version, "--released", options.released,
              "--new", options.new, "--module", file, *only]
     if file.stem == "test_names":
         if subprocess.run([*OWN_NETWORK, "true"], check=False).returncode != 0:
             print(f"SKIPPED: {file.stem}, which needs a network namespace", flush=True)
             return []
-        words = [*OWN_NETWORK, *words]
+        arguments = [*OWN_NETWORK, *arguments]
     with tempfile.TemporaryDirectory(prefix="redlock-clients-") as unused:
         env = {**os.environ, "REDLOCK_PROGRAM": str(options.new / "src/cli/redlock"), "REDLOCK_CLIENTS_DIR": unused,
                "REDLOCK_TEST_AS_ROOT": str(options.new / "tests/support/as_root"),
                "REDLOCK_TEST_IN_A_PROCESS": str(options.new / "tests/support/in_a_process"), "REDLOCK_TEST_SANITIZER": "",
                "REDLOCK_TEST_CLOCK_SHIM": str(options.new / "tests/support/libclock_shim.so")}
         try:
-            done = subprocess.run(words, env=env, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace",
+            done = subprocess.run(arguments, env=env, stdin=subprocess.DEVNULL, capture_output=True, text=True, errors="replace",
                                   timeout=LIMIT, check=False)
         except subprocess.TimeoutExpired:
             return [Difference(f"{file.stem} did not end within {LIMIT} s")]
@@ -133,7 +133,7 @@ def failures(file: Path, options: argparse.Namespace, only: Sequence[str]) -> li
 
 def main() -> int:
     parser = parser_for(__doc__)
-    parser.add_argument("--new", type=existing, required=True, help="today's build folder")
+    parser.add_argument("--new", type=existing, required=True, help="today's build directory")
     parser.add_argument("--module", type=existing, help="run this file in this process; names are then those of its tests")
     parser.add_argument("names", nargs="*", help="names of files, such as run/test_run (default: all)")
     options = parser.parse_args()
@@ -142,7 +142,7 @@ def main() -> int:
 
     # Imported late: the released tests must find their own package `shared`, not today's.
     from stalls import run_all  # pylint: disable=import-outside-toplevel
-    files = [file for folder in ("cli", "run", "agent", "commands") for file in sorted((options.released / "tests").rglob(f"{folder}/test_*.py"))]
+    files = [file for directory in ("cli", "run", "agent", "commands") for file in sorted((options.released / "tests").rglob(f"{directory}/test_*.py"))]
     jobs = {f"{file.parent.name}/{file.stem}": functools.partial(failures, file, options)
             for file in files if file.stem not in LEFT_OUT}
     if unknown := set(options.names) - set(jobs):

@@ -1,4 +1,4 @@
-"""Tests that scripts/old-and-new detects differences between two versions, by comparing today's program and headers
+"""Tests that scripts/old-and-new detects differences between two versions, by comparing today's CLI and headers
 with slightly changed copies."""
 
 from __future__ import annotations
@@ -48,7 +48,7 @@ class Place(unittest.TestCase):
 
 class Commands(Place):
     def changed(self, out: str = "", err: str = "", code: str = "") -> list[str]:
-        """Changes the program's output with sed and its exit code, and returns the differences that are found."""
+        """Changes the CLI's output with sed and its exit code, and returns the differences that are found."""
         other = self.place / "other"
         other.write_text(f"""#!/bin/bash
 out=$(mktemp -p {shlex.quote(str(self.place))}) && err=$out.err
@@ -226,6 +226,7 @@ class Programs(Place):
 
     def test_only_the_wording_of_a_message_may_differ(self) -> None:
         checks = {'EXPECT_NE(url.error().find(why), npos);': True, 'EXPECT_EQ(error.detail, "no host");': True,
+                  'EXPECT_THAT(url.error(), HasSubstr(why));': True, 'EXPECT_THAT(url.error(), Not(HasSubstr("secret")));': False,
                   'ASSERT_NE(url.error().find(why), npos);': False, 'EXPECT_EQ(url.error().find("secret"), npos);': False,
                   'EXPECT_EQ(node.text, "");': False, 'EXPECT_EQ(error.code, lost) << error.message();': False}
         self.write({"a.cpp": "\n".join(checks)})

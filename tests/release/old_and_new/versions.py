@@ -26,7 +26,7 @@ def intended_list(version: str) -> Path:
 
 
 def existing(path: str) -> Path:
-    """A type for command lines: an existing file or folder, as an absolute path."""
+    """A type for command lines: an existing file or directory, as an absolute path."""
     if not Path(path).exists():
         raise argparse.ArgumentTypeError(f"there is no {path}")
     return Path(path).resolve()
@@ -41,6 +41,6 @@ def parser_for(description: str | None) -> argparse.ArgumentParser:
 
 
 def among_tests(released: Path, name: str) -> Path:
-    """Finds a file by the end of its path, because the folders of the tests differ between versions."""
+    """Finds a file by the end of its path, because the directories of the tests differ between versions."""
     [found] = (released / "tests").rglob(name)
     return found

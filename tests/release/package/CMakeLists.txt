@@ -19,7 +19,7 @@ if(TARGET redlock_program)
   redlock_python_test(package_hiredis GROUP packages SECONDS 100 FILE test_hiredis.py NEEDS redlock_program
     ENVIRONMENT "REDLOCK_PROGRAM=$<TARGET_FILE:redlock_program>")
   set(parts Package.test_moved)
-  # With another prefix, the folders are not those of a Debian package.
+  # With another prefix, the directories are not those of a Debian package.
   if(CMAKE_INSTALL_PREFIX STREQUAL "/usr")
     list(APPEND parts Package.test_packages)
   endif()

@@ -25,8 +25,8 @@ class Added(unittest.TestCase):
         self.addCleanup(place.cleanup)
         self.place = pathlib.Path(place.name)
 
-    def cmake(self, *words: str, **variables: str) -> "subprocess.CompletedProcess[str]":
-        return subprocess.run(["cmake", *words], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+    def cmake(self, *arguments: str, **variables: str) -> "subprocess.CompletedProcess[str]":
+        return subprocess.run(["cmake", *arguments], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                               text=True, check=False, env={**os.environ, **variables})
 
     def add_to_a_project(self, *settings: str) -> None:
@@ -78,11 +78,11 @@ class Added(unittest.TestCase):
 
     def test_without_prometheus_cpp(self) -> None:
         # All that pkg-config finds, but not that library.
-        folders = subprocess.run(["pkg-config", "--variable", "pc_path", "pkg-config"], stdout=subprocess.PIPE, text=True, check=True).stdout
+        directories = subprocess.run(["pkg-config", "--variable", "pc_path", "pkg-config"], stdout=subprocess.PIPE, text=True, check=True).stdout
         files = self.place / "pkgconfig"
         files.mkdir()
-        for folder in reversed(folders.strip().split(":")):
-            for file in pathlib.Path(folder).glob("*.pc"):
+        for directory in reversed(directories.strip().split(":")):
+            for file in pathlib.Path(directory).glob("*.pc"):
                 if not file.name.startswith("prometheus"):
                     (files / file.name).unlink(missing_ok=True)
                     (files / file.name).symlink_to(file)

@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 from shared import conda
-from shared.certificates import issue, make_authority
+from shared.certificates import issue, make_ca
 from support import Cluster, Node, free_port
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -16,16 +16,16 @@ BUILD = Path(os.environ["REDLOCK_BUILD"])
 SHARED, STATIC = BUILD / "libredlock.so", BUILD / "libredlock.a"
 SYSTEM = ("-lhiredis", "-luv", "-lssl", "-lcrypto")
 CLUSTER = Cluster(0)
-WORK = Path(CLUSTER.folder)
+WORK = Path(CLUSTER.directory)
 TLS_PORT = free_port()
 
 
 def setUpModule() -> None:
     unittest.addModuleCleanup(CLUSTER.close)
-    make_authority(WORK, "ca")
+    make_ca(WORK, "ca")
     certificate, key = issue(WORK, "ca", "server", "IP:127.0.0.1")
     tls = ("--tls-cert-file", certificate, "--tls-key-file", key, "--tls-auth-clients", "no")
-    CLUSTER.nodes.append(Node(CLUSTER.folder, "--tls-port", str(TLS_PORT), *tls))
+    CLUSTER.nodes.append(Node(CLUSTER.directory, "--tls-port", str(TLS_PORT), *tls))
     CLUSTER.init()
 
 

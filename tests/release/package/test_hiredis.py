@@ -42,14 +42,14 @@ class SharedHiredis(unittest.TestCase):
         self.cluster = Cluster(1)
         self.addCleanup(self.cluster.close)
         self.cluster.init()
-        self.work = Path(self.cluster.folder)
+        self.work = Path(self.cluster.directory)
         self.prefix = self.work / "prefix"
         self.env = {**os.environ, "PKG_CONFIG_PATH": f"{self.prefix}/lib/pkgconfig", "LD_LIBRARY_PATH": f"{self.prefix}/lib"}
         self.object = self.work / "application.o"
         self.call("g++", "-std=c++20", f"-I{ROOT}/include", "-c", APPLICATION, "-o", self.object)
 
-    def call(self, *words: str | Path, code: int = 0) -> str:
-        done = subprocess.run(words, cwd=ROOT, env=self.env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    def call(self, *arguments: str | Path, code: int = 0) -> str:
+        done = subprocess.run(arguments, cwd=ROOT, env=self.env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         self.assertEqual(done.returncode, code, done.stdout[-4000:])
         return done.stdout
 

@@ -1,7 +1,7 @@
 """An installed redlock works without its source tree: after installation under DESTDIR and a move, and as Debian
 packages.
 
-use_installed.py tests both in a mount namespace where empty folders hide the source and build trees. dpkg installs
+use_installed.py tests both in a mount namespace where empty directories hide the source and build trees. dpkg installs
 the packages into a copy of the running system, which is an overlay. Both disappear when the test ends. Mounting
 needs permission. Without it, the test says so in one line, and checks the rest.
 """
@@ -21,8 +21,8 @@ HERE = pathlib.Path(__file__).resolve().parent
 # The caller's settings, such as a compiler cache, must not influence the test.
 ENVIRONMENT = {"PATH": "/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin", "HOME": "/nonexistent", "LC_ALL": "C.UTF-8"}
 HIDE = 'for path; do [ "$path" = -- ] && break; mount -t tmpfs none "$path" || exit; shift; done; shift; cd / && exec "$@"'
-# Runs a command in a copy of the system, whose changes disappear afterwards. Arguments: an empty folder for the copy; a
-# folder to copy to its /tmp; folders to hide; --; the command.
+# Runs a command in a copy of the system, whose changes disappear afterwards. Arguments: an empty directory for the copy; a
+# directory to copy to its /tmp; directories to hide; --; the command.
 ENTER = """set -e
 base=$1 cargo=$2 root=$1/root; shift 2
 mount -t tmpfs none "$base"
@@ -46,24 +46,24 @@ for path in /usr/bin/redlock /usr/include/redlock /usr/lib/*/libredlock*; do [ !
 """
 
 
-def run(*words, **options):
-    done = subprocess.run([str(word) for word in words], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+def run(*arguments, **options):
+    done = subprocess.run([str(word) for word in arguments], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                           stderr=subprocess.STDOUT, text=True, env={**ENVIRONMENT, **options.pop("env", {})}, **options)
     if done.returncode != 0:
-        raise AssertionError(f"exit code {done.returncode} of {' '.join(map(str, words))[:300]}\n{done.stdout}")
+        raise AssertionError(f"exit code {done.returncode} of {' '.join(map(str, arguments))[:300]}\n{done.stdout}")
     return done.stdout
 
 
-def works(*words):
-    return subprocess.run([str(word) for word in words], capture_output=True, stdin=subprocess.DEVNULL, env=ENVIRONMENT).returncode == 0
+def works(*arguments):
+    return subprocess.run([str(word) for word in arguments], capture_output=True, stdin=subprocess.DEVNULL, env=ENVIRONMENT).returncode == 0
 
 
 def namespace():
     """Returns the command prefix that creates a mount namespace. Empty if that is not permitted."""
-    for words in (["unshare", "--mount"], ["unshare", "--map-root-user", "--mount"]):
+    for arguments in (["unshare", "--mount"], ["unshare", "--map-root-user", "--mount"]):
         with tempfile.TemporaryDirectory() as place:
-            if works(*words, "mount", "-t", "tmpfs", "none", place):
-                return words
+            if works(*arguments, "mount", "-t", "tmpfs", "none", place):
+                return arguments
     return []
 
 
@@ -71,7 +71,7 @@ class Package(unittest.TestCase):
     def setUp(self):
         self.work = pathlib.Path(tempfile.mkdtemp(prefix="redlock-package-"))
         self.addCleanup(shutil.rmtree, self.work)
-        self.words = namespace()
+        self.arguments = namespace()
         self.trees = [BUILD, SOURCE] if SOURCE not in BUILD.parents else [SOURCE]
         self.base, self.cargo = self.work / "base", self.work / "cargo"
         self.base.mkdir()
@@ -80,12 +80,12 @@ class Package(unittest.TestCase):
 
     def enter(self, *command):
         """Returns the command prefix for an overlay of this system in which the source and build trees are hidden."""
-        return [*self.words, "sh", "-c", ENTER, "sh", self.base, self.cargo, *self.trees, "--", *command]
+        return [*self.arguments, "sh", "-c", ENTER, "sh", self.base, self.cargo, *self.trees, "--", *command]
 
     def use(self, prefix, compilers):
         command = [sys.executable, self.cargo / "use_installed.py", prefix, compilers]
-        if self.words:
-            print(run(*self.words, "sh", "-c", HIDE, "sh", *self.trees, "--", *command, *self.trees), end="")
+        if self.arguments:
+            print(run(*self.arguments, "sh", "-c", HIDE, "sh", *self.trees, "--", *command, *self.trees), end="")
         else:
             print("the source tree stays in sight: this user may make no mount namespace", file=sys.stderr)
             print(run(*command, cwd="/"), end="")
@@ -120,7 +120,7 @@ class Package(unittest.TestCase):
         for name, deb in fields.items():
             self.assertIn(f"/usr/share/doc/{name}/copyright", run("dpkg-deb", "-c", deb))
 
-        if self.words and works(*self.enter("touch", "/var/lib/dpkg/may-we")):
+        if self.arguments and works(*self.enter("touch", "/var/lib/dpkg/may-we")):
             for deb in debs:
                 shutil.copy(deb, self.cargo)
             install = INSTALL_AND_USE.format(packages=" ".join(fields))

@@ -1,6 +1,6 @@
 """The shared library exports everything that the public headers promise, and nothing else.
 
-usage: test_symbols.py libredlock.so libredlock.a INCLUDE-FOLDER SONAME COMPONENT.a...
+usage: test_symbols.py libredlock.so libredlock.a INCLUDE-DIRECTORY SONAME COMPONENT.a...
 """
 
 import pathlib
@@ -19,8 +19,8 @@ NEEDED = {"libssl", "libcrypto", "libuv", "libstdc++", "libgcc_s", "libc", "libm
 LOADER = "ld-linux"
 
 
-def lines(*words):
-    return subprocess.run(words, check=True, capture_output=True, text=True).stdout.splitlines()
+def lines(*arguments):
+    return subprocess.run(arguments, check=True, capture_output=True, text=True).stdout.splitlines()
 
 
 def subject(symbol):

@@ -1,6 +1,6 @@
 """find_package(redlock X.Y) accepts X.Y and every later version, and the SONAME changes with the ABI.
 
-usage: test_versions.py CMAKE-FOLDER
+usage: test_versions.py CMAKE-DIRECTORY
 
 cmake/RedlockVersion.cmake creates the packages of other versions, as it does for the real one.
 """
@@ -20,7 +20,7 @@ EXPECTED = (
 SONAMES = {"0.1.0": "0.1", "0.1.7": "0.1", "0.2.0": "0.2", "0.10.0": "0.10", "1.0.0": "1", "1.4.2": "1", "1.9.0": "1", "2.0.0": "2"}
 MAKE = """cmake_minimum_required(VERSION 3.25)
 project(redlock VERSION {version} LANGUAGES NONE)
-include("{folder}/RedlockVersion.cmake")
+include("{directory}/RedlockVersion.cmake")
 file(WRITE "${{PROJECT_BINARY_DIR}}/redlock-config.cmake" "")
 file(WRITE "${{PROJECT_BINARY_DIR}}/abi" "${{redlock_abi}}")
 """
@@ -32,7 +32,7 @@ file(WRITE "${{PROJECT_BINARY_DIR}}/found" "${{redlock_FOUND}}")
 
 
 def configure(place: Path, text: str) -> Path:
-    """Configures a project with this CMakeLists.txt, and returns its build folder."""
+    """Configures a project with this CMakeLists.txt, and returns its build directory."""
     place.mkdir()
     (place / "CMakeLists.txt").write_text(text, encoding="utf-8")
     done = subprocess.run(["cmake", "-S", place, "-B", place / "build", "-G", "Ninja"], stdin=subprocess.DEVNULL,
@@ -46,7 +46,7 @@ def main() -> int:
     faults = []
     with tempfile.TemporaryDirectory(prefix="redlock-versions-") as name:
         work = Path(name)
-        packages = {version: configure(work / version, MAKE.format(version=version, folder=Path(sys.argv[1]).resolve()))
+        packages = {version: configure(work / version, MAKE.format(version=version, directory=Path(sys.argv[1]).resolve()))
                     for version in SONAMES}
         for version, least, expected in EXPECTED:
             build = configure(work / f"{version}-{least}", USE.format(least=least, package=packages[version]))

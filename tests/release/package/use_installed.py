@@ -2,7 +2,7 @@
 pkg-config. It builds a program with the shared and with the static library, and runs it. Then it takes locks from the
 shell on real servers.
 
-It is copied, with the folder `consumer`, to a place from which the source tree is hidden, and runs there on its own.
+It is copied, with the directory `consumer`, to a place from which the source tree is hidden, and runs there on its own.
 
 usage: use_installed.py PREFIX COMPILER[,COMPILER...] [PATH-THAT-MUST-BE-HIDDEN...]
 """
@@ -25,12 +25,12 @@ find_package(redlock {} CONFIG REQUIRED)
 """
 
 
-def run(*words, fails=False, **options):
+def run(*arguments, fails=False, **options):
     """Returns the output. An unexpected exit code ends this script."""
-    done = subprocess.run([str(word) for word in words], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+    done = subprocess.run([str(word) for word in arguments], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                           stderr=subprocess.STDOUT, text=True, **options)
     if (done.returncode != 0) != fails:
-        sys.exit(f"exit code {done.returncode} of {shlex.join(map(str, words))}\n{done.stdout}")
+        sys.exit(f"exit code {done.returncode} of {shlex.join(map(str, arguments))}\n{done.stdout}")
     return done.stdout
 
 
@@ -65,8 +65,8 @@ def with_cmake(prefix, compiler, version, work):
 def with_pkg_config(prefix, libraries, compiler, version, work):
     environment = {**os.environ, "PKG_CONFIG_PATH": str(libraries / "pkgconfig")}
 
-    def flags(*words):
-        return shlex.split(run("pkg-config", *words, "redlock-testing", "redlock-prometheus", "libuv", env=environment))
+    def flags(*arguments):
+        return shlex.split(run("pkg-config", *arguments, "redlock-testing", "redlock-prometheus", "libuv", env=environment))
 
     check(run("pkg-config", "--modversion", "redlock", env=environment).strip() == version, "pkg-config knows the version")
     compiled = work / f"{compiler}.o"
@@ -90,9 +90,9 @@ def refusals(libraries, work):
             ("COMPONENTS telepathy", 'there is no component "telepathy"; there are: shared, static, async, testing'),
             ("COMPONENTS shared static", "shared and static exclude each other"),
             ("99.0", "requested version")):
-        folder = pathlib.Path(tempfile.mkdtemp(dir=work))
-        (folder / "CMakeLists.txt").write_text(BOGUS.format(asked))
-        said = run("cmake", "-S", folder, "-B", folder / "build", "-G", "Ninja", f"-Dredlock_DIR={libraries}/cmake/redlock",
+        directory = pathlib.Path(tempfile.mkdtemp(dir=work))
+        (directory / "CMakeLists.txt").write_text(BOGUS.format(asked))
+        said = run("cmake", "-S", directory, "-B", directory / "build", "-G", "Ninja", f"-Dredlock_DIR={libraries}/cmake/redlock",
                    fails=True)
         check(answer in " ".join(said.split()), f"find_package(redlock {asked}) says: {answer}\n{said}")
 

@@ -1,6 +1,6 @@
 // Holds locks in static objects and returns from main. Some of them are destroyed before their manager, some
 // after it.
-//   usage: static_end blocking|async URL...      CA_FILE: the authority for rediss:// nodes
+//   usage: static_end blocking|async URL...      CA_FILE: the CA for rediss:// nodes
 #include <uv.h>
 
 #include <cstdlib>

@@ -19,7 +19,7 @@ void Crossings::granted(Id call, TrueTime at) {
   };
   for (auto& [id, other] : waiting_) {
     if (id > call || !std::any_of(other.names.begin(), other.names.end(), wants)) continue;
-    most_overtaken_ = std::max(most_overtaken_, ++other.overtaken);
+    max_overtaken_ = std::max(max_overtaken_, ++other.overtaken);
   }
   longest_wait_ = std::max(longest_wait_, at - winner.began);
   if (winner.overtaken > 0) served_.push_back(winner);
@@ -31,10 +31,10 @@ std::string Crossings::describe(const Waiting& call) {
   return "L6: the call of " + seconds(call.began) + " for " + names;
 }
 
-std::vector<std::string> Crossings::faults(std::size_t most) const {
+std::vector<std::string> Crossings::faults(std::size_t limit) const {
   std::vector<std::string> lines;
   for (const Waiting& call : served_)
-    if (call.overtaken > most)
+    if (call.overtaken > limit)
       lines.push_back(describe(call) + " was overtaken " + std::to_string(call.overtaken) + " times");
   for (const auto& [id, call] : waiting_)
     lines.push_back(describe(call) + " waits to the end, overtaken " + std::to_string(call.overtaken) +

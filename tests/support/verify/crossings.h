@@ -23,10 +23,10 @@ class Crossings {
   void gives_up(Id call) { waiting_.erase(call); }
   void granted(Id call, TrueTime at);
 
-  // Reports the calls that were overtaken more than `most` times, and those that still wait.
-  [[nodiscard]] std::vector<std::string> faults(std::size_t most) const;
+  // Reports the calls that were overtaken more than `limit` times, and those that still wait.
+  [[nodiscard]] std::vector<std::string> faults(std::size_t limit) const;
   // The most times that one call was overtaken.
-  [[nodiscard]] std::size_t most_overtaken() const { return most_overtaken_; }
+  [[nodiscard]] std::size_t max_overtaken() const { return max_overtaken_; }
   // The longest time from a call to its grant.
   [[nodiscard]] TrueTime longest_wait() const { return longest_wait_; }
 
@@ -41,7 +41,7 @@ class Crossings {
   std::map<Id, Waiting> waiting_;  // the calls that wait, oldest first
   std::vector<Waiting> served_;    // the granted calls that had been overtaken
   Id next_ = 1;
-  std::size_t most_overtaken_ = 0;
+  std::size_t max_overtaken_ = 0;
   TrueTime longest_wait_{0};
 };
 

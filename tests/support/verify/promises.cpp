@@ -38,8 +38,9 @@ bool Promises::sent(const std::string& who, TokenId token, const Request& reques
     fault_("a node may take longer than ttl/4: " + std::to_string(request.timeout.count()) + " us");
   if (!lease.rounds.empty() && lease.rounds.back().id == request.round) return false;
   const TrueTime ttl = request.ttl - drift(request.ttl);
-  const bool stands = request.kind == Kind::stand;
-  lease.rounds.push_back({request.round, stands, {request.sent.boot + ttl, request.sent.raw + ttl}, {}});
+  const bool is_heartbeat = request.kind == Kind::heartbeat;
+  lease.rounds.push_back(
+      {request.round, is_heartbeat, {request.sent.boot + ttl, request.sent.raw + ttl}, {}});
   return true;
 }
 
@@ -59,62 +60,63 @@ Promises::Lease* Promises::find(const std::string& who, TokenId token, std::stri
 // Whether a quorum voted for a lease that is valid until `end`. Votes for all heartbeats of a waiting client
 // count together. Any other round needs a quorum of its own.
 bool Promises::carries(const Lease& lease, const Round& round, const TwoClocks& end) const {
-  if (!round.stands) return round.votes.size() >= quorum_;
+  if (!round.is_heartbeat) return round.votes.size() >= quorum_;
   std::set<int> votes;
   for (const auto& other : lease.rounds)
-    if (other.stands && beyond(end, other.promise) == TrueTime{0})
+    if (other.is_heartbeat && beyond(end, other.promise) == TrueTime{0})
       votes.insert(other.votes.begin(), other.votes.end());
   return votes.size() >= quorum_;
 }
 
-Promises::Source Promises::learn_end(const std::string& who, Lease& lease, const Word& word,
+Promises::Source Promises::learn_end(const std::string& who, Lease& lease, const Report& report,
                                      std::string_view what) {
   const auto& rounds = lease.rounds;
-  const auto allows = [&](const Round& r) { return beyond(word.end, r.promise) == TrueTime{0}; };
+  const auto allows = [&](const Round& r) { return beyond(report.end, r.promise) == TrueTime{0}; };
   if (std::none_of(rounds.begin(), rounds.end(), allows)) {
-    const auto by = rounds.empty() ? TrueTime{0} : beyond(word.end, rounds.back().promise);
+    const auto by = rounds.empty() ? TrueTime{0} : beyond(report.end, rounds.back().promise);
     fault_("S2: " + who + " " + std::string(what) + " with an end beyond T0 + ttl - drift by " +
            std::to_string(by.count()) + " us");
   }
   Source source;
   // The client reports either the end that the lease already had, or a new one. A new end needs a round with
   // enough votes that are valid until then. Take the first such round.
-  source.in_force = lease.held && word.end == lease.end;
+  source.in_force = lease.held && report.end == lease.end;
   const auto by = std::find_if(rounds.begin(), rounds.end(),
-                               [&](const Round& r) { return allows(r) && carries(lease, r, word.end); });
+                               [&](const Round& r) { return allows(r) && carries(lease, r, report.end); });
   if (by != rounds.end()) source.round = static_cast<std::size_t>(by - rounds.begin());
   if (!source.in_force && !source.round)
     fault_("S7: " + who + " " + std::string(what) + " by a round without a quorum of votes that count, at " +
-           seconds(word.own) + " of its time");
-  lease.end = word.end;
-  lease.due = word.due;
+           seconds(report.own) + " of its time");
+  lease.end = report.end;
+  lease.due = report.due;
   return source;
 }
 
-Promises::Source Promises::granted(const std::string& who, TokenId token, const Word& word,
-                                   TrueTime least_left) {
+Promises::Source Promises::granted(const std::string& who, TokenId token, const Report& report,
+                                   TrueTime min_left) {
   Lease* lease = find(who, token, "was granted");
   if (lease == nullptr) return {};
   if (lease->held) fault_("granted twice: " + brief(token));
   // Call learn_end() before `held` is set. If a lease is held, learn_end() also accepts its previous end. A
   // new lease has no previous end.
-  const auto source = learn_end(who, *lease, word, "was granted");
+  const auto source = learn_end(who, *lease, report, "was granted");
   lease->held = true;
   lease->let_go = false;
-  const auto remains = left(word.end, word.read);
-  if (remains <= TrueTime{0} || remains < least_left)
+  const auto remains = left(report.end, report.read);
+  if (remains <= TrueTime{0} || remains < min_left)
     fault_("S2: " + who + " was granted a lease with " + std::to_string(remains.count()) + " us left");
   return source;
 }
 
-std::optional<Promises::Source> Promises::extended(const std::string& who, TokenId token, const Word& word) {
+std::optional<Promises::Source> Promises::extended(const std::string& who, TokenId token,
+                                                   const Report& report) {
   Lease* lease = find(who, token, "extended");
   if (lease == nullptr || lease->let_go) return std::nullopt;
   if (!lease->held) fault_("extended after its end: " + brief(token));
-  if (left(word.end, word.read) < left(lease->end, word.read))
+  if (left(report.end, report.read) < left(lease->end, report.read))
     fault_("S3: an extension shortened " + brief(token));
-  if (word.own > lease->due) fault_("S3: an expired lease was revived: " + brief(token));
-  return learn_end(who, *lease, word, "was extended");
+  if (report.own > lease->due) fault_("S3: an expired lease was revived: " + brief(token));
+  return learn_end(who, *lease, report, "was extended");
 }
 
 bool Promises::lost(const std::string& who, TokenId token, TrueTime own) {

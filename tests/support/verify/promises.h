@@ -60,10 +60,10 @@ class Promises {
     friend auto operator<=>(const RoundId&, const RoundId&) = default;
   };
   enum class Kind : unsigned char {
-    vote,     // asks for the lock or extends the lease: needs a quorum in its own round
-    stand,    // a heartbeat of a waiting client: votes for several heartbeats count together
-    confirm,  // raises a fencing counter or reads the wait queue: extends no lease
-    clean_up  // gives the token up: its key is removed or left to expire, and its queue entry removed
+    vote,       // asks for the lock or extends the lease: needs a quorum in its own round
+    heartbeat,  // a heartbeat of a waiting client: votes for several heartbeats count together
+    confirm,    // raises a fencing counter or reads the wait queue: extends no lease
+    clean_up    // gives the token up: its key is removed or left to expire, and its queue entry removed
   };
   struct Request {
     Kind kind = Kind::vote;
@@ -73,7 +73,7 @@ class Promises {
     TrueTime timeout{0};  // how long the client waits for the node's reply, at most
   };
   // What the client tells a holder about a grant or an extension.
-  struct Word {
+  struct Report {
     TwoClocks end;    // when the lease's validity ends
     TwoClocks read;   // the holder's clocks when the client decided
     TrueTime own{0};  // the holder's own time when the client decided
@@ -94,10 +94,10 @@ class Promises {
   bool sent(const std::string& who, TokenId token, const Request& request);
   void voted(TokenId token, const RoundId& round, int node, bool may_count);
 
-  Source granted(const std::string& who, TokenId token, const Word& word, TrueTime least_left);
+  Source granted(const std::string& who, TokenId token, const Report& report, TrueTime min_left);
   // Returns nothing if the holder has released or detached the lease. Then the client reports the result of
   // an older request, which is not checked.
-  std::optional<Source> extended(const std::string& who, TokenId token, const Word& word);
+  std::optional<Source> extended(const std::string& who, TokenId token, const Report& report);
   // Returns false if the holder has released or detached the lease. Then it need not be told of the loss.
   bool lost(const std::string& who, TokenId token, TrueTime own);
   // The holder released or detached the lease.
@@ -111,7 +111,7 @@ class Promises {
  private:
   struct Round {
     RoundId id;
-    bool stands = false;
+    bool is_heartbeat = false;
     TwoClocks promise;  // the latest end that the round allows, on each of the two clocks
     std::set<int> votes;
   };
@@ -126,7 +126,7 @@ class Promises {
   };
   Lease* find(const std::string& who, TokenId token, std::string_view what);
   [[nodiscard]] bool carries(const Lease& lease, const Round& round, const TwoClocks& end) const;
-  Source learn_end(const std::string& who, Lease& lease, const Word& word, std::string_view what);
+  Source learn_end(const std::string& who, Lease& lease, const Report& report, std::string_view what);
 
   std::size_t quorum_;
   std::function<void(std::string)> fault_;

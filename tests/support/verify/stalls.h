@@ -27,8 +27,8 @@ struct Stall {
   [[nodiscard]] TrueTime length() const { return to - from; }
 };
 
-// Returns the stalls of at least `least`, longest first. `ready` are the times in which a quorum could vote.
+// Returns the stalls of at least `min`, longest first. `ready` are the times in which a quorum could vote.
 // They must be merged (spans.h).
-[[nodiscard]] std::vector<Stall> stalls(const Demand& demand, const Spans& ready, TrueTime least);
+[[nodiscard]] std::vector<Stall> stalls(const Demand& demand, const Spans& ready, TrueTime min);
 
 }  // namespace redlock::verify

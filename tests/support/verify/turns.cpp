@@ -12,7 +12,7 @@ void Turns::waits(const std::string& name, const std::string& who, TrueTime at) 
   // The more clients wait, the more often each of them may be overtaken. So raise the limit for all clients
   // that wait.
   for (auto& [other, waiting] : lock.waiting)
-    waiting.most = std::max(waiting.most, bounds_.overtaken + lock.waiting.size() / bounds_.of_the_waiting);
+    waiting.limit = std::max(waiting.limit, bounds_.overtaken + lock.waiting.size() / bounds_.of_the_waiting);
 }
 
 void Turns::granted(const std::string& name, const std::string& who, TrueTime at) {
@@ -35,8 +35,8 @@ void Turns::granted(const std::string& name, const std::string& who, TrueTime at
   lock.waiting.erase(one);
   for (auto& [other, waiting] : lock.waiting) {
     if (came - waiting.came <= bounds_.apart) continue;
-    most_overtaken_ = std::max(most_overtaken_, ++waiting.overtaken);
-    if (waiting.overtaken == waiting.most + 1)
+    max_overtaken_ = std::max(max_overtaken_, ++waiting.overtaken);
+    if (waiting.overtaken == waiting.limit + 1)
       faults_.push_back("L5: " + other + " waits for " + name + " at " + seconds(at) + ", overtaken " +
                         std::to_string(waiting.overtaken) + " times");
   }

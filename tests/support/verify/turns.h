@@ -39,7 +39,7 @@ class Turns {
   // still waits.
   [[nodiscard]] std::vector<std::string> faults() const;
   // The most times that one client was overtaken.
-  [[nodiscard]] std::size_t most_overtaken() const { return most_overtaken_; }
+  [[nodiscard]] std::size_t max_overtaken() const { return max_overtaken_; }
   // The longest time that a lock was free while a client waited.
   [[nodiscard]] TrueTime longest_free() const { return longest_free_; }
   // How many grants were recorded.
@@ -49,7 +49,7 @@ class Turns {
   struct Waiting {
     TrueTime came{0};
     std::size_t overtaken = 0;
-    std::size_t most = 0;  // how many clients may overtake this one
+    std::size_t limit = 0;  // how many clients may overtake this one
   };
   struct Lock {
     std::map<std::string, Waiting> waiting;
@@ -60,7 +60,7 @@ class Turns {
   Bounds bounds_;
   std::map<std::string, Lock> locks_;
   std::vector<std::string> faults_;
-  std::size_t most_overtaken_ = 0;
+  std::size_t max_overtaken_ = 0;
   TrueTime longest_free_{0};
   std::size_t sections_ = 0;
 };

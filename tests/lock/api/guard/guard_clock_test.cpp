@@ -62,7 +62,7 @@ TEST_F(GuardClockTest, AWaiterCutsTheKeysOfAnAbandonedLock) {
 }
 
 // The nodes are like promoted replicas whose clocks are an hour behind. The other permit has a holder that lives.
-TEST_F(GuardClockTest, AWaiterCutsADeadPermitBesideALiveOne) {  // L5
+TEST_F(GuardClockTest, AWaiterCutsADeadPermitAlongsideALiveOne) {  // L5
   auto locks = manager(options());
   wait_until_ready(locks);
   const auto live = locks.acquire_permit("stock", 2, {.ttl = kMaxTtl, .wait = 60s});

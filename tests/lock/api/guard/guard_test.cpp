@@ -4,6 +4,7 @@
 
 #include "redlock/admin.h"
 #include "tests/support/guarded.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -49,8 +50,7 @@ TEST_F(GuardTest, NoLockIsHeldTwiceAfterStaleReplicasArePromoted) {
     for (std::size_t i = 0; i < 3; ++i) {
       replicas[i]->command({"REPLICAOF", "127.0.0.1", std::to_string(servers[i]->port())});
       ASSERT_TRUE(eventually([&] {
-        return replicas[i]->command({"INFO", "replication"}).find("master_link_status:up") !=
-               std::string::npos;
+        return has_substr(replicas[i]->command({"INFO", "replication"}), "master_link_status:up");
       }));
       ASSERT_TRUE(eventually([&] { return replicas[i]->command({"EXISTS", "redlock:guard"}) == "1"; }));
       // End the replication, so that the replica does not receive the key of the lock.
@@ -74,8 +74,7 @@ TEST_F(GuardTest, NoLockIsHeldTwiceAfterMastersWereReplicasForAMoment) {
     for (std::size_t i = 0; i < 3; ++i) {
       servers[i]->command({"REPLICAOF", "127.0.0.1", std::to_string(empty.port())});
       ASSERT_TRUE(eventually([&] {
-        return servers[i]->command({"INFO", "replication"}).find("master_link_status:up") !=
-               std::string::npos;
+        return has_substr(servers[i]->command({"INFO", "replication"}), "master_link_status:up");
       }));
       servers[i]->command({"REPLICAOF", "NO", "ONE"});
       ASSERT_EQ(servers[i]->command({"EXISTS", "lock:stock"}), "0");
@@ -117,8 +116,8 @@ TEST_F(GuardTest, NodesWhosePolicyMayEvictKeysDoNotVote) {
     auto lease = locks.try_acquire("stock", {.ttl = 1000ms});
     if (!lease) error = lease.error();
     // The client learns of the policy at its next verification. Until then a grant is safe, since the check
-    // behind each vote shows that no key was evicted.
-    return !lease && error->message().find("evict") != std::string::npos;
+    // after each vote shows that no key was evicted.
+    return !lease && has_substr(error->message(), "evict");
   })) << (error ? error->message() : "it was granted");
   for (std::size_t i = 0; i < 3; ++i)
     servers[i]->command({"CONFIG", "SET", "maxmemory-policy", "noeviction"});
@@ -142,8 +141,7 @@ TEST_F(GuardTest, BackupsAndFirstReplicasCostNoVotes) {
     const auto before = server->command({"INFO", "replication"});
     replicas.back()->command({"REPLICAOF", "127.0.0.1", std::to_string(server->port())});
     ASSERT_TRUE(eventually([&] {
-      return replicas.back()->command({"INFO", "replication"}).find("master_link_status:up") !=
-             std::string::npos;
+      return has_substr(replicas.back()->command({"INFO", "replication"}), "master_link_status:up");
     }));
   }
   const auto until = Clock::now() + 5s;  // long enough for the watchdog to extend the lease once
@@ -180,10 +178,8 @@ TEST_F(GuardTest, OtherDeploymentSettingsAreRefusedAndNamed) {
   auto refused = locks.acquire("stock", {.ttl = 1000ms, .wait = 60s});
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, ErrorCode::invalid);
-  EXPECT_NE(refused.error().message().find("max_ttl 2500ms, deployment default"), std::string::npos)
-      << refused.error().message();
-  EXPECT_NE(refused.error().message().find("max_ttl 5s, deployment shop"), std::string::npos)
-      << refused.error().message();
+  EXPECT_THAT(refused.error().message(), HasSubstr("max_ttl 2500ms, deployment default"));
+  EXPECT_THAT(refused.error().message(), HasSubstr("max_ttl 5s, deployment shop"));
 }
 
 // Two addresses of one server must not count as two nodes, with or without the guard. Here the rest is no majority.

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "lock/client/nodes/node_guard.h"
+#include "tests/lock/client/partial_host.h"
 #include "tests/lock/core/shorthand.h"
 #include "tests/support/mentions.h"
 
@@ -17,7 +18,7 @@ using namespace std::chrono_literals;
 using core::test::kA, core::test::kB, core::test::kC, core::test::Lines;
 using redlock::test::mentions;
 
-class RecordingHost final : public Host {
+class RecordingHost final : public redlock::test::PartialHost {
  public:
   core::Instant now() override { return time; }
   void verify(core::Node node) override { record("verify", node); }
@@ -36,8 +37,6 @@ class RecordingHost final : public Host {
   // The guard uses none of these.
   core::Micros wall() override { return {}; }
   void send(core::Node, RequestTag, const core::Request&, std::string_view, core::Micros) override {}
-  void note_holder(core::Node, const core::HolderNote&) override {}
-  void subscribe(core::Waiter) override {}
   void wake_at(std::optional<core::Instant>) override {}
   void wake_at_iteration_end() override {}
   Random random() override { return {}; }
@@ -127,7 +126,7 @@ class NodeGuardTest : public testing::Test {
       verify(node);
     }
   }
-  // The node grants a lock, and answers the check behind it.
+  // The node grants a lock, and answers the check after it.
   core::Reply vote(Node node, bool is_extension = false) {
     guard->on_check(node, reading(node));
     run_commands();

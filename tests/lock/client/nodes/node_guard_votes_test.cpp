@@ -16,7 +16,7 @@ class NodeGuardVotes : public NodeGuardTest {
   core::Reply hand_over(Node node) { return guard->check_hand_over(node, {}, &reading(node), host.time); }
 };
 
-TEST_F(NodeGuardVotes, ARenewalNeedsAListThatWasReadBehindTheVote) {  // S12
+TEST_F(NodeGuardVotes, ARenewalNeedsAListThatWasReadAfterTheVote) {  // S12
   connect();
   EXPECT_TRUE(renews());
   pass(1us);

@@ -55,7 +55,7 @@ class MultiAcquisitionTest : public testing::Test {
     actions.clear();
   }
   // Returns how long the call keeps a lock that it got at `then` while others are missing.
-  Micros patience_at(Micros then, std::uint64_t jitter = 0) {
+  Micros timeout_at(Micros then, std::uint64_t jitter = 0) {
     collect_at(then, jitter);
     Micros now = then;
     while (call.state() == MultiAcquisition::State::collecting) {
@@ -118,14 +118,14 @@ TEST_F(MultiAcquisitionTest, ItGivesWayToAnEarlierClientOnlyWhileLocksAreMissing
   EXPECT_EQ(take(), Lines{"finish"});
 }
 
-TEST_F(MultiAcquisitionTest, PatienceGrowsWithTheTimeThatItHasWaited) {  // L6
-  EXPECT_EQ(patience_at(3s), 1s);
-  EXPECT_EQ(patience_at(300s), 100s);
-  EXPECT_EQ(patience_at(10ms), 20ms) << "a few round trips at least";
-  // Two callers that lose patience at the same time would only swap their locks. So patience has a random
+TEST_F(MultiAcquisitionTest, TheTimeoutGrowsWithTheTimeThatItHasWaited) {  // L6
+  EXPECT_EQ(timeout_at(3s), 1s);
+  EXPECT_EQ(timeout_at(300s), 100s);
+  EXPECT_EQ(timeout_at(10ms), 20ms) << "a few round trips at least";
+  // Two callers that time out at the same time would only swap their locks. So the timeout has a random
   // part.
-  EXPECT_GT(patience_at(3s, 200'000), 1s);
-  EXPECT_LT(patience_at(3s, ~std::uint64_t{0}), 1251ms);
+  EXPECT_GT(timeout_at(3s, 200'000), 1s);
+  EXPECT_LT(timeout_at(3s, ~std::uint64_t{0}), 1251ms);
 }
 
 TEST_F(MultiAcquisitionTest, WithoutTheQueueItKeepsIdleLocksForASecondAtMost) {  // L6

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 
 namespace redlock {
 namespace {
@@ -97,9 +98,9 @@ TEST(Duration, RefusesEverythingElseAndSaysWhy) {
     ASSERT_FALSE(read) << text;
     EXPECT_TRUE(mentions(read.error(), {why})) << text;
     const bool is_well_formed = why == "10000h" || why == "whole number";
-    const bool has_syntax_hint = read.error().find("250ms") != std::string::npos;
+    const bool has_syntax_hint = has_substr(read.error(), "250ms");
     EXPECT_EQ(has_syntax_hint, !is_well_formed) << read.error();
-    EXPECT_EQ(read.error().find('\0'), std::string::npos);
+    EXPECT_THAT(read.error(), Not(HasSubstr(std::string(1, '\0'))));
   }
 }
 
@@ -107,7 +108,7 @@ TEST(Duration, ErrorsAreOneShortLineWhateverTheTextWas) {
   const auto read = parse_duration(std::string(100000, '\n'));
   ASSERT_FALSE(read);
   EXPECT_LT(read.error().size(), 300U);
-  EXPECT_EQ(read.error().find('\n'), std::string::npos);
+  EXPECT_THAT(read.error(), Not(HasSubstr("\n")));
 }
 
 TEST(Duration, WritesTheShortestExactForm) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 
 namespace redlock {
 namespace {
@@ -43,7 +44,7 @@ void every_word_is_its_own(Enum last) {
   EXPECT_EQ(to_string(static_cast<Enum>(static_cast<int>(last) + 1)), "?");
 }
 
-TEST(Words, AreDistinctAndFitForPrograms) {
+TEST(CodeNames, AreDistinctAndFitForPrograms) {
   every_word_is_its_own(ErrorCode::wrong_thread);
   every_word_is_its_own(Vote::unknown);
   every_word_is_its_own(Cause::no_owner);
@@ -108,7 +109,7 @@ TEST(Message, ManyNodesWithOneAnswerAreOneClause) {
     error.nodes.push_back(report("n" + std::to_string(i), Vote::unknown, Cause::disconnected));
   const auto line = error.message();
   EXPECT_EQ(line.find("connection lost"), line.rfind("connection lost"));
-  for (const auto& node : error.nodes) EXPECT_NE(line.find(node.node), std::string::npos);
+  for (const auto& node : error.nodes) EXPECT_THAT(line, HasSubstr(node.node));
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 
 namespace redlock {
 namespace {
@@ -68,7 +69,7 @@ TEST(Token, RefusesEveryOtherByteAnywhere) {
 TEST(Token, ErrorsDoNotRepeatTheText) {
   const auto read = Token::parse("deadbeefdeadbeefdeadbeefdeadbeeg");
   ASSERT_FALSE(read);
-  EXPECT_EQ(read.error().find("dead"), std::string::npos);
+  EXPECT_THAT(read.error(), Not(HasSubstr("dead")));
 }
 
 }  // namespace

@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/support/substrings.h"
+
 namespace redlock::core::test {
 namespace {
 
@@ -46,12 +48,11 @@ TEST(InfoLines, OnlyTheMissingOnesAreNamed) {
     missing.add(static_cast<InfoLine>(i));
     const std::array names{"role",   "master_replid", "evicted_keys",
                            "run_id", "maxmemory",     "maxmemory_policy"};
-    EXPECT_NE(missing_in_words(missing).find(std::string(" no ") + names.at(i) + ","), std::string::npos)
-        << i;
+    EXPECT_THAT(missing_in_words(missing), HasSubstr(std::string(" no ") + names.at(i) + ",")) << i;
   }
   InfoLines two;
   for (const InfoLine line : {InfoLine::run_id, InfoLine::role}) two.add(line);
-  EXPECT_NE(missing_in_words(two).find(" no role or run_id,"), std::string::npos);
+  EXPECT_THAT(missing_in_words(two), HasSubstr(" no role or run_id,"));
 }
 
 TEST(Evictions, AResetCountIsHarmlessOnlyOnANodeThatNeverEvicts) {

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 
 namespace redlock {
 namespace {
@@ -50,7 +51,7 @@ TEST(DetachedLease, RefusesOtherTextsWithoutRepeatingTheToken) {
     const auto read = Detached::parse(text);
     ASSERT_FALSE(read) << text;
     EXPECT_FALSE(read.error().empty());
-    EXPECT_EQ(read.error().find(token), std::string::npos);
+    EXPECT_THAT(read.error(), Not(HasSubstr(token)));
   }
 }
 

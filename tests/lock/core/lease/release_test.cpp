@@ -301,7 +301,7 @@ TEST_F(ReleaseTest, AReleaseByTokenAloneHasAResultAndRemovesTheKeys) {
   EXPECT_TRUE(machine.done());
 }
 
-// The request for the lock and the removal behind it waited for a connection that never came. The late answer
+// The request for the lock and the removal after it waited for a connection that never came. The late answer
 // to the request shows that it was never sent, so there is no key to remove.
 TEST_F(ReleaseTest, NothingIsRemovedIfTheRequestWasNeverSent) {
   begin(1, HandOver::not_queued, write_set_of(1, {}));

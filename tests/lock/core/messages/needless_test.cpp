@@ -29,7 +29,7 @@ TEST(Needless, ARemovalOfAnOlderKeyIsNeeded) {
   EXPECT_FALSE(needless({kAcquire, kRemove, RemoveRequest{.token = {1, 2}}}));
 }
 
-TEST(Needless, ARequestWithoutARemovalBehindItIsNeeded) {
+TEST(Needless, ARequestWithoutARemovalAfterItIsNeeded) {
   EXPECT_FALSE(needless({kAcquire}));
   EXPECT_FALSE(needless({kAcquire, kRemove, kAcquire}));
   EXPECT_FALSE(needless({ExtendRequest{.token = {1, 1}}, kRemove})) << "the node may have this key";

@@ -82,7 +82,7 @@ TEST(QueueSplit, TakesFreeKeysOnceTheHoldersKeysHaveExpired) {
 }
 
 // A client that reaches only a minority gives its key back even if it is the first in the queue: clients
-// behind it may reach more nodes.
+// after it may reach more nodes.
 TEST(QueueSplit, AClientThatReachesAMinorityKeepsNoKey) {  // L5
   WaitDriver driver(3);
   driver.reply(0, Round{3}, queued(30s, 1), 1ms);

@@ -6,6 +6,7 @@
 #include <functional>
 
 #include "tests/lock/core/session/session_driver.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::core {
 namespace {
@@ -314,7 +315,7 @@ TEST(Hold, EndsOnceAndSendsNothingAfterwardsFromEveryState) {
       EXPECT_EQ(answered, prefix > 2 ? 1U : 0U) << prefix;
       EXPECT_EQ(has(lines, "lost lost"), !released);
       EXPECT_TRUE(lines.back().starts_with(released ? "clean release token=1" : "clean remove token=1"));
-      EXPECT_NE(lines.back().find("touched={0,1,2}"), std::string::npos);
+      EXPECT_THAT(lines.back(), HasSubstr("touched={0,1,2}"));
       for (const auto& line : lines) EXPECT_FALSE(line.starts_with("send")) << line;
       EXPECT_EQ(lease.session.phase(), Phase::ended);
       EXPECT_EQ(lease.deadline(), -1us);

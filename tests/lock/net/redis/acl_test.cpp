@@ -1,5 +1,5 @@
-// Checks the access rights that docs/operate/acl.md recommends for clients (ACL rules). They must suffice: a client
-// with only these rights uses all functions, and the servers log no denial. They must grant nothing
+// Checks the permissions that docs/operate/acl.md recommends for clients (ACL rules). They must suffice: a client
+// with only these permissions uses all functions, and the servers log no denial. They must grant nothing
 // superfluous: the client uses each granted command.
 #include <gtest/gtest.h>
 #include <hiredis/hiredis.h>
@@ -18,6 +18,7 @@
 #include "redlock/lock_manager.h"
 #include "tests/support/five_masters.h"
 #include "tests/support/redis_server.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -60,7 +61,7 @@ std::vector<std::string> granted(const std::string& rule) {
 // CLIENT ID and the like as CLIENT.
 bool was_called(const std::string& stats, std::string command) {
   if (server_is_before(7, 0)) command.resize(std::min(command.find('|'), command.size()));
-  return stats.find("cmdstat_" + command + ":") != std::string::npos;
+  return has_substr(stats, "cmdstat_" + command + ":");
 }
 
 // A connection that is logged in.
@@ -174,7 +175,7 @@ TEST(Acl, TheRuleInTheManualSufficesAndGrantsNothingSuperfluous) {
     const std::string scan = "object\nscan\n";
     for (auto at = denied.find(scan); at != std::string::npos; at = denied.find(scan))
       denied.erase(at, scan.size());
-    EXPECT_EQ(denied.find("object\n"), std::string::npos) << denied;
+    EXPECT_THAT(denied, Not(HasSubstr("object\n")));
   }
 
   std::string called;
@@ -215,7 +216,7 @@ TEST(Acl, WithoutPermissionForTheQueueAClientWaitsByRetrying) {
   ASSERT_TRUE(lease) << lease.error().message();
   auto next = std::async(std::launch::async, [&] { return two->acquire("a", {.wait = 60s}); });
   EXPECT_TRUE(eventually([&] {
-    return servers[0].command({"ACL", "LOG"}).find("redlock:line:lock:a") != std::string::npos;
+    return has_substr(servers[0].command({"ACL", "LOG"}), "redlock:line:lock:a");
   }));
   EXPECT_EQ(lease->release(), Released::released);
   auto second = next.get();

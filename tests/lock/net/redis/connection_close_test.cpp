@@ -10,7 +10,7 @@
 namespace redlock::test {
 namespace {
 
-Act silent(int, const Words&) {
+Act silent(int, const Arguments&) {
   return {};
 }
 
@@ -90,7 +90,7 @@ TEST(ConnectionClose, WithAHalfWrittenRequest) {
 }
 
 TEST(ConnectionClose, FromInsideAReply) {
-  FakeServer server(after_handshake([](int, const Words&) { return Act{.bytes = "+OK\r\n"}; }));
+  FakeServer server(after_handshake([](int, const Arguments&) { return Act{.bytes = "+OK\r\n"}; }));
   Transport transport(tcp_url(server.port()));
   for (int i = 0; i < 10; ++i) transport.acquire("k");
   transport.on_reply = [&](const Got& got) {

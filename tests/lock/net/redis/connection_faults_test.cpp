@@ -9,6 +9,7 @@
 #include "lock/redis/scripts.h"
 #include "tests/support/fake_server.h"
 #include "tests/support/redis_server.h"
+#include "tests/support/substrings.h"
 #include "tests/support/transport.h"
 
 namespace redlock::test {
@@ -17,14 +18,14 @@ namespace {
 using core::ReplyKind;
 
 // Grants every acquire and every release.
-Act friendly(const Words& words) {
-  return {.bytes = words[0] == "SET" ? "+OK\r\n" : ":1\r\n"};
+Act friendly(const Arguments& arguments) {
+  return {.bytes = arguments[0] == "SET" ? "+OK\r\n" : ":1\r\n"};
 }
 
 TEST(ConnectionFaults, ReadsRepliesThatArriveByteByByte) {
-  FakeServer server([](int connection, const Words& words) {
-    auto answer = handshake_answer(connection, words);
-    Act act = answer.empty() ? friendly(words) : Act{.bytes = answer};
+  FakeServer server([](int connection, const Arguments& arguments) {
+    auto answer = handshake_answer(connection, arguments);
+    Act act = answer.empty() ? friendly(arguments) : Act{.bytes = answer};
     act.byte_by_byte = true;
     return act;
   });
@@ -39,9 +40,9 @@ TEST(ConnectionFaults, ReadsRepliesThatArriveByteByByte) {
 TEST(ConnectionFaults, SurvivesACloseAtEveryByteOfAReply) {
   const std::string answer = "-OOM command not allowed\r\n";
   for (std::size_t k = 0; k < answer.size(); ++k) {
-    FakeServer server(after_handshake([&](int connection, const Words& words) -> Act {
-      if (connection == 0 && words[1] == "second") return {.bytes = answer.substr(0, k), .close = true};
-      return friendly(words);
+    FakeServer server(after_handshake([&](int connection, const Arguments& arguments) -> Act {
+      if (connection == 0 && arguments[1] == "second") return {.bytes = answer.substr(0, k), .close = true};
+      return friendly(arguments);
     }));
     Transport transport(tcp_url(server.port()));
     transport.connection->start();
@@ -66,9 +67,9 @@ TEST(ConnectionFaults, SurvivesACloseAtEveryByteOfAReply) {
 TEST(ConnectionFaults, SurvivesACloseAtEveryByteOfTheHandshake) {
   const std::string hello = ":100\r\n+OK\r\n$21\r\n# Server\r\nrun_id:fake\r\n";
   for (std::size_t k = 0; k < hello.size(); ++k) {
-    FakeServer server([&](int connection, const Words& words) -> Act {
+    FakeServer server([&](int connection, const Arguments& arguments) -> Act {
       if (connection > 0)
-        return after_handshake([](int, const Words& w) { return friendly(w); })(connection, words);
+        return after_handshake([](int, const Arguments& w) { return friendly(w); })(connection, arguments);
       return {.bytes = hello.substr(0, k), .close = true};
     });
     Transport transport(tcp_url(server.port()));
@@ -88,9 +89,9 @@ struct BadReply {
 class ConnectionBadReply : public testing::TestWithParam<BadReply> {};
 
 TEST_P(ConnectionBadReply, EndsTheConnectionAndTheClientReconnects) {
-  FakeServer server(after_handshake([](int connection, const Words& words) -> Act {
-    if (connection == 0 && words[1] == "second") return {.bytes = GetParam().bytes};
-    return friendly(words);
+  FakeServer server(after_handshake([](int connection, const Arguments& arguments) -> Act {
+    if (connection == 0 && arguments[1] == "second") return {.bytes = GetParam().bytes};
+    return friendly(arguments);
   }));
   Transport transport(tcp_url(server.port()));
   transport.connection->start();
@@ -123,7 +124,7 @@ INSTANTIATE_TEST_SUITE_P(
     [](const auto& test) { return std::string(test.param.name); });
 
 TEST(ConnectionFaults, AnUnsolicitedReplyEndsTheConnection) {
-  FakeServer server(after_handshake([](int, const Words& words) { return friendly(words); }));
+  FakeServer server(after_handshake([](int, const Arguments& arguments) { return friendly(arguments); }));
   Transport transport(tcp_url(server.port()));
   transport.connection->start();
   ASSERT_TRUE(transport.run_until_up());
@@ -131,7 +132,7 @@ TEST(ConnectionFaults, AnUnsolicitedReplyEndsTheConnection) {
   ASSERT_TRUE(transport.run_until([&] { return transport.ups == 2; }));
   EXPECT_TRUE(transport.logged("unsolicited"));
   // Two replies to one request: the second one must not count as a grant.
-  FakeServer twice(after_handshake([](int, const Words&) { return Act{.bytes = "+OK\r\n+OK\r\n"}; }));
+  FakeServer twice(after_handshake([](int, const Arguments&) { return Act{.bytes = "+OK\r\n+OK\r\n"}; }));
   Transport other(tcp_url(twice.port()));
   other.connection->start();
   ASSERT_TRUE(other.run_until_up());
@@ -143,7 +144,7 @@ TEST(ConnectionFaults, AnUnsolicitedReplyEndsTheConnection) {
 
 TEST(ConnectionFaults, AProtocolErrorInTheHandshakeFailsWaitingRequests) {
   for (const char* bytes : {"SSH-2.0-OpenSSH_9.2\r\n", "*3\r\n:1\r\n:2\r\n:3\r\n", "$-1\r\n"}) {
-    FakeServer server([&](int, const Words&) { return Act{.bytes = bytes}; });
+    FakeServer server([&](int, const Arguments&) { return Act{.bytes = bytes}; });
     Transport transport(tcp_url(server.port()));
     transport.acquire("k");
     transport.connection->start();
@@ -160,8 +161,8 @@ TEST(ConnectionFaults, FloodsFromAServerCostNoMemory) {
   for (const std::string& flood : {megabyte, std::string("+OK\r\n+OK\r\n"), "$500000\r\n" + megabyte}) {
     FakeServer::Options options;
     options.greeting.flood = flood;
-    FakeServer greeting(options, [](int, const Words&) { return Act{}; });
-    FakeServer answering(after_handshake([&](int, const Words&) { return Act{.flood = flood}; }));
+    FakeServer greeting(options, [](int, const Arguments&) { return Act{}; });
+    FakeServer answering(after_handshake([&](int, const Arguments&) { return Act{.flood = flood}; }));
     for (const auto port : {greeting.port(), answering.port()}) {
       Transport transport(tcp_url(port));
       transport.acquire("k");
@@ -178,14 +179,14 @@ TEST(ConnectionFaults, FloodsFromAServerCostNoMemory) {
 TEST(ConnectionFaults, ATimeoutIsReportedOnceAndTheLateReplyStillArrives) {
   RedisServer server({.durable = false, .password = {}, .settings = {}});
   Transport transport(tcp_url(server.port()),
-                      {.connect_timeout = kPatience, .min_node_timeout = core::Millis{50}});
+                      {.connect_timeout = kWaitTimeout, .min_node_timeout = core::Millis{50}});
   transport.connection->start();
   ASSERT_TRUE(transport.run_until_up());
   server.hang();
   const auto slot = transport.acquire("k");
-  const auto behind = transport.release("k");
+  const auto following = transport.release("k");
   ASSERT_TRUE(transport.run_for_replies(2));
-  for (const auto each : {slot, behind}) {
+  for (const auto each : {slot, following}) {
     EXPECT_EQ(transport.reply_to(each).reply.kind, ReplyKind::unknown);
     EXPECT_EQ(transport.reply_to(each).reply.cause, Cause::timed_out);
     EXPECT_FALSE(transport.reply_to(each).reply.final());
@@ -194,12 +195,12 @@ TEST(ConnectionFaults, ATimeoutIsReportedOnceAndTheLateReplyStillArrives) {
   server.resume();
   ASSERT_TRUE(transport.run_for_replies(2));
   EXPECT_EQ(transport.reply_to(slot).reply.kind, ReplyKind::granted);
-  EXPECT_EQ(transport.reply_to(behind).reply.kind, ReplyKind::granted);
+  EXPECT_EQ(transport.reply_to(following).reply.kind, ReplyKind::granted);
   EXPECT_EQ(transport.ups, 1) << "a timeout must not cost the connection";
 }
 
 TEST(ConnectionFaults, ARequestsLimitShortensItsTimeoutWhateverItsOrder) {
-  FakeServer server(after_handshake([](int, const Words&) { return Act{}; }));
+  FakeServer server(after_handshake([](int, const Arguments&) { return Act{}; }));
   Transport transport(tcp_url(server.port()));  // the connection's own timeout is longer than the whole test
   transport.connection->start();
   ASSERT_TRUE(transport.run_until_up());
@@ -217,7 +218,7 @@ TEST(ConnectionFaults, ARequestsLimitShortensItsTimeoutWhateverItsOrder) {
 // A process that was stopped finds replies and expired timeouts at the same time when it continues. It must
 // read the replies first, because they arrived in time.
 TEST(ConnectionFaults, ReadsRepliesBeforeItReportsTimeouts) {
-  FakeServer server(after_handshake([](int, const Words& words) { return friendly(words); }));
+  FakeServer server(after_handshake([](int, const Arguments& arguments) { return friendly(arguments); }));
   Transport transport(tcp_url(server.port()));
   transport.connection->start();
   ASSERT_TRUE(transport.run_until_up());
@@ -231,7 +232,7 @@ TEST(ConnectionFaults, ReadsRepliesBeforeItReportsTimeouts) {
 }
 
 TEST(ConnectionFaults, AHungHandshakeEndsWithTheConnectTimeout) {
-  FakeServer silent([](int, const Words&) { return Act{}; });
+  FakeServer silent([](int, const Arguments&) { return Act{}; });
   Transport transport(tcp_url(silent.port()),
                       {.connect_timeout = core::Millis{100}, .min_node_timeout = core::Millis{50}});
   const auto kept = transport.acquire("k");
@@ -248,7 +249,7 @@ TEST(ConnectionFaults, AHungHandshakeEndsWithTheConnectTimeout) {
 }
 
 TEST(ConnectionFaults, TheBacklogIsBoundedAndLeavesRoomForRemovals) {
-  FakeServer server(after_handshake([](int, const Words&) { return Act{}; }));
+  FakeServer server(after_handshake([](int, const Arguments&) { return Act{}; }));
   Transport transport(tcp_url(server.port()));
   transport.connection->start();
   ASSERT_TRUE(transport.run_until_up());
@@ -300,10 +301,10 @@ TEST(ConnectionFaults, WaitsForAServerThatReadsSlowly) {
 // A restarted server may have given this number to the connection of another client, which must stay open.
 TEST(ConnectionFaults, KillsTheFormerConnectionOnlyOnTheSameServer) {
   for (const bool same_server : {true, false}) {
-    FakeServer server([&](int connection, const Words& words) -> Act {
-      if (connection > 0 && words[0] == "INFO" && !same_server) return {.bytes = "$8\r\nrun_id:b\r\n"};
-      if (auto answer = handshake_answer(connection, words); !answer.empty()) return {.bytes = answer};
-      return {.close = words[1] == "doomed"};
+    FakeServer server([&](int connection, const Arguments& arguments) -> Act {
+      if (connection > 0 && arguments[0] == "INFO" && !same_server) return {.bytes = "$8\r\nrun_id:b\r\n"};
+      if (auto answer = handshake_answer(connection, arguments); !answer.empty()) return {.bytes = answer};
+      return {.close = arguments[1] == "doomed"};
     });
     Transport transport(tcp_url(server.port()));
     transport.connection->start();
@@ -313,13 +314,13 @@ TEST(ConnectionFaults, KillsTheFormerConnectionOnlyOnTheSameServer) {
     transport.acquire("after");
     ASSERT_TRUE(transport.spin_until([&] { return server.count("SET") == 2; }));
     const auto said = server.commands();
-    const Words& before_it = said.at(said.size() - 2);
-    EXPECT_EQ(before_it == (Words{"CLIENT", "KILL", "ID", "100"}), same_server) << before_it.front();
+    const Arguments& before_it = said.at(said.size() - 2);
+    EXPECT_EQ(before_it == (Arguments{"CLIENT", "KILL", "ID", "100"}), same_server) << before_it.front();
   }
 }
 
 TEST(ConnectionFaults, KillsNoConnectionThatHadNothingUnanswered) {
-  FakeServer server(after_handshake([](int, const Words& words) { return friendly(words); }));
+  FakeServer server(after_handshake([](int, const Arguments& arguments) { return friendly(arguments); }));
   Transport transport(tcp_url(server.port()));
   transport.connection->start();
   ASSERT_TRUE(transport.run_until_up());
@@ -329,7 +330,7 @@ TEST(ConnectionFaults, KillsNoConnectionThatHadNothingUnanswered) {
   ASSERT_TRUE(transport.run_until([&] { return transport.ups == 2; }));
   transport.acquire("k");
   ASSERT_TRUE(transport.run_for_replies(2));
-  for (const auto& words : server.commands()) EXPECT_FALSE(words.size() > 1 && words[1] == "KILL");
+  for (const auto& sent : server.commands()) EXPECT_FALSE(sent.size() > 1 && sent[1] == "KILL");
 }
 
 // If a server replies NOSCRIPT, the client sends the request again with the whole script. It must not do so
@@ -343,10 +344,10 @@ TEST(ConnectionFaults, NeitherExtensionNorEntryIsResentAfterItsRelease) {
     const bool enters = request == entry;
     const redis::Script& script = enters ? redis::enter_script() : redis::extend_script();
     std::atomic<int> asked{0};
-    FakeServer server(after_handshake([&](int, const Words& words) -> Act {
-      if (words[1] != script.sha1() && words[1] != script.text()) return {.bytes = ":1\r\n"};
+    FakeServer server(after_handshake([&](int, const Arguments& arguments) -> Act {
+      if (arguments[1] != script.sha1() && arguments[1] != script.text()) return {.bytes = ":1\r\n"};
       ++asked;
-      if (words[0] == "EVALSHA") return {.bytes = "-NOSCRIPT No matching script.\r\n"};
+      if (arguments[0] == "EVALSHA") return {.bytes = "-NOSCRIPT No matching script.\r\n"};
       return {.bytes = enters ? "*3\r\n:1\r\n:0\r\n:0\r\n" : ":1\r\n"};
     }));
     Transport transport(tcp_url(server.port()));
@@ -379,9 +380,9 @@ TEST(ConnectionFaults, ADeadNodeDoesNotFloodTheLog) {
 }
 
 TEST(ConnectionFaults, AnErrorReplyThatRepeatsThePasswordIsMasked) {
-  FakeServer server([](int, const Words& words) {
-    return Act{.bytes = "-ERR unknown command '" + words[0] + "' for '" + words.back() +
-                        "', with args beginning with: '" + words.back() + "'\r\n"};
+  FakeServer server([](int, const Arguments& arguments) {
+    return Act{.bytes = "-ERR unknown command '" + arguments[0] + "' for '" + arguments.back() +
+                        "', with args beginning with: '" + arguments.back() + "'\r\n"};
   });
   NodeUrl url = tcp_url(server.port());
   url.password = "s3cret";
@@ -391,8 +392,7 @@ TEST(ConnectionFaults, AnErrorReplyThatRepeatsThePasswordIsMasked) {
   transport.connection->start();
   ASSERT_TRUE(transport.run_for_replies(1));
   EXPECT_EQ(transport.replies[0].reply.cause, Cause::authentication);
-  EXPECT_NE(transport.replies[0].text.find("unknown command"), std::string::npos);
-  EXPECT_EQ(transport.replies[0].text.find("s3cret"), std::string::npos);
+  EXPECT_THAT(transport.replies[0].text, AllOf(HasSubstr("unknown command"), Not(HasSubstr("s3cret"))));
   EXPECT_FALSE(transport.logged("s3cret"));
 }
 

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "tests/support/redis_server.h"
+#include "tests/support/substrings.h"
 #include "tests/support/transport.h"
 
 namespace redlock::test {
@@ -79,7 +80,7 @@ TEST(Connection, LogsInWithPasswordAndUser) {
   EXPECT_EQ(by_user.replies[1].reply.cause, Cause::permission);
 }
 
-TEST(Connection, ARefusedLoginIsReportedWithTheServersMessageButNoPassword) {
+TEST(Connection, RefusedCredentialsAreReportedWithTheServersMessageButNoPassword) {
   RedisServer server({.durable = false, .password = "s3cret", .settings = {}});
   NodeUrl url = tcp_url(server.port());
   url.password = "wr0ng-pass";
@@ -94,7 +95,7 @@ TEST(Connection, ARefusedLoginIsReportedWithTheServersMessageButNoPassword) {
   for (const auto slot : {kept, later}) {
     EXPECT_EQ(wrong.reply_to(slot).reply.kind, ReplyKind::failed);
     EXPECT_EQ(wrong.reply_to(slot).reply.cause, Cause::authentication);
-    EXPECT_NE(wrong.reply_to(slot).text.find("WRONGPASS"), std::string::npos);
+    EXPECT_THAT(wrong.reply_to(slot).text, HasSubstr("WRONGPASS"));
   }
   EXPECT_TRUE(wrong.logged("refused: WRONGPASS"));
   EXPECT_FALSE(wrong.logged("wr0ng-pass"));
@@ -105,7 +106,7 @@ TEST(Connection, ARefusedLoginIsReportedWithTheServersMessageButNoPassword) {
   none.connection->start();
   ASSERT_TRUE(none.run_for_replies(1));
   EXPECT_EQ(none.replies[0].reply.cause, Cause::authentication);
-  EXPECT_NE(none.replies[0].text.find("NOAUTH"), std::string::npos);
+  EXPECT_THAT(none.replies[0].text, HasSubstr("NOAUTH"));
 }
 
 TEST(Connection, APasswordForAServerWithoutOneIsRefusedWithTheReason) {
@@ -118,7 +119,7 @@ TEST(Connection, APasswordForAServerWithoutOneIsRefusedWithTheReason) {
   transport.connection->start();
   ASSERT_TRUE(transport.run_for_replies(1));
   EXPECT_EQ(transport.replies[0].reply.cause, Cause::authentication);
-  EXPECT_NE(transport.replies[0].text.find("without any password"), std::string::npos);
+  EXPECT_THAT(transport.replies[0].text, HasSubstr("without any password"));
 }
 
 TEST(Connection, WorksWhereAnAclForbidsClientAndInfo) {
@@ -146,7 +147,7 @@ TEST(Connection, SelectsItsDatabase) {
   transport.acquire("k");
   transport.connection->start();
   ASSERT_TRUE(transport.run_for_replies(1));
-  EXPECT_NE(server.command({"INFO", "keyspace"}).find("db3:keys=1"), std::string::npos);
+  EXPECT_THAT(server.command({"INFO", "keyspace"}), HasSubstr("db3:keys=1"));
 
   url.database = 99;
   Transport beyond(url);
@@ -154,7 +155,7 @@ TEST(Connection, SelectsItsDatabase) {
   beyond.connection->start();
   ASSERT_TRUE(beyond.run_for_replies(1));
   EXPECT_EQ(beyond.replies[0].reply.kind, ReplyKind::unknown);
-  EXPECT_NE(beyond.replies[0].text.find("DB index"), std::string::npos);
+  EXPECT_THAT(beyond.replies[0].text, HasSubstr("DB index"));
 }
 
 // A timer fires in the loop iteration that reads the end of the connection. So the next attempt begins at once, and
@@ -210,7 +211,7 @@ TEST(Connection, ReportsAHostNameThatCannotBeLookedUp) {
   transport.connection->start();
   ASSERT_TRUE(transport.run_for_replies(1));
   EXPECT_EQ(transport.replies[0].reply.cause, Cause::not_connected);
-  EXPECT_NE(transport.replies[0].text.find("no-such-host.invalid"), std::string::npos);
+  EXPECT_THAT(transport.replies[0].text, HasSubstr("no-such-host.invalid"));
 }
 
 TEST(Connection, ConnectsOverIpv6) {

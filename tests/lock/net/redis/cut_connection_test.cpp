@@ -82,19 +82,19 @@ TEST(CutConnection, TenThousandCyclesLeaveNoKeys) {
 // Runs fewer cycles than without TLS, since each cut costs a handshake.
 TEST(CutConnection, AThousandCyclesOverTlsLeaveNoKeys) {
   const TempDirectory files;
-  const Authority authority("the authority", files / "ca.crt");
-  const auto pair = authority.issue(files / "server", "IP:127.0.0.1");
+  const CertificateAuthority ca("the authority", files / "ca.crt");
+  const auto pair = ca.issue(files / "server", "IP:127.0.0.1");
   const auto tls_port = free_port();
   RedisServer server({.durable = false,
                       .password = {},
                       .settings = {"tls-port " + std::to_string(tls_port),
                                    "tls-cert-file " + pair.certificate_file, "tls-key-file " + pair.key_file,
-                                   "tls-ca-cert-file " + authority.file(), "tls-auth-clients no"}});
+                                   "tls-ca-cert-file " + ca.file(), "tls-auth-clients no"}});
   std::minstd_rand random(7);
   Relay relay(tls_port, {.byte_by_byte = false,
                          .cut_after = [&](int) { return std::optional<std::size_t>(1 + random() % 25000); }});
   auto options = through(relay, "rediss://");
-  options.tls.ca_file = authority.file();
+  options.tls.ca_file = ca.file();
   Count count;
   run_cycles(options, count);
   const auto before = mallinfo2();

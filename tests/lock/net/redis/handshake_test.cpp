@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 #include "tests/support/transport.h"
 
 namespace redlock::net {
@@ -68,7 +69,7 @@ TEST(Handshake, ReadsTheClientIdAndTheRunId) {
   }
 }
 
-TEST(Handshake, ToleratesForbiddenCommandsButNoFailedLogin) {
+TEST(Handshake, ToleratesForbiddenCommandsButNoFailedAuthentication) {
   Handshake handshake(url_with("", "", 0));
   handshake.begin();
   EXPECT_EQ(handshake.on_value(error("NOPERM no permission to run 'client|id'")), Step::more);
@@ -77,7 +78,7 @@ TEST(Handshake, ToleratesForbiddenCommandsButNoFailedLogin) {
   EXPECT_EQ(handshake.on_value(error("NOPERM no permission to run 'evalsha'")), Step::ready);
   for (const char* part : {"CLIENT ID is unavailable", "; INFO is unavailable", "; EVALSHA is unavailable",
                            "(NOPERM no permission to run 'info')"})
-    EXPECT_NE(handshake.shortcomings().find(part), std::string::npos) << handshake.shortcomings();
+    EXPECT_THAT(handshake.shortcomings(), HasSubstr(part));
   EXPECT_EQ(handshake.identity().client_id, 0);
   EXPECT_FALSE(handshake.identity().same_server(handshake.identity())) << "unknown is not the same";
 
@@ -94,7 +95,7 @@ TEST(Handshake, ToleratesForbiddenCommandsButNoFailedLogin) {
   EXPECT_EQ(handshake.refusal().cause, Cause::max_clients);
 }
 
-TEST(Handshake, LoginAndDatabaseMustSucceed) {
+TEST(Handshake, AuthenticationAndDatabaseMustSucceed) {
   Handshake handshake(url_with("", "pw", 1));
   handshake.begin();
   EXPECT_EQ(handshake.on_value(error("ERR unknown command 'AUTH', with args beginning with: 'pw'")),
@@ -133,7 +134,7 @@ TEST(Handshake, ServersThatCannotKeepLocksAreRefusedWithTheReason) {
   EXPECT_TRUE(mentions(handshake.complaint(), {"Redis Cluster", "redis+cluster://"}));
   EXPECT_EQ(handshake.refusal().kind, core::ReplyKind::unknown);
   EXPECT_EQ(after(handshake, info("sentinel"), no_script), Step::refused);
-  EXPECT_NE(handshake.complaint().find("Sentinel"), std::string::npos);
+  EXPECT_THAT(handshake.complaint(), HasSubstr("Sentinel"));
   for (const char* line : {"server_mode:", "redict_mode:"})  // how Valkey 8 and Redict name redis_mode
     for (const char* mode : {"cluster", "sentinel"}) {
       const auto other = value(Value::Type::bulk,

@@ -85,7 +85,7 @@ void expect_harmless(const ClientOptions& options) {
 
 TEST_P(HostileServer, FloodsOnAcceptDelayNobodyAndCostLittle) {
   FakeServer hostile({.greeting = GetParam().act, .on_unix_socket = false, .reads = true},
-                     [](int, const Words&) { return Act{}; });
+                     [](int, const Arguments&) { return Act{}; });
   std::atomic<bool> over{false};
   std::thread drip;
   if (GetParam().drips)
@@ -104,7 +104,7 @@ TEST_P(HostileServer, FloodsOnAcceptDelayNobodyAndCostLittle) {
 
 TEST_P(HostileServer, FloodsInRepliesDelayNobodyAndCostLittle) {
   FakeServer hostile(after_handshake(
-      [](int, const Words&) { return GetParam().drips ? Act{.bytes = "+"} : GetParam().act; }));
+      [](int, const Arguments&) { return GetParam().drips ? Act{.bytes = "+"} : GetParam().act; }));
   auto with_it = patient(options());
   with_it.nodes[3] = hostile.url();
   expect_harmless(with_it);

@@ -14,6 +14,7 @@
 
 #include "tests/support/certificates.h"
 #include "tests/support/five_masters.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -52,9 +53,9 @@ class KeyFlood {
     while (!stopping_) {
       const int peer = accept4(listener_, nullptr, nullptr, SOCK_CLOEXEC);
       if (peer < 0) continue;
-      const timeval patience{1, 0};
-      setsockopt(peer, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
-      setsockopt(peer, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
+      const timeval send_timeout{1, 0};
+      setsockopt(peer, SOL_SOCKET, SO_SNDTIMEO, &send_timeout, sizeof send_timeout);
+      setsockopt(peer, SOL_SOCKET, SO_RCVTIMEO, &send_timeout, sizeof send_timeout);
       SSL* const ssl = SSL_new(context_);
       SSL_set_fd(ssl, peer);
       if (SSL_accept(ssl) == 1) {
@@ -81,11 +82,11 @@ class KeyFloodTest : public FiveMasters {};
 TEST_F(KeyFloodTest, TheConnectionIsClosedAndNobodyIsDelayed) {
   signal(SIGPIPE, SIG_IGN);  // the hostile server writes to a connection that the client has closed
   const TempDirectory files;
-  const Authority authority("the authority", files / "ca.crt");
-  KeyFlood flood(authority.issue(files / "server", "IP:127.0.0.1"));
+  const CertificateAuthority ca("the authority", files / "ca.crt");
+  KeyFlood flood(ca.issue(files / "server", "IP:127.0.0.1"));
   auto with_it = options();
   with_it.nodes[2] = flood.url();
-  with_it.tls.ca_file = authority.file();
+  with_it.tls.ca_file = ca.file();
   with_it.max_ttl = 240s;
   with_it.connect_timeout = 60s;  // a client that waited for the hostile server would wait for this long
   with_it.min_node_timeout = 60s;
@@ -93,7 +94,7 @@ TEST_F(KeyFloodTest, TheConnectionIsClosedAndNobodyIsDelayed) {
   int left = 0;
   with_it.log = [&](LogLevel, std::string_view line) {
     const std::lock_guard lock(mutex);
-    left += line.find("too many TLS key updates") != std::string_view::npos ? 1 : 0;
+    left += has_substr(line, "too many TLS key updates") ? 1 : 0;
   };
   auto locks = manager(with_it);
   const auto begun = Clock::now();

@@ -15,6 +15,7 @@
 #include "tests/support/front.h"
 #include "tests/support/mentions.h"
 #include "tests/support/redis_server.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -51,7 +52,7 @@ Outcome try_node(const std::string& url) {
 }
 
 bool has(const std::string& text, std::string_view part) {
-  return text.find(part) != std::string::npos;
+  return has_substr(text, part);
 }
 
 TEST(LimitedServers, WithoutInfoAndClientTheyAreUsed) {
@@ -82,7 +83,7 @@ TEST(LimitedServers, ANodeOfAClusterIsRefused) {
 }
 
 TEST(LimitedServers, AProxyThatLacksTheCommandsIsRefused) {
-  FakeServer proxy([](int, const Words&) { return Act{.bytes = "-ERR unknown command\r\n"}; });
+  FakeServer proxy([](int, const Arguments&) { return Act{.bytes = "-ERR unknown command\r\n"}; });
   const auto outcome = try_node(proxy.url());
   EXPECT_FALSE(outcome.works);
   EXPECT_TRUE(mentions(outcome.message, {"EVAL", "EVALSHA"}));

@@ -7,6 +7,7 @@
 #include "redlock/guard_admin.h"
 #include "tests/support/fake_server.h"
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -21,7 +22,7 @@ class LoadingTest : public ::testing::Test {
   }
 
   const FakeServer server{
-      [](int, const Words&) { return Act{"-LOADING Redis is loading the dataset in memory\r\n"}; }};
+      [](int, const Arguments&) { return Act{"-LOADING Redis is loading the dataset in memory\r\n"}; }};
   ClientOptions options;
 };
 
@@ -35,7 +36,7 @@ TEST_F(LoadingTest, DoctorReportsWhenTheNodeCanBeUsed) {
     EXPECT_TRUE(mentions(first.what, {"loading"}));
     EXPECT_FALSE(mentions(first.what, {"LOADING"})) << "the server's error would only repeat it";
     EXPECT_TRUE(mentions(first.remedy, {"wait"}));
-    EXPECT_EQ(first.remedy.find("settling") != std::string::npos, guarded) << first.remedy;
+    EXPECT_EQ(has_substr(first.remedy, "settling"), guarded) << first.remedy;
   }
 }
 

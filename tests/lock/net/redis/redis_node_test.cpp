@@ -18,10 +18,10 @@ namespace {
 // If the verification fails, the guard would have to wait for the next one, although votes are on their way.
 TEST(RedisNode, TheNextVotesBringWhatAFailedVerificationDidNot) {
   std::atomic<bool> confused = false;  // then it answers with what nobody can use
-  FakeServer server(after_handshake([&](int, const Words& words) -> Act {
-    if (confused || words[0] == "SET") return {.bytes = "+OK\r\n"};
-    if (words[0] == "MGET") return {.bytes = "*2\r\n$-1\r\n$-1\r\n"};
-    if (words[0] == "TIME") return {.bytes = "*2\r\n$10\r\n1700000000\r\n$1\r\n0\r\n"};
+  FakeServer server(after_handshake([&](int, const Arguments& arguments) -> Act {
+    if (confused || arguments[0] == "SET") return {.bytes = "+OK\r\n"};
+    if (arguments[0] == "MGET") return {.bytes = "*2\r\n$-1\r\n$-1\r\n"};
+    if (arguments[0] == "TIME") return {.bytes = "*2\r\n$10\r\n1700000000\r\n$1\r\n0\r\n"};
     return {.bytes = "$-1\r\n"};
   }));
   uv_loop_t loop;
@@ -49,7 +49,7 @@ TEST(RedisNode, TheNextVotesBringWhatAFailedVerificationDidNot) {
     node.flush();
   };
   const auto run_until = [&](const std::function<bool()>& over) {
-    const auto limit = std::chrono::steady_clock::now() + kPatience;
+    const auto limit = std::chrono::steady_clock::now() + kWaitTimeout;
     while (!over() && std::chrono::steady_clock::now() < limit) {
       uv_run(&loop, UV_RUN_NOWAIT);
       std::this_thread::yield();
@@ -64,7 +64,7 @@ TEST(RedisNode, TheNextVotesBringWhatAFailedVerificationDidNot) {
   const int lists = server.count("GET");
   const int checks = server.count("MGET");
   confused = false;
-  node.send({}, acquire_request(), "lock:a", kPatience);
+  node.send({}, acquire_request(), "lock:a", kWaitTimeout);
   ASSERT_TRUE(run_until([&] { return server.count("MGET") > checks; }));
   EXPECT_TRUE(run_until([&] { return server.count("GET") > lists; })) << "the check is no whole verification";
   EXPECT_EQ(server.accepted(), 1) << "a new connection would bring one in any case";

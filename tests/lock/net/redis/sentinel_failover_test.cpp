@@ -13,6 +13,7 @@
 #include "redlock/node_url.h"
 #include "tests/support/five_masters.h"
 #include "tests/support/mentions.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -30,9 +31,7 @@ class Deployment {
     following.settings.push_back("replicaof 127.0.0.1 " + number(master->port()));
     replica = std::make_unique<RedisServer>(following);
     others = std::make_unique<RedisServers>(2, plain);
-    if (!eventually([&] {
-          return master->command({"INFO", "replication"}).find("state=online") != std::string::npos;
-        }))
+    if (!eventually([&] { return has_substr(master->command({"INFO", "replication"}), "state=online"); }))
       throw std::runtime_error("the replica does not follow");
     const RedisOptions watching{
         .durable = false,
@@ -125,7 +124,7 @@ TEST(SentinelFailover, APromotedReplicaVotesAfterSettling) {
   const auto now = admin::status(options);
   ASSERT_TRUE(now);
   EXPECT_EQ(now->nodes[0].node, label);
-  EXPECT_NE(deployment.replica->command({"INFO", "server"}).find(now->nodes[0].run_id), std::string::npos);
+  EXPECT_THAT(deployment.replica->command({"INFO", "server"}), HasSubstr(now->nodes[0].run_id));
 
   (*deployment.others)[1].kill();
   auto lease = locks->acquire("after", {.ttl = 2000ms, .wait = 30s});

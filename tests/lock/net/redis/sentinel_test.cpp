@@ -11,6 +11,7 @@
 #include "tests/support/fake_server.h"
 #include "tests/support/mentions.h"
 #include "tests/support/redis_server.h"
+#include "tests/support/substrings.h"
 #include "tests/support/transport.h"
 
 namespace redlock::test {
@@ -30,10 +31,10 @@ std::string address(std::uint16_t port) {
 
 // Gives the same reply to every command, AUTH included.
 FakeServer::Handler always(std::string bytes) {
-  return [bytes = std::move(bytes)](int, const Words&) { return Act{.bytes = bytes}; };
+  return [bytes = std::move(bytes)](int, const Arguments&) { return Act{.bytes = bytes}; };
 }
 
-NodeUrl behind(const std::vector<std::uint16_t>& sentinels) {
+NodeUrl through(const std::vector<std::uint16_t>& sentinels) {
   NodeUrl url;
   url.transport = NodeUrl::Transport::sentinel;
   url.master = "mymaster";
@@ -43,17 +44,18 @@ NodeUrl behind(const std::vector<std::uint16_t>& sentinels) {
 
 // A server that grants every request, and reports `role` as its role.
 FakeServer::Handler redis(const std::string& role) {
-  return [role](int connection, const Words& words) -> Act {
-    if (words[0] == "INFO" && words[1] == "replication") return {.bytes = bulk("role:" + role + "\r\n")};
-    if (auto answer = handshake_answer(connection, words); !answer.empty()) return {.bytes = answer};
-    return {.bytes = words[0] == "SET" ? "+OK\r\n" : ":1\r\n"};
+  return [role](int connection, const Arguments& arguments) -> Act {
+    if (arguments[0] == "INFO" && arguments[1] == "replication")
+      return {.bytes = bulk("role:" + role + "\r\n")};
+    if (auto answer = handshake_answer(connection, arguments); !answer.empty()) return {.bytes = answer};
+    return {.bytes = arguments[0] == "SET" ? "+OK\r\n" : ":1\r\n"};
   };
 }
 
 TEST(Sentinel, IsAskedOnlyForTheMastersAddress) {
   RedisServer master({.durable = false, .password = "secret", .settings = {}});
   FakeServer sentinel(always(address(master.port())));
-  auto url = behind({sentinel.port()});
+  auto url = through({sentinel.port()});
   url.password = "secret";
   url.has_password = true;
   url.database = 3;
@@ -63,7 +65,8 @@ TEST(Sentinel, IsAskedOnlyForTheMastersAddress) {
   ASSERT_TRUE(transport.run_for_replies(1));
   EXPECT_EQ(transport.reply_to(slot).reply.kind, ReplyKind::granted) << transport.reply_to(slot).text;
   // The client must not send the master's password to the Sentinel.
-  EXPECT_EQ(sentinel.commands(), (std::vector<Words>{{"SENTINEL", "get-master-addr-by-name", "mymaster"}}));
+  EXPECT_EQ(sentinel.commands(),
+            (std::vector<Arguments>{{"SENTINEL", "get-master-addr-by-name", "mymaster"}}));
   EXPECT_TRUE(transport.logged("node mymaster@127.0.0.1:" + std::to_string(sentinel.port()) +
                                "/3: connected to 127.0.0.1:" + std::to_string(master.port())));
 }
@@ -71,10 +74,10 @@ TEST(Sentinel, IsAskedOnlyForTheMastersAddress) {
 TEST(Sentinel, HasItsOwnUserAndPassword) {
   FakeServer master(redis("master"));
   const auto answer = address(master.port());
-  FakeServer sentinel([answer](int, const Words& words) -> Act {
-    return {.bytes = words[0] == "AUTH" ? "+OK\r\n" : answer};
+  FakeServer sentinel([answer](int, const Arguments& arguments) -> Act {
+    return {.bytes = arguments[0] == "AUTH" ? "+OK\r\n" : answer};
   });
-  auto url = behind({sentinel.port()});
+  auto url = through({sentinel.port()});
   url.has_sentinel_password = true;
   url.sentinel_password = "hunter2";
   for (const std::string user : {"", "ann"}) {
@@ -83,15 +86,15 @@ TEST(Sentinel, HasItsOwnUserAndPassword) {
     transport.connection->start();
     ASSERT_TRUE(transport.run_until_up());
   }
-  EXPECT_EQ(sentinel.commands()[0], (Words{"AUTH", "hunter2"}));
-  EXPECT_EQ(sentinel.commands()[2], (Words{"AUTH", "ann", "hunter2"}));
+  EXPECT_EQ(sentinel.commands()[0], (Arguments{"AUTH", "hunter2"}));
+  EXPECT_EQ(sentinel.commands()[2], (Arguments{"AUTH", "ann", "hunter2"}));
   EXPECT_EQ(master.count("AUTH"), 0);
 }
 
 TEST(Sentinel, MayAnswerWithAHostName) {
   RedisServer master({.durable = false, .password = {}, .settings = {}});
   FakeServer sentinel(always(address("localhost", std::to_string(master.port()))));
-  Transport transport(behind({sentinel.port()}));
+  Transport transport(through({sentinel.port()}));
   transport.connection->start();
   ASSERT_TRUE(transport.run_until_up());
 }
@@ -100,7 +103,7 @@ TEST(Sentinel, TheSentinelThatKnewTheMasterIsAskedFirstNextTime) {
   FakeServer master(redis("master"));
   FakeServer ignorant(always("*-1\r\n"));
   FakeServer knows(always(address(master.port())));
-  Transport transport(behind({free_port(), ignorant.port(), knows.port()}));
+  Transport transport(through({free_port(), ignorant.port(), knows.port()}));
   transport.connection->start();
   for (int i = 1; i <= 3; ++i) {
     ASSERT_TRUE(transport.run_until([&] { return transport.ups == i; }));
@@ -116,7 +119,7 @@ TEST(Sentinel, AfterASilentSentinelTheNextIsAskedAndEitherMayAnswer) {
   FakeServer second(always(""));
   TransportOptions options;
   options.connect_timeout = core::Millis{3000};
-  Transport transport(behind({first.port(), second.port()}), options);
+  Transport transport(through({first.port(), second.port()}), options);
   transport.connection->start();
   ASSERT_TRUE(transport.spin_until([&] { return second.count("SENTINEL") > 0; }));
   EXPECT_EQ(first.count("SENTINEL"), second.count("SENTINEL"));
@@ -128,14 +131,13 @@ TEST(Sentinel, TheConnectTimeoutEndsTheQueryToTheSentinels) {
   FakeServer silent({.greeting = {}, .on_unix_socket = false, .reads = false}, always(""));
   TransportOptions options;
   options.connect_timeout = core::Millis{100};
-  Transport transport(behind({silent.port(), silent.port()}), options);
+  Transport transport(through({silent.port(), silent.port()}), options);
   transport.connection->start();
   transport.acquire("k");
   ASSERT_TRUE(transport.run_for_replies(1));
   EXPECT_EQ(transport.replies[0].reply.cause, Cause::connecting);
   EXPECT_TRUE(transport.replies[0].reply.never_sent());
-  EXPECT_NE(transport.replies[0].text.find("is not responding"), std::string::npos)
-      << transport.replies[0].text;
+  EXPECT_THAT(transport.replies[0].text, HasSubstr("is not responding"));
 }
 
 struct Fault {
@@ -168,15 +170,15 @@ TEST(Sentinel, EveryBadReplyIsReportedInOneLine) {
       {{.bytes = "", .close = true}, {"rediss+sentinel://"}},
   };
   for (const Fault& fault : faults) {
-    FakeServer sentinel([&fault](int, const Words&) { return fault.act; });
-    Transport transport(behind({sentinel.port()}));
+    FakeServer sentinel([&fault](int, const Arguments&) { return fault.act; });
+    Transport transport(through({sentinel.port()}));
     transport.connection->start();
     transport.acquire("k");
     ASSERT_TRUE(transport.run_for_replies(1)) << fault.act.bytes;
     const Got& got = transport.replies[0];
     EXPECT_TRUE(mentions(got.text, fault.why));
     EXPECT_EQ(got.text.find("127.0.0.1:" + std::to_string(sentinel.port()) + " "), 0U) << got.text;
-    EXPECT_EQ(got.text.find('\n'), std::string::npos) << got.text;
+    EXPECT_THAT(got.text, Not(HasSubstr("\n")));
     EXPECT_EQ(got.reply.cause, fault.cause) << got.text;
     EXPECT_TRUE(got.reply.never_sent());
     EXPECT_TRUE(any_mentions(transport.log, {"no Sentinel", got.text})) << got.text;
@@ -185,7 +187,7 @@ TEST(Sentinel, EveryBadReplyIsReportedInOneLine) {
 
 TEST(Sentinel, AnErrorReplyThatRepeatsThePasswordIsMasked) {
   FakeServer sentinel(always("-ERR unknown command 'hunter2', with args beginning with: 'hunter2'\r\n"));
-  auto url = behind({sentinel.port()});
+  auto url = through({sentinel.port()});
   url.has_sentinel_password = true;
   url.sentinel_password = "hunter2";
   Transport transport(url);
@@ -194,14 +196,14 @@ TEST(Sentinel, AnErrorReplyThatRepeatsThePasswordIsMasked) {
   ASSERT_TRUE(transport.run_for_replies(1));
   EXPECT_EQ(transport.replies[0].reply.cause, Cause::authentication);
   EXPECT_TRUE(mentions(transport.replies[0].text, {"rejected", "sentinel_password"}));
-  EXPECT_EQ(transport.replies[0].text.find("hunter2"), std::string::npos) << transport.replies[0].text;
+  EXPECT_THAT(transport.replies[0].text, Not(HasSubstr("hunter2")));
   EXPECT_FALSE(transport.logged("hunter2"));
 }
 
 TEST(Sentinel, TheErrorNamesTheReasonOfEachSentinel) {
   FakeServer locked(always("-NOAUTH Authentication required.\r\n"));
   FakeServer ignorant(always("*-1\r\n"));
-  Transport transport(behind({free_port(), locked.port(), ignorant.port()}));
+  Transport transport(through({free_port(), locked.port(), ignorant.port()}));
   transport.connection->start();
   transport.acquire("k");
   ASSERT_TRUE(transport.run_for_replies(1));
@@ -219,8 +221,8 @@ TEST(Sentinel, AReplicaIsNotUsedAsAMaster) {
   FakeServer replica(redis("slave"));
   FakeServer master(redis("master"));
   std::atomic<std::uint16_t> now{replica.port()};
-  FakeServer sentinel([&now](int, const Words&) { return Act{.bytes = address(now)}; });
-  Transport transport(behind({sentinel.port()}));
+  FakeServer sentinel([&now](int, const Arguments&) { return Act{.bytes = address(now)}; });
+  Transport transport(through({sentinel.port()}));
   transport.connection->start();
   const auto slot = transport.acquire("k");
   ASSERT_TRUE(transport.run_for_replies(1));
@@ -239,13 +241,13 @@ TEST(Sentinel, TheClientLeavesAServerThatBecameAReplica) {
   for (const std::string refusal :
        {"-READONLY You can't write against a read only replica.\r\n",
         "-MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.\r\n"}) {
-    FakeServer demoted([&](int connection, const Words& words) -> Act {
-      return words[0] == "SET" ? Act{.bytes = refusal} : redis("master")(connection, words);
+    FakeServer demoted([&](int connection, const Arguments& arguments) -> Act {
+      return arguments[0] == "SET" ? Act{.bytes = refusal} : redis("master")(connection, arguments);
     });
     FakeServer promoted(redis("master"));
     std::atomic<std::uint16_t> now{demoted.port()};
-    FakeServer sentinel([&now](int, const Words&) { return Act{.bytes = address(now)}; });
-    Transport transport(behind({sentinel.port()}));
+    FakeServer sentinel([&now](int, const Arguments&) { return Act{.bytes = address(now)}; });
+    Transport transport(through({sentinel.port()}));
     transport.connection->start();
     ASSERT_TRUE(transport.run_until_up());
     now = promoted.port();
@@ -269,10 +271,10 @@ TEST(Sentinel, IsAskedRegularlyWhetherTheMasterChanged) {
   std::atomic<std::uint16_t> now{former.port()};
   std::atomic<bool> knows{true};
   FakeServer sentinel(
-      [&](int, const Words&) { return Act{.bytes = knows ? address(now) : std::string("*-1\r\n")}; });
+      [&](int, const Arguments&) { return Act{.bytes = knows ? address(now) : std::string("*-1\r\n")}; });
   TransportOptions options;
   options.ask_again = core::Millis{20};
-  Transport transport(behind({sentinel.port()}), options);
+  Transport transport(through({sentinel.port()}), options);
   transport.connection->start();
   ASSERT_TRUE(transport.run_until([&] { return sentinel.accepted() >= 4; }));
   knows = false;  // the Sentinel no longer knows the master, but the client must keep its connection to it
@@ -294,16 +296,16 @@ TEST(Sentinel, IsAskedRegularlyWhetherTheMasterChanged) {
 // A master that is cut off from its replicas refuses writes with NOREPLICAS. A failover may have replaced it,
 // so the client asks the Sentinels at once.
 TEST(Sentinel, IsAskedAtOnceWhenTheMasterRefusesWrites) {
-  FakeServer former([](int connection, const Words& words) -> Act {
-    if (words[0] == "SET") return {.bytes = "-NOREPLICAS Not enough good replicas to write.\r\n"};
-    return redis("master")(connection, words);
+  FakeServer former([](int connection, const Arguments& arguments) -> Act {
+    if (arguments[0] == "SET") return {.bytes = "-NOREPLICAS Not enough good replicas to write.\r\n"};
+    return redis("master")(connection, arguments);
   });
   FakeServer promoted(redis("master"));
   std::atomic<std::uint16_t> now{former.port()};
-  FakeServer sentinel([&now](int, const Words&) { return Act{.bytes = address(now)}; });
+  FakeServer sentinel([&now](int, const Arguments&) { return Act{.bytes = address(now)}; });
   TransportOptions options;
   options.ask_again = core::Millis{3600000};
-  Transport transport(behind({sentinel.port()}), options);
+  Transport transport(through({sentinel.port()}), options);
   transport.connection->start();
   ASSERT_TRUE(transport.run_until_up());
   transport.acquire("k");
@@ -318,7 +320,7 @@ TEST(Sentinel, IsAskedAtOnceWhenTheMasterRefusesWrites) {
 
 // If the URL names the server itself and no Sentinels, the client has no other server to use.
 TEST(Sentinel, WithoutSentinelsTheClientStaysWithAReplica) {
-  FakeServer replica(after_handshake([](int, const Words&) {
+  FakeServer replica(after_handshake([](int, const Arguments&) {
     return Act{.bytes = "-READONLY You can't write against a read only replica.\r\n"};
   }));
   Transport transport(tcp_url(replica.port()));
@@ -332,7 +334,7 @@ TEST(Sentinel, WithoutSentinelsTheClientStaysWithAReplica) {
 
 TEST(Sentinel, ClosingWhileASentinelIsAskedLeavesNoHandle) {
   FakeServer silent(always(""));
-  Transport transport(behind({silent.port(), free_port()}));
+  Transport transport(through({silent.port(), free_port()}));
   transport.connection->start();
   ASSERT_TRUE(transport.spin_until([&] { return silent.count("SENTINEL") == 1; }));
   transport.close();

@@ -94,8 +94,8 @@ TransportOptions quick() {
 // The server may still execute requests of the silent connection. So the client kills that connection on the
 // server before it sends anything else.
 TEST(SilentConnection, IsKilledOnTheServerBeforeTheNextRequest) {
-  FakeServer server([](int connection, const Words& words) -> Act {
-    if (auto answer = handshake_answer(connection, words); !answer.empty()) return {.bytes = answer};
+  FakeServer server([](int connection, const Arguments& arguments) -> Act {
+    if (auto answer = handshake_answer(connection, arguments); !answer.empty()) return {.bytes = answer};
     return connection == 0 ? Act{} : Act{.bytes = "+OK\r\n"};
   });
   Transport transport(tcp_url(server.port()), quick());
@@ -113,7 +113,7 @@ TEST(SilentConnection, IsKilledOnTheServerBeforeTheNextRequest) {
   transport.acquire("after");
   ASSERT_TRUE(transport.spin_until([&] { return server.count("SET") == 2; }));
   const auto said = server.commands();
-  EXPECT_EQ(said.at(said.size() - 2), (Words{"CLIENT", "KILL", "ID", "100"}));
+  EXPECT_EQ(said.at(said.size() - 2), (Arguments{"CLIENT", "KILL", "ID", "100"}));
 }
 
 // If a server does not answer, the client opens a second connection, to learn whether the first one is
@@ -121,11 +121,11 @@ TEST(SilentConnection, IsKilledOnTheServerBeforeTheNextRequest) {
 // must keep the first one.
 TEST(SilentConnection, IsKeptWhileTheServerHangs) {
   for (const bool refuses : {false, true}) {
-    FakeServer server([&](int connection, const Words& words) -> Act {
+    FakeServer server([&](int connection, const Arguments& arguments) -> Act {
       // Exact text: Redis's own error is the input.
       if (connection > 0 && refuses)
         return {.bytes = "-ERR max number of clients reached\r\n", .close = true};
-      return connection > 0 ? Act{} : Act{.bytes = handshake_answer(connection, words)};
+      return connection > 0 ? Act{} : Act{.bytes = handshake_answer(connection, arguments)};
     });
     auto options = quick();
     options.connect_timeout = core::Millis{200};

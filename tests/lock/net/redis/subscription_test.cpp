@@ -11,6 +11,7 @@
 #include "tests/support/mentions.h"
 #include "tests/support/redis_server.h"
 #include "tests/support/subscriber.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::test {
 namespace {
@@ -107,18 +108,18 @@ TEST(Subscriptions, AServerThatHangsIsSubscribedToWhenItResumes) {
 
 TEST(Subscriptions, WorksOverTlsAndWithAPassword) {
   const TempDirectory files;
-  const Authority authority("the authority", files / "ca.crt");
-  const auto pair = authority.issue(files / "server", "IP:127.0.0.1");
+  const CertificateAuthority ca("the authority", files / "ca.crt");
+  const auto pair = ca.issue(files / "server", "IP:127.0.0.1");
   const auto port = free_port();
   RedisServer server(volatile_server(
       {"tls-port " + std::to_string(port), "tls-cert-file " + pair.certificate_file,
-       "tls-key-file " + pair.key_file, "tls-ca-cert-file " + authority.file(), "tls-auth-clients no"},
+       "tls-key-file " + pair.key_file, "tls-ca-cert-file " + ca.file(), "tls-auth-clients no"},
       "hunter2"));
   auto url = tcp_url(port);
   url.tls = url.has_password = true;
   url.password = "hunter2";
   TransportOptions options;
-  options.tls.ca_file = authority.file();
+  options.tls.ca_file = ca.file();
   Subscriber subscriber(url, options);
   subscriber.want();
   ASSERT_TRUE(subscriber.run_until_subscribed());
@@ -141,7 +142,7 @@ TEST(Subscriptions, AMissingPermissionIsLoggedOnceAndTriedAgain) {
   }));
   const auto lines = subscriber.transport.log.size();
   ASSERT_TRUE(subscriber.run_until([&] {
-    return server.command({"INFO", "commandstats"}).find("rejected_calls=2") != std::string::npos;
+    return has_substr(server.command({"INFO", "commandstats"}), "rejected_calls=2");
   }));
   EXPECT_EQ(subscriber.transport.log.size(), lines);
   EXPECT_FALSE(subscriber.subscribed);
@@ -173,9 +174,9 @@ const std::string kSubscribed = ">3\r\n$9\r\nsubscribe\r\n$29\r\n" + std::string
 
 // Answers HELLO with `hello`, and SUBSCRIBE with `subscribed`.
 FakeServer::Handler stranger(std::string hello, Act subscribed) {
-  return after_handshake([=](int, const Words& words) -> Act {
-    if (words[0] == "PING") return {.bytes = "+PONG\r\n"};
-    return words[0] == "HELLO" ? Act{.bytes = hello} : subscribed;
+  return after_handshake([=](int, const Arguments& arguments) -> Act {
+    if (arguments[0] == "PING") return {.bytes = "+PONG\r\n"};
+    return arguments[0] == "HELLO" ? Act{.bytes = hello} : subscribed;
   });
 }
 

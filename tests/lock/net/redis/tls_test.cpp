@@ -15,6 +15,7 @@
 #include "tests/support/mentions.h"
 #include "tests/support/redis_server.h"
 #include "tests/support/relay.h"
+#include "tests/support/substrings.h"
 #include "tests/support/transport.h"
 
 namespace redlock::test {
@@ -62,7 +63,7 @@ class TlsTest : public testing::Test {
     EXPECT_EQ(transport.replies[0].reply.kind, ReplyKind::unknown);
     EXPECT_EQ(transport.replies[0].reply.cause, cause) << transport.replies[0].text;
     EXPECT_TRUE(transport.replies[0].reply.never_sent());
-    EXPECT_EQ(transport.replies[0].text.find('\n'), std::string::npos);
+    EXPECT_THAT(transport.replies[0].text, Not(HasSubstr("\n")));
     return transport.replies[0].text;
   }
   static void expect_works(const NodeUrl& url, const TransportOptions& options) {
@@ -76,8 +77,8 @@ class TlsTest : public testing::Test {
   }
 
   TempDirectory files_;
-  Authority ca_{"the authority", files_ / "ca.crt"};
-  Authority stranger_{"a stranger", files_ / "stranger.crt"};
+  CertificateAuthority ca_{"the authority", files_ / "ca.crt"};
+  CertificateAuthority stranger_{"a stranger", files_ / "stranger.crt"};
   std::uint16_t tls_port_ = 0;
   std::optional<RedisServer> server_;
 };
@@ -141,7 +142,7 @@ TEST_F(TlsTest, RefusesTheWrongNameAndReportsTheRightOne) {
   expect_works(url(), named);
 }
 
-TEST_F(TlsTest, RefusesAnUnknownAuthority) {
+TEST_F(TlsTest, RefusesAnUnknownCa) {
   serve(good());
   TransportOptions options;
   options.tls.ca_file = stranger_.file();
@@ -191,7 +192,7 @@ TEST_F(TlsTest, RefusesInvalidRecords) {
   for (const auto& bytes : {"\x16\x03\x03\x00\x04junk"s, "\x16\x03\x03\xff\xff"s + std::string(1 << 16, 'x'),
                             "\x15\x03\x03\x00\x02\x02\x28"s, std::string(1 << 16, '\x16')}) {
     FakeServer server({.greeting = {.bytes = bytes}, .on_unix_socket = false, .reads = false},
-                      [](int, const Words&) { return Act{}; });
+                      [](int, const Arguments&) { return Act{}; });
     EXPECT_FALSE(why_not(url(server.port()), trusting()).empty());
   }
 }
@@ -239,7 +240,7 @@ TEST_F(TlsTest, PasswordsRotateWithoutARestart) {
 TEST_F(TlsTest, ReportsTlsOnAPlainPortAndPlainOnATlsPort) {
   serve(good());
   FakeServer plain({.greeting = {.bytes = "-ERR what is this\r\n"}, .on_unix_socket = false, .reads = false},
-                   [](int, const Words&) { return Act{}; });
+                   [](int, const Arguments&) { return Act{}; });
   EXPECT_TRUE(mentions(why_not(url(plain.port()), trusting()), {"TLS", "redis://"}));
   EXPECT_TRUE(mentions(why_not(tcp_url(tls_port_), {}, Cause::not_connected), {"TLS", "rediss://"}));
 }
@@ -254,7 +255,7 @@ TEST_F(TlsTest, AServerWithTooManyClientsIsReportedAsSuch) {
   ASSERT_TRUE(first.run_until([&] { return first.connection->is_up(); }));
   const auto text = why_not(url(), trusting());
   EXPECT_TRUE(mentions(text, {"maxclients"}));
-  EXPECT_EQ(text.find("redis://"), std::string::npos) << text;
+  EXPECT_THAT(text, Not(HasSubstr("redis://")));
   // Some servers report that they have too many clients in clear text, before any handshake. The text may
   // arrive in pieces. Then the server does not close: its kernel would drop the pieces that it has not sent yet.
   // Exact text: Redis's own error is passed on unchanged.
@@ -264,7 +265,7 @@ TEST_F(TlsTest, AServerWithTooManyClientsIsReportedAsSuch) {
                                   .close = !byte_by_byte},
                      .on_unix_socket = false,
                      .reads = false},
-                    [](int, const Words&) { return Act{}; });
+                    [](int, const Arguments&) { return Act{}; });
     EXPECT_EQ(why_not(url(full.port()), trusting(), Cause::max_clients), "ERR max number of clients reached");
   }
 }
@@ -292,7 +293,7 @@ TEST_F(TlsTest, ReportsTheWholeErrorOfAServerWithTooManyClients) {
 
 TEST_F(TlsTest, ASilentServerTakesNoLongerThanTheConnectTimeout) {
   FakeServer silent({.greeting = {}, .on_unix_socket = false, .reads = false},
-                    [](int, const Words&) { return Act{}; });
+                    [](int, const Arguments&) { return Act{}; });
   auto options = trusting();
   options.connect_timeout = core::Millis{200};
   EXPECT_TRUE(

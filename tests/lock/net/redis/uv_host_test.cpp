@@ -43,7 +43,7 @@ class HostOnALoop {
   }
 
   bool run_until(const std::function<bool()>& over) {
-    const auto limit = std::chrono::steady_clock::now() + test::kPatience;
+    const auto limit = std::chrono::steady_clock::now() + test::kWaitTimeout;
     while (!over() && std::chrono::steady_clock::now() < limit) uv_run(&loop, UV_RUN_ONCE);
     return over();
   }
@@ -104,9 +104,9 @@ TEST(UvHost, NeedsOnlyAMajorityOfTheNodes) {
 // after it has connected.
 TEST(UvHost, ManyCallsAtOnceReachTheNodeOnceEach) {
   std::atomic<int> sets{0};
-  test::FakeServer server(test::after_handshake([&](int, const test::Words& words) {
-    if (words[0] == "SET") ++sets;
-    return test::Act{.bytes = words[0] == "SET" ? "+OK\r\n" : ":1\r\n"};
+  test::FakeServer server(test::after_handshake([&](int, const test::Arguments& arguments) {
+    if (arguments[0] == "SET") ++sets;
+    return test::Act{.bytes = arguments[0] == "SET" ? "+OK\r\n" : ":1\r\n"};
   }));
   HostOnALoop running({test::tcp_url(server.port())});
   running.host->start();
@@ -128,7 +128,7 @@ TEST(UvHost, RawCommandsToADeadNodeFailWithTheReason) {
   std::string ping;
   redis::append_command(ping, {"PING"});
   const auto keep = [&](RawAnswer answer) { answers.push_back(std::move(answer)); };
-  running.host->raw(core::node_at(0), ping, 1, test::kPatience, keep);
+  running.host->raw(core::node_at(0), ping, 1, test::kWaitTimeout, keep);
   EXPECT_TRUE(running.run_until([&] { return answers.size() == 1; }));
   EXPECT_EQ(answers[0].cause, Cause::not_connected);
   EXPECT_EQ(answers[0].text, "connection refused");

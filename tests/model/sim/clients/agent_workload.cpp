@@ -16,8 +16,8 @@ namespace {
 
 constexpr Millis kKeepsTtl{-1};
 
-keeper::Words set_words(const std::string& name, const std::string& value, const char* condition,
-                        Millis ttl) {
+keeper::Words set_command(const std::string& name, const std::string& value, const char* condition,
+                          Millis ttl) {
   if (ttl == keeper::kEndless) return {"SET", name, value, condition};
   if (ttl == kKeepsTtl) return {"SET", name, value, condition, "KEEPTTL"};
   return {"SET", name, value, condition, "PX", std::to_string(ttl.count())};
@@ -28,7 +28,7 @@ keeper::Words set_words(const std::string& name, const std::string& value, const
 keeper::Program program_for(const verify::Command& command, Millis ttl, bool looks_first) {
   return {{command.name}, 0, [command, ttl, looks_first](keeper::Transaction& keys) {
             if (command.kind == Act::take && !looks_first)
-              return keys.execute(set_words(command.name, command.value, "NX", ttl));
+              return keys.execute(set_command(command.name, command.value, "NX", ttl));
             Reply value = keys.execute({"GET", command.name});
             if (value.is_error() || command.kind == Act::get) return value;
             if (value != (command.kind == Act::take ? Reply::nil() : Reply::bulk(command.value)))
@@ -36,7 +36,7 @@ keeper::Program program_for(const verify::Command& command, Millis ttl, bool loo
             if (command.kind == Act::release) return keys.execute({"DEL", command.name});
             const bool takes = command.kind == Act::take;
             return keys.execute(
-                set_words(command.name, takes ? command.value : command.next, takes ? "NX" : "XX", ttl));
+                set_command(command.name, takes ? command.value : command.next, takes ? "NX" : "XX", ttl));
           }};
 }
 
@@ -95,7 +95,7 @@ void AgentWorkload::start() {
 }
 
 void AgentWorkload::think(std::size_t who) {
-  const Micros most = actors_[who].value.empty() ? world_.swarm.think_most : world_.swarm.hold_most;
+  const Micros most = actors_[who].value.empty() ? world_.swarm.think_max : world_.swarm.hold_max;
   process_.post(process_.truth() + dice_.skewed(most), [this, who] { act(who); });
 }
 
@@ -207,7 +207,7 @@ void AgentWorkload::watch(const verify::Command& command, Millis ttl, Then then)
   const auto change = [seen, command, ttl](keeper::Transaction& keys) {
     if (keys.watch(command.name) != *seen) return Reply::nil();
     return keys.execute(command.kind == Act::release ? keeper::Words{"DEL", command.name}
-                                                     : set_words(command.name, command.next, "XX", ttl));
+                                                     : set_command(command.name, command.next, "XX", ttl));
   };
   run({{Act::get, command.who, command.name}}, {}, {{command.name}, 0, look}, false,
       [=, this](const verify::Command& found) {
@@ -228,7 +228,7 @@ void AgentWorkload::use_two(std::size_t who, Act kind, const std::string& value)
       if (Reply found = keys.execute({"GET", name}); found != wanted)
         return found.is_error() ? found : Reply::nil();
     for (const char* name : {"n0", "n1"})
-      keys.execute(kind == Act::take ? set_words(name, value, "NX", ttl) : keeper::Words{"DEL", name});
+      keys.execute(kind == Act::take ? set_command(name, value, "NX", ttl) : keeper::Words{"DEL", name});
     return Reply::ok();
   };
   // The agent may take one of them for a moment, and give it back since it does not get the other.
@@ -240,7 +240,7 @@ void AgentWorkload::use_two(std::size_t who, Act kind, const std::string& value)
       {{"n0", "n1"}, 0, script}, true, [=, this](const verify::Command& answered) {
         if (kind == Act::release || answered.answer != Told::yes) return think(who);
         history_.latest["n0"] = history_.latest["n1"] = value;
-        process_.post(process_.truth() + dice_.skewed(world_.swarm.hold_most),
+        process_.post(process_.truth() + dice_.skewed(world_.swarm.hold_max),
                       [=, this] { world_.calm() ? void() : use_two(who, Act::release, value); });
       });
 }
@@ -261,7 +261,7 @@ void AgentWorkload::acquire(std::size_t who) {
     world_.trace(process_.truth(), process_.name(), "LEASE", name.str(), token.high, token.low);
     leases_[token] = {name.str(), process_.truth(), process_.clocks().when((*lease)->valid_until),
                       process_.truth() - process_.own_time()};
-    process_.post(process_.truth() + dice_.skewed(world_.swarm.hold_most), [this, who, name, token] {
+    process_.post(process_.truth() + dice_.skewed(world_.swarm.hold_max), [this, who, name, token] {
       end_lease(token);
       dice_.coin() ? keeper_.leases.end(who) : keeper_.leases.release(name, token, [](const auto&) {});
       think(who);
@@ -278,7 +278,7 @@ void AgentWorkload::end_lease(Token token) {
   const Swarm& swarm = world_.swarm;
   const Micros now = process_.truth();
   const bool is_late = now - process_.own_time() > stalled || swarm.timer_lost_per_million > 0 ||
-                       swarm.timer_late_most > core::kSignalMargin;
+                       swarm.timer_late_max > core::kSignalMargin;
   Micros end = is_late ? std::min(now, sure) : now;
   if (swarm.freeze_every > 0us && now > process_.own_time()) end = granted;
   history_.exemptions.count(Exemption::stalled_agent, end < now ? 1 : 0);

@@ -68,7 +68,7 @@ LibraryWorkload::LibraryWorkload(World& world, LibraryHistory& history, Process&
 
 void LibraryWorkload::think() {
   is_busy_ = false;
-  process_.post(process_.truth() + dice_.skewed(world_.swarm.think_most), [this] { act(); });
+  process_.post(process_.truth() + dice_.skewed(world_.swarm.think_max), [this] { act(); });
 }
 
 void LibraryWorkload::act() {
@@ -108,7 +108,7 @@ std::size_t LibraryWorkload::enter(const std::string& name, Micros until) {
 }
 
 void LibraryWorkload::work(std::size_t first, std::size_t count, std::function<void()> then) {
-  process_.post(process_.truth() + dice_.skewed(world_.swarm.hold_most), [=, this] {
+  process_.post(process_.truth() + dice_.skewed(world_.swarm.hold_max), [=, this] {
     for (std::size_t at = first; at < first + count; ++at)
       history_.sections[at].until = std::min(history_.sections[at].until, process_.truth());
     then();

@@ -166,7 +166,7 @@ void Process::handle(const Readable& event) {
       if (link.connection != nullptr && link.connection->id() == event.connection) {
         link.connection.reset();
         drop(event.node, Cause::disconnected);
-        connect(event.node, dice_.skewed(world_.swarm.reconnect_most));
+        connect(event.node, dice_.skewed(world_.swarm.reconnect_max));
       }
       break;
     case Readable::Kind::connected:
@@ -286,7 +286,7 @@ void Process::connect(int node, Micros delay) {
 // A server that is switched off never comes back. So it gets few attempts, which would otherwise be most of the
 // events of a run.
 Micros Process::until_next_attempt(const Server& server) {
-  return dice_.skewed(world_.swarm.reconnect_most) + Micros{server.is_off() ? 10000000 : 1000};
+  return dice_.skewed(world_.swarm.reconnect_max) + Micros{server.is_off() ? 10000000 : 1000};
 }
 
 // Connects after one round trip, if the server is up.

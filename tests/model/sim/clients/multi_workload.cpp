@@ -44,7 +44,7 @@ void MultiWorkload::think(std::size_t who) {
   const bool in_ring = world_.swarm.ring_sections > 0;
   if (winding_down_ && !in_ring) return;
   if (in_ring && actors_[who].calls >= world_.swarm.ring_sections) return;
-  later(dice_.skewed(world_.swarm.think_most), who, &MultiWorkload::acquire);
+  later(dice_.skewed(world_.swarm.think_max), who, &MultiWorkload::acquire);
 }
 
 // Draws the locks that the next call takes: in a ring two neighbours, otherwise up to four in any order.
@@ -153,7 +153,7 @@ void MultiWorkload::on_granted(std::size_t who, const client::MultiGranted& gran
   if (dice_.chance(s.detach_per_million)) return detach(who);
   if (dice_.chance(200000)) later(dice_.skewed(Micros{actor.ttl}), who, &MultiWorkload::extend);
   if (dice_.chance(s.expire_per_million)) return;
-  later(dice_.skewed(s.hold_most), who, &MultiWorkload::release);
+  later(dice_.skewed(s.hold_max), who, &MultiWorkload::release);
 }
 
 void MultiWorkload::extend(std::size_t who) {

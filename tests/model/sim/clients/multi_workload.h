@@ -1,5 +1,5 @@
 // The callers of one simulated process that take several locks at once. They exist only with `sim_run
-// --several` or `--ring`, beside the callers of workload.h. They have random numbers of their own, so that
+// --several` or `--ring`, alongside the callers of workload.h. They have random numbers of their own, so that
 // the other callers make the same choices as without them.
 //
 // With `--ring`, the callers of all processes are numbered. Caller i takes the locks i and i+1, modulo the

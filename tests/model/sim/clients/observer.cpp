@@ -35,7 +35,7 @@ verify::Promises::RoundId id(const client::RequestTag& tag) {
 verify::Promises::Kind kind_of(const core::Request& request) {
   using Kind = verify::Promises::Kind;
   if (core::is_cleanup(request)) return Kind::clean_up;
-  if (std::holds_alternative<core::EnterRequest>(request)) return Kind::stand;
+  if (std::holds_alternative<core::EnterRequest>(request)) return Kind::heartbeat;
   return core::is_vote(request) && !std::holds_alternative<core::RaiseRequest>(request) ? Kind::vote
                                                                                         : Kind::confirm;
 }
@@ -127,7 +127,7 @@ void Observer::handed(int node, const core::HandOverMessage& hand_over, bool may
 //
 // `due` is when the holder must know that the lease is over. That is never before now, because the holder
 // learns of this end only now.
-verify::Promises::Word Observer::word(const Process& process, Instant end) const {
+verify::Promises::Report Observer::report(const Process& process, Instant end) const {
   const auto at = process.truth();
   const Instant read = process.clocks().read(world_.queue.now());
   const auto due = std::max(process.clocks().when(end), at) + slack() - (at - process.own_time());
@@ -154,7 +154,7 @@ void Observer::granted(Process& process, const std::string& name, const client::
     lease.claimed_until = Micros{0};
     lease.abandoned = false;
   }
-  const auto source = promises_.granted(process.name(), id(grant.token), word(process, grant.valid_until),
+  const auto source = promises_.granted(process.name(), id(grant.token), report(process, grant.valid_until),
                                         Micros{min_validity});
   learn_end(process, lease, grant.valid_until, source);
   lease.name = name;
@@ -185,7 +185,7 @@ void Observer::claim(Process& process, Token token, Lease& lease) {
 void Observer::extended(Process& process, Token token, Instant end) {
   world_.trace(process.truth(), process.name(), "EXTENDED", brief(token), "until",
                verify::seconds(process.clocks().when(end)));
-  const auto source = promises_.extended(process.name(), id(token), word(process, end));
+  const auto source = promises_.extended(process.name(), id(token), report(process, end));
   if (!source) return;
   auto& lease = leases_[token];
   learn_end(process, lease, end, *source);

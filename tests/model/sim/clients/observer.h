@@ -89,7 +89,7 @@ class Observer {
   [[nodiscard]] std::uint64_t grants() const { return history_.holds().size(); }
   // How late the client may report an event, because timers of the simulated machine may be late.
   [[nodiscard]] core::Micros slack() const {
-    return world_.swarm.timer_late_most + world_.swarm.timer_lost_most * 2 + core::Micros{2000};
+    return world_.swarm.timer_late_max + world_.swarm.timer_lost_max * 2 + core::Micros{2000};
   }
 
  private:
@@ -117,7 +117,7 @@ class Observer {
     // For each share and node: until when the node keeps it after the release, because of the minimum hold.
     std::map<core::Share, std::map<int, core::Micros>> kept_until;
   };
-  [[nodiscard]] verify::Promises::Word word(const Process& process, core::Instant end) const;
+  [[nodiscard]] verify::Promises::Report report(const Process& process, core::Instant end) const;
   void learn_end(const Process& process, Lease& lease, core::Instant end,
                  const verify::Promises::Source& source);
   void claim(Process& process, Token token, Lease& lease);

@@ -141,16 +141,16 @@ void Process::wake_at(std::optional<core::Instant> at) {
     return;
   }
   wake_ = clocks_.when(*at);
-  if (world_.swarm.timer_late_most > Micros{0}) *wake_ += dice_.skewed(world_.swarm.timer_late_most);
+  if (world_.swarm.timer_late_max > Micros{0}) *wake_ += dice_.skewed(world_.swarm.timer_late_max);
   if (!world_.calm() && dice_.chance(world_.swarm.timer_lost_per_million))
-    *wake_ += world_.swarm.timer_lost_most;
+    *wake_ += world_.swarm.timer_lost_max;
 }
 
 // At random, the process loses the processor for a while between two calls of the client.
 void Process::preempt() {
   lag_ += Micros{1};
   if (world_.calm() || !dice_.chance(world_.swarm.preempt_per_million)) return;
-  const auto gone = dice_.skewed(world_.swarm.preempt_most);
+  const auto gone = dice_.skewed(world_.swarm.preempt_max);
   lag_ += gone;
   stolen_ += gone;
 }

@@ -30,7 +30,7 @@ void Process::report_subscription(int node, bool subscribed) {
 void Process::subscribe(int node, Micros delay) {
   const auto epoch = ++subscriptions_[static_cast<std::size_t>(node)].epoch;
   const auto slow =
-      world_.calm() ? std::min(world_.swarm.subscribe_most, World::kCalmDelay) : world_.swarm.subscribe_most;
+      world_.calm() ? std::min(world_.swarm.subscribe_max, World::kCalmDelay) : world_.swarm.subscribe_max;
   const auto takes = dice_.skewed(std::max(slow, Micros{100}));
   world_.queue.after(delay + takes, [this, node, epoch] {
     if (alive() && subscriptions_[static_cast<std::size_t>(node)].epoch == epoch) try_subscribe(node);
@@ -80,7 +80,7 @@ void Process::subscription_ended(std::uint64_t subscription) {
     if (state.subscription == nullptr || state.subscription->id() != subscription) continue;
     state.subscription.reset();
     if (std::exchange(state.reported, false)) report_subscription(static_cast<int>(i), false);
-    if (subscribes_) subscribe(static_cast<int>(i), dice_.skewed(world_.swarm.reconnect_most));
+    if (subscribes_) subscribe(static_cast<int>(i), dice_.skewed(world_.swarm.reconnect_max));
     break;
   }
   run();

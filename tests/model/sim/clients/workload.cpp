@@ -48,7 +48,7 @@ void Workload::answered(verify::Calls::Id id) {
 void Workload::think(std::size_t who) {
   ++actors_[who].turn;
   if (winding_down_) return;
-  later(dice_.skewed(world_.swarm.think_most), who, &Workload::acquire);
+  later(dice_.skewed(world_.swarm.think_max), who, &Workload::acquire);
 }
 
 AcquireOptions Workload::draw_options() {
@@ -168,7 +168,7 @@ void Workload::plan_hold(std::size_t who) {
   if (dice_.chance(200000)) later(dice_.skewed(Micros{actor.ttl}), who, &Workload::extend);
   if (dice_.chance(s.expire_per_million))
     return;  // do not release: the lease ends when it expires, or with the run
-  later(dice_.skewed(s.hold_most), who, &Workload::release);
+  later(dice_.skewed(s.hold_max), who, &Workload::release);
 }
 
 // Adopts a detached lease, perhaps only after it has expired.

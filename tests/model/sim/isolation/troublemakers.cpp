@@ -196,7 +196,7 @@ bool Troublemakers::finish() {
   if (swarm_.trouble == Trouble::node_clock) bad.slew_clock(0);
   if (swarm_.trouble == Trouble::foreign_replica) bad.crash(1ms, Server::Memory::none);
   // Late requests of the dead processes arrive first. An alias stays: the clients must make progress in spite of it.
-  world_.queue.run_until(world_.queue.now() + swarm_.late_most + swarm_.outage_most + 10ms);
+  world_.queue.run_until(world_.queue.now() + swarm_.late_max + swarm_.outage_max + 10ms);
   while (swarm_.replace_every == 0us && operator_.restore(nodes_, settings_))
     world_.queue.run_until(world_.queue.now() + 100ms);
   // Clients refuse until they have read the new marks, for which they may have to replace a silent connection.

@@ -161,7 +161,7 @@ void Cluster::migrate(int slot) {
   state(slot).is_migrating = true;
   const auto all = std::make_shared<const RedisModel::Data>(owner.redis().data);
   owner.begin_migration(dice_.chance(300000));
-  const Micros takes = dice_.skewed(dice_.coin() ? Micros{5ms} : world_.swarm.outage_most);
+  const Micros takes = dice_.skewed(dice_.coin() ? Micros{5ms} : world_.swarm.outage_max);
   world_.queue.after(until_calm(takes), [this, slot, all] { end_migration(slot, *all); });
 }
 

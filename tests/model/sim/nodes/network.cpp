@@ -43,12 +43,12 @@ void Connection::sever(bool server_gone) {
   ++epoch_;
   const auto arriving = server_gone ? 0 : dice_.below(under_way_.size() + 1);
   under_way_.resize(arriving);
-  const auto late = world_.swarm.late_most > Micros{0} ? dice_.skewed(world_.swarm.late_most) : Micros{0};
+  const auto late = world_.swarm.late_max > Micros{0} ? dice_.skewed(world_.swarm.late_max) : Micros{0};
   for (std::size_t i = 0; i < arriving; ++i)
     schedule_arrival(world_.queue.now() + late + world_.network_delay(dice_));
   world_.trace(world_.queue.now(), "severed", id_, server_gone, arriving);
 
-  const auto heard = world_.queue.now() + dice_.skewed(world_.swarm.hand_over_most);
+  const auto heard = world_.queue.now() + dice_.skewed(world_.swarm.hand_over_max);
   world_.queue.at(heard, [self = shared_from_this()] {
     auto* const listener =
         // From now on the process receives nothing, so answers that are still on their way are lost.

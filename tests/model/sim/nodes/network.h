@@ -63,7 +63,7 @@ struct Flight {
 
 struct Answer {
   core::Reply reply;
-  std::string text;          // beside the reply to a ValueRequest
+  std::string text;          // alongside the reply to a ValueRequest
   core::Verification found;  // the result of a check or a verification; of a check, only the reading is used
   core::RepairResult repaired = core::RepairResult::failed;
   std::optional<std::string> voters;  // the list of nodes after it was to be replaced

@@ -36,10 +36,10 @@ class Dice {
   const T& pick(const T (&items)[N]) {
     return items[below(N)];
   }
-  // Returns a number from 1 to `most`. Each order of magnitude has about the same probability. So long delays
+  // Returns a number from 1 to `max`. Each order of magnitude has about the same probability. So long delays
   // are rare, but happen.
-  core::Micros skewed(core::Micros most) {
-    auto limit = most.count();
+  core::Micros skewed(core::Micros max) {
+    auto limit = max.count();
     while (limit > 8 && coin()) limit /= 4;
     return core::Micros{between(1, limit < 1 ? 1 : limit)};
   }

@@ -22,11 +22,11 @@ void draw_network(Dice& dice, Swarm& s) {
   // From loopback to a bad wide-area network. The longest delay exceeds the shortest node timeout, 50 ms, so
   // that requests time out.
   const Micros delays[] = {100us, 500us, 2ms, 10ms, 40ms, 150ms};
-  s.delay_most = dice.pick(delays);
-  s.delay_min = dice.between(Micros{10}, s.delay_most / 2 + 10us);
-  s.reconnect_most = dice.between(Micros{1ms}, 500ms);
-  s.hand_over_most = dice.coin() ? Micros{1ms} : dice.between(Micros{1ms}, 3s);
-  s.late_most = sometimes(dice, 1ms, 2s);
+  s.delay_max = dice.pick(delays);
+  s.delay_min = dice.between(Micros{10}, s.delay_max / 2 + 10us);
+  s.reconnect_max = dice.between(Micros{1ms}, 500ms);
+  s.hand_over_max = dice.coin() ? Micros{1ms} : dice.between(Micros{1ms}, 3s);
+  s.late_max = sometimes(dice, 1ms, 2s);
   s.kill_leftovers = dice.coin();
   s.refused_fails_fast = dice.coin();
   s.connect_timeout = Millis{dice.between(100, 1000)};
@@ -42,10 +42,10 @@ void draw_faults(Dice& dice, Swarm& s) {
   s.pause_every = sometimes(dice, 100ms, 3s);
   s.death_every = dice.chance(300000) ? dice.between(Micros{500ms}, 5s) : 0us;
   const Micros outages[] = {50ms, 300ms, 1s, 4s};
-  s.outage_most = dice.pick(outages);
+  s.outage_max = dice.pick(outages);
   s.refusal_per_million = dice.chance(250000) ? static_cast<std::uint32_t>(dice.between(1000, 200000)) : 0;
   s.preempt_per_million = dice.coin() ? static_cast<std::uint32_t>(dice.between(100, 30000)) : 0;
-  s.preempt_most = dice.between(Micros{1ms}, 500ms);
+  s.preempt_max = dice.between(Micros{1ms}, 500ms);
 }
 
 void draw_clocks(Dice& dice, Swarm& s) {
@@ -74,14 +74,14 @@ void draw_creep(Dice& dice, Swarm& s) {
   s.processes = s.actors = 2;
   s.faults_stop = 16s;
   s.delay_min = 9ms;
-  s.delay_most = 10ms;
-  s.reconnect_most = s.hand_over_most = 1ms;
+  s.delay_max = 10ms;
+  s.reconnect_max = s.hand_over_max = 1ms;
   s.backlog = 1000;
   s.ttl_low = s.ttl_high = s.max_ttl = 10s;
   s.watchdog_per_million = s.try_per_million = 0;
   s.expire_per_million = 1000000;
-  s.think_most = 20ms;
-  s.hold_most = 1ms;
+  s.think_max = 20ms;
+  s.hold_max = 1ms;
   s.guard = true;
   s.creep_ppm = dice.between(14000, 16000);
 }
@@ -111,7 +111,7 @@ void draw_guard(Dice& dice, Swarm& s) {
   };
   s.save_every = dice.between(Micros{50ms}, 3s);
   s.timer_lost_per_million = dice.chance(150000) ? static_cast<std::uint32_t>(dice.between(1000, 50000)) : 0;
-  s.timer_lost_most = s.timer_lost_per_million > 0 ? 2s : 0us;
+  s.timer_lost_max = s.timer_lost_per_million > 0 ? 2s : 0us;
   s.slow_every = rarely(200000, 300ms, 4s);
   s.split_per_million = dice.coin() ? static_cast<std::uint32_t>(dice.between(10000, 500000)) : 0;
   s.attach_every = rarely(200000, 100ms, 4s);
@@ -147,8 +147,8 @@ void draw_callers(Dice& dice, Swarm& s) {
     s.nodes_in_step = s.nodes % 2 == 0 || dice.chance(700000);
   }
   const Micros thinks[] = {1ms, 20ms, 300ms, 1s};
-  s.think_most = dice.pick(thinks);
-  s.hold_most =
+  s.think_max = dice.pick(thinks);
+  s.hold_max =
       dice.coin() ? dice.between(Micros{1ms}, Micros{s.ttl_high} * 2) : dice.between(Micros{100us}, 50ms);
 }
 
@@ -160,9 +160,9 @@ void draw_wait_queue(Dice dice, Swarm& s) {
   const std::uint32_t shares[] = {0, 0, 300000};
   s.queue_off_per_million = dice.pick(shares);
   const Micros subscribe[] = {1ms, 50ms, 2s};
-  s.subscribe_most = dice.pick(subscribe);
+  s.subscribe_max = dice.pick(subscribe);
   const Micros late[] = {0us, 0us, 1ms, 50ms, 1s};
-  s.hand_over_late_most = dice.pick(late);
+  s.hand_over_late_max = dice.pick(late);
   s.hand_over_twice_per_million = dice.chance(300000) ? 200000 : 0;
   s.unsubscribe_every = sometimes(dice, 100ms, 3s);
   if (dice.chance(60000)) {
@@ -203,8 +203,8 @@ void draw_idle(Dice dice, Swarm& s) {
   if (!s.guard || s.creep_ppm != 0 || s.fenced_per_million > 0 || !dice.chance(60000)) return;
   s.idle_first = dice.between(Micros{1h}, Micros{3h});
   // With short outages, short steps of a clock are faults, too: see longest_answer().
-  s.outage_most = std::min(s.outage_most, Micros{100ms});
-  s.preempt_most = std::min(s.preempt_most, Micros{10ms});
+  s.outage_max = std::min(s.outage_max, Micros{100ms});
+  s.preempt_max = std::min(s.preempt_max, Micros{10ms});
   if (dice.coin()) s.step_every = dice.between(Micros{100ms}, 1s);
   s.faults_stop += s.idle_first;
 }
@@ -220,7 +220,7 @@ Swarm Swarm::draw(std::uint64_t seed) {
   s.actors = static_cast<int>(dice.between(1, 3));
   s.names = dice.coin() ? 1 : static_cast<int>(dice.between(1, 4));
   s.faults_stop = dice.between(Micros{1s}, 8s);
-  s.timer_late_most = dice.coin() ? 0us : dice.between(Micros{1us}, 3ms);
+  s.timer_late_max = dice.coin() ? 0us : dice.between(Micros{1us}, 3ms);
   draw_network(dice, s);
   draw_faults(dice, s);
   draw_clocks(dice, s);
@@ -265,32 +265,32 @@ std::string Swarm::describe() const {
   std::ostringstream out;
   const auto us = [](Micros d) { return d.count(); };
   out << "nodes=" << nodes << " processes=" << processes << " actors=" << actors << " names=" << names
-      << " faults_stop_us=" << us(faults_stop) << " delay_us=" << us(delay_min) << ".." << us(delay_most)
-      << " reconnect_us=" << us(reconnect_most) << " notice_us=" << us(hand_over_most)
-      << " late_us=" << us(late_most) << " kill_leftovers=" << kill_leftovers
+      << " faults_stop_us=" << us(faults_stop) << " delay_us=" << us(delay_min) << ".." << us(delay_max)
+      << " reconnect_us=" << us(reconnect_max) << " notice_us=" << us(hand_over_max)
+      << " late_us=" << us(late_max) << " kill_leftovers=" << kill_leftovers
       << " refused_fails_fast=" << refused_fails_fast << " connect_timeout_ms=" << connect_timeout.count()
       << " backlog=" << backlog << " cut_us=" << us(cut_every) << " silence_us=" << us(silence_every)
       << " partition_us=" << us(partition_every) << " crash_us=" << us(crash_every)
       << " stall_us=" << us(stall_every) << " pause_us=" << us(pause_every) << " death_us=" << us(death_every)
-      << " outage_us=" << us(outage_most) << " refusal_ppm=" << refusal_per_million
-      << " preempt_ppm=" << preempt_per_million << " preempt_us=" << us(preempt_most)
-      << " timer_late_us=" << us(timer_late_most) << " client_ppm=" << client_ppm_low << ".."
+      << " outage_us=" << us(outage_max) << " refusal_ppm=" << refusal_per_million
+      << " preempt_ppm=" << preempt_per_million << " preempt_us=" << us(preempt_max)
+      << " timer_late_us=" << us(timer_late_max) << " client_ppm=" << client_ppm_low << ".."
       << client_ppm_high << " node_ppm=" << node_ppm_low << ".." << node_ppm_high
       << " ttl_ms=" << ttl_low.count() << ".." << ttl_high.count() << " watchdog_ppm=" << watchdog_per_million
       << " try_ppm=" << try_per_million << " expire_ppm=" << expire_per_million
       << " detach_ppm=" << detach_per_million << " cancel_ppm=" << cancel_per_million
       << " max_hold_ppm=" << max_hold_per_million << " min_hold_ppm=" << min_hold_per_million
       << " fenced_ppm=" << fenced_per_million << " nodes_in_step=" << nodes_in_step
-      << " think_us=" << us(think_most) << " hold_us=" << us(hold_most) << " guard=" << guard
+      << " think_us=" << us(think_max) << " hold_us=" << us(hold_max) << " guard=" << guard
       << " initialised=" << initialised << " max_ttl_ms=" << max_ttl.count() << " grace_ms=" << grace.count()
       << " save_us=" << us(save_every) << " forget_us=" << us(forget_every) << " power_us=" << us(power_every)
       << " demote_us=" << us(demote_every) << " attach_us=" << us(attach_every)
       << " evict_us=" << us(evict_every) << " step_us=" << us(step_every) << " slew_us=" << us(slew_every)
       << " slow_us=" << us(slow_every) << " freeze_us=" << us(freeze_every) << " creep_ppm=" << creep_ppm
       << " split_ppm=" << split_per_million << " timer_lost_ppm=" << timer_lost_per_million
-      << " timer_lost_us=" << us(timer_lost_most) << " line=" << wait_queue
+      << " timer_lost_us=" << us(timer_lost_max) << " line=" << wait_queue
       << " line_entries=" << queue_entries << " line_off_ppm=" << queue_off_per_million
-      << " subscribe_us=" << us(subscribe_most) << " notice_late_us=" << us(hand_over_late_most)
+      << " subscribe_us=" << us(subscribe_max) << " notice_late_us=" << us(hand_over_late_max)
       << " notice_twice_ppm=" << hand_over_twice_per_million << " hush_us=" << us(unsubscribe_every)
       << " crowd=" << crowd << " crowd_hold_us=" << us(crowd_hold) << " share_ppm=" << share_per_million
       << " permits=" << permits << " permits_vary=" << permits_vary << " old_ppm=" << old_per_million

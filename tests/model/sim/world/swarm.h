@@ -30,11 +30,11 @@ struct Swarm {
 
   // ---- network
   core::Micros delay_min{0};
-  core::Micros delay_most{0};
-  core::Micros reconnect_most{0};
-  core::Micros hand_over_most{0};  // from the end of a connection until a client notices it
-  core::Micros late_most{0};       // how late requests may still arrive after their connection has ended
-  bool kill_leftovers = false;     // a new connection first kills the old one on the server
+  core::Micros delay_max{0};
+  core::Micros reconnect_max{0};
+  core::Micros hand_over_max{0};  // from the end of a connection until a client notices it
+  core::Micros late_max{0};       // how late requests may still arrive after their connection has ended
+  bool kill_leftovers = false;    // a new connection first kills the old one on the server
   bool refused_fails_fast = false;
   core::Millis connect_timeout{1000};
   int backlog = 0;
@@ -47,11 +47,11 @@ struct Swarm {
   core::Micros stall_every{0};
   core::Micros pause_every{0};
   core::Micros death_every{0};
-  core::Micros outage_most{0};            // how long a partition, crash, stall or pause may last
+  core::Micros outage_max{0};             // how long a partition, crash, stall or pause may last
   std::uint32_t refusal_per_million = 0;  // a node replies with an error
   std::uint32_t preempt_per_million = 0;  // a process loses the processor between two calls of the client
-  core::Micros preempt_most{0};
-  core::Micros timer_late_most{0};
+  core::Micros preempt_max{0};
+  core::Micros timer_late_max{0};
 
   // ---- the guard, and the faults that only a client with a guard survives
   bool guard = false;
@@ -67,8 +67,8 @@ struct Swarm {
   core::Micros step_every{0};  // a node's clock is stepped
   core::Micros slew_every{0};  // a node's clock changes its rate, within node_ppm_low and node_ppm_high
   core::Micros slow_every{0};
-  core::Micros freeze_every{0};     // a process's machine pauses, and its clocks stop
-  core::Micros timer_lost_most{0};  // how late a lost timer fires
+  core::Micros freeze_every{0};    // a process's machine pauses, and its clocks stop
+  core::Micros timer_lost_max{0};  // how late a lost timer fires
   std::uint32_t timer_lost_per_million = 0;
   // The rate error of all nodes' clocks. It is so small that it does not show between one reading of a clock
   // and the next. The guard must notice it over many readings.
@@ -90,8 +90,8 @@ struct Swarm {
   std::size_t queue_entries =
       record::kQueueEntries;                // with few, many clients get a place among the later ones
   std::uint32_t queue_off_per_million = 0;  // how many processes do not use the queue while faults happen
-  core::Micros subscribe_most{0};
-  core::Micros hand_over_late_most{0};
+  core::Micros subscribe_max{0};
+  core::Micros hand_over_late_max{0};
   std::uint32_t hand_over_twice_per_million = 0;
   core::Micros unsubscribe_every{0};  // a subscription to hand-over messages ends
   // How many processes start after the faults have stopped, and then wait for the same lock.
@@ -155,7 +155,7 @@ struct Swarm {
   bool only_a_minority = false;  // of the nodes fails, and nothing else but agents
   bool rolls = false;            // that minority is one node after the other, as in a rolling restart
   // How long it is one node's turn: for its faults, for settling, and for the agents to set its keys again.
-  [[nodiscard]] core::Micros roll_time() const { return outage_most * 2 + max_ttl + core::Micros{2500000}; }
+  [[nodiscard]] core::Micros roll_time() const { return outage_max * 2 + max_ttl + core::Micros{2500000}; }
   int tidy_from = INT32_MAX;  // this process is an agent that tidies up at the end, and the next one is none
   [[nodiscard]] bool is_agent(int id) const {
     return agents && (id >= tidy_from ? id == tidy_from : native_every == 0 || id % native_every != 2);
@@ -197,8 +197,8 @@ struct Swarm {
   std::uint32_t min_hold_per_million = 0;
   std::uint32_t fenced_per_million = 0;
   bool nodes_in_step = false;  // the nodes' clocks are close enough for fencing tokens
-  core::Micros think_most{0};
-  core::Micros hold_most{0};
+  core::Micros think_max{0};
+  core::Micros hold_max{0};
 
   // Whether fencing tokens must grow. If so, the nodes' clocks must stay close together, and no fault may
   // change that.
@@ -206,7 +206,7 @@ struct Swarm {
   // How far the nodes' clocks may differ at the beginning. During a run, a step may add as much again, and
   // different rates add 0.15 s. Fencing tokens grow only while all this together is at most max_ttl/4, so
   // `apart_percent` is small enough for that.
-  [[nodiscard]] core::Micros most_apart() const { return core::Micros{max_ttl} * apart_percent / 100; }
+  [[nodiscard]] core::Micros max_apart() const { return core::Micros{max_ttl} * apart_percent / 100; }
 
   // If set, only these faults happen, each named by kind and number, such as crash.0. That serves to shorten
   // the history of a failed run.
@@ -220,7 +220,7 @@ struct Swarm {
   // like a late answer. So faults step clocks forward by more than this. Pauses of the process are not
   // included.
   [[nodiscard]] core::Micros longest_answer() const {
-    return core::Micros{max_ttl} + outage_most * 4 + preempt_most * 4 + core::Micros{2000000};
+    return core::Micros{max_ttl} + outage_max * 4 + preempt_max * 4 + core::Micros{2000000};
   }
 
   static Swarm draw(std::uint64_t seed);

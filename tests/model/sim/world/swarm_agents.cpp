@@ -20,13 +20,13 @@ Swarm with_a_failing_minority(Dice& dice) {
   s.names = static_cast<int>(dice.between(1, 3));
   s.actors = static_cast<int>(dice.between(1, 2));
   s.delay_min = 50us;
-  s.delay_most = 300us;
-  s.reconnect_most = 100ms;
-  s.hand_over_most = s.subscribe_most = 1ms;
+  s.delay_max = 300us;
+  s.reconnect_max = 100ms;
+  s.hand_over_max = s.subscribe_max = 1ms;
   s.backlog = 1000;
   s.max_ttl = s.ttl_high = 1500ms;
   s.ttl_low = 300ms;
-  s.outage_most = 1s;
+  s.outage_max = 1s;
   s.rolls = dice.coin();
   s.faults_stop = s.rolls ? s.roll_time() * s.nodes : 5s;
   const auto sometimes = [&] { return dice.coin() ? dice.between(Micros{100ms}, 1s) : 0us; };
@@ -38,8 +38,8 @@ Swarm with_a_failing_minority(Dice& dice) {
     for (Micros* every : {&s.crash_every, &s.stall_every, &s.slow_every, &s.cut_every}) *every = sometimes();
   }
   s.death_every = dice.chance(400000) ? dice.between(Micros{1s}, 5s) : 0us;
-  s.think_most = dice.coin() ? Micros{20ms} : Micros{1s};
-  s.hold_most = 1s;
+  s.think_max = dice.coin() ? Micros{20ms} : Micros{1s};
+  s.hold_max = 1s;
   s.cancel_per_million = dice.coin() ? 0 : 200000;
   s.expire_per_million = 300000;
   return s;

@@ -32,7 +32,7 @@ void Swarm::use_cluster(std::uint64_t seed) {
   grace = named_for * 6 / 5;
   faults_stop = dice.between(Micros{3s}, 9s);
   move_every = dice.between(Micros{1s}, 3s);
-  think_most = std::max(think_most, Micros{500ms});
+  think_max = std::max(think_max, Micros{500ms});
   // A different clock makes clients let the new owner settle, too. That would hide a fault in the other rules.
   nodes_in_step = fenced_per_million > 0 || dice.chance(800000);
   for (auto* ppm : {&client_ppm_low, &client_ppm_high, &node_ppm_low, &node_ppm_high})

@@ -18,11 +18,11 @@ void remove_node_faults(Swarm& s) {
 
 void remove_network_and_process_faults(Swarm& s) {
   s.cut_every = s.silence_every = s.partition_every = s.stall_every = s.pause_every = s.death_every = 0us;
-  s.slow_every = s.late_most = s.outage_most = s.timer_lost_most = 0us;
+  s.slow_every = s.late_max = s.outage_max = s.timer_lost_max = 0us;
   s.preempt_per_million = s.timer_lost_per_million = 0;
-  s.delay_most = std::min(s.delay_most, Micros{2ms});
-  s.delay_min = std::min(s.delay_min, s.delay_most / 2);
-  s.hand_over_most = 1ms;
+  s.delay_max = std::min(s.delay_max, Micros{2ms});
+  s.delay_min = std::min(s.delay_min, s.delay_max / 2);
+  s.hand_over_max = 1ms;
   s.backlog = 1000;
 }
 
@@ -51,7 +51,7 @@ void Swarm::use_isolation(std::uint64_t seed) {
   max_ttl = std::max(max_ttl, 1200ms);
   faults_stop = dice.between(Micros{3s}, 6s);
   // Few calls, spread over the whole run.
-  think_most = 1s;
+  think_max = 1s;
   calls_per_actor = 20;
 }
 

@@ -28,18 +28,18 @@ Swarm with_restarts_alone(Dice& dice, const Swarm& drawn) {
   s.actors = 1;
   s.calls_per_actor = 10;
   s.delay_min = 50us;
-  s.delay_most = 2ms;
-  s.reconnect_most = 300ms;
-  s.hand_over_most = s.subscribe_most = 1ms;
+  s.delay_max = 2ms;
+  s.reconnect_max = 300ms;
+  s.hand_over_max = s.subscribe_max = 1ms;
   s.backlog = 1000;
   s.ttl_low = s.ttl_high = s.max_ttl = 10s;
   s.watchdog_per_million = s.leases_per_million = 1000000;
   s.expire_per_million = 300000;
-  s.think_most = 1s;
-  s.hold_most = 20s;
+  s.think_max = 1s;
+  s.hold_max = 20s;
   s.power_every = 2s;
   // A lease that was handed over a moment ago has only the TTL of its queue entry.
-  s.outage_most = s.wait_queue ? 1500ms : 5s;
+  s.outage_max = s.wait_queue ? 1500ms : 5s;
   s.faults_stop = 16s;
   return s;
 }
@@ -50,7 +50,7 @@ void contend_for_shares(Dice& dice, Swarm& s) {
   s.permits = dice.chance(250000) ? 0 : static_cast<int>(dice.between(2, 4));
   s.names = 1;
   s.processes = static_cast<int>(dice.between(3, 6));
-  s.think_most = 2ms;
+  s.think_max = 2ms;
 }
 
 // No lock is granted while most nodes settle, or while an abandoned long lock blocks its name. With few grants, too
@@ -60,7 +60,7 @@ void make_room_for_long_locks(Swarm& s) {
     *every *= 5;
   s.faults_stop *= 3;
   s.calls_per_actor *= 3;
-  s.hold_most = 3s;
+  s.hold_max = 3s;
   s.expire_per_million = 0;
 }
 
@@ -95,16 +95,16 @@ void Swarm::use_restarts(std::uint64_t seed) {
   if (masters > 0) max_ttl = dice.coin() ? 1s : 3s;
   ttl_high = max_ttl = std::clamp<core::Millis>(max_ttl, 1s, 3s);
   ttl_low = dice.coin() ? ttl_high : ttl_high / 4;
-  hold_most = 8s;
-  think_most = std::max<Micros>(think_most, 300ms);
+  hold_max = 8s;
+  think_max = std::max<Micros>(think_max, 300ms);
   watchdog_per_million = 900000;
   expire_per_million = 300000;
   leases_per_million = 500000;
   if (agents && dice.chance(750000)) {
-    pause_every = freeze_every = timer_late_most = 0us;
+    pause_every = freeze_every = timer_late_max = 0us;
     preempt_per_million = timer_lost_per_million = 0;
   }
-  if (dice.coin()) outage_most = std::min<Micros>(outage_most, 300ms);
+  if (dice.coin()) outage_max = std::min<Micros>(outage_max, 300ms);
   nodes_in_step = nodes_in_step || fenced_per_million > 0;
   if (has_plain_nodes) lose_data(dice, *this);
   if (long_per_million > 0) make_room_for_long_locks(*this);

@@ -34,19 +34,19 @@ Swarm Swarm::draw_ring(std::uint64_t seed) {
   s.backlog = 1000;
   s.faults_stop = 6s;
   const Micros delays[] = {100us, 1ms, 10ms};
-  s.delay_most = dice.pick(delays);
-  s.delay_min = s.delay_most / 4;
-  s.reconnect_most = 100ms;
-  s.hand_over_most = 1ms;
-  s.timer_late_most = 1ms;
+  s.delay_max = dice.pick(delays);
+  s.delay_min = s.delay_max / 4;
+  s.reconnect_max = 100ms;
+  s.hand_over_max = 1ms;
+  s.timer_late_max = 1ms;
   s.guard = dice.coin();
   s.max_ttl = s.ttl_low = s.ttl_high = 2s;
   s.crash_every = s.guard ? Micros{5s} : dice.between(Micros{500ms}, 3s);
   const Micros outages[] = {50ms, 300ms};
-  s.outage_most = dice.pick(outages);
+  s.outage_max = dice.pick(outages);
   s.wait_queue = true;
-  s.subscribe_most = 1ms;
-  s.think_most = 1ms;
+  s.subscribe_max = 1ms;
+  s.think_max = 1ms;
   // While a restarted node settles, its votes do not count. A client may then have keys for up to 2 s without
   // getting its locks, and other calls overtake it. If each call holds its locks longer, fewer calls can
   // overtake in that time. So callers hold their locks for long in runs with the guard.

@@ -65,7 +65,7 @@ struct World {
   // than a round trip could never be granted.
   core::Micros network_delay(Dice& dice) const {
     const auto least = calm() ? std::min(swarm.delay_min, kCalmDelay) : swarm.delay_min;
-    const auto spread = (calm() ? std::min(swarm.delay_most, kCalmDelay) : swarm.delay_most) - least;
+    const auto spread = (calm() ? std::min(swarm.delay_max, kCalmDelay) : swarm.delay_max) - least;
     return least + (spread > core::Micros{0} ? dice.skewed(spread) : core::Micros{0});
   }
   [[nodiscard]] int backlog() const { return calm() ? 1000 : swarm.backlog; }

@@ -7,8 +7,8 @@
 # `# since: COMMIT`, the scene is only for that released version and later ones. A scene can use:
 #   $REDLOCK_NODES, $nodes   the masters' URLs, as a setting and as an array
 #   $DEAD, $dead             URLs of three ports on which nothing listens, in the same forms
-#   SEND=TERM redlock ...    sends that signal as soon as the program handles signals
-# The settings file of all scenes makes the program wait for slow nodes, so a test with a hanging node needs
+#   SEND=TERM redlock ...    sends that signal as soon as the CLI handles signals
+# The configuration file of all scenes makes the CLI wait for slow nodes, so a test with a hanging node needs
 # --node-timeout.
 
 # shellcheck disable=SC2034,SC2153  # for the scenes, and from whoever runs them
@@ -22,7 +22,7 @@
 on() { redis-cli -u "${nodes[$1 - 1]}" --no-auth-warning "${@:2}"; } # NUMBER COMMAND...
 quietly() { "$@" >/dev/null 2>&1; }
 
-# Runs the program without a record, for calls whose number or result depends on timing.
+# Runs the CLI without a record, for calls whose number or result depends on timing.
 unrecorded() { "$OLD_AND_NEW_PROGRAM" "$@"; }
 # until_shown NAME TEXT: waits until the JSON of `inspect` contains the text.
 until_shown() { until unrecorded --json inspect "$1" | grep -qF -- "$2"; do sleep 0.02; done; }

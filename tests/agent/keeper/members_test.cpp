@@ -9,6 +9,7 @@
 
 #include "agent/keeper/commands/transaction.h"
 #include "agent/keeper/state/number.h"
+#include "tests/support/substrings.h"
 
 namespace redlock::keeper {
 namespace {
@@ -28,7 +29,7 @@ class AgentMembers : public testing::Test {
   static Contents with_member(Type type) { return {type, "", {{"me", "1"}}}; }
   // Returns why the commands are refused; empty if they are not.
   static std::string refusal(Transaction transaction, const std::vector<Words>& commands) {
-    for (const Words& words : commands) transaction.execute(words);
+    for (const Words& arguments : commands) transaction.execute(arguments);
     static_cast<void>(transaction.changes());
     return transaction.fault().value_or("");
   }
@@ -45,14 +46,11 @@ TEST_F(AgentMembers, EveryValueIsStoredAsItself) {
 }
 
 TEST_F(AgentMembers, SecondOwnerIsRefusedByName) {
-  const auto npos = std::string::npos;
-  EXPECT_NE(refusal(holding(with_member(Type::hash)), {{"HGET", "k", "me"}, {"HSET", "k", "you", "1"}})
-                .find("PERMITS"),
-            npos);
-  EXPECT_NE(refusal(holding(with_member(Type::sorted_set)), {{"ZCARD", "k"}, {"ZADD", "k", "1", "you"}})
-                .find("PERMITS"),
-            npos);
-  EXPECT_NE(refusal(holding({}), {{"HINCRBY", "k", "me", "1"}}).find("PERMITS"), npos);
+  EXPECT_THAT(refusal(holding(with_member(Type::hash)), {{"HGET", "k", "me"}, {"HSET", "k", "you", "1"}}),
+              HasSubstr("PERMITS"));
+  EXPECT_THAT(refusal(holding(with_member(Type::sorted_set)), {{"ZCARD", "k"}, {"ZADD", "k", "1", "you"}}),
+              HasSubstr("PERMITS"));
+  EXPECT_THAT(refusal(holding({}), {{"HINCRBY", "k", "me", "1"}}), HasSubstr("PERMITS"));
   EXPECT_EQ(
       refusal(holding(with_member(Type::sorted_set)), {{"ZSCORE", "k", "me"}, {"ZADD", "k", "1", "flag"}}),
       "");
@@ -79,12 +77,12 @@ TEST_F(AgentMembers, RefusedClientIsToldToAskAgainSoon) {
 
 TEST_F(AgentMembers, SignalAndMessageFollowTheRelease) {
   auto one = holding(Contents{Type::string, "me"});
-  for (const Words& words : {Words{"DEL", "s"},
-                             {"LPUSH", "s", "1"},
-                             {"PEXPIRE", "s", "1000"},
-                             {"DEL", "k"},
-                             {"PUBLISH", "c", "free"}})
-    one.execute(words);
+  for (const Words& arguments : {Words{"DEL", "s"},
+                                 {"LPUSH", "s", "1"},
+                                 {"PEXPIRE", "s", "1000"},
+                                 {"DEL", "k"},
+                                 {"PUBLISH", "c", "free"}})
+    one.execute(arguments);
   EXPECT_EQ(one.changes().size(), 1U);
   EXPECT_TRUE(one.wanted().empty());
   EXPECT_EQ(one.signals(), (std::vector<Change>{{Change::Kind::take, "s", "1", Millis{1000}}}));
@@ -97,7 +95,7 @@ TEST_F(AgentMembers, ListGivesNoLock) {
                                         {{"SET", "s", "me", "NX"}, {"LPUSH", "s", "1"}, {"DEL", "k"}},
                                         {{"SET", "other", "me", "NX"}, {"LPUSH", "s", "1"}, {"DEL", "s2"}}};
   for (const auto& commands : scripts)
-    EXPECT_NE(refusal(holding({}), commands).find("the list"), std::string::npos) << commands.size();
+    EXPECT_THAT(refusal(holding({}), commands), HasSubstr("the list")) << commands.size();
 }
 
 TEST_F(AgentMembers, OnlyQuestionsAboutTheServerMayBeCaught) {

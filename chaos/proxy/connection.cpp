@@ -1,4 +1,4 @@
-#include "proxy/line.h"
+#include "proxy/connection.h"
 
 #include <algorithm>
 #include <utility>
@@ -8,7 +8,7 @@ namespace {
 
 // In bytes. If more are queued in one direction, the proxy stops reading. So the sender must wait, as with a
 // full TCP window.
-constexpr std::size_t kMostQueued = 4 << 20;
+constexpr std::size_t kMaxQueued = 4 << 20;
 
 std::int64_t now_us() {
   return static_cast<std::int64_t>(uv_hrtime() / 1000);
@@ -29,19 +29,19 @@ void lend_buffer(uv_handle_t* /*unused*/, std::size_t /*unused*/, uv_buf_t* out)
 
 }  // namespace
 
-struct Line::Write {
+struct Connection::Write {
   uv_write_t request{};
   Pipe* pipe;
   std::string bytes;
 };
 
-Line::Line(uv_loop_t* loop, LineHost& host) : host_(host) {
+Connection::Connection(uv_loop_t* loop, ConnectionHost& host) : host_(host) {
   uv_tcp_init(loop, &client_);
   uv_tcp_init(loop, &server_);
   client_.data = server_.data = connect_.data = this;
   for (const Direction direction : kDirections) {
     Pipe& p = pipe(direction);
-    p.line = this;
+    p.connection = this;
     p.direction = direction;
     uv_timer_init(loop, &p.timer);
     p.timer.data = &p;
@@ -49,25 +49,25 @@ Line::Line(uv_loop_t* loop, LineHost& host) : host_(host) {
   }
 }
 
-Line* Line::accept(uv_stream_t* listener, LineHost& host, const sockaddr_in& server) {
-  auto* const line = new Line(listener->loop, host);
-  uv_tcp_nodelay(&line->client_, 1);
-  uv_tcp_nodelay(&line->server_, 1);
+Connection* Connection::accept(uv_stream_t* listener, ConnectionHost& host, const sockaddr_in& server) {
+  auto* const connection = new Connection(listener->loop, host);
+  uv_tcp_nodelay(&connection->client_, 1);
+  uv_tcp_nodelay(&connection->server_, 1);
   const auto connected = [](uv_connect_t* request, int status) {
-    static_cast<Line*>(request->data)->connected(status);
+    static_cast<Connection*>(request->data)->connected(status);
   };
-  if (uv_accept(listener, stream(line->client_)) != 0 ||
-      uv_tcp_connect(&line->connect_, &line->server_, reinterpret_cast<const sockaddr*>(&server),
+  if (uv_accept(listener, stream(connection->client_)) != 0 ||
+      uv_tcp_connect(&connection->connect_, &connection->server_, reinterpret_cast<const sockaddr*>(&server),
                      connected) != 0) {
-    line->close();
+    connection->close();
     return nullptr;
   }
   ++host.counters().accepted;
-  line->read_on(line->pipe(Direction::up));
-  return line;
+  connection->read_on(connection->pipe(Direction::up));
+  return connection;
 }
 
-void Line::connected(int status) {
+void Connection::connected(int status) {
   if (closing_) return;
   if (status != 0) {
     ++host_.counters().unreachable;
@@ -78,25 +78,26 @@ void Line::connected(int status) {
   pump(pipe(Direction::up));
 }
 
-void Line::read_on(Pipe& pipe) {
+void Connection::read_on(Pipe& pipe) {
   if (pipe.reading || pipe.source_ended) return;
   source(pipe).data = &pipe;
-  pipe.reading = uv_read_start(stream(source(pipe)), lend_buffer,
-                               [](uv_stream_t* from, ssize_t size, const uv_buf_t* buffer) {
-                                 auto& pipe = *static_cast<Pipe*>(from->data);
-                                 if (size > 0)
-                                   return pipe.line->took(pipe, buffer->base, static_cast<std::size_t>(size));
-                                 if (size == 0) return;
-                                 if (size != UV_EOF) return pipe.line->close();
-                                 pipe.source_ended = true;
-                                 pipe.line->end_if_drained(pipe);
-                               }) == 0;
+  pipe.reading =
+      uv_read_start(stream(source(pipe)), lend_buffer,
+                    [](uv_stream_t* from, ssize_t size, const uv_buf_t* buffer) {
+                      auto& pipe = *static_cast<Pipe*>(from->data);
+                      if (size > 0)
+                        return pipe.connection->took(pipe, buffer->base, static_cast<std::size_t>(size));
+                      if (size == 0) return;
+                      if (size != UV_EOF) return pipe.connection->close();
+                      pipe.source_ended = true;
+                      pipe.connection->end_if_drained(pipe);
+                    }) == 0;
 }
 
-void Line::took(Pipe& pipe, const char* bytes, std::size_t size) {
+void Connection::took(Pipe& pipe, const char* bytes, std::size_t size) {
   Counters& counters = host_.counters();
   const std::size_t at = index(pipe.direction);
-  const Passage passage = host_.weather(pipe.direction).passage;
+  const Passage passage = host_.conditions(pipe.direction).passage;
   if (half_open_ || passage == Passage::dropped) {
     counters.dropped[at] += size;
     gap_ = true;
@@ -108,7 +109,7 @@ void Line::took(Pipe& pipe, const char* bytes, std::size_t size) {
   if (passage == Passage::held) counters.held[at] += size;
   pipe.queue.push_back({due_of(pipe, size), std::string(bytes, size)});
   pipe.queued += size;
-  if (pipe.queued > kMostQueued) {
+  if (pipe.queued > kMaxQueued) {
     uv_read_stop(stream(source(pipe)));
     pipe.reading = false;
   }
@@ -116,21 +117,21 @@ void Line::took(Pipe& pipe, const char* bytes, std::size_t size) {
 }
 
 // Returns when to deliver these bytes. That is never before the bytes ahead of them, so a stall delays
-// everything behind it.
-std::int64_t Line::due_of(Pipe& pipe, std::size_t size) {
-  const Weather& weather = host_.weather(pipe.direction);
+// everything after it.
+std::int64_t Connection::due_of(Pipe& pipe, std::size_t size) {
+  const Conditions& conditions = host_.conditions(pipe.direction);
   const std::int64_t now = now_us();
-  std::int64_t due = now + weather.delay_us;
-  if (weather.jitter_us > 0)
-    due += std::uniform_int_distribution<std::int64_t>(0, weather.jitter_us)(host_.random());
-  if (weather.loss_percent > 0 &&
-      std::uniform_int_distribution<int>(0, 99)(host_.random()) < weather.loss_percent) {
-    due += weather.stall_us;
+  std::int64_t due = now + conditions.delay_us;
+  if (conditions.jitter_us > 0)
+    due += std::uniform_int_distribution<std::int64_t>(0, conditions.jitter_us)(host_.random());
+  if (conditions.loss_percent > 0 &&
+      std::uniform_int_distribution<int>(0, 99)(host_.random()) < conditions.loss_percent) {
+    due += conditions.stall_us;
     host_.counters().stalled[index(pipe.direction)] += size;
   }
   due = std::max(due, pipe.last_due_us);
-  if (weather.bytes_per_s > 0) {
-    const auto takes = static_cast<std::int64_t>(size) * 1000000 / weather.bytes_per_s;
+  if (conditions.bytes_per_s > 0) {
+    const auto takes = static_cast<std::int64_t>(size) * 1000000 / conditions.bytes_per_s;
     due = std::max(due, std::max(now, pipe.last_due_us) + takes);
   }
   if (due > now) host_.counters().delayed[index(pipe.direction)] += size;
@@ -138,9 +139,9 @@ std::int64_t Line::due_of(Pipe& pipe, std::size_t size) {
   return due;
 }
 
-void Line::pump(Pipe& pipe) {
+void Connection::pump(Pipe& pipe) {
   if (closing_ || half_open_ || (pipe.direction == Direction::up && !server_up_)) return;
-  if (host_.weather(pipe.direction).passage != Passage::open) return;
+  if (host_.conditions(pipe.direction).passage != Passage::open) return;
   while (!pipe.queue.empty()) {
     const std::int64_t wait_us = pipe.queue.front().due_us - now_us();
     if (wait_us > 0) {
@@ -151,7 +152,7 @@ void Line::pump(Pipe& pipe) {
           &pipe.timer,
           [](uv_timer_t* timer) {
             auto& p = *static_cast<Pipe*>(timer->data);
-            p.line->pump(p);
+            p.connection->pump(p);
           },
           static_cast<std::uint64_t>((wait_us + 999) / 1000), 0);
       return;
@@ -162,11 +163,11 @@ void Line::pump(Pipe& pipe) {
     write(pipe, std::move(bytes));
     if (closing_) return;
   }
-  if (pipe.queued <= kMostQueued && !pipe.reading) read_on(pipe);
+  if (pipe.queued <= kMaxQueued && !pipe.reading) read_on(pipe);
   end_if_drained(pipe);
 }
 
-void Line::write(Pipe& pipe, std::string bytes) {
+void Connection::write(Pipe& pipe, std::string bytes) {
   const bool cut = pipe.left && static_cast<std::int64_t>(bytes.size()) >= *pipe.left;
   if (cut) bytes.resize(static_cast<std::size_t>(*pipe.left));
   if (pipe.left) *pipe.left -= static_cast<std::int64_t>(bytes.size());
@@ -186,30 +187,30 @@ void Line::write(Pipe& pipe, std::string bytes) {
   const int status =
       uv_write(&request->request, stream(sink(pipe)), &buffer, 1, [](uv_write_t* done, int result) {
         const std::unique_ptr<Write> owner(static_cast<Write*>(done->data));
-        owner->pipe->line->wrote(*owner->pipe, result);
+        owner->pipe->connection->wrote(*owner->pipe, result);
       });
   if (status != 0) return close();
   ++pipe.writing;
   static_cast<void>(request.release());
 }
 
-void Line::wrote(Pipe& pipe, int status) {
+void Connection::wrote(Pipe& pipe, int status) {
   --pipe.writing;
   if (closing_) return;
   if (status != 0) return close();
   end_if_drained(pipe);
 }
 
-void Line::draw_truncation(Pipe& pipe) {
-  const std::int64_t below = host_.weather(pipe.direction).truncate_below;
+void Connection::draw_truncation(Pipe& pipe) {
+  const std::int64_t below = host_.conditions(pipe.direction).truncate_below;
   pipe.left.reset();
   if (below > 0) pipe.left = std::uniform_int_distribution<std::int64_t>(0, below - 1)(host_.random());
 }
 
-void Line::weather_changed() {
+void Connection::conditions_changed() {
   for (Pipe& p : pipes_) {
     if (closing_) return;
-    const bool truncates = host_.weather(p.direction).truncate_below > 0;
+    const bool truncates = host_.conditions(p.direction).truncate_below > 0;
     if (truncates != p.left.has_value()) draw_truncation(p);
     pump(p);
   }
@@ -218,27 +219,27 @@ void Line::weather_changed() {
 // Closes the connection when one side has closed its end, and everything that this side sent was delivered. A
 // fault may delay the delivery. If bytes were dropped, the rest cannot be delivered, so the connection closes
 // at once.
-void Line::end_if_drained(Pipe& pipe) {
+void Connection::end_if_drained(Pipe& pipe) {
   if (closing_ || !pipe.source_ended) return;
   if (gap_ || half_open_ || (pipe.queue.empty() && pipe.writing == 0)) close();
 }
 
-void Line::leave_client() {
+void Connection::leave_client() {
   if (closing_ || half_open_ || !server_up_) return;
   half_open_ = gap_ = true;
   ++host_.counters().half_open;
   // The server sees a reset, as from a client machine that restarted.
   uv_read_stop(stream(server_));
   pipe(Direction::down).reading = false;
-  uv_tcp_close_reset(&server_, [](uv_handle_t* h) { static_cast<Pipe*>(h->data)->line->closed_one(); });
+  uv_tcp_close_reset(&server_, [](uv_handle_t* h) { static_cast<Pipe*>(h->data)->connection->closed_one(); });
 }
 
-void Line::reset() {
+void Connection::reset() {
   if (closing_) return;
   ++host_.counters().reset;
   // If the proxy never reached the server, the socket to the server cannot be reset, only closed.
   client_.data = &pipe(Direction::up);
-  const auto closed = [](uv_handle_t* h) { static_cast<Pipe*>(h->data)->line->closed_one(); };
+  const auto closed = [](uv_handle_t* h) { static_cast<Pipe*>(h->data)->connection->closed_one(); };
   if (uv_tcp_close_reset(&client_, closed) == 0 && server_up_ && !half_open_) {
     server_.data = &pipe(Direction::down);
     uv_tcp_close_reset(&server_, closed);
@@ -246,7 +247,7 @@ void Line::reset() {
   close();
 }
 
-void Line::close() {
+void Connection::close() {
   if (closing_) return;
   closing_ = true;
   host_.forget(this);
@@ -255,13 +256,13 @@ void Line::close() {
   for (uv_handle_t* const h :
        {handle(client_), handle(server_), handle(pipes_[0].timer), handle(pipes_[1].timer)}) {
     if (!uv_is_closing(h))
-      uv_close(h, [](uv_handle_t* closed) { static_cast<Pipe*>(closed->data)->line->closed_one(); });
+      uv_close(h, [](uv_handle_t* closed) { static_cast<Pipe*>(closed->data)->connection->closed_one(); });
   }
 }
 
 // Called when libuv has closed a handle. libuv calls the callbacks of pending writes before that. So after
 // the last handle, nothing uses this object any more.
-void Line::closed_one() {
+void Connection::closed_one() {
   if (--open_handles_ == 0) delete this;
 }
 

@@ -1,4 +1,4 @@
-// A new folder for the files of a test. It is deleted at the end.
+// A temporary directory for the SQLite files of a test.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -9,16 +9,16 @@
 
 namespace redlock::test {
 
-class Folder {
+class SqliteDirectory {
  public:
-  Folder() {
+  SqliteDirectory() {
     std::string name = std::filesystem::temp_directory_path() / "redlock-sqlite-XXXXXX";
     EXPECT_NE(mkdtemp(name.data()), nullptr);
     path_ = name;
   }
-  ~Folder() { std::filesystem::remove_all(path_); }
-  Folder(const Folder&) = delete;
-  Folder& operator=(const Folder&) = delete;
+  ~SqliteDirectory() { std::filesystem::remove_all(path_); }
+  SqliteDirectory(const SqliteDirectory&) = delete;
+  SqliteDirectory& operator=(const SqliteDirectory&) = delete;
 
   [[nodiscard]] const std::filesystem::path& path() const { return path_; }
   [[nodiscard]] std::string file(const std::string& name = "locks.db") const { return path_ / name; }

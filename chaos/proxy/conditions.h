@@ -18,10 +18,10 @@ enum class Passage : std::uint8_t {
   dropped,  // nothing ever arrives; connections that lost bytes are reset when healed
 };
 
-struct Weather {
+struct Conditions {
   std::int64_t delay_us = 0;
   std::int64_t jitter_us = 0;  // random extra delay, uniform between 0 and this
-  int loss_percent = 0;  // percentage of the reads that are delayed by `stall_us`, with all bytes behind them
+  int loss_percent = 0;  // percentage of the reads that are delayed by `stall_us`, with all bytes after them
   std::int64_t stall_us = 0;     // how long a lost packet delays them, until TCP sends it again
   std::int64_t bytes_per_s = 0;  // 0: no limit
   Passage passage = Passage::open;

@@ -1,6 +1,6 @@
 // One connection of a client, which chaos_proxy forwards to a Redis node under simulated network conditions.
-// The conditions belong to the door, the port at which the client connected (door.h). A Line owns its libuv
-// handles, and deletes itself in the close callback of the last one.
+// The conditions belong to the listener that accepted it. A Connection owns its libuv handles, and deletes itself in
+// the close callback of the last one.
 #pragma once
 
 #include <uv.h>
@@ -13,31 +13,31 @@
 #include <random>
 #include <string>
 
-#include "proxy/weather.h"
+#include "proxy/conditions.h"
 
 namespace redlock::chaos {
 
-class Line;
+class Connection;
 
-// What a Line needs from its door.
-class LineHost {
+// What a Connection needs from its listener.
+class ConnectionHost {
  public:
-  virtual ~LineHost() = default;
-  virtual const Weather& weather(Direction direction) const = 0;
+  virtual ~ConnectionHost() = default;
+  virtual const Conditions& conditions(Direction direction) const = 0;
   virtual Counters& counters() = 0;
   virtual std::mt19937_64& random() = 0;
-  virtual void forget(Line* line) = 0;
+  virtual void forget(Connection* connection) = 0;
 };
 
-class Line {
+class Connection {
  public:
   // Accepts the connection that waits at `listener`, and connects to the server. Returns nullptr if one of
   // the two cannot begin.
-  static Line* accept(uv_stream_t* listener, LineHost& host, const sockaddr_in& server);
+  static Connection* accept(uv_stream_t* listener, ConnectionHost& host, const sockaddr_in& server);
 
   void reset();         // both ends see a reset
   void leave_client();  // closes the server's end without telling the client
-  void weather_changed();
+  void conditions_changed();
   [[nodiscard]] bool has_gap() const { return gap_; }
 
  private:
@@ -46,7 +46,7 @@ class Line {
     std::string bytes;
   };
   struct Pipe {
-    Line* line = nullptr;
+    Connection* connection = nullptr;
     Direction direction{};
     uv_timer_t timer{};
     std::deque<Chunk> queue;
@@ -59,8 +59,8 @@ class Line {
   };
   struct Write;
 
-  Line(uv_loop_t* loop, LineHost& host);
-  ~Line() = default;
+  Connection(uv_loop_t* loop, ConnectionHost& host);
+  ~Connection() = default;
 
   uv_tcp_t& source(const Pipe& pipe) { return pipe.direction == Direction::up ? client_ : server_; }
   uv_tcp_t& sink(const Pipe& pipe) { return pipe.direction == Direction::up ? server_ : client_; }
@@ -78,7 +78,7 @@ class Line {
   void close();
   void closed_one();
 
-  LineHost& host_;
+  ConnectionHost& host_;
   uv_tcp_t client_{};
   uv_tcp_t server_{};
   uv_connect_t connect_{};
