@@ -1,0 +1,144 @@
+// Two agents' keepers on three modelled nodes, in virtual time. All commands concern the lock `n`. Nodes answer at once,
+// unless a test makes them hang or settle.
+#pragma once
+
+#include <gtest/gtest.h>
+
+#include <array>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "agent/keeper/keeper.h"
+#include "tests/lock/client/fake_host.h"
+#include "tests/model/sim/nodes/redis_model.h"
+
+namespace redlock::keeper {
+
+using namespace std::chrono_literals;
+
+class KeeperDriver : public testing::Test {
+ protected:
+  static constexpr int kNodes = 3;
+  static constexpr const char* kKey = "lock:n";
+
+  struct Agent {
+    explicit Agent(std::uint64_t id) : host(kNodes, 10, {}, core::Waiter{id}) {
+      host.tokens = id << 16U;
+      keeper.emplace(
+          *host.client, [](const std::string& value) { return value; }, nullptr);
+    }
+    Agent(const Agent&) = delete;
+    Agent& operator=(const Agent&) = delete;
+    ~Agent() {
+      keeper->nodes.close();
+      host.client.reset();
+    }
+    Locks& locks() { return keeper->locks; }
+
+    client::test::FakeHost host;
+    std::optional<Keeper> keeper;
+    std::array<std::size_t, kNodes>
+        served{};  // for each node, the position in `host.sent` that it has reached
+  };
+
+  // Runs `work` inside an event of the agent's client, and then delivers all replies.
+  void run(Agent& agent, std::function<void()> work) {
+    agent.keeper->nodes.later(std::move(work));
+    serve();
+  }
+  void pass(Millis time) {
+    for (; time > 0ms; time -= 1ms) {
+      for (Agent* agent : {&first, &second}) agent->host.advance(1ms);
+      serve();
+    }
+  }
+
+  // These let time pass until the result is there.
+  expected<Outcome, std::string> make(Agent& agent, const Change& change) {
+    return result_of<Outcome>(agent, [&](const auto& done) { agent.locks().make(change, done); });
+  }
+  expected<KeyState, std::string> look(Agent& agent) {
+    return result_of<KeyState>(agent, [&](const auto& done) { agent.locks().look("n", done); });
+  }
+  Outcome take(Agent& agent, const std::string& value, Millis ttl = 10s) {
+    return make(agent, {Change::Kind::take, "n", value, ttl}).value();
+  }
+  Outcome extend(Agent& agent, Token token, const std::string& value, Millis ttl) {
+    return make(agent,
+                {.kind = Change::Kind::extend, .name = "n", .value = value, .ttl = ttl, .token = token})
+        .value();
+  }
+  Outcome release(Agent& agent, Token token) {
+    return make(agent, {.kind = Change::Kind::release, .name = "n", .token = token}).value();
+  }
+
+  // Executes the request of some other client on all nodes.
+  void on_all_nodes(const core::Request& request) {
+    for (auto& node : nodes) node.execute(now(), request, kKey);
+  }
+  int keys_of(Token token) {
+    int count = 0;
+    for (auto& node : nodes) {
+      const auto& keys = node.keys(now());
+      if (const auto key = keys.find(kKey); key != keys.end() && key->second.owner == token) ++count;
+    }
+    return count;
+  }
+  // How many requests for the lock the agent has sent since the last call.
+  int requests_of(Agent& agent) { return std::exchange(requests_[&agent == &first ? 0 : 1], 0); }
+  Micros now() { return first.host.now().boot; }
+
+  std::vector<sim::RedisModel> nodes{kNodes, sim::RedisModel({})};
+  NodeSet hung;      // these execute their requests only once they are removed from this set
+  NodeSet settling;  // these reply as the guard would report a settling node
+  Agent first{1};
+  Agent second{2};
+
+ private:
+  template <class Result, class Start>
+  expected<Result, std::string> result_of(Agent& agent, const Start& start) {
+    const auto result = std::make_shared<std::optional<expected<Result, std::string>>>();
+    run(agent, [&] { start([result](expected<Result, std::string> got) { *result = std::move(got); }); });
+    for (Millis waited{0}; !*result && waited < 10s; waited += 1ms) pass(1ms);
+    return result->value();
+  }
+
+  void serve() {
+    for (bool busy = true; std::exchange(busy, false);)
+      for (Agent* agent : {&first, &second}) {
+        agent->host.finish_iteration();
+        for (int node = 0; node < kNodes; ++node) busy = serve_next(*agent, core::node_at(node)) || busy;
+      }
+  }
+
+  // Returns false if the node had nothing to answer.
+  bool serve_next(Agent& agent, Node node) {
+    if (hung.has(node) || agent.host.outstanding(node) == 0) return false;
+    const auto index = static_cast<std::size_t>(core::index(node));
+    std::size_t& next = agent.served.at(index);
+    while (agent.host.sent.at(next).node != node) ++next;
+    const client::test::Sent sent = agent.host.sent.at(next++);
+    if (sent.key == kKey) ++requests_[&agent == &first ? 0 : 1];
+    const auto* const value = std::get_if<core::ValueRequest>(&sent.request);
+    auto result = value != nullptr ? nodes[index].execute_value(now(), *value, sent.key)
+                                   : record::ValueResult{nodes[index].execute(now(), sent.request, sent.key)};
+    if (settling.has(node)) {
+      result.reply.counted = false;
+      result.reply.cause = Cause::settling;
+      result.reply.renews = true;
+    }
+    return agent.host.answer(node, result.reply, result.text);
+  }
+
+  std::array<int, 2> requests_{};
+};
+
+}  // namespace redlock::keeper
